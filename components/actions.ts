@@ -7,17 +7,15 @@ export interface Action<Id extends string = string> {
   /** Works on every screen of a cluster without selecting the entry. A letter means the same everywhere. */
   key?: string;
   title: string;
-  /** An earlier title, which piped answers may still use. */
-  formerTitle?: string;
   detail: string;
 }
 
 export type HomeAction = 'new' | 'try' | 'troubleshoot' | 'adopt';
 export const HOME_ACTIONS: readonly Action<HomeAction>[] = [
-  { id: 'new', key: 'n', title: t`New cluster`, detail: t`one computer is enough to begin, three are better` },
-  { id: 'try', title: t`Try it here`, detail: t`a real cluster on this computer, to play with` },
-  { id: 'troubleshoot', key: 'd', title: t`Troubleshoot`, detail: t`paste an error: here, or anywhere on this screen` },
-  { id: 'adopt', title: t`Adopt a cluster`, detail: t`one that runs already` },
+  { id: 'new', key: 'n', title: t`New cluster`, detail: t`one host is enough to start, three are better` },
+  { id: 'try', title: t`Try it here`, detail: t`a real sandbox cluster on this computer` },
+  { id: 'troubleshoot', key: 'd', title: t`Troubleshoot`, detail: t`paste an error here or anywhere on this screen` },
+  { id: 'adopt', title: t`Adopt a cluster`, detail: t`one that is already running` },
 ];
 
 /** An entry in the menu of a saved cluster. Features provide them. */
@@ -33,7 +31,7 @@ export const UPGRADE_KEY = 'u';
 /** The footer of a cluster's page, in this order. */
 export const MAIN_ACTIONS: readonly (readonly [id: string, hint: string])[] = [
   ['shell', t`shell`],
-  ['handoffs', t`programs`],
+  ['handoffs', t`clients`],
   ['backups', t`backups`],
   ['members', t`members`],
   ['settings', t`settings`],

@@ -53,7 +53,7 @@ export function startGuide(services: DoctorServices, context: GuideContext = {})
 export function followPaste(services: DoctorServices, pasted: DoctorReport): GuideStep | undefined {
   const { isAboutClient, findings, inspectable } = pasted;
   if (!isAboutClient || findings.some(({ certainty }) => certainty !== 'possible')) return undefined;
-  const intro = t`This text alone does not show the cause, so let’s test your client.`;
+  const intro = t`This text alone does not show the cause. Let’s test your client.`;
   if (inspectable === undefined || !('profile' in inspectable)) return startGuide(services, { pasted, intro });
   const { profile } = inspectable;
   return {
@@ -62,7 +62,7 @@ export function followPaste(services: DoctorServices, pasted: DoctorReport): Gui
     async run({ interaction, emit, signal }) {
       const report = await services.diagnose({ profile }, interaction, emit, signal);
       if (report.findings.length > 0 && !report.isAboutClient) return { kind: 'exit', profile, report };
-      const intro = t`This text alone does not show the cause. ${profile} itself has no fault, so let’s test your client.`;
+      const intro = t`This text alone does not show the cause. ${profile} itself is fine, so let’s test your client.`;
       return startGuide(services, { pasted, profile, intro });
     },
   };
@@ -83,7 +83,7 @@ function askProgram(services: DoctorServices, context: GuideContext, found: Foun
   const choices: (GuideChoice | false)[] = [
     ...listed(named),
     settings !== undefined && {
-      label: t`The pasted settings`,
+      label: t`Pasted settings`,
       detail: ssh === undefined ? t`test them from this computer` : t`test them from ${ssh}`,
       next: () => testClient(services, context, { text: settings, ssh }),
     },
@@ -91,24 +91,24 @@ function askProgram(services: DoctorServices, context: GuideContext, found: Foun
       (settings === undefined || ssh === undefined) &&
       named.length === 0 && {
         label: program.name,
-        detail: ssh === undefined ? t`named in the error; say where it runs` : t`named in the error; give its settings`,
+        detail: ssh === undefined ? t`named in the error; enter its host` : t`named in the error; enter its settings`,
         next: () => (ssh === undefined ? askHost(services, context, program) : askFile(services, context, program)),
       },
     ...listed(found.clients.filter((each) => !isNamed(each))),
     ...(profile === undefined && ssh === undefined ? saved : []).map((name) => ({
       label: t`A client of ${name}`,
-      detail: t`look on that cluster’s hosts`,
+      detail: t`search that cluster’s hosts`,
       next: () => startGuide(services, { pasted, profile: name }),
     })),
     {
-      label: t`Another program`,
-      detail: t`give its config file, or its command line`,
+      label: t`Another client`,
+      detail: t`enter its config file or command line`,
       next: () => askFile(services, context),
     },
-    { label: t`On another host`, detail: t`look for clients there, over SSH`, next: () => askHost(services, context) },
+    { label: t`On another host`, detail: t`search it for clients over SSH`, next: () => askHost(services, context) },
     {
       label: t`I don’t know`,
-      detail: t`run it now, and I’ll watch etcd’s logs`,
+      detail: t`run it now while etcd’s logs are watched`,
       next: () => chooseWatch(services, context, saved),
     },
     pasted !== undefined && {
@@ -125,7 +125,7 @@ function askProgram(services: DoctorServices, context: GuideContext, found: Foun
       ...found.gaps,
       ...(nothing ? [t`No known client was found on ${ssh}.`] : []),
     ],
-    question: ssh === undefined ? t`Which program shows the error?` : t`Which program on ${ssh} shows the error?`,
+    question: ssh === undefined ? t`Which client reports the error?` : t`Which client on ${ssh} reports the error?`,
     choices: choices.filter((each) => each !== false),
   };
 }
@@ -137,7 +137,7 @@ function askHost(services: DoctorServices, context: GuideContext, program?: Prog
   return {
     kind: 'text',
     question: program === undefined ? t`Which host does the client run on?` : t`Where does ${program.name} run?`,
-    why: t`Type its SSH login, such as pi@db1, or nothing for this computer. Nothing is changed there.`,
+    why: t`Type its SSH login, such as pi@db1, or leave blank for this computer. Nothing will be changed.`,
     initial,
     mayBeEmpty: true,
     next: (ssh) =>
@@ -152,8 +152,8 @@ function askFile(services: DoctorServices, context: GuideContext, program?: Prog
     question: t`Where are its etcd settings?`,
     why:
       ssh === undefined
-        ? t`Type the path of its configuration file on this computer, or paste its command line or configuration.`
-        : t`Type the path of its configuration file on ${ssh}, or paste its command line or configuration.`,
+        ? t`Type the path to its config file on this computer, or paste its command line or configuration.`
+        : t`Type the path to its config file on ${ssh}, or paste its command line or configuration.`,
     initial: program?.path ?? '',
     next: (text) => testClient(services, context, isPath(text) ? { file: text, ssh } : { text, ssh }),
   };
@@ -177,7 +177,7 @@ function testClient(
   const checkAgain = (left?: Pending): GuideAction => ({
     key: 'r',
     label: t`Check again`,
-    detail: t`after you have made the change`,
+    detail: t`after making the change`,
     replaces: true,
     next: () => {
       const same = testClient(services, context, source, left);
@@ -207,15 +207,15 @@ function testClient(
       const actions: (GuideAction | false)[] = [
         install !== undefined && {
           key: 'f',
-          label: t`Install the right files`,
+          label: t`Install the correct files`,
           detail: t`shows the plan first`,
           replaces: true,
           next: () => ({ kind: 'work', title: t`Installing the files`, changes: true, run: fix }),
         },
         fault === undefined && {
           key: 'enter',
-          label: t`It still fails`,
-          detail: t`run it now, and I’ll watch etcd’s logs`,
+          label: t`Still failing`,
+          detail: t`run it now while etcd’s logs are watched`,
           next: () => ({
             kind: 'work',
             title: t`Watching etcd’s logs`,
@@ -239,7 +239,7 @@ const askAgain = (
 ): GuideStep => ({
   kind: 'text',
   question: t`Have its settings changed?`,
-  why: t`Paste the new command line or configuration, or nothing to test the same one again.`,
+  why: t`Paste the new command line or configuration, or leave blank to retest the current one.`,
   initial: '',
   mayBeEmpty: true,
   next: (text) => (text === '' ? same : testClient(services, context, { text, ssh })),
@@ -250,7 +250,7 @@ function chooseWatch(services: DoctorServices, context: GuideContext, saved: rea
   const askMembers: GuideStep = {
     kind: 'text',
     question: t`Which hosts does etcd run on?`,
-    why: t`Type their SSH logins, such as pi@10.0.11.1 pi@10.0.21.1. Their logs are only read.`,
+    why: t`Type their SSH logins, such as pi@10.0.11.1 pi@10.0.21.1. This only reads their logs.`,
     initial: '',
     next: (ssh) => watch(services, context, { ssh }),
   };
@@ -264,7 +264,7 @@ function chooseWatch(services: DoctorServices, context: GuideContext, saved: rea
     kind: 'choice',
     intro: [],
     question: t`Which cluster does it connect to?`,
-    choices: [...choices, { label: t`Another cluster`, detail: t`give its hosts`, next: () => askMembers }],
+    choices: [...choices, { label: t`Another cluster`, detail: t`enter its hosts`, next: () => askMembers }],
   };
 }
 
@@ -286,7 +286,7 @@ function watch(
           detail: t`finds the exact cause`,
           next: () => askHost(services, { profile, pasted }, pasted?.program, login),
         },
-        { key: 'r', label: t`Watch again`, detail: t`and run the client once more`, replaces: true, next: () => step },
+        { key: 'r', label: t`Watch again`, detail: t`and rerun the client`, replaces: true, next: () => step },
       ];
       return { kind: 'report', report, actions };
     },

@@ -20,26 +20,31 @@ export const ENDPOINT_FIELDS: readonly {
     id: 'endpoints',
     title: t`Endpoints`,
     placeholder: 'https://10.0.11.1:2379',
-    why: t`What etcdctl gets with --endpoints; several separated by commas.`,
+    why: t`Same as etcdctl’s --endpoints; separate with commas.`,
   },
-  { id: 'cacert', title: t`CA file`, placeholder: 'ca.pem', why: t`etcdctl’s --cacert; empty: the system’s CAs.` },
+  {
+    id: 'cacert',
+    title: t`CA file`,
+    placeholder: 'ca.pem',
+    why: t`etcdctl’s --cacert; leave blank to use the system CAs.`,
+  },
   {
     id: 'cert',
     title: t`Certificate`,
     placeholder: 'client.pem',
-    why: t`etcdctl’s --cert; empty: dials without one.`,
+    why: t`etcdctl’s --cert; leave blank to connect without one.`,
   },
   {
     id: 'key',
     title: t`Key`,
     placeholder: 'client-key.pem',
-    why: t`etcdctl’s --key. It is read here and goes nowhere.`,
+    why: t`etcdctl’s --key. It never leaves this computer.`,
   },
   {
     id: 'ssh',
     title: 'SSH',
     placeholder: 'pi@10.0.11.1 pi@10.0.21.1',
-    why: t`Optional: checks files, settings and logs on the hosts, which most causes need for a definite diagnosis. Nothing is changed.`,
+    why: t`Optional: checks files, settings and logs on the hosts. Most causes cannot be confirmed without this. Nothing is changed.`,
   },
 ];
 

@@ -121,7 +121,7 @@ export function Frame(props: FrameProps): ReactNode {
   const gap = isFinal ? [] : Array.from({ length: 1 + spare }, () => BLANK);
   const lines =
     columns < MIN_COLUMNS || rows < MIN_ROWS
-      ? [line(t`window too small`), line(t`${MIN_COLUMNS}x${MIN_ROWS} is needed`)]
+      ? [line(t`window too small`), line(t`needs ${MIN_COLUMNS}x${MIN_ROWS}`)]
       : [...above, ...visible, ...below, ...gap, ...footer];
   const row = lines.findIndex((each) => each.cursor !== undefined);
   useCursor(row === -1 || row >= budget ? undefined : { row, column: lines[row]?.cursor ?? 0 });
@@ -166,7 +166,7 @@ function useScroll(body: readonly Line[], height: number, followsEnd = false, st
         { keys: ['home'], run: () => move(-body.length) },
         {
           keys: ['end'],
-          ...(followsEnd && isManual && { hint: t`follow`, help: t`to the end, and follow it` }),
+          ...(followsEnd && isManual && { hint: t`follow`, help: t`jump to the end and follow` }),
           run: () => move(body.length),
         },
       ],
@@ -174,7 +174,7 @@ function useScroll(body: readonly Line[], height: number, followsEnd = false, st
       {
         keys: ['page-down', ' '],
         hint: focus !== undefined && visible.offset < most ? t`more` : undefined,
-        help: t`further down; PgUp goes back up`,
+        help: t`page down; PgUp goes back up`,
         run: () => move(page),
       },
     ],

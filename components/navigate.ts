@@ -98,6 +98,6 @@ export function followRun(name: string, options: RunOptions, { outcome }: RunRes
     return { to: 'health', name, leaveAfter };
   if (outcome === 'removed') return { to: 'home' };
   if (outcome !== 'declined') return { to: 'back' };
-  const saved = t`${UNCHANGED} ${name} is saved; Enter sets it up whenever you like.`;
+  const saved = t`${UNCHANGED} ${name} is saved; press Enter to set it up at any time.`;
   return { to: 'back', message: leaveAfter ? saved : UNCHANGED };
 }

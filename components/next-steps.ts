@@ -4,9 +4,9 @@ import type { NextStep } from './screens/run-screen.tsx';
 import type { RunResult } from './services.ts';
 
 const STEPS: readonly (readonly [id: string, key: string, title: string])[] = [
-  ['shell', 'e', t`a shell in which etcdctl works`],
-  ['handoffs', 'p', t`connect a program: Kubernetes, K3s, Patroni, Prometheus`],
-  ['backups', 'b', t`save its data every day`],
+  ['shell', 'e', t`open a shell with etcdctl ready to use`],
+  ['handoffs', 'p', t`connect a client: Kubernetes, K3s, Patroni, Prometheus`],
+  ['backups', 'b', t`schedule daily backups`],
 ];
 
 export const buildNextSteps = (choose: (id: string, result: RunResult) => void): NextStep[] =>

@@ -90,7 +90,7 @@ export class Router {
       return;
     }
     this.place?.pane?.source.close();
-    if (this.hasDraft) this.messages.push(nameProgram(t`Your answers are kept: etcd-wizard new continues with them.`));
+    if (this.hasDraft) this.messages.push(nameProgram(t`Your answers are saved. Run etcd-wizard new to resume.`));
     this.exit();
   };
 }

@@ -18,8 +18,8 @@ export async function prepareClone(
 function describeCloneLoss(name: string, dropped: readonly string[], unfinished: boolean): string | undefined {
   const words = [
     dropped.length > 0 &&
-      t`The new cluster gets the same settings as ${name}, except what the wizard does not ask about: ${dropped.join(', ')}. You can add that to the new profile afterwards.`,
-    unfinished && t`You have unfinished answers for another new cluster; those of the clone replace them.`,
+      t`The new cluster gets the same settings as ${name}, except those the wizard does not ask about: ${dropped.join(', ')}. You can add them to the new profile later.`,
+    unfinished && t`The clone will replace your unfinished answers for another new cluster.`,
   ].filter((each) => each !== false);
   return words.length === 0 ? undefined : words.join(' ');
 }

@@ -18,7 +18,7 @@ export function startEmbedded(app: Router, { members, leaveAfter, fault }: Extra
   const { signal } = app.options;
   const stop = new AbortController();
   const onReady = (source: HealthSource) => {
-    const hint = nameProgram(t`To practise, have a fault put into one: etcd-wizard try --fault wrong-ca`);
+    const hint = nameProgram(t`To practice troubleshooting, inject a fault: etcd-wizard try --fault wrong-ca`);
     const message = leaveAfter ? undefined : hint;
     if (!stop.signal.aborted)
       return showPane(app, { source, leaveAfter, message, isFaultRevealed: source.tried?.announced });
@@ -60,7 +60,7 @@ function showPane(app: Router, pane: Pane): void {
     source.close();
     next();
   };
-  const stopping = source.tried && t`The members on this machine are being stopped; nothing is left behind.`;
+  const stopping = source.tried && t`Stopping the members on this computer; nothing is left behind.`;
   const screen = (
     <HealthPane
       source={source}

@@ -53,7 +53,7 @@ function openCluster(app: Router, name: string): void {
 export function openAdopt(app: Router): void {
   const onAdopted = (name: string, profiles: typeof app.memory.profiles) => {
     Object.assign(app.memory, { profiles, chosen: name });
-    const message = t`${name} is saved; nothing on its hosts was changed. Apply settings shows what it would change.`;
+    const message = t`${name} is saved; its hosts are unchanged. Choose Apply settings to see what would change.`;
     openPage(app, { name }, message);
   };
   app.show({

@@ -32,7 +32,7 @@ export function openClone(app: Router, name: string): void {
     if (app.place !== before) return;
     const open = () => openWizard(app, withDraft(app.services, draft));
     if (loss === undefined) open();
-    else app.confirm(t`Clone ${name}`, { what: loss, question: t`Go on?` }, t`go on`, open);
+    else app.confirm(t`Clone ${name}`, { what: loss, question: t`Continue?` }, t`continue`, open);
   }, app.showError);
 }
 

@@ -67,10 +67,10 @@ export function AdoptFound({ cluster, onSave, onBack }: AdoptFoundProps): ReactN
       ]}
       tail={[
         BLANK,
-        line(' ', dim(t`Name of its profile: `), field(columns - 23)),
+        line(' ', dim(t`Profile name: `), field(columns - 23)),
         problem !== undefined && notice('bad', problem, columns - 2),
       ]}
-      about={t`The profile is saved on this computer only. The cluster’s own menu then has Replay, whose plan shows every change before anything is done.`}
+      about={t`The profile is saved only on this computer. You can then replay it from the cluster’s menu; the plan shows every change before it is applied.`}
     />
   );
 }

@@ -20,7 +20,7 @@ export interface AdoptProps {
   onBack(): void;
 }
 
-const TITLE = line(bold(t`Adopt a cluster`), dim(t`   nothing is changed`));
+const TITLE = line(bold(t`Adopt a cluster`), dim(t`   read-only`));
 
 export function Adopt({ services, prompts, onAdopted, onBack }: AdoptProps): ReactNode {
   const [login, setLogin] = useState<ClusterLogin>({ hosts: '', caKey: '' });
@@ -79,13 +79,13 @@ const FIELDS = [
     id: 'hosts',
     label: t`Host`,
     placeholder: 'pi@10.0.11.1',
-    why: t`One of its hosts, as for ssh. The others are found in the cluster’s own list. If their logins differ, type all of them.`,
+    why: t`Any one of its hosts, as you would pass it to ssh. The rest are found in the member list. If their logins differ, type them all.`,
   },
   {
     id: 'caKey',
     label: t`CA key`,
     placeholder: t`only if it is on this computer`,
-    why: t`The key of the CA that signed the cluster’s certificates. Leave it empty if it is on one of the hosts, or if there is none.`,
+    why: t`The key of the CA that signed the cluster’s certificates. Leave blank if it is on one of the hosts or there is none.`,
   },
 ] as const;
 
@@ -115,7 +115,7 @@ function AdoptForm({ login, error, onChange, onRead, onBack }: AdoptFormProps): 
     })),
     {
       cells: columns,
-      verb: t`read it`,
+      verb: t`inspect`,
       onChange: (index, text) => onChange({ ...login, [FIELDS[index]?.id ?? '']: text }),
       onEnd: read,
     },
@@ -125,7 +125,7 @@ function AdoptForm({ login, error, onChange, onRead, onBack }: AdoptFormProps): 
     <Frame
       title={TITLE}
       head={[
-        paragraph(t`For an etcd cluster that runs already and was built without etcd-wizard.`, columns - 2, {
+        paragraph(t`For a running etcd cluster that was not set up with etcd-wizard.`, columns - 2, {
           indent: 1,
         }),
         BLANK,
@@ -136,7 +136,7 @@ function AdoptForm({ login, error, onChange, onRead, onBack }: AdoptFormProps): 
         paragraph(FIELDS[form.index]?.why ?? '', columns - 2, { indent: 3, role: 'dim' }),
         error !== undefined && [BLANK, renderError(error, columns)],
       ]}
-      about={t`Reads how the cluster runs and saves that as a profile. From then on you can watch it here, change its members, renew its certificates and find faults. Its hosts stay as they are until you agree to the plan of a replay.`}
+      about={t`Reads the cluster’s configuration and saves it as a profile. You can then monitor it, change its members, renew its certificates and troubleshoot it. Its hosts are not changed until you confirm a replay’s plan.`}
     />
   );
 }
@@ -158,7 +158,7 @@ function AdoptReading({ prompts, hosts, onStop }: AdoptReadingProps): ReactNode 
         line('   ', dim(`${spinner} ${hosts.length === 0 ? t`connecting…` : t`looking for the other members…`}`)),
       ]}
       followsEnd
-      about={t`Settings, certificates and the cluster’s own member list are read. Nothing is changed.`}
+      about={t`Reads the settings, certificates and member list. Nothing is changed.`}
     />
   );
 }

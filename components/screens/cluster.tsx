@@ -54,10 +54,10 @@ function Overview({ name, services, memory, message, onAction, onBack }: Cluster
         BLANK,
         renderSelectedCluster(cluster, columns),
         cluster.status?.release !== undefined &&
-          notice('warn', t`${cluster.status.release} ${UPGRADE_KEY} upgrades.`, columns - 1, 3),
+          notice('warn', t`${cluster.status.release} Press ${UPGRADE_KEY} to upgrade.`, columns - 1, 3),
       ]}
       message={message}
-      about={t`Everything that can be done with this cluster. Nothing is changed on any host before you have seen the plan and agreed to it.`}
+      about={t`All actions for this cluster. Nothing changes on any host until you confirm the plan.`}
       onSelect={(index) => memory.entry.set(name, index)}
       onBack={onBack}
     />

@@ -25,7 +25,7 @@ export function DoctorEndpoints({ initial, known, onDiagnose, onBack }: DoctorEn
   const fields = ENDPOINT_FIELDS.map(({ id, title, placeholder }) => ({
     label: title,
     value: values[id],
-    placeholder: t`such as ${placeholder}`,
+    placeholder: t`e.g. ${placeholder}`,
   }));
   const diagnose = () => {
     if (values.endpoints.trim() !== '') return onDiagnose(values);

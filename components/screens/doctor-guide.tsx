@@ -73,7 +73,7 @@ function Question({ step: { intro, question, choices }, initial, onChoose, onBac
         detail,
         run: () => onChoose(next(), at),
       }))}
-      about={t`The doctor reads the client’s own settings and connects to etcd with exactly those, from the client’s host. Private keys stay there, and nothing is changed.`}
+      about={t`The doctor reads the client’s settings and uses them to connect to etcd from the client’s host. Private keys stay on that host, and nothing is changed.`}
       {...{ initial, onBack }}
     />
   );

@@ -147,7 +147,7 @@ function renderFailedPairs(
   );
   const well = grid.flat().filter(({ state }) => state === 'ok').length;
   return [
-    line(' '.repeat(INDENT), ok(t`✓ ${well} came through`)),
+    line(' '.repeat(INDENT), ok(t`✓ ${well} succeeded`)),
     ...failed.flatMap((each) => notice('bad', each, cells - 2, INDENT)),
   ];
 }
@@ -207,7 +207,7 @@ export function renderChange(before: DoctorReport, now: DoctorReport, cells: num
     (sure.length > 0 ? sure : before.findings).map((finding) => {
       // Some of its hosts may be fixed.
       const left = present.get(finding.id);
-      return left === undefined ? say('ok', t`gone`, finding) : say('bad', t`still there`, left);
+      return left === undefined ? say('ok', t`resolved`, finding) : say('bad', t`still present`, left);
     }),
     now.findings.filter(({ id }) => !was.has(id)).map((finding) => say('warn', t`new`, finding)),
   ];

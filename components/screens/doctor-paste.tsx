@@ -101,8 +101,7 @@ export function DoctorPaste({
       body={[
         paragraph(why, columns - 2, { indent: 1, role: 'dim' }),
         BLANK,
-        lines.length > shown.length &&
-          line('   ', dim(t`… ${formatCount(lines.length - shown.length, 'line')} before`)),
+        lines.length > shown.length && line('   ', dim(t`… ${formatCount(lines.length - shown.length, 'line')} above`)),
         // Log lines are long; their beginning identifies them.
         shown.map((each) => line('   ', dim(take(cleanLine(each.slice(0, 400)), columns - 4)))),
         line(' ', accent(`❯ `), field.field(columns - 4)),

@@ -40,51 +40,51 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
   const [all, setAll] = useState(false);
   const [commands, setCommands] = useState(false);
   const isOpen = report.findings.every(({ certainty }) => certainty === 'possible');
-  const test = { label: t`Test a client`, detail: t`finds out why a program cannot connect` };
+  const test = { label: t`Test a client`, detail: t`finds out why a client cannot connect` };
   const isNext = report.isAboutClient === true || (report.findings.length === 0 && onInspect === undefined);
   useBindings(
     commands
       ? { keys: ['escape', 'c', 'enter', 'q'], hint: t`back to the findings`, run: () => setCommands(false) }
       : [
           actions?.map(({ key, label, detail, run }) => ({ keys: [key], hint: toHint(label), help: detail, run })),
-          onFix && { keys: ['f'], hint: t`fix it`, help: t`fixes it from here; shows the plan first`, run: onFix },
+          onFix && { keys: ['f'], hint: t`fix it`, help: t`applies the fix; shows the plan first`, run: onFix },
           onMembers && {
             keys: ['m'],
             hint: t`members`,
-            help: t`replace, remove or add a member there; shows the plan first`,
+            help: t`replace, remove or add a member; shows the plan first`,
             run: onMembers,
           },
           onRestore && {
             keys: ['b'],
             hint: t`restore`,
-            help: t`bring the data of a snapshot back; shows the plan first`,
+            help: t`restore from a snapshot; shows the plan first`,
             run: onRestore,
           },
           onTestClient && {
             keys: isNext ? ['enter', 't'] : ['t'],
             hint: toHint(test.label),
-            help: t`connects to etcd with a client’s own settings, from its host`,
+            help: t`connects to etcd from a client’s host, using its settings`,
             run: onTestClient,
           },
           onInspect && {
             keys: isNext ? ['d'] : ['enter', 'd'],
             hint: t`check ${report.inspectable && 'profile' in report.inspectable ? report.inspectable.profile : t`it`}`,
-            help: t`dials the members, reads files and logs there: this decides between possible causes`,
+            help: t`connects to the members and reads their files and logs to narrow down the cause`,
             run: onInspect,
           },
           report.details !== report.summary && {
             keys: ['e'],
             hint: all ? t`less` : t`all evidence`,
-            help: t`everything that was seen, and every explanation`,
+            help: t`all evidence and every explanation`,
             run: () => setAll(!all),
           },
           report.commands.length > 0 && {
             keys: ['c'],
             hint: t`commands`,
-            help: t`just the commands, for copying with the mouse`,
+            help: t`only the commands, for easy copying`,
             run: () => setCommands(true),
           },
-          onRetry && { keys: ['r'], hint: t`check again`, help: t`repeats the whole diagnosis`, run: onRetry },
+          onRetry && { keys: ['r'], hint: t`check again`, help: t`reruns the full diagnosis`, run: onRetry },
           { keys: ['escape', 'q'], hint: t`back`, run: onBack },
         ],
   );
@@ -100,7 +100,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
   const sections = all ? report.details : report.summary;
   // The key for the fix follows a short answer, but would be out of sight below the full report.
   const fixAt = all ? 1 : sections.length;
-  const fix: Rows = onFix && line('   ', accent('f'), t`  fixes it from here; shows the plan first`);
+  const fix: Rows = onFix && line('   ', accent('f'), t`  applies the fix; shows the plan first`);
   const steps = [
     ...(actions ?? []),
     ...(onTestClient && (isOpen || isNext) ? [{ key: isNext ? 'enter' : 't', ...test }] : []),
@@ -135,5 +135,5 @@ function describeCount({ findings }: DoctorReport, isFull: boolean): string {
   const sure = findings.filter(({ certainty, under }) => certainty !== 'possible' && (isFull || !under)).length;
   if (findings.length === 0) return t`nothing found`;
   if (sure === 0) return findings.length === 1 ? t`one possible cause` : t`${findings.length} possible causes`;
-  return sure === 1 ? t`one cause` : t`${sure} findings, the cause first`;
+  return sure === 1 ? t`one cause` : t`${sure} findings, root cause first`;
 }

@@ -45,7 +45,7 @@ export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
   const seconds = useTicker(1000);
   useBindings(
     [
-      canFinish && notes.length > 0 && { keys: ['enter'], hint: t`it has run`, run: finish },
+      canFinish && notes.length > 0 && { keys: ['enter'], hint: t`I ran it`, run: finish },
       { keys: ['escape', 'q'], hint: t`stop`, run: onBack },
     ],
     { active: question === undefined && confirmation === undefined },
@@ -70,7 +70,7 @@ export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
   return (
     <Frame
       title={justify(
-        line(bold(title), !changes && dim(t`   nothing is changed`)),
+        line(bold(title), !changes && dim(t`   read-only`)),
         line(dim(formatClock(seconds * 1000))),
         columns - 2,
       )}
@@ -88,7 +88,7 @@ export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
       about={
         changes
           ? undefined
-          : t`Each row is a host with its checks in order. Nothing is changed: the doctor connects to ports and reads files, settings and logs.`
+          : t`Each row shows a host and its checks, in order. Nothing is changed: the doctor only connects to ports and reads files, settings and logs.`
       }
     />
   );

@@ -70,7 +70,7 @@ class DoctorScreens {
         detail: t`with its own settings, on its host`,
         run: () => this.#guide(startGuide(services), this.#choose),
       },
-      { title: t`Choose a symptom`, detail: t`and what can cause it`, run: this.#chooseSymptom },
+      { title: t`Choose a symptom`, detail: t`and see its possible causes`, run: this.#chooseSymptom },
       { title: t`Diagnose endpoints`, detail: t`any cluster`, run: () => this.#askEndpoints() },
     ];
     this.#show(
@@ -81,9 +81,9 @@ class DoctorScreens {
   #paste(text?: string): void {
     this.#show(
       <DoctorPaste
-        title={t`Paste an error or a log`}
-        why={t`One line will do; the whole log says more, and the command above an error as well. From etcd, etcdctl, curl, openssl, kube-apiserver, K3s, journalctl, kubectl. It stays on this computer.`}
-        verb={t`explain it`}
+        title={t`Paste an error or log`}
+        why={t`One line is enough, but the full log or the command that failed helps. Works with etcd, etcdctl, curl, openssl, kube-apiserver, K3s, journalctl and kubectl. The text stays on this computer.`}
+        verb={t`explain`}
         initial={text}
         onSubmit={(all) => this.#explain(all, () => this.#paste(all))}
         onBack={this.#choose}
@@ -203,14 +203,14 @@ function DoctorMenu({ entries, listProfiles, onDiagnose, onBack }: DoctorMenuPro
   const profiles = (useLoaded(listProfiles).value ?? []).filter(({ problem }) => problem === undefined);
   const saved = profiles.map(({ name }) => ({
     title: name,
-    detail: t`dials it, reads files and logs`,
+    detail: t`connects, reads files and logs`,
     run: () => onDiagnose(name),
   }));
   return (
     <MenuScreen
       title={line(bold(t`Troubleshoot`))}
       entries={[...entries, ...saved]}
-      about={t`Finds out why a TLS handshake or a start fails. With access to a cluster it dials every member as etcd and its clients do, and reads files, settings and logs on the hosts; a pasted line is explained without access to anything. Nothing is changed before you have seen a plan.`}
+      about={t`Finds out why a TLS handshake fails or etcd does not start. With access to a cluster, it connects to every member the way etcd and its clients do, and reads files, settings and logs on the hosts. Pasted text needs no access. Nothing changes until you review a plan.`}
       onBack={onBack}
     />
   );

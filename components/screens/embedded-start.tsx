@@ -21,7 +21,7 @@ export function EmbeddedStart(props: EmbeddedStartProps): ReactNode {
   const { services, prompts, stop, members, fault, onReady, onFailed } = props;
   return (
     <RunScreen
-      title={t`${formatCount(members, 'member')} on this machine`}
+      title={t`${formatCount(members, 'member')} on this computer`}
       prompts={prompts}
       stop={stop}
       start={async (emit, stopped) => {

@@ -182,7 +182,7 @@ function renderWarnings({ members, remarks, state, release }: ClusterHealth, cel
   ]);
   const isFine =
     release === undefined && remarks.length === 0 && members.every((member) => listWarnings(member).length === 0);
-  return isFine ? [BLANK, line('   ', ok(t`✓ nothing to report`))] : (lines.length > 0 || release) && [BLANK, lines];
+  return isFine ? [BLANK, line('   ', ok(t`✓ no problems`))] : (lines.length > 0 || release) && [BLANK, lines];
 }
 
 export const isFullyHealthy = ({ state, remarks, members }: ClusterHealth): boolean =>

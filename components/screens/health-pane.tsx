@@ -74,7 +74,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
         keys: ['left', 'shift-tab'],
         label: '←→',
         hint: t`other member`,
-        help: t`the previous or next member (or Tab, h and l)`,
+        help: t`previous or next member (or Tab, h and l)`,
         run: () => turn(-1),
       },
       { keys: ['right', 'tab'], run: () => turn(1) },
@@ -99,7 +99,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
       !isOpen && {
         keys: ['escape'],
         hint: t`home`,
-        help: t`the first screen, with your saved clusters`,
+        help: t`the home screen, with your saved clusters`,
         run: onHome,
       },
     {
@@ -132,7 +132,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
           cells: columns,
         })}
         isFinal={isFinal}
-        about={t`Everything known about one member. Its server certificate is shown as the member last presented it, with its CA chain; the others come from the records of this machine.`}
+        about={t`Details of one member. The server certificate and its CA chain are shown as the member last presented them; the other certificates come from this computer’s records.`}
       />
     );
   return (
@@ -143,7 +143,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
       body={renderHealthBody(view)}
       message={isFinal ? undefined : props.message}
       isFinal={isFinal}
-      about={t`Each row is an etcd member at the last update. Latency is how long one status request takes; raft is the number of the last log entry that the member has; certificates is when the first of them expires.`}
+      about={t`Each row is an etcd member as of the last update. Latency is the time one status request takes; raft is the index of the member’s last log entry; certificates shows the earliest expiry.`}
     />
   );
 }
@@ -161,7 +161,7 @@ function buildActionBindings(actions: readonly ClusterAction[], run: (id: string
   const others = actions.filter(({ id }) => id !== 'health' && id !== 'diagnose');
   return [
     ...MAIN_ACTIONS.flatMap(([id, hint], index) => toBinding(id, index < hinted ? hint : undefined)),
-    { keys: ['o'], hint: t`more`, help: t`everything that can be done with this cluster`, run: () => run('more') },
+    { keys: ['o'], hint: t`more`, help: t`all actions for this cluster`, run: () => run('more') },
     ...others.flatMap(({ id }) => toBinding(id)),
   ];
 }
@@ -172,7 +172,7 @@ function buildPollingBindings(polling: ReturnType<typeof useHealth>, hasHints: b
     {
       keys: [' '],
       hint: paused ? t`resume` : hasHints ? t`pause` : undefined,
-      help: t`stop refreshing, or resume`,
+      help: t`pause or resume refreshing`,
       run: () => setPaused(!paused),
     },
     {

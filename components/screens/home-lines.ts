@@ -52,7 +52,7 @@ export function renderClusters(clusters: readonly SavedCluster[], chosen: number
   const rows = clusters.map((cluster, row): Cell[] => {
     const { status } = cluster;
     const name = row === chosen ? bold(cluster.name) : cluster.name;
-    if (cluster.problem !== undefined) return [name, warn(t`▲ settings`), t`have an error; c mends it`, '', ''];
+    if (cluster.problem !== undefined) return [name, warn(t`▲ settings`), t`are invalid; c to fix`, '', ''];
     if (status === undefined) return [name, dim(t`· checking`), '', '', ''];
     const wrong = renderProblem(status);
     const whole = span(status.text);
@@ -91,7 +91,7 @@ function renderProblem({ expiry, remark, members }: ProfileStatus): Span | undef
 const renderExpiry = ({ expiry }: ProfileStatus): Span | undefined =>
   expiry === undefined || expiry.daysLeft < 0
     ? undefined
-    : { ...dim(t`first expiry in ${formatCount(expiry.daysLeft, 'day')}`), short: '' };
+    : { ...dim(t`next expiry in ${formatCount(expiry.daysLeft, 'day')}`), short: '' };
 
 /**
  * Details of the selected cluster.
@@ -120,12 +120,12 @@ export function describeCluster({ hosts, topology, status }: SavedCluster): stri
   const shape = `${formatCount(hosts, 'host')}, ${topology === 'stacked' ? t`stacked` : t`external`}`;
   if (status?.expiry === undefined) return [shape];
   const { daysLeft, whose } = status.expiry;
-  const expiry = daysLeft < 0 ? formatDaysLeft(daysLeft) : t`first to expire in ${formatCount(daysLeft, 'day')}`;
+  const expiry = daysLeft < 0 ? formatDaysLeft(daysLeft) : t`next to expire in ${formatCount(daysLeft, 'day')}`;
   return [shape, `${expiry}: ${whose}`];
 }
 
 function describeNextKey(status: ProfileStatus | undefined): string[] {
-  if (status?.state === 'unknown') return [t`Enter opens the live view, through SSH if needed`];
+  if (status?.state === 'unknown') return [t`Enter opens the live view, over SSH if needed`];
   return status?.state === 'new' ? [t`Enter shows the plan, then sets it up`] : [];
 }
 

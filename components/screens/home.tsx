@@ -98,7 +98,7 @@ export function Home(props: HomeProps): ReactNode {
       )}
       body={[
         saved.error !== undefined && [
-          notice('bad', t`The saved clusters could not be read: ${saved.error}`, columns - 2),
+          notice('bad', t`Could not read the saved clusters: ${saved.error}`, columns - 2),
           BLANK,
         ],
         saved.clusters === undefined && saved.error === undefined && line(' ', dim(t`Loading saved clusters…`)),
@@ -113,7 +113,7 @@ export function Home(props: HomeProps): ReactNode {
       ]}
       tail={clusters.length > 0 && renderDetails(cluster, columns)}
       message={message}
-      about={t`From a few hosts to a healthy etcd cluster with TLS on every connection. Nothing is changed on any host before you have seen the plan and agreed to it. Saved clusters are checked every ten seconds, straight from this machine. Paste an error message here to have it explained.`}
+      about={t`Turns a few hosts into a healthy etcd cluster with TLS on every connection. Nothing changes on any host until you confirm the plan. Saved clusters are checked every ten seconds, directly from this computer. Paste an error message here for an explanation.`}
     />
   );
 }
@@ -156,7 +156,7 @@ function buildClusterBindings(
     problem === undefined && {
       keys: ['o'],
       hint: t`more`,
-      help: t`everything that can be done with this cluster`,
+      help: t`all actions for this cluster`,
       run: () => run('more'),
     },
   ];

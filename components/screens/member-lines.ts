@@ -34,18 +34,18 @@ function renderWarnings(member: MemberHealth, cells: number): Rows {
 }
 
 const ROLES: Record<MemberHealth['role'], string> = {
-  leader: t`leader: every write goes through it`,
+  leader: t`leader: handles all writes`,
   follower: t`follower`,
-  learner: t`learner: it follows, but has no vote yet and does not count for the quorum`,
-  unknown: t`not known`,
+  learner: t`learner: replicates data, but cannot vote yet or count toward quorum`,
+  unknown: t`unknown`,
 };
 
 const TLS_LABELS: Record<MemberHealth['sample']['tls'], string> = {
-  verified: t`verified both ways`,
-  'refused-by-us': t`its certificate was refused by us`,
-  'refused-by-them': t`our certificate was refused by it`,
-  plain: t`none: it speaks plain http`,
-  none: t`not reached`,
+  verified: t`mutually verified`,
+  'refused-by-us': t`we rejected its certificate`,
+  'refused-by-them': t`it rejected our certificate`,
+  plain: t`none: uses plain HTTP`,
+  none: t`unreachable`,
 };
 
 function renderIdentity({ role, lag, sample }: MemberHealth, cells: number): Rows {
@@ -59,14 +59,14 @@ function renderIdentity({ role, lag, sample }: MemberHealth, cells: number): Row
     lag !== undefined && lag > 0 && t`${groupDigits(lag)} behind the leader`,
   ];
   const share = dbBytes && dbInUseBytes !== undefined ? ` (${Math.round((dbInUseBytes / dbBytes) * 100)} %)` : '';
-  const inUse = dbInUseBytes === undefined ? '' : t`, of which ${formatBytes(dbInUseBytes)} in use${share}`;
+  const inUse = dbInUseBytes === undefined ? '' : t`, ${formatBytes(dbInUseBytes)} in use${share}`;
   return [
-    renderFact(t`address`, `${sample.endpoint.url}${sample.viaSsh ? t`, through SSH to its host` : ''}`, cells),
+    renderFact(t`address`, `${sample.endpoint.url}${sample.viaSsh ? t`, over SSH to its host` : ''}`, cells),
     renderFact(t`role`, ROLES[role], cells),
     renderFact(t`version`, sample.version, cells),
     renderFact('TLS', TLS_LABELS[sample.tls], cells),
-    renderFact(t`member id`, sample.memberId && formatMemberId(sample.memberId), cells),
-    renderFact(t`cluster id`, sample.clusterId && formatMemberId(sample.clusterId), cells),
+    renderFact(t`member ID`, sample.memberId && formatMemberId(sample.memberId), cells),
+    renderFact(t`cluster ID`, sample.clusterId && formatMemberId(sample.clusterId), cells),
     raft && renderFact('raft', raft.filter(Boolean).join(', '), cells),
     dbBytes !== undefined && renderFact(t`database`, `${formatBytes(dbBytes)}${inUse}`, cells),
   ];
@@ -75,13 +75,13 @@ function renderIdentity({ role, lag, sample }: MemberHealth, cells: number): Row
 /** Meaning and remedy of each alarm. Source: etcd's operations guide (maintenance, data corruption). */
 const ALARMS: Record<string, { means: string; next: string; commands: string[] }> = {
   NOSPACE: {
-    means: t`The database has reached its limit: etcd takes only reads and deletes.`,
-    next: t`This deletes former values of keys, gives their space back, and clears the alarm:`,
+    means: t`The database has reached its quota: etcd accepts only reads and deletes.`,
+    next: t`To delete old revisions, reclaim their space and clear the alarm:`,
     commands: ['etcd-wizard defrag'],
   },
   CORRUPT: {
-    means: t`Its data differs from that of the other members.`,
-    next: t`Do not clear the alarm. Compare the members’ hashes to find the one that is wrong; the doctor then shows how to replace it:`,
+    means: t`This member’s data differs from the other members’.`,
+    next: t`Do not clear the alarm. Compare the members’ hashes to find the corrupt one; the doctor then shows how to replace it:`,
     commands: ['etcdctl endpoint hashkv --cluster'],
   },
 };
@@ -90,7 +90,7 @@ function renderAlarms({ sample, up }: MemberHealth, cells: number): Rows {
   if (sample.alarms.length === 0) return up && line(' '.repeat(INDENT), fitWidth(dim(t`alarms`), LABEL), ok(t`none`));
   return sample.alarms.map((name) => {
     const alarm = ALARMS[name];
-    const means = alarm?.means ?? t`etcd reports it, but this program does not know what it means.`;
+    const means = alarm?.means ?? t`etcd reports this alarm, but the wizard does not recognize it.`;
     return [
       renderHeading(t`Alarm ${name}`),
       notice('bad', means, cells - 2, INDENT),
@@ -108,7 +108,7 @@ function renderLatency({ latencies, cells }: MemberView): Rows {
   const over = summarizeValues(latencies);
   const failed = latencies.filter((value) => value === undefined).length;
   if (over === undefined) return undefined;
-  const samples = t`of the last ${latencies.length === 1 ? t`sample` : t`${latencies.length} samples`}`;
+  const samples = t`last ${latencies.length === 1 ? t`sample` : t`${latencies.length} samples`}`;
   return [
     BLANK,
     line(' ', bold(t`Latency`), dim(`   ${samples}${failed > 0 ? t`, ${failed} failed` : ''}`)),
@@ -129,10 +129,7 @@ function renderPresentedChain({ member: { sample }, cells }: MemberView): Rows {
   return sample.chain.map((certificate, place) => [
     place === 0
       ? renderHeading(t`Server certificate, as presented`)
-      : [
-          BLANK,
-          line(' '.repeat(INDENT), t`signed by`, certificate.selfSigned && dim(t`  the root, which signs itself`)),
-        ],
+      : [BLANK, line(' '.repeat(INDENT), t`signed by`, certificate.selfSigned && dim(t`  self-signed root`))],
     renderCertificate(certificate, cells, sample.at),
   ]);
 }
@@ -140,7 +137,7 @@ function renderPresentedChain({ member: { sample }, cells }: MemberView): Rows {
 /** Skips certificates that the member already presents. */
 function renderRecorded({ member: { name, sample }, recorded, cells }: MemberView): Rows {
   const seen = new Set(sample.chain.map(({ fingerprint }) => fingerprint));
-  const other = t`The member presents a different one: it was renewed elsewhere, or is not the file installed from here.`;
+  const other = t`The member presents a different certificate: it was renewed elsewhere or is not the file installed from this computer.`;
   return recorded
     .filter(({ member, certificate }) => member === name && !seen.has(certificate.fingerprint))
     .map((each) => ({ ...each, word: formatCertificate(each.use) }))

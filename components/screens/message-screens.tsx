@@ -21,5 +21,5 @@ export function LoadingScreen({
 export function ErrorScreen({ error, onBack }: { error: unknown; onBack(): void }): ReactNode {
   const { columns } = useWindowSize();
   useBindings({ keys: ['enter', 'escape', 'q'], hint: t`back`, run: onBack });
-  return <Frame title={line(bold(t`That did not work`))} body={renderError(error, columns)} />;
+  return <Frame title={line(bold(t`Something went wrong`))} body={renderError(error, columns)} />;
 }

@@ -23,7 +23,7 @@ export function NameScreen({ question }: { question: Extract<Prompt, { kind: 'na
     [
       {
         keys: ['enter'],
-        hint: t`go on to the plan`,
+        hint: t`continue to the plan`,
         run: () => (typed.trim() === cluster ? answer(true) : setWrong(true)),
       },
       { keys: ['escape'], hint: t`no, change nothing`, run: () => answer(false) },
@@ -32,14 +32,14 @@ export function NameScreen({ question }: { question: Extract<Prompt, { kind: 'na
   );
   return (
     <Frame
-      title={line(bold(cluster), dim(t`   this changes nothing yet`))}
+      title={line(bold(cluster), dim(t`   no changes yet`))}
       body={[
         paragraph(text, columns - 2, { indent: 1 }),
         BLANK,
-        paragraph(t`To go on, type the cluster’s name, ${cluster}:`, columns - 2, { indent: 1 }),
+        paragraph(t`To continue, type the cluster name, ${cluster}:`, columns - 2, { indent: 1 }),
         BLANK,
         line('   ', input.field(columns - 4)),
-        isWrong && [BLANK, notice('warn', t`That is not its name. It is called ${cluster}.`, columns - 2)],
+        isWrong && [BLANK, notice('warn', t`That does not match. The cluster name is ${cluster}.`, columns - 2)],
       ]}
     />
   );

@@ -113,20 +113,20 @@ function summarize(groups: readonly Group[]): Group[] {
     const before = merged.at(-1);
     const isSamePlace = before?.label === group.label;
     const last = getPhase(before?.actions[0] ?? { kind: '' });
-    if (phase === 'files') merged.push({ ...group, title: t`write etcd’s certificates, settings and service` });
+    if (phase === 'files') merged.push({ ...group, title: t`write etcd’s certificates, config and service` });
     else if (before !== undefined && isSamePlace && phase === 'ca' && last === 'ca')
       merged.splice(-1, 1, {
         ...before,
         title:
           before.actions[0]?.kind === 'mint-ca'
-            ? t`make a CA for this cluster, and your client certificate`
+            ? t`create the cluster’s CA and your client certificate`
             : `${before.title}; ${group.title}`,
         actions: [...before.actions, ...group.actions],
       });
     else if (phase === 'start')
       merged.splice(last === 'disk' && isSamePlace ? -1 : merged.length, 1, {
         ...group,
-        title: t`start etcd together, then check every connection, a write and a read`,
+        title: t`start all members, then test every connection, a write and a read`,
         actions: [...(last === 'disk' && isSamePlace && before !== undefined ? before.actions : []), ...group.actions],
       });
     else merged.push(group);
@@ -137,7 +137,7 @@ function summarize(groups: readonly Group[]): Group[] {
 const SEVERITIES = { stop: 'bad', warn: 'warn', note: 'note' } as const;
 
 const renderFinding = ({ severity, what, why, remedy }: PreflightFinding, cells: number, indent = 1): Rows => [
-  notice(SEVERITIES[severity], `${severity === 'stop' ? t`stops here: ` : ''}${what}`, cells - 2, indent),
+  notice(SEVERITIES[severity], `${severity === 'stop' ? t`blocked: ` : ''}${what}`, cells - 2, indent),
   why !== '' && paragraph(why, cells - 4, { indent: indent + 2, role: 'dim' }),
   remedy.map((each) => renderStep(each, cells, indent + 2)),
 ];
@@ -201,14 +201,14 @@ const renderDetails = (texts: readonly string[], cells: number): Line[] =>
 const STATES = { new: t`new cluster`, running: t`running cluster`, stopped: t`stopped cluster` } as const;
 
 function describePurpose({ removal, actions, state }: Plan): string {
-  if (removal) return t`end of the cluster`;
-  return actions.some(({ kind }) => kind === 'snapshot-place') ? t`restore of a snapshot` : STATES[state];
+  if (removal) return t`cluster removal`;
+  return actions.some(({ kind }) => kind === 'snapshot-place') ? t`snapshot restore` : STATES[state];
 }
 
 /** Warns if the hosts have changed since the plan was first shown. */
 export function renderPlanState(plan: Plan, changed: PlanChange): Part {
   if (changed === 'continued') return dim(t`the first steps are done; review the rest`);
   return changed
-    ? warn(t`the hosts have changed: please review the new plan`)
-    : dim(t`${describePurpose(plan)}; not carried out yet`);
+    ? warn(t`the hosts have changed: review the new plan`)
+    : dim(t`${describePurpose(plan)}; not applied yet`);
 }

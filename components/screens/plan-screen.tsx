@@ -50,7 +50,7 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
   const toSettings = onChange !== undefined && {
     keys: ['c'],
     hint: t`settings`,
-    help: t`change the name, DNS names, the release of etcd and everything else`,
+    help: t`change the name, DNS names, etcd version and more`,
     run: () => change('review'),
   };
   useBindings(
@@ -59,12 +59,12 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
           readable &&
             !isBlocked && {
               keys: ['y'],
-              hint: t`do it`,
-              help: t`make these changes on the hosts`,
+              hint: t`apply`,
+              help: t`apply these changes to the hosts`,
               run: () => answer(true),
             },
           entries.length > 0 && { keys: ['d'], run: open },
-          onChange === undefined && { keys: ['escape', 'n', 'q'], hint: t`no, do nothing`, run: decline },
+          onChange === undefined && { keys: ['escape', 'n', 'q'], hint: t`cancel`, run: decline },
           onChange !== undefined && [
             toSettings,
             {
@@ -76,7 +76,7 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
             {
               keys: ['s', 'n', 'q'],
               hint: t`save only`,
-              help: t`keeps the profile and does nothing; you can replay it at any time`,
+              help: t`saves the profile without applying it; replay it at any time`,
               run: decline,
             },
           ],
@@ -117,9 +117,9 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
       tail={[
         BLANK,
         accepted > 0 && paragraph(formatAccepted(accepted), columns - 2, { indent: 1, role: 'dim' }),
-        isBlocked ? line(' ', warn(t`This has to be fixed first.`)) : readable ? renderConfirmation(plan) : line(),
+        isBlocked ? line(' ', warn(t`Fix this first.`)) : readable ? renderConfirmation(plan) : line(),
       ]}
-      about={t`This is what will be done, in this order, and nothing else. None of it has been done yet. Press Enter to see the exact commands, or a file’s changes line by line.`}
+      about={t`These steps, and only these, will run in this order. Nothing has been applied yet. Press Enter to see the exact commands or a file’s diff.`}
     />
   );
 }
@@ -146,4 +146,4 @@ function renderPlanTitle({ plan, changed }: PlanScreenProps['prompt'], isNew: bo
 }
 
 const renderConfirmation = ({ state, removal }: Plan): Line =>
-  line(t` Press `, accent('y'), t` to do it`, state === 'running' && !removal ? t`, one member at a time.` : '.');
+  line(t` Press `, accent('y'), t` to apply`, state === 'running' && !removal ? t`, one member at a time.` : '.');

@@ -40,15 +40,15 @@ function HostKeyScreen({ question: { keys, answer } }: { question: Extract<Promp
   const name = Math.max(...keys.map(({ host }) => width(host)));
   return (
     <ConfirmScreen
-      title={isOne ? t`${first?.host} is new to this computer` : t`${keys.length} hosts are new to this computer`}
+      title={isOne ? t`First connection to ${first?.host}` : t`First connection to ${keys.length} hosts`}
       yes={isOne ? t`it matches: remember it` : t`they match: remember them`}
       no={t`no, do not connect`}
       onAnswer={answer}
       what={[
-        isOne ? t`The host at ${first?.address} shows this key:` : t`They show these keys:`,
+        isOne ? t`Host key for ${first?.address}:` : t`Their host keys:`,
         // On lines of their own, so that they can be compared and copied.
         keys.map(({ host, fingerprint }) => line(isOne ? '' : fitWidth(host, name + 2), bold(fingerprint))),
-        t`Compare with what this prints at the host’s own console:`,
+        t`To compare, run this on the host’s own console:`,
         line(`ssh-keygen -lf /etc/ssh/ssh_host_${type}_key.pub`),
         t`If they differ, another computer is answering at that address.`,
       ]}
@@ -62,31 +62,31 @@ const CredentialsScreen = ({
   question: Extract<Prompt, { kind: 'credentials' }>;
 }): ReactNode => (
   <ConfirmScreen
-    title={t`Send your credentials there?`}
+    title={t`Send your credentials?`}
     yes={t`it is mine: remember it`}
     no={t`no, send nothing`}
     onAnswer={answer}
     what={[
-      t`To have certificates signed, ${target.what} would be sent to`,
+      t`To sign certificates, ${target.what} will be sent to`,
       line(bold(target.address)),
-      ...(target.caFile === undefined ? [] : [t`It is trusted because of the CA in ${target.caFile}.`]),
-      t`This address comes from the profile, which may be from another person. Confirm only if it is your Vault.`,
+      ...(target.caFile === undefined ? [] : [t`It is verified using the CA in ${target.caFile}.`]),
+      t`This address comes from the profile, which someone else may have written. Confirm only if this is your Vault.`,
     ]}
   />
 );
 
 const SECRET_TITLES: Record<Extract<Prompt, { kind: 'secret' }>['secret']['kind'], string> = {
-  'ssh-password': t`A password is needed to log in`,
-  'key-passphrase': t`A passphrase is needed for the key`,
-  'sudo-password': t`A password is needed to become root`,
-  'keyboard-interactive': t`The host has a question`,
-  'ca-passphrase': t`A passphrase is needed for the certificate authority’s key`,
-  'vault-token': t`A token is needed for Vault`,
-  'vault-password': t`A password is needed for Vault`,
-  'vault-secret-id': t`A secret id is needed for Vault`,
-  'p12-password': t`A password is needed for the PKCS#12 file`,
-  'notify-secret': t`The service for messages needs this`,
-  'copy-login': t`An access key is needed for the copies`,
+  'ssh-password': t`Login password required`,
+  'key-passphrase': t`Key passphrase required`,
+  'sudo-password': t`Password required to become root`,
+  'keyboard-interactive': t`The host is asking for input`,
+  'ca-passphrase': t`CA key passphrase required`,
+  'vault-token': t`Vault token required`,
+  'vault-password': t`Vault password required`,
+  'vault-secret-id': t`Vault secret ID required`,
+  'p12-password': t`PKCS#12 password required`,
+  'notify-secret': t`Alert service credentials required`,
+  'copy-login': t`Access key required for off-site copies`,
 };
 
 interface SecretScreenProps {
@@ -111,25 +111,25 @@ function SecretScreen({ question: { secret, answer }, offered, onUser }: SecretS
   const mark = (isOn: boolean) => (isOn ? ok('[x] ') : '[ ] ');
   useBindings(
     [
-      { keys: ['enter'], hint: t`go on`, run: () => answer(text, consent) },
+      { keys: ['enter'], hint: t`continue`, run: () => answer(text, consent) },
       consent !== undefined && [
         consent.usesKey !== undefined && {
           keys: ['tab'],
           hint: consent.usesKey ? t`no key` : t`use a key`,
-          help: t`whether your SSH key is put on the hosts`,
+          help: t`whether to install your SSH key on the hosts`,
           run: () => setConsent({ ...consent, usesKey: !consent.usesKey }),
         },
         {
           keys: ['ctrl-o'],
-          hint: consent.isForAll ? t`only this host` : t`all hosts`,
-          help: t`whether the password is tried on the other hosts`,
+          hint: consent.isForAll ? t`this host only` : t`all hosts`,
+          help: t`whether to try the password on the other hosts`,
           run: () => setConsent({ ...consent, isForAll: !consent.isForAll }),
         },
       ],
       secret.kind === 'ssh-password' &&
         onUser !== undefined && {
           keys: ['ctrl-n'],
-          hint: t`other user`,
+          hint: t`switch user`,
           help: t`log in to the hosts as another user`,
           run: () => setAsksUser(true),
         },
@@ -142,18 +142,18 @@ function SecretScreen({ question: { secret, answer }, offered, onUser }: SecretS
     <Frame
       title={line(bold(SECRET_TITLES[secret.kind]))}
       body={[
-        secret.retry && [line(' ', warn(t`That was not accepted. Please try again.`)), BLANK],
+        secret.retry && [line(' ', warn(t`That was not accepted. Try again.`)), BLANK],
         paragraph(secret.prompt, columns - 2, { indent: 1 }),
         BLANK,
         line('   ', input.field(columns - 4)),
         BLANK,
         consent !== undefined && [
-          line('   ', mark(consent.isForAll), t`try it on the other hosts, too`),
+          line('   ', mark(consent.isForAll), t`also try it on the other hosts`),
           consent.usesKey !== undefined &&
-            line('   ', mark(consent.usesKey), t`use a key from now on: no password is needed again`),
+            line('   ', mark(consent.usesKey), t`use a key from now on instead of a password`),
           BLANK,
         ],
-        paragraph(t`It is kept in memory only, until this program ends.`, columns - 2, {
+        paragraph(t`It is kept only in memory, until the wizard exits.`, columns - 2, {
           role: 'dim',
           indent: 1,
         }),

@@ -34,7 +34,7 @@ export interface ProposalScreenProps {
 
 export function ProposalScreen(props: ProposalScreenProps): ReactNode {
   const { title, description, label, placeholder, proposals, initial, hint, message, about, onDone, onBack } = props;
-  const { also, verb = t`see the plan` } = props;
+  const { also, verb = t`show plan` } = props;
   const { columns } = useWindowSize();
   const [value, setValue] = useState(initial ?? proposals[0]?.value ?? '');
   const [error, setError] = useState<unknown>();
@@ -68,7 +68,7 @@ export function ProposalScreen(props: ProposalScreenProps): ReactNode {
           keys: ['up'],
           label: '↑↓',
           hint: t`choose`,
-          help: t`puts another proposal into the field`,
+          help: t`fills in another suggestion`,
           run: () => move(-1),
         },
         { keys: ['down'], run: () => move(1) },

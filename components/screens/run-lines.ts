@@ -120,9 +120,9 @@ const renderFailure = ({ host, failed, output }: HostRow, cells: number): Rows =
 
 function describeIdle({ hosts, plan, isUnchanged }: RunProgress): string {
   if (plan === undefined) return t`checking the hosts…`;
-  if (isUnchanged) return t`locking the hosts and checking them again…`;
+  if (isUnchanged) return t`locking and rechecking the hosts…`;
   const isWaiting = hosts.some(({ cells }) => [...cells.values()].some(({ state }) => state === 'pending'));
-  return isWaiting ? t`getting ready…` : t`verifying the connections to every member…`;
+  return isWaiting ? t`getting ready…` : t`verifying connections to every member…`;
 }
 
 /** From this many milliseconds on, the duration is shown. */
@@ -171,10 +171,10 @@ function renderProof({ progress }: RunView): Rows {
   const { ok: good, failed, unchecked } = progress.proofs;
   const result = line(
     '   ',
-    dim(t`proof  `),
+    dim(t`checks  `),
     ok(t`✓ ${good} passed`),
     failed > 0 && bad(t`   ✗ ${failed} failed`),
-    unchecked > 0 && warn(t`   ▲ ${unchecked} could not be checked`),
+    unchecked > 0 && warn(t`   ▲ ${unchecked} not checked`),
   );
   return good + failed + unchecked > 0 && [BLANK, result];
 }
@@ -184,19 +184,19 @@ export function renderRunStatus({ progress, isStopping, isErrorShown, cells, ela
   if (outcome === 'failed' && isErrorShown) return BLANK;
   if (outcome !== undefined) {
     const texts: Record<typeof outcome, Span> = {
-      healthy: ok(t`✓ done: every member is up and verified, in ${formatClock(elapsedMs)}`),
-      saved: ok(t`✓ done: the snapshot is saved, in ${formatClock(elapsedMs)}`),
-      removed: ok(t`✓ done: the cluster is taken down, in ${formatClock(elapsedMs)}`),
+      healthy: ok(t`✓ done in ${formatClock(elapsedMs)}: all members are up and verified`),
+      saved: ok(t`✓ done in ${formatClock(elapsedMs)}: snapshot saved`),
+      removed: ok(t`✓ done in ${formatClock(elapsedMs)}: cluster taken down`),
       'nothing-to-do': ok(t`✓ nothing to do: the hosts match the profile`),
       declined: dim(t`nothing was changed`),
       waiting: warn(t`· waiting for signed certificates from the external CA`),
       failed: bad(t`✗ run failed`),
-      interrupted: warn(t`▲ stopped; what is done stays, and the next run continues from here`),
+      interrupted: warn(t`▲ stopped; progress is kept, and the next run resumes from here`),
     };
     const { text, role } = texts[outcome];
     return [BLANK, paragraph(text, cells - 2, { indent: 1, role })];
   }
-  const stopping = t`Stopping: what has begun is finished safely. Press ^C again to quit at once.`;
+  const stopping = t`Stopping: letting current steps finish safely. Press ^C again to quit now.`;
   return isStopping && [BLANK, paragraph(stopping, cells - 2, { role: 'warn', indent: 1 })];
 }
 

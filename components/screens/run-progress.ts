@@ -92,7 +92,8 @@ export class RunProgress {
       case 'proof': {
         const { from, to, what, outcome, detail } = event;
         this.proofs[outcome]++;
-        if (outcome === 'failed') this.notes.push(t`proof ${from} to ${to}: ${what} failed${formatDetail(detail)}`);
+        if (outcome === 'failed')
+          this.notes.push(t`check from ${from} to ${to}: ${what} failed${formatDetail(detail)}`);
         break;
       }
       case 'log':

@@ -43,7 +43,7 @@ export interface NextStep {
 
 /** After these outcomes the run can be repeated. */
 const RETRYABLE: readonly RunResult['outcome'][] = ['failed', 'interrupted', 'waiting'];
-const STOP_QUESTION = t`Stop cleanly? What has begun is finished safely, and what is done stays: the next run continues from there.`;
+const STOP_QUESTION = t`Stop cleanly? Current steps finish safely and progress is kept: the next run resumes from there.`;
 
 /** The screen follows the events at most this often, in milliseconds. */
 const BATCH_MS = 60;
@@ -79,16 +79,16 @@ export function RunScreen(props: RunScreenProps): ReactNode {
           {
             keys: ['c'],
             hint: t`stop cleanly`,
-            help: t`stop cleanly; what is done stays, and the next run continues from there`,
+            help: t`stop cleanly; progress is kept, and the next run resumes from there`,
             run: () => stop.abort(),
           },
-          { keys: ['q', 'escape'], help: t`asks whether to stop`, run: () => setWantsToLeave(true) },
+          { keys: ['q', 'escape'], help: t`asks before stopping`, run: () => setWantsToLeave(true) },
         ],
       result !== undefined && buildResultBindings(props, result, progress.isUnchanged),
       {
         keys: ['l'],
         hint: isLogShown ? t`hosts` : t`log`,
-        help: t`the exact commands that run, and what they print`,
+        help: t`the exact commands and their output`,
         run: () => showLog(!isLogShown),
       },
     ],
@@ -98,7 +98,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
   useBindings(
     [
       { keys: ['y', 'c'], hint: t`stop cleanly`, run: () => stop.abort() },
-      { keys: ['n', 'escape', 'enter', 'q'], hint: t`no, go on`, run: () => setWantsToLeave(false) },
+      { keys: ['n', 'escape', 'enter', 'q'], hint: t`no, continue`, run: () => setWantsToLeave(false) },
     ],
     { level: LEVEL.question, modal: true, active: asksToStop && question === undefined },
   );
@@ -135,7 +135,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
       }
       tail={result === undefined && [status, stopPrompt]}
       isFinal={result !== undefined && shouldClose(result)}
-      about={t`Each row is a host, each column a step. Beside each host is what it is doing or waiting for. Nothing is lost when you stop: the next run continues from there.`}
+      about={t`Each row is a host, each column a step. Next to each host is what it is doing or waiting for. It is safe to stop: the next run resumes where you left off.`}
     />
   );
 }
@@ -143,10 +143,10 @@ export function RunScreen(props: RunScreenProps): ReactNode {
 const renderLogFrame = (view: RunView, prompt: Rows): ReactNode => (
   <Frame
     key="log"
-    title={line(bold(view.title), dim(t`   log of what runs on the hosts`))}
+    title={line(bold(view.title), dim(t`   command log`))}
     body={
       view.progress.log.length === 0
-        ? line('   ', dim(t`no command has run yet`))
+        ? line('   ', dim(t`no commands have run yet`))
         : renderLog(view.progress.log, view.cells)
     }
     followsEnd
@@ -165,7 +165,7 @@ function buildResultBindings(props: RunScreenProps, result: RunResult, isUnchang
       onRetry !== undefined && {
         keys: ['enter', 'r'],
         hint: isUnchanged ? t`check again` : t`resume`,
-        help: t`runs it again; what is done stays done`,
+        help: t`runs again; completed steps are kept`,
         run: onRetry,
       },
     isRetryable &&
@@ -173,13 +173,13 @@ function buildResultBindings(props: RunScreenProps, result: RunResult, isUnchang
       isUnchanged && {
         keys: ['c', 'e'],
         hint: t`settings`,
-        help: t`change the name, DNS names, the release of etcd and everything else`,
+        help: t`change the name, DNS names, etcd version and more`,
         run: () => onDone(result, 'review'),
       },
     {
       // Enter never leaves an unfinished run.
       keys: isRetryable && onRetry !== undefined ? ['escape', 'q'] : ['enter', 'q', 'escape'],
-      hint: isRetryable ? t`leave` : next.length > 0 ? t`its page` : t`continue`,
+      hint: isRetryable ? t`exit` : next.length > 0 ? t`open cluster` : t`continue`,
       run: () => onDone(result),
     },
   ];

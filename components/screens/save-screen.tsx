@@ -44,13 +44,13 @@ export function SaveScreen(props: SaveScreenProps): ReactNode {
   };
   const { field, warning } = useTextInput({
     value: place,
-    placeholder: t`type where`,
+    placeholder: t`type a path`,
     onChange: change,
     active: isAsking,
   });
   useBindings(
     [
-      !isEmpty && { keys: ['enter'], hint: t`write it`, run: () => write(false) },
+      !isEmpty && { keys: ['enter'], hint: t`save file`, run: () => write(false) },
       { keys: ['ctrl-u'], hint: t`clear`, run: () => change('') },
       { keys: ['escape'], hint: t`cancel`, run: onDone },
     ],
@@ -68,16 +68,16 @@ export function SaveScreen(props: SaveScreenProps): ReactNode {
           warning !== undefined && notice('warn', warning, columns - 2),
           error !== undefined && [BLANK, renderError(error, columns)],
         ]}
-        about={t`A path on this machine; ~/ is your home. Missing folders are created. Nothing is replaced without asking.`}
+        about={t`A path on this computer; ~/ is your home folder. Missing folders are created. Nothing is overwritten without asking.`}
       />
     );
   if ('existing' in saved)
     return (
       <ConfirmScreen
         title={title}
-        what={[t`${saved.existing} already exists and is different. Nothing has been written.`]}
-        question={t`Replace it?`}
-        yes={t`replace it`}
+        what={[t`${saved.existing} already exists with different contents. Nothing was written.`]}
+        question={t`Overwrite it?`}
+        yes={t`overwrite`}
         onAnswer={(agreed) => {
           setSaved(undefined);
           if (agreed) write(true);
@@ -88,14 +88,14 @@ export function SaveScreen(props: SaveScreenProps): ReactNode {
     <TextPage
       title={line(bold(title))}
       body={[
-        line(' ', ok(t`✓ Written.`)),
+        line(' ', ok(t`✓ Saved.`)),
         saved.files.map((file) => ({ text: `   ${file}` })),
         BLANK,
         paragraph(permissions, columns - 2, { indent: 1 }),
         saved.testCommand !== undefined && [BLANK, line(' ', t`Try it:`), { text: saved.testCommand }],
       ]}
       keys={{ keys: ['enter', 'escape', 'q'], hint: t`back`, run: onDone }}
-      about={t`What was written, and where.`}
+      about={t`What was saved, and where.`}
     />
   );
 }

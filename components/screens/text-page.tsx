@@ -39,8 +39,8 @@ export function TextPage({ title, head, body, keys, about }: TextPageProps): Rea
       {
         keys: ['left'],
         label: '←→',
-        hint: t`sideways`,
-        help: t`the rest of long lines, which are never broken`,
+        hint: t`pan`,
+        help: t`scroll sideways; long lines are never wrapped`,
         run: () => setShift(Math.max(0, shift - STEP)),
       },
       { keys: ['right'], run: () => setShift(Math.min(most, shift + STEP)) },
@@ -52,7 +52,7 @@ export function TextPage({ title, head, body, keys, about }: TextPageProps): Rea
       title={title}
       head={head}
       body={rows.map((each) => ('text' in each ? shiftText(each.text, shift) : each))}
-      tail={shift < most && [BLANK, line(' ', dim(t`The right arrow key shows the rest of long lines.`))]}
+      tail={shift < most && [BLANK, line(' ', dim(t`Press the right arrow key to see the rest of long lines.`))]}
       about={about}
     />
   );

@@ -34,14 +34,14 @@ export function UserScreen({ onDone, onCancel }: UserScreenProps): ReactNode {
   };
   useBindings(
     [
-      { keys: ['enter'], hint: t`go on`, run: submit },
+      { keys: ['enter'], hint: t`continue`, run: submit },
       { keys: ['escape'], hint: t`back`, run: onCancel },
     ],
     { level: LEVEL.question, modal: true },
   );
   return (
     <Frame
-      title={line(bold(t`Who logs in to the hosts?`))}
+      title={line(bold(t`Log in as which user?`))}
       body={[
         line('   ', input.field(columns - 4)),
         problem !== undefined && [BLANK, notice('bad', problem, columns - 2)],

@@ -29,13 +29,13 @@ function packRows(hints: readonly Line[], columns: number): Line[] {
 export function renderHelp(bindings: readonly Binding[], columns: number, about?: string): Line[] {
   const stop: Binding = {
     keys: ['ctrl-c'],
-    help: t`stop; press it again to quit at once (^C is Ctrl-C)`,
+    help: t`stop; press again to quit immediately (^C is Ctrl-C)`,
     run: () => {},
   };
   const shown = [...bindings.filter(({ hint, help }) => hint !== undefined || help !== undefined), stop];
   const label = Math.max(0, ...shown.map((binding) => width(formatKey(binding))));
   return [
-    line(' ', bold(t`Keys that work here`)),
+    line(' ', bold(t`Keyboard shortcuts`)),
     ...shown.flatMap((binding) =>
       paragraph(binding.help ?? binding.hint ?? '', columns - 1, { indent: label + 6 }).map((each, row) =>
         row > 0 ? each : line('   ', fitWidth(accent(formatKey(binding)), label + 3), toText(each).trimStart()),

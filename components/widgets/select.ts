@@ -38,7 +38,7 @@ export function useSelect({
         keys: ['up', 'shift-tab'],
         label: '↑↓',
         hint: t`move`,
-        help: t`up and down the list (or k and j)`,
+        help: t`move up and down (or k and j)`,
         run: () => move(-1),
       },
       { keys: ['down', 'tab'], run: () => move(1) },

@@ -65,7 +65,7 @@ function cleanInput(text: string): { text: string; remark?: string } {
     text: kept.join(''),
     remark:
       gone === 1
-        ? t`one control or invisible character was left out`
-        : t`${gone} control or invisible characters were left out`,
+        ? t`one control or invisible character was removed`
+        : t`${gone} control or invisible characters were removed`,
   };
 }

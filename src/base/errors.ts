@@ -142,9 +142,9 @@ export function asWizardError(thrown: unknown): WizardError {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));
   // The reason of an aborted signal. Signals that time out have a TimeoutError.
   if (error.name === 'AbortError') return createInterruptedError({ cause: error });
-  return new WizardError('bug', t`Something unexpected went wrong: ${error.message}`, {
-    why: t`This is a defect of etcd-wizard, not of your hosts.`,
-    next: [t`Run it again with --verbose and report what it prints.`],
+  return new WizardError('bug', t`Unexpected error: ${error.message}`, {
+    why: t`This is a bug in etcd-wizard, not a problem with your hosts.`,
+    next: [t`Run the command again with --verbose and report the output.`],
     cause: error,
   });
 }

@@ -18,6 +18,10 @@ export const pluralize = (count: number, one: string, many: string): string => (
 /** "1 day", "3 days". */
 export const formatCount = translateCount;
 
+/** "tolerates 1 failure", "no fault tolerance". @param spare members beyond the quorum */
+export const formatTolerance = (spare: number): string =>
+  spare > 0 ? t`tolerates ${formatCount(spare, 'failure')}` : t`no fault tolerance`;
+
 /** "12 days left", "expired 3 days ago". @param days until the end; negative after it */
 export const formatDaysLeft = (days: number): string =>
   days < 0 ? t`expired ${formatCount(-days, 'day')} ago` : t`${formatCount(days, 'day')} left`;

@@ -26,11 +26,11 @@ export interface RegularFile {
 }
 
 const BY_CODE: Readonly<Record<string, readonly [ReadFailure, string]>> = {
-  ENOENT: ['missing', t`It is not there.`],
-  ENOTDIR: ['missing', t`It is not there.`],
-  ENXIO: ['special', t`It is no ordinary file.`],
-  EACCES: ['forbidden', t`You may not read it.`],
-  EPERM: ['forbidden', t`You may not read it.`],
+  ENOENT: ['missing', t`It does not exist.`],
+  ENOTDIR: ['missing', t`It does not exist.`],
+  ENXIO: ['special', t`It is not a regular file.`],
+  EACCES: ['forbidden', t`You lack read permission.`],
+  EPERM: ['forbidden', t`You lack read permission.`],
   EISDIR: ['folder', t`It is a folder, not a file.`],
 };
 
@@ -49,11 +49,11 @@ export async function readRegularFile(path: string, maxBytes: number): Promise<R
     try {
       const stats = await handle.stat();
       if (stats.isDirectory()) throw new UnreadableFileError('folder', t`It is a folder, not a file.`);
-      if (!stats.isFile()) throw new UnreadableFileError('special', t`It is no ordinary file.`);
+      if (!stats.isFile()) throw new UnreadableFileError('special', t`It is not a regular file.`);
       if (stats.size > maxBytes)
         throw new UnreadableFileError(
           'huge',
-          t`It is too large: ${Math.ceil(stats.size / 1024)} kB instead of ${maxBytes / 1024} at most.`,
+          t`It is too large: ${Math.ceil(stats.size / 1024)} kB (the limit is ${maxBytes / 1024}).`,
         );
       return { bytes: await handle.readFile(), mode: stats.mode, uid: stats.uid };
     } finally {

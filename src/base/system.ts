@@ -29,6 +29,6 @@ export const formatLookup = (name: string): string =>
 export const listMissingPermissions = (): string[] =>
   process.platform === 'darwin'
     ? [
-        t`Allow your terminal in System Settings → Privacy & Security → Local Network, or use Apple’s Terminal: without that permission macOS hides every host of your network.`,
+        t`Allow your terminal in System Settings → Privacy & Security → Local Network, or use Apple’s Terminal. Without this permission, macOS blocks access to all hosts on your network.`,
       ]
     : [];

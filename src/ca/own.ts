@@ -48,18 +48,22 @@ export async function openOwnCa(
     const { certificatePem, chainPem } = known[anchor] ?? {};
     let keyPem = await state.cas.key(anchor);
     if (certificatePem === undefined || keyPem === undefined) {
-      throw new WizardError('state', t`The key of ${profile.name}’s CA is not on this machine.`, {
-        why: t`It is expected in ${state.folder}.`,
-        next: [t`Copy that folder from the machine that made the cluster, then run the same command again.`],
+      throw new WizardError('state', t`The CA key for ${profile.name} is not on this computer.`, {
+        why: t`It should be in ${state.folder}.`,
+        next: [t`Copy that folder from the computer that created the cluster, then run the same command again.`],
       });
     }
     const path = (await state.cas.keyPath(anchor)) ?? state.folder;
     for (let tries = 0; isEncryptedKey(keyPem); tries += 1) {
-      passphrase ??= await ask({ retry: tries > 0, prompt: t`Passphrase of ${profile.name}’s CA key` });
+      passphrase ??= await ask({ retry: tries > 0, prompt: t`Passphrase for ${profile.name}’s CA key` });
       if (passphrase === undefined)
-        throw new WizardError('no-terminal', t`The CA key needs a passphrase, and there is no terminal.`, {
-          next: [t`Give it with --ca-passphrase-file FILE.`],
-        });
+        throw new WizardError(
+          'no-terminal',
+          t`The CA key needs a passphrase, but there is no terminal to prompt for it.`,
+          {
+            next: [t`Pass it with --ca-passphrase-file FILE.`],
+          },
+        );
       try {
         keyPem = decryptKey(keyPem, passphrase);
       } catch (cause) {
@@ -80,8 +84,8 @@ export async function openOwnCa(
 }
 
 const createKeyError = (profile: Profile, path: string, cause: WizardError): WizardError =>
-  new WizardError('state', t`The key of ${profile.name}’s CA cannot be used: ${path}`, {
+  new WizardError('state', t`Cannot use the CA key for ${profile.name}: ${path}`, {
     why: [cause.message, cause.why].filter(Boolean).join(' '),
-    next: [t`Restore this file from a backup, or copy it from another machine that has this cluster’s folder.`],
+    next: [t`Restore this file from a backup, or copy it from another computer that has this cluster’s folder.`],
     cause,
   });

@@ -19,13 +19,13 @@ export function renderManPage(): string {
     '.B etcd\\-wizard',
     '[\\fIoptions\\fR] [\\fIcommand\\fR]',
     '.PP',
-    'Without a command it opens the app.',
+    'Run it without a command to open the app.',
     '.SH OPTIONS',
     ...program.options.flatMap(renderOption),
     '.SH COMMANDS',
     ...program.commands.flatMap((each) => renderCommand(each, '')),
     '.SH FILES',
-    '~/.config/etcd\\-wizard has the profiles, ~/.local/state/etcd\\-wizard the certificate authorities and client certificates.',
+    'Profiles are stored in ~/.config/etcd\\-wizard, certificate authorities and client certificates in ~/.local/state/etcd\\-wizard.',
   ].join('\n')}\n`;
 }
 

@@ -19,17 +19,15 @@ export function createProgram(version: string, start: ConstructorParameters<type
   const program = new CliCommand(start, 'etcd-wizard')
     .description('Sets up etcd clusters over SSH, with TLS on every connection, and keeps them healthy.')
     .version(version, '--version', 'print the version')
-    .option('--plain', 'plain lines instead of screens')
-    .option('--json', 'only JSON on standard output: one document, or one event a line')
-    .option('-y, --yes', 'confirm the plan, and every question about a change')
-    .option('--no-color', 'no colours')
+    .option('--plain', 'use plain text instead of full-screen pages')
+    .option('--json', 'print only JSON: one document, or one event per line')
+    .option('-y, --yes', 'confirm the plan and all changes without prompting')
+    .option('--no-color', 'disable colors')
     .addOption(
-      new Option('--lang <language>', 'language of texts; default: that of the terminal’s locale').choices(
-        Object.keys(LANGUAGES),
-      ),
+      new Option('--lang <language>', 'interface language; default: from the locale').choices(Object.keys(LANGUAGES)),
     )
-    .secondsOption('--refresh <seconds>', 'redraw screens no more often than this, for slow serial lines', 0.2)
-    .option('--verbose', 'also show each command that runs on a host, and what it prints')
+    .secondsOption('--refresh <seconds>', 'minimum time between redraws, for slow serial lines', 0.2)
+    .option('--verbose', 'also show each command run on a host, and its output')
     .option('--log-file <file>', 'also append every step to this file, as JSON')
     .helpOption('-h, --help', 'show this help')
     .helpCommand('help [command]', 'show help for a command')
@@ -40,7 +38,7 @@ export function createProgram(version: string, start: ConstructorParameters<type
     })
     .examples(
       'etcd-wizard                   open the app: set up and manage clusters',
-      'etcd-wizard try               start three members on this machine, to try it out',
+      'etcd-wizard try               start a throwaway cluster on this computer',
       'etcd-wizard health homelab    watch the saved cluster "homelab"',
       'etcd-wizard doctor homelab    diagnose it',
     );
@@ -97,12 +95,12 @@ export async function runProgram(argv: readonly string[], makeIo: MakeIo): Promi
 function toUsageError(command: Command, error: CommanderError, isJson: boolean): Error {
   if (error.exitCode === 0) return error;
   const path = [...getAncestors(command), command].map((each) => each.name()).join(' ');
-  const next = [t`See how it is used:`, `${path} --help`];
+  const next = [t`For usage, run:`, `${path} --help`];
   if (error.code === 'commander.help') {
     // A command group without a command: the parser has printed its help.
     if (!isJson) return error;
     const names = command.commands.map((each) => each.name()).join(', ');
-    return new WizardError('usage', t`${path} needs one of: ${names}.`, { next });
+    return new WizardError('usage', t`${path} requires one of: ${names}.`, { next });
   }
   const [what = '', ...why] = rewordParserError(error.message.replace(/^error: /, ''), path).split('\n');
   return new WizardError('usage', `${what.charAt(0).toUpperCase()}${what.slice(1).replace(/\.$/, '')}.`, {
@@ -123,14 +121,14 @@ const rewordParserError = (message: string, path: string): string =>
     .replace(/: Allowed choices are (.*)\.$/, (_, choices) => t`: expected one of ${choices}`)
     .replace(
       /^option '(?:-\w, )?(--[\w-]+) ([^']*)' argument missing$/,
-      (_, option, value) => t`${option} needs a value: ${option} ${value}`,
+      (_, option, value) => t`${option} requires a value: ${option} ${value}`,
     )
-    .replace(/^required option '([^']*)' not specified$/, (_, option) => t`"${path}" needs ${option}`)
-    .replace(/^missing required argument '(.*)'$/, (_, argument) => t`"${path}" needs a ${argument}`)
+    .replace(/^required option '([^']*)' not specified$/, (_, option) => t`"${path}" requires ${option}`)
+    .replace(/^missing required argument '(.*)'$/, (_, argument) => t`"${path}" requires the ${argument} argument`)
     .replace(/^unknown command '(.*)'$/m, (_, name) => t`unknown command "${name}"`)
     // Its value may be a secret.
     .replace(/^unknown option '([^=]*)(?:=[\s\S]*)?'$/m, (_, name) => t`unknown option "${name}"`)
-    .replace(/^too many arguments.*$/, t`"${path}" takes fewer arguments`);
+    .replace(/^too many arguments.*$/, t`too many arguments for "${path}"`);
 
 const getAncestors = (command: Command): Command[] =>
   command.parent === null ? [] : [...getAncestors(command.parent), command.parent];

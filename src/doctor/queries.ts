@@ -164,7 +164,7 @@ export const formatFile = ({ path, inside }: Pick<FileEvidence, 'path' | 'inside
   if (inside === undefined) return t`${path} on ${formatSide(host)}`;
   return inside.mounted
     ? t`${path} on ${formatSide(host)} (${inside.path} in its container)`
-    : t`${path} in the container of ${formatSide(host)} (not mounted from the host)`;
+    : t`${path} in the container on ${formatSide(host)} (not mounted from the host)`;
 };
 
 /** Without milliseconds, as Go prints them. A number that is no valid date is printed as it is. */

@@ -39,9 +39,9 @@ export async function waitForCertificates(options: WaitOptions, requested: Waiti
   if (options.waitsForCertificates !== true) throw createMissingError('waiting', options, { ...requested, missing });
   const { folder } = state.requests;
   const note = (text: string) => emit({ type: 'note', text });
-  note(t`The external CA has to sign: requests are in ${folder}, with instructions in README.txt.`);
+  note(t`Waiting for the external CA: the CSRs are in ${folder}, with instructions in README.txt.`);
   note(
-    t`Put the signed certificates into that folder, under any name. This run watches it and continues by itself. Nothing is lost if you end it with Ctrl-C and start it again later.`,
+    t`Save the signed certificates in that folder under any name. This run watches the folder and continues automatically. You can safely press Ctrl-C and run the command again later.`,
   );
   const reported = new Set<string>();
   while (missing.length > 0) {
@@ -54,7 +54,7 @@ export async function waitForCertificates(options: WaitOptions, requested: Waiti
     emit({
       type: 'waiting',
       host: 'controller',
-      reason: t`${here} of ${requested.total} certificates ${here === 1 ? t`is` : t`are`} here; waiting for ${formatSome(missing)}`,
+      reason: t`${here} of ${requested.total} certificates ${here === 1 ? t`is` : t`are`} ready; waiting for ${formatSome(missing)}`,
     });
     try {
       while ((await state.requests.signature()) === signature) await pause(POLL_INTERVAL_MS, signal);
@@ -75,11 +75,11 @@ function createMissingError(
 ): WizardError {
   const { folder } = state.requests;
   return new WizardError(code, `${formatMissing(waiting)}.`, {
-    why: t`The external CA has to sign: ${waiting.missing.join(', ')}.\nTheir keys are ready where they will be used; nothing else has been changed.`,
+    why: t`Waiting for the external CA to sign: ${waiting.missing.join(', ')}.\nTheir keys are already where they will be used; nothing else has changed.`,
     next: [
-      t`Have the requests signed, as described in:`,
+      t`Get the CSRs signed as described in:`,
       `${folder}/README.txt`,
-      t`Put the signed certificates into that folder, under any name, or import them with:`,
+      t`Save the signed certificates in that folder under any name, or import them with:`,
       `etcd-wizard certs import ${quote(profileName)} FILE...`,
       t`Then:`,
       getOwnCommand(operation) ?? `etcd-wizard replay ${quote(profileName)}`,

@@ -22,16 +22,16 @@ interface ClientProgram {
   lines(urls: readonly string[]): string[];
 }
 
-const RESTART = t`Replace their line by this one and restart it, on one host after another:`;
+const RESTART = t`Replace the endpoints line with this one and restart the service, one host at a time:`;
 /** The first that fits a path counts. */
 const PROGRAMS: readonly ClientProgram[] = [
   {
     path: /kube-apiserver/,
     name: t`The Kubernetes API server`,
-    advice: t`Replace their line by this one, on one host after another; the kubelet restarts it by itself:`,
+    advice: t`Replace the endpoints line with this one, one host at a time; the kubelet restarts the API server automatically:`,
     lines: (urls) => [
       `  - --etcd-servers=${urls.join(',')}`,
-      t`kubeadm has them, too (etcd.external.endpoints); its next upgrade would bring the old ones back:`,
+      t`Update kubeadm too (etcd.external.endpoints), or its next upgrade restores the old endpoints:`,
       '  kubectl --namespace kube-system edit configmap kubeadm-config',
     ],
   },
@@ -56,13 +56,13 @@ const PROGRAMS: readonly ClientProgram[] = [
   {
     path: /patroni/,
     name: 'Patroni',
-    advice: t`Replace their line by this one. It counts at the next start; a running Patroni learns of new members itself:`,
+    advice: t`Replace the endpoints line with this one. It takes effect at the next start; a running Patroni discovers new members automatically:`,
     lines: (urls) => [`  hosts: ${urls.map(withoutScheme).join(',')}`],
   },
   {
     path: /prometheus/,
     name: 'Prometheus',
-    advice: t`Replace their targets by these, and have it read them:`,
+    advice: t`Replace the targets with these, then reload Prometheus:`,
     lines: (urls) => [
       `  - targets: [${urls.map((url) => `'${withoutScheme(url)}'`).join(', ')}]`,
       '  sudo systemctl reload prometheus',
@@ -71,19 +71,19 @@ const PROGRAMS: readonly ClientProgram[] = [
   {
     path: /calico/,
     name: 'calicoctl',
-    advice: t`Replace their line by this one:`,
+    advice: t`Replace the endpoints line with this one:`,
     lines: (urls) => [`  etcdEndpoints: ${urls.join(',')}`],
   },
   {
     path: /environment$/,
-    name: t`The environment of all users`,
-    advice: t`Replace their line by this one, then log in again:`,
+    name: t`The system-wide environment`,
+    advice: t`Replace the endpoints line with this one, then log in again:`,
     lines: (urls) => [`  ETCDCTL_ENDPOINTS=${urls.join(',')}`],
   },
   {
     path: /./,
-    name: t`The environment of shells`,
-    advice: t`Replace their line by this one, then log in again:`,
+    name: t`The shell environment`,
+    advice: t`Replace the endpoints line with this one, then log in again:`,
     lines: (urls) => [`  export ETCDCTL_ENDPOINTS=${urls.join(',')}`],
   },
 ];
@@ -141,7 +141,7 @@ async function findOldEndpoints(
   const found = await Promise.all(
     [...transports].map(async ([host, transport]) => {
       const args = [...new Set([...old, ...present])];
-      const options = { args, privileged: true, timeoutMs: 15_000, label: t`look for endpoints in clients’ settings` };
+      const options = { args, privileged: true, timeoutMs: 15_000, label: t`find endpoints in client settings` };
       // The change itself has succeeded, so hosts that cannot be inspected are skipped.
       const output = await transport.exec(SCRIPT, options).catch(() => undefined);
       const named = new Map<string, string[]>();

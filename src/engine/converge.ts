@@ -135,7 +135,7 @@ function showPlan(options: ConvergeOptions, plan: Plan): void {
 
 function noteUnusedPassphrase({ newCaPassphrase, profile, emit }: ConvergeOptions, plan: Plan): void {
   if (newCaPassphrase !== undefined && !plan.unfinished && !plan.actions.some(({ kind }) => kind === 'mint-ca'))
-    emit({ type: 'note', text: t`${profile.name} has its CA already: --encrypt-ca changes nothing about its key.` });
+    emit({ type: 'note', text: t`${profile.name} already has a CA: --encrypt-ca has no effect on its key.` });
 }
 
 async function confirm({ interaction, state }: ConvergeOptions, plan: Plan): Promise<boolean> {

@@ -56,7 +56,7 @@ export function createUnfinishedError({ actions }: Plan): WizardError {
   const [first] = actions;
   const host = first?.host;
   if (first?.kind === 'mend' && !first.id.startsWith('clock:'))
-    return new WizardError('remote', `${host}: ${t`this could not be done: ${first.title}`}.`, {
+    return new WizardError('remote', `${host}: ${t`this step failed: ${first.title}`}.`, {
       host,
       step: 'mend',
       next: first.commands,
@@ -65,14 +65,14 @@ export function createUnfinishedError({ actions }: Plan): WizardError {
     return new WizardError('remote', t`${host}: the clock is still wrong.`, {
       host,
       step: 'clock',
-      why: t`Its time service was asked to set it, and may not have reached a time server yet.`,
+      why: t`Its time service was told to sync, but may not have reached a time server yet.`,
       next: [
         t`Check the time service on the host, or set the clock manually:`,
         'chronyc sources; timedatectl timesync-status',
       ],
     });
   const { manager = 'apt', packages: [name = ''] = [] } = first?.kind === 'install-package' ? first : {};
-  return new WizardError('install', t`${host}: etcd’s package was installed, but no etcd is there.`, {
+  return new WizardError('install', t`${host}: the etcd package was installed, but etcd is missing.`, {
     host,
     step: 'install',
     next: [t`Check the package on the host:`, `${SHOW_PACKAGE[manager]} ${name}; command -v etcd`],
@@ -88,16 +88,16 @@ export function addProgress(error: WizardError, touched: ReadonlySet<string>, op
   const encrypts = command === undefined && options.newCaPassphrase !== undefined && !touched.has(CONTROLLER);
   const resume = `${getResumeCommand(options)}${encrypts ? ' --encrypt-ca' : ''}`;
   const isDone = beginsAnew && error.step === 'proof';
-  const continues = beginsAnew
-    ? t`To begin again with the first member:`
-    : t`Completed steps are kept. To continue from there:`;
+  const continues = beginsAnew ? t`To start over with the first member:` : t`Completed steps are kept. To resume:`;
   const next = isDone
     ? [...error.next]
     : [...error.next.filter((line) => line !== resume), ...(touched.size > 0 ? [continues] : []), resume];
   const hosts = [...touched].filter((host) => host !== CONTROLLER).sort();
   const where = [
-    hosts.length > 0 ? t`Changed so far: ${hosts.join(', ')}.` : t`This run has changed no host.`,
-    ...(touched.has(CONTROLLER) ? [t`What was made on this machine (CA, client certificates) is kept and used.`] : []),
+    hosts.length > 0 ? t`Changed so far: ${hosts.join(', ')}.` : t`This run did not change any hosts.`,
+    ...(touched.has(CONTROLLER)
+      ? [t`Files created on this computer (CA, client certificates) are kept and reused.`]
+      : []),
   ].join(' ');
   const code = error.code === 'interrupted' || hosts.length === 0 ? error.code : 'partly-applied';
   return error.extend({ code, why: where, next, partial: touched.size > 0 });

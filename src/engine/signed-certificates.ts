@@ -71,14 +71,14 @@ export function listCertificateFindings({
   return [
     ...refused.map(({ file, text }) =>
       warn('answer-refused', [], {
-        what: t`${cleanLine(file)}, among the returned files: ${text}`,
-        why: t`It is ignored and stays where it is.`,
+        what: t`Returned file ${cleanLine(file)}: ${text}`,
+        why: t`The file is ignored and left in place.`,
       }),
     ),
     ...[...groupBy(notes, ({ text }) => text)].map(([text, leaves]) =>
       note('answer-differs', [], {
         what: t`The certificates for ${formatSome(leaves.map(({ leaf }) => leaf))}: ${text}.`,
-        why: t`This differs from the request, but is harmless.`,
+        why: t`This differs from the CSR but is harmless.`,
       }),
     ),
   ];

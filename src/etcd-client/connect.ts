@@ -42,7 +42,7 @@ export function parseAddress(url: string): EndpointAddress {
     throw new EndpointError(
       'dns',
       'unresolved',
-      t`"${url}" is no endpoint; expected something like https://10.0.0.1:2379`,
+      t`"${url}" is not a valid endpoint; expected something like https://10.0.0.1:2379`,
     );
   }
   const secure = parsed.protocol === 'https:';
@@ -71,7 +71,7 @@ export async function openTcp({ host, port }: EndpointAddress, { connect }: Time
     const opening = dial();
     return await unlessAborted(opening, AbortSignal.timeout(connect)).catch((error: Error) => {
       opening.then((late) => late.destroy()).catch(() => undefined); // reported already
-      throw error.name === 'TimeoutError' ? new DialError('timeout', t`no answer`, 'ETIMEDOUT') : error;
+      throw error.name === 'TimeoutError' ? new DialError('timeout', t`no response`, 'ETIMEDOUT') : error;
     });
   } catch (error) {
     throw createTcpError(error, host, port);

@@ -79,15 +79,15 @@ export function createTcpError(error: unknown, host: string, port: number): Endp
   const explanations: Record<DialError['reason'], string> = {
     unresolved:
       code === 'EAI_AGAIN'
-        ? t`the name "${host}" could not be looked up: the DNS server does not answer`
-        : t`the name "${host}" is not known: no DNS record and no line in /etc/hosts`,
-    refused: t`connection refused: ${host} answers, but nothing listens on port ${port}`,
-    timeout: t`no answer from ${where}: the host is down, the address is wrong or a firewall drops it`,
+        ? t`"${host}" could not be resolved: the DNS server is not responding`
+        : t`"${host}" does not resolve: no DNS record and no entry in /etc/hosts`,
+    refused: t`connection refused: ${host} is reachable, but nothing is listening on port ${port}`,
+    timeout: t`no response from ${where}: the host is down, the address is wrong or a firewall is dropping packets`,
     unreachable:
       process.platform === 'darwin'
-        ? t`there is no route to ${host}, or macOS hides your network from this terminal (System Settings → Privacy & Security → Local Network)`
+        ? t`there is no route to ${host}, or macOS is blocking this terminal’s network access (System Settings → Privacy & Security → Local Network)`
         : t`there is no route to ${host}`,
-    prohibited: t`the SSH server does not allow forwarding to ${where}, so nothing was learnt`,
+    prohibited: t`the SSH server does not allow forwarding to ${where}, so it could not be checked`,
     closed: t`the connection to ${where} failed: ${message.split('\n')[0]}`,
   };
   const stage = reason === 'unresolved' ? 'dns' : 'tcp';
@@ -99,34 +99,34 @@ export function createCredentialsError(error: unknown): EndpointError {
   const code = getErrorCode(error);
   const why =
     code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH'
-      ? t`the client key does not belong to the client certificate`
+      ? t`the client key does not match the client certificate`
       : /BAD_DECRYPT|NO_PASSWORD|INTERRUPTED_OR_CANCELLED|BAD_PASSWORD/.test(code)
-        ? t`the client key is encrypted; etcd’s clients want it without a passphrase`
+        ? t`the client key is encrypted; etcd clients need a key without a passphrase`
         : /NO_START_LINE|UNSUPPORTED|BAD_END_LINE|BAD_BASE64/.test(code)
-          ? t`the CA file, the client certificate or its key is not PEM`
+          ? t`the CA file, the client certificate or its key is not in PEM format`
           : t`the CA, the client certificate or its key cannot be used: ${getFirstLine(error)}`;
   return new EndpointError('tls', 'credentials', why, code || undefined, error);
 }
 
 /** Numbers of the alerts by which a server refuses our client certificate; Go before 1.21 sends alert 42 for all of them. */
 const CLIENT_ALERTS: Record<number, string> = {
-  42: t`the server refused our client certificate without saying why: another CA, dates, or no clientAuth usage; etcd’s log there tells`,
-  116: t`the server wants a client certificate and got none`,
+  42: t`the server rejected our client certificate without a reason: wrong CA, invalid dates or no clientAuth usage; check its etcd log`,
+  116: t`the server requires a client certificate and received none`,
   48: t`the server does not trust the CA that signed our client certificate`,
-  45: t`our client certificate has expired or is not yet valid by the server’s clock`,
-  44: t`the server says that our client certificate is revoked`,
+  45: t`our client certificate has expired or is not yet valid according to the server’s clock`,
+  44: t`the server reports that our client certificate is revoked`,
   46: t`the server could not accept our client certificate`,
-  43: t`the server does not support the kind of our client certificate`,
-  49: t`the server knows our client certificate but denies access`,
+  43: t`the server does not support our client certificate’s type`,
+  49: t`the server recognizes our client certificate but denies access`,
   50: t`the server could not read our client certificate`,
-  51: t`our client certificate and its key do not fit, says the server`,
+  51: t`the server reports that our client certificate and key do not match`,
 };
 const HANDSHAKE_ALERTS: Record<string, string> = {
-  'handshake failure': t`the server and this program have no common cipher, or the server’s key is too weak`,
-  'protocol version not supported': t`the server does not speak TLS 1.2 or 1.3`,
-  'internal error': t`the server cannot use its own certificate: file missing, or key and certificate do not belong together`,
+  'handshake failure': t`the server and this program have no cipher in common, or the server’s key is too weak`,
+  'protocol version not supported': t`the server does not support TLS 1.2 or 1.3`,
+  'internal error': t`the server cannot use its own certificate: a file is missing, or the key and certificate do not match`,
 };
-const WANTED = t`the server wants a client certificate and none was given`;
+const WANTED = t`the server requires a client certificate, but none was provided`;
 
 /** A handshake that failed, an alert after it (TLS 1.3), or a close where an answer was due. */
 export function createTlsError(
@@ -142,23 +142,23 @@ export function createTlsError(
     if (refusal !== undefined) return make('client-certificate', context.clientCertificate ? refusal : WANTED);
     // Go 1.26 sends this to a TLS 1.2 client without a certificate.
     if (alert.text === 'handshake failure' && !context.clientCertificate)
-      return make('client-certificate', t`${WANTED}, or there is no common cipher`);
-    return make('handshake', HANDSHAKE_ALERTS[alert.text] ?? t`the server ended the handshake: ${alert.text}`);
+      return make('client-certificate', t`${WANTED}, or there is no cipher in common`);
+    return make('handshake', HANDSHAKE_ALERTS[alert.text] ?? t`the server aborted the handshake: ${alert.text}`);
   }
   if (code === 'ETIMEDOUT') {
     return make(
       'silent',
-      t`${context.host} accepts connections but does not answer: etcd may be waiting for its peers (no quorum yet), or something else listens there`,
+      t`${context.host} accepts connections but is not responding: etcd may be waiting for its peers (no quorum yet), or another service is on that port`,
     );
   }
   if (code === 'ERR_SSL_WRONG_VERSION_NUMBER' || code === 'ERR_SSL_PACKET_LENGTH_TOO_LONG')
-    return make('not-tls', t`what answers there does not speak TLS`);
+    return make('not-tls', t`the service on that port does not use TLS`);
   if (code === 'ECONNRESET' || code === 'EPIPE' || code === '') {
     return context.finished
       ? make(
           'client-certificate',
           context.clientCertificate
-            ? t`the server closed the connection right after the handshake: our client certificate was probably refused (revoked, or not allowed)`
+            ? t`the server closed the connection right after the handshake: our client certificate was probably rejected (revoked or not allowed)`
             : WANTED,
         )
       : make('closed', t`the server closed the connection during the handshake`);
@@ -168,16 +168,16 @@ export function createTlsError(
 
 /** OpenSSL's verdicts on the server's chain (X509_verify_cert_error_string), as Node names them. */
 const VERDICTS: Record<string, string> = {
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: t`the server’s certificate was not signed by the CA that we trust`,
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: t`the server’s certificate was not signed by the CA that we trust`,
-  UNABLE_TO_GET_ISSUER_CERT: t`a CA between the server’s certificate and the one that we trust is missing`,
-  SELF_SIGNED_CERT_IN_CHAIN: t`the server’s certificate comes from another CA than the one that we trust`,
-  DEPTH_ZERO_SELF_SIGNED_CERT: t`the server’s certificate is signed by itself (etcd’s auto-tls makes such), not by the CA that we trust`,
-  CERT_SIGNATURE_FAILURE: t`the server’s certificate names the CA that we trust, but another key signed it: the CA was made anew under the same name`,
-  CERT_NOT_YET_VALID: t`the server’s certificate is not yet valid: this clock is behind, or the clock of who issued it was ahead`,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: t`the server’s certificate was not signed by the trusted CA`,
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: t`the server’s certificate was not signed by the trusted CA`,
+  UNABLE_TO_GET_ISSUER_CERT: t`an intermediate CA is missing between the server’s certificate and the trusted CA`,
+  SELF_SIGNED_CERT_IN_CHAIN: t`the server’s certificate was issued by a CA other than the trusted one`,
+  DEPTH_ZERO_SELF_SIGNED_CERT: t`the server’s certificate is self-signed (as with etcd’s auto-tls), not signed by the trusted CA`,
+  CERT_SIGNATURE_FAILURE: t`the server’s certificate lists the trusted CA as its issuer, but a different key signed it: the CA was recreated with the same name`,
+  CERT_NOT_YET_VALID: t`the server’s certificate is not yet valid: the local clock is behind, or the issuer’s clock was ahead`,
   CERT_HAS_EXPIRED: t`the server’s certificate has expired`,
-  INVALID_PURPOSE: t`the server’s certificate is not meant for servers (no serverAuth usage), or its CA is not a CA`,
-  INVALID_CA: t`the CA that we trust is not marked as a CA`,
+  INVALID_PURPOSE: t`the server’s certificate is not valid for servers (no serverAuth usage), or its issuer is not a CA`,
+  INVALID_CA: t`the trusted CA is not marked as a CA`,
   PATH_LENGTH_EXCEEDED: t`there are more intermediate CAs than the CA allows`,
   CERT_REVOKED: t`the server’s certificate is revoked`,
   CERT_UNTRUSTED: t`the server’s certificate is not trusted for this use`,
@@ -198,14 +198,14 @@ export function createHttpError(error: unknown, host: string): EndpointError {
   const code = getErrorCode(error);
   const make = (kind: FailureKind, message: string) =>
     new EndpointError('http', kind, message, code || undefined, error);
-  if (code === 'ETIMEDOUT') return make('silent', t`${host} did not finish its answer in time`);
-  if (code === 'ERR_TOO_LARGE') return make('not-etcd', t`${host} sends an answer without end: that is not etcd`);
+  if (code === 'ETIMEDOUT') return make('silent', t`${host} did not finish responding in time`);
+  if (code === 'ERR_TOO_LARGE') return make('not-etcd', t`${host} sends an endless response: it is not etcd`);
   // Frames or headers that are not gRPC's.
   if (code === 'ERR_HTTP2_ERROR' || code === 'ERR_NOT_GRPC')
-    return make('not-etcd', t`${host} answers, but not as etcd’s client port does`);
+    return make('not-etcd', t`${host} responds, but not like an etcd client port`);
   if (code.startsWith('HPE_'))
-    return make('not-http', t`what answers on ${host} is not an HTTP server, or etcd’s gRPC-only port`);
-  return make('closed', t`${host} closed the connection before it answered`);
+    return make('not-http', t`the service on ${host} is not an HTTP server, or is etcd’s gRPC-only port`);
+  return make('closed', t`${host} closed the connection before responding`);
 }
 
 /** gRPC status codes (google.golang.org/grpc/codes): permission denied, unauthenticated. */
@@ -216,6 +216,11 @@ const MAYBE_DENIED = [3, 9];
 export function createEtcdError(code: number, message: string): EndpointError {
   const text = cleanLine(message).replace(/^etcdserver: /, '');
   return DENIED.includes(code) || (MAYBE_DENIED.includes(code) && /user name|auth/.test(text))
-    ? new EndpointError('etcd', 'denied', t`etcd’s own users and roles are on and deny this: ${text}`, String(code))
-    : new EndpointError('etcd', 'etcd', t`etcd says: ${text}`, String(code));
+    ? new EndpointError(
+        'etcd',
+        'denied',
+        t`etcd authentication is enabled and denied the request: ${text}`,
+        String(code),
+      )
+    : new EndpointError('etcd', 'etcd', t`etcd reports: ${text}`, String(code));
 }

@@ -175,7 +175,7 @@ export class GrpcConnection {
       return new EndpointError(
         'tls',
         'plain-http',
-        t`${host} port ${port} speaks plain http: TLS is off there, the URL must begin with http://, or etcd was started without its certificates`,
+        t`${host} port ${port} uses plain http: either TLS is disabled and the URL must start with http://, or etcd was started without its certificates`,
         failure.code,
         failure,
       );
@@ -183,7 +183,7 @@ export class GrpcConnection {
       return new EndpointError(
         'http',
         'tls-on-http',
-        t`${host} port ${port} speaks TLS: the URL must begin with https://`,
+        t`${host} port ${port} uses TLS: the URL must start with https://`,
         failure.code,
         failure,
       );

@@ -20,7 +20,7 @@ export function checkHostname(certificate: X509Certificate, host: string): Endpo
   const all = [...names.dnsNames, ...names.ipAddresses];
   return all.length === 0
     ? createNameError(
-        t`the server’s certificate names no host at all (no subject alternative name); etcd and its clients need ${host} in it`,
+        t`the server’s certificate has no subject alternative name (SAN); etcd and its clients need it to include ${host}`,
         'NO_SAN',
       )
     : createNameError(

@@ -205,7 +205,13 @@ export class KeyClient extends GrpcConnection {
     try {
       return read?.(new Message(payload));
     } catch (error) {
-      throw new EndpointError('http', 'not-etcd', t`${this.host} answers gRPC, but not as etcd does`, undefined, error);
+      throw new EndpointError(
+        'http',
+        'not-etcd',
+        t`${this.host} responds to gRPC, but not like etcd`,
+        undefined,
+        error,
+      );
     }
   }
 }

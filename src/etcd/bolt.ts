@@ -65,11 +65,11 @@ export class BoltFile {
   static async open(read: ReadAt): Promise<BoltFile> {
     const head = await read(0, HEADER_BYTES + 64);
     if (head.length < HEADER_BYTES + 64 || head.readUInt32LE(HEADER_BYTES) !== MAGIC)
-      throw new BoltError(t`It is no database of etcd.`);
+      throw new BoltError(t`It is not an etcd database.`);
     const meta = head.subarray(HEADER_BYTES);
     const pageBytes = meta.readUInt32LE(8);
     if (meta.readUInt32LE(4) !== VERSION || pageBytes < 512 || pageBytes > MAX_PAGE_BYTES)
-      throw new BoltError(t`Its format is not known.`);
+      throw new BoltError(t`Its format is not recognized.`);
     return new BoltFile(read, pageBytes, toNumber(meta, 16), toNumber(meta, 40));
   }
 
@@ -161,7 +161,7 @@ export class BoltFile {
   }
 }
 
-const damaged = () => new BoltError(t`It is damaged: its pages do not fit together.`);
+const damaged = () => new BoltError(t`It is corrupted: its pages are inconsistent.`);
 
 const listChildren = ({ entries }: Page): number[] =>
   entries.map((entry) => {

@@ -3,10 +3,10 @@ import { listFaultyReleases } from './known-faults.ts';
 import { KNOWN_FAULTS, type KnownFault } from './known-faults-table.ts';
 
 const SEVERITIES: Record<KnownFault['severity'], string> = {
-  data: 'Data lost, damaged or different between members',
-  start: 'Members that stop or do not start',
+  data: 'Data loss, corruption or inconsistency',
+  start: 'Crashes or failures to start',
   security: 'Security',
-  other: 'Less harm: such a release is not reported',
+  other: 'Minor bugs, which are not reported',
 };
 
 const listFixes = ({ affected }: KnownFault): string[] =>
@@ -21,5 +21,5 @@ export function renderReleasesTable(): string {
       return `| ${listFaultyReleases(fault).join(', ')} | ${fault.harm} | ${listFixes(fault).join(', ') || 'a later minor version'} | ${source} |`;
     }),
   ]);
-  return ['| releases | what can happen | mended in | source |', '|---|---|---|---|', ...rows].join('\n');
+  return ['| versions | impact | fixed in | source |', '|---|---|---|---|', ...rows].join('\n');
 }

@@ -44,35 +44,35 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'lost-writes',
     severity: 'data',
-    harm: t`Killed under load, members can lose changes.`,
+    harm: t`Members killed under load can lose writes.`,
     affected: { '3.5': [0, 3] },
     source: issue(13766),
   },
   {
     id: 'defragmentation-damage',
     severity: 'data',
-    harm: t`A defragmentation can damage a member’s data.`,
+    harm: t`Defragmentation can corrupt a member’s data.`,
     affected: { '3.3': [0, 19], '3.4': [0, 4] },
     source: issue(11613),
   },
   {
     id: 'purged-log',
     severity: 'data',
-    harm: t`Members can lack log files at their next start.`,
+    harm: t`Members can be missing log files on restart.`,
     affected: { '3.3': [0, 18], '3.4': [0, 4] },
     source: issue(11308),
   },
   {
     id: 'killed-defragmentation',
     severity: 'data',
-    harm: t`Killed while defragmenting, members can differ.`,
+    harm: t`Members killed during a defrag can diverge.`,
     affected: { '3.5': [0, 6] },
     source: issue(14733),
   },
   {
     id: 'partial-transaction',
     severity: 'data',
-    harm: t`Half of a transaction that fails can stay written.`,
+    harm: t`A failed transaction can be partially applied.`,
     needs: 'past-reads',
     affected: { '3.5': [0, 17] },
     source: issue(18679),
@@ -80,21 +80,21 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'killed-compaction',
     severity: 'data',
-    harm: t`Killed while compacting, members can fall back.`,
+    harm: t`Members killed while compacting can roll back.`,
     affected: { '3.4': [0, 32], '3.5': [0, 14] },
     source: issue(17865),
   },
   {
     id: 'snapshot-while-defragmenting',
     severity: 'data',
-    harm: t`Defragmenting can damage members that catch up.`,
+    harm: t`A defrag can corrupt members while they catch up.`,
     affected: { '3.4': [0, 38], '3.5': [0, 23], '3.6': [0, 5] },
     source: issue(20271),
   },
   {
     id: 'lost-write-of-one',
     severity: 'data',
-    harm: t`A single member that is killed can lose changes.`,
+    harm: t`A single member can lose writes if killed.`,
     needs: 'single-member',
     affected: { '3.4': [0, 21], '3.5': [0, 5] },
     source: issue(14400),
@@ -102,7 +102,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'auth-after-snapshot',
     severity: 'data',
-    harm: t`With users and roles, new members can differ.`,
+    harm: t`With auth enabled, new members can diverge.`,
     needs: 'auth',
     affected: { '3.4': [20, 22], '3.5': [5, 6] },
     source: issue(14648),
@@ -110,7 +110,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'auth-after-restart',
     severity: 'data',
-    harm: t`With users and roles, a restart can change data.`,
+    harm: t`With auth enabled, a restart can change data.`,
     needs: 'auth',
     affected: { '3.3': [0, 21], '3.4': [0, 8] },
     source: issue(11651),
@@ -118,7 +118,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'past-reads',
     severity: 'data',
-    harm: t`Writes that read an old revision can make members differ.`,
+    harm: t`Writes that read an old revision can make members diverge.`,
     needs: 'past-reads',
     affected: { '3.4': [0], '3.5': [0], '3.6': [0] },
     source: issue(18667),
@@ -127,7 +127,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'log-checksum',
     severity: 'start',
-    harm: t`Members may not start, but their data is sound.`,
+    harm: t`Members may not start, but their data is intact.`,
     affected: { '3.3': [21, 22], '3.4': [8, 9] },
     event: /walpb: crc mismatch/,
     source: issue(11918),
@@ -135,7 +135,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'promoted-learners',
     severity: 'start',
-    harm: t`After one is replaced, others may not start.`,
+    harm: t`Replacing a member can keep others from starting.`,
     needs: 'member-changes',
     affected: { '3.6': [0, 4] },
     // "etcdserver: too many learner members" refuses a second learner, and is no fault.
@@ -159,14 +159,14 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'alarm-list',
     severity: 'start',
-    harm: t`After a power cut, quiet members may not start.`,
+    harm: t`After a power loss, idle members may not start.`,
     affected: { '3.5': [0, 5] },
     source: issue(14382),
   },
   {
     id: 'torn-log',
     severity: 'start',
-    harm: t`After a power cut, members may not start.`,
+    harm: t`After a power loss, members may not start.`,
     affected: { '3.5': [5, 7] },
     event: /wal: max entry size limit exceeded/,
     source: issue(15069),
@@ -174,7 +174,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'crash-while-logging',
     severity: 'start',
-    harm: t`Members can crash while they write to their log.`,
+    harm: t`Members can crash while writing to their log.`,
     affected: { '3.3': [0, 24], '3.4': [0, 12] },
     source: issue(12106),
   },
@@ -188,7 +188,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'auth-start',
     severity: 'start',
-    harm: t`With users and roles, members may not restart.`,
+    harm: t`With auth enabled, members may not restart.`,
     needs: 'auth',
     affected: { '3.5': [3, 4] },
     event: /failed to recover v3 backend from snapshot/,
@@ -198,7 +198,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'old-api-check',
     severity: 'start',
-    harm: t`Members may not start because of old keys (v2).`,
+    harm: t`Old v2 keys can keep members from starting.`,
     affected: { '3.6': [0, 3] },
     event: /detected disallowed custom content in v2store/,
     source: issue(20370),
@@ -206,7 +206,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'old-log-format',
     severity: 'start',
-    harm: t`Without root, members can crash at their start.`,
+    harm: t`Non-root members can crash at startup.`,
     needs: 'old-log-format',
     affected: { '3.4': [29, 30] },
     source: issue(17265),
@@ -215,14 +215,14 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'unfinished-handshakes',
     severity: 'security',
-    harm: t`Anybody who reaches a port can stop a member.`,
+    harm: t`Anyone who can reach a port can stop a member.`,
     affected: { '3.3': [0], '3.4': [0], '3.5': [0, 33], '3.6': [0, 14], '3.7': [0, 1] },
     source: advisory('GHSA-6vch-q96h-7gc3'),
   },
   {
     id: 'revoked-certificates',
     severity: 'security',
-    harm: t`With a port for HTTP, revoked certificates work.`,
+    harm: t`With an HTTP port, revoked certificates work.`,
     needs: 'revocation',
     affected: { '3.4': [25], '3.5': [8, 32], '3.6': [0, 13] },
     source: advisory('GHSA-3wh4-j44w-pg92'),
@@ -230,7 +230,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'gateway-rights',
     severity: 'security',
-    harm: t`Requests by JSON have the rights of the server.`,
+    harm: t`JSON requests get the server’s permissions.`,
     needs: 'auth',
     affected: { '3.3': [0, 11] },
     source: issue(10366),
@@ -246,7 +246,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'watch-rights',
     severity: 'security',
-    harm: t`Who may read one key can watch all after it.`,
+    harm: t`Read access to a key allows watching all after it.`,
     needs: 'auth',
     affected: { '3.3': [0], '3.4': [0], '3.5': [0, 33], '3.6': [0, 14], '3.7': [0, 1] },
     source: advisory('GHSA-xg4h-6gfc-h4m8'),
@@ -254,7 +254,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'transaction-rights',
     severity: 'security',
-    harm: t`Nested transactions bypass the rights of users.`,
+    harm: t`Nested transactions bypass user permissions.`,
     needs: 'auth',
     affected: { '3.3': [0], '3.4': [0, 44], '3.5': [0, 30], '3.6': [0, 11] },
     source: advisory('GHSA-rfx7-8w68-q57q'),
@@ -263,7 +263,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'learner-update',
     severity: 'other',
-    harm: t`A new address while it joins costs a member its vote.`,
+    harm: t`Changing a learner’s address costs it its vote.`,
     needs: 'learners',
     affected: { '3.4': [0], '3.5': [0, 31], '3.6': [0, 12] },
     source: issue(21694),
@@ -271,7 +271,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'add-while-one-is-down',
     severity: 'other',
-    harm: t`No member can be added while another one is down.`,
+    harm: t`Members cannot be added while one is down.`,
     needs: 'member-changes',
     affected: { '3.4': [0], '3.5': [0, 30], '3.6': [0, 11] },
     source: issue(21669),
@@ -279,7 +279,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'stale-reads',
     severity: 'other',
-    harm: t`After a change of leader, reads can be out of date.`,
+    harm: t`Reads can be stale after a leader change.`,
     affected: { '3.4': [0, 42], '3.5': [0, 28], '3.6': [0, 9] },
     source: issue(21378),
   },
@@ -293,7 +293,7 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
   {
     id: 'watch-memory',
     severity: 'other',
-    harm: t`With many watches, members need much more memory.`,
+    harm: t`With many watches, members use much more memory.`,
     affected: { '3.6': [0, 9] },
     source: issue(21443),
   },

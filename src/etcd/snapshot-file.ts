@@ -32,8 +32,8 @@ export interface SnapshotContent {
 export function findSizeProblem(bytes: number): string | undefined {
   if (bytes > CHECKSUM_BYTES && bytes % BLOCK_BYTES === CHECKSUM_BYTES) return undefined;
   return bytes > 0 && bytes % BLOCK_BYTES === 0
-    ? t`It has no checksum at its end: it is cut off, or a copy of a member’s file "db" and no snapshot.`
-    : t`It is cut off, or no snapshot of etcd.`;
+    ? t`It has no trailing checksum: it is truncated, or it is a copy of a member’s "db" file rather than a snapshot.`
+    : t`It is truncated or is not an etcd snapshot.`;
 }
 
 /** @throws BoltError for anything but a database of etcd */
@@ -42,7 +42,7 @@ export async function readSnapshotContent(read: ReadAt): Promise<SnapshotContent
   const last = await file.lastKey('key');
   const [meta, members] = [await file.list('meta'), await file.list('members')];
   if (meta.length === 0 || (last !== undefined && last.length < REVISION_BYTES))
-    throw new BoltError(t`It is a database, but not one of etcd.`);
+    throw new BoltError(t`It is a database, but not an etcd database.`);
   const isOn = (await file.list('auth')).some(({ key, value }) => key.toString() === 'authEnabled' && value[0] === 1);
   const isManaged = isOn && (await file.list('authRoles')).some(({ key }) => key.toString() === MARK);
   const compactions = meta.flatMap(({ key, value }) =>

@@ -55,10 +55,11 @@ export function parseTiming(heartbeat: unknown, election: unknown): Timing | und
 
 /** @returns why etcd would not start with this timing (its embed.Config.Validate), a sentence */
 export function findTimingProblem({ heartbeatMs, electionMs }: Timing): string | undefined {
-  if (heartbeatMs <= 0) return t`heartbeat-interval must be more than 0.`;
+  if (heartbeatMs <= 0) return t`heartbeat-interval must be greater than 0.`;
   if (electionMs < 5 * heartbeatMs)
     return t`election-timeout (${electionMs} ms) must be at least five times heartbeat-interval (${heartbeatMs} ms).`;
-  if (electionMs > MAX_ELECTION_MS) return t`election-timeout (${electionMs} ms) may be at most ${MAX_ELECTION_MS} ms.`;
+  if (electionMs > MAX_ELECTION_MS)
+    return t`election-timeout (${electionMs} ms) must be at most ${MAX_ELECTION_MS} ms.`;
   return undefined;
 }
 
@@ -67,7 +68,7 @@ export function adviseOnTiming(measured: Latencies, present: Timing | undefined)
   if (present && fits(present, measured)) return [];
   const wanted = computeTiming(measured);
   return [
-    t`Put this into the profile, the same for all members:`,
+    t`Add this to the profile, with the same values for all members:`,
     'etcd:',
     '  extraArgs:',
     `    heartbeat-interval: ${wanted.heartbeatMs}`,
@@ -90,10 +91,10 @@ export function adviseOnDisks(
   const times = slow.map(([name, each]) => `${name} ${each.toFixed(0)} ms`).join(', ');
   const lines = adviseOnTiming({ fsyncMs: worst, roundTripMs }, present);
   return [
-    t`Slow ${slow.length === 1 ? t`disk` : t`disks`}: making one write safe takes ${times} (99th percentile); etcd wants under ${FSYNC_LIMIT_MS} ms.`,
-    t`Every write of etcd waits for it. An SSD helps more than any setting.`,
+    t`Slow ${slow.length === 1 ? t`disk` : t`disks`}: syncing one write takes ${times} (99th percentile); etcd needs under ${FSYNC_LIMIT_MS} ms.`,
+    t`Every etcd write waits for the disk. An SSD helps more than any setting.`,
     ...(lines.length > 0
-      ? [t`So that a slow write is not taken for a leader that is gone:`, ...lines]
-      : [t`The heartbeat of this cluster fits all the same.`]),
+      ? [t`To keep a slow write from being mistaken for a failed leader:`, ...lines]
+      : [t`This cluster’s heartbeat is still adequate.`]),
   ];
 }

@@ -90,14 +90,14 @@ export function findFlagProblem(flag: string, version: string): string | undefin
   if (group === undefined)
     return compareVersions(version, UNKNOWN_SINCE) >= 0
       ? undefined
-      : t`no version of etcd has --${flag}; check its spelling`;
+      : t`no etcd version has --${flag}; check the spelling`;
   if (group.gone !== '' && compareVersions(version, group.gone) >= 0)
-    return t`etcd ${group.gone.replace(/\.0$/, '')} removed it; ${group.instead === '' ? t`leave it out` : t`use ${group.instead.replace(RENAMED, flag.replace(/^experimental-/, ''))}`}`;
+    return t`etcd ${group.gone.replace(/\.0$/, '')} removed it; ${group.instead === '' ? t`omit it` : t`use ${group.instead.replace(RENAMED, flag.replace(/^experimental-/, ''))}`}`;
   if (isAvailable(group, version)) return undefined;
   const older = `experimental-${flag}`;
   if (findFlagGroup(older) !== undefined && findFlagProblem(older, version) === undefined)
     return t`in etcd ${getMinorVersion(version)} it is called ${older}`;
-  return t`it came with etcd ${formatList(group.since.split(' '))}; leave it out or use a later etcd`;
+  return t`it was added in etcd ${formatList(group.since.split(' '))}; omit it or use a newer etcd`;
 }
 
 /**

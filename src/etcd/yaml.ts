@@ -83,20 +83,20 @@ export function findValueProblem(flag: string, value: string): string | undefine
 export function findYamlProblem(flag: string, value: string, version: string): string | undefined {
   const place = findYamlKey(flag);
   if (place === undefined)
-    return t`etcd has it on the command line only, and members under OpenRC have a configuration file`;
+    return t`etcd accepts it only on the command line, and members under OpenRC use a configuration file`;
   const later = SUPPORTED_SINCE[flag]?.split(' ').find((each) => getMinorVersion(each) === getMinorVersion(version));
   if (later?.endsWith('-'))
-    return t`etcd ${getMinorVersion(version)} has it on the command line only, and members under OpenRC have a configuration file`;
+    return t`etcd ${getMinorVersion(version)} accepts it only on the command line, and members under OpenRC use a configuration file`;
   if (later !== undefined && compareVersions(version, later) < 0)
-    return t`etcd reads it from a configuration file since ${later} only, and members under OpenRC have one`;
+    return t`members under OpenRC use a configuration file, where etcd supports it only since ${later}`;
   return toYamlValue(place.kind, value) === undefined ? t`"${value}" is not ${EXPECTED[place.kind]}` : undefined;
 }
 
 const EXPECTED: Record<Kind, string> = {
-  text: t`a text`,
+  text: t`a string`,
   boolean: 'true or false',
-  number: t`a whole number of 0 or more`,
-  signed: t`a whole number`,
+  number: t`a non-negative integer`,
+  signed: t`an integer`,
   duration: t`a duration such as 5s or 1m30s`,
   list: t`a list`,
 };

@@ -22,73 +22,73 @@ const SECRETS: Record<SecretKind, { what: string; flags: string[] }> = {
   },
   'ssh-password': {
     what: t`The SSH password`,
-    flags: ['--ssh-password-file FILE', t`ssh-copy-id, so that no password is needed`],
+    flags: ['--ssh-password-file FILE', t`ssh-copy-id, to log in without a password`],
   },
   'keyboard-interactive': {
-    what: t`An answer for the SSH server`,
-    flags: ['--ssh-password-file FILE', t`ssh-copy-id, so that none is needed`],
+    what: t`A response to the SSH server’s prompt`,
+    flags: ['--ssh-password-file FILE', t`ssh-copy-id, to avoid the prompt`],
   },
   'key-passphrase': {
-    what: t`The passphrase of an SSH key`,
-    flags: [t`ssh-add, so that the agent holds the key`],
+    what: t`The SSH key passphrase`,
+    flags: [t`ssh-add, to load the key into the agent`],
   },
   'ca-passphrase': {
-    what: t`The passphrase of the CA’s key`,
+    what: t`The CA key passphrase`,
     flags: ['--ca-passphrase-file FILE'],
   },
   'vault-token': {
-    what: t`A token for Vault`,
+    what: t`A Vault token`,
     flags: [t`VAULT_TOKEN in the environment, or ~/.vault-token`],
   },
   'vault-password': {
-    what: t`A password for Vault`,
+    what: t`A Vault password`,
     flags: ['--vault-credentials FILE', t`ETCD_WIZARD_VAULT_<HOST>_PASSWORD in the environment`],
   },
   'vault-secret-id': {
-    what: t`A secret id for Vault’s AppRole`,
+    what: t`A Vault AppRole secret ID`,
     flags: ['--vault-credentials FILE', t`ETCD_WIZARD_VAULT_<HOST>_SECRET_ID in the environment`],
   },
   'p12-password': { what: t`A password for the .p12 file`, flags: ['--p12-password-file FILE'] },
-  'notify-secret': { what: t`The password or token for messages`, flags: ['--secret-file FILE'] },
-  'copy-login': { what: t`The access key for S3`, flags: ['--copy-login-file FILE'] },
+  'notify-secret': { what: t`The password or token for alerts`, flags: ['--secret-file FILE'] },
+  'copy-login': { what: t`The S3 access key`, flags: ['--copy-login-file FILE'] },
 };
 
 /** Flags have answered what they can. A prompt that gets here fails with `no-terminal` (exit 64) and names its flag. */
 export const REFUSE_PROMPTS: Interaction = {
-  acceptPlan: () => Promise.reject(createMissingAnswerError(t`The plan has to be agreed to.`, ['--yes'])),
+  acceptPlan: () => Promise.reject(createMissingAnswerError(t`The plan requires confirmation.`, ['--yes'])),
   typeName: (cluster) =>
     Promise.reject(
-      createMissingAnswerError(t`The name ${cluster} has to be typed.`, [
-        `--confirm ${cluster}, to take it down`,
+      createMissingAnswerError(t`You must type the name ${cluster} to confirm.`, [
+        `--confirm ${cluster}, to uninstall it`,
         `--over ${cluster}, to replace its data`,
       ]),
     ),
   sendCredentials: ({ address, what, caFile }) =>
     Promise.reject(
       createMissingAnswerError(
-        t`May ${what} be sent to ${address}?`,
+        t`Send ${what} to ${address}?`,
         [t`${formatVaultVariables(address, caFile)} in the environment`],
-        t`Only the profile names ${caFile === undefined ? t`this address` : t`this address, or the CA that vouches for it (${caFile})`}; a profile may come from anywhere.`,
+        t`Only the profile specifies ${caFile === undefined ? t`this address` : t`this address or the CA that verifies it (${caFile})`}, and profiles can come from anywhere.`,
       ),
     ),
   acceptHostKey: ({ host, address, type, fingerprint }) =>
     Promise.reject(
       createMissingAnswerError(
-        t`The SSH host key of ${host} (${address}) is not known yet.`,
+        t`The SSH host key for ${host} (${address}) is unknown.`,
         ['--accept-new-host-keys'],
-        t`It shows a key of type ${type}: ${fingerprint}.`,
+        t`The host presents this ${type} key: ${fingerprint}.`,
       ),
     ),
   secret({ kind, prompt, retry }) {
     const { what, flags } = SECRETS[kind];
-    const why = t`Asked for: ${prompt}.`;
+    const why = t`Prompt: ${prompt}.`;
     return Promise.reject(
       retry
-        ? new WizardError(kind === 'sudo-password' ? 'privilege' : 'authentication', t`${what} was refused.`, {
+        ? new WizardError(kind === 'sudo-password' ? 'privilege' : 'authentication', t`${what} was rejected.`, {
             why,
-            next: [t`Correct what the file or the environment holds, then run the same command again.`],
+            next: [t`Fix the value in the file or environment, then run the command again.`],
           })
-        : createMissingAnswerError(t`${what} is needed.`, flags, why),
+        : createMissingAnswerError(t`${what} is required.`, flags, why),
     );
   },
 };
@@ -97,7 +97,7 @@ const createMissingAnswerError = (what: string, flags: string[], why?: string): 
   new WizardError('no-terminal', what, {
     why,
     next: [
-      t`There is no terminal for this question. Run the command in a terminal, or give the answer with:`,
+      t`No terminal is available for this prompt. Run the command in a terminal, or provide the answer with:`,
       ...flags,
     ],
   });

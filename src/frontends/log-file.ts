@@ -23,9 +23,9 @@ export function openLogFile(io: Pick<CommandIo, 'flags' | 'err'>): LogFile | und
   const { logFile } = io.flags;
   if (logFile === undefined) return undefined;
   const refuse = (cause: unknown) =>
-    new WizardError('state', t`The log file ${logFile} cannot be written.`, {
+    new WizardError('state', t`Cannot write to log file ${logFile}.`, {
       why: (cause as Error).message,
-      next: [t`Name another file, or leave --log-file out.`],
+      next: [t`Specify another file, or omit --log-file.`],
       cause,
     });
   let file: number | undefined;
@@ -41,7 +41,7 @@ export function openLogFile(io: Pick<CommandIo, 'flags' | 'err'>): LogFile | und
     } catch (cause) {
       // A full disk must not stop a run halfway: warn once and continue without the log.
       file = undefined;
-      io.err(t`${refuse(cause).message} ${cleanLine((cause as Error).message)}. The run goes on without it.`);
+      io.err(t`${refuse(cause).message} ${cleanLine((cause as Error).message)}. Continuing without it.`);
     }
   };
   return { event: (event) => write({ event: toEventJson(event) }), error: (error) => write(error.toJSON()) };

@@ -74,7 +74,7 @@ export const getFailureOutcome = ({ code }: WizardError): 'interrupted' | 'waiti
 export function shortenPreflightError(io: Pick<CommandIo, 'flags' | 'stdout'>, thrown: unknown): unknown {
   if (io.flags.json || !io.stdout.isTTY || !(thrown instanceof WizardError) || thrown.code !== 'preflight')
     return thrown;
-  return new WizardError('preflight', t`This run has changed nothing.`, {
+  return new WizardError('preflight', t`This run made no changes.`, {
     why: t`See the problems and their fixes above.`,
     cause: thrown,
   });

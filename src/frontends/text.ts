@@ -36,9 +36,9 @@ const indent = (lines: readonly string[], by: string): string[] => lines.map((li
 
 /** `%` stands for the duration. */
 const OUTCOMES: Record<Extract<RunEvent, { type: 'finished' }>['outcome'], string> = {
-  healthy: t`● healthy after %`,
-  saved: t`● saved after %`,
-  removed: t`● taken down after %`,
+  healthy: t`● healthy in %`,
+  saved: t`● saved in %`,
+  removed: t`● taken down in %`,
   'nothing-to-do': t`● nothing to do; checked in %`,
   declined: t`· declined: nothing was changed`,
   waiting: t`· waiting for certificates, after %`,

@@ -96,7 +96,7 @@ export async function dialMatrix(
 
 const UNCHECKED: Outcome = {
   outcome: 'unchecked',
-  detail: t`its SSH server forbids forwarding, and neither bash nor nc is there`,
+  detail: t`its SSH server does not allow forwarding, and neither bash nor nc is installed`,
 };
 
 const createJob = (from: string, member: Target, port: DialFact['port']): Job => ({
@@ -135,7 +135,7 @@ async function dialByScript(
     args: [String(seconds)],
     timeoutMs: timeoutMs + 10_000,
     signal,
-    label: t`dial the other members`,
+    label: t`connect to the other members`,
   });
   const outcomes: Outcome[] = jobs.map(() => UNCHECKED);
   for (const line of stdout.toString().split('\n')) {

@@ -10,7 +10,7 @@
  *   client certificate refused).
  */
 
-import { formatCount } from '../base/format.ts';
+import { formatCount, formatTolerance } from '../base/format.ts';
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
 import { describeRating, rateRelease } from '../etcd/known-faults.ts';
@@ -251,18 +251,18 @@ function getState(members: readonly MemberHealth[], votes: Votes): ClusterHealth
 
 function formatQuorum(state: ClusterHealth['state'], { up, total, needed, unseen }: Votes): string {
   const count = t`${up} of ${total}`;
-  if (state === 'unknown') return t`nothing known of ${formatCount(total, 'member')}: no look succeeded`;
+  if (state === 'unknown') return t`status of ${formatCount(total, 'member')} unknown: all checks failed`;
   if (unseen.length > 0 && state !== 'no-quorum' && up + unseen.length >= needed) {
     return up < needed
-      ? t`${count} up, ${unseen.length} not looked at; the cluster has a quorum`
-      : t`${count} up, ${unseen.length} not looked at`;
+      ? t`${count} up, ${unseen.length} not checked; the cluster has quorum`
+      : t`${count} up, ${unseen.length} not checked`;
   }
   if (state === 'no-quorum')
     return up >= needed
-      ? t`${count} up, but no leader: ${needed} must agree on one`
+      ? t`${count} up, but no leader: ${needed} needed to elect one`
       : t`${count} up, quorum lost: ${needed} needed`;
-  if (up < needed) return t`${count} reached; the cluster still has a quorum`;
-  return t`${count} up, ${up === needed ? t`none` : up - needed} may fail`;
+  if (up < needed) return t`${count} reachable; the cluster still has quorum`;
+  return t`${count} up, ${formatTolerance(up - needed)}`;
 }
 
 /** The most frequent value; the first one in a tie. */

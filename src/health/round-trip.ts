@@ -30,7 +30,7 @@ export async function writeThroughEach(run: VerificationRun): Promise<void> {
   try {
     lease = await retryOnce(() => askFirst(run.links, ({ client }) => client.grantLease(LEASE_SECONDS)));
   } catch (thrown) {
-    run.problems.push(t`Nothing could be written: ${formatEndpointError(thrown)}.`);
+    run.problems.push(t`The test write failed: ${formatEndpointError(thrown)}.`);
     return;
   }
   try {
@@ -41,9 +41,9 @@ export async function writeThroughEach(run: VerificationRun): Promise<void> {
         const write = async () => {
           await client.put(key, value, lease);
           if ((await client.get(key)) !== value)
-            throw new EndpointError('etcd', 'etcd', t`what was written was not what was read`);
+            throw new EndpointError('etcd', 'etcd', t`the value read did not match the value written`);
           if ((await client.delete(key)) !== 1)
-            throw new EndpointError('etcd', 'etcd', t`what was written could not be deleted`);
+            throw new EndpointError('etcd', 'etcd', t`the test key could not be deleted`);
         };
         const isWritten = await check(run, subject(name, 'write'), () => retryOnce(write));
         if (isWritten) recordResult(run, { ...subject(name, 'read'), outcome: 'ok' });
@@ -63,10 +63,10 @@ async function removeKeys(run: VerificationRun, prefix: string, lease: string): 
         return client.count(prefix);
       }),
     );
-    if (left > 0) run.problems.push(t`${left} keys of the proof are left below ${prefix}.`);
+    if (left > 0) run.problems.push(t`${left} test keys remain under ${prefix}.`);
   } catch (thrown) {
     run.problems.push(
-      t`The proof’s keys could not be removed (${formatEndpointError(thrown)}); etcd drops them itself within ${LEASE_SECONDS} s.`,
+      t`Could not remove the test keys (${formatEndpointError(thrown)}); etcd deletes them automatically within ${LEASE_SECONDS} s.`,
     );
   }
 }

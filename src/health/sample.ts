@@ -23,7 +23,7 @@ export async function sampleEndpoint(client: EndpointClient, endpoint: Endpoint)
     failure =
       thrown instanceof EndpointError
         ? thrown
-        : new EndpointError('http', 'closed', t`the look failed: ${String(thrown)}`);
+        : new EndpointError('http', 'closed', t`the check failed: ${String(thrown)}`);
   }
   return {
     endpoint,
@@ -69,7 +69,7 @@ async function readThroughQuorum(client: EndpointClient, seen: Partial<Sample>):
     if (thrown.kind !== 'denied') {
       seen.healthy = false;
       seen.quorumRead = false;
-      seen.complaint = thrown.kind === 'silent' ? t`a read through the quorum got no answer` : thrown.message;
+      seen.complaint = thrown.kind === 'silent' ? t`a quorum read got no response` : thrown.message;
       return;
     }
     seen.denied = thrown.message;

@@ -60,30 +60,30 @@ export function findFirstExpiry(
 function describeCertificate({ host, certificate }: Pick<ExpiryRow, 'host' | 'certificate'>): string {
   if (host !== 'controller') return t`${host}: ${formatCertificate(certificate)} certificate`;
   if (certificate === 'CA') return t`the CA`;
-  if (certificate === 'peer CA') return t`the peers’ CA`;
-  return t`certificate of ${formatCertificate(certificate)}`;
+  if (certificate === 'peer CA') return t`the peer CA`;
+  return t`certificate for ${formatCertificate(certificate)}`;
 }
 
 const UNKNOWN_REASONS: Partial<Record<NonNullable<Sample['failure']>, string>> = {
-  unresolved: t`no way there from here`,
-  timeout: t`no way there from here`,
-  unreachable: t`no way there from here`,
-  prohibited: t`no way there from here`,
-  'server-certificate': t`not who it should be`,
-  'client-certificate': t`it refuses us`,
-  credentials: t`our own files are wrong`,
+  unresolved: t`unreachable from here`,
+  timeout: t`unreachable from here`,
+  unreachable: t`unreachable from here`,
+  prohibited: t`unreachable from here`,
+  'server-certificate': t`identity not verified`,
+  'client-certificate': t`client cert rejected`,
+  credentials: t`invalid local credentials`,
 };
 
 /** @param everUp the cluster was verified once */
 export function summarizeStatus(health: ClusterHealth, expiry: Expiry | undefined, everUp: boolean): ProfileStatus {
-  if (health.up === 0 && !everUp) return { state: 'new', text: t`set-up not finished` };
+  if (health.up === 0 && !everUp) return { state: 'new', text: t`setup incomplete` };
   const known = expiry === undefined ? {} : { expiry };
   const remark = findWorstWarning(health);
   const { release } = health;
   const details = { ...known, ...(remark !== undefined && { remark }), ...(release && { release: release.text }) };
   if (health.state === 'unknown') {
     const failure = health.members[0]?.sample.failure;
-    return { state: 'unknown', text: (failure && UNKNOWN_REASONS[failure]) ?? t`nothing learnt`, ...details };
+    return { state: 'unknown', text: (failure && UNKNOWN_REASONS[failure]) ?? t`no information`, ...details };
   }
   const { up, total: of, mayFail } = health;
   // With an expired certificate members only keep their old connections; new ones fail.

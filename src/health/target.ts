@@ -65,8 +65,8 @@ export function parseEndpoints(text: string, secure: boolean): Endpoint[] {
       !/^https?:$/.test(parsed.protocol) ||
       parsed.href !== `${parsed.protocol}//${parsed.host}/`
     ) {
-      throw new WizardError('usage', t`"${cleanLine(part)}" is no endpoint.`, {
-        why: t`An endpoint is a host and a port, or an http(s) URL of them.`,
+      throw new WizardError('usage', t`"${cleanLine(part)}" is not a valid endpoint.`, {
+        why: t`An endpoint is a host and port, or an http(s) URL with both.`,
         next: ['etcd-wizard health --endpoints https://10.0.11.1:2379,https://10.0.21.1:2379'],
       });
     }
@@ -75,7 +75,7 @@ export function parseEndpoints(text: string, secure: boolean): Endpoint[] {
     return { name: `${parsed.hostname}:${port}`, url: `${parsed.protocol}//${parsed.hostname}:${port}` };
   });
   if (endpoints.length === 0)
-    throw new WizardError('usage', t`No endpoint was given.`, {
+    throw new WizardError('usage', t`No endpoint specified.`, {
       next: ['etcd-wizard health --endpoints https://10.0.11.1:2379'],
     });
   return uniqueBy(endpoints, ({ url }) => url);
@@ -93,8 +93,10 @@ async function readCredentials({
   if (Boolean(cert) !== Boolean(key)) {
     throw new WizardError(
       'usage',
-      cert ? t`A client certificate was given without its key.` : t`A key was given without its client certificate.`,
-      { next: [t`Give both --cert and --key, or neither.`] },
+      cert
+        ? t`A client certificate was specified without its key.`
+        : t`A key was specified without its client certificate.`,
+      { next: [t`Pass both --cert and --key, or neither.`] },
     );
   }
   const caPem = cacert ? await readPem(cacert, parseCertificates) : await readSystemCas();
@@ -103,11 +105,11 @@ async function readCredentials({
   if (!hasMatchingKey(certPem, keyPem)) {
     throw new WizardError(
       'bad-input',
-      t`The key ${cleanLine(key)} does not belong to the certificate ${cleanLine(cert)}.`,
+      t`The key ${cleanLine(key)} does not match the certificate ${cleanLine(cert)}.`,
       {
-        why: t`They must have been made together; one of the two files is another one’s.`,
+        why: t`They must be generated together; one of the two files is from a different pair.`,
         next: [
-          t`Their public keys differ; look for the pair that agrees:`,
+          t`Their public keys differ. Find the pair that matches:`,
           `openssl x509 -in ${quote(cert)} -noout -pubkey`,
           `openssl pkey -in ${quote(key)} -pubout`,
         ],

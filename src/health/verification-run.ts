@@ -37,10 +37,10 @@ export function recordResult({ results, problems, emit }: VerificationRun, resul
   emit({ type: 'proof', ...result });
   if (result.outcome !== 'failed') return;
   const action = {
-    handshake: t`dials`,
-    peer: t`dials the peer port of`,
-    read: t`reads through`,
-    write: t`writes through`,
+    handshake: t`connecting to`,
+    peer: t`connecting to the peer port of`,
+    read: t`reading through`,
+    write: t`writing through`,
   }[result.what];
   problems.push(`${result.from} ${action} ${result.to}: ${result.detail ?? t`failed`}.`);
 }

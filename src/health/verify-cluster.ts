@@ -44,7 +44,7 @@ export async function verifyCluster(options: VerificationOptions): Promise<Proof
     if (!options.signal.aborted) throw thrown;
     throw new WizardError(
       'interrupted',
-      t`Interrupted during the proof; the cluster runs, nothing of the proof was left in it.`,
+      t`Verification was interrupted. The cluster is running, and no test data was left behind.`,
       { step: 'proof' },
     );
   }
@@ -58,7 +58,7 @@ async function verify(options: VerificationOptions, links: Link[]): Promise<Proo
   for (const [index, link] of links.entries()) {
     const { name } = link.endpoint;
     const sample = samples[index];
-    const through = link.isViaSsh ? t`through ${options.transports.get(name)?.label}` : undefined;
+    const through = link.isViaSsh ? t`via ${options.transports.get(name)?.label}` : undefined;
     routes[name] = through ?? 'directly';
     recordResult(run, {
       from: 'controller',
@@ -101,18 +101,18 @@ async function checkMembers(run: VerificationRun): Promise<void> {
   try {
     const { members } = await link.client.members();
     const { missing, surplus } = compareMemberList(members, run.members);
-    for (const { name } of missing) run.problems.push(t`${name} is not in the cluster’s list of members.`);
+    for (const { name } of missing) run.problems.push(t`${name} is not in the cluster’s member list.`);
     for (const { name, id } of surplus.filter((each) => !run.skipped?.includes(each.name)))
-      run.problems.push(
-        t`The cluster has a member that the profile does not name: ${name || t`${id} (never started)`}.`,
-      );
+      run.problems.push(t`The cluster has a member that is not in the profile: ${name || t`${id} (never started)`}.`);
     for (const member of run.members) {
       const { peerUrls = [member.peerUrl] } = findListed(members, member) ?? {};
       if (!peerUrls.includes(member.peerUrl))
-        run.problems.push(t`${member.name} is listed with the peer URL ${peerUrls.join(', ')}, not ${member.peerUrl}.`);
+        run.problems.push(
+          t`${member.name} is listed with peer URL ${peerUrls.join(', ')} instead of ${member.peerUrl}.`,
+        );
     }
   } catch (thrown) {
-    run.problems.push(t`The list of members could not be read: ${formatEndpointError(thrown)}.`);
+    run.problems.push(t`Could not read the member list: ${formatEndpointError(thrown)}.`);
   }
 }
 

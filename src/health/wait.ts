@@ -64,7 +64,7 @@ export const sampleLinks = (links: readonly Link[], signal?: AbortSignal): Promi
 
 /** The answer of the first member that gives one. @throws the last member's EndpointError */
 export async function askFirst<T>(links: readonly Link[], ask: (link: Link) => Promise<T>): Promise<T> {
-  let last = new EndpointError('etcd', 'etcd', t`no member has a quorum behind it`);
+  let last = new EndpointError('etcd', 'etcd', t`no member has quorum`);
   for (const link of links) {
     try {
       return await ask(link);
@@ -183,7 +183,7 @@ export async function waitForQuorum(
         if (isGone || now - began > timeoutMs)
           throw new WizardError(
             'quorum',
-            t`The cluster did not come together within ${Math.round((now - began) / 1000)} s: ${health.quorum}.`,
+            t`The cluster did not form within ${Math.round((now - began) / 1000)} s: ${health.quorum}.`,
             {
               host: reasons.length === 1 ? reasons[0]?.host : undefined,
               step: t`wait for quorum`,
@@ -195,7 +195,7 @@ export async function waitForQuorum(
     });
   } catch (thrown) {
     if (signal.aborted)
-      throw new WizardError('interrupted', t`Interrupted while waiting for the quorum.`, { cause: thrown });
+      throw new WizardError('interrupted', t`Interrupted while waiting for quorum.`, { cause: thrown });
     throw thrown;
   }
 }
@@ -215,13 +215,12 @@ function getWaitReason({ name, up, role, sample }: MemberHealth, absent: readonl
   const missing = absent.filter((each) => each !== name);
   const others =
     missing.length === 0
-      ? t`the members are still finding each other`
+      ? t`the members are still discovering each other`
       : t`${missing.join(', ')} ${pluralize(missing.length, t`has`, t`have`)} not joined yet`;
-  if (sample.failure === 'refused') return t`not started yet: nothing listens on its client port`;
+  if (sample.failure === 'refused') return t`not started yet: nothing is listening on its client port`;
   // etcd opens its port at once but serves it only when it has joined a quorum.
   if (sample.failure === 'silent' || (up && sample.leaderId === '0')) return t`waiting for a leader: ${others}`;
-  if (!up) return sample.error ?? t`belongs to another cluster`;
-  if (role !== 'learner' && sample.quorumRead === false)
-    return t`waiting for the quorum: ${sample.complaint ?? others}`;
+  if (!up) return sample.error ?? t`belongs to a different cluster`;
+  if (role !== 'learner' && sample.quorumRead === false) return t`waiting for quorum: ${sample.complaint ?? others}`;
   return undefined;
 }

@@ -26,7 +26,7 @@ export function listMemberWarnings(
   const { sample, daysLeft, lag, role, renewalFailure } = member;
   const warnings: string[] = [];
   if (sample.error !== undefined) warnings.push(sample.error);
-  if (foreign) warnings.push(t`belongs to another cluster`);
+  if (foreign) warnings.push(t`belongs to a different cluster`);
   if (sample.complaint !== undefined) warnings.push(sample.complaint);
   if (daysLeft !== undefined && daysLeft < 0)
     warnings.push(t`its certificate expired ${formatCount(-daysLeft, 'day')} ago`);
@@ -35,20 +35,20 @@ export function listMemberWarnings(
       daysLeft === 0 ? t`its certificate expires today` : t`its certificate expires in ${formatCount(daysLeft, 'day')}`,
     );
   if (renewalFailure !== undefined)
-    warnings.push(t`its host fails to renew its certificates. ${renewalFailure} The doctor can tell why.`);
+    warnings.push(t`certificate renewal is failing on its host. ${renewalFailure} Run the doctor to find out why.`);
   warnings.push(...jobWarnings);
   if (sample.failedAt !== undefined || foreign) return warnings;
   if (sample.alarms.length > 0) warnings.push(t`alarm ${sample.alarms.join(', ')}`);
   if (leaderId !== undefined && ![undefined, '0', leaderId].includes(sample.leaderId))
-    warnings.push(t`sees another leader: an election is under way, or it is cut off`);
+    warnings.push(t`sees a different leader: an election is in progress, or it is partitioned`);
   if (lag !== undefined && lag > MAX_APPLY_GAP) warnings.push(t`${lag} entries behind the leader`);
   const gap = (sample.raftIndex ?? 0) - (sample.raftAppliedIndex ?? sample.raftIndex ?? 0);
-  if (gap > MAX_APPLY_GAP) warnings.push(t`${gap} entries wait to be applied: its disk or processor does not keep up`);
+  if (gap > MAX_APPLY_GAP) warnings.push(t`${gap} entries waiting to be applied: its disk or CPU cannot keep up`);
   if (sample.latencyMs !== undefined && sample.latencyMs > SLOW_MS)
-    warnings.push(t`answers slowly (${Math.round(sample.latencyMs)} ms): slow disk, busy host or slow network`);
+    warnings.push(t`responding slowly (${Math.round(sample.latencyMs)} ms): slow disk, busy host or slow network`);
   warnings.push(...listSizeWarnings(member));
-  if (role === 'learner') warnings.push(t`a learner: has no vote yet`);
-  if (sample.tls === 'plain') warnings.push(t`plain http: nothing is encrypted and everybody is let in`);
+  if (role === 'learner') warnings.push(t`learner: cannot vote yet`);
+  if (sample.tls === 'plain') warnings.push(t`plain HTTP: traffic is unencrypted and anyone can connect`);
   return warnings;
 }
 
@@ -61,11 +61,11 @@ function listSizeWarnings({ sample, quotaBytes }: Pick<MemberHealth, 'sample' | 
   return [
     ...(isNear && quotaBytes !== undefined
       ? [
-          t`its database is nearly full: ${formatBytes(dbBytes)} of ${formatBytes(quotaBytes)}; then etcd takes no more writes`,
+          t`its database is nearly full (${formatBytes(dbBytes)} of ${formatBytes(quotaBytes)}); once it is full, etcd rejects writes`,
         ]
       : []),
     ...(isWorthDefragmenting(size, quotaBytes)
-      ? [t`${formatBytes(dbBytes - dbInUseBytes)} of its database are unused: "defrag" gives them back`]
+      ? [t`${formatBytes(dbBytes - dbInUseBytes)} of its database is unused: run "defrag" to reclaim it`]
       : []),
   ];
 }
@@ -88,24 +88,24 @@ export function listClusterWarnings(
   const clusters = new Set(members.flatMap((member) => member.sample.clusterId ?? []));
   if (clusters.size > 1)
     warnings.push(
-      t`the endpoints belong to ${clusters.size} different clusters: a member was started with another token, or with the data of another cluster`,
+      t`the endpoints belong to ${clusters.size} different clusters: a member was started with a different token or with another cluster’s data`,
     );
   if (leaderId === undefined && up.some(({ sample }) => sample.leaderId !== undefined))
-    warnings.push(t`there is no leader: nothing can be written`);
+    warnings.push(t`no leader: the cluster cannot accept writes`);
   const alarms = new Set(members.flatMap((member) => member.sample.alarms));
   if (alarms.has('NOSPACE'))
     warnings.push(
-      t`alarm NOSPACE: the database is full, etcd takes only reads and deletes until it is compacted, defragmented and the alarm disarmed, which "defrag" does`,
+      t`NOSPACE alarm: the database is full, so etcd accepts only reads and deletes; run "defrag" to compact it, defragment it and disarm the alarm`,
     );
   else if (forecast !== undefined && forecast.days <= FORECAST_DAYS)
     warnings.push(
       forecast.days === 0
-        ? t`the database is full within a day: it grows by ${formatBytes(forecast.bytesPerDay)} a day`
-        : t`the database is full in about ${formatCount(forecast.days, 'day')}: it grows by ${formatBytes(forecast.bytesPerDay)} a day`,
+        ? t`the database will be full within a day: it is growing by ${formatBytes(forecast.bytesPerDay)} per day`
+        : t`the database will be full in about ${formatCount(forecast.days, 'day')}: it is growing by ${formatBytes(forecast.bytesPerDay)} per day`,
     );
   if (alarms.has('CORRUPT'))
     warnings.push(
-      t`alarm CORRUPT: the members’ data differ; the doctor shows how to find and replace the member that is wrong`,
+      t`CORRUPT alarm: the members’ data is inconsistent; the doctor shows how to find and replace the corrupt member`,
     );
   warnings.push(...listVersionWarnings(up));
   const { expected, known } = options;
@@ -115,12 +115,12 @@ export function listClusterWarnings(
     );
     if (strangers.length > 0)
       warnings.push(
-        t`the cluster has ${formatCount(strangers.length, 'member')} that the profile does not name: ${strangers.join(', ')}`,
+        t`the cluster has ${formatCount(strangers.length, 'member')} not listed in the profile: ${strangers.join(', ')}`,
       );
     const absent = expected.flatMap((each) => (findListed(known, each)?.name ? [] : each.name));
-    if (absent.length > 0) warnings.push(t`not a member of the cluster, or never started: ${absent.join(', ')}`);
+    if (absent.length > 0) warnings.push(t`not a cluster member, or never started: ${absent.join(', ')}`);
   }
-  if (unseen.length > 0) warnings.push(t`not looked at: ${unseen.join(', ')}`);
+  if (unseen.length > 0) warnings.push(t`not checked: ${unseen.join(', ')}`);
   const around = up.filter(({ sample }) => sample.viaSsh === true).map(({ name }) => name);
   if (around.length > 0) warnings.push(formatDetour(around));
   const { features = [] } = options;
@@ -138,14 +138,14 @@ export function listClusterWarnings(
 
 /** @param key opens the page that upgrades; absent outside the app */
 export function formatReleaseWarning({ text, better, command }: ReleaseWarning, key?: string): string {
-  if (key !== undefined) return t`${text} ${key} upgrades.`;
-  if (command !== undefined) return t`${text} Upgrade: ${command}`;
+  if (key !== undefined) return t`${text} Press ${key} to upgrade.`;
+  if (command !== undefined) return t`${text} To upgrade: ${command}`;
   return better === undefined ? text : t`${text} Use ${better}.`;
 }
 
 /** Clients on this machine cannot use these members, which is no fault of the cluster. The doctor says the same. */
 export const formatDetour = (names: readonly string[]): string =>
-  t`this machine has no way of its own to ${names.join(', ')}: looked at through SSH to the host`;
+  t`this computer cannot reach ${names.join(', ')} directly: checked over SSH instead`;
 
 function listVersionWarnings(up: readonly MemberHealth[]): string[] {
   const byVersion = groupBy(
@@ -158,6 +158,6 @@ function listVersionWarnings(up: readonly MemberHealth[]): string[] {
     .map(([version, members]) => `${version} (${members.map(({ name }) => name).join(', ')})`)
     .join(', ');
   if (distance === 'too-far')
-    return [t`versions are too far apart: ${list}; etcd allows one minor version between members`];
+    return [t`versions are too far apart: ${list}; members can differ by at most one minor version`];
   return [distance === 'upgrading' ? t`versions differ: ${list}; finish the upgrade` : t`versions differ: ${list}`];
 }

@@ -77,8 +77,8 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
     if (options.enableLimits !== undefined && (isDue || !usesAuth))
       usesAuth = (await askMember(links, (client) => client.usesAuth())) ?? usesAuth;
     const limitsOff = [
-      t`Client access limits are off: every client can read and write all keys.`,
-      ...(unfinished.length === 0 ? [t`To turn them on: ${options.enableLimits}`] : []),
+      t`Client access limits are disabled: every client can read and write all keys.`,
+      ...(unfinished.length === 0 ? [t`To enable them: ${options.enableLimits}`] : []),
     ].join(' ');
     const used = Math.max(...samples.flatMap(({ dbInUseBytes }) => dbInUseBytes ?? []));
     return evaluateHealth(

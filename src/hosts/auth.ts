@@ -116,7 +116,7 @@ export class Login {
         this.tried.push('password');
         return { type: 'password', username, password };
       }
-      if (this.#passwordTries === 0) this.tried.push(t`password: none was given`);
+      if (this.#passwordTries === 0) this.tried.push(t`password: none provided`);
       this.#passwordTries = TRIES;
     }
     if (offers('keyboard-interactive') && this.#keyboardTries < TRIES && this.#passwordTries !== TRIES) {
@@ -133,34 +133,38 @@ export class Login {
     const tried =
       this.tried.length > 0
         ? t`Tried: ${this.tried.map((each) => each.trim()).join('; ')}.`
-        : t`There was no key, agent or password to try.`;
+        : t`No key, agent or password was available.`;
     const accepts = this.#methods.length > 0 ? t` The host accepts: ${cleanLine(this.#methods.join(', '))}.` : '';
     const unusable = notes.length > 0 ? t` Not usable: ${notes.join('; ')}.` : '';
     const assumed = this.#target.isUserAssumed
-      ? t` ${user} is your user name on this computer; the host may have another.`
+      ? t` ${user} is your username on this computer; it may be different on the host.`
       : '';
     const file = this.#target.identityFiles.find(({ path }) => this.#keys.includes(path));
-    return new WizardError('authentication', t`${host} (${formatEndpoint(this.#target)}) does not let ${user} in.`, {
-      host,
-      step: t`logging in`,
-      why: `${tooMany ? t`The host gave up after too many keys (MaxAuthTries). ` : ''}${tried}${accepts}${unusable}${assumed}`,
-      next: [
-        ...(this.#target.isUserAssumed
-          ? [t`Name the host’s user before the address, such as pi@${hostname}; in a profile: ssh: { user: pi }`]
-          : []),
-        ...(tooMany
-          ? [
-              t`Name the right key: ssh: { identityFile: … } in the profile, with "IdentitiesOnly yes" in ~/.ssh/config.`,
-            ]
-          : []),
-        ...(this.#keys.length === 0
-          ? [t`To log in without passwords, make a key and put it on the host:`, 'ssh-keygen -t ed25519']
-          : [t`Put your public key on the host:`]),
-        formatKeyCopy(file?.path, port, `${user}@${hostname}`),
-        t`or see what ssh itself says:`,
-        formatSshCommand(this.#target),
-      ],
-    });
+    return new WizardError(
+      'authentication',
+      t`${host} (${formatEndpoint(this.#target)}) denied the login for ${user}.`,
+      {
+        host,
+        step: t`logging in`,
+        why: `${tooMany ? t`The host disconnected after too many keys were tried (MaxAuthTries). ` : ''}${tried}${accepts}${unusable}${assumed}`,
+        next: [
+          ...(this.#target.isUserAssumed
+            ? [t`Put the remote username before the address, as in pi@${hostname}; in a profile: ssh: { user: pi }`]
+            : []),
+          ...(tooMany
+            ? [
+                t`Specify the correct key: ssh: { identityFile: … } in the profile, with "IdentitiesOnly yes" in ~/.ssh/config.`,
+              ]
+            : []),
+          ...(this.#keys.length === 0
+            ? [t`To log in without a password, generate a key and copy it to the host:`, 'ssh-keygen -t ed25519']
+            : [t`Copy your public key to the host:`]),
+          formatKeyCopy(file?.path, port, `${user}@${hostname}`),
+          t`or try ssh directly:`,
+          formatSshCommand(this.#target),
+        ],
+      },
+    );
   }
 
   async #askPassword(): Promise<string | undefined> {
@@ -168,7 +172,7 @@ export class Login {
     const question = {
       id: this.#passwordId,
       kind: 'ssh-password' as const,
-      prompt: t`Password of ${user} on ${host} (${formatEndpoint(this.#target)})`,
+      prompt: t`Password for ${user} on ${host} (${formatEndpoint(this.#target)})`,
     };
     this.#password = await this.#pauseTimeout(async () => {
       if (!this.#isPasswordPreset) await this.#waitForTurn();

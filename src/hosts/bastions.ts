@@ -96,9 +96,9 @@ const isSame = (one: SshTarget, other: SshTarget): boolean =>
   one.hostname === other.hostname && one.port === other.port && one.user === other.user;
 
 function createLoopError(target: SshTarget, hop: string): WizardError {
-  return new WizardError('bad-input', t`The bastions of ${target.host} form a loop.`, {
+  return new WizardError('bad-input', t`The bastions for ${target.host} form a loop.`, {
     host: target.host,
-    why: t`${hop} occurs twice in the route.`,
+    why: t`${hop} appears twice in the route.`,
     next: [t`Correct ProxyJump in ~/.ssh/config, or ssh.jump in the profile.`],
   });
 }

@@ -48,7 +48,7 @@ export async function buildBundleStream(bundle: FileBundle): Promise<Buffer> {
       const entry = `${staging}/${name}`;
       if (Buffer.isBuffer(file.content)) entries.push({ name: entry, content: file.content });
       else {
-        assertValid(/^[0-9a-f]{64}$/.test(file.content.sha256), file.content.sha256, t`is no SHA-256 sum`);
+        assertValid(/^[0-9a-f]{64}$/.test(file.content.sha256), file.content.sha256, t`is not a SHA-256 checksum`);
         checkFileName(file.content.copyOf);
         lines.unshift(['copy', entry, file.content.copyOf]);
         copies.push({ name: entry, sha256: file.content.sha256 });
@@ -86,7 +86,7 @@ function listFileSets(bundle: FileBundle): FileSet[] {
     version: { name: version, ...own },
   }));
   for (const { folder, files } of versions) {
-    for (const { path } of files) assertValid(posix.dirname(path) === folder, path, t`does not lie in ${folder}`);
+    for (const { path } of files) assertValid(posix.dirname(path) === folder, path, t`is not in ${folder}`);
   }
   const byFolder = groupBy(bundle.files, ({ path }) => posix.dirname(path));
   return [...versions, ...[...byFolder].map(([folder, files]) => ({ folder, files }))];
@@ -102,7 +102,7 @@ function formatOwnership({
   group?: string;
 }): string[] {
   for (const name of [owner, group])
-    assertValid(/^(-|[A-Za-z0-9_][A-Za-z0-9_.-]*\$?)$/.test(name), name, t`is no name of an account`);
+    assertValid(/^(-|[A-Za-z0-9_][A-Za-z0-9_.-]*\$?)$/.test(name), name, t`is not a valid account name`);
   // A group that is not given has the owner’s name, as useradd and packages make it; "-" leaves what is there.
   return [formatMode(mode), owner, owner === '-' || group !== '-' ? group : ''].map((field) => field || owner);
 }
@@ -114,7 +114,7 @@ function assertValid(isGood: boolean, value: string, problem: string): void {
 function checkPath(path: string): string {
   const isNormal = path.startsWith('/') && posix.normalize(path) === path && (path === '/' || !path.endsWith('/'));
   const isPrintable = !/[\p{Cc}\\]/u.test(path);
-  assertValid(isNormal && isPrintable, path, t`is not an absolute, normal path that can be used on a host`);
+  assertValid(isNormal && isPrintable, path, t`is not a normalized absolute path that can be used on a host`);
   return path;
 }
 
@@ -122,11 +122,11 @@ function checkPath(path: string): string {
 function checkFileName(path: string): string {
   const name = posix.basename(checkPath(path));
   const isGood = /^[\x20-\x7e]{1,80}$/.test(name) && !/^(\.etcd-wizard\..*|\.current|\.versions)$/.test(name);
-  assertValid(isGood, path, t`cannot be a file’s name on a host: at most 80 printable ASCII characters can`);
+  assertValid(isGood, path, t`is not a valid file name on a host: use at most 80 printable ASCII characters`);
   return name;
 }
 
 function checkVersionName(name: string): string {
-  assertValid(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(name), name, t`cannot be a version’s name`);
+  assertValid(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(name), name, t`is not a valid version name`);
   return name;
 }

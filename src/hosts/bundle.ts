@@ -51,32 +51,32 @@ function createBundleError(host: string, stderr: string, stdout: string, status:
   const reached = tagged('@ ') ?? 'starting';
   if (reached === 'after') {
     const output = [...stdout.split('\n').filter((line) => line.trim() !== ''), ...evidence].slice(-10);
-    return new WizardError('remote', t`The files are in place, but the command after them failed`, {
+    return new WizardError('remote', t`The files were installed, but the follow-up command failed`, {
       host,
       step: 'install files: afterwards',
-      why: t`It ended with ${status}.`,
+      why: t`It exited with ${status}.`,
       evidence: output,
     });
   }
   const step = `install files: ${reached}`;
   const touched =
     reached === 'renaming'
-      ? t`Some files may be new and some old; the next run finishes this.`
-      : t`Nothing that was there has been changed.`;
+      ? t`Some files may be new and others old; the next run will finish the update.`
+      : t`No existing files were changed.`;
   const [, source, size, , free, , at] = /^(.*?) +(\d+) +(\d+) +(-?\d+) +(\S+) +(.*)$/.exec(tagged('@df ') ?? '') ?? [];
   if (at !== undefined && /No space left|quota|Wrote only|short write/i.test(stderr)) {
     // A bundle has a few dozen KiB: with far more free space, inodes or a quota are exhausted.
     const inodes = Number(free) > 4096;
     const cause = inodes
-      ? t`${source} has ${free} of ${size} KiB free, but takes no more files: its inodes or a quota are used up.`
-      : t`${source} has ${free} of ${size} KiB free, which is too little for the new files.`;
+      ? t`${source} has ${free} of ${size} KiB free but cannot store more files: it is out of inodes or over quota.`
+      : t`${source} has ${free} of ${size} KiB free, which is not enough for the new files.`;
     return new WizardError('remote', t`The file system ${at} is full`, {
       host,
       step,
       why: `${cause} ${touched}`,
       next: [
-        ...(inodes ? [t`See what is used up, on the host:`, `df -i ${quote(at)}`] : []),
-        t`Make room on ${at}, then run the same command again.`,
+        ...(inodes ? [t`Check the usage on the host:`, `df -i ${quote(at)}`] : []),
+        t`Free up space on ${at}, then run the same command again.`,
       ],
       evidence,
     });
@@ -86,16 +86,16 @@ function createBundleError(host: string, stderr: string, stdout: string, status:
     return new WizardError('remote', t`The file system has become read-only`, {
       host,
       step,
-      why: t`${reason}. The kernel makes a disk or SD card that fails read-only, and says why in its log. ${touched}`,
+      why: t`${reason}. The kernel remounts a failing disk or SD card read-only and logs the reason. ${touched}`,
       next: [
-        t`Look at the log on the host:`,
+        t`Check the log on the host:`,
         'sudo dmesg | grep -i -e error -e read-only',
         t`Make it writable again, then run the same command again.`,
       ],
       evidence,
     });
-  const why = reason ?? evidence.at(-1) ?? t`the script ended with ${status}`;
-  return new WizardError('remote', t`The files could not be installed`, {
+  const why = reason ?? evidence.at(-1) ?? t`the script exited with ${status}`;
+  return new WizardError('remote', t`Could not install the files`, {
     host,
     step,
     why: `${why}. ${touched}`,

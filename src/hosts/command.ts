@@ -90,14 +90,19 @@ const createTimeoutError = (host: string, step: string | undefined, timeoutMs: n
   new WizardError('timeout', t`${host} did not finish${step === undefined ? '' : `: ${step}`}.`, {
     host,
     step,
-    why: t`The command was given up after ${timeoutMs / 1000} s.`,
-    next: [t`Check the host’s load, disk and locks: top, dmesg`, t`Then run it again: it continues where it stopped.`],
+    why: t`The command timed out after ${timeoutMs / 1000} s.`,
+    next: [
+      t`Check the host’s load, disk and locks: top, dmesg`,
+      t`Then run the command again; it resumes where it left off.`,
+    ],
   });
 
 const createOutputError = (host: string, step: string | undefined): WizardError =>
-  new WizardError('remote', t`${host} sends output without end${step === undefined ? '' : `: ${step}`}.`, {
+  new WizardError('remote', t`${host} is sending endless output${step === undefined ? '' : `: ${step}`}.`, {
     host,
     step,
-    why: t`It was cut off after ${MAX_OUTPUT / 1024 / 1024} MiB.`,
-    next: [t`Check the login scripts on the host (~/.bashrc, ~/.profile): they must print nothing for commands.`],
+    why: t`The output was cut off after ${MAX_OUTPUT / 1024 / 1024} MiB.`,
+    next: [
+      t`Check the login scripts on the host (~/.bashrc, ~/.profile): they must not print anything in non-interactive sessions.`,
+    ],
   });

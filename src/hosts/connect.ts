@@ -126,7 +126,7 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
         return new SshTransport(connection, target, { prompter, sudoPassword, onClose: async () => undefined });
       } catch (failure) {
         if (failure instanceof WizardError) throw failure;
-        const reason = t`ssh itself says: ${(failure as Error).message}`;
+        const reason = t`ssh reports: ${(failure as Error).message}`;
         if (!prompts.areHeldBack) throw withReason(refusal, reason);
         return await open(name, target).catch((again: unknown) => {
           throw withReason(asWizardError(again), reason);

@@ -65,7 +65,10 @@ export async function openConnection(target: SshTarget, session: Session, route:
     } catch (thrown) {
       if (!(thrown instanceof WizardError) || thrown.code !== 'connect') throw thrown;
       if (THROTTLED.test(trace.greeting) && performance.now() < deadline) {
-        session.onWait(target.host, t`its sshd lets nobody from here in for a moment ("${trace.greeting}")`);
+        session.onWait(
+          target.host,
+          t`its sshd is temporarily refusing connections from this computer ("${trace.greeting}")`,
+        );
         await pause(session.readyMs / RETRIES_PER_TIMEOUT, session.signal);
       } else if (!trace.prompt || attempt >= 5) throw thrown;
     }
@@ -96,7 +99,7 @@ async function openOnce(target: SshTarget, session: Session, route: Route, trace
     let openPrompt: Promise<unknown> = Promise.resolve();
     const failWith = (cause: Error) => fail(createConnectError(target, stage, cause, route.bastion));
     const startTimer = () => {
-      timer = setTimeout(() => failWith(new DialError('timeout', t`no answer`)), session.readyMs);
+      timer = setTimeout(() => failWith(new DialError('timeout', t`no response`)), session.readyMs);
     };
     const pauseTimeout: PauseTimeout = (task) => {
       clearTimeout(timer);

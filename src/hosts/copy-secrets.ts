@@ -24,7 +24,7 @@ export async function readCopySecrets(
       args: [posix.join(COPIES.folder, name)],
       privileged: true,
       signal,
-      label: t`read the password of the copies`,
+      label: t`read the password for off-site copies`,
     });
     if (code !== 0) continue;
     const text = stdout.toString();

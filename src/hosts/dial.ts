@@ -54,7 +54,7 @@ export function dialDirectly(
       isResolved = true;
     });
     const timer = setTimeout(() => {
-      const message = t`no answer within ${timeoutMs / 1000} s`;
+      const message = t`no response within ${timeoutMs / 1000} s`;
       // A DNS server that does not answer keeps the system's resolver waiting far longer than this.
       fail(Object.assign(new Error(message), { code: isResolved ? 'ETIMEDOUT' : 'EAI_AGAIN' }));
     }, timeoutMs);
@@ -100,8 +100,11 @@ export function dialThrough(
       reject(new DialError(reason, message));
     };
     const onAbort = () => fail('closed', 'interrupted');
-    const onClose = () => fail('closed', t`the connection was lost while dialling ${where}`);
-    const timer = setTimeout(() => fail('timeout', t`${where} did not answer within ${timeoutMs / 1000} s`), timeoutMs);
+    const onClose = () => fail('closed', t`the connection was lost while connecting to ${where}`);
+    const timer = setTimeout(
+      () => fail('timeout', t`${where} did not respond within ${timeoutMs / 1000} s`),
+      timeoutMs,
+    );
     client.once('close', onClose);
     if (signal?.aborted) return onAbort();
     signal?.addEventListener('abort', onAbort, { once: true });

@@ -32,7 +32,7 @@ export async function measureFsync(
   options: MeasureOptions = {},
 ): Promise<FsyncTimes> {
   const { privileged = true, signal } = options;
-  const label = t`measure the disk`;
+  const label = t`benchmark the disk`;
   const { code, stdout, stderr } = await transport.exec(BOOT, {
     input: scriptThenInput(DISK_SCRIPT),
     args: [folder],
@@ -46,7 +46,7 @@ export async function measureFsync(
   const [p50Ms, p99Ms] = [at(0.5), at(0.99)];
   if (code !== 0 || p50Ms === undefined || p99Ms === undefined) {
     const evidence = stderr.toString().split('\n').filter(Boolean).slice(-5);
-    throw new WizardError('remote', t`The disk under ${folder} could not be measured`, {
+    throw new WizardError('remote', t`Could not benchmark the disk for ${folder}`, {
       host: transport.host,
       step: label,
       why: evidence.at(-1),

@@ -116,8 +116,7 @@ function encodeQuestions(questions: FactQuestions): Buffer {
     const values = Array.isArray(asked) ? [...new Set(asked)] : asked ? ['yes'] : [];
     const pattern = PATH_QUESTIONS.includes(kind) ? /^\/[^\p{Cc}\\]*$/u : /^[A-Za-z0-9_:][A-Za-z0-9_.@:-]*$/;
     const invalid = values.find((value) => !pattern.test(value));
-    if (invalid !== undefined)
-      throw new WizardError('bad-input', t`${JSON.stringify(invalid)} cannot be asked about (${kind})`);
+    if (invalid !== undefined) throw new WizardError('bad-input', t`Cannot query ${JSON.stringify(invalid)} (${kind})`);
     return values.map((value) => `${kind}\t${value}\n`);
   });
   return Buffer.from(`${lines.join('')}end\t\n`);
@@ -130,11 +129,11 @@ function toPrivilege(text: string | undefined): Privilege {
 const STEP = t`gather facts`;
 
 function createPrivilegeError(host: string, user: string, { stderr }: ExecResult): WizardError {
-  return new WizardError('privilege', t`${user} may not run commands as root on this host`, {
+  return new WizardError('privilege', t`${user} is not allowed to run commands as root on this host`, {
     host,
     step: STEP,
     why: stderr.toString().trim().split('\n').at(-1),
-    next: [t`Allow ${user} to use sudo, or name another user for this host in the profile (ssh.user).`],
+    next: [t`Allow ${user} to use sudo, or set a different user for this host in the profile (ssh.user).`],
   });
 }
 
@@ -145,14 +144,14 @@ function createAnswerError(host: string, { stdout, stderr, code }: ExecResult): 
       .split('\n')
       .filter((line) => line.trim() !== '')
       .slice(-5);
-  return new WizardError('remote', t`The host does not answer as a Linux host with a POSIX shell does`, {
+  return new WizardError('remote', t`The host does not appear to be a Linux host with a POSIX shell`, {
     host,
     step: STEP,
     why:
       code === null || code === undefined
-        ? t`The script that gathers its facts ended early, without a status.`
-        : t`The script that gathers its facts ended early, with status ${code}.`,
-    next: [t`Log in manually and check whether \`sh -c id\` prints the user’s number.`],
+        ? t`The fact-gathering script ended early with no exit status.`
+        : t`The fact-gathering script exited early with status ${code}.`,
+    next: [t`Log in manually and check that "sh -c id" prints the user ID.`],
     evidence: [...lines(stderr), ...lines(stdout)],
   });
 }

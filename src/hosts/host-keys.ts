@@ -89,7 +89,7 @@ export class HostKeys {
       }
     };
     return this.#enqueue(write).catch((cause: Error) => {
-      throw new WizardError('state', t`The host key of ${target.host} cannot be recorded.`, {
+      throw new WizardError('state', t`Cannot save the host key for ${target.host}.`, {
         host: target.host,
         why: `${this.#own}: ${cause.message}`,
         next: [t`Make the file writable: ls -l ${quote(this.#own)}`],
@@ -116,7 +116,7 @@ async function readEntries(path: string): Promise<KnownHostEntry[]> {
   } catch (thrown) {
     const cause = thrown as NodeJS.ErrnoException;
     if (cause.code === 'ENOENT' || cause.code === 'ENOTDIR') return [];
-    throw new WizardError('state', t`The known host keys in ${path} cannot be read.`, {
+    throw new WizardError('state', t`Cannot read the known host keys in ${path}.`, {
       why: cause.message,
       next: [`ls -l ${quote(path)}`],
       cause,
@@ -130,26 +130,28 @@ function createKeyError(
   why: string,
   next: string[],
 ): WizardError {
-  const key = t`The host key of ${target.host} (${formatEndpoint(target)})`;
-  const what = { changed: t`${key} has changed.`, revoked: t`${key} is revoked.`, unknown: t`${key} is unknown.` }[
-    state
-  ];
+  const key = t`The host key for ${target.host} (${formatEndpoint(target)})`;
+  const what = {
+    changed: t`${key} has changed.`,
+    revoked: t`${key} has been revoked.`,
+    unknown: t`${key} is unknown.`,
+  }[state];
   const step = t`checking the host key`;
   return new WizardError(`host-key-${state}`, what, {
     host: target.host,
     step,
-    why: t`${why} Nothing was sent to it.`,
+    why: t`${why} Nothing was sent to the host.`,
     next,
   });
 }
 
 function createChangedError(target: SshTarget, type: string, offered: string, entry: KnownHostEntry): WizardError {
   const name = formatKnownHostsName(target.knownHostsHost, target.knownHostsPort);
-  const why = t`It offers ${type} ${offered}, but ${entry.file}:${entry.line} has ${entry.type} ${formatFingerprint(entry.key)}. Either the host was reinstalled, or another machine intercepts the connection.`;
+  const why = t`The host presents ${type} ${offered}, but ${entry.file}:${entry.line} has ${entry.type} ${formatFingerprint(entry.key)}. Either the host was reinstalled or another machine is intercepting the connection.`;
   return createKeyError(target, 'changed', why, [
-    t`Compare it with the key on the host’s own console:`,
+    t`Compare it with the key shown on the host’s console:`,
     getFingerprintCommand(type),
-    t`Only if it is the same, remove the old key and run this again:`,
+    t`Only if they match, remove the old key and run this again:`,
     `ssh-keygen -R ${quote(name)} -f ${quote(entry.file)}`,
   ]);
 }
@@ -157,10 +159,10 @@ function createChangedError(target: SshTarget, type: string, offered: string, en
 /** @param owner the entry that has the offered key under another name @param entry the target's previous entry */
 function createMovedError(target: SshTarget, owner: KnownHostEntry, entry: KnownHostEntry): WizardError {
   const [known] = listPlainNames(owner);
-  const why = t`It offers the key that ${owner.file}:${owner.line} has for ${known?.name ?? t`another host`}: that host seems to have this address now.`;
+  const why = t`The host presents the key that ${owner.file}:${owner.line} lists for ${known?.name ?? t`another host`}, so that host seems to have this address now.`;
   return createKeyError(target, 'changed', why, [
-    t`Give each host the address back that it had (a router can reserve it in its DHCP settings).`,
-    t`If it is to stay so, correct the address in the profile, remove the old key, and run this again:`,
+    t`Restore each host’s previous address (you can reserve it in your router’s DHCP settings).`,
+    t`To keep the new address, update the profile, remove the old key and run this again:`,
     `ssh-keygen -R ${quote(formatKnownHostsName(target.knownHostsHost, target.knownHostsPort))} -f ${quote(entry.file)}`,
   ]);
 }
@@ -174,9 +176,9 @@ async function assertNotRevoked(target: SshTarget, key: Buffer): Promise<void> {
     isListed = listsKey(await readFile(path), key);
   } catch (thrown) {
     const cause = thrown as Error;
-    throw new WizardError('state', t`The list of revoked host keys cannot be read.`, {
+    throw new WizardError('state', t`Cannot read the list of revoked host keys.`, {
       host: target.host,
-      why: t`${cause.message}. Your ssh configuration names it (RevokedHostKeys ${path}), and ssh trusts no host without it.`,
+      why: t`${cause.message}. Your SSH configuration refers to this file (RevokedHostKeys ${path}), and ssh will not trust any host without it.`,
       next: [`ls -l ${quote(path)}`],
       cause,
     });
@@ -186,9 +188,9 @@ async function assertNotRevoked(target: SshTarget, key: Buffer): Promise<void> {
 
 /** @param place of the line or file that revokes it */
 function createRevokedError(target: SshTarget, key: Buffer, place: string): WizardError {
-  const why = t`${place} revokes ${readKeyType(key)} ${formatFingerprint(key)}. Another machine with this key could pose as the host.`;
+  const why = t`${place} revokes ${readKeyType(key)} ${formatFingerprint(key)}. Another machine with this key could impersonate the host.`;
   return createKeyError(target, 'revoked', why, [
-    t`Create new host keys at the host’s own console, then run this again:`,
+    t`Generate new host keys from the host’s console, then run this again:`,
     'sudo rm /etc/ssh/ssh_host_*_key*',
     'sudo ssh-keygen -A',
   ]);
@@ -198,7 +200,7 @@ const createUnknownError = (target: SshTarget, type: string, offered: string): W
   createKeyError(
     target,
     'unknown',
-    t`It offers ${type} ${offered}; no known_hosts file has it, and it was not accepted.`,
+    t`The host presents ${type} ${offered}, which is not in any known_hosts file and was not accepted.`,
     [
       t`Compare it with the key on the host:`,
       getFingerprintCommand(type),

@@ -64,7 +64,7 @@ export class Identities {
       const inAgent = held.find((key) => key.getPublicSSH().toString('base64') === fingerprint);
       if (agent && inAgent) identities.push(createAgentIdentity(agent, inAgent, path));
       else if (file.state === 'public')
-        notes.push(t`${path}: a public key, and the agent does not hold its private half`);
+        notes.push(t`${path}: this is a public key, and the agent does not have its private key`);
       else identities.push(this.#fileIdentity(path, file));
     }
     if (agent && !target.identitiesOnly) {
@@ -83,7 +83,7 @@ export class Identities {
       publicKey: async () => file.key ?? (await open()),
       sign: async (data, hash) => {
         const key = await open();
-        if (key === undefined) throw new Error(t`${path} stays locked`);
+        if (key === undefined) throw new Error(t`${path} was not unlocked`);
         const signature: Buffer | Error = key.sign(data, hash);
         if (signature instanceof Error) throw signature;
         return signature;
@@ -115,12 +115,12 @@ export class Identities {
     if (/encrypted|passphrase/i.test(key.message)) {
       return { state: 'encrypted', key: this.#extractPublicKey(data) ?? (await this.#readPublicKey(path)), data };
     }
-    return { state: 'broken', why: t`not a key that can be used here (${cleanLine(key.message)})` };
+    return { state: 'broken', why: t`not a usable key (${cleanLine(key.message)})` };
   }
 
   #parse(data: Buffer, passphrase?: string): ParsedKey | Error {
     const parsed: ParsedKey | Error | ParsedKey[] = this.#ssh2.utils.parseKey(data, passphrase);
-    return Array.isArray(parsed) ? (parsed[0] ?? new Error(t`no key inside`)) : parsed;
+    return Array.isArray(parsed) ? (parsed[0] ?? new Error(t`contains no key`)) : parsed;
   }
 
   async #readPublicKey(path: string): Promise<ParsedKey | undefined> {
@@ -161,7 +161,7 @@ export class Identities {
         const question = {
           id: `key-passphrase:${path}`,
           kind: 'key-passphrase' as const,
-          prompt: t`Passphrase of ${path}`,
+          prompt: t`Passphrase for ${path}`,
         };
         const passphrase = await this.#prompter.secret(question, wrong);
         if (passphrase === undefined) return undefined;
@@ -183,7 +183,7 @@ export class Identities {
     let timer: NodeJS.Timeout | undefined;
     try {
       const keys = await new Promise<readonly unknown[]>((resolve, reject) => {
-        timer = setTimeout(() => reject(new Error(t`it does not answer`)), AGENT_TIMEOUT_MS);
+        timer = setTimeout(() => reject(new Error(t`not responding`)), AGENT_TIMEOUT_MS);
         agent.getIdentities((error, found) => (error ? reject(error) : resolve(found ?? [])));
       });
       return keys.flatMap((key) => {
@@ -209,7 +209,7 @@ function createAgentIdentity(agent: BaseAgent, key: ParsedKey, label: string): I
       new Promise((resolve, reject) => {
         const options = hash === undefined ? {} : { hash: hash as 'sha1' | 'sha256' | 'sha512' };
         agent.sign(key, data, options, (error, signature) => {
-          if (error || !signature) reject(error ?? new Error(t`the agent gave no signature`));
+          if (error || !signature) reject(error ?? new Error(t`the agent returned no signature`));
           else resolve(signature);
         });
       }),
@@ -221,12 +221,12 @@ const readTypeName = (blob: Buffer, at: number): string =>
   blob.toString('latin1', at + 8, at + 8 + blob.readUInt32BE(at + 4));
 
 function createKeyError(target: SshTarget, path: string, why: string): WizardError {
-  return new WizardError('authentication', t`The key file ${path} of ${target.host} cannot be used.`, {
+  return new WizardError('authentication', t`Cannot use the key file ${path} for ${target.host}.`, {
     host: target.host,
     step: 'reading the SSH key',
     why,
     next: [
-      t`Correct ssh.identityFile in the profile, or make the file a private key that you may read:`,
+      t`Correct ssh.identityFile in the profile, or make sure the file is a private key that you can read:`,
       `ls -l ${quotePath(path)}`,
     ],
   });

@@ -33,16 +33,16 @@ export function createLocalTransport(host: string): Transport {
   const transport: Transport = {
     host,
     kind: 'local',
-    label: t`this machine`,
+    label: t`this computer`,
     privilege: undefined,
     async exec(script, options = {}) {
       const { args, privileged, label: step } = options;
       if (privileged) transport.privilege ??= await probe(host, options);
       if (privileged && !['root', 'sudo', 'doas'].includes(transport.privilege ?? ''))
-        throw new WizardError('privilege', t`${step ?? t`This step`} needs root's rights on this machine`, {
+        throw new WizardError('privilege', t`${step ?? t`This step`} requires root privileges on this computer`, {
           host,
           step,
-          why: t`The wizard was not started by root, and sudo does not work without a password here.`,
+          why: t`The wizard is not running as root, and sudo requires a password on this computer.`,
           next: [t`Run the same command with sudo.`],
         });
       const line =
@@ -81,7 +81,7 @@ function start(line: string): RunningCommand {
     setTimeout(() => [child.stdout, child.stderr].forEach((stream) => void stream.destroy()), DRAIN_MS).unref(),
   );
   const ended = new Promise<Awaited<RunningCommand['ended']>>((resolve, reject) => {
-    child.on('error', (cause) => reject(new WizardError('remote', t`sh could not be started`, { why: cause.message })));
+    child.on('error', (cause) => reject(new WizardError('remote', t`could not start sh`, { why: cause.message })));
     child.on('close', (code, signal) => resolve({ code, signal: signal ?? undefined }));
   });
   const stop = async () => {

@@ -49,7 +49,7 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
   const fields = [cluster, owner, run, String(Math.ceil(staleAfterMs / 1000))].map((field) => cleanLine(field));
   const input = scriptThenInput(LOCK_SCRIPT, Buffer.from(fields.map((field) => `${field}\n`).join('')));
   const runLockScript = async (what: 'take' | 'refresh' | 'release', ended?: string) => {
-    const label = { take: t`take the lock`, refresh: t`refresh the lock`, release: t`release the lock` }[what];
+    const label = { take: t`acquire the lock`, refresh: t`refresh the lock`, release: t`release the lock` }[what];
     // The lock is also released after an interruption.
     const result = await transport.exec(BOOT, {
       args: ended === undefined ? [what, path] : [what, path, ended],
@@ -60,7 +60,7 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
     });
     if (result.code !== 0 && result.code !== 2) {
       const evidence = result.stderr.toString().split('\n').filter(Boolean).slice(-5);
-      throw new WizardError('remote', t`The lock ${path} cannot be written`, {
+      throw new WizardError('remote', t`Cannot write the lock file ${path}`, {
         host,
         step: label,
         why: evidence.at(-1),
@@ -70,7 +70,7 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
     const output = result.stdout.toString();
     const lastRelease = /^released\t(.+)$/m.exec(output)?.[1];
     const [state, age = '0', theirs = '', name = '', held = ''] = (output.split('\n')[0] ?? '').split('\t');
-    const holder = t`${cleanLine(name) || t`an unknown user`}, for the cluster ${cleanLine(theirs) || t`of an unknown name`}`;
+    const holder = t`${cleanLine(name) || t`an unknown user`} (cluster ${cleanLine(theirs) || t`name unknown`})`;
     return { refused: result.code === 2, state, lastRelease, age: formatDuration(Number(age) * 1000), holder, held };
   };
 
@@ -78,22 +78,22 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
   const ended = taken.refused && hasEnded(taken.held);
   if (ended) taken = await runLockScript('take', taken.held);
   if (taken.refused) {
-    throw new WizardError('locked', t`${host} is being worked on by another run`, {
+    throw new WizardError('locked', t`${host} is locked by another run`, {
       host,
-      step: t`take the lock`,
-      why: t`The lock is held by ${taken.holder}, and was last refreshed ${taken.age} ago.`,
+      step: t`acquire the lock`,
+      why: t`The lock is held by ${taken.holder} and was last refreshed ${taken.age} ago.`,
       next: [
-        t`Wait for that run to end. If it is gone, its lock counts as stale after ${formatDuration(staleAfterMs)}.`,
+        t`Wait for that run to finish. If it is no longer running, the lock goes stale after ${formatDuration(staleAfterMs)}.`,
       ],
     });
   }
   const refresh = async () => {
     const { refused, holder } = await runLockScript('refresh');
     if (refused)
-      throw new WizardError('locked', t`${host}: the lock was taken over by another run`, {
+      throw new WizardError('locked', t`${host}: another run took over the lock`, {
         host,
-        why: t`This run did not refresh it in time, perhaps because the machine was asleep. It is now held by ${holder}.`,
-        next: [t`Wait for that run to end.`],
+        why: t`This run did not refresh the lock in time, possibly because this computer was asleep. It is now held by ${holder}.`,
+        next: [t`Wait for that run to finish.`],
       });
   };
   return {
@@ -103,7 +103,7 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
     // A run that has died released nothing.
     ...(taken.state !== 'stale' && { lastRelease: taken.lastRelease }),
     ...(taken.state === 'stale' && {
-      note: t`${host}: took over the lock of ${taken.holder}: ${ended ? t`that run has ended without releasing it` : t`it was not refreshed for ${taken.age}`}.`,
+      note: t`${host}: took over the lock from ${taken.holder}: ${ended ? t`that run exited without releasing it` : t`it had not been refreshed for ${taken.age}`}.`,
     }),
     async release() {
       await runLockScript('release');

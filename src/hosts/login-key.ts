@@ -28,8 +28,8 @@ export async function findOrCreateLoginKey(environment: NodeJS.ProcessEnv): Prom
     if (/^(?:ssh|ecdsa)-[\w@.-]+ [A-Za-z0-9+/=]+/.test(publicKey)) return { path, publicKey, isNew: false };
     // Never overwritten: other hosts may depend on it.
     if (isThere)
-      throw new WizardError('state', t`The public half of ${path} is missing.`, {
-        next: [t`Write it again, then repeat this:`, `ssh-keygen -y -f ${quote(path)} > ${quote(`${path}.pub`)}`],
+      throw new WizardError('state', t`The public key for ${path} is missing.`, {
+        next: [t`Regenerate it, then try again:`, `ssh-keygen -y -f ${quote(path)} > ${quote(`${path}.pub`)}`],
       });
   }
   const pair = await createLoginKeyPair(`${environment.USER ?? userInfo().username}@etcd-wizard`);
@@ -62,10 +62,10 @@ export async function allowLoginKey(
   { publicKey }: Pick<LoginKey, 'publicKey'>,
   signal: AbortSignal,
 ): Promise<void> {
-  const label = t`allow your SSH key to log in`;
+  const label = t`authorize your SSH key`;
   const { code, stderr } = await transport.exec(LOGIN_KEY_SCRIPT, { args: [publicKey], signal, label });
   if (code !== 0)
-    throw new WizardError('state', t`Your SSH key could not be put on ${transport.host}.`, {
+    throw new WizardError('state', t`Could not copy your SSH key to ${transport.host}.`, {
       host: transport.host,
       why: stderr.toString('utf8').trim().split('\n')[0],
     });

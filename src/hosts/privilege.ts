@@ -61,19 +61,19 @@ export function parsePrivilege(output: string, account: Account): Privilege {
       throw createSudoError(account, detail);
     case 'doas-password':
       throw fail(
-        t`doas on ${host} does not make ${user} root without a password.`,
-        t`doas takes a password from a terminal only${detail === '' ? '' : ` (${detail})`}.`,
-        [t`Add to /etc/doas.conf on ${host}, as root:`, `permit nopass ${user} as root`],
+        t`doas on ${host} does not let ${user} become root without a password.`,
+        t`doas accepts a password only from a terminal${detail === '' ? '' : ` (${detail})`}.`,
+        [t`As root, add this to /etc/doas.conf on ${host}:`, `permit nopass ${user} as root`],
       );
     case undefined:
       throw fail(
-        t`The check for root privileges of ${user} on ${host} failed.`,
-        t`The host answered: ${answer || t`nothing`}.`,
+        t`The root privilege check failed for ${user} on ${host}.`,
+        t`The host returned: ${answer || t`nothing`}.`,
         [t`Try it manually:`, account.testCommand],
       );
     default:
-      throw fail(t`${user} cannot become root on ${host}.`, t`Neither sudo nor doas is installed there.`, [
-        t`Log in as root (ssh: { user: root } in the profile), or on ${host}, as root:`,
+      throw fail(t`${user} cannot become root on ${host}.`, t`Neither sudo nor doas is installed on the host.`, [
+        t`Log in as root (ssh: { user: root } in the profile), or run this as root on ${host}:`,
         getRootAccessCommand(detail === 'apk' || detail === 'dnf' ? detail : 'apt', user),
       ]);
   }
@@ -108,39 +108,39 @@ const formatSudoersLine = (user: string, what: string): string =>
 export function createSudoError({ host, user, testCommand }: Account, output: string): WizardError {
   const text = cleanLine(output.trim());
   const make = (why: string, next: string[]) =>
-    new WizardError('privilege', t`sudo on ${host} does not make ${user} root.`, { host, why, next });
+    new WizardError('privilege', t`sudo on ${host} does not let ${user} become root.`, { host, why, next });
   if (/not in the sudoers|not allowed|may not run|I'm sorry/i.test(text)) {
-    return make(t`${user} may not use sudo there (${text.replace(/\.$/, '')}).`, [
-      t`On ${host}, as root:`,
+    return make(t`${user} is not allowed to use sudo on the host (${text.replace(/\.$/, '')}).`, [
+      t`Run as root on ${host}:`,
       formatSudoersLine(user, 'ALL'),
       t`or log in as another user: ssh: { user: … } in the profile`,
     ]);
   }
   if (/must have a tty|terminal is required/i.test(text)) {
-    return make(t`Its sudoers file asks for a terminal (${text}).`, [
-      t`On ${host}, in a file of /etc/sudoers.d/ (visudo -f):`,
+    return make(t`Its sudoers file requires a terminal (${text}).`, [
+      t`On ${host}, add this to a file in /etc/sudoers.d/ (visudo -f):`,
       `Defaults:${user} !requiretty`,
     ]);
   }
   if (isWrongPassword(text)) {
-    return make(t`The sudo password is wrong.`, [
-      t`Run it again with the right one. To try it manually:`,
+    return make(t`The sudo password is incorrect.`, [
+      t`Try again with the correct password. To test it manually:`,
       testCommand,
-      t`or allow sudo without one, on ${host}, as root:`,
+      t`or allow passwordless sudo by running this as root on ${host}:`,
       formatSudoersLine(user, 'NOPASSWD: ALL'),
     ]);
   }
-  return make(text === '' ? t`It gave no reason.` : text, [t`Try it manually:`, testCommand]);
+  return make(text === '' ? t`No reason was given.` : text, [t`Try it manually:`, testCommand]);
 }
 
 export function createPasswordError({ host, user }: Account): WizardError {
   return new WizardError(
     'privilege',
-    t`sudo on ${host} asks for the password of ${user}, which cannot be entered without a terminal.`,
+    t`sudo on ${host} requires the password for ${user}, but there is no terminal to prompt for it.`,
     {
       host,
       next: [
-        t`Set ETCD_WIZARD_SUDO_PASSWORD, run it in a terminal, or allow sudo without a password, as root:`,
+        t`Set ETCD_WIZARD_SUDO_PASSWORD, use a terminal, or allow passwordless sudo by running this as root:`,
         formatSudoersLine(user, 'NOPASSWD: ALL'),
       ],
     },

@@ -55,7 +55,7 @@ export class PromptQueue {
         ? undefined
         : [...this.#accepted.secrets.values()].findLast((each) => each.account === account);
       const offered = offer && {
-        prompt: t`${question.prompt} (Enter: the same as on ${offer.host})`,
+        prompt: t`${question.prompt} (Enter: same as ${offer.host})`,
         mayBeEmpty: true,
       };
       const typed = await this.#questions.secret({ ...question, retry, ...offered });

@@ -19,7 +19,7 @@ export function listsKey(file: Buffer, key: Buffer): boolean {
   const readText = (): Buffer => {
     const start = at + 4;
     at = start + file.readUInt32BE(at);
-    if (at > file.length) throw new RangeError('it is cut off');
+    if (at > file.length) throw new RangeError('it is truncated');
     return file.subarray(start, at);
   };
   // Reserved, and a comment.

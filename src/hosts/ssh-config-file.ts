@@ -33,7 +33,7 @@ export function readConfigFiles(
   const matches: Reading['matches'] = (keyword, patterns, place) => {
     if (keyword === 'host') return matchesPatterns(patterns, alias);
     if (patterns.join(' ').toLowerCase() === 'all') return true;
-    notes.push(t`${place}: "Match" was skipped, because no ssh command is installed to evaluate it.`);
+    notes.push(t`${place}: skipped "Match" because ssh is not installed to evaluate it.`);
     return false;
   };
   const lines = [

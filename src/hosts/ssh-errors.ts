@@ -12,7 +12,7 @@ export type ConnectStage = 'dialling' | 'greeting' | 'handshake' | 'login';
 
 /** Explains an error of the socket, of ssh2 or of a dial through a bastion. */
 const STAGES: Record<ConnectStage, string> = {
-  dialling: t`dialling`,
+  dialling: t`connection attempt`,
   greeting: t`greeting`,
   handshake: t`handshake`,
   login: t`login`,
@@ -32,7 +32,7 @@ export function createConnectError(
       host: target.host,
       step: 'connecting',
       why,
-      next: [...next, t`See what ssh itself says:`, formatSshCommand(target)],
+      next: [...next, t`Try ssh directly:`, formatSshCommand(target)],
       cause: thrown,
     },
   );
@@ -47,33 +47,36 @@ function explain(
 ): [why: string, ...next: string[]] {
   const where = formatEndpoint(target);
   const message = cleanLine(thrown.message);
-  const startSshd = t`Start sshd on the host (Debian: "sudo systemctl enable --now ssh"), or correct address and port ${target.port}.`;
+  const startSshd = t`Start sshd on the host (Debian: "sudo systemctl enable --now ssh"), or correct the address and port (${target.port}).`;
   const ping = `ping ${quoteAll([target.hostname])}`;
   switch (toDialError(thrown).reason) {
     case 'refused':
-      return [t`${where} refuses: the host is up, but nothing listens on that port.`, startSshd];
+      return [t`${where} refused the connection: the host is up, but nothing is listening on that port.`, startSshd];
     case 'timeout':
       if (stage === 'greeting')
-        return [t`${where} accepts the connection but sends nothing: no SSH server, or one that hangs.`, startSshd];
+        return [
+          t`${where} accepts the connection but sends nothing: it is not an SSH server, or the server is hung.`,
+          startSshd,
+        ];
       if (stage !== 'dialling')
         return [
-          t`${where} stopped answering during the ${STAGES[stage]}.`,
+          t`${where} stopped responding during the ${STAGES[stage]}.`,
           t`Check the host’s load and its sshd: journalctl -u ssh`,
         ];
       return [
-        t`${where} does not answer: the host is off, the address is wrong, or a firewall drops the packets.`,
+        t`${where} is not responding: the host is down, the address is wrong, or a firewall is dropping packets.`,
         ping,
       ];
     case 'unreachable':
       return [
-        t`Nothing answers at ${where} (${message}): the host is off or unplugged, the address is wrong, or there is no route to it.`,
+        t`${where} is unreachable (${message}): the host is off or unplugged, the address is wrong, or there is no route to it.`,
         ...listMissingPermissions(),
         ping,
       ];
     case 'unresolved':
       return [
-        t`The name ${target.hostname} has no address${bastion === undefined ? t` here` : t` on ${bastion}`}.`,
-        t`Correct the name, or give the address in the profile: ssh: { host: ADDRESS }`,
+        t`Cannot resolve ${target.hostname}${bastion === undefined ? t` on this computer` : t` on ${bastion}`}.`,
+        t`Correct the name, or set the address in the profile: ssh: { host: ADDRESS }`,
         formatLookup(target.hostname),
       ];
     case 'prohibited':
@@ -84,21 +87,21 @@ function explain(
   }
   if (/^Not allowed at this time/.test(message))
     return [
-      t`${where} lets nobody from here in for some minutes, after failed logins from this address (PerSourcePenalties of its sshd).`,
-      t`Wait ten minutes, then try again; or restart its sshd at the host’s own console: sudo systemctl restart ssh`,
+      t`${where} is blocking this address for a few minutes after failed logins (sshd’s PerSourcePenalties).`,
+      t`Wait ten minutes and try again, or restart sshd from the host’s console: sudo systemctl restart ssh`,
     ];
   if (/^Exceeded MaxStartups/.test(message))
     return [
-      t`At ${where} too many others are logging in (MaxStartups of its sshd).`,
-      t`Find out who: journalctl -u ssh`,
+      t`${where} has too many logins in progress (sshd’s MaxStartups).`,
+      t`Check who is connecting: journalctl -u ssh`,
     ];
   if (stage !== 'login' && /before handshake/i.test(message))
     return [
-      t`${where} closed the connection before greeting: it is no SSH server, or its sshd turns connections away (MaxStartups, hosts.deny, fail2ban).`,
+      t`${where} closed the connection before sending a greeting: it is not an SSH server, or its sshd is rejecting connections (MaxStartups, hosts.deny, fail2ban).`,
       startSshd,
     ];
   if (stage !== 'login' && /identification string|Invalid packet|Bad packet length|header/i.test(message))
-    return [t`What answers at ${where} is not an SSH server (${message}).`, startSshd];
+    return [t`The service at ${where} is not an SSH server (${message}).`, startSshd];
   if (/no matching/i.test(message))
     return [
       t`The host’s sshd and etcd-wizard have no algorithm in common (${message}).`,
@@ -116,13 +119,13 @@ export function createLostError(target: SshTarget, step: string | undefined, det
   return new WizardError('connect', t`The connection to ${target.host} (${formatEndpoint(target)}) was lost.`, {
     host: target.host,
     step,
-    why: t`${explainLoss(detail)}. Whether the command there was completed is unknown.`,
-    next: [t`See whether the host can be reached:`, formatSshCommand(target)],
+    why: t`${explainLoss(detail)}. The remote command may or may not have completed.`,
+    next: [t`Check that the host is reachable:`, formatSshCommand(target)],
   });
 }
 
 function explainLoss(detail: string | undefined): string {
-  if (detail === undefined || /ECONNRESET|EPIPE/.test(detail)) return t`The host closed it`;
+  if (detail === undefined || /ECONNRESET|EPIPE/.test(detail)) return t`The host closed the connection`;
   // ssh2's message after three unanswered keepalive messages.
-  return /keepalive/i.test(detail) ? t`The host has stopped answering` : cleanLine(detail);
+  return /keepalive/i.test(detail) ? t`The host stopped responding` : cleanLine(detail);
 }

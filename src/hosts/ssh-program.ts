@@ -76,7 +76,7 @@ const NEWER_LOGIN_OPTIONS = { ForkAfterAuthentication: 'no', ChannelTimeout: 'no
 export async function loginWithSsh(login: ProgramLogin): Promise<SshConnection> {
   if (isWindows())
     throw new Error(
-      t`on Windows it cannot share one login, which hardware keys and certificates need here. Use another key, or WSL`,
+      t`connection sharing is not available on Windows, and hardware keys and certificates need it here. Use a different key or WSL`,
     );
   const { target, query, identityFile, jump, signal, onWait } = login;
   const environment = dropSecretVariables(login.environment);
@@ -120,9 +120,9 @@ export async function loginWithSsh(login: ProgramLogin): Promise<SshConnection> 
     const elapsed = performance.now() - began;
     if (error !== undefined || isOver(master) || elapsed > LOGIN_MS) {
       master.kill();
-      throw error ?? new Error(cleanLine(masterLog.at(-1) ?? t`ssh did not log in`));
+      throw error ?? new Error(cleanLine(masterLog.at(-1) ?? t`ssh could not log in`));
     }
-    if (elapsed > TOUCH_AFTER_MS && !isReported) onWait(t`touch your security key if it blinks`);
+    if (elapsed > TOUCH_AFTER_MS && !isReported) onWait(t`touch your security key if it is blinking`);
     isReported ||= elapsed > TOUCH_AFTER_MS;
     await pause(POLL_MS, signal).catch((interrupted: unknown) => {
       master.kill();
@@ -177,7 +177,7 @@ function shareLogin(
         const logStart = masterLog.length;
         const where = t`${address} port ${port}`;
         const child = run(['-v', '-W', `${address.includes(':') ? `[${address}]` : address}:${port}`]);
-        const timer = setTimeout(() => fail(new DialError('timeout', t`${where} did not answer`)), timeoutMs);
+        const timer = setTimeout(() => fail(new DialError('timeout', t`${where} did not respond`)), timeoutMs);
         const onAbort = () => fail(new DialError('closed', 'interrupted'));
         const finish = () => {
           clearTimeout(timer);
@@ -189,7 +189,7 @@ function shareLogin(
           reject(error);
         };
         signal?.addEventListener('abort', onAbort, { once: true });
-        child.on('error', () => fail(new DialError('closed', t`ssh could not be started`)));
+        child.on('error', () => fail(new DialError('closed', t`could not start ssh`)));
         child.on('close', () => {
           const why = masterLog.slice(logStart).find((line) => line.includes('open failed')) ?? 'open failed';
           const reason = /prohibited/.test(why) ? OPEN_PROHIBITED : OPEN_FAILED;

@@ -64,7 +64,7 @@ export async function resolveTarget(
 ): Promise<SshTarget> {
   const { environment } = options;
   const alias = settings.host ?? address;
-  if (alias.startsWith('-')) throw new WizardError('bad-input', t`"${alias}" is no host name.`, { host });
+  if (alias.startsWith('-')) throw new WizardError('bad-input', t`"${alias}" is not a valid hostname.`, { host });
   const config = await readSshConfig({ alias, user: settings.user, port: settings.port }, environment);
   const home = environment.HOME ?? userInfo().homedir;
   const localUser = environment.USER ?? userInfo().username;
@@ -91,11 +91,15 @@ export async function resolveTarget(
   };
   const command = values.get('proxycommand') ?? 'none';
   if (settings.jump === undefined && !values.has('proxyjump') && command !== 'none') {
-    throw new WizardError('unsupported', t`${host} is reached by a ProxyCommand, which etcd-wizard does not run.`, {
-      host,
-      why: t`Your ssh configuration has "ProxyCommand ${command}" for ${alias}.`,
-      next: [t`Use ProxyJump there, or name the bastion in the profile: ssh: { jump: user@bastion }`],
-    });
+    throw new WizardError(
+      'unsupported',
+      t`${host} is reached through a ProxyCommand, which etcd-wizard does not run.`,
+      {
+        host,
+        why: t`Your SSH configuration has "ProxyCommand ${command}" for ${alias}.`,
+        next: [t`Use ProxyJump instead, or set the bastion in the profile: ssh: { jump: user@bastion }`],
+      },
+    );
   }
   const expand = (path: string) => expandPath(path, { home, localUser, alias, target, environment });
   target.agent = resolveAgent(values.get('identityagent'), environment, expand);
@@ -120,14 +124,14 @@ export async function resolveTarget(
  */
 export function parseHop(hop: string): { host: string; user?: string; port?: number } {
   if (/^[^@[]*:.*@./s.test(hop.replace(/^ssh:\/\//i, '')))
-    throw new WizardError('usage', t`This cannot be a login name.`, {
-      why: t`Expected user@host, host, or user@host:port. A password does not belong there: it is asked for.`,
+    throw new WizardError('usage', t`This is not a valid login name.`, {
+      why: t`Expected user@host, host or user@host:port. Do not include a password; you will be prompted for it.`,
     });
   const found = /^(?:ssh:\/\/)?(?:([^@]+)@)?(?:\[([^\]]+)\]|([^:]+)|([0-9a-f:]+:[0-9a-f:]*))(?::(\d+))?\/?$/i.exec(hop);
   const host = found?.[2] ?? found?.[3] ?? found?.[4];
   // A bare number is an address to the system: 4 is 0.0.0.4.
   if (!host || /^-|\s|^\d+(\.\d+){0,2}$/.test(host))
-    throw new WizardError('bad-input', t`"${hop}" is no bastion.`, { why: t`Expected [user@]host[:port].` });
+    throw new WizardError('bad-input', t`"${hop}" is not a valid bastion.`, { why: t`Expected [user@]host[:port].` });
   return { host, ...(found?.[1] && { user: found[1] }), ...(found?.[5] && { port: Number(found[5]) }) };
 }
 

@@ -195,7 +195,7 @@ export class SshTransport implements Transport {
       const question = {
         id: `sudo-password:${user}@${formatEndpoint(this.#target)}`,
         kind: 'sudo-password' as const,
-        prompt: t`sudo password of ${user} on ${this.host}`,
+        prompt: t`sudo password for ${user} on ${this.host}`,
       };
       const password = given ?? login ?? (await prompter.secret(question, wrong, user));
       if (password === undefined)
@@ -234,8 +234,7 @@ function allowManyListeners(signal: AbortSignal | undefined): void {
 
 /** The first line is for sudo, the rest is the payload. */
 function prependPassword(password: string, input: ExecInput = Buffer.alloc(0)): ExecInput {
-  if (/[\n\r\0]/.test(password))
-    throw new WizardError('privilege', t`A sudo password of more than one line cannot be used.`);
+  if (/[\n\r\0]/.test(password)) throw new WizardError('privilege', t`Multi-line sudo passwords are not supported.`);
   const line = Buffer.from(`${password}\n`);
   if (typeof input !== 'function') return Buffer.concat([line, input]);
   return async function* () {
@@ -245,10 +244,10 @@ function prependPassword(password: string, input: ExecInput = Buffer.alloc(0)): 
 }
 
 function createSessionError(host: string, step: string | undefined, cause: Error): WizardError {
-  return new WizardError('connect', t`${host} lets you log in but opens no session.`, {
+  return new WizardError('connect', t`${host} accepts the login but will not open a session.`, {
     host,
     step,
-    why: t`Its sshd refuses every channel (MaxSessions 0?).`,
+    why: t`Its sshd rejects all channels (MaxSessions 0?).`,
     next: [t`On ${host}: sudo sshd -T | grep -i maxsessions`],
     cause,
   });

@@ -96,13 +96,13 @@ export function openCa({ certificatePem, keyPem, chainPem }: CaMaterials): OpenC
   const [certificate] = parseCertificates(certificatePem);
   const key = readPrivateKey(keyPem);
   if (!certificate.x509.checkPrivateKey(key))
-    throw new WizardError('pki', t`The authority’s key does not belong to its certificate.`, {
-      next: [t`Take certificate and key from the same place.`],
+    throw new WizardError('pki', t`The CA key does not match the CA certificate.`, {
+      next: [t`Use a certificate and key from the same source.`],
     });
   const { info } = certificate;
   if (!info.isCa || (info.keyUsage.length > 0 && !info.keyUsage.includes('keyCertSign'))) {
-    throw new WizardError('pki', t`This certificate is not an authority’s: it may not sign others.`, {
-      why: info.isCa ? t`Its key usage lacks keyCertSign.` : t`Its basic constraints do not say CA:TRUE.`,
+    throw new WizardError('pki', t`This is not a CA certificate, so it cannot sign other certificates.`, {
+      why: info.isCa ? t`Its key usage lacks keyCertSign.` : t`Its basic constraints lack CA:TRUE.`,
     });
   }
   return { certificate, key, chain: parseChain(chainPem) };
@@ -111,17 +111,17 @@ export function openCa({ certificatePem, keyPem, chainPem }: CaMaterials): OpenC
 /** @throws WizardError `pki` when no client would accept what the CA signs now */
 export function assertValid({ certificate }: OpenCa, now: number): void {
   const { notBefore, notAfter } = certificate.info;
-  const why = t`Nothing that it signs now would be accepted.`;
+  const why = t`Anything it signs now would be rejected.`;
   const validity = getValidity(certificate.info, now);
   if (validity === 'expired')
-    throw new WizardError('pki', t`The authority expired on ${new Date(notAfter).toISOString()}.`, {
+    throw new WizardError('pki', t`The CA expired on ${new Date(notAfter).toISOString()}.`, {
       why,
       next: [t`Replace it:`, 'etcd-wizard certs rotate-ca PROFILE'],
     });
   if (validity === 'not-yet-valid')
-    throw new WizardError('pki', t`The authority is not valid before ${new Date(notBefore).toISOString()}.`, {
+    throw new WizardError('pki', t`The CA is not valid before ${new Date(notBefore).toISOString()}.`, {
       why,
-      next: [t`Check this machine’s clock:`, 'date -u'],
+      next: [t`Check this computer’s clock:`, 'date -u'],
     });
 }
 

@@ -115,8 +115,8 @@ function signatureAlgorithm(key: KeyObject): { id: string; hash: string | null }
   if (namedCurve === 'secp521r1') return { id: OID.ecdsaWithSha512, hash: 'sha512' };
   throw new WizardError(
     'pki',
-    t`The authority’s key is of a kind that Go’s TLS does not know: ${namedCurve ?? key.asymmetricKeyType ?? t`unknown`}.`,
-    { next: [t`Use an RSA key or an EC key on P-256, P-384 or P-521.`] },
+    t`The CA key is of a type that Go’s TLS library does not support: ${namedCurve ?? key.asymmetricKeyType ?? t`unknown`}.`,
+    { next: [t`Use an RSA key, or a P-256, P-384 or P-521 EC key.`] },
   );
 }
 

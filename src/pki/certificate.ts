@@ -53,7 +53,7 @@ const parseLatin1 = memoizeRecent(200, (text: string): Certificate => {
     return readFields(der, x509, x509.publicKey);
   } catch (cause) {
     throw new WizardError('bad-input', t`This certificate cannot be read.`, {
-      why: t`What is inside its PEM block is not a whole certificate, or its key is of an unknown kind.`,
+      why: t`Its PEM block does not contain a complete certificate, or its key type is unknown.`,
       cause,
     });
   }

@@ -102,8 +102,8 @@ function createUnknownAuthority(
   if (hint === undefined) {
     const issuer = cleanLine(getAttribute(rawIssuer, OID.commonName) ?? info.issuer);
     const text = info.selfSigned
-      ? t`signed itself, and is not among the trusted certificates.`
-      : t`was signed by "${issuer}", which is not among the trusted certificates.`;
+      ? t`is self-signed and is not a trusted certificate.`
+      : t`was signed by "${issuer}", which is not a trusted certificate.`;
     return createProblem(child, 'unknown-authority', text, go);
   }
   const { problem, candidate } = hint;
@@ -112,7 +112,7 @@ function createUnknownAuthority(
   return createProblem(
     child,
     'unknown-authority',
-    t`was signed by none of the trusted certificates; one has the right name, but: ${problem.message}`,
+    t`was not signed by any trusted certificate; one has the right name, but: ${problem.message}`,
     `${go} (possibly because of ${JSON.stringify(problem.go)} while trying to verify candidate authority certificate ${name})`,
   );
 }
@@ -121,6 +121,6 @@ const tooManyChecks = (certificate: Certificate): VerifyProblem =>
   createProblem(
     certificate,
     'too-many-checks',
-    t`has more possible issuers than Go tries (${MAX_SIGNATURE_CHECKS} signature checks).`,
+    t`has more candidate issuers than Go will try (${MAX_SIGNATURE_CHECKS} signature checks).`,
     'x509: signature check attempts limit reached while verifying certificate chain',
   );

@@ -42,7 +42,7 @@ export function readElements(bytes: Buffer): Der[] {
 /** Reads bytes that are exactly one element. @throws DerError when it is cut off, followed by more, or has another tag */
 export function readElement(bytes: Buffer, tag?: number): Der {
   const element = elementAt(bytes, 0);
-  if (element.raw.length !== bytes.length) throw new DerError('more bytes after the end');
+  if (element.raw.length !== bytes.length) throw new DerError('trailing bytes');
   return tag === undefined ? element : expectTag(element, tag);
 }
 
@@ -64,13 +64,13 @@ function elementAt(bytes: Buffer, offset: number): Der {
   const tag = bytes[offset];
   const first = bytes[offset + 1];
   if (tag === undefined || first === undefined) throw new DerError('cut off');
-  if ((tag & 0x1f) === 0x1f) throw new DerError('a tag of several bytes');
+  if ((tag & 0x1f) === 0x1f) throw new DerError('a multi-byte tag');
   const lengthBytes = first < 0x80 ? 0 : first & 0x7f;
   // 0x80 is BER's indefinite length. Four length bytes cover 4 GiB, more than any file read here.
   if (first === 0x80 || lengthBytes > 4 || offset + 2 + lengthBytes > bytes.length) throw new DerError('a bad length');
   const length = lengthBytes === 0 ? first : bytes.readUIntBE(offset + 2, lengthBytes);
   if (length < (lengthBytes <= 1 ? (lengthBytes === 0 ? 0 : 0x80) : 2 ** (8 * (lengthBytes - 1))))
-    throw new DerError('a length that is not minimal');
+    throw new DerError('a non-minimal length');
   const start = offset + 2 + lengthBytes;
   if (start + length > bytes.length) throw new DerError('cut off');
   return { tag, content: bytes.subarray(start, start + length), raw: bytes.subarray(offset, start + length) };
@@ -80,7 +80,7 @@ function elementAt(bytes: Buffer, offset: number): Der {
 export function readOid(element: Der | undefined): string {
   const { content } = expectTag(element, TAG.oid);
   const last = content.at(-1);
-  if (last === undefined || last >= 0x80 || content.length > 64) throw new DerError('a bad object identifier');
+  if (last === undefined || last >= 0x80 || content.length > 64) throw new DerError('an invalid object identifier');
   const arcs: bigint[] = [];
   let arc = 0n;
   for (const byte of content) {
@@ -121,8 +121,7 @@ export function readText({ tag, content }: Der): string {
  * @throws DerError
  */
 export function readTime(element: Der | undefined): number {
-  if (element?.tag !== TAG.utcTime && element?.tag !== TAG.generalizedTime)
-    throw new DerError('no time where one belongs');
+  if (element?.tag !== TAG.utcTime && element?.tag !== TAG.generalizedTime) throw new DerError('a missing time value');
   const text = element.content.toString('latin1');
   const full = element.tag === TAG.utcTime ? `${Number(text.slice(0, 2)) < 50 ? '20' : '19'}${text}` : text;
   const parts = /^(\d{4})(\d{2})(\d{2})(\d{2})(\d{2})(\d{2})Z$/.exec(full);

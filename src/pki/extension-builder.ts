@@ -48,8 +48,8 @@ export const authorityKeyId = (identifier: Buffer): Extension => ({
 export function subjectAltName(dnsNames: readonly string[], ipAddresses: readonly string[]): Extension {
   const dns = dnsNames.map((name) => {
     if (!/^[\x21-\x7e]+$/.test(name))
-      throw new WizardError('pki', t`A certificate cannot carry the DNS name ${JSON.stringify(name)}.`, {
-        why: t`DNS names in certificates are ASCII; write an international name in its "xn--" form.`,
+      throw new WizardError('pki', t`A certificate cannot include the DNS name ${JSON.stringify(name)}.`, {
+        why: t`DNS names in certificates must be ASCII. Use the "xn--" form for internationalized names.`,
       });
     return taggedBytes(2, Buffer.from(name, 'latin1'));
   });

@@ -23,8 +23,8 @@ const MARKER = /^-----(BEGIN|END) ([A-Z0-9 ]{1,64})-----$/;
 export function readPem(text: string, what = 'certificate'): PemBlock[] {
   if (text.length > MAX_BYTES)
     throw createPemError(
-      t`This is too large for a ${what}: ${Math.ceil(text.length / 1024)} kB.`,
-      t`At most ${MAX_BYTES / 1024} kB are read.`,
+      t`This is too large to be a ${what}: ${Math.ceil(text.length / 1024)} kB.`,
+      t`The limit is ${MAX_BYTES / 1024} kB.`,
     );
   if (text.trim() === '') throw createPemError(t`The ${what} file is empty.`);
   const blocks: PemBlock[] = [];
@@ -38,7 +38,7 @@ export function readPem(text: string, what = 'certificate'): PemBlock[] {
     if (/-----END [A-Z0-9 ]{1,64}----------BEGIN /.test(line))
       throw createPemError(
         t`Line ${index + 1} ends one block and begins the next.`,
-        t`A line break is missing between them, as when files without a last line break are put together.`,
+        t`The line break between them is missing. This happens when files without a trailing newline are concatenated.`,
       );
     if (side === undefined) {
       if (open && line !== '') (/^[A-Za-z-]+: /.test(line) ? open.headers : open.body).push(line);
@@ -47,23 +47,26 @@ export function readPem(text: string, what = 'certificate'): PemBlock[] {
     if (side === 'BEGIN') {
       if (open)
         throw createPemError(
-          t`The ${open.label} that begins on line ${open.line} has no end.`,
-          t`Another block begins on line ${index + 1}: the file is cut off or was put together wrongly.`,
+          t`The ${open.label} that starts on line ${open.line} has no END line.`,
+          t`Another block starts on line ${index + 1}: the file is truncated or was concatenated incorrectly.`,
         );
       open = { label, line: index + 1, headers: [], body: [] };
     } else {
       if (open?.label !== label)
         throw createPemError(
-          t`Line ${index + 1} ends a ${label} that was never begun.`,
-          t`The file is damaged or was put together wrongly.`,
+          t`Line ${index + 1} ends a ${label} that has no BEGIN line.`,
+          t`The file is corrupt or was concatenated incorrectly.`,
         );
       blocks.push({ label, der: decode(open.body.join(''), label, open.line), headers: open.headers });
       open = undefined;
-      if (blocks.length > MAX_BLOCKS) throw createPemError(t`The file holds more than ${MAX_BLOCKS} PEM blocks.`);
+      if (blocks.length > MAX_BLOCKS) throw createPemError(t`The file contains more than ${MAX_BLOCKS} PEM blocks.`);
     }
   }
   if (open)
-    throw createPemError(t`The ${open.label} that begins on line ${open.line} has no end.`, t`The file is cut off.`);
+    throw createPemError(
+      t`The ${open.label} that starts on line ${open.line} has no END line.`,
+      t`The file is truncated.`,
+    );
   if (blocks.length === 0) throw createNoBlocksError(text, what);
   return blocks;
 }
@@ -83,17 +86,16 @@ export function readPemCertificates(text: string): [Buffer, ...Buffer[]] {
     );
   if (label.endsWith('CERTIFICATE REQUEST'))
     throw createPemError(
-      t`This is a certificate request, not a certificate.`,
-      t`An authority must sign it first; use the certificate that the authority returned.`,
+      t`This is a certificate signing request (CSR), not a certificate.`,
+      t`A CA must sign it first. Use the certificate that the CA returned.`,
     );
   if (label === 'TRUSTED CERTIFICATE') {
-    throw createPemError(
-      t`This is a certificate in openssl’s own "trusted" form, which etcd does not read.`,
-      undefined,
-      [t`Convert it:`, 'openssl x509 -in FILE -out FILE.pem'],
-    );
+    throw createPemError(t`This certificate is in OpenSSL’s "trusted" format, which etcd cannot read.`, undefined, [
+      t`Convert it:`,
+      'openssl x509 -in FILE -out FILE.pem',
+    ]);
   }
-  throw createPemError(t`This holds no certificate but a ${label}.`);
+  throw createPemError(t`This contains a ${label}, not a certificate.`);
 }
 
 /** @param label such as `CERTIFICATE` */
@@ -108,8 +110,8 @@ export function toPem(label: string, der: Uint8Array): string {
 function decode(base64: string, label: string, line: number): Buffer {
   if (!/^[A-Za-z0-9+/]+={0,2}$/.test(base64) || base64.length % 4 !== 0) {
     throw createPemError(
-      t`The ${label} that begins on line ${line} is damaged.`,
-      t`What stands between its BEGIN and END is not base64: characters are missing or were changed.`,
+      t`The ${label} that starts on line ${line} is corrupt.`,
+      t`The text between BEGIN and END is not valid base64: characters are missing or were changed.`,
     );
   }
   return Buffer.from(base64, 'base64');
@@ -118,7 +120,7 @@ function decode(base64: string, label: string, line: number): Buffer {
 function createNoBlocksError(text: string, what: string): WizardError {
   // DER of a certificate or key begins with 30 8x. As text the second byte is U+FFFD (UTF-8), or U+0080 and up (latin1).
   if (/^0[\u0080-\u0084\ufffd]/.test(text)) {
-    return createPemError(t`This ${what} is in binary form (DER); etcd reads PEM.`, undefined, [
+    return createPemError(t`This ${what} is in binary (DER) format, but etcd requires PEM.`, undefined, [
       t`Convert it:`,
       `openssl ${what === 'certificate' ? 'x509' : 'pkey'} -inform der -in FILE -out FILE.pem`,
     ]);
@@ -126,26 +128,26 @@ function createNoBlocksError(text: string, what: string): WizardError {
   // The base64 of "-----BEGIN": how Kubernetes stores a secret, and `kubectl get -o jsonpath` prints it.
   if (/^\s*LS0tLS1CRUdJTi/.test(text))
     return createPemError(
-      t`This ${what} is written in base64 once more, as Kubernetes keeps it in a secret.`,
+      t`This ${what} has an extra layer of base64 encoding, as in a Kubernetes secret.`,
       undefined,
       [
-        t`Decode it and name that file instead:`,
+        t`Decode it and use the decoded file instead:`,
         // openssl needs -A for base64 on a single line.
         `openssl base64 -d ${text.trim().includes('\n') ? '' : '-A '}-in FILE -out FILE.pem`,
       ],
     );
   if (/^\s*Certificate:\s*\n\s*Data:/m.test(text))
     return createPemError(
-      t`This is what openssl shows of a certificate. The certificate itself is not in it.`,
+      t`This is OpenSSL’s text dump of a certificate. It does not include the certificate itself.`,
       undefined,
-      [t`Write the certificate, and name that file instead:`, 'openssl x509 -in CERTIFICATE -out FILE.pem'],
+      [t`Export the certificate and use that file instead:`, 'openssl x509 -in CERTIFICATE -out FILE.pem'],
     );
   if (/-----BEGIN [A-Z0-9 ]+-----/.test(text))
     return createPemError(
-      t`This ${what} has lost its line breaks, or something stands beside its marks.`,
-      t`"-----BEGIN …-----" and "-----END …-----" must each have a line of their own.`,
+      t`This ${what} has lost its line breaks, or has extra text next to its markers.`,
+      t`"-----BEGIN …-----" and "-----END …-----" must each be on their own line.`,
     );
-  return createPemError(t`This is not a ${what} in PEM form.`, t`There is no line "-----BEGIN …-----" in it.`);
+  return createPemError(t`This is not a ${what} in PEM format.`, t`It has no "-----BEGIN …-----" line.`);
 }
 
 const createPemError = (what: string, why?: string, next?: string[]): WizardError =>

@@ -39,7 +39,7 @@ const OLD_CIPHERS: Readonly<Record<string, { cipher: 'des-ede3-cbc' | 'des-ede-c
 export function readIterations(count: Der | undefined): number {
   const iterations = readSmallInteger(count);
   if (iterations < 1 || iterations > MAX_ITERATIONS)
-    throw createUnreadableError(t`Its password would have to be hashed ${iterations} times.`);
+    throw createUnreadableError(t`Its password would require ${iterations} hash iterations.`);
   return iterations;
 }
 
@@ -51,7 +51,7 @@ export function derivePbkdf2(derivation: Der | undefined, passphrase: string, le
   const prf = optional.find(({ tag }) => tag === TAG.sequence);
   const hash = prf === undefined ? 'sha1' : HMACS[readOid(readSequence(prf)[0])];
   if (readOid(id) !== OID.pbkdf2 || hash === undefined)
-    throw createUnreadableError(t`Its key derivation is of an unknown kind.`);
+    throw createUnreadableError(t`It uses an unknown key derivation function.`);
   const bytes = size === undefined ? length : Math.min(readSmallInteger(size), MAX_LENGTH);
   return pbkdf2Sync(passphrase, readOctets(salt), readIterations(count), bytes, hash);
 }
@@ -74,7 +74,7 @@ export function decryptContent(
     return decipher(known.cipher, derivePbkdf2(first, passphrase, known.length), readOctets(iv), encrypted);
   }
   const old = OLD_CIPHERS[scheme];
-  if (old === undefined) throw createUnreadableError(t`It is encrypted in an unknown way (${scheme}).`);
+  if (old === undefined) throw createUnreadableError(t`It uses an unknown encryption scheme (${scheme}).`);
   const options = { algorithm: 'sha1', password, salt: readOctets(first), iterations: readIterations(second) };
   const key = deriveKey({ ...options, use: 'key', length: old.length });
   const iv = deriveKey({ ...options, use: 'iv', length: 8 });

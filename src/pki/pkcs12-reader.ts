@@ -38,7 +38,7 @@ const HASHES: Readonly<Record<string, string>> = {
 export function openPkcs12(der: Buffer, passphrase: string): Pkcs12Content {
   try {
     const [version, authSafe, mac] = readSequence(berToDer(der));
-    if (readSmallInteger(version) !== 3) throw createUnreadableError(t`It is not of version 3.`);
+    if (readSmallInteger(version) !== 3) throw createUnreadableError(t`It is not version 3.`);
     const safe = readData(authSafe);
     const password = mac === undefined ? encodePassword(passphrase) : checkPassword(mac, safe, passphrase);
     const content: Pkcs12Content = { certificates: [], keys: [] };
@@ -47,7 +47,7 @@ export function openPkcs12(der: Buffer, passphrase: string): Pkcs12Content {
       const contentType = readOid(type);
       if (contentType === OID.data) readBags(readData(info), passphrase, content);
       else if (contentType !== OID.encryptedData)
-        throw createUnreadableError(t`It is locked with somebody’s public key instead of a password.`);
+        throw createUnreadableError(t`It is encrypted with a public key instead of a password.`);
       else {
         const bags = decryptData(wrapper, passphrase, password);
         try {
@@ -61,7 +61,7 @@ export function openPkcs12(der: Buffer, passphrase: string): Pkcs12Content {
     return content;
   } catch (cause) {
     if (cause instanceof WizardError) throw cause;
-    throw createUnreadableError(t`It is damaged.`, cause);
+    throw createUnreadableError(t`It is corrupt.`, cause);
   }
 }
 
@@ -91,12 +91,12 @@ function checkPassword(mac: Der, safe: Buffer, passphrase: string): Buffer {
   const [id, parameters] = readSequence(algorithm);
   const expected = readOctets(digest);
   if (expected.length > MAX_LENGTH)
-    throw createUnreadableError(t`Its password check is longer than any that there is.`);
+    throw createUnreadableError(t`Its password check (MAC) is longer than any valid one.`);
   const name = readOid(id);
   // RFC 9579: what OpenSSL 3.4 and newer write with `-pbmac1_pbkdf2`.
   const [derivation, scheme] = name === OID.pbmac1 ? readSequence(parameters) : [];
   const hash = scheme ? HMACS[readOid(readSequence(scheme)[0])] : HASHES[name];
-  if (hash === undefined) throw createUnreadableError(t`Its password check is of an unknown kind (${name}).`);
+  if (hash === undefined) throw createUnreadableError(t`Its password check (MAC) uses an unknown algorithm (${name}).`);
   const deriveMacKey = (password: Buffer): Buffer =>
     derivation
       ? derivePbkdf2(derivation, passphrase, 32)
@@ -140,7 +140,7 @@ function decryptKeyBag(der: Buffer, passphrase: string): KeyObject {
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ERR_OSSL_EVP_UNSUPPORTED')
       throw createUnreadableError(
-        t`Its private key is encrypted in a way that was given up long ago, or of an unknown kind.`,
+        t`Its private key uses obsolete encryption or is of an unknown type.`,
         cause,
         '-legacy ',
       );

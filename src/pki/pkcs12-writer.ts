@@ -47,10 +47,9 @@ export interface Pkcs12Options {
 export function writePkcs12({ certificatePem, keyPem, caPem, name, passphrase }: Pkcs12Options): Buffer {
   if (passphrase === '')
     throw new WizardError('bad-input', t`A PKCS#12 file needs a passphrase.`, {
-      why: t`Many programs refuse to import one without.`,
+      why: t`Many applications will not import the file without one.`,
     });
-  if (!hasMatchingKey(certificatePem, keyPem))
-    throw new WizardError('pki', t`The key does not belong to the certificate.`);
+  if (!hasMatchingKey(certificatePem, keyPem)) throw new WizardError('pki', t`The key does not match the certificate.`);
   const [leaf = Buffer.alloc(0), ...chain] = [...readPemCertificates(certificatePem), ...readPemCertificates(caPem)];
   // Programs match a key and its certificate by localKeyId.
   const localKeyId = hash('sha256', leaf, 'buffer').subarray(0, 20);

@@ -22,12 +22,12 @@ export interface PkiFile {
 }
 
 const OTHERS: Readonly<Record<string, string>> = {
-  'CERTIFICATE REQUEST': t`a certificate request`,
-  'NEW CERTIFICATE REQUEST': t`a certificate request`,
+  'CERTIFICATE REQUEST': t`a certificate signing request`,
+  'NEW CERTIFICATE REQUEST': t`a certificate signing request`,
   'PUBLIC KEY': t`a public key`,
   'RSA PUBLIC KEY': t`a public key`,
   'X509 CRL': t`a revocation list`,
-  'ENCRYPTED MESSAGE': t`an encrypted mail`,
+  'ENCRYPTED MESSAGE': t`an encrypted email`,
 };
 
 /** @throws WizardError `bad-input` that names what the file holds instead, or where it is damaged */
@@ -42,7 +42,7 @@ export function readPkiFile(bytes: Buffer): PkiFile {
     else if (label === 'PKCS12') found.pkcs12Files.push(der);
     else if (label.endsWith('PRIVATE KEY')) found.keys.push(parseKeyBlock(block));
     else if (label !== 'EC PARAMETERS' && label !== 'DH PARAMETERS')
-      found.others.push(OTHERS[label] ?? t`a block "${label}"`);
+      found.others.push(OTHERS[label] ?? t`a "${label}" block`);
   }
   return found;
 }
@@ -58,7 +58,7 @@ const ARCHIVES: readonly [start: string, what: string, command: string][] = [
   ['Rar!', t`This is a RAR archive.`, 'unrar x FILE'],
 ];
 const DOCUMENTS: readonly [start: string, what: string][] = [
-  ['\xd0\xcf\x11\xe0', t`This is a mail as Outlook saves it, or an old Office document.`],
+  ['\xd0\xcf\x11\xe0', t`This is an Outlook message or an old Office document.`],
   ['%PDF-', t`This is a PDF document.`],
 ];
 
@@ -70,23 +70,23 @@ function refuseContainer(bytes: Buffer): void {
     : ARCHIVES.find(([mark]) => start.startsWith(mark));
   if (archive !== undefined)
     throw new WizardError('bad-input', archive[1], {
-      why: t`Unpack it, and name the files that were in it.`,
-      next: [t`Unpack it:`, archive[2]],
+      why: t`Extract it and use the extracted files.`,
+      next: [t`Extract it:`, archive[2]],
     });
   const document = DOCUMENTS.find(([mark]) => start.startsWith(mark));
   if (document !== undefined)
     throw new WizardError('bad-input', document[1], {
-      why: t`Save the certificate that is in it as a file of its own, and name that file.`,
+      why: t`Save the certificate inside it as a separate file and use that file.`,
     });
 }
 
 function readBlocks(bytes: Buffer): PemBlock[] {
   refuseContainer(bytes);
   if (KEYSTORES.includes(bytes.subarray(0, 4).toString('hex')))
-    throw new WizardError('bad-input', t`This is a Java keystore in Java’s own format (JKS).`, {
-      why: t`Only Java reads it.`,
+    throw new WizardError('bad-input', t`This is a Java keystore (JKS).`, {
+      why: t`Only Java can read it.`,
       next: [
-        t`Convert it and name the new file instead:`,
+        t`Convert it and use the new file instead:`,
         'keytool -importkeystore -srckeystore FILE -destkeystore FILE.p12 -deststoretype pkcs12',
       ],
     });
@@ -147,8 +147,8 @@ function readPkcs7(der: Buffer): Buffer[] {
       .map(({ raw }) => raw);
   } catch (cause) {
     throw new WizardError('bad-input', t`This PKCS#7 file cannot be read.`, {
-      why: t`It is damaged.`,
-      next: [t`Write it as PEM and name that file instead:`, 'openssl pkcs7 -in FILE -print_certs -out FILE.pem'],
+      why: t`It is corrupt.`,
+      next: [t`Convert it to PEM and use that file instead:`, 'openssl pkcs7 -in FILE -print_certs -out FILE.pem'],
       cause,
     });
   }

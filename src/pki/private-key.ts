@@ -25,14 +25,14 @@ const LEGACY_CIPHERS = /^(DES-CBC|RC\d|IDEA|BF|CAST)/;
 
 export function parseKeyBlock({ label, der, headers }: PemBlock): KeyFile {
   if (label === 'OPENSSH PRIVATE KEY')
-    return createUnusableKey(t`It is in OpenSSH’s own form.`, 'cp FILE FILE.pem && ssh-keygen -p -m PEM -f FILE.pem');
+    return createUnusableKey(t`It is in OpenSSH format.`, 'cp FILE FILE.pem && ssh-keygen -p -m PEM -f FILE.pem');
   const cipher = /^DEK-Info: ([A-Z0-9-]+)/m.exec(headers.join('\n'))?.[1];
   const encrypted = label === 'ENCRYPTED PRIVATE KEY' || cipher !== undefined;
   const rewrite = 'openssl pkcs8 -topk8 -provider legacy -provider default -in FILE -out FILE.new';
   if (cipher !== undefined && LEGACY_CIPHERS.test(cipher))
-    return createUnusableKey(t`It is encrypted with ${cipher}, which was given up long ago.`, rewrite);
+    return createUnusableKey(t`It is encrypted with ${cipher}, which is obsolete.`, rewrite);
   if (label === 'ENCRYPTED PRIVATE KEY' && LEGACY_SCHEMES.test(readScheme(der)))
-    return createUnusableKey(t`It is encrypted in a way that was given up long ago (DES or RC2).`, rewrite);
+    return createUnusableKey(t`It uses obsolete encryption (DES or RC2).`, rewrite);
   const pem = toPem(label, der).replace('\n', `\n${headers.length > 0 ? `${headers.join('\n')}\n\n` : ''}`);
   return {
     encrypted,
@@ -40,12 +40,11 @@ export function parseKeyBlock({ label, der, headers }: PemBlock): KeyFile {
       try {
         return createPrivateKey(encrypted ? { key: pem, passphrase: passphrase ?? '' } : pem);
       } catch (cause) {
-        if (!encrypted)
-          throw createUnreadableKeyError(t`It is damaged or of a kind that is not known here.`, [], cause);
+        if (!encrypted) throw createUnreadableKeyError(t`It is corrupt or of an unknown type.`, [], cause);
         // No `cause`: openssl names padding or ASN.1, depending on the bytes that the wrong passphrase produced.
-        throw new WizardError('pki', t`The passphrase of this key is wrong.`, {
-          why: t`The key could not be opened with it.`,
-          next: [t`Try again; upper and lower case matter.`],
+        throw new WizardError('pki', t`Incorrect passphrase for this key.`, {
+          why: t`The passphrase did not unlock the key.`,
+          next: [t`Try again; it is case-sensitive.`],
         });
       }
     },
@@ -64,7 +63,7 @@ function readScheme(der: Buffer): string {
 const createUnusableKey = (why: string, command: string): KeyFile => ({
   encrypted: false,
   open: () => {
-    throw createUnreadableKeyError(why, [t`Write it anew and name that file instead:`, command]);
+    throw createUnreadableKeyError(why, [t`Re-export it and use that file instead:`, command]);
   },
 });
 
@@ -77,7 +76,7 @@ function findKey(keyPem: string): KeyFile {
   const block = blocks.find(({ label }) => label.endsWith('PRIVATE KEY'));
   if (block) return parseKeyBlock(block);
   const label = blocks[0]?.label ?? '';
-  if (label !== 'CERTIFICATE') throw new WizardError('bad-input', t`This holds no private key but a ${label}.`);
+  if (label !== 'CERTIFICATE') throw new WizardError('bad-input', t`This contains a ${label}, not a private key.`);
   throw new WizardError('bad-input', t`This is a certificate, not a private key.`, {
     why: t`The certificate and its key were probably swapped.`,
   });
@@ -87,8 +86,8 @@ function findKey(keyPem: string): KeyFile {
 export function readPrivateKey(keyPem: string): KeyObject {
   const key = findKey(keyPem);
   if (!key.encrypted) return key.open();
-  throw new WizardError('bad-input', t`This private key is under a passphrase.`, {
-    why: t`It must be opened with its passphrase first.`,
+  throw new WizardError('bad-input', t`This private key is passphrase-protected.`, {
+    why: t`Unlock it with its passphrase first.`,
   });
 }
 

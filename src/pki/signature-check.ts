@@ -16,14 +16,14 @@ export function findSignatureProblem(child: Certificate, parent: Certificate): V
     return createProblem(
       parent,
       'issuer-not-ca',
-      t`may not sign certificates: its basic constraints do not say CA:TRUE.`,
+      t`cannot sign certificates: its basic constraints lack CA:TRUE.`,
       mayNotSign,
     );
   if (parent.info.keyUsage.length > 0 && !parent.info.keyUsage.includes('keyCertSign'))
     return createProblem(
       parent,
       'issuer-key-usage',
-      t`may not sign certificates: its key usage lacks keyCertSign.`,
+      t`cannot sign certificates: its key usage lacks keyCertSign.`,
       mayNotSign,
     );
   const algorithm = child.info.signatureAlgorithm;
@@ -31,7 +31,7 @@ export function findSignatureProblem(child: Certificate, parent: Certificate): V
     return createProblem(
       child,
       'weak-signature',
-      t`is signed with ${algorithm}, which Go refuses as unsafe.`,
+      t`is signed with ${algorithm}, which Go rejects as insecure.`,
       `x509: cannot verify signature: insecure algorithm ${INSECURE[algorithm]}`,
     );
   // An algorithm without a name here is one that Go does not know.
@@ -39,7 +39,7 @@ export function findSignatureProblem(child: Certificate, parent: Certificate): V
     return createProblem(
       child,
       'weak-signature',
-      t`is signed with an algorithm that Go does not know: ${algorithm}.`,
+      t`is signed with an algorithm that Go does not support: ${algorithm}.`,
       'x509: cannot verify signature: algorithm unimplemented',
     );
   const bits = parent.publicKey.asymmetricKeyDetails?.modulusLength;
@@ -47,14 +47,14 @@ export function findSignatureProblem(child: Certificate, parent: Certificate): V
     return createProblem(
       parent,
       'weak-signature',
-      t`has a key of ${bits} bits, which Go refuses as unsafe.`,
+      t`has a ${bits}-bit key, which Go rejects as insecure.`,
       `crypto/rsa: ${bits}-bit keys are insecure (see https://go.dev/pkg/crypto/rsa#hdr-Minimum_key_size)`,
     );
   if (isSignedBy(child.x509, parent.publicKey)) return undefined;
   return createProblem(
     child,
     'bad-signature',
-    t`was not signed by the ${formatCertificateName(parent)} that is trusted here: the authority has the same name but another key.`,
+    t`was not signed by the trusted ${formatCertificateName(parent)}: the CA has the same name but a different key.`,
     formatGoError(algorithm, parent),
   );
 }

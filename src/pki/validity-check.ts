@@ -28,7 +28,7 @@ export function findValidityProblem(
     return createProblem(
       certificate,
       'unhandled-critical-extension',
-      t`has a critical extension that Go does not know: ${unhandledCritical.join(', ')}.`,
+      t`has a critical extension that Go does not recognize: ${unhandledCritical.join(', ')}.`,
       'x509: unhandled critical extension',
     );
   const dates = `x509: certificate has expired or is not yet valid: current time ${formatTime(now)}`;
@@ -37,21 +37,21 @@ export function findValidityProblem(
     return createProblem(
       certificate,
       place === 'leaf' ? 'not-yet-valid' : 'ca-not-yet-valid',
-      t`is not valid before ${formatTime(notBefore)}; the clock says ${formatTime(now)}.`,
+      t`is not valid before ${formatTime(notBefore)}; the current time is ${formatTime(now)}.`,
       `${dates} is before ${formatTime(notBefore)}`,
     );
   if (validity === 'expired')
     return createProblem(
       certificate,
       place === 'leaf' ? 'expired' : 'ca-expired',
-      t`expired at ${formatTime(notAfter)}; the clock says ${formatTime(now)}.`,
+      t`expired at ${formatTime(notAfter)}; the current time is ${formatTime(now)}.`,
       `${dates} is after ${formatTime(notAfter)}`,
     );
   if (place === 'intermediate' && !(hasBasicConstraints && info.isCa))
     return createProblem(
       certificate,
       'issuer-not-ca',
-      t`may not sign certificates: its basic constraints do not say CA:TRUE.`,
+      t`cannot sign certificates: its basic constraints lack CA:TRUE.`,
       'x509: certificate is not authorized to sign other certificates',
     );
   const between = below.length - 1;
@@ -59,7 +59,7 @@ export function findValidityProblem(
     return createProblem(
       certificate,
       'path-length',
-      t`allows ${pathLength === 0 ? t`no authority` : t`at most ${pathLength} authorities`} between itself and a leaf, and there ${between === 1 ? t`is 1` : t`are ${between}`}.`,
+      t`allows ${pathLength === 0 ? t`no CAs` : t`at most ${pathLength} CAs`} between itself and a leaf certificate, but there ${between === 1 ? t`is 1` : t`are ${between}`}.`,
       'x509: too many intermediates for path length constraint',
     );
   return undefined;

@@ -80,7 +80,7 @@ export function verifyForRole(role: LeafRole, input: Omit<VerifyInput, 'purpose'
 const findMalformedProblem = (certificate: Certificate): VerifyProblem[] =>
   certificate.malformed === undefined
     ? []
-    : [createProblem(certificate, 'malformed', t`is built in a way that Go refuses to read.`, certificate.malformed)];
+    : [createProblem(certificate, 'malformed', t`is malformed, so Go cannot parse it.`, certificate.malformed)];
 
 function findNameProblem(leaf: Certificate, dialled: string): VerifyProblem[] {
   const { info, rawSan } = leaf;
@@ -90,7 +90,7 @@ function findNameProblem(leaf: Certificate, dialled: string): VerifyProblem[] {
   // Go keeps the brackets of anything but an address.
   const name = isAddress ? bare : dialled;
   if (rawSan === undefined && isCommonNameMatch(info.commonName ?? '', name)) {
-    const text = t`has ${bare} only as its common name, which Go ignores; it must stand in the subject alternative names.`;
+    const text = t`has ${bare} only as its common name, which Go ignores; it must be in the subject alternative names.`;
     return [
       createProblem(leaf, 'no-san', text, 'x509: certificate relies on legacy Common Name field, use SANs instead'),
     ];
@@ -98,7 +98,7 @@ function findNameProblem(leaf: Certificate, dialled: string): VerifyProblem[] {
   // An address that was entered as a name looks like the wanted one.
   const dnsNames = info.dnsNames.map((each) => (parseIp(each) === undefined ? each : `DNS:${each}`));
   const names = [...dnsNames, ...info.ipAddresses].join(', ');
-  const text = t`is not for ${bare}: ${names === '' ? t`it names no host at all` : t`it is for ${names}`}.`;
+  const text = t`is not valid for ${bare}: ${names === '' ? t`it does not include any hosts` : t`it is valid for ${names}`}.`;
   return [createProblem(leaf, 'name-mismatch', text, formatNameError(isAddress, info, name))];
 }
 
@@ -123,11 +123,11 @@ function findUsageProblem(chain: readonly Certificate[], purpose: Purpose): Veri
   );
   if (unfit === undefined) return undefined;
   const usages = unfit.info.extendedKeyUsage?.join(', ') ?? '';
-  const reach = unfit === chain[0] ? '' : t`, and that binds every certificate below it`;
+  const reach = unfit === chain[0] ? '' : t`, which applies to every certificate below it`;
   return createProblem(
     unfit,
     'incompatible-usage',
-    t`may not be used by a ${purpose}: its extended key usage has ${usages}, not ${usage}${reach}.`,
+    t`cannot be used by a ${purpose}: its extended key usage has ${usages}, not ${usage}${reach}.`,
     'x509: certificate specifies an incompatible key usage',
   );
 }
@@ -139,7 +139,7 @@ function findConstraintProblem(chain: readonly Certificate[]): VerifyProblem | u
   return createProblem(
     leaf,
     'name-constraint',
-    t`stands below an authority that is limited to other names: ${violation}.`,
+    t`was issued under a CA that is restricted to other names: ${violation}.`,
     `x509: a root or intermediate certificate is not authorized to sign for this name: ${violation}`,
   );
 }

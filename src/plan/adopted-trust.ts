@@ -30,7 +30,7 @@ export function planAdoptedTrust(cluster: ClusterView, view: HostView): Action[]
     ...buildFilesAction(view, { files, reasons: files.map(({ path, reason }) => `${path}: ${reason}`) }),
     ...planAction('restart', name, {
       title: t`restart the member`,
-      why: t`The trusted CA is read at start only.`,
+      why: t`The trusted CA is read only at startup.`,
       commands: view.runtime.listStartCommands(layout, isRunning(view)),
       wasRunning: isRunning(view),
     }),

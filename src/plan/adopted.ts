@@ -44,23 +44,23 @@ export function planConversion({ input }: ClusterView, view: HostView): Action[]
   if (former === undefined || serviceName === undefined || runtime.hasAgent) return [];
   const init = getInit(facts.init);
   const other = former.service === serviceName ? undefined : former.service;
-  const why = t`It belongs to the former unit and would change the new one; nothing is deleted.`;
+  const why = t`It belongs to the previous unit and would affect the new one; nothing is deleted.`;
   return [
     ...runtime.listOverrides(view).flatMap((path) => planMoveAside(name, layout, path, input.stamp, why)),
     ...(other === undefined
       ? []
       : planAction('stop-foreign', name, {
           id: `stop-member:${name}:${other}`,
-          title: t`stop ${init.label(other)}; ${init.label(serviceName)} takes its place`,
-          why: t`The member goes on with the same data under the new service.`,
+          title: t`stop ${init.label(other)}; ${init.label(serviceName)} replaces it`,
+          why: t`The member keeps its data and runs under the new service.`,
           ...describeServiceStop(init, other),
         })),
     ...(process?.user === 'etcd'
       ? []
       : planAction('mend', name, {
           id: `owner:${name}`,
-          title: t`${other === undefined ? t`stop the member and ` : ''}give its data to the user etcd`,
-          why: t`${process === undefined ? t`It may have run as another user` : t`It runs as ${process.user}`}; etcd gets a user of its own.`,
+          title: t`${other === undefined ? t`stop the member and ` : ''}make the etcd user own its data`,
+          why: t`${process === undefined ? t`It may have run as another user` : t`It runs as ${process.user}`}; etcd gets a dedicated user.`,
           commands: [
             ...(other === undefined ? [init.start(serviceName, 'stop')] : []),
             `chown -hR etcd:etcd ${quoteAll(listDataFolders(layout))}`,
@@ -99,15 +99,15 @@ export function listNoticeableChanges(
     ...(lost.length === 0
       ? []
       : [
-          t`Clients reach a member at its own address and on its host only, no longer ${everywhere ? t`at every address of the host` : t`at ${formatList(lost)}`}.`,
+          t`Clients can reach a member only at its own address and locally on its host, no longer ${everywhere ? t`at every address of the host` : t`at ${formatList(lost)}`}.`,
         ]),
     ...(served.includes('http:') && !after['listen-client-urls']?.includes('http:')
-      ? [t`Clients without TLS are refused: each needs an https:// endpoint and a certificate.`]
+      ? [t`Clients without TLS are rejected: each needs an https:// endpoint and a certificate.`]
       : []),
     ...(served.includes('https:') && before['client-cert-auth'] !== 'true'
-      ? [t`Clients need a certificate of the cluster’s CA; until now any client was let in.`]
+      ? [t`Clients need a certificate from the cluster’s CA; until now, any client was accepted.`]
       : []),
-    ...dropped.map((flag) => t`--${flag}=${before[flag]} is dropped.`),
+    ...dropped.map((flag) => t`--${flag}=${before[flag]} is removed.`),
     ...changed.map((flag) => t`--${flag} changes from ${before[flag]} to ${after[flag]}.`),
   ];
 }

@@ -46,7 +46,7 @@ export function listProgramChanges(view: HostView): string[] {
   const from = getPresentVersion(view);
   return [
     from === archive.version
-      ? t`etcd ${archive.version} from another file than ${process.exe}`
+      ? t`etcd ${archive.version} from a binary other than ${process.exe}`
       : `etcd ${from ?? t`of ${process.exe}`} → ${archive.version}`,
   ];
 }
@@ -58,8 +58,8 @@ export function planArchiveTransfer({ name, archive }: HostView): Action[] {
   const file = posix.basename(getArchiveSource(entry).replace(/[?#].*$/, ''));
   const folder = getVersionFolder(version);
   return planAction('send-archive', name, {
-    title: t`send ${file}${fact ? ` (${Math.ceil(fact.bytes / 2 ** 20)} MiB)` : ''} and unpack it to ${folder}`,
-    why: t`etcd ${version} is not there yet; its SHA-256 is checked on the host, too: ${sha256}.`,
+    title: t`upload ${file}${fact ? ` (${Math.ceil(fact.bytes / 2 ** 20)} MiB)` : ''} and extract it to ${folder}`,
+    why: t`etcd ${version} is not installed yet; its SHA-256 is also verified on the host: ${sha256}.`,
     commands: [`sha256sum -c  # ${sha256}`, `tar -xzf ${file} -C ${folder}`, `${folder}/etcd --version`],
     arch: entry.arch,
     version,
@@ -74,13 +74,13 @@ export function planProgramSwitch({ name, archive, takeOver }: HostView): Action
   if (!archive?.needsSwitch || archive.entry === undefined) return [];
   const { version = '', installed } = archive;
   return planAction('switch-etcd', name, {
-    title: t`put etcd ${version} in force (${getProgramLink('etcd')})`,
+    title: t`activate etcd ${version} (${getProgramLink('etcd')})`,
     why:
       installed === undefined
-        ? t`No etcd of a release archive is in force there.`
+        ? t`No etcd from a release archive is active on the host.`
         : installed === version
-          ? t`Its links are not as they should be.`
-          : t`etcd ${installed} is in force there.`,
+          ? t`Its symlinks are incorrect.`
+          : t`etcd ${installed} is currently active.`,
     commands: [
       `ln -sfn ${posix.basename(getVersionFolder(version))} ${CURRENT}`,
       `ln -sfn ${getLinkTarget('etcd')} ${getProgramLink('etcd')}`,
@@ -95,8 +95,8 @@ export function planReturnToPackage({ name, returnsToPackage }: HostView): Actio
   if (!returnsToPackage) return [];
   return planAction('mend', name, {
     id: `return-to-package:${name}`,
-    title: t`put the package’s etcd in force again`,
-    why: t`The links in ${LINK_FOLDER} would hide it.`,
+    title: t`reactivate the packaged etcd`,
+    why: t`The symlinks in ${LINK_FOLDER} would shadow it.`,
     commands: PROGRAMS.map((program) => {
       const link = getProgramLink(program);
       return `[ "$(readlink ${link})" != ${getLinkTarget(program)} ] || rm ${link}`;

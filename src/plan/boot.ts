@@ -40,8 +40,8 @@ export const checkBoot: Check = ({ input: { profile, allowed, jobs = [] }, hosts
     return warn('not-at-boot', [name], {
       what: describeMissingStart(name, missing.join(', ')),
       why: missing.includes(layout.serviceName ?? '')
-        ? t`After a power cut or a restart of this host its member would stay down.`
-        : t`After a power cut or a restart of this host its timers would stay off.`,
+        ? t`After a power outage or reboot, this host’s member would stay down.`
+        : t`After a power outage or reboot, this host’s timers would stay off.`,
       remedy: allowed.renews || isControlPlane ? toRootCommands(facts, missing.map(enable)) : [],
     });
   });

@@ -87,10 +87,10 @@ function checkLeaf(
   pem: string | undefined,
   checkKey: (found: CertificateInfo) => string[],
 ): DueLeaf {
-  if (pem === undefined) return { leaf, reasons: [t`it is not there yet`] };
+  if (pem === undefined) return { leaf, reasons: [t`it does not exist yet`] };
   const chain = inspectChain(cluster.input, pem);
   const [found] = chain;
-  if (found === undefined) return { leaf, reasons: [t`the file holds no certificate`] };
+  if (found === undefined) return { leaf, reasons: [t`the file contains no certificate`] };
   const reasons = [
     ...(isRevoked(cluster, found) ? [t`it is revoked`] : []),
     ...findReasons(cluster, leaf, chain),
@@ -111,7 +111,7 @@ function findReasons(
   // What either CA signed stays until all members trust the new one.
   const issuer = (phase === 'trust' ? nearest : undefined) ?? ca[leaf.anchor];
   if (found === undefined || issuer === undefined) return [t`its CA is new`];
-  if (nearest && nearest.fingerprint !== issuer.fingerprint) return [t`the old CA signed it`];
+  if (nearest && nearest.fingerprint !== issuer.fingerprint) return [t`it was signed by the old CA`];
   // A Vault role sets the same usages on all its certificates: one for servers and clients sets both on both.
   const tolerated =
     isAcceptedImport(input, leaf, found) ||
@@ -121,8 +121,8 @@ function findReasons(
   const reasons = findLeafProblems(leaf, found, input.now, issuer, sent, tolerated);
   if (reasons.length > 0 || input.allowed.renews === undefined) return reasons;
   const left = t`${formatCount(countDaysLeft(found.notAfter, input.now), 'day')} left`;
-  if (isRenewalDue(found, input.now)) return [t`${left}, two thirds of the time are over`];
-  return input.allowed.renews === 'all' ? [t`renewed before the time, ${left}`] : [];
+  if (isRenewalDue(found, input.now)) return [t`${left}, past two-thirds of its lifetime`];
+  return input.allowed.renews === 'all' ? [t`renewed early, ${left}`] : [];
 }
 
 /**
@@ -137,8 +137,8 @@ function findKeyReasons(input: PlanInput, leaf: LeafSpec, found: CertificateInfo
   const known = issued && issued.keySha256 === key.sha256 ? tryInspect(input, issued.certificatePem) : undefined;
   const publicKey = key.publicKey ?? known?.publicKey;
   if (publicKey !== undefined)
-    return publicKey === found.publicKey ? [] : [t`the private key is not the certificate’s`];
+    return publicKey === found.publicKey ? [] : [t`the private key does not match the certificate`];
   if (issued === undefined || key.sha256 === undefined || issued.keySha256 === key.sha256) return [];
   const same = tryInspect(input, issued.certificatePem)?.fingerprint === found.fingerprint;
-  return same ? [t`the private key has been changed`] : [];
+  return same ? [t`the private key has changed`] : [];
 }

@@ -23,7 +23,7 @@ export function noteCompaction({ input, hosts }: ClusterView, actions: readonly 
   );
   if (views.length === 0) return [];
   return note('auto-compaction', views, {
-    what: t`From now on former values of keys are deleted after an hour on ${formatList(views)}.`,
-    why: t`Until now they were kept for ever, unless a client compacts them: the database grows until etcd takes no more writes. To keep more, set auto-compaction-retention under etcd.extraArgs in the profile, such as 24h; "0" keeps all.`,
+    what: t`From now on, old revisions of keys are deleted after an hour on ${formatList(views)}.`,
+    why: t`Until now they were kept forever unless a client compacted them, so the database grew until etcd rejected writes. To keep more history, set auto-compaction-retention under etcd.extraArgs in the profile, for example to 24h; "0" keeps everything.`,
   });
 }

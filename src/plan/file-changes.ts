@@ -50,7 +50,7 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
   const aside = listConflictingFolders(view);
   const folders = (renews ? [] : layout.folders).flatMap((folder) => {
     const fact = aside.includes(folder.path) ? undefined : facts.files[folder.path];
-    const reason = fact === undefined ? t`is not there yet` : findOwnershipProblem(fact, folder);
+    const reason = fact === undefined ? t`does not exist yet` : findOwnershipProblem(fact, folder);
     const mode = folder.shared ? folder.mode & (fact?.mode ?? folder.mode) : folder.mode;
     return reason === undefined ? [] : [{ folder: { ...folder, mode }, reason: `${folder.path} ${reason}` }];
   });
@@ -65,10 +65,10 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
   const reasons = [
     ...certificates.reasons,
     ...texts.map(
-      ({ path, change, reason }) => `${path} ${reason ?? (change === 'create' ? t`is not there yet` : t`differs`)}`,
+      ({ path, change, reason }) => `${path} ${reason ?? (change === 'create' ? t`does not exist yet` : t`differs`)}`,
     ),
     ...folders.map(({ reason }) => reason),
-    ...(enable ? [t`etcd is not started at boot`] : []),
+    ...(enable ? [t`etcd is not enabled at boot`] : []),
   ];
   return {
     files,
@@ -81,14 +81,14 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
         : [
             ...listProgramChanges(view),
             ...listRestartReasons(view, wanted, texts, certificates.trustChanged),
-            ...(hasOldTrust(cluster, view) ? [t`it was not restarted since it was told whom to trust`] : []),
-            ...(isListReplaced ? [t`connections of revoked certificates have to end`] : []),
+            ...(hasOldTrust(cluster, view) ? [t`it has not restarted since its trusted CAs changed`] : []),
+            ...(isListReplaced ? [t`connections with revoked certificates must be closed`] : []),
           ]),
       ...(certificates.whileStopped ? [t`its certificates are replaced while it is stopped`] : []),
     ],
     whileStopped: certificates.whileStopped && isRunning(view),
     expiredKeys: files.some(({ change }) => change !== 'mode') ? listExpiredKeys(cluster, view) : [],
-    reasons: isNew ? [t`nothing of this cluster is there yet`] : shortenReasons(reasons),
+    reasons: isNew ? [t`this cluster is not set up on the host yet`] : shortenReasons(reasons),
   };
 }
 
@@ -106,12 +106,14 @@ function compareText({ facts, layout }: HostView, { path, text, owned }: Rendere
   if (fact === undefined) return [{ path, content, ...owned, change: 'create' }];
   if (fact.content !== text) {
     const change = { path, content, ...owned, change: 'replace' as const, before: fact.content };
-    return [changesDisksOnly(change) ? { ...change, reason: t`does not wait for the disk of the data yet` } : change];
+    return [changesDisksOnly(change) ? { ...change, reason: t`does not wait for the data disk yet` } : change];
   }
   // An interrupted run may have left another manifest waiting: it must not replace the right one.
   const waiting = path === layout.confFile && layout.waitingFile !== undefined && facts.files[layout.waitingFile];
   if (waiting && waiting.content !== text)
-    return [{ path, content, ...owned, change: 'replace', before: text, reason: t`another one waits to be started` }];
+    return [
+      { path, content, ...owned, change: 'replace', before: text, reason: t`another version is waiting to be started` },
+    ];
   return compareMode(fact, path, content, owned);
 }
 
@@ -135,13 +137,13 @@ function planCertificates(cluster: ClusterView, view: HostView) {
     path: layout.trust[anchor],
     problem:
       facts.files[layout.trust[anchor]] === undefined
-        ? t`it is not there yet`
+        ? t`it does not exist yet`
         : hasTrustedCa(cluster, view, anchor)
           ? undefined
           : cluster.input.state.rotation
-            ? t`other CAs are trusted from now on`
+            ? t`the trusted CAs are changing`
             : hasFormerCa(cluster, view, anchor)
-              ? t`this cluster had that CA before`
+              ? t`it is a previous CA of this cluster`
               : t`it is not this cluster’s CA`,
   }));
   const trustChanged = anchors.some(({ problem }) => problem !== undefined);
@@ -164,7 +166,7 @@ function planCertificates(cluster: ClusterView, view: HostView) {
       const { leaf, reasons, request } = each;
       const { cert, key } = getPairPaths(layout, leaf);
       const stale = isStale(isDue(each));
-      const reason = reasons.join(', ') || t`renewed together with the others`;
+      const reason = reasons.join(', ') || t`renewed along with the other certificates`;
       const pair = getPair(leaf, request, facts.files[getPendingKeyPath(layout, leaf)]);
       const certificate = change(cert, pair.certificate, layout.certificateFile, stale, reason);
       const secret = change(key, pair.key, layout.keyFile, stale, reason);
@@ -209,7 +211,7 @@ function findOwnershipProblem(
     ...(fits ? [] : [t`has mode ${formatMode(fact.mode)} instead of ${formatMode(mode)}`]),
     ...(owner === undefined || (fact.owner === owner && fact.group === (group ?? fact.group))
       ? []
-      : [t`belongs to ${fact.owner}:${fact.group} instead of ${owner}:${group ?? fact.group}`]),
+      : [t`is owned by ${fact.owner}:${fact.group} instead of ${owner}:${group ?? fact.group}`]),
   ];
   return wrong.length === 0 ? undefined : formatList(wrong);
 }

@@ -7,7 +7,7 @@ import { LAST_ROUND } from './host-jobs.ts';
 import type { Action } from './types.ts';
 
 /** A member's name, or "this machine" for the controller. */
-export const formatPlace = (host: string): string => (host === 'controller' ? t`this machine` : host);
+export const formatPlace = (host: string): string => (host === 'controller' ? t`this computer` : host);
 
 /** @returns actions of the same kind and title, in groups that are never empty */
 export function groupSimilarActions(actions: readonly Action[]): Action[][] {
@@ -57,11 +57,11 @@ function groupSimilarFindings(findings: readonly PreflightFinding[]): PreflightF
   return [...groups.values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
     const more = others.flatMap(({ hosts }) => hosts);
-    const what = more.length === 0 ? first.what : t`${first.what} The same on ${formatList(more)}.`;
+    const what = more.length === 0 ? first.what : t`${first.what} Also applies to ${formatList(more)}.`;
     return [{ ...first, what, hosts: [...first.hosts, ...more] }];
   });
 }
 
 /** Counts the warnings that the user accepted earlier. */
 export const formatAccepted = (count: number): string =>
-  t`${formatCount(count, 'warning')} of earlier plans, which you accepted, not repeated`;
+  t`${formatCount(count, 'warning')} that you accepted in earlier plans not shown`;

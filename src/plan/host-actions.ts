@@ -60,8 +60,8 @@ export function planInstallation(view: HostView): Action[] {
   const { packages, lists, refresh, install, upgrade, reinstall } = known;
   if (view.needsPackage && view.facts.package.installed !== undefined)
     return planAction('install-package', view.name, {
-      title: t`install ${formatList(packages)} again`,
-      why: t`The package is installed, but its program is missing or does not run.`,
+      title: t`reinstall ${formatList(packages)}`,
+      why: t`The package is installed, but its binary is missing or does not run.`,
       commands: [`${reinstall} ${packages.join(' ')}`],
       packages,
       reinstalls: true,
@@ -75,7 +75,7 @@ export function planInstallation(view: HostView): Action[] {
         : view.upgradesPackage
           ? t`upgrade ${formatList(packages)} to ${view.version}`
           : t`install ${formatList(packages)} ${view.version}`,
-    why: view.upgradesPackage ? t`${view.facts.etcd?.version ?? t`An older version`} is there.` : hold.why,
+    why: view.upgradesPackage ? t`${view.facts.etcd?.version ?? t`An older version`} is installed now.` : hold.why,
     commands: [
       ...(view.upgradesPackage ? [] : hold.commands),
       ...(view.version === undefined ? [refresh] : []),
@@ -95,19 +95,19 @@ function planTakeover({ input }: ClusterView, view: HostView): Action[] {
   const { serviceName = '' } = layout;
   const before = view.formerService ?? serviceName;
   const former = mustStopFormerMember(view)
-    ? planMemberStop(name, { ...layout, serviceName: before }, facts.init, t`stop its etcd of before`)
+    ? planMemberStop(name, { ...layout, serviceName: before }, facts.init, t`stop its previous etcd`)
     : [];
   const services = [
     ...new Set(foreign.filter((process) => canStop(view, process)).flatMap((process) => getServiceName(process) ?? [])),
   ].filter((service) => former.length === 0 || service !== before);
-  const why = t`The new member begins with an empty data directory; nothing is deleted.`;
+  const why = t`The new member starts with an empty data directory; nothing is deleted.`;
   return [
     ...former,
     ...services.flatMap((service) =>
       planAction('stop-foreign', name, {
         id: `stop-foreign:${name}:${service}`,
-        title: t`stop the etcd that is there (${init.label(service)}); its data is kept`,
-        why: t`It holds the ports and the name of the service.`,
+        title: t`stop the existing etcd (${init.label(service)}); its data is kept`,
+        why: t`It is using the ports and the service name.`,
         ...describeServiceStop(init, service),
       }),
     ),
@@ -119,10 +119,10 @@ function planTakeover({ input }: ClusterView, view: HostView): Action[] {
 function planUser({ name, facts, layout, runtime, needsPackage }: HostView): Action[] {
   if (layout.kind === 'embedded' || facts.etcdUser || needsPackage) return [];
   return planAction('ensure-user', name, {
-    title: t`add the system user etcd`,
+    title: t`create the etcd system user`,
     why: runtime.runsImage
-      ? t`The data belongs to a user of its own; the container runs as root.`
-      : t`etcd runs as a user of its own.`,
+      ? t`A dedicated user owns the data; the container runs as root.`
+      : t`etcd runs as a dedicated user.`,
     commands:
       facts.package.manager === 'apk'
         ? ['addgroup -S etcd', 'adduser -S -D -H -s /sbin/nologin -G etcd etcd']
@@ -141,8 +141,8 @@ function planLogParent({ name, hasStarted, layout, runtime, facts }: HostView): 
   if (isWritable) return [];
   return planAction('mend', name, {
     id: `log-parent:${name}`,
-    title: t`let etcd create folders in ${folder}`,
-    why: t`It makes that of its write-ahead log itself. What others have there it can neither rename nor delete.`,
+    title: t`let etcd create directories in ${folder}`,
+    why: t`etcd creates its own write-ahead log directory. It cannot rename or delete other users’ files there.`,
     commands: [`mkdir -p ${quote(folder)}`, `chgrp etcd ${quote(folder)}`, `chmod g+w,+t ${quote(folder)}`],
   });
 }
@@ -163,7 +163,7 @@ export function buildFilesAction(
   const title = [
     ...(parts.length > 0 ? [t`write ${parts.join(', ')}`] : []),
     ...(written.length < files.length || (parts.length === 0 && folders.length > 0)
-      ? [t`correct modes and owners`]
+      ? [t`fix permissions and ownership`]
       : []),
     ...(expiredKeys.length > 0 ? [t`delete private keys that were replaced more than 30 days ago`] : []),
   ].join('; ');
@@ -202,8 +202,8 @@ function planMeasurement({ state, input }: ClusterView, { name, layout }: HostVi
   // Every write goes to the log first.
   const folder = layout.walDir ?? layout.dataDir;
   return planAction('measure-disk', name, {
-    title: t`measure how fast the disk under ${folder} is`,
-    why: t`Every write of etcd waits for it.`,
+    title: t`measure disk speed in ${folder}`,
+    why: t`Every etcd write waits for the disk.`,
     folder,
     ...(slowest && { roundTripMs: slowest.roundTripMs }),
   });
@@ -231,7 +231,7 @@ export function planStart(
     });
   return planAction('start', name, {
     title: hosts.some((other) => other !== view && !isRunning(other))
-      ? t`start the member, together with the others`
+      ? t`start the member together with the others`
       : t`start the member`,
     why: t`It is not running.`,
     commands,

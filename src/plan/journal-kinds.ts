@@ -15,7 +15,7 @@ interface JournalKind {
 
 export type JournalKinds = Readonly<Record<string, JournalKind>>;
 
-const REPLAY: JournalKind = { describe: () => t`Applying the profile has not finished.`, isFinishedByReplay: true };
+const REPLAY: JournalKind = { describe: () => t`The profile has not been fully applied.`, isFinishedByReplay: true };
 
 /** A later version may have recorded a kind that this one does not know. */
 export const getJournalKind = ({ kind }: UnfinishedOperation, kinds: JournalKinds = {}): JournalKind =>

@@ -133,21 +133,21 @@ export function findLeafProblems(
   const addresses = compareNames(spec.ipAddresses, info.ipAddresses, normalizeIp);
   const commonName = spec.anonymous ? undefined : spec.commonName;
   return [
-    ...[...addresses.missing, ...names.missing].map((name) => t`${name} is not in it`),
-    ...(accepted === true ? [] : [...addresses.extra, ...names.extra].map((name) => t`it is also good for ${name}`)),
+    ...[...addresses.missing, ...names.missing].map((name) => t`it does not include ${name}`),
+    ...(accepted === true ? [] : [...addresses.extra, ...names.extra].map((name) => t`it is also valid for ${name}`)),
     // etcd identifies clients by their common name, and ignores that of servers and peers.
     ...(info.commonName === commonName || (accepted !== false && spec.role !== 'client')
       ? []
-      : [t`its name is ${info.commonName ?? t`(none)`} instead of ${commonName ?? t`(none)`}`]),
+      : [t`its common name is ${info.commonName ?? t`(none)`} instead of ${commonName ?? t`(none)`}`]),
     ...(info.isCa ? [t`it is a CA certificate`] : []),
-    ...usages.filter((usage) => !has.includes(usage)).map((usage) => t`it may not be used for ${usage}`),
+    ...usages.filter((usage) => !has.includes(usage)).map((usage) => t`it cannot be used for ${usage}`),
     ...has
       .filter((usage) => accepted === false && !usages.includes(usage))
-      .map((usage) => t`it may be used for ${usage} too`),
+      .map((usage) => t`it can also be used for ${usage}`),
     ...(info.publicKeyAlgorithm === spec.keyAlgorithm
       ? []
       : [t`its key is ${info.publicKeyAlgorithm} instead of ${spec.keyAlgorithm}`]),
-    ...(issuer === undefined || chainsTo(info, issuer, sent) ? [] : [t`another CA signed it`]),
+    ...(issuer === undefined || chainsTo(info, issuer, sent) ? [] : [t`it was signed by a different CA`]),
     ...findValidityProblem(info, now),
   ];
 }

@@ -66,18 +66,18 @@ function planMemberSwitch(cluster: ClusterView, view: HostView, member: EtcdMemb
   const actions = [
     ...planAction('member-update', name, {
       title: t`change its peer URL in the cluster to ${formatList(peerUrls)}`,
-      why: t`Peer URLs are stored in the cluster’s data. This changes the URL there first, and no other data.`,
+      why: t`Peer URLs are stored in the cluster’s data. This step first updates the stored URL and changes no other data.`,
       commands: [quoteAll(['etcdctl', 'member', 'update', formatMemberId(member.id), `--peer-urls=${peerUrls}`])],
       memberId: member.id,
       peerUrls,
     }),
     ...buildFilesAction(view, {
       files,
-      reasons: [t`it listens to the other members with TLS, and asks them for a certificate`],
+      reasons: [t`it accepts peer connections over TLS and requires a certificate`],
     }),
     ...planAction('restart', name, {
       title: t`restart the member`,
-      why: t`What it listens with is read at start only. The next member follows when all are well again.`,
+      why: t`Listener settings are read only at startup. The next member follows once all members are healthy again.`,
       commands: view.runtime.listStartCommands(layout, true),
       wasRunning: true,
     }),
@@ -90,10 +90,10 @@ export function notePeerTls(cluster: ClusterView, actions: readonly Action[]): F
   const names = actions.flatMap(({ kind, host }) => (kind === 'member-update' ? [host] : []));
   if (names.length === 0 || !canChangePeerUrls(cluster.input)) return [];
   return note('peers-to-tls', names, {
-    what: t`${formatList(names, t`goes`, t`go`)} from http to https between members; all data stays.`,
-    why: t`${cluster.state === 'running' ? '' : t`Members do not listen as the cluster lists them: all are started together as listed, so that there is a quorum again. `}First every member gets its peer certificate and can dial with TLS, while ${formatList(names)} still ${names.length === 1 ? t`listens` : t`listen`} without. Then one after another: its URL is changed in the cluster ("member update"), then in its own configuration, and it is restarted. Members are restarted one at a time, with quorum and health looked at between; no data directory is touched. Cut off anywhere, the same command goes on from there.`,
+    what: t`${formatList(names, t`goes`, t`go`)} from http to https for peer traffic; all data is kept.`,
+    why: t`${cluster.state === 'running' ? '' : t`Members are not listening on the URLs that the cluster lists, so all are started together on those URLs to restore quorum. `}First, every member gets its peer certificate and can connect over TLS, while ${formatList(names)} still ${names.length === 1 ? t`listens` : t`listen`} without TLS. Then each member in turn has its URL updated in the cluster ("member update") and then in its own configuration, and is restarted. Members restart one at a time, with quorum and health checks in between; no data directory is touched. If interrupted, run the same command to resume.`,
     remedy: [
-      t`A snapshot beforehand is not needed. To take one all the same, use the settings of`,
+      t`You do not need a snapshot first. To take one anyway, use the settings from`,
       `etcd-wizard handoff etcdctl ${cluster.profileArg}`,
       'etcdctl snapshot save before-peer-tls.db',
     ],

@@ -62,10 +62,10 @@ function warnOfUnknownKeys(
   );
   if (unknown.length === 0) return [];
   return warn('waiting-key-unknown', unknown, {
-    what: t`On ${formatList(unknown, t`a key waits`, t`keys wait`)} for certificates that were not requested from this machine; ${pluralize(unknown.length, t`it is`, t`they are`)} replaced.`,
-    why: t`A run was interrupted there, or another machine wrote the requests. In that case its keys are lost, and certificates signed for them are useless.`,
+    what: t`${formatList(unknown, t`has a pending key`, t`have pending keys`)} for certificates that were not requested from this computer; ${pluralize(unknown.length, t`it will be`, t`they will be`)} replaced.`,
+    why: t`Either a run was interrupted, or another computer created the CSRs. In the latter case its keys are lost, and certificates signed for them are unusable.`,
     remedy: [
-      t`If they are being signed already, continue on the machine that wrote them:`,
+      t`If the CSRs are already being signed, continue on the computer that created them:`,
       `etcd-wizard replay ${profileArg}`,
     ],
   });
@@ -79,7 +79,7 @@ function planRequest(host: string, leaves: readonly DueLeaf[], folder: string | 
     folder === undefined ? t`the client ${leaf.commonName}` : leaf.id.slice(leaf.id.lastIndexOf('/') + 1),
   );
   return planAction('request', host, {
-    title: t`write ${names.length === 1 ? t`a request` : t`requests`} for ${formatList(names)}; ${names.length === 1 ? t`its key waits` : t`their keys wait`} ${folder === undefined ? t`here` : t`in ${folder}`}`,
+    title: t`create ${names.length === 1 ? t`a CSR` : t`CSRs`} for ${formatList(names)}; ${names.length === 1 ? t`its key is held` : t`their keys are held`} ${folder === undefined ? t`here` : t`in ${folder}`}`,
     why: `${reason}.`,
     leaves: unasked.map(({ leaf }) => leaf),
     reason,
@@ -92,8 +92,8 @@ const planImport = ({ leaf, request }: DueLeaf): Action[] =>
     ? []
     : planAction('import-client', 'controller', {
         id: `import-client:${leaf.commonName}`,
-        title: t`take the client certificate ${leaf.commonName} that came back`,
-        why: t`Its key has been waiting here.`,
+        title: t`import the signed client certificate ${leaf.commonName}`,
+        why: t`Its key is already on this computer.`,
         leaf,
         certificatePem: request.certificatePem,
       });
@@ -112,17 +112,17 @@ export function noteWaiting(
   const unasked = actions.flatMap((action) => (action.kind === 'request' ? action.leaves : [])).length;
   const one = missing.length === 1;
   const held = one
-    ? t`until it is here, what needs it is left as it is.`
-    : t`until they are here, the members that need them are left as they are.`;
+    ? t`until it arrives, anything that needs it is left unchanged.`
+    : t`until they arrive, the members that need them are left unchanged.`;
   if (unasked === total)
     return note('waiting-for-certificates', hosts, {
-      what: t`${total} ${total === 1 ? t`certificate has` : t`certificates have`} to be signed by the external CA: ${names}.`,
-      why: `${one ? t`A request is written for it` : t`Requests are written for them`}; ${held}`,
+      what: t`${total} ${total === 1 ? t`certificate needs` : t`certificates need`} to be signed by the external CA: ${names}.`,
+      why: `${one ? t`A CSR is created for it` : t`CSRs are created for them`}; ${held}`,
     });
   return note('waiting-for-certificates', hosts, {
     what: `${formatMissing(waiting)}: ${names}.`,
-    why: t`The external CA signs ${one ? t`it` : t`them`}; ${held}`,
-    remedy: [t`What has to be signed, and where it lies:`, `etcd-wizard certs requests ${profileArg}`],
+    why: t`The external CA must sign ${one ? t`it` : t`them`}; ${held}`,
+    remedy: [t`To list the CSRs and their locations:`, `etcd-wizard certs requests ${profileArg}`],
   });
 }
 

@@ -169,24 +169,24 @@ function planController(cluster: ClusterView, requests: RequestPlan | undefined)
     const adopt = planAction('adopt-ca', 'controller', {
       id: 'adopt-ca',
       anchors: missing,
-      title: t`trust ${input.authority?.name ?? t`the CA of the profile`}${short && ` (${short})`}`,
+      title: t`trust ${input.authority?.name ?? t`the profile’s CA`}${short && ` (${short})`}`,
       // For the user to compare with the external CA.
-      why: t`Its certificate is kept here and goes to every member; its key stays where it is.${short && t` Its fingerprint is ${formatList(prints)}.`}`,
+      why: t`Its certificate is stored on this computer and copied to every member; its key stays where it is.${short && t` Its fingerprint is ${formatList(prints)}.`}`,
     });
     return [...adopt, ...rest];
   }
   const below =
-    input.profile.ca.source === 'self-signed' ? '' : t` below "${input.authority?.name ?? t`the existing CA`}"`;
+    input.profile.ca.source === 'self-signed' ? '' : t` under "${input.authority?.name ?? t`the existing CA`}"`;
   const mint = planAction('mint-ca', 'controller', {
     id: 'mint-ca',
     anchors: missing,
     title:
       missing.length > 1
-        ? t`make two CAs${below}: one for clients and servers, one for peers`
+        ? t`create two CAs${below}: one for clients and servers, one for peers`
         : missing[0] === 'peer'
-          ? t`make a CA for peers${below}`
-          : t`make a CA${below}`,
-    why: t`${input.profile.name} has none yet; ${missing.length > 1 ? t`their keys stay` : t`its key stays`} on this machine.${below && t` Members trust nothing else: a certificate that the CA above signs by itself is refused.`}`,
+          ? t`create a peer CA${below}`
+          : t`create a CA${below}`,
+    why: t`${input.profile.name} has none yet; ${missing.length > 1 ? t`their keys stay` : t`its key stays`} on this computer.${below && t` Members trust nothing else: certificates signed directly by the parent CA are rejected.`}`,
   });
   return [...mint, ...rest];
 }
@@ -220,8 +220,8 @@ export function orderRestarts({ hosts, state, input: { observed } }: ClusterView
 
 function notePackageLists(views: readonly HostView[]): PreflightFinding {
   return note('package-lists', views, {
-    what: t`Which version of etcd ${formatList(views)} will get is not known yet: the package manager there has no lists of what there is.`,
-    why: t`They are fetched first and etcd is installed. Everything else depends on its version, and is planned and shown afterwards.`,
+    what: t`The etcd version for ${formatList(views)} is not known yet: the package manager has no package lists.`,
+    why: t`The lists are fetched and etcd is installed first. The remaining steps depend on its version, so they are planned and shown afterward.`,
   });
 }
 
@@ -232,11 +232,11 @@ export function warnOfOutage({ input: { profile } }: ClusterView, actions: reado
   // Counts the profile's hosts, since unreachable ones have a member, too.
   if (profile.hosts.length > 2 || restarted.length === 0) return [];
   return warn('restart-outage', restarted, {
-    what: t`The cluster will be away for some seconds while ${formatList(restarted, t`restarts`, t`restart`)}.`,
+    what: t`The cluster will be unavailable for a few seconds while ${formatList(restarted, t`restarts`, t`restart`)}.`,
     why:
       profile.hosts.length === 1
-        ? t`Its one member is restarted.`
-        : t`Of two members both are needed for a quorum; with three one could restart unnoticed.`,
+        ? t`Its only member is restarted.`
+        : t`With two members, quorum needs both; with three, one could restart without downtime.`,
   });
 }
 
@@ -251,7 +251,7 @@ function noteRenewals(cluster: ClusterView): Findings {
     const days = Math.min(...due.flatMap(({ found }) => (found ? [countDaysLeft(found.notAfter, now)] : [])));
     return note('renewal-due', [view.name], {
       what: t`${view.name}’s certificates are due for renewal: the first expires in ${formatCount(days, 'day')}.`,
-      why: t`Two thirds of their life are over. A replay renews them by itself in the last tenth.`,
+      why: t`They are past two-thirds of their lifetime. A replay renews them automatically in the last tenth.`,
       remedy: [t`To renew them now:`, `etcd-wizard certs renew ${cluster.profileArg}`],
     });
   });

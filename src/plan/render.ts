@@ -26,21 +26,21 @@ export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}
     .flatMap(formatFinding)
     .map(cleanLine);
   const end = (words: string) => [...findings, cleanLine(`${plan.cluster}: ${words}`)];
-  if (stops > 0) return end(t`nothing is done until ${stops === 1 ? t`this is` : t`these ${stops} are`} settled.`);
+  if (stops > 0) return end(t`nothing is applied until ${stops === 1 ? t`this is` : t`these ${stops} are`} resolved.`);
   if (plan.actions.length === 0)
     return end(
       plan.waiting
-        ? t`nothing to do before they are here.`
+        ? t`nothing to do until the certificates arrive.`
         : plan.renewal
           ? t`no certificate is due for renewal.`
           : plan.removal
-            ? t`no host has anything of it.`
-            : t`nothing to do, the hosts are as the profile says.`,
+            ? t`nothing of it is installed on any host.`
+            : t`nothing to do, the hosts match the profile.`,
     );
   const rows = toRows(plan.actions);
   const width = Math.min(24, Math.max(...rows.map(({ hosts }) => hosts.length)));
   return [
-    t`Plan for ${plan.cluster}: not carried out yet`,
+    t`Plan for ${plan.cluster}: not applied yet`,
     ...rows.flatMap(({ hosts, title, count, reasons }) => [
       cleanLine(`  ${hosts.padEnd(width)}  ${title}${count === '' ? '' : `  (${count})`}`),
       // The reasons matter only for an existing cluster: in a new one everything is new.
@@ -97,7 +97,7 @@ export function formatActionDiff(action: Action): string[] {
     action.kind === 'files'
       ? [
           ...action.folders.map(
-            ({ path, mode, owner, group }) => t`folder ${path}: ${formatMode(mode)}${formatOwner(owner, group)}`,
+            ({ path, mode, owner, group }) => t`directory ${path}: ${formatMode(mode)}${formatOwner(owner, group)}`,
           ),
           ...action.files.flatMap((file) => ['', ...renderFile(file, action.leaves)]),
         ]
@@ -137,7 +137,7 @@ function renderFile(file: FileChange, leaves: readonly LeafSpec[]): string[] {
     case 'key':
       return [title, t`  private key, not shown`, ...why];
     case 'trust':
-      return [title, t`  certificate of the ${content.anchor === 'peer' ? t`peers’ CA` : t`CA`}`, ...why];
+      return [title, t`  certificate of the ${content.anchor === 'peer' ? t`CA for peers` : t`CA`}`, ...why];
     case 'revocations':
       return [title, t`  ${formatCount(content.revoked.length, 'revoked certificate')}`, ...why];
     case 'imported-certificate':
@@ -152,7 +152,7 @@ function formatLeaf({ role, commonName, dnsNames, ipAddresses, keyAlgorithm, val
   const names = [...ipAddresses, ...dnsNames];
   return [
     t`  ${formatCertificate(role)} certificate ${commonName}, ${keyAlgorithm}, ${validityDays} days`,
-    ...(names.length > 0 ? [t`  good for ${names.join(' ')}`] : []),
+    ...(names.length > 0 ? [t`  valid for ${names.join(' ')}`] : []),
   ];
 }
 

@@ -67,7 +67,7 @@ export function findNewerRequest(input: PlanInput, leaf: LeafSpec, found: Certif
     record !== undefined &&
     record.publicKey !== found.publicKey &&
     serializeRequest(record.spec) === serializeRequest(leaf);
-  return isOpen ? [t`a new one has been asked for`] : [];
+  return isOpen ? [t`a new one has been requested`] : [];
 }
 
 /** True for a certificate of an external CA whose differences from the request were reported and accepted on import. */

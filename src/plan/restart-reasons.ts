@@ -19,7 +19,7 @@ export function listRestartReasons(
   trustChanged: boolean,
 ): string[] {
   const { process, current, former, runtime } = view;
-  if (former) return [t`it still runs as it was built`];
+  if (former) return [t`it still uses its original setup`];
   const wanted = pickRestartSettings(variables);
   const effective = process ? runtime.readProcessSettings(process, variables) : {};
   const isKnown = Object.keys(effective).some((name) => name.startsWith('ETCD_'));
@@ -32,7 +32,7 @@ export function listRestartReasons(
       wanted: files,
       written: listWrittenFiles(differing),
     }),
-    ...(trustChanged ? [t`the trusted CA is read at start only`] : []),
+    ...(trustChanged ? [t`the trusted CA is read only at startup`] : []),
   ];
 }
 

@@ -125,7 +125,7 @@ export function planRevocationList(cluster: ClusterView, { layout, facts }: Host
   if (missing.length === 0 && present?.length === revoked.length) return [];
   const reason =
     missing.length > 0
-      ? t`lacks ${formatCount(missing.length, 'revoked certificate')}`
+      ? t`is missing ${formatCount(missing.length, 'revoked certificate')}`
       : t`lists certificates that are not revoked`;
   return [{ ...change, change: 'replace', reason }];
 }
@@ -147,14 +147,14 @@ export function noteRevocation(cluster: ClusterView, actions: readonly Action[])
   return [
     hosts.length > 0 &&
       warn('certificates-revoked', hosts, {
-        what: t`From now on ${formatList(hosts, t`refuses`, t`refuse`)} the revoked certificates${clients.length > 0 ? t` of ${formatList(clients)}` : ''}.`,
-        why: t`Members are restarted one after another, because only that ends connections that are open.`,
+        what: t`From now on, ${formatList(hosts, t`rejects`, t`reject`)} the revoked certificates${clients.length > 0 ? t` of ${formatList(clients)}` : ''}.`,
+        why: t`Members are restarted one at a time, because only a restart closes open connections.`,
       }),
     isKept &&
       warn('revocation-waits', [], {
-        what: t`One revoked certificate is still accepted: the one with which this computer reaches the members.`,
-        why: t`The external CA has to sign a new one first. Then a replay revokes the old one.`,
-        remedy: [t`What has to be signed:`, `etcd-wizard certs requests ${cluster.profileArg}`],
+        what: t`One revoked certificate is still accepted: the one this computer uses to reach the members.`,
+        why: t`The external CA must sign a new one first. A replay then revokes the old one.`,
+        remedy: [t`To list what needs signing:`, `etcd-wizard certs requests ${cluster.profileArg}`],
       }),
   ];
 }

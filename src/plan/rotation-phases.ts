@@ -18,19 +18,19 @@ type Phase = Rotation['phase'];
 
 const TEXTS: Record<Phase, { title: string; why: string; done: string }> = {
   trust: {
-    title: t`begin to trust the new CA beside the old one`,
-    why: t`Members and clients have to know it before it signs.`,
-    done: t`Every member trusts the old CA and the new one.`,
+    title: t`trust the new CA alongside the old one`,
+    why: t`Members and clients must trust it before it signs certificates.`,
+    done: t`Every member trusts both the old and the new CA.`,
   },
   certificates: {
-    title: t`let the new CA sign from now on`,
-    why: t`Every member trusts both.`,
-    done: t`Every member has certificates of the new CA, and still trusts both.`,
+    title: t`start signing with the new CA`,
+    why: t`Every member trusts both CAs.`,
+    done: t`Every member has certificates from the new CA and still trusts both CAs.`,
   },
   removal: {
-    title: t`trust the old CA no more`,
-    why: t`No member has a certificate of it any more.`,
-    done: t`Every member trusts the new CA alone.`,
+    title: t`stop trusting the old CA`,
+    why: t`No member still has a certificate from it.`,
+    done: t`Every member trusts only the new CA.`,
   },
 };
 
@@ -70,15 +70,15 @@ const listClientNeeds = (profile: Clients, phase: Phase, profileArg: string): st
     ? []
     : [
         phase === 'trust'
-          ? t`Before phase 2 every client in other hands needs the new ca.pem, which has both CAs, and a restart if it reads that file only then (as Kubernetes’ API server does):`
-          : t`Before phase 3 every client in other hands needs its new certificate:`,
+          ? t`Before phase 2, every external client needs the new ca.pem, which contains both CAs, and a restart if it reads that file only at startup (as the Kubernetes API server does):`
+          : t`Before phase 3, every external client needs its new certificate:`,
         ...listExports(profile, profileArg),
       ];
 
 const UNFINISHED = t`This phase is not complete.`;
 
 const formatChange = ({ phase, since }: Pick<Rotation, 'phase' | 'since'>): string =>
-  t`The CA is being replaced: ${formatPhase(phase)}, since ${new Date(since).toISOString().slice(0, 10)}.`;
+  t`CA rotation is in progress: ${formatPhase(phase)}, since ${new Date(since).toISOString().slice(0, 10)}.`;
 
 /** The remaining steps of the rotation. @returns lines; commands have their own */
 function listOpenSteps(
@@ -88,7 +88,7 @@ function listOpenSteps(
 ) {
   const rotate = `etcd-wizard certs rotate-ca ${profileArg}`;
   if (!verified) return [t`To complete it:`, rotate];
-  return [...listClientNeeds(profile, phase, profileArg), t`Then the next phase:`, rotate];
+  return [...listClientNeeds(profile, phase, profileArg), t`Then start the next phase:`, rotate];
 }
 
 /** @returns lines, with commands indented by two blanks */
@@ -104,9 +104,9 @@ export const describeRotation = (
 /** After a phase has passed its verification. @returns lines, with commands indented by two blanks */
 export const describeDone = (profile: Clients, phase: Phase, profileArg: string): string[] =>
   phase === 'removal'
-    ? [t`The CA has been replaced. ${TEXTS.removal.done}`]
+    ? [t`The CA has been rotated. ${TEXTS.removal.done}`]
     : [
-        t`The change of the CA, ${formatPhase(phase)}, is done. ${TEXTS[phase].done}`,
+        t`CA rotation ${formatPhase(phase)} is complete. ${TEXTS[phase].done}`,
         ...indentCommands(listOpenSteps(profile, { phase, verified: true }, profileArg)),
       ];
 
@@ -132,16 +132,16 @@ export const checkRotation: Check = (cluster) => {
       );
   if (unsigned.length > 0)
     return stop('rotation-cannot-sign', unsigned, {
-      what: t`${formatList(unsigned, t`needs`, t`need`)} certificates, which the old CA cannot sign any more and the new one must not sign yet.`,
-      why: t`The CA of ${input.profile.name} is being replaced, and not every member trusts the new one yet.`,
-      remedy: [t`Go on with the change first:`, `etcd-wizard certs rotate-ca ${profileArg}`],
+      what: t`${formatList(unsigned, t`needs`, t`need`)} certificates, which the old CA can no longer sign and the new one must not sign yet.`,
+      why: t`The CA of ${input.profile.name} is being rotated, and not every member trusts the new one yet.`,
+      remedy: [t`Continue the rotation first:`, `etcd-wizard certs rotate-ca ${profileArg}`],
     });
   if (input.state.beginsPhase && atOnce)
     return warn('rotation-at-once', [], {
-      what: t`All members of ${input.profile.name} get the new CA at once and restart together: the cluster is away for some seconds.`,
-      why: t`There is no time in which both CAs are trusted, because the old one can no longer be trusted or used.`,
+      what: t`All members of ${input.profile.name} get the new CA at once and restart together: the cluster is unavailable for a few seconds.`,
+      why: t`There is no period in which both CAs are trusted, because the old one can no longer be trusted or used.`,
       remedy: [
-        t`Afterwards every client in other hands needs its new files; the old ones are refused:`,
+        t`Afterward, every external client needs its new files; the old ones are rejected:`,
         ...listExports(input.profile, profileArg),
       ],
     });
@@ -151,9 +151,9 @@ export const checkRotation: Check = (cluster) => {
     return warn('rotation-clients', [], {
       what:
         phase === 'certificates'
-          ? t`From now on clients need a ca.pem that has the new CA.`
-          : t`From now on members refuse clients that still have a certificate of the old CA.`,
-      why: t`This begins ${formatPhase(phase)} of the change of the CA. It can wait for days.`,
+          ? t`From now on, clients need a ca.pem that includes the new CA.`
+          : t`From now on, members reject clients that still have a certificate from the old CA.`,
+      why: t`This starts ${formatPhase(phase)} of the CA rotation. You can postpone it for days.`,
       remedy: listClientNeeds(input.profile, before, profileArg),
     });
   }

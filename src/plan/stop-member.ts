@@ -24,7 +24,7 @@ export function planMemberStop(
   layout: Layout,
   init: InitSystem,
   title: string,
-  why = t`It is no member any more.`,
+  why = t`It is no longer a member.`,
 ): Action[] {
   const { serviceName: service = '' } = layout;
   const runtime = getRuntime(layout);
@@ -45,7 +45,7 @@ export function planMoveAside(name: string, layout: Layout, from: string, stamp:
   return planAction('move-aside', name, {
     id: `move-aside:${name}:${from}`,
     title: t`move ${from} aside`,
-    why: why ?? t`Nothing is deleted; it will be ${quote(to)}.`,
+    why: why ?? t`Nothing is deleted; it is moved to ${quote(to)}.`,
     commands: [quoteAll(['mv', from, to])],
     from,
     to,

@@ -21,5 +21,5 @@ export const isSetUp = (last: ReturnType<typeof readLastResult>): boolean =>
 /** @param stale the timer's files that differ on the host @returns why a working timer is set up again, if only its scripts differ */
 export const explainUpdate = (stale: readonly { path: string }[], last: Result | undefined): string | undefined =>
   isSetUp(last) && stale.length > 0 && stale.every(({ path }) => path.endsWith('.sh'))
-    ? t`The script on the host is from another version of etcd-wizard, or was edited.`
+    ? t`The script on the host is from another version of etcd-wizard or was edited.`
     : undefined;

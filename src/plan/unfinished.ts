@@ -19,7 +19,7 @@ type Records = Pick<ControllerState, 'operations' | 'restore' | 'uninstall' | 'r
 function describeRestore({ restore, resolved }: Records, profileArg: string): Unfinished[] {
   if (restore === undefined) return [];
   const { command, exchanges, token } = restore;
-  if (exchanges) return [{ what: t`Restoring a snapshot has not finished.`, command }];
+  if (exchanges) return [{ what: t`A snapshot restore has not finished.`, command }];
   if (token === resolved?.token)
     return [
       {
@@ -27,20 +27,25 @@ function describeRestore({ restore, resolved }: Records, profileArg: string): Un
         command: `etcd-wizard replay ${profileArg}`,
       },
     ];
-  return [{ what: t`Restoring a snapshot has not finished. No data is replaced yet; a replay cancels it.`, command }];
+  return [
+    {
+      what: t`A snapshot restore has not finished. No data has been replaced yet; a replay cancels the restore.`,
+      command,
+    },
+  ];
 }
 
 /** @param profileArg the profile as the user typed it, quoted */
 export function listUnfinished(records: Records, profileArg: string, kinds?: JournalKinds): Unfinished[] {
   const { operations = [], restore, uninstall, rotation } = records;
   // These block all other commands, and end the other operations with them.
-  if (uninstall !== undefined) return [{ what: t`Uninstalling the cluster has not finished.`, command: uninstall }];
+  if (uninstall !== undefined) return [{ what: t`The cluster uninstall has not finished.`, command: uninstall }];
   if (restore?.exchanges) return describeRestore(records, profileArg);
   return [
     ...operations.map((each) => ({ what: getJournalKind(each, kinds).describe(each), command: each.command })),
     ...describeRestore(records, profileArg),
     ...(rotation && !rotation.verified
-      ? [{ what: t`Rotating the CA has not finished.`, command: `etcd-wizard certs rotate-ca ${profileArg}` }]
+      ? [{ what: t`The CA rotation has not finished.`, command: `etcd-wizard certs rotate-ca ${profileArg}` }]
       : []),
   ];
 }
@@ -68,9 +73,12 @@ export const checkUnfinishedRemoval: Check = ({ input: { state } }) =>
   state.uninstall === undefined
     ? []
     : stop('uninstall-unfinished', [], {
-        what: t`The cluster is being taken down: not all hosts are done yet.`,
-        why: t`A member that still runs would meet the new ones.`,
-        remedy: [t`Go on with it. If a host is gone for good, take it out of the profile first:`, state.uninstall],
+        what: t`The cluster is being uninstalled: not all hosts are done yet.`,
+        why: t`A member that is still running would interfere with the new ones.`,
+        remedy: [
+          t`Finish the uninstall. If a host is permanently gone, remove it from the profile first:`,
+          state.uninstall,
+        ],
       });
 
 export const checkUnfinishedOperations: Check = ({ input: { state, allowed, journalKinds }, profileArg }) => {
@@ -97,9 +105,9 @@ export const checkLearners: Check = ({ input: { state, allowed, observed }, host
     .filter(({ name, member }) => !recorded.includes(name) && findListed(learners, member) !== undefined)
     .map(({ name }) =>
       warn('member-without-vote', [name], {
-        what: t`${name} has not finished joining: it has no vote.`,
-        why: t`It is a learner, and cannot make up for a member that fails. A replay does not change that.`,
-        remedy: [t`Go on with it:`, `etcd-wizard member add ${profileArg} ${name}`],
+        what: t`${name} has not finished joining: it cannot vote yet.`,
+        why: t`It is a learner and cannot make up for a failed member. A replay does not change that.`,
+        remedy: [t`To finish joining:`, `etcd-wizard member add ${profileArg} ${name}`],
       }),
     );
 };

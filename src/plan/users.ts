@@ -79,15 +79,15 @@ export function planUsers(cluster: ClusterView): Action[] {
   const change = findChange(cluster);
   if (change === undefined || first === undefined) return [];
   const limited = cluster.input.profile.certificates.clients.flatMap(({ commonName, access }) =>
-    access ? [t`${commonName} may ${formatAccess(access)}`] : [],
+    access ? [t`${commonName} can ${formatAccess(access)}`] : [],
   );
   const pauses = pausesUsers(cluster);
   const pause =
     pauses && change.switches !== 'off'
       ? planAction('users', first.name, {
           id: 'users:pause',
-          title: t`switch the limits of clients off for the time of the upgrade`,
-          why: t`etcd 3.4 and 3.5 write its own users into their logs in different ways. Until all members are upgraded every client may read and write everything.`,
+          title: t`disable client restrictions during the upgrade`,
+          why: t`etcd 3.4 and 3.5 write users to their logs differently. Until all members are upgraded, every client can read and write everything.`,
           commands: [switchOff().command],
           pauses: true,
           round: 0,
@@ -97,12 +97,12 @@ export function planUsers(cluster: ClusterView): Action[] {
     id: 'users',
     title:
       change.switches === 'off'
-        ? t`switch etcd’s own users off: every client may read and write everything`
-        : t`limit clients to what the profile allows, by etcd’s own users`,
+        ? t`disable etcd authentication: every client can read and write everything`
+        : t`restrict clients to what the profile allows, using etcd users`,
     why:
       change.switches === 'off'
-        ? t`No client of the profile is limited any more.`
-        : t`${limited.join('; ')}. All other clients of the profile may do everything.`,
+        ? t`The profile no longer restricts any client.`
+        : t`${limited.join('; ')}. All other clients in the profile have full access.`,
     commands: change.steps.map(({ command }) => command),
     round: pauses && change.switches === 'off' ? 0 : 3,
   });
@@ -125,33 +125,33 @@ export const checkClientAccess: Check = (cluster) => {
     );
   if (usesPatroni && (!patroni?.anonymous || isNamed))
     return stop('patroni-refused', [], {
-      what: t`Patroni would lose its etcd.`,
-      why: t`Once a client is limited, etcd’s own users are on. Patroni uses etcd’s JSON gateway, which then refuses every certificate with a common name.`,
+      what: t`Patroni would lose access to etcd.`,
+      why: t`Restricting any client enables etcd authentication. Patroni uses etcd’s JSON gateway, which then rejects any certificate with a common name.`,
       remedy:
         profile.ca.source === 'vault'
           ? [
-              t`Vault signs no certificate without one. Take access out of the profile (under certificates.clients), or give Patroni an etcd of its own.`,
+              t`Vault does not sign certificates without a common name. Remove access from the profile (under certificates.clients), or give Patroni its own etcd.`,
             ]
           : [
-              t`Write this under certificates.clients, without access for any client yet:`,
+              t`Add this under certificates.clients, without setting access for any client yet:`,
               '{ commonName: patroni, anonymous: true }',
-              t`Replay it, give Patroni its new certificate and its login, and restart it:`,
+              t`Replay the profile, give Patroni its new certificate and login, and restart it:`,
               `etcd-wizard replay ${profileArg}`,
               `etcd-wizard handoff patroni ${profileArg} --install`,
-              t`Then write access into the profile again.`,
+              t`Then add access back to the profile.`,
             ],
     });
   if (change.switches === undefined) return [];
   const versions = unique(hosts.flatMap(({ version }) => version ?? []));
   const faults = versions.flatMap((version) => {
     const [fault] = findKnownFaults(version, { auth: true }).filter(({ needs }) => needs === 'auth');
-    return fault ? [t`etcd ${version} does not keep to the limits in every case: ${fault.harm}`] : [];
+    return fault ? [t`etcd ${version} does not always enforce the restrictions: ${fault.harm}`] : [];
   });
   return warn('users-on', [], {
-    what: t`etcd will refuse every client that the profile does not name.`,
+    what: t`etcd will reject any client that is not listed in the profile.`,
     why: [
-      t`A client is known by the common name of its certificate. The profile has ${formatList(clients.map(({ commonName }) => commonName))}; the hosts’ own certificates go on working.`,
-      ...(patroni ? [t`Patroni needs its login before that (handoff patroni).`] : []),
+      t`Clients are identified by their certificate’s common name. The profile lists ${formatList(clients.map(({ commonName }) => commonName))}; the hosts’ own certificates keep working.`,
+      ...(patroni ? [t`Patroni needs its login first (handoff patroni).`] : []),
       ...faults,
     ].join(' '),
   });

@@ -14,14 +14,14 @@ const vaultName = (expected: string) =>
           .every((part) => !['', '.', '..'].includes(part)),
       expected,
     );
-const vaultRole = vaultName(t`the name of a Vault role, {host} stands for the host`);
-const vaultMount = vaultName(t`the path of a Vault mount such as pki, {host} stands for the host`);
+const vaultRole = vaultName(t`a Vault role name ({host} stands for the host)`);
+const vaultMount = vaultName(t`a Vault mount path such as pki ({host} stands for the host)`);
 export const ca = z.strictObject({
   source: oneOf(['self-signed', 'existing', 'vault']).default('self-signed'),
   peers: oneOf(['separate', 'same']).optional(),
   fingerprint: z
     .string()
-    .regex(/^SHA256:[A-Za-z0-9+/=:]+$/, t`a fingerprint SHA256:…`)
+    .regex(/^SHA256:[A-Za-z0-9+/=:]+$/, t`a fingerprint such as SHA256:…`)
     .optional(),
   /** The user's statement that an existing CA or Vault mount signs only for this etcd. */
   dedicated: z.boolean().default(false),
@@ -42,15 +42,15 @@ export const ca = z.strictObject({
     .optional(),
   vault: z
     .strictObject({
-      address: httpUrl(t`Vault’s URL such as https://vault.home:8200`),
+      address: httpUrl(t`a Vault URL such as https://vault.home:8200`),
       caFile: line(t`a path`).optional(),
       namespace: line(t`a namespace`).optional(),
       auth: oneOf(['token', 'approle', 'userpass']).default('token'),
       authMount: vaultMount.optional(),
-      roleId: line(t`an AppRole role id`).optional(),
+      roleId: line(t`an AppRole role ID`).optional(),
       // Part of a URL's path, as mounts and roles are.
-      username: line(t`a user name`)
-        .refine((name) => !name.includes('/') && !/^\.{1,2}$/.test(name), t`a user name, without "/"`)
+      username: line(t`a username`)
+        .refine((name) => !name.includes('/') && !/^\.{1,2}$/.test(name), t`a username without "/"`)
         .optional(),
       mount: vaultMount.default('pki'),
       roles: z.strictObject({ server: vaultRole, peer: vaultRole, client: vaultRole }),

@@ -30,15 +30,23 @@ export function checkClientAccess(parsed: Parsed, report: ReportProblem): void {
   for (const [index, { commonName, access }] of clients.entries()) {
     if (access === undefined) continue;
     if (commonName === 'root')
-      report([...path, index, 'access'], access, t`nothing: etcd’s user root may always do everything`);
+      report([...path, index, 'access'], access, t`no value: etcd’s root user always has full access`);
     if (hostNames.includes(commonName))
-      report([...path, index, 'commonName'], commonName, t`another name: a host’s own certificate has it`);
+      report(
+        [...path, index, 'commonName'],
+        commonName,
+        t`a different name: a host’s certificate already uses this one`,
+      );
     for (const [at, { prefix }] of access.entries())
       if (access.findIndex((each) => each.prefix === prefix) < at)
-        report([...path, index, 'access', at, 'prefix'], prefix, t`each prefix once`);
+        report([...path, index, 'access', at, 'prefix'], prefix, t`each prefix only once`);
   }
   if (!clients.some(({ commonName, anonymous }) => commonName === 'root' && !anonymous))
-    report(path, undefined, t`also { commonName: root }, which etcd and this program need when others have access`);
+    report(
+      path,
+      undefined,
+      t`an entry { commonName: root }, which etcd and etcd-wizard need when other clients have access set`,
+    );
   if (parsed.etcd.plainHttp)
-    report(['etcd', 'plainHttp'], true, t`false: without a certificate no client has a name, which access needs`);
+    report(['etcd', 'plainHttp'], true, t`false: access needs client names, which come from certificates`);
 }

@@ -8,8 +8,8 @@ const NAME = '[A-Za-z0-9_][A-Za-z0-9_.@+-]*';
 const HOST = String.raw`[A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9a-f:]+\]`;
 const SSH = new RegExp(`^ssh://(${NAME})@(${HOST})(?::(\\d{1,5}))?((?:/${NAME})+)$`);
 const S3 = new RegExp(`^s3:https?://(?:${HOST})(?::\\d{1,5})?(?:/${NAME})+$`);
-const COUNT = t`how many copies are kept: a number from 1 to 10000`;
-const FORMS = t`ssh://USER@HOST/FOLDER, the folder of a mounted disk, or s3:https://SERVER/BUCKET`;
+const COUNT = t`the number of copies to keep, from 1 to 10000`;
+const FORMS = t`ssh://USER@HOST/FOLDER, a directory on a mounted disk or s3:https://SERVER/BUCKET`;
 
 export type CopyPlace =
   | { kind: 'ssh'; user: string; host: string; port: number; folder: string }

@@ -26,18 +26,18 @@ export function checkAcrossFields(parsed: Parsed): ProfileProblem[] {
     ['etcd', 'archives'],
     parsed.etcd.archives,
     'arch',
-    t`an architecture of its own; % is for the same`,
+    t`a unique architecture; % has the same one`,
   );
   reportRepeated(
     report,
     ['certificates', 'clients'],
     certificates.clients,
     'commonName',
-    t`a name of its own; % has the same`,
+    t`a unique name; % has the same one`,
   );
   for (const [index, { anonymous }] of certificates.clients.entries())
     if (anonymous && ca.source === 'vault')
-      report(['certificates', 'clients', index, 'anonymous'], anonymous, t`false: Vault signs with a common name`);
+      report(['certificates', 'clients', index, 'anonymous'], anonymous, t`false: Vault requires a common name`);
   checkClientAccess(parsed, report);
   for (const [flag, expected] of checkExtraArgs(parsed.etcd.extraArgs))
     report(['etcd', 'extraArgs', flag], parsed.etcd.extraArgs[flag], expected);
@@ -49,16 +49,16 @@ function checkHosts(parsed: Parsed, report: ReportProblem): void {
   const clientPort = (each: (typeof hosts)[number]) => each.clientPort ?? parsed.etcd.clientPort;
   const peerPort = (each: (typeof hosts)[number]) => each.peerPort ?? parsed.etcd.peerPort;
 
-  reportRepeated(report, ['hosts'], hosts, 'name', t`a name of its own; % has the same`);
+  reportRepeated(report, ['hosts'], hosts, 'name', t`a unique name; % has the same one`);
   // Names that a file system or a user could confuse.
-  const different = t`a name that differs from %’s by more than upper and lower case`;
+  const different = t`a name that differs from %’s by more than case`;
   reportRepeated(report, ['hosts'], hosts, 'name', different, ({ name }) => name.toLowerCase());
   // Members may share an address only with ports of their own (one machine, as `try` has it).
   for (const [port, what] of [
     [peerPort, t`peer`],
     [clientPort, t`client`],
   ] as const) {
-    const expected = t`an address of its own; % has the same, with the same ${what} port`;
+    const expected = t`a unique address; % has the same address and ${what} port`;
     reportRepeated(
       report,
       ['hosts'],
@@ -75,7 +75,7 @@ function checkHosts(parsed: Parsed, report: ReportProblem): void {
           ? ['etcd', 'peerPort']
           : ['hosts', index, 'peerPort'],
         peerPort(each),
-        t`another port than the client port`,
+        t`a port other than the client port`,
       );
     if (parsed.addressing === 'dns' && each.dnsNames.length === 0)
       report(['hosts', index, 'dnsNames'], undefined, t`at least one DNS name, because addressing is dns`);
@@ -92,10 +92,10 @@ function checkCa(parsed: Parsed, report: ReportProblem): void {
     report(
       ['ca', 'peers'],
       ca.peers,
-      t`same: one CA signs everything; with ca.existing.intermediate: true peers get their own`,
+      t`same: one CA signs everything; set ca.existing.intermediate: true to give peers their own CA`,
     );
   if (ca.existing?.intermediate && ca.existing.keyFile === undefined && !/\.(p12|pfx)$/i.test(ca.existing.certFile))
-    report(['ca', 'existing', 'keyFile'], undefined, t`the CA’s key, because intermediate is true`);
+    report(['ca', 'existing', 'keyFile'], undefined, t`the CA key, because intermediate is true`);
   if (ca.existing?.host !== undefined && !hosts.some(({ name }) => name === ca.existing?.host))
     report(['ca', 'existing', 'host'], ca.existing.host, t`the name of one of the hosts`);
   if (ca.vault?.address.toLowerCase().startsWith('http://') && !ca.vault.plainHttp)
@@ -105,11 +105,11 @@ function checkCa(parsed: Parsed, report: ReportProblem): void {
     const login = auth === 'approle' ? roleId : auth === 'userpass' ? username : undefined;
     const expected =
       auth === 'token' || login?.includes('{host}') === false
-        ? t`no renewal by the hosts: each needs a login of its own ({host} in roleId or username)`
+        ? t`no renewal on the hosts: each host needs its own login ({host} in roleId or username)`
         : !address.toLowerCase().startsWith('https://')
-          ? t`no renewal by the hosts: their logins need an https:// address`
+          ? t`no renewal on the hosts: their logins need an https:// address`
           : usesKubeadmLayout(parsed)
-            ? t`no renewal by the hosts: in kubeadm’s layout members are restarted for it`
+            ? t`no renewal on the hosts: with the kubeadm layout, renewal restarts the members`
             : undefined;
     if (expected !== undefined) report(['ca', 'vault', 'renewOnHosts'], true, expected);
   }
@@ -118,17 +118,17 @@ function checkCa(parsed: Parsed, report: ReportProblem): void {
 function checkInstallation(parsed: Parsed, report: ReportProblem): void {
   const { image, version } = parsed.etcd;
   if (parsed.topology === 'stacked' && parsed.runtime !== 'static-pod' && parsed.runtime !== 'auto')
-    report(['runtime'], parsed.runtime, t`static-pod, because topology is stacked: the kubelet runs such a member`);
+    report(['runtime'], parsed.runtime, t`static-pod, because topology is stacked: the kubelet runs stacked members`);
   const pods = usesStaticPods(parsed);
   if (image !== undefined && !pods)
-    report(['etcd', 'image'], image, t`no image: only static pods (runtime: static-pod) run one`);
+    report(['etcd', 'image'], image, t`no image: only static pods (runtime: static-pod) use one`);
   else if (image !== undefined && version !== undefined && ![undefined, version].includes(parseImageVersion(image)))
-    report(['etcd', 'image'], image, t`an image of etcd ${version}, as etcd.version says`);
+    report(['etcd', 'image'], image, t`an etcd ${version} image, to match etcd.version`);
   if (parsed.etcd.install === 'archive' && parsed.etcd.archives.length === 0 && version === undefined)
     report(
       ['etcd', 'archives'],
       undefined,
-      t`one entry per architecture, or etcd.version alone for etcd’s own release, because install is archive`,
+      t`one entry per architecture, or just etcd.version for the official etcd release, because install is archive`,
     );
   if (parsed.etcd.install === 'archive' && pods)
     report(['etcd', 'install'], 'archive', t`no archive: static pods run a container image (etcd.image)`);
@@ -136,7 +136,7 @@ function checkInstallation(parsed: Parsed, report: ReportProblem): void {
     report(
       ['etcd', 'program'],
       parsed.etcd.program,
-      t`no program: only etcd.install: present has one, without static pods`,
+      t`no program: it applies only to etcd.install: present, without static pods`,
     );
 }
 
@@ -148,7 +148,7 @@ function checkSnapshotFolder(parsed: Parsed, report: ReportProblem): void {
     report(
       ['snapshots', 'directory'],
       directory,
-      t`a folder outside of etcd’s data, which is moved when it is replaced`,
+      t`a directory outside etcd’s data directory, which is moved when the data is replaced`,
     );
 }
 

@@ -7,27 +7,27 @@ import { t } from '../base/language.ts';
 const RESERVED: readonly [RegExp, string][] = [
   [
     /^(cert|key|trusted-ca|peer-cert|peer-key|peer-trusted-ca|client-cert|client-key|peer-client-cert|peer-client-key|client-crl|peer-crl)-file$/,
-    t`the wizard sets the certificate files itself`,
+    t`the wizard manages the certificate files`,
   ],
   [
     /^(client-cert-auth|peer-client-cert-auth|auto-tls|peer-auto-tls|ca-file|peer-ca-file|self-signed-cert-validity)$/,
-    t`the wizard sets client authentication itself`,
+    t`the wizard manages client authentication`,
   ],
   [
     /^(client-cert-allowed-hostname|peer-cert-allowed-cn|peer-cert-allowed-hostname|(experimental-)?peer-skip-client-san-verification|insecure-.*)$/,
-    t`who may connect is not decided through extraArgs`,
+    t`extraArgs cannot control who can connect`,
   ],
   [
     /^(auth-token|bcrypt-cost|host-whitelist|cors|enable-v2|experimental-enable-v2v3)$/,
-    t`authentication and access are not decided through extraArgs`,
+    t`extraArgs cannot control authentication or access`,
   ],
   [
     /^(listen|advertise|initial-advertise)-.*urls?$|^listen-client-http-urls$|^discovery.*$|^proxy.*$/,
-    t`URLs come from the hosts’ addresses, names and ports`,
+    t`URLs are derived from the hosts’ addresses, names and ports`,
   ],
   [
     /^(name|data-dir|wal-dir|config-file|initial-cluster|initial-cluster-state|initial-cluster-token|force-new-cluster|unsafe-.*)$/,
-    t`it comes from other fields of the profile`,
+    t`this one is derived from other profile fields`,
   ],
 ];
 
@@ -38,8 +38,8 @@ const RESERVED: readonly [RegExp, string][] = [
 export function checkExtraArgs(extraArgs: Readonly<Record<string, unknown>>): [flag: string, expected: string][] {
   return Object.keys(extraArgs).flatMap((flag): [string, string][] => {
     if (!/^[a-z][a-z0-9-]*$/.test(flag))
-      return [[flag, t`the name of an etcd flag without dashes in front, such as quota-backend-bytes`]];
+      return [[flag, t`an etcd flag name without leading dashes, such as quota-backend-bytes`]];
     const reserved = RESERVED.find(([pattern]) => pattern.test(flag));
-    return reserved ? [[flag, t`another flag: ${reserved[1]}`]] : [];
+    return reserved ? [[flag, t`a different flag: ${reserved[1]}`]] : [];
   });
 }

@@ -22,7 +22,7 @@ export const line = (expected: string) =>
 
 /** What could be read as an option by ssh must not begin with a dash. */
 export const withoutLeadingDash = (expected: string) =>
-  line(expected).refine((text) => !text.startsWith('-'), t`${expected}, not beginning with "-"`);
+  line(expected).refine((text) => !text.startsWith('-'), t`${expected}, not starting with "-"`);
 
 const validatedLine = (expected: string, isValid: (text: string) => boolean) =>
   line(expected).refine(isValid, expected);
@@ -36,20 +36,20 @@ export const ipAddress = validatedLine(
   t`an IPv4 or IPv6 address such as 10.0.11.1`,
   (text) => isIP(text) !== 0 && !text.includes('%') && !isUnspecified(text),
 );
-export const hostOrIp = withoutLeadingDash(t`a host name or an address`).refine(
+export const hostOrIp = withoutLeadingDash(t`a hostname or an address`).refine(
   (text) => isIP(text) !== 0 || /^[A-Za-z0-9_][A-Za-z0-9_.-]*$/.test(text),
-  t`a host name or an address`,
+  t`a hostname or an address`,
 );
 export const port = z
   .int({ error: t`a port between 1 and 65535` })
   .min(1, t`a port between 1 and 65535`)
   .max(65535, t`a port between 1 and 65535`);
 export const folder = validatedLine(
-  t`an absolute folder without "..", "//" or a trailing slash, and not one of the system’s own`,
+  t`an absolute path without "..", "//" or a trailing slash, and not a system directory`,
   (path) => /^(\/[A-Za-z0-9_.@+-]+)+$/.test(path) && !/\/\.\.?(\/|$)/.test(path) && !SYSTEM_FOLDERS.has(path),
 );
 export const program = validatedLine(
-  t`the absolute path of a program such as /opt/etcd/etcd`,
+  t`the absolute path to a binary, such as /opt/etcd/etcd`,
   (path) => /^(\/[A-Za-z0-9_.@+-]+)+$/.test(path) && !/\/\.\.?(\/|$)/.test(path),
 );
 export const memberName = z
@@ -62,6 +62,6 @@ export const httpUrl = (expected: string) =>
     // `URL` accepts hosts such as "a;reboot", which would be dangerous in a pasted command.
     return /^([A-Za-z0-9_.-]+|\[[0-9a-f:.]+\])$/.test(url.hostname);
   });
-export const sha256 = z.string().regex(/^[0-9a-f]{64}$/, t`a SHA-256 sum: 64 hexadecimal digits`);
+export const sha256 = z.string().regex(/^[0-9a-f]{64}$/, t`a SHA-256 checksum: 64 hexadecimal digits`);
 export const oneOf = <const T extends readonly [string, ...string[]]>(values: T) =>
   z.enum(values, { error: t`one of ${values.join(', ')}` });

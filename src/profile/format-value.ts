@@ -20,9 +20,9 @@ export function formatValue(field: string, value: unknown): string {
 export const formatLine = (line: string): string => (hasKnownNames(line) ? formatText(line) : HIDDEN_VALUE);
 
 const formatText = (text: string): string =>
-  hasSecret(text) ? t`(not shown; it looks like a secret)` : `"${shorten(cleanLine(text), 60)}"`;
+  hasSecret(text) ? t`(hidden; it looks like a secret)` : `"${shorten(cleanLine(text), 60)}"`;
 
-export const HIDDEN_VALUE = t`(not shown; a profile holds no secrets)`;
+export const HIDDEN_VALUE = t`(hidden; profiles must not contain secrets)`;
 
 /** Names of fields, as in `ssh: {`, `"ssh":{` and `- ssh:`. Their values are harmless if the profile has such fields. */
 function hasKnownNames(text: string): boolean {

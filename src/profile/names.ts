@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { t } from '../base/language.ts';
 
 export const PROFILE_NAME = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
-export const NAME_RULE = t`Use lower-case letters, digits and "-" (not first or last), at most 63.`;
+export const NAME_RULE = t`Use up to 63 lowercase letters, digits and "-" (not first or last).`;
 export const MEMBER_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 /** A login on a host; what begins with a dash could be read as an option. */
 export const LOGIN_NAME = /^[A-Za-z_][A-Za-z0-9_.@-]*\$?$/;

@@ -6,8 +6,8 @@ import { line, oneOf } from './fields.ts';
 import { findService, isMailServer } from './notify-services.ts';
 
 const FORMS = t`ntfy:https://SERVER/TOPIC, matrix:https://SERVER/!ROOM, mail:ADDRESS, webhook or command:/PATH`;
-const MAIL_SERVER = t`smtps://SERVER or smtp://SERVER, with a port if it is another one`;
-const LOGIN = t`the name with which the mail server lets the hosts in`;
+const MAIL_SERVER = t`smtps://SERVER or smtp://SERVER, with a port if it is not the default`;
+const LOGIN = t`the username that the hosts use to log in to the mail server`;
 
 export const notify = z
   .strictObject(
@@ -24,7 +24,7 @@ export const notify = z
     { error: t`settings such as { to: ntfy:https://ntfy.sh/TOPIC }` },
   )
   .refine(({ to, server }) => to.startsWith('mail:') === (server !== undefined), {
-    error: t`a mail server with mail:ADDRESS, and with nothing else`,
+    error: t`a mail server if, and only if, you use mail:ADDRESS`,
     path: ['server'],
   });
 

@@ -64,9 +64,9 @@ function toProblems(issue: z.core.$ZodIssue, value: unknown): ProfileProblem[] {
     const known = listFields(path);
     return issue.keys.map((key) => {
       const near = findNearestName(key, known);
-      const meant = near === undefined ? t`docs/profile.md lists them` : t`did you mean ${near}?`;
+      const meant = near === undefined ? t`see docs/profile.md` : t`did you mean ${near}?`;
       return {
-        ...problem([...path, key], t`no field of this name; ${meant}`),
+        ...problem([...path, key], t`a known field name; ${meant}`),
         ...(near === undefined && { isUnknown: true as const }),
       };
     });
@@ -115,7 +115,7 @@ function describeType(type: string, path: readonly (string | number)[]): string 
   const words: Record<string, string> = {
     object:
       path.length === 0
-        ? t`fields ${required}`
+        ? t`the fields ${required}`
         : required === ''
           ? t`fields, indented below it`
           : t`${required}, indented below it`,

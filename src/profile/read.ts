@@ -73,9 +73,9 @@ function restoreNumber(document: Document.Parsed<ParsedNode>, problem: ProfilePr
 function assertKnownVersion(file: unknown): void {
   const { schemaVersion: version } = (file ?? {}) as Partial<Record<string, unknown>>;
   if (!Number.isInteger(version) || (version as number) <= SCHEMA_VERSION) return;
-  throw new WizardError('bad-profile', t`This profile was made by a newer etcd-wizard.`, {
-    why: t`Its schemaVersion is ${version}; this version knows ${SCHEMA_VERSION}.`,
-    next: [t`Update etcd-wizard, or write the profile anew with this version:`, 'etcd-wizard new'],
+  throw new WizardError('bad-profile', t`This profile was created by a newer version of etcd-wizard.`, {
+    why: t`Its schemaVersion is ${version}, but this version supports ${SCHEMA_VERSION}.`,
+    next: [t`Update etcd-wizard, or recreate the profile with this version:`, 'etcd-wizard new'],
   });
 }
 
@@ -92,7 +92,7 @@ export function readProfile(text: string, source: string): ReadProfile {
  * @throws WizardError `bad-profile` for what is not YAML at all
  */
 export function readUntrustedYaml(text: string, source: string, kind: string): unknown {
-  const { document } = parseYaml(restoreBlanks(text), source, t`There are no ${kind} in it.`);
+  const { document } = parseYaml(restoreBlanks(text), source, t`It contains no ${kind}.`);
   keepNumberTexts(document);
   return toValue(document, source);
 }
@@ -104,7 +104,7 @@ function createProblemsError(problems: readonly LocatedProblem[], source: string
   return new WizardError('bad-profile', t`${cleanLine(source)} has ${count}.`, {
     why: problems.map(formatProblem).join('\n'),
     next: isFile
-      ? [t`Correct it, then check it again:`, `etcd-wizard profile validate ${quote(cleanLine(source))}`]
+      ? [t`Fix it, then validate it again:`, `etcd-wizard profile validate ${quote(cleanLine(source))}`]
       : [],
   });
 }
@@ -124,11 +124,11 @@ function parseYaml(
   const fail = (what: string, why: string): never => {
     throw new WizardError('bad-profile', `${cleanLine(source)} ${what}.`, {
       why,
-      next: [t`Look at the file:`, `less -N ${quote(cleanLine(source))}`],
+      next: [t`View the file:`, `less -N ${quote(cleanLine(source))}`],
     });
   };
   if (Buffer.byteLength(text) > MAX_PROFILE_BYTES)
-    fail(t`is too big for a profile`, t`It has more than ${MAX_PROFILE_BYTES / 1000} kB.`);
+    fail(t`is too large to be a profile`, t`It is larger than ${MAX_PROFILE_BYTES / 1000} kB.`);
   const lines = new LineCounter();
   const at = (offset: number) => {
     const { line, col } = lines.linePos(offset);
@@ -139,7 +139,7 @@ function parseYaml(
     const before = text.slice(0, binary).split('\n');
     fail(
       t`is not a text file`,
-      t`Line ${before.length}, column ${(before.at(-1)?.length ?? 0) + 1} holds bytes that are not UTF-8 text. Save it as UTF-8.`,
+      t`Line ${before.length}, column ${(before.at(-1)?.length ?? 0) + 1} contains bytes that are not valid UTF-8. Save the file as UTF-8.`,
     );
   }
   const document = parseStrictly(text, lines, (why) => fail(t`cannot be read`, why));
@@ -148,16 +148,19 @@ function parseYaml(
   if (document.contents === null) fail(t`is empty`, whenEmpty);
   const endless = findEndlessAlias(document);
   if (endless !== undefined)
-    fail(t`cannot be read`, t`Its alias *${cleanLine(endless)} stands within what it repeats, and would never end.`);
+    fail(
+      t`cannot be read`,
+      t`The alias *${cleanLine(endless)} refers to a block that contains it, which creates an infinite loop.`,
+    );
   const anchors = new Set<string>();
   visit(document, (_key, node, path) => {
     if (isAlias(node) && !anchors.has(node.source) && node.range)
-      fail(t`is not valid YAML`, t`${at(node.range[0])}: "*${cleanLine(node.source)}" begins with *; put it in quotes`);
+      fail(t`is not valid YAML`, t`${at(node.range[0])}: "*${cleanLine(node.source)}" starts with *; put it in quotes`);
     if (isNode(node) && !isAlias(node) && node.anchor !== undefined) anchors.add(node.anchor);
     if (path.length <= MAX_DEPTH * 2) return undefined;
     return fail(
       t`is nested too deeply`,
-      isNode(node) && node.range ? at(node.range[0]) : t`Nothing that is read here goes so deep.`,
+      isNode(node) && node.range ? at(node.range[0]) : t`No supported file needs this much nesting.`,
     );
   });
   return { document, lines };
@@ -175,7 +178,7 @@ function parseStrictly(
     // "silent" would also accept a second document.
     logLevel: 'error',
   } as const;
-  if (hasMoreValues(text, MAX_VALUES)) return fail(t`It has more than ${MAX_VALUES} names and values.`);
+  if (hasMoreValues(text, MAX_VALUES)) return fail(t`It has more than ${MAX_VALUES} keys and values.`);
   if (isNestedTooDeeply(text)) return fail(t`It is nested too deeply.`);
   // The parser would compare each name with all others.
   const document = parseDocument(text, { ...options, lineCounter, uniqueKeys: false });
@@ -189,9 +192,9 @@ function toValue(document: Document.Parsed<ParsedNode>, source: string): unknown
     return document.toJS({ maxAliasCount: MAX_ALIASES });
   } catch (error) {
     // yaml throws a ReferenceError when aliases expand to more than was allowed.
-    throw new WizardError('bad-profile', t`${cleanLine(source)} cannot be read.`, {
+    throw new WizardError('bad-profile', t`Cannot read ${cleanLine(source)}.`, {
       why: t`Its aliases (*name) cannot be resolved: ${cleanLine(error instanceof Error ? error.message : String(error))}`,
-      next: [t`Write the repeated parts out.`],
+      next: [t`Write out the repeated parts in full.`],
       cause: error,
     });
   }

@@ -7,8 +7,8 @@ import type { ProfileFile } from './schema.ts';
 import { spliceYaml } from './splice.ts';
 
 const STYLE = { lineWidth: 0, indentSeq: true } as const;
-const HEADER = ` A profile of etcd-wizard: which hosts run etcd, and how. No secret belongs in here.
- See what would change: etcd-wizard plan NAME     Make it so: etcd-wizard replay NAME`;
+const HEADER = ` An etcd-wizard profile: which hosts run etcd, and how. Do not put secrets in this file.
+ Preview changes: etcd-wizard plan NAME     Apply them: etcd-wizard replay NAME`;
 
 export function writeProfile(file: ProfileFile): string {
   const document = new Document(toPlainData(file));

@@ -27,7 +27,7 @@ const ssh = z.strictObject({
   host: hostOrIp.optional(),
   user: withoutLeadingDash(t`a login name`).regex(LOGIN_NAME, t`a login name`).optional(),
   port: port.optional(),
-  identityFile: withoutLeadingDash(t`the path of a private key file`).optional(),
+  identityFile: withoutLeadingDash(t`the path to a private key file`).optional(),
   /** ProxyJump: one bastion, `[user@]host[:port]`, or a Host alias of ~/.ssh/config. */
   jump: withoutLeadingDash(t`a bastion as [user@]host[:port]`)
     .regex(/^(?!.*:.*@)[A-Za-z0-9_.@:[\]-]+$/, t`a bastion as [user@]host[:port]`)
@@ -50,8 +50,8 @@ export const hostSchema = z.strictObject({
 const archive = z
   .strictObject({
     arch: oneOf(RELEASED_ARCHES),
-    url: httpUrl(t`an http(s) URL of a release archive`).optional(),
-    path: line(t`the path of a release archive`).optional(),
+    url: httpUrl(t`the http(s) URL of a release archive`).optional(),
+    path: line(t`the path to a release archive`).optional(),
     sha256: sha256.optional(),
   })
   .refine((entry) => (entry.url === undefined) !== (entry.path === undefined), t`either url or path, not both`);
@@ -81,7 +81,7 @@ const etcd = z.strictObject({
     .regex(/^[A-Za-z0-9._-]{1,128}$/, t`a cluster token of letters, digits, ".", "_", "-"`)
     .optional(),
   extraArgs: z
-    .record(z.string(), z.union([line(t`a flag’s value`).or(z.literal('')), z.number(), z.boolean()]))
+    .record(z.string(), z.union([line(t`a flag value`).or(z.literal('')), z.number(), z.boolean()]))
     .default({}),
 });
 
@@ -95,7 +95,7 @@ const client = z.strictObject({
   access: z
     .array(
       z.strictObject({
-        prefix: z.literal('').or(line(t`the beginning of keys, such as /service/`)),
+        prefix: z.literal('').or(line(t`a key prefix such as /service/`)),
         may: oneOf(['read', 'write']),
       }),
       { error: t`a list such as [{ prefix: /service/, may: write }]` },
@@ -136,13 +136,13 @@ const consumer = z.union(
 export const profileSchema = z.strictObject({
   schemaVersion: z.literal(SCHEMA_VERSION, { error: t`the number ${SCHEMA_VERSION}` }),
   name: z
-    .string({ error: t`a name of lower-case letters, digits and "-"` })
-    .regex(PROFILE_NAME, t`a name of at most 63 lower-case letters, digits and "-", neither first nor last a "-"`),
+    .string({ error: t`a name of lowercase letters, digits and "-"` })
+    .regex(PROFILE_NAME, t`a name of at most 63 lowercase letters, digits and "-", not starting or ending with "-"`),
   topology: oneOf(['external', 'stacked']).default('external'),
   runtime: oneOf(['auto', 'systemd', 'openrc', 'static-pod']).default('auto'),
   addressing: oneOf(['dns', 'ip']).optional(),
   hosts: z
-    .array(hostSchema, { error: t`a list of hosts, each with name and address` })
+    .array(hostSchema, { error: t`a list of hosts, each with a name and an address` })
     .min(1, t`at least one host`)
     .max(99, t`at most 99 hosts`),
   etcd: etcd.prefault({}),

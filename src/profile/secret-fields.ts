@@ -20,8 +20,8 @@ function listSecretFields(value: unknown, name = ''): string[] {
 export function refuseSecrets(file: ProfileFile): void {
   const fields = listSecretFields(file);
   if (fields.length === 0) return;
-  throw new WizardError('bad-profile', t`The profile has a password or token in ${fields.join(', ')}.`, {
-    why: t`A saved profile never contains a secret: it is shown, copied and shared.`,
-    next: [t`Take it out. An archive that needs a login can be downloaded first, and named by its path.`],
+  throw new WizardError('bad-profile', t`The profile contains a password or token in ${fields.join(', ')}.`, {
+    why: t`Saved profiles must not contain secrets, because they get displayed, copied and shared.`,
+    next: [t`Remove it. If an archive requires a login, download it first and specify its path.`],
   });
 }

@@ -6,7 +6,7 @@ import { copies } from './copies-schema.ts';
 import { folder } from './fields.ts';
 
 const INTERVAL = t`a number of hours or days, such as 6h or 1d`;
-const COUNT = t`how many snapshots each host keeps: a number from 1 to 1000`;
+const COUNT = t`the number of snapshots each host keeps, from 1 to 1000`;
 
 export const snapshots = z.strictObject(
   {
@@ -20,7 +20,7 @@ export const snapshots = z.strictObject(
     /** Outside of the cluster. */
     copies: copies.optional(),
   },
-  { error: t`settings such as { every: 1d, keep: 7 }; {} takes these` },
+  { error: t`settings such as { every: 1d, keep: 7 }; {} uses these defaults` },
 );
 
 export type SnapshotSettings = z.output<typeof snapshots>;

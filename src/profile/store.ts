@@ -65,8 +65,8 @@ export class ProfileStore {
   path(name: string): string {
     if (!PROFILE_NAME.test(name)) {
       throw new WizardError('usage', t`"${cleanLine(name).slice(0, 80)}" is neither a saved profile nor a path.`, {
-        why: t`A saved profile’s name has lower-case letters, digits and "-"; a path contains "/" or ends in .yaml.`,
-        next: [t`See what is saved:`, 'etcd-wizard profile list'],
+        why: t`A saved profile’s name uses lowercase letters, digits and "-"; a path contains "/" or ends in .yaml.`,
+        next: [t`List saved profiles:`, 'etcd-wizard profile list'],
       });
     }
     return join(this.folder, `${name}.yaml`);
@@ -127,9 +127,9 @@ export class ProfileStore {
     if (stored) await this.#tighten(path);
     const read = readProfile(text, path);
     if (stored && read.profile.name !== reference)
-      throw new WizardError('bad-profile', t`${path} holds a profile of another name.`, {
-        why: t`name is "${read.profile.name}"; the file’s name says "${reference}". A run under the wrong name would take another cluster’s state.`,
-        next: [t`Rename the file, or save it anew under its own name:`, `etcd-wizard profile import ${quote(path)}`],
+      throw new WizardError('bad-profile', t`${path} contains a profile with a different name.`, {
+        why: t`name is "${read.profile.name}", but the file is named "${reference}". Running under the wrong name would use another cluster’s state.`,
+        next: [t`Rename the file, or import it again under its own name:`, `etcd-wizard profile import ${quote(path)}`],
       });
     return { ...read, path, stored };
   }
@@ -193,9 +193,9 @@ export class ProfileStore {
   async #present(name: string, replace: boolean): Promise<string | undefined> {
     if (!(await this.has(name))) return undefined;
     if (replace) return this.text(name);
-    throw new WizardError('bad-input', t`There is already a saved profile named ${name}.`, {
-      why: t`It is left as it is: what a profile records of its cluster cannot be had again.`,
-      next: [t`Save under another name, or look at the one that is there:`, `etcd-wizard profile show ${name}`],
+    throw new WizardError('bad-input', t`A saved profile named ${name} already exists.`, {
+      why: t`It was not overwritten, because what a profile records about its cluster cannot be recovered.`,
+      next: [t`Save under a different name, or view the existing profile:`, `etcd-wizard profile show ${name}`],
     });
   }
 
@@ -222,7 +222,7 @@ export class ProfileStore {
     } catch (cause) {
       throw new WizardError('state', t`Could not save ${path}.`, {
         why: getErrorCode(cause) === 'ENOSPC' ? t`The disk is full.` : (cause as Error).message,
-        next: [t`Make room or correct the folder’s rights, then run the same command again.`],
+        next: [t`Free up space or fix the folder’s permissions, then run the same command again.`],
         cause,
       });
     }
@@ -243,7 +243,7 @@ export class ProfileStore {
 const createReadError = (path: string, cause: unknown, code: 'state' | 'bad-profile' = 'state'): WizardError =>
   new WizardError(code, t`Could not read ${cleanLine(path)}.`, {
     why: (cause as Error).message,
-    next: [t`Look at its rights:`, `ls -ld ${quote(cleanLine(path))}`],
+    next: [t`Check its permissions:`, `ls -ld ${quote(cleanLine(path))}`],
     cause,
   });
 
@@ -251,12 +251,12 @@ const createMissingError = (reference: string, path: string): WizardError =>
   new WizardError(
     'no-such-profile',
     isPath(reference)
-      ? t`There is no file ${cleanLine(path)}.`
+      ? t`${cleanLine(path)} does not exist.`
       : t`There is no saved profile named ${cleanLine(reference)}.`,
     {
       why: isPath(reference)
         ? undefined
-        : t`A saved profile is given by its name, a file by a path with "/" or ending in .yaml.`,
-      next: [t`See what is saved, or make one:`, 'etcd-wizard profile list', 'etcd-wizard new'],
+        : t`Specify a saved profile by name, or a file by a path that contains "/" or ends in .yaml.`,
+      next: [t`List saved profiles, or create one:`, 'etcd-wizard profile list', 'etcd-wizard new'],
     },
   );

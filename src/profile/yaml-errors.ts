@@ -7,21 +7,21 @@ import { t } from '../base/language.ts';
 const MOST = 9;
 
 const WORDS: Partial<Record<ErrorCode, string>> = {
-  TAB_AS_INDENT: t`it begins with a tab; use spaces`,
-  DUPLICATE_KEY: t`this field is there twice; leave one of them out`,
-  MULTIPLE_DOCS: t`a second document begins here; a file holds one`,
-  BAD_DQ_ESCAPE: t`a backslash means something else in double quotes; use single quotes`,
-  BAD_SCALAR_START: t`what begins with such a sign needs quotes`,
-  BAD_ALIAS: t`what begins with * needs quotes`,
-  TAG_RESOLVE_FAILED: t`what begins with ! needs quotes`,
-  MULTILINE_IMPLICIT_KEY: t`a colon and a space belong behind the name of a field`,
+  TAB_AS_INDENT: t`the line starts with a tab; use spaces`,
+  DUPLICATE_KEY: t`duplicate field; remove one of them`,
+  MULTIPLE_DOCS: t`a second document starts here; only one per file is allowed`,
+  BAD_DQ_ESCAPE: t`a backslash is an escape character in double quotes; use single quotes`,
+  BAD_SCALAR_START: t`a value that starts with this character needs quotes`,
+  BAD_ALIAS: t`a value that starts with * needs quotes`,
+  TAG_RESOLVE_FAILED: t`a value that starts with ! needs quotes`,
+  MULTILINE_IMPLICIT_KEY: t`a field name must be followed by a colon and a space`,
 };
-const QUOTE = t`a quotation mark was opened and is not closed`;
-const SHAPE = t`this line, or the one below it, is not indented as those beside it, or a bracket is not closed`;
+const QUOTE = t`a closing quotation mark is missing`;
+const SHAPE = t`this line or the next is indented inconsistently, or a bracket is not closed`;
 
 /** Typos that the parser only notices further down. */
 const TYPOS: readonly [RegExp, string][] = [
-  [/^\s*(?:-(?=[\p{L}"'{])|[–—]\s*[\p{L}"'{])/u, t`an item of a list begins with "-" and a space`],
+  [/^\s*(?:-(?=[\p{L}"'{])|[–—]\s*[\p{L}"'{])/u, t`a list item must start with "-" and a space`],
   [/^\s*(?:- +)?[A-Za-z]\w*(?::[\w"'[{](?!\S*:)|：| = )/, WORDS.MULTILINE_IMPLICIT_KEY ?? ''],
 ];
 
@@ -76,8 +76,9 @@ const isMissingSpace = (message: string): boolean => message.startsWith('Implici
 
 function explainCode(code: ErrorCode, message: string, row: string): string {
   // Copied from a web page; invisible in an editor.
-  if (/[\u00a0\u2000-\u200a\u202f\u3000]/.test(row)) return t`a blank in it is no ordinary space; type it anew`;
-  if (row.startsWith('```')) return t`it is a mark of the page that this was copied from; take it out`;
+  if (/[\u00a0\u2000-\u200a\u202f\u3000]/.test(row))
+    return t`the line contains a nonstandard space character; retype it`;
+  if (row.startsWith('```')) return t`this is markup from the page you copied from; remove it`;
   if (code === 'MISSING_CHAR')
     return message.startsWith('Missing closing') ? QUOTE : (WORDS.MULTILINE_IMPLICIT_KEY ?? '');
   return WORDS[code] ?? SHAPE;

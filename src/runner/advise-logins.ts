@@ -9,8 +9,8 @@ export async function adviseLogins(profile: Profile, left?: string): Promise<str
   if (commands.length === 0) return [];
   return [
     left === undefined
-      ? t`Vault keeps its logins, which may still sign. If nothing else uses them, an administrator of that Vault removes them:`
-      : t`Vault keeps the login of ${left}, which may still sign. An administrator of that Vault removes it:`,
+      ? t`The cluster’s logins remain in Vault and may still sign certificates. If nothing else uses them, have a Vault administrator remove them:`
+      : t`The login of ${left} remains in Vault and may still sign certificates. Have a Vault administrator remove it:`,
     ...commands.map((each) => `  ${each}`),
   ];
 }

@@ -18,6 +18,6 @@ export async function askNewPassphrase(
   const passphrase = await ask(prompt);
   if (!passphrase) return undefined;
   checkNewPassphrase(passphrase);
-  if ((await ask(t`Once more:`)) === passphrase) return passphrase;
-  throw new WizardError('bad-input', t`The two passphrases differ. Nothing was written.`);
+  if ((await ask(t`Confirm passphrase:`)) === passphrase) return passphrase;
+  throw new WizardError('bad-input', t`The passphrases do not match. Nothing was written.`);
 }

@@ -19,7 +19,7 @@ export async function readTimerResult(
   // Every user may read it.
   const { stdout } = await transport.exec('cat -- "$@" 2>/dev/null || true', {
     args: [result, ...more],
-    label: t`read what the host’s timer reported last`,
+    label: t`read the last result of the host’s timer`,
   });
   return stdout.toString();
 }

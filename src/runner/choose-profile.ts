@@ -17,7 +17,7 @@ export async function chooseProfile(
   { endpoints, cacert, cert, key }: TargetFlags,
 ): Promise<string | undefined> {
   if (given !== undefined && endpoints !== undefined)
-    throw new WizardError('usage', t`Either a profile or --endpoints, not both.`, {
+    throw new WizardError('usage', t`Specify either a profile or --endpoints, not both.`, {
       why: t`A profile already contains its endpoints.`,
       next: [`etcd-wizard ${command} ${quote(given)}`],
     });
@@ -25,7 +25,7 @@ export async function chooseProfile(
   if (given !== undefined || isNamed) return given;
   const names = await new ProfileStore(io.paths.config).names();
   if (names.length < 2) return names[0];
-  throw new WizardError('usage', t`Which cluster? ${names.length} are saved.`, {
+  throw new WizardError('usage', t`Specify a cluster: ${names.length} are saved.`, {
     next: names.sort().map((each) => `etcd-wizard ${command} ${each}`),
   });
 }

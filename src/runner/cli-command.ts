@@ -44,25 +44,25 @@ export class CliCommand extends Command {
   }
 
   repeatableOption(flags: string, description: string): this {
-    const option = new Option(flags, `${description}; may be given several times`);
+    const option = new Option(flags, `${description}; repeatable`);
     return this.addOption(option.argParser(collectValue).default([], 'none'));
   }
 
   credentialOptions(): this {
-    return this.option('--cacert <file>', 'file with the CA’s certificate; or set ETCDCTL_CACERT')
-      .option('--cert <file>', 'file with your certificate; or set ETCDCTL_CERT')
-      .option('--key <file>', 'file with its key; or set ETCDCTL_KEY');
+    return this.option('--cacert <file>', 'CA certificate file; or set ETCDCTL_CACERT')
+      .option('--cert <file>', 'client certificate file; or set ETCDCTL_CERT')
+      .option('--key <file>', 'client key file; or set ETCDCTL_KEY');
   }
 
   accessOptions(): this {
-    return this.option('--accept-new-host-keys', 'trust SSH host keys not seen before; one that changed still stops')
+    return this.option('--accept-new-host-keys', 'trust new SSH host keys; a changed key is still refused')
       .option('--sudo-password-file <file>', 'file with the sudo password; or set ETCD_WIZARD_SUDO_PASSWORD')
       .option('--ssh-password-file <file>', 'file with the SSH password; or set ETCD_WIZARD_SSH_PASSWORD')
       .option(
         '--ca-passphrase-file <file>',
         'file with the passphrase of the CA’s key; or set ETCD_WIZARD_CA_PASSPHRASE',
       )
-      .option('--vault-credentials <file>', 'file with logins for Vault, as "vault prepare" writes it');
+      .option('--vault-credentials <file>', 'file with Vault credentials, written by "vault prepare"');
   }
 }
 

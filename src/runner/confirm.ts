@@ -15,8 +15,8 @@ export async function confirmAction(io: ConfirmIo, question: string): Promise<bo
   if (io.flags.yes) return true;
   if (!io.interactive) {
     throw new WizardError('no-terminal', t`Confirmation needed: ${question}`, {
-      why: t`There is no terminal for questions.`,
-      next: [t`Read the output above. To confirm, run the same command again with --yes.`],
+      why: t`No terminal is available for prompts.`,
+      next: [t`Review the output above. To confirm, run the same command again with --yes.`],
     });
   }
   const { createPrompter } = await import('../frontends/plain/prompter.ts');

@@ -50,7 +50,8 @@ export async function inspectCaFile(
   const content = await readIfReadable(path(file));
   const { info, holdsKey, isLocked } =
     content === undefined ? {} : await readCertificateFile(content, io.secrets?.caPassphrase);
-  if (isLocked) return { name: t`a PKCS#12 file with a password`, selfSigned: true, mayHaveBelow: true, keyFile: file };
+  if (isLocked)
+    return { name: t`a password-protected PKCS#12 file`, selfSigned: true, mayHaveBelow: true, keyFile: file };
   if (info === undefined) return undefined;
   const stem = file.replace(/\.(pem|crt|cer|cert|der)$/i, '');
   const folder = dirname(file);

@@ -30,8 +30,8 @@ export async function openProfileHealth(
   const state = new ClusterState(io.paths.state, profile.name);
   const access = await readClientState(() => readMemberAccess(profile, state));
   if (!access) {
-    throw new WizardError('not-looked', t`No client certificate of ${profile.name} is on this machine.`, {
-      why: t`etcd answers only clients that show one. A replay makes it, on the machine that runs the replay.`,
+    throw new WizardError('not-looked', t`This computer has no client certificate for ${profile.name}.`, {
+      why: t`etcd responds only to clients that present one. A replay issues it on the computer where the replay runs.`,
       next: [`etcd-wizard replay ${profileArg}`],
     });
   }

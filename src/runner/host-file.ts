@@ -14,6 +14,6 @@ export async function readHostFile(path: string, home?: string): Promise<{ text:
     return { text: decodeAnyText(bytes) };
   } catch (thrown) {
     if (!(thrown instanceof UnreadableFileError)) throw thrown;
-    return { problem: t`This file of hosts cannot be read. ${thrown.message}` };
+    return { problem: t`The host list file cannot be read. ${thrown.message}` };
   }
 }

@@ -28,7 +28,8 @@ export async function saveWithPrompts(
   if (typed === BACK) return;
   let saved = await write(typed || preset, false);
   if ('existing' in saved) {
-    if (!(await prompter.confirm(t`${saved.existing} is there already and differs. Replace it?`, false))) return;
+    if (!(await prompter.confirm(t`${saved.existing} already exists with different content. Replace it?`, false)))
+      return;
     saved = await write(typed || preset, true);
   }
   if ('existing' in saved) return;

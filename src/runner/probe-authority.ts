@@ -28,7 +28,7 @@ export async function probeAuthority(
 ): Promise<AuthorityProbe> {
   const parsed = parseProfile(file);
   if (!parsed.ok) {
-    throw new WizardError('bad-profile', t`These answers do not make a profile yet.`, {
+    throw new WizardError('bad-profile', t`These answers do not form a valid profile yet.`, {
       why: parsed.problems.map(({ field, expected }) => `${field}: ${expected}`).join('; '),
     });
   }
@@ -50,7 +50,7 @@ export async function probeAuthority(
   } catch (thrown) {
     // Skipping the prompt is not an error.
     if (!refused || asWizardError(thrown).code !== 'no-terminal') throw thrown;
-    const text = t`Check canceled, because a secret was not entered. You can check again or continue.`;
+    const text = t`Check canceled because a secret was not entered. You can check again or continue.`;
     return { lines: [{ state: 'warn', text, next: [] }] };
   }
 }

@@ -7,7 +7,7 @@ import type { LoadedProfile } from '../profile/store.ts';
 
 /** @param next how the user makes the change */
 export const createOwnFileError = ({ path }: LoadedProfile, next: string[]): WizardError =>
-  new WizardError('bad-input', t`${path} is your own file, and is not changed here.`, {
+  new WizardError('bad-input', t`${path} is your own file, so the wizard does not change it.`, {
     why: t`Only saved profiles are rewritten.`,
     next,
   });

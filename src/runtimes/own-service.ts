@@ -7,7 +7,7 @@ import type { Runtime } from './types.ts';
 export const describeOwnService = (init: Init) =>
   ({
     init,
-    wrongInitRemedy: t`Take runtime out of the profile: each host’s own is found by itself.`,
+    wrongInitRemedy: t`Remove runtime from the profile: each host’s runtime is detected automatically.`,
     runsImage: false,
     hasAgent: false,
     followsKubeadm: false,

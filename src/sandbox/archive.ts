@@ -48,22 +48,22 @@ export async function fetchArchive(
   const goArch = GO_ARCH[arch()];
   const system = SYSTEMS[process.platform];
   if (system === undefined || goArch === undefined) {
-    throw new WizardError('install', t`etcd is not released for ${process.platform} on ${arch()}.`, {
+    throw new WizardError('install', t`etcd has no release for ${process.platform} on ${arch()}.`, {
       why: t`Release archives exist for macOS, Windows, and Linux on amd64, arm64, ppc64le and s390x.`,
     });
   }
   const name = `etcd-v${release.version}-${system}-${goArch}`;
   const fileName = `${name}.${system === 'linux' ? 'tar.gz' : 'zip'}`;
   const base = toMirror(`${release.baseUrl}/v${release.version}`, process.env);
-  emit({ type: 'note', text: t`Downloading ${fileName} from etcd’s releases.` });
+  emit({ type: 'note', text: t`Downloading the official release ${fileName}.` });
   const wanted = findChecksum(await fetchText(`${base}/SHA256SUMS`, { signal }), fileName);
   if (wanted === undefined)
-    throw new WizardError('install', t`SHA256SUMS of etcd ${release.version} does not list ${fileName}.`);
+    throw new WizardError('install', t`SHA256SUMS for etcd ${release.version} does not list ${fileName}.`);
   const archive = await download(`${base}/${fileName}`, { signal });
   const sum = sha256(archive);
   if (sum !== wanted)
     throw new WizardError('install', t`${fileName} does not match its checksum in SHA256SUMS.`, {
-      why: t`Its checksum is ${sum} instead of ${wanted}: the download is damaged, or the file is not the original.`,
+      why: t`The checksum is ${sum}, expected ${wanted}: the download is corrupt or the file has been modified.`,
     });
   const file = join(folder, fileName);
   await writeFile(file, archive);
@@ -71,7 +71,7 @@ export async function fetchArchive(
   // The tar of macOS and Windows unpacks zip files, too.
   const options = [system === 'linux' ? '-xzf' : '-xf', file, '-C', folder, '--no-same-owner', unpacked];
   await promisify(execFile)('tar', options, { env: buildChildEnvironment() }).catch((cause: { stderr?: string }) => {
-    throw new WizardError('install', t`The release archive could not be unpacked.`, {
+    throw new WizardError('install', t`Could not unpack the release archive.`, {
       // gzip begins with an empty line.
       why: cause.stderr?.trim().split('\n')[0],
       cause,

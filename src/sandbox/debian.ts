@@ -26,16 +26,16 @@ export async function unpackDebian(
 ): Promise<string> {
   const runner = { emit, signal, folder: join(folder, 'debs') };
   await mkdir(runner.folder);
-  emit({ type: 'note', text: t`Downloading ${PACKAGE} from the distribution; it is not installed.` });
+  emit({ type: 'note', text: t`Downloading ${PACKAGE} from your distribution without installing it.` });
   // As root apt would switch to its own user, which cannot enter a private folder.
   const sandbox = process.getuid?.() === 0 ? ['-o', 'APT::Sandbox::User=root'] : [];
   const first = await run('apt-get', [...sandbox, '-qq', 'download', PACKAGE], runner, 5 * MINUTES);
   if (first.code !== 0) await downloadWithOwnLists(folder, sandbox, runner);
 
   const deb = (await readdir(runner.folder)).find((name) => name.endsWith('.deb'));
-  if (deb === undefined) throw failed(t`apt-get downloaded nothing.`, first.output);
+  if (deb === undefined) throw failed(t`apt-get did not download anything.`, first.output);
   const unpacked = await run('dpkg', ['-x', join(runner.folder, deb), join(folder, 'root')], runner, MINUTES);
-  if (unpacked.code !== 0) throw failed(t`The package could not be unpacked.`, unpacked.output);
+  if (unpacked.code !== 0) throw failed(t`Could not unpack the package.`, unpacked.output);
   return join(folder, 'root/usr/bin/etcd');
 }
 
@@ -56,11 +56,11 @@ async function downloadWithOwnLists(folder: string, sandbox: readonly string[], 
     'Acquire::IndexTargets::deb::Contents-deb::DefaultEnabled=false',
     'Acquire::IndexTargets::deb::DEP-11::DefaultEnabled=false',
   ].flatMap((option) => ['-o', option]);
-  runner.emit({ type: 'note', text: t`This machine has no package lists; downloading them into a temporary folder.` });
+  runner.emit({ type: 'note', text: t`This computer has no package lists; downloading them to a temporary folder.` });
   const updated = await run('apt-get', [...sandbox, ...own, '-qq', 'update'], runner, 10 * MINUTES);
   const second = await run('apt-get', [...sandbox, ...own, '-qq', 'download', PACKAGE], runner, 5 * MINUTES);
   if (second.code !== 0)
-    throw failed(t`The distribution’s package could not be downloaded.`, `${updated.output}${second.output}`);
+    throw failed(t`Could not download the distribution’s package.`, `${updated.output}${second.output}`);
 }
 
 const failed = (what: string, output: string) =>
@@ -96,8 +96,8 @@ function run(
         if (signal.aborted) return reject(new WizardError('interrupted', t`Interrupted while downloading etcd.`));
         if (error?.code === 'ENOENT')
           return reject(
-            new WizardError('install', t`The distribution’s package cannot be used here.`, {
-              why: t`This needs apt-get and dpkg (Debian, Ubuntu, Raspberry Pi OS).`,
+            new WizardError('install', t`The distribution’s package cannot be used on this computer.`, {
+              why: t`This requires apt-get and dpkg (Debian, Ubuntu, Raspberry Pi OS).`,
             }),
           );
         for (const line of stderr.split('\n').filter(Boolean))

@@ -79,14 +79,14 @@ export async function findEtcd(options: FindOptions): Promise<FoundEtcd> {
       emit({ type: 'note', text: thrown.message });
     }
   }
-  throw new WizardError('install', t`No etcd was found on this machine, and none could be downloaded.`, {
+  throw new WizardError('install', t`etcd was not found on this computer and could not be downloaded.`, {
     step: 'find etcd',
     why: tried.join(' '),
     next:
       process.platform === 'darwin'
         ? [t`Install it, then run the same command again:`, 'brew install etcd']
         : [
-            t`Put etcd 3.4 or newer on the PATH, then run the same command again. On Debian, Ubuntu and Raspberry Pi OS:`,
+            t`Add etcd 3.4 or later to your PATH, then run the command again. On Debian, Ubuntu and Raspberry Pi OS:`,
             'sudo apt-get install etcd-server && sudo systemctl disable --now etcd',
           ],
   });
@@ -109,8 +109,8 @@ async function fetchInto(
         : await fetchArchive(part, { ...options, release: await chooseRelease(options.signal, options.release) });
     const version = await versionOf(binary);
     if (version === undefined)
-      throw new WizardError('install', t`The downloaded etcd does not run on this machine.`, {
-        why: t`It may be for another processor than this one (${arch()}).`,
+      throw new WizardError('install', t`The downloaded etcd does not run on this computer.`, {
+        why: t`It may not be built for this architecture (${arch()}).`,
       });
     const folder = join(store, `${source}-${version}-${arch()}`);
     await keepProgram(binary, part, folder);

@@ -18,7 +18,7 @@ export async function findFreePorts(count: number): Promise<number[]> {
   const held: Server[] = [];
   try {
     for (let attempt = 0; held.length < count; attempt++) {
-      if (attempt >= count + ATTEMPTS) throw new Error(t`no ${count} free ports on 127.0.0.1`);
+      if (attempt >= count + ATTEMPTS) throw new Error(t`could not find ${count} free ports on 127.0.0.1`);
       const server = await listen(RANGE.from + next);
       next = (next + 1) % (RANGE.to - RANGE.from);
       if (server !== undefined) held.push(server);

@@ -106,7 +106,7 @@ export class EmbeddedService implements ServiceControl {
     if (existsSync(path)) renameSync(path, `${path}.1`);
     const file = createWriteStream(path, { flags: 'a', mode: 0o600 });
     // The lines in memory count; this one tells readers of the log why the file is missing.
-    file.on('error', ({ message }) => lines.push(t`${LOG_FILE} cannot be written: ${message}`));
+    file.on('error', ({ message }) => lines.push(t`cannot write ${LOG_FILE}: ${message}`));
     for (const stream of [child.stdout, child.stderr]) {
       if (stream === null) continue;
       createInterface({ input: stream }).on('line', (line) => {

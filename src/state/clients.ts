@@ -74,9 +74,9 @@ export class ClientBundles {
     if (bundle === undefined || ca === undefined) return undefined;
     const caPem = ca.certificatePem;
     if (!/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/.test(caPem)) {
-      throw new WizardError('state', t`${this.#cas.path('client', 'certificate')} is damaged.`, {
-        why: t`It holds no whole certificate; it may have been cut off by a full disk.`,
-        next: [t`Put it back from a backup. It is no secret and lies on every host too: /etc/etcd/ssl/ca.pem`],
+      throw new WizardError('state', t`${this.#cas.path('client', 'certificate')} is corrupt.`, {
+        why: t`It does not contain a complete certificate; a full disk may have truncated it.`,
+        next: [t`Restore it from a backup. It is not secret, and every host has a copy: /etc/etcd/ssl/ca.pem`],
       });
     }
     const blocks = bundle.match(/-----BEGIN ([A-Z ]+)-----[^-]+-----END \1-----/g) ?? [];

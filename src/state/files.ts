@@ -45,7 +45,7 @@ export const writeJson = (path: string, value: unknown, indent?: number): Promis
 const createWriteError = (path: string, cause: unknown): WizardError =>
   new WizardError('state', t`Could not write ${path}.`, {
     why: getErrorCode(cause) === 'ENOSPC' ? t`The disk is full.` : (cause as Error).message,
-    next: [t`Make room or correct the folder’s rights, then run the same command again.`],
+    next: [t`Free up space or fix the folder’s permissions, then run the same command again.`],
     cause,
   });
 
@@ -67,7 +67,7 @@ export async function readIfExists(path: string): Promise<string | undefined> {
     if (getErrorCode(cause) === 'ENOENT') return undefined;
     throw new WizardError('state', t`Could not read ${path}.`, {
       why: (cause as Error).message,
-      next: [t`Look at its rights: ls -l ${quote(path)}`],
+      next: [t`Check its permissions: ls -l ${quote(path)}`],
       cause,
     });
   }
@@ -89,10 +89,10 @@ export async function readJson<T>(path: string, isValid: (value: unknown) => val
   if (text === undefined) return undefined;
   const value = parseJson(text);
   if (isValid(value)) return value;
-  throw new WizardError('state', t`${path} is damaged.`, {
-    why: t`It is not what etcd-wizard writes; it may have been cut off by a full disk or edited by hand.`,
+  throw new WizardError('state', t`${path} is corrupt.`, {
+    why: t`It is not in the format etcd-wizard writes; it may have been truncated by a full disk or edited manually.`,
     next: [
-      t`Put it back from a backup, or move it aside: what the hosts know is read from them again.`,
+      t`Restore it from a backup, or move it aside: whatever the hosts have will be read from them again.`,
       `mv ${quote(path)} ${quote(`${path}.damaged`)}`,
     ],
   });

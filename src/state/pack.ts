@@ -56,8 +56,8 @@ export function explainOtherPack(bytes: Buffer): string | undefined {
   const [, version] = /^etcd-wizard cluster (\d{1,3})[\r\n]/.exec(text) ?? [];
   if (version === undefined || isPacked(bytes)) return undefined;
   return version === '1'
-    ? t`An editor or a mail program changed it on the way. Copy it as a binary file.`
-    : t`A newer etcd-wizard made it. Update this one.`;
+    ? t`An editor or email client modified it in transit. Copy it as a binary file.`
+    : t`A newer etcd-wizard created it. Update etcd-wizard.`;
 }
 
 /**

@@ -303,8 +303,8 @@ function readFileOf(files: StateFiles, path: string, cluster: string, source: st
   try {
     return PACKED_FILES[findRule(path)]?.[1](files[path] ?? Buffer.of(), cluster);
   } catch (cause) {
-    throw new WizardError('bad-input', t`${path} in ${cleanLine(source)} is damaged.`, {
-      why: t`It is not what etcd-wizard writes. Nothing was changed.`,
+    throw new WizardError('bad-input', t`${path} in ${cleanLine(source)} is corrupt.`, {
+      why: t`It is not in the format etcd-wizard writes. Nothing was changed.`,
       cause,
     });
   }
@@ -322,8 +322,8 @@ export async function readStateFiles(folder: string, cluster: string): Promise<S
     throw new WizardError('state', t`Could not read ${folder}.`, { why: (cause as Error).message, cause });
   }
   if (Object.keys(files).length === 0)
-    throw new WizardError('bad-input', t`This computer has neither a CA nor records of ${cluster} to pack.`, {
-      next: [t`Export the profile alone:`, `etcd-wizard profile export ${quote(cluster)} FILE`],
+    throw new WizardError('bad-input', t`This computer has no CA or records for ${cluster} to pack.`, {
+      next: [t`Export only the profile:`, `etcd-wizard profile export ${quote(cluster)} FILE`],
     });
   return selectFiles(files, cluster, folder);
 }

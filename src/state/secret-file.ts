@@ -32,8 +32,8 @@ export async function readPrivateFile(named: string): Promise<string> {
   const handle = await open(path, 'r').catch((cause: unknown) => {
     if (!existsSync(path) && !((path.includes('/') || path.includes(sep)) && existsSync(dirname(path)))) {
       registerSecret(path);
-      throw new WizardError('bad-input', t`A secret file that was named is not there.`, {
-        why: t`Its name is not shown, because it may be the secret itself, which does not belong in a command.`,
+      throw new WizardError('bad-input', t`The specified secret file does not exist.`, {
+        why: t`Its name is hidden because it may be the secret itself, which should never be on a command line.`,
         next: [PUT_IN_FILE],
       });
     }
@@ -42,15 +42,15 @@ export async function readPrivateFile(named: string): Promise<string> {
   try {
     // Like ssh with private keys, refuses a file that others can read. Pipes (`<(pass …)`) are exempt.
     const stats = await handle.stat();
-    if (stats.isDirectory()) throw createFileError(path, t`It is a folder.`);
+    if (stats.isDirectory()) throw createFileError(path, t`It is a directory.`);
     if (stats.isFile() && isOpenToOthers(stats.mode))
-      throw createFileError(path, t`Other users of this machine may read it.`, [`chmod 600 ${quote(path)}`]);
+      throw createFileError(path, t`Other users on this computer can read it.`, [`chmod 600 ${quote(path)}`]);
     return decodeText(await handle.readFile());
   } finally {
     await handle.close();
   }
 }
 
-const PUT_IN_FILE = t`Put the secret on the first line of a file that only you may read (chmod 600).`;
+const PUT_IN_FILE = t`Put the secret on the first line of a file that only you can read (chmod 600).`;
 const createFileError = (path: string, why: string, next = [PUT_IN_FILE]) =>
-  new WizardError('bad-input', t`The secret file ${path} cannot be used.`, { why, next });
+  new WizardError('bad-input', t`Cannot use the secret file ${path}.`, { why, next });

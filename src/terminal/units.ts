@@ -17,7 +17,7 @@ export function formatBytes(value: number): string {
 export const formatMillis = (value: number): string => `${value < 100 ? value.toFixed(1) : Math.round(value)} ms`;
 
 /** In UTC, such as "2026-11-21 14:02 UTC". @param at epoch milliseconds */
-export const formatTime = (at: number): string => (Math.abs(at) <= 8.64e15 ? formatMoment(at) : t`an impossible date`);
+export const formatTime = (at: number): string => (Math.abs(at) <= 8.64e15 ? formatMoment(at) : t`an invalid date`);
 
 /** For example 0.3 s, 12 s or 2:05 min. */
 export function formatDuration(ms: number): string {

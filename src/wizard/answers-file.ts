@@ -112,7 +112,7 @@ async function applyAnswer(
   if (question.kind === 'names') return applyDnsNames(state, value, where);
   const text = toAnswerText(value, question.kind);
   if (text === undefined) {
-    const expected = t`Expected text${MULTI_VALUE_KINDS.includes(question.kind) ? t` or a list of texts` : ''}.`;
+    const expected = t`Expected a string${MULTI_VALUE_KINDS.includes(question.kind) ? t` or a list of strings` : ''}.`;
     return { state, problems: [{ where, value: JSON.stringify(value), expected }] };
   }
   return toAttempt(reduce(state, { type: 'next', text }), where, text);
@@ -136,7 +136,7 @@ function applyDnsNames(state: WizardState, value: unknown, where: string): Attem
       problems.push({
         where: `${where}.${host}`,
         value: JSON.stringify(names),
-        expected: t`Expected text or a list of texts.`,
+        expected: t`Expected a string or a list of strings.`,
       });
     else {
       named = reduce(named, { type: 'editHost', index, field: 'dnsNames', text });
@@ -181,7 +181,7 @@ function findUnaskedAnswers(
     if (before.length > 0 || toAnswerText(value, question.kind) === '') return [];
     const [choice] = findEnablingChoices(question, answers, 1) ?? [];
     const condition = choice === undefined ? '' : t`, only with ${choice.id}: ${choice.value}`;
-    return [{ where, expected: t`This is not asked with these answers${condition}.` }];
+    return [{ where, expected: t`This question does not apply with these answers${condition}.` }];
   });
 }
 

@@ -70,7 +70,7 @@ function parseEntries(entries: readonly Entry[], resolved: ResolvedNames): HostA
     else
       parsed.problems.push({
         where,
-        expected: t`Write a line such as pi@10.0.11.1, or an object with name and address.`,
+        expected: t`Use a string such as pi@10.0.11.1, or an object with name and address.`,
       });
   }
   return parsed;
@@ -89,11 +89,11 @@ function addObject(entry: Record<string, unknown>, where: string, parsed: HostAn
   const before = parsed.problems.length;
   const report = (field: string, expected: string) => parsed.problems.push({ where: `${where}${field}`, expected });
   for (const key of Object.keys(entry))
-    if (!FIELDS.includes(key)) report(`.${key}`, t`There is no such field, only ${FIELDS.join(', ')}.`);
+    if (!FIELDS.includes(key)) report(`.${key}`, t`Unknown field; expected one of ${FIELDS.join(', ')}.`);
   const ssh = entry.ssh ?? {};
   if (!isObject(ssh)) return void report('.ssh', t`Expected an object with ${SSH_FIELDS.join(', ')}.`);
   for (const key of Object.keys(ssh))
-    if (!SSH_FIELDS.includes(key)) report(`.ssh.${key}`, t`There is no such field, only ${SSH_FIELDS.join(', ')}.`);
+    if (!SSH_FIELDS.includes(key)) report(`.ssh.${key}`, t`Unknown field; expected one of ${SSH_FIELDS.join(', ')}.`);
 
   const names = [entry.dnsNames ?? []].flat().map(toText).join(' ');
   const base = parseHosts(`${toText(entry.address)} ${names}`.replace(/[,;\r\n]/g, ' '), parsed.hosts);
@@ -137,7 +137,7 @@ function formatLogin({ host, user, port }: Record<string, unknown>): string {
 
 /** The profile's schema checks the rest when the profile is saved. */
 function validateWord(text: string): string | undefined {
-  if (text.startsWith('-') || isHostile(text)) return t`This is not allowed here.`;
+  if (text.startsWith('-') || isHostile(text)) return t`This value is not allowed.`;
   return validateLine(text);
 }
 

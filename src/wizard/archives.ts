@@ -56,14 +56,16 @@ export function isWholeRelease(archives: readonly ArchiveAnswer[]): boolean {
 export function validateArchives(text: string): string | undefined {
   if (isVersion(text.trim())) return validateEtcdVersion(text);
   const named = splitSources(text).map(parseArchive);
-  if (named.length === 0) return t`Type the URL or the path of an archive, such as ${EXAMPLE}.`;
+  if (named.length === 0) return t`Type the URL or path of an archive, such as ${EXAMPLE}.`;
   const problem = named.map(validateArchive).find((each) => each !== undefined);
   if (problem !== undefined) return problem;
   const arches = named.map(({ arch }) => arch);
   const twice = arches.find((arch, index) => arches.indexOf(arch) < index);
-  if (twice !== undefined) return t`Two archives are for ${twice}; each processor has one.`;
+  if (twice !== undefined) return t`Two archives are for ${twice}; specify one per architecture.`;
   const versions = [...new Set(named.flatMap(({ release }) => release?.version ?? []))];
-  return versions.length > 1 ? t`They have etcd ${formatList(versions)}; all members get the same version.` : undefined;
+  return versions.length > 1
+    ? t`The archives contain etcd ${formatList(versions)}; all members must get the same version.`
+    : undefined;
 }
 
 function validateArchive({ source, arch, release }: NamedArchive): string | undefined {
@@ -72,11 +74,11 @@ function validateArchive({ source, arch, release }: NamedArchive): string | unde
   const file = abbreviate(source.replace(/[?#].*$/, '').replace(/^.*[\\/]/, ''));
   const [, foreign] = /-(darwin|windows)-/.exec(file) ?? [];
   if (foreign !== undefined)
-    return t`"${file}" is for ${foreign === 'darwin' ? 'macOS' : 'Windows'}; the hosts need one for linux.`;
+    return t`"${file}" is for ${foreign === 'darwin' ? 'macOS' : 'Windows'}; the hosts need a Linux archive.`;
   if (!isUrl(source) && !/\.(tar\.gz|tgz)$/.test(source))
-    return t`"${file}" is no .tar.gz; name the archive as it was downloaded, not what was unpacked from it.`;
+    return t`"${file}" is not a .tar.gz file; specify the downloaded archive, not its extracted contents.`;
   if (arch === undefined)
-    return t`The name "${file}" does not say for which processor it is: write it before, such as arm64=${isUrl(source) ? 'https://…' : '/…'}`;
+    return t`The name "${file}" does not include an architecture: add it as a prefix, such as arm64=${isUrl(source) ? 'https://…' : '/…'}`;
   if (!isReleasedArch(arch))
     return t`There is no release archive for "${abbreviate(arch)}", only for ${RELEASED_ARCHES.join(', ')}.`;
   return release !== undefined && release.arch !== arch
@@ -86,12 +88,12 @@ function validateArchive({ source, arch, release }: NamedArchive): string | unde
 
 /** Same rules as the profile: a plain host name and no credentials. */
 function validateArchiveUrl(source: string): string | undefined {
-  const expected = t`an address such as https://HOST/etcd-v3.5.33-linux-arm64.tar.gz`;
+  const expected = t`a URL such as https://HOST/etcd-v3.5.33-linux-arm64.tar.gz`;
   if (!URL.canParse(source)) return t`"${abbreviate(source)}" is not ${expected}.`;
   const { protocol, hostname, username, password } = new URL(source);
-  if (!/^https?:$/.test(protocol))
-    return t`Archives are fetched by https or http, or read from a file on this computer.`;
-  if (username !== '' || password !== '') return t`No user or password in the address: it is saved in the profile.`;
+  if (!/^https?:$/.test(protocol)) return t`Archives must be https or http URLs, or files on this computer.`;
+  if (username !== '' || password !== '')
+    return t`Remove the user name and password from the URL: it is saved in the profile.`;
   return /^([A-Za-z0-9_.-]+|\[[0-9a-f:.]+\])$/.test(hostname)
     ? undefined
     : t`"${abbreviate(source)}" is not ${expected}.`;
@@ -126,11 +128,11 @@ function groupHostsByArch({ hosts = [] }: Answers): { arch: string; hosts: strin
 /** For example "one for each processor: arm64 (pi1, pi2), amd64 (pi3)". */
 export function describeNeededArchives(answers: Answers): string {
   const found = groupHostsByArch(answers).map(
-    ({ arch, hosts }) => `${cleanLine(arch)}${isReleasedArch(arch) ? '' : t`, which has none`} (${hosts.join(', ')})`,
+    ({ arch, hosts }) => `${cleanLine(arch)}${isReleasedArch(arch) ? '' : t`, no release`} (${hosts.join(', ')})`,
   );
   return found.length === 0
-    ? t`a version to download, or archives that you have: one for each processor, such as ${EXAMPLE}`
-    : t`a version to download, or archives that you have: one for each processor, ${found.join(', ')}`;
+    ? t`a version to download, or your own archives: one per architecture, such as ${EXAMPLE}`
+    : t`a version to download, or your own archives: one per architecture, ${found.join(', ')}`;
 }
 
 /** Warns about hosts whose architecture has no archive: the plan would stop there. */
@@ -142,7 +144,7 @@ export function listArchiveHints(answers: Answers): Hint[] {
     .map(({ arch, hosts }) => ({
       severity: 'warn',
       text: isReleasedArch(arch)
-        ? t`${hosts.join(', ')}: an archive for ${arch} is needed, and none is named.`
-        : t`${hosts.join(', ')}: etcd has no release archive for ${cleanLine(arch)}; only the distribution’s package fits there.`,
+        ? t`${hosts.join(', ')}: an archive for ${arch} is required, but none was specified.`
+        : t`${hosts.join(', ')}: etcd has no release archive for ${cleanLine(arch)}; only the distribution’s package will work.`,
     }));
 }

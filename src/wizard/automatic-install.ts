@@ -13,13 +13,13 @@ function findObjection({ hosts = [] }: Answers): string | undefined {
   // An etcd from another source was installed deliberately, and 32-bit systems have only the package.
   if (sources.some(({ from }) => from === 'elsewhere')) return undefined;
   if (hosts.some(({ arch }) => arch !== undefined && !isReleasedArch(arch))) return undefined;
-  if (sources.some(({ from }) => from === 'nowhere')) return t`Not every host has a package of etcd.`;
+  if (sources.some(({ from }) => from === 'nowhere')) return t`Some hosts have no etcd package.`;
   const versions = sources.flatMap(({ version }) => version ?? []);
   const ratings = versions.map((version) => rateForNewCluster(version, hosts.length));
   const poor = ratings.find(({ isRecommended }) => !isRecommended);
-  if (poor !== undefined) return t`The hosts’ package has ${describeRating(poor) ?? poor.version}`;
-  if (compareMembers(versions) !== 'equal') return t`The hosts’ packages have different versions of etcd.`;
-  return versions.length < sources.length ? t`Which etcd the hosts’ package has is not known yet.` : undefined;
+  if (poor !== undefined) return t`The hosts’ package is ${describeRating(poor) ?? poor.version}`;
+  if (compareMembers(versions) !== 'equal') return t`The hosts’ packages have different etcd versions.`;
+  return versions.length < sources.length ? t`The hosts’ package version is not known yet.` : undefined;
 }
 
 /** The newest release for new clusters that is known to be published. */
@@ -51,12 +51,12 @@ export function describeAutomaticInstall(answers: Answers): string {
   const objection = findObjection(answers);
   const { downloadProblem = '' } = answers;
   const release = getOfferedRelease(answers);
-  if (objection === undefined) return t`Use the installed etcd; install the package where there is none.`;
+  if (objection === undefined) return t`Use the installed etcd, or install the package if it is missing.`;
   if (downloadProblem === '')
     return t`etcd ${release}, downloaded by this computer: hosts need no internet. ${objection}`;
   return answers.hosts?.some(({ etcd }) => etcd?.from === 'nowhere')
-    ? t`Nothing fits: etcd ${release} cannot be downloaded. ${downloadProblem} ${objection} Choose an official release, and name an archive that you have.`
-    : t`The package: etcd ${release} cannot be downloaded. ${downloadProblem} ${objection}`;
+    ? t`No suitable source: etcd ${release} cannot be downloaded. ${downloadProblem} ${objection} Choose an official release and specify your own archive.`
+    : t`Using the package: etcd ${release} cannot be downloaded. ${downloadProblem} ${objection}`;
 }
 
 export function summarizeAutomaticInstall({ install: _chosen, ...answers }: Answers): string | undefined {

@@ -15,16 +15,16 @@ export const listConsumerChoices = ({ topology }: Answers): Choice[] => [
   {
     value: 'kubeadm',
     label: 'kubeadm',
-    detail: t`The API servers of a Kubernetes made by kubeadm.`,
+    detail: t`The API servers of a kubeadm cluster.`,
     ...(topology === 'stacked' && { isRequired: true }),
   },
   { value: 'k3s', label: 'K3s', detail: t`K3s servers keep their state in this etcd.` },
   {
     value: 'prometheus',
     label: 'Prometheus',
-    detail: t`Collects the members’ metrics, which everyone in your network may then read.`,
+    detail: t`Scrapes the members’ metrics, which anyone on your network can then read.`,
   },
-  { value: 'patroni', label: 'Patroni', detail: t`PostgreSQL: this etcd decides which server leads.` },
+  { value: 'patroni', label: 'Patroni', detail: t`PostgreSQL: uses this etcd to elect a leader.` },
 ];
 
 /** etcdctl comes first; before the question is answered, the defaults apply. */

@@ -11,8 +11,8 @@ export function describeDnsMismatch({ address, dnsNames }: HostAnswer, resolved:
     const found = resolved[name.toLowerCase()];
     if (found === undefined || found.some((each) => each.toLowerCase() === address.toLowerCase())) continue;
     return found.length === 0
-      ? t`${cleanLine(name)} has no address yet, as seen from here: make a DNS record for ${address} before the hosts are set up.`
-      : t`${cleanLine(name)} resolves to ${found.map(cleanLine).join(', ')}, as seen from here, not to ${address}.`;
+      ? t`${cleanLine(name)} does not resolve from this computer yet: create a DNS record for ${address} before setting up the hosts.`
+      : t`${cleanLine(name)} resolves to ${found.map(cleanLine).join(', ')} from this computer, not to ${address}.`;
   }
   return undefined;
 }

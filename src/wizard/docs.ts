@@ -31,7 +31,7 @@ function renderFlag({ id, choices }: Question): string {
 /** Such as " (with `--ca-source vault`)"; empty if the question is always asked. */
 function renderCondition(question: Question): string {
   const choices = findEnablingChoices(question, {}, 2);
-  if (choices === undefined) return ' (where an answer before calls for it)';
+  if (choices === undefined) return ' (depending on earlier answers)';
   const flags = choices.map(({ id, value }) => `--${toFlagName(id)} ${value}`).join(' ');
   return flags === '' ? '' : ` (with ${renderCode(flags)})`;
 }

@@ -21,14 +21,14 @@ export const isPkcs12 = (path = ''): boolean => /\.(p12|pfx)$/i.test(path);
 /** @param example a valid path for the error message */
 export function validatePath(text: string, example: string): string | undefined {
   const path = normalizePath(text);
-  if (path === '') return t`Type the path of a file, such as ${example}.`;
+  if (path === '') return t`Type the path to a file, such as ${example}.`;
   const problem = validateLine(path);
   if (problem !== undefined) return problem;
   if (!isWhole(path))
     return isWindows()
-      ? t`Give the whole path, beginning with "C:\\" or "~\\", such as ${example.replaceAll('/', '\\')}.`
-      : t`Give the whole path, beginning with "/" or "~/", such as ${example}.`;
-  return /[/\\]$/.test(path) ? t`"${abbreviate(path)}" is a folder; name the file in it.` : undefined;
+      ? t`Type the full path, starting with "C:\\" or "~\\", such as ${example.replaceAll('/', '\\')}.`
+      : t`Type the full path, starting with "/" or "~/", such as ${example}.`;
+  return /[/\\]$/.test(path) ? t`"${abbreviate(path)}" is a folder; specify a file in it.` : undefined;
 }
 
 /** On Windows `C:\Users\pi\ca.crt` or `\\nas\keys\ca.crt`. */
@@ -37,5 +37,7 @@ const isWhole = (path: string): boolean => (isWindows() ? /^(?:[a-z]:[\\/]|\\\\[
 /** Rules forevery line of text in a profile. */
 export const validateLine = (text: string): string | undefined => {
   if (isHostile(text)) return t`"${abbreviate(text)}" contains a control or invisible character.`;
-  return text.length > MAX_LENGTH ? t`"${abbreviate(text)}" is too long: at most ${MAX_LENGTH} characters.` : undefined;
+  return text.length > MAX_LENGTH
+    ? t`"${abbreviate(text)}" is too long: the limit is ${MAX_LENGTH} characters.`
+    : undefined;
 };

@@ -49,12 +49,12 @@ export function readFoundCa({ ca = {}, hosts: members }: ProfileFile, { hosts = 
 export const listFoundCaChoices = (answers: Answers): Choice[] =>
   listOfferedCas(answers).map(({ at, host, ca }) => ({
     value: `${PREFIX}${at}`,
-    label: t`the CA on ${host ?? t`this machine`}`,
+    label: t`the CA on ${host ?? t`this computer`}`,
     // A profile that has not run yet knows no fingerprint.
     detail:
       ca.fingerprint === ''
         ? cleanLine(ca.certFile)
-        : t`kubeadm’s, "${cleanLine(ca.name)}", ${shortenFingerprint(ca.fingerprint)}${ca.keyFile === undefined ? t`; its key is not there` : ''}`,
+        : t`kubeadm CA "${cleanLine(ca.name)}", ${shortenFingerprint(ca.fingerprint)}${ca.keyFile === undefined ? t`; its key is missing` : ''}`,
   }));
 
 /** Long enough to distinguish CAs with the same name. */

@@ -125,8 +125,8 @@ function resolveAddress(typed: string, resolved: ResolvedNames): Result<string> 
   if (address !== undefined) return succeed(address);
   return fail(
     found[0] === undefined
-      ? t`This name has no address, as seen from here. Check its spelling, or type both, such as pi1=10.0.11.1.`
-      : t`This name resolves to ${found.join(', ')}, as seen from here, which other hosts cannot reach; type both, such as pi1=10.0.11.1.`,
+      ? t`This name does not resolve from this computer. Check the spelling, or add the address, such as pi1=10.0.11.1.`
+      : t`On this computer, this name resolves to ${found.join(', ')}, which other hosts cannot reach. Add the address, such as pi1=10.0.11.1.`,
   );
 }
 

@@ -26,7 +26,7 @@ export function changeHosts(
         action.resolved === undefined ? '' : getTypedSince(state.typed.hosts ?? '', action.typed ?? action.text);
       const lines = [...failed.map((each) => each.line), later].filter((each) => each !== '');
       const others = failed.filter(({ line }) => line !== '').length - 1;
-      const more = others > 0 ? t` ${others} more ${others === 1 ? t`waits` : t`wait`} in the line.` : '';
+      const more = others > 0 ? t` ${others} more ${others === 1 ? t`remains` : t`remain`} on the line.` : '';
       const problem = describeFailures(failed);
       return {
         ...set(all, { typed: { ...state.typed, hosts: lines.join(', ') } }),

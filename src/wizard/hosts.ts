@@ -23,27 +23,26 @@ export const abbreviate = (text: string): string => {
 export const splitWords = (text: string): string[] => text.split(/[\s,;]+/).filter((word) => word !== '');
 
 /** Messages about hosts do not quote what was typed: it may be a password that was pasted by mistake. */
-export const NAME_EXPECTED = t`This cannot be a name: use letters, digits, "-" and ".".`;
+export const NAME_EXPECTED = t`Invalid name: use letters, digits, "-" and ".".`;
 export const HOSTILE = t`This contains a control or invisible character.`;
-const LOGIN_EXPECTED = t`This cannot be a login name.`;
-const PORT_EXPECTED = t`This is not a port between 1 and 65535.`;
+const LOGIN_EXPECTED = t`This is not a valid login name.`;
+const PORT_EXPECTED = t`The port must be between 1 and 65535.`;
 
 /** @returns why other hosts could not reach etcd at this address; undefined if they can */
 export function validateAddress(address: string): string | undefined {
-  if (address === '') return t`An address is missing: type one such as 10.0.11.1, or pi@10.0.11.1.`;
-  if (address.includes('%'))
-    return t`This address holds a zone index; etcd needs an address that every host can reach.`;
+  if (address === '') return t`An address is missing: type one, such as 10.0.11.1 or pi@10.0.11.1.`;
+  if (address.includes('%')) return t`This address has a zone index; etcd needs an address that every host can reach.`;
   if (isIP(address) === 0) {
-    if (/^[\d.]+$/.test(address)) return t`This is not an IPv4 address: four numbers from 0 to 255.`;
-    if (isDnsName(address)) return t`This is a name, and etcd needs an address, such as 10.0.11.1.`;
-    return t`This is not an address such as 10.0.11.1 or fd00::11.`;
+    if (/^[\d.]+$/.test(address)) return t`Invalid IPv4 address: expected four numbers from 0 to 255.`;
+    if (isDnsName(address)) return t`etcd needs an IP address, such as 10.0.11.1, not a name.`;
+    return t`Expected an IP address, such as 10.0.11.1 or fd00::11.`;
   }
   if (isUnspecified(address) || address.startsWith('0.'))
-    return t`"${address}" means every address; give the one that other hosts can reach.`;
+    return t`"${address}" means all addresses; type the one that other hosts can reach.`;
   if (/^127\.|^(0*:)+0*1$/.test(address))
-    return t`"${address}" only works on the host itself; give its address in your network.`;
+    return t`"${address}" works only on the host itself; type its network address.`;
   if (/^169\.254\.|^fe[89ab]/i.test(address))
-    return t`"${address}" is a link-local address, which may change; give the host a fixed one.`;
+    return t`"${address}" is a link-local address, which may change; give the host a static one.`;
   if (/^(22[4-9]|2[3-5]\d)\.|^ff/i.test(address)) return t`"${address}" is not the address of a single host.`;
   return undefined;
 }
@@ -59,7 +58,7 @@ export function findClash(host: HostAnswer, others: readonly HostAnswer[]): stri
   const sameName = others.find((each) => each.name.toLowerCase() === host.name.toLowerCase());
   if (sameName) return t`There is already a host named ${sameName.name} (${sameName.address}).`;
   const sameAddress = others.find((each) => each.address.toLowerCase() === host.address.toLowerCase());
-  return sameAddress && t`${host.address} is already the address of ${sameAddress.name}.`;
+  return sameAddress && t`${host.address} is already used by ${sameAddress.name}.`;
 }
 
 export const isZone = (text: string): boolean => text !== '' && text.length <= 63;
@@ -94,7 +93,7 @@ export function editHost(
   text: string,
 ): Result<HostAnswer[]> {
   const host = hosts[index];
-  if (host === undefined) return fail(t`There is no such host.`);
+  if (host === undefined) return fail(t`No such host.`);
   const changed = changeField(host, field, text.trim());
   if (!changed.ok) return changed;
   const clash = findClash(
@@ -106,11 +105,11 @@ export function editHost(
 
 /** As the host form and plain-text mode ask for them. */
 export const HOST_FIELDS: readonly { field: HostField; label: string; placeholder: string }[] = [
-  { field: 'name', label: t`name`, placeholder: t`member name, such as pi1` },
-  { field: 'address', label: t`address`, placeholder: t`where etcd listens, such as 10.0.11.1` },
-  { field: 'ssh', label: t`log in as`, placeholder: t`user@host:port; empty: as in ~/.ssh/config` },
-  { field: 'dnsNames', label: t`DNS names`, placeholder: t`none; such as pi1.home` },
-  { field: 'zone', label: t`zone`, placeholder: t`none; such as az1, if some fail together` },
+  { field: 'name', label: t`name`, placeholder: t`member name, e.g. pi1` },
+  { field: 'address', label: t`address`, placeholder: t`where etcd listens, e.g. 10.0.11.1` },
+  { field: 'ssh', label: t`log in as`, placeholder: t`user@host:port; blank uses ~/.ssh/config` },
+  { field: 'dnsNames', label: t`DNS names`, placeholder: t`none; e.g. pi1.home` },
+  { field: 'zone', label: t`zone`, placeholder: t`none; e.g. az1, if hosts fail together` },
 ];
 
 /** Only address and login affect the connection test. */
@@ -132,7 +131,7 @@ function changeField(host: HostAnswer, field: HostField, text: string): Result<H
     case 'name':
       return MEMBER_NAME.test(text)
         ? succeed({ ...host, name: text })
-        : fail(t`This cannot be a member name: use letters, digits, "-", "_" and ".".`);
+        : fail(t`Invalid member name: use letters, digits, "-", "_" and ".".`);
     case 'address': {
       const address = trimAddress(text);
       const problem = validateAddress(address);
@@ -142,7 +141,7 @@ function changeField(host: HostAnswer, field: HostField, text: string): Result<H
       const names = splitWords(text).map(trimAddress);
       return names.every(isDnsName)
         ? succeed({ ...host, dnsNames: [...new Set(names)] })
-        : fail(t`This is not a DNS name such as pi1.home.`);
+        : fail(t`Expected a DNS name, such as pi1.home.`);
     }
     case 'zone':
       return isZone(text) || text === ''
@@ -159,7 +158,7 @@ function changeSsh(host: HostAnswer, text: string): Result<HostAnswer> {
   if (!login.ok) return login;
   const { target, ...ssh } = login.value;
   if (target !== '' && isIP(target) === 0 && !isDnsName(target))
-    return fail(t`This is not a way to log in such as pi@pi1.lan:22.`);
+    return fail(t`Expected an SSH login, such as pi@pi1.lan:22.`);
   const { host: _host, user: _user, port: _port, ...kept } = host.ssh;
   const other = target === '' || target === host.address ? {} : { host: target };
   return succeed({ ...clearProbeResults(host), ssh: { ...kept, ...other, ...ssh } });

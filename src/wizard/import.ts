@@ -64,7 +64,7 @@ export function importHosts(
   for (const each of chosen) {
     const nameless = each.name === '' || hosts.some(({ name }) => name.toLowerCase() === each.name.toLowerCase());
     const host = nameless ? { ...each, name: pickFreeName(hosts) } : each;
-    const problem = hosts.length >= MAX_HOSTS ? t`More than ${MAX_HOSTS} hosts are not taken.` : findClash(host, hosts);
+    const problem = hosts.length >= MAX_HOSTS ? t`You can add at most ${MAX_HOSTS} hosts.` : findClash(host, hosts);
     if (problem === undefined) hosts.push(host);
     else refused.push(problem);
   }

@@ -44,7 +44,7 @@ export function parsePresetAnswers(
     else if (given.has(question.id))
       problems.push({
         where: where(name),
-        expected: t`This question is answered twice, also as ${given.get(question.id)?.where}.`,
+        expected: t`This question is already answered as ${given.get(question.id)?.where}.`,
       });
     else given.set(question.id, { value, where: where(name) });
   }
@@ -56,7 +56,7 @@ function describeUnknownQuestion(name: string): string {
     name,
     ANSWERABLE_QUESTIONS.map(({ id }) => id),
   );
-  return near === undefined ? t`There is no such question.` : t`There is no such question; did you mean ${near}?`;
+  return near === undefined ? t`Unknown question.` : t`Unknown question; did you mean ${near}?`;
 }
 
 /** The fewest choices, at most `most`, that make the wizard ask a question. */

@@ -1,6 +1,6 @@
 /** Confirmation text that all front ends show before deleting a saved profile. */
 import { t } from '../base/language.ts';
 export const describeDeletion = (name: string): { what: string; question: string } => ({
-  what: t`This deletes the saved profile ${name}. The hosts, the cluster and its certificates stay as they are.`,
-  question: t`Delete the profile ${name}?`,
+  what: t`This deletes the saved profile ${name}. The hosts, the cluster and its certificates are not affected.`,
+  question: t`Delete profile ${name}?`,
 });

@@ -153,7 +153,7 @@ function finish({ origin: _before, ...state }: WizardState): WizardState {
     ...state,
     current: open.id,
     editing: true,
-    error: validateStored(open, state) ?? t`This has not been answered yet.`,
+    error: validateStored(open, state) ?? t`This question has not been answered yet.`,
   };
 }
 
@@ -203,7 +203,7 @@ function describeUnreadableCa({ unreadableCa, answers, current }: WizardState): 
   return unreadableCa !== undefined &&
     unreadableCa === answers.caFile &&
     (current === 'caFile' || current === 'caSigner')
-    ? t`No certificate can be read from ${unreadableCa}${current === 'caFile' ? '' : t`: go back to name another file, or put it there and go on`}.`
+    ? t`Cannot read a certificate from ${unreadableCa}${current === 'caFile' ? '' : t`: go back and choose another file, or put it there and continue`}.`
     : undefined;
 }
 

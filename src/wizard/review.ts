@@ -37,18 +37,14 @@ function listHostHints({ hosts = [], addressing }: Answers): Hint[] {
   return flatten([
     addressing === 'dns' &&
       local.length > 0 &&
-      warn(
-        t`${local.join(', ')}: etcd does not ask mDNS, so names in .local only work with a DNS server that knows them.`,
-      ),
-    hosts.length === 2 &&
-      warn(t`2 members survive less than 1: when either is down, nothing can be written. Use 1 or 3.`),
+      warn(t`${local.join(', ')}: etcd does not use mDNS, so .local names work only if a DNS server resolves them.`),
+    hosts.length === 2 && warn(t`2 members are less reliable than 1: if either is down, all writes fail. Use 1 or 3.`),
     even !== undefined && note(even),
     hosts.length > 7 &&
       note(
-        t`With ${hosts.length} members every write waits for ${getQuorum(hosts.length)} of them; 3, 5 or 7 are usual.`,
+        t`With ${hosts.length} members, every write waits for ${getQuorum(hosts.length)} of them; 3, 5 or 7 is typical.`,
       ),
-    zones.length > 0 &&
-      note(t`Losing zone ${formatAlternatives(zones)} stops the cluster: too few members would be left.`),
+    zones.length > 0 && note(t`Losing zone ${formatAlternatives(zones)} stops the cluster: it would lose quorum.`),
   ]);
 }
 
@@ -62,7 +58,7 @@ function listVersionHints(answers: Answers): Hint[] {
   if (!isNamed)
     return [
       note(
-        t`kubeadm requires etcd ${latest} or later; packages are often older. The plan checks the version. An official release fixes it.`,
+        t`kubeadm requires etcd ${latest} or later, and packages are often older. The plan checks the version. An official release avoids this.`,
       ),
     ];
   const version = usesStaticPods(answers) ? etcdVersion : (release ?? findArchiveVersion(archives));
@@ -77,7 +73,7 @@ function listKubeletHints(answers: Answers): Hint[] {
   const ownCa = caSource === 'self-signed' || (caSource === 'existing' && caUse === 'intermediate');
   return [
     note(
-      t`Each host needs a kubelet and a container runtime; certificates go to /etc/kubernetes/pki${ownCa ? t`, with one CA for clients and peers, as kubeadm has it` : ''}.`,
+      t`Each host needs a kubelet and a container runtime; certificates go to /etc/kubernetes/pki${ownCa ? t`, with one CA for clients and peers, as in kubeadm` : ''}.`,
     ),
   ];
 }
@@ -88,7 +84,7 @@ function listConsumerHints(answers: Answers): Hint[] {
   const without = findConsumersWithoutClient(answers);
   return flatten([
     without.length > 0 &&
-      note(t`No client certificate of its own is made for ${without.join(', ')}, so it would share another client’s.`),
+      note(t`No client certificate is issued for ${without.join(', ')}, so it would have to share another client’s.`),
     others.length > 0 &&
       note(t`When etcd is up: ${others.map((each) => `etcd-wizard handoff ${each} ${name}`).join(', ')}.`),
   ]);
@@ -96,7 +92,7 @@ function listConsumerHints(answers: Answers): Hint[] {
 
 const listRenewalHints = ({ certificates, name = 'NAME' }: Answers): Hint[] =>
   certificates === 'renewed'
-    ? [note(t`When etcd is up, this computer begins to run "etcd-wizard certs renew ${name} --due" every few hours.`)]
+    ? [note(t`Once etcd is up, this computer will run "etcd-wizard certs renew ${name} --due" every few hours.`)]
     : [];
 
 function listCaHints(answers: Answers): Hint[] {
@@ -106,11 +102,11 @@ function listCaHints(answers: Answers): Hint[] {
     caSource === 'existing' &&
       caUse === 'shared' &&
       warn(
-        t`Every client with a certificate of this CA can read and change everything in etcd; ${canIssueIntermediate(answers) ? t`a separate CA for etcd, signed by it, prevents that` : t`accepting only certain names prevents that`}.`,
+        t`Any client with a certificate from this CA can read and change everything in etcd; ${canIssueIntermediate(answers) ? t`an intermediate CA just for etcd prevents this` : t`requiring specific names prevents this`}.`,
       ),
     isSignedExternally(answers) &&
       note(
-        t`The run writes certificate requests and waits for the signed certificates in the same folder. You can stop it and start it again later.`,
+        t`The run writes signing requests (CSRs) and waits for the signed certificates in the same folder. You can stop and resume later.`,
       ),
     isVault &&
       answers.vaultPlainHttp === 'agreed' &&
@@ -123,7 +119,7 @@ function listCaHints(answers: Answers): Hint[] {
       vaultReady !== 'prepare' &&
       vaultUse === 'shared' &&
       warn(
-        t`Every client with a certificate of this mount’s CA can read and change everything in etcd. A mount only for etcd prevents that, and so does accepting only certain names.`,
+        t`Any client with a certificate from this mount’s CA can read and change everything in etcd. To prevent this, use a dedicated mount or require specific names.`,
       ),
   ]);
 }

@@ -50,12 +50,12 @@ export function listSanHints(answers: Answers): SanHint[] {
         listens
           ? {
               severity: 'warn',
-              text: t`${name} listens on ${cleanLine(address)} but no certificate covers it.`,
+              text: t`${name} listens on ${cleanLine(address)}, but no certificate covers it.`,
               add: address,
             }
           : {
               severity: 'note',
-              text: t`${name} also has ${cleanLine(address)} (${cleanLine(device)}). If clients connect to that, add it.`,
+              text: t`${name} also has ${cleanLine(address)} (${cleanLine(device)}). Add it if clients connect to it.`,
               add: address,
             },
       ),
@@ -74,7 +74,7 @@ function listSharedNames(hosts: readonly HostAnswer[]): SanHint[] {
     const holders = hosts.filter(({ dnsNames }) => dnsNames.some((each) => isSameName(each, name)));
     if (holders.length < 2) return [];
     const members = holders.map((each) => each.name).join(', ');
-    const text = t`${name} is in the certificates of ${members}, which suits a name that resolves to any of them.`;
+    const text = t`${name} is in the certificates of ${members}, which is fine if it resolves to any of them.`;
     return [{ severity: 'note', text }];
   });
 }

@@ -15,8 +15,8 @@ export function validateEtcdVersion(text: string): string | undefined {
   if (version === '') return t`Type a version such as ${STATIC_POD_VERSION}.`;
   const [, major, minor] = /^(\d{1,3})\.(\d{1,3})\.\d{1,3}$/.exec(version) ?? [];
   if (major === undefined || minor === undefined)
-    return t`"${abbreviate(text)}" is not a version of three numbers such as ${STATIC_POD_VERSION}.`;
+    return t`"${abbreviate(text)}" is not a three-part version such as ${STATIC_POD_VERSION}.`;
   return Number(major) < 3 || (Number(major) === 3 && Number(minor) < 4)
-    ? t`etcd older than 3.4 does not fit to what is set here.`
+    ? t`etcd older than 3.4 does not support these settings.`
     : undefined;
 }

@@ -23,14 +23,15 @@ export function validateVaultAddress(text: string): string | undefined {
   if (problem !== undefined) return problem;
   if (!/^https?:\/\//i.test(address))
     return /^[a-z][a-z0-9+.-]*:\/\//i.test(address)
-      ? t`Vault speaks https (or http): begin with https://.`
-      : t`Begin with https://, such as https://vault.home:8200.`;
+      ? t`Vault uses https (or http): start with https://.`
+      : t`Start with https://, such as https://vault.home:8200.`;
   if (!URL.canParse(address) || /\s/.test(address))
     return t`"${abbreviate(address)}" is not an address such as https://vault.home:8200.`;
   const { username, password, search, hash } = new URL(address);
-  if (username !== '' || password !== '') return t`No user or password in the address: they are asked for when needed.`;
+  if (username !== '' || password !== '')
+    return t`Remove the user name and password from the address: you are prompted when needed.`;
   if (search !== '' || hash !== '')
-    return t`Only the beginning of the address, without what the browser or curl adds: https://vault.home:8200.`;
+    return t`Type only the base address, without what the browser or curl adds: https://vault.home:8200.`;
   return undefined;
 }
 
@@ -40,7 +41,7 @@ export function validateVaultName(text: string, expected: string): string | unde
   const fits = text.length <= 256 && /^[A-Za-z0-9._{}/-]+$/.test(text) && !text.startsWith('-');
   const parts = text.replace(/\/$/, '').split('/');
   if (!fits || parts.some((part) => ['', '.', '..'].includes(part)))
-    return t`"${abbreviate(text)}" is not ${expected}: letters, digits, "-", "_", ".", "/" and {host}.`;
+    return t`"${abbreviate(text)}" is not ${expected}: use letters, digits, "-", "_", ".", "/" and {host}.`;
   return validatePlaceholder(text);
 }
 
@@ -48,7 +49,7 @@ export function validateVaultName(text: string, expected: string): string | unde
 export function validateVaultId(text: string, expected: string): string | undefined {
   if (text === '') return t`Type ${expected}.`;
   if (/\s/.test(text) || isHostile(text) || text.length > 256)
-    return t`"${abbreviate(text)}" is not ${expected}: one word without spaces.`;
+    return t`"${abbreviate(text)}" is not ${expected}: use one word without spaces.`;
   return validatePlaceholder(text);
 }
 
@@ -56,10 +57,10 @@ export function validateNamespace(text: string): string | undefined {
   if (text === '') return undefined;
   return text.length <= 256 && /^[A-Za-z0-9._/-]+$/.test(text) && !text.startsWith('-')
     ? undefined
-    : t`"${abbreviate(text)}" is not a namespace such as home/lab: letters, digits, "-", "_", ".", "/".`;
+    : t`"${abbreviate(text)}" is not a namespace such as home/lab: use letters, digits, "-", "_", ".", "/".`;
 }
 
 const validatePlaceholder = (text: string): string | undefined =>
   /[{}]/.test(text.replaceAll('{host}', ''))
-    ? t`{host} is the only placeholder: it becomes the name of each member.`
+    ? t`{host} is the only placeholder: it is replaced with each member’s name.`
     : undefined;

@@ -10,15 +10,15 @@ type Zoned = Pick<HostAnswer, 'name' | 'zone'>;
 
 function describeQuorum(members: number): string {
   const mayFail = Math.floor((members - 1) / 2);
-  if (members === 1) return t`1 member: when it is down, so is the cluster. Three keep working when any 1 is down.`;
-  if (mayFail === 0) return t`${members} members: both are needed. Three keep working when any 1 is down.`;
-  return t`${members} members: the cluster keeps working when any ${mayFail} ${mayFail === 1 ? t`is` : t`are`} down.`;
+  if (members === 1) return t`1 member: if it fails, so does the cluster. Three members tolerate 1 failure.`;
+  if (mayFail === 0) return t`${members} members: both must be up. Three members tolerate 1 failure.`;
+  return t`${members} members: the cluster stays up if any ${mayFail} ${mayFail === 1 ? t`is` : t`are`} down.`;
 }
 
 /** An even number costs one more host without tolerating more failures. {@link describeQuorum} covers two members. */
 export const describeEvenCount = (members: number): string | undefined =>
   members > 2 && members % 2 === 0
-    ? t`${members} members survive no more failures than ${members - 1}; an odd number is better.`
+    ? t`${members} members tolerate no more failures than ${members - 1}; use an odd number.`
     : undefined;
 
 /** Zones whose loss breaks the quorum. Needs at least three members, each with a zone. */
@@ -34,7 +34,7 @@ export function describeZones(hosts: readonly Zoned[]): string | undefined {
   const without = hosts.filter(({ zone }) => zone === undefined);
   if (without.length === hosts.length || hosts.length < 3) return undefined;
   if (without.length > 0)
-    return t`Give ${without.length > 3 ? t`the other ${without.length} members` : without.map(({ name }) => name).join(', ')} a zone, too, to see which zone you can lose.`;
+    return t`Also set a zone for ${without.length > 3 ? t`the other ${without.length} members` : without.map(({ name }) => name).join(', ')} to see which zones you can lose.`;
   const deciding = findCriticalZones(hosts);
   return deciding.length === 0
     ? t`You can lose any single zone.`

@@ -76,8 +76,8 @@ describe('the own CA of a cluster', () => {
     await state.saveCa('client', { certificatePem: made.client.certificatePem });
     await expect(own.open()).rejects.toMatchObject({
       code: 'state',
-      message: 'The key of homelab’s CA is not on this machine.',
-      why: `It is expected in ${state.folder}.`,
+      message: 'The CA key for homelab is not on this computer.',
+      why: `It should be in ${state.folder}.`,
     });
   });
 

@@ -33,7 +33,7 @@ describe('standard output that closes or is full', () => {
     await writeFile(at('etcd.log'), `${JSON.stringify(line)}\n`.repeat(400));
     const { stdout, code } = await home.shell('cat etcd.log | $W doctor --explain - | head -1');
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^✗ A peer’s certificate .*\n$/);
+    expect(stdout).toMatch(/^✗ A peer certificate .*\n$/);
   });
 
   it('ends health --watch silently', async () => {
@@ -72,7 +72,7 @@ describe('folders for profiles and state', () => {
     expect(result.code, result.stderr).toBe(1);
     expect(result.stderr).toContain(`${at('file')}/etcd-wizard`);
     expect(result.stderr).toContain('Next:');
-    expect(result.stderr).not.toContain('defect of etcd-wizard');
+    expect(result.stderr).not.toContain('bug in etcd-wizard');
   });
 
   it('are readable only by the user, like the saved profiles', async () => {
@@ -114,7 +114,7 @@ describe('--log-file', () => {
   it('reports a full disk once, and lets the run continue', async () => {
     const result = await home.run(['plan', './ok.yaml', '--log-file', '/dev/full']);
     expect(result.code).toBe(1);
-    expect(result.stderr.match(/goes on without it/g)).toHaveLength(1);
+    expect(result.stderr.match(/Continuing without it/g)).toHaveLength(1);
     expect(result.stdout).toContain('pi1 could not be reached');
   });
 

@@ -43,7 +43,7 @@ it('a cluster whose CA is being changed keeps its CAs, certificates and records'
     },
   });
   expect(existsSync(join(state, 'homelab/vault.json'))).toBe(false);
-  expect(stderr).toContain('the old one signs');
+  expect(stderr).toContain('The old CA signs');
 });
 
 it('requests for an external CA stay open, with the command that goes on', async () => {

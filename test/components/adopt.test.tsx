@@ -9,28 +9,28 @@ const open = async () => {
   const drawing = drawApp(services);
   await drawing.shows('garage');
   await drawing.press(KEY.up, KEY.enter);
-  await drawing.shows('One of its hosts');
+  await drawing.shows('Any one of its hosts');
   return drawing;
 };
 
 describe('adopting a running cluster', () => {
   test('leads from one of its hosts to its menu', async () => {
     const screen = await open();
-    await screen.matchesSnapshot('One of its hosts');
+    await screen.matchesSnapshot('Any one of its hosts');
     await screen.press('pi@10.0.11.1', KEY.enter);
     await screen.shows('The key of the CA');
     await screen.press(KEY.enter);
     await screen.shows('save it');
-    await screen.matchesSnapshot('Name of its profile: etcd');
+    await screen.matchesSnapshot('Profile name: etcd');
     await screen.press(KEY.clear, ' homelab ', KEY.enter);
     await screen.shows('homelab is saved');
-    expect(screen.text()).toContain('Connect a program');
+    expect(screen.text()).toContain('Connect a client');
   });
 
   test('keeps what was typed after an error, and shows the reason', async () => {
     const screen = await open();
     await screen.press('pi@10.0.11.9', KEY.enter, KEY.enter);
-    await screen.shows('No etcd runs on 10.0.11.9');
+    await screen.shows('etcd is not running on 10.0.11.9');
     expect(screen.text()).toContain('pi@10.0.11.9');
     await screen.press(KEY.escape);
     await screen.shows('New cluster');
@@ -49,8 +49,8 @@ describe('adopting a running cluster', () => {
     await screen.press('pi@10.0.11.1', KEY.enter, KEY.enter);
     await screen.shows('save it');
     await screen.press(KEY.clear, 'garage', KEY.enter);
-    await screen.shows('There is already a cluster named garage');
+    await screen.shows('A cluster named garage already exists');
     await screen.press(KEY.escape);
-    await screen.shows('One of its hosts');
+    await screen.shows('Any one of its hosts');
   });
 });

@@ -38,9 +38,9 @@ describe('setting up a cluster', () => {
     const screen = drawApp(services, { start: 'new' });
     await screen.shows('Show the plan');
     await screen.press(KEY.enter);
-    await screen.shows('y do it');
+    await screen.shows('y apply');
     await screen.press('y');
-    await screen.shows('its page');
+    await screen.shows('open cluster');
     return screen;
   }
 
@@ -51,7 +51,7 @@ describe('setting up a cluster', () => {
     await answerQuestions(screen, { hosts }, 'caSource');
     await shows('pi3  10.0.11.4');
     await press(KEY.enter);
-    await shows('not carried out yet');
+    await shows('not applied yet');
     expect(services.saved).toMatchObject([
       {
         name: 'homelab',
@@ -64,7 +64,7 @@ describe('setting up a cluster', () => {
     ]);
     await shows('Press y');
     await press('y');
-    await shows('its page');
+    await shows('open cluster');
     await press(KEY.enter);
     await shows('3 of 3 up');
     await press('q');
@@ -73,7 +73,7 @@ describe('setting up a cluster', () => {
 
   test('offers the next steps once the cluster is healthy, and returns home from its page', async () => {
     const { shows, press, matchesSnapshot, onExit } = await setUp();
-    await matchesSnapshot('b  save its data every day');
+    await matchesSnapshot('b  schedule daily backups');
     await press(KEY.enter);
     await shows('esc home');
     await press(KEY.escape);
@@ -208,7 +208,7 @@ describe('the plan of a new cluster', () => {
     await shows('Settings');
     await press(KEY.enter);
     await shows('pi1 cannot be reached.');
-    await shows('⏎ check again   c settings   esc leave');
+    await shows('⏎ check again   c settings   esc exit');
     await press('c');
     await shows('Settings');
   });
@@ -217,7 +217,7 @@ describe('the plan of a new cluster', () => {
     const { shows, press, text } = app({ failOn: 'pi2' });
     await shows('Settings');
     await press(KEY.enter);
-    await shows('y do it');
+    await shows('y apply');
     await press('y');
     await shows('⏎ resume');
     expect(text()).not.toContain('c settings');
@@ -252,7 +252,7 @@ describe('an interruption', () => {
       await press(KEY.ctrlC);
       await waitFor(() => expect(onExit).toHaveBeenCalled());
       expect(onExit.mock.calls[0]?.[0].messages.join('\n')).toBe(
-        answered ? 'Your answers are kept: etcd-wizard new continues with them.' : '',
+        answered ? 'Your answers are saved. Run etcd-wizard new to resume.' : '',
       );
     }
   });
@@ -260,9 +260,9 @@ describe('an interruption', () => {
   test('after the wizard was left does not mention its answers', async () => {
     const draft = await wizardAt('topology', LAB).services.loadDraft();
     const { shows, press, interruption, onExit } = open({ start: 'new', draft });
-    await shows('^X leave');
+    await shows('^X exit');
     await press('\x18');
-    await shows('Your answers are kept');
+    await shows('Your answers are saved');
     interruption.abort();
     await waitFor(() => expect(onExit.mock.calls).toEqual([[{ messages: [] }]]));
   });
@@ -285,7 +285,7 @@ describe('an interruption', () => {
     await press('a');
     await shows('Press y');
     await press(KEY.ctrlC);
-    await waitFor(() => expect(onExit.mock.calls[0]?.[0].messages.join('\n')).toContain('To go on'));
+    await waitFor(() => expect(onExit.mock.calls[0]?.[0].messages.join('\n')).toContain('To continue'));
   });
 
   test('before the first frame ends the app at once', async () => {
@@ -388,7 +388,7 @@ describe('the end of a run', () => {
 
   test('says that a declined new cluster is saved', () => {
     expect(endWith('declined', { leaveAfter: true })).toMatchObject({
-      message: 'Nothing was changed. homelab is saved; Enter sets it up whenever you like.',
+      message: 'Nothing was changed. homelab is saved; press Enter to set it up at any time.',
     });
   });
 });

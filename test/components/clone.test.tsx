@@ -41,7 +41,7 @@ describe('cloning a cluster', () => {
       files: { homelab: { ...file, etcd: { extraArgs: { 'heartbeat-interval': 200 } }, runtime: 'systemd' } },
       draft: { version: 1, answers: { name: 'half' }, answered: ['name'], typed: {}, current: 'topology' },
     });
-    await screen.shows('y go on');
+    await screen.shows('y continue');
     await screen.matchesSnapshot('etcd.extraArgs, runtime');
     await screen.press(KEY.escape);
     await screen.shows('Nothing was changed.');

@@ -11,7 +11,7 @@ import { CLUSTER_MENU } from '../../src/commands/app/cluster-menu.ts';
 import { fakeHealth, fakeMember, livingSource } from '../terminal/fixtures/health.ts';
 import { fakeServices } from '../terminal/fixtures/services.ts';
 import { HOMELAB, MENU_ACTIONS, openCluster, toEntry } from './cluster-page.ts';
-import { draw, drawApp, KEY } from './draw.tsx';
+import { draw, drawApp, KEY, waitFor } from './draw.tsx';
 
 describe('the menu of a cluster', () => {
   test('lists daily work first and destructive actions last', async () => {
@@ -59,10 +59,10 @@ describe('the menu of a cluster', () => {
 
   test('stays reachable if the health cannot be read', async () => {
     const openHealth = async () => {
-      throw new WizardError('not-looked', 'No client certificate of homelab is on this machine.');
+      throw new WizardError('not-looked', 'This computer has no client certificate for homelab.');
     };
     const screen = await openCluster({ services: { openHealth } }, 'h');
-    await screen.shows('No client certificate of homelab');
+    await screen.shows('no client certificate for homelab');
     await screen.press(KEY.enter);
     await screen.shows('❯ homelab');
     await screen.press('m');
@@ -72,18 +72,18 @@ describe('the menu of a cluster', () => {
   });
 
   test('warns about the running release, as the health pane does', async () => {
-    const text = 'etcd 3.5.16: Anybody who reaches a port can stop a member.';
+    const text = 'etcd 3.5.16: Anyone who can reach a port can stop a member.';
     const health = fakeHealth([fakeMember('pi1')], { release: { version: '3.5.16', text, better: '3.5.36' } });
     const screen = await openCluster({
-      statuses: { homelab: { state: 'healthy', text: '3 of 3 up, 1 may fail', release: text } },
+      statuses: { homelab: { state: 'healthy', text: '3 of 3 up, tolerates 1 failure', release: text } },
       services: {
         openHealth: async () => ({ title: 'homelab', sample: async () => health, close: () => {} }),
         listUpgrades: async () => ({ releases: [] }),
       },
     });
-    expect(screen.text()).toContain(`${text} u upgrades.`);
+    expect(screen.words()).toContain(`${text} Press u to upgrade.`);
     await screen.press('h');
-    await screen.shows(`${text} u upgrades.`);
+    await waitFor(() => expect(screen.words()).toContain(`${text} Press u to upgrade.`));
     await screen.press('u');
     await screen.shows('Latest package');
   });
@@ -110,13 +110,13 @@ test('pages, plans and the menu return to the health pane, and Esc leads home fr
   const screen = await openCluster({}, 'h');
   await screen.shows('leader pi2');
   await screen.press('a');
-  await screen.shows('not carried out yet');
+  await screen.shows('not applied yet');
   await screen.press(KEY.escape);
   await screen.shows('Nothing was changed.');
   for (const [key, shows] of [
     ['m', 'az2'],
     ['p', 'Hosts file'],
-    ['o', 'Connect a program'],
+    ['o', 'Connect a client'],
   ] as const) {
     await screen.shows('leader pi2');
     await screen.press(key);

@@ -34,7 +34,7 @@ export async function openCluster(
   const screen = drawApp(services, undefined, { columns, rows });
   await screen.shows(options.statuses?.homelab?.text ?? 'healthy');
   await screen.press('o');
-  await screen.shows('Connect a program');
+  await screen.shows('Connect a client');
   await screen.press(...keys);
   /** The operations that the screens have started. */
   const operations = () => operate.mock.calls.map(([, operation]) => operation);

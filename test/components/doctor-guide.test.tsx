@@ -59,9 +59,9 @@ test('an undecided error leads from a healthy cluster to its client, the right f
   await screen.shows('Not fixed yet');
   isFixed = true;
   await screen.press('r');
-  await screen.shows('It still fails');
+  await screen.shows('Still failing');
   await screen.press(KEY.escape);
-  await screen.shows('Which program shows the error?');
+  await screen.shows('Which client reports the error?');
 });
 
 test('a fault of the saved cluster comes before any question', async () => {

@@ -49,8 +49,12 @@ test('after a fix each cause is gone, still there on some hosts, or new', () => 
   const now = [finding('Expired', ['pi2']), finding('Full', [])];
   const compare = (one: typeof before, other: typeof before) =>
     toTexts(renderChange(fakeReport({ findings: one }), fakeReport({ findings: other }), 80));
-  expect(compare(before, now)).toEqual([' ✗ still there: pi2: Expired.', ' ✓ gone: pi3: Stopped.', ' ▲ new: Full.']);
-  expect(compare(before.slice(2), [])).toEqual([' ✓ gone: Slow.']);
+  expect(compare(before, now)).toEqual([
+    ' ✗ still present: pi2: Expired.',
+    ' ✓ resolved: pi3: Stopped.',
+    ' ▲ new: Full.',
+  ]);
+  expect(compare(before.slice(2), [])).toEqual([' ✓ resolved: Slow.']);
 });
 
 test('a matrix wider than the window lists only the failed connections', () => {
@@ -70,7 +74,7 @@ test('a matrix wider than the window lists only the failed connections', () => {
     ),
   };
   const lines = renderMatrices([matrix], 80).map(toText);
-  expect(lines[1]).toContain('64 came through');
+  expect(lines[1]).toContain('64 succeeded');
   expect(lines[2]).toContain('✗ etcd-member-0 → etcd-member-3: CA');
   expect(renderMatrices([matrix], 200).map(toText)[1]).toContain('→ etcd-member-0');
 });

@@ -33,7 +33,7 @@ describe('the doctor’s start screen', () => {
     const screen = show({ services: { diagnose } });
     await screen.shows('homelab');
     await screen.press(KEY.down, KEY.down, KEY.down, KEY.down, KEY.enter);
-    await screen.shows('✗ A peer’s certificate');
+    await screen.shows('✗ A peer certificate');
     expect(diagnose.mock.calls[0]?.[0]).toEqual({ profile: 'homelab' });
   });
 
@@ -71,7 +71,7 @@ describe('the doctor’s start screen', () => {
     await screen.matchesSnapshot('Type at least one endpoint');
     await screen.press('10.0.11.1:2379', KEY.enter, 'ca.pem', KEY.enter, 'c.pem', KEY.enter, 'k.pem', KEY.enter);
     await screen.press('pi@10.0.11.1', KEY.enter);
-    await screen.shows('✗ A peer’s certificate');
+    await screen.shows('✗ A peer certificate');
     expect(diagnose.mock.calls[0]?.[0]).toEqual({
       endpoints: '10.0.11.1:2379',
       cacert: 'ca.pem',
@@ -191,7 +191,7 @@ test('closing the doctor declines the open prompt of its diagnosis', async () =>
   const prompts = new PromptQueue();
   const screen = show({ services: { diagnose: hang }, start: DIAGNOSIS, prompts });
   const secret = prompts.interaction.secret({ id: 'pi1', kind: 'ssh-password', prompt: 'Password', retry: false });
-  await screen.shows('A password is needed');
+  await screen.shows('Login password required');
   screen.close();
   expect(await secret).toBeUndefined();
 });
@@ -205,7 +205,7 @@ describe('the doctor’s report', () => {
 
   test('shows finding, evidence and fix, and toggles all details and the matrix on e', async () => {
     const screen = await report({ fix: { profile: 'homelab' } });
-    await screen.matchesSnapshot('A peer’s certificate');
+    await screen.matchesSnapshot('A peer certificate');
     await screen.press('e');
     await screen.matchesSnapshot('Everything that was seen');
     await screen.press('e');
@@ -214,7 +214,7 @@ describe('the doctor’s report', () => {
 
   test.each([
     [[], 'nothing found'],
-    [['proved', 'likely', 'possible'], '2 findings, the cause first'],
+    [['proved', 'likely', 'possible'], '2 findings, root cause first'],
     [['possible', 'possible'], '2 possible causes'],
   ] as const)('sums up findings that are %j as "%s", without offering a fix', async (certainties, summary) => {
     const findings = certainties.map((certainty) => ({ id: certainty, title: '', hosts: [], certainty }));
@@ -268,9 +268,9 @@ describe('the doctor’s report', () => {
     );
     const diagnose = async () => fakeReport({ findings: [], matrices: [{ ...matrix, cells }] });
     const screen = show({ services: { diagnose }, start: { ...DIAGNOSIS, before: fakeReport() } });
-    await screen.shows('✓ gone: pi3: A peer’s certificate');
+    await screen.shows('✓ resolved: pi3: A peer certificate');
     await screen.press('e');
-    await screen.matchesSnapshot('gone: pi3');
+    await screen.matchesSnapshot('resolved: pi3');
   });
 });
 
@@ -292,11 +292,11 @@ describe('the doctor in the app', () => {
     await screen.shows('f fix it');
     await screen.press('f');
     await screen.shows('Plan for homelab');
-    await screen.shows('y do it');
+    await screen.shows('y apply');
     await screen.press('y');
     await screen.shows('continue');
     await screen.press(KEY.enter);
-    await screen.shows('✓ gone: pi3: A peer’s certificate');
+    await screen.shows('✓ resolved: pi3: A peer certificate');
     expect(diagnose.mock.calls.map(([target, , , , before]) => [target, before])).toEqual([
       [{ profile: 'homelab' }, undefined],
       [{ profile: 'homelab' }, first],
@@ -312,7 +312,7 @@ describe('the doctor in the app', () => {
     await screen.press('d');
     await screen.shows('f fix it');
     await screen.press('f');
-    await screen.shows('y do it');
+    await screen.shows('y apply');
     await screen.press('n');
     await screen.shows('Nothing was changed.');
     // The report is still open and still offers the fix.

@@ -65,7 +65,7 @@ test.each([
   ['a snapshot', ['b', KEY.down, KEY.down, KEY.enter]],
   ['an exported profile', ['o', ...toEntry('profile'), 's']],
   ['a reminder', ['t', 'i']],
-  ['one more member', ['m', 'a']],
+  ['add a member', ['m', 'a']],
 ])('a field with nothing but spaces has no Enter: %s', async (_title, keys) => {
   const { screen } = open();
   await screen.shows('● healthy');

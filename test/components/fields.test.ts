@@ -54,7 +54,7 @@ describe('a text field', () => {
   test('removes invisible characters and reports it', () => {
     expect(edit('', { name: 'paste', text: 'pi\u200b1\x1b' })).toMatchObject({
       text: 'pi1',
-      warning: '2 control or invisible characters were left out',
+      warning: '2 control or invisible characters were removed',
     });
   });
 

@@ -34,12 +34,12 @@ const SCREENS: readonly [name: string, shows: RegExp, act: (newcomer: Newcomer) 
   // Every host says what it is or waits for.
   ['hosts', /❯ \+ another host(?![\s\S]*connecting)/, () => [ENTER]],
   ['host keys', /y (they match|it matches)/, () => ['y']],
-  ['password', /A password is needed to log in/, ({ password }) => [password, ENTER]],
-  ['plan', /● Plan[\s\S]*y do it/, () => ['y']],
+  ['password', /Login password required/, ({ password }) => [password, ENTER]],
+  ['plan', /● Plan[\s\S]*y apply/, () => ['y']],
   ['topology', /● Topology/, () => [ENTER]],
   ['certificates', /● Certificates/, () => [ENTER]],
 ];
-const HEALTHY = /done: every member is up/;
+const HEALTHY = /done in .*: all members are up/;
 
 /** The keys are listed below the last blank line. */
 function countWords(frame: string): number {

@@ -63,7 +63,7 @@ describe('a frame', () => {
     await screen.resize({ columns: 40, rows: 14 });
     expect(screen.text()).toMatchSnapshot();
     await screen.resize({ columns: 39, rows: 10 });
-    expect(screen.lines()).toEqual(['window too small', '40x10 is needed']);
+    expect(screen.lines()).toEqual(['window too small', 'needs 40x10']);
   });
 
   test('animates spinners if the terminal can', async () => {

@@ -74,7 +74,7 @@ const MEMBERS: readonly MemberHealth[] = [
 const CLUSTERS: Readonly<Record<string, ClusterHealth>> = {
   'each kind of member': fakeHealth([...MEMBERS], {
     state: 'degraded',
-    quorum: '3 of 5 up, none may fail',
+    quorum: '3 of 5 up, no fault tolerance',
     remarks: ['Two members are down.'],
   }),
   'no quorum': fakeHealth(MEMBERS.slice(2, 4), {
@@ -90,7 +90,7 @@ const cluster = (): ClusterHealth =>
   fakeHealth([
     fakeMember('pi1', {}, { chain: [certificate('pi1'), CA] }),
     fakeMember('pi2', { role: 'leader' }),
-    fakeMember('pi3', { role: 'learner', remarks: ['a learner: has no vote yet'] }),
+    fakeMember('pi3', { role: 'learner', remarks: ['learner: cannot vote yet'] }),
   ]);
 
 const sourceOf = (health: () => ClusterHealth): HealthSource => ({
@@ -107,14 +107,14 @@ describe('the health pane', () => {
     const pane = openPane({ source: livingSource() });
     await pane.matchesSnapshot('3 of 3 up');
     await pane.press('?');
-    await pane.matchesSnapshot('Keys that work here');
+    await pane.matchesSnapshot('Keyboard shortcuts');
   });
 
   test('offers the main actions of a saved cluster', async () => {
     const onAction = vi.fn();
     const pane = openPane({ onAction, actions: CLUSTER_MENU, isLast: false });
     await pane.fits('o more');
-    expect(pane.words()).toContain('e shell p programs b backups m members c settings u upgrade o more');
+    expect(pane.words()).toContain('e shell p clients b backups m members c settings u upgrade o more');
     await pane.press('o');
     expect(onAction).toHaveBeenCalledWith('more');
   });
@@ -131,10 +131,10 @@ describe('the health pane', () => {
     await pane.shows('❯ pi1');
     await pane.press(KEY.down, 'j', 'k', KEY.enter);
     await pane.shows('2 of 3');
-    expect(pane.text()).toContain('leader: every write goes through it');
+    expect(pane.text()).toContain('leader: handles all writes');
     await pane.press(KEY.right);
     await pane.shows('3 of 3');
-    expect(pane.text()).toContain('has no vote yet and does not count');
+    expect(pane.text()).toContain('cannot vote yet or count');
     await pane.press(KEY.tab);
     await pane.shows('1 of 3');
     await pane.press(KEY.left);
@@ -178,11 +178,11 @@ describe('the health pane', () => {
     const onDiagnose = vi.fn();
     const well = sourceOf(() => fakeHealth([fakeMember('pi1')]));
     const calm = openPane({ source: well, onDiagnose });
-    await calm.shows('nothing to report');
+    await calm.shows('no problems');
     await calm.press('d');
     expect(calm.text()).not.toContain('diagnose');
     const without = openPane();
-    await without.shows('has no vote yet');
+    await without.shows('cannot vote yet');
     expect(without.text()).not.toContain('diagnose');
     expect(onDiagnose).not.toHaveBeenCalled();
     const ill = openPane({ source: sourceOf(cluster), onDiagnose });
@@ -289,12 +289,12 @@ describe('the page of a member', () => {
     const pane = openPane({ member: 0 });
     await pane.fits('1 of 3');
     await pane.press('G');
-    await pane.shows('the root');
+    await pane.shows('self-signed root');
   });
 
   test('warns if the member presents another certificate than the installed one', () => {
     const member = fakeMember('pi1', {}, { chain: [certificate('other')] });
-    expect(joinRows(render(member))).toContain('The member presents a different one');
+    expect(joinRows(render(member))).toContain('The member presents a different certificate');
   });
 
   test('escapes control characters from certificates', () => {

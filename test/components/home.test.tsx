@@ -26,14 +26,14 @@ const up = (of: number, whole = 3) => ({ up: of, of: whole, mayFail: of - 2 });
 
 const HOMELAB: ProfileStatus = {
   state: 'healthy',
-  text: '3 of 3 up, 1 may fail',
+  text: '3 of 3 up, tolerates 1 failure',
   members: up(3),
   expiry: { daysLeft: 312, whose: 'pi1: server certificate' },
 };
 
 const GARAGE: ProfileStatus = {
   state: 'degraded',
-  text: '2 of 3 up, none may fail',
+  text: '2 of 3 up, no fault tolerance',
   members: up(2),
   expiry: { daysLeft: -3, whose: 'pi3: peer certificate' },
   remark: 'pi3: nothing listens on port 2379',
@@ -43,7 +43,7 @@ const NEW: ProfileStatus = { state: 'new', text: 'not set up yet' };
 
 const AWAY: ProfileStatus = {
   state: 'unknown',
-  text: 'no way there from here',
+  text: 'unreachable from here',
   expiry: { daysLeft: 20, whose: 'the CA' },
   remark: 'm1: 10.9.0.1 port 2379 does not answer',
 };
@@ -87,12 +87,12 @@ describe('the home screen', () => {
   test('offers to continue an unfinished wizard', async () => {
     const screen = home({ draft: toDraft(walk({ name: 'garage' }, { to: 'hosts' })) });
     await screen.fits('continue where you left off');
-    expect(screen.text()).not.toContain('one computer is enough');
+    expect(screen.text()).not.toContain('one host is enough');
   });
 
   test('says why the saved clusters cannot be read', async () => {
     const screen = home({ services: { listProfiles: refuse('Their folder belongs to root.') } });
-    await screen.shows(/could not be read.*belongs to\s+root/s);
+    await screen.shows(/Could not read the saved clusters.*belongs to\s+root/s);
   });
 
   test('opens the plan of a new cluster and the health pane of a running one on Enter', async () => {
@@ -107,7 +107,7 @@ describe('the home screen', () => {
     await screen.press('q');
     await screen.shows('❯ homelab');
     await screen.press(KEY.up, KEY.enter);
-    await screen.shows('not carried out yet');
+    await screen.shows('not applied yet');
   });
 
   test('applies keys that arrive in one chunk one after the other', async () => {
@@ -152,7 +152,7 @@ describe('the home screen', () => {
 
   test('offers only to edit or forget an invalid profile, and opens the editor on c', async () => {
     const screen = home({ profiles: [{ ...profile('bad'), problem: 'hosts: at least one host' }] });
-    await screen.shows('have an error');
+    await screen.shows('are invalid');
     await screen.shows('x forget');
     for (const key of ['⏎', 'diagnose', 'shell', 'more']) expect(screen.text()).not.toContain(key);
     await screen.press('a', 'e', 'c');
@@ -263,7 +263,7 @@ describe('a saved cluster', () => {
     name,
     hosts: 3,
     topology: 'external',
-    ...(status && { status: { state: 'healthy', text: '3 of 3 up, 1 may fail', ...status } }),
+    ...(status && { status: { state: 'healthy', text: '3 of 3 up, tolerates 1 failure', ...status } }),
     ...more,
   });
 
@@ -272,7 +272,7 @@ describe('a saved cluster', () => {
     cluster('barn', { expiry: { daysLeft: 1, whose: 'pi2/peer' }, remark: 'slow disk on pi1' }),
     cluster('cellar', { expiry: { daysLeft: 1, whose: 'pi2/peer', isShortLived: true }, remark: 'slow disk on pi1' }),
     cluster('den', {
-      ...{ state: 'degraded', text: '2 of 3 up, none may fail', members: { up: 2, of: 3, mayFail: 0 } },
+      ...{ state: 'degraded', text: '2 of 3 up, no fault tolerance', members: { up: 2, of: 3, mayFail: 0 } },
       ...{ expiry: { daysLeft: 5, whose: 'pi2/peer' }, remark: 'pi3 is down' },
     }),
     cluster('engine', { state: 'no-quorum', text: '1 of 3 up', expiry: { daysLeft: -2, whose: 'the CA' } }),

@@ -26,7 +26,7 @@ function plan(size = { columns: 80, rows: 24 }, onChange?: (to: QuestionId) => v
 describe('the plan screen', () => {
   test('summarizes a new cluster below its warnings, with every file in the details', async () => {
     const screen = plan(undefined, () => {});
-    await screen.shows('y do it');
+    await screen.shows('y apply');
     await screen.matchesSnapshot('homelab on pi1, pi2 and pi3');
     await screen.press(KEY.end, KEY.up, 'd');
     await screen.shows('/etc/etcd/ssl/server-key.pem');
@@ -34,7 +34,7 @@ describe('the plan screen', () => {
 
   test('shows each change of a running cluster, and steps through their details', async () => {
     const screen = plan(undefined, undefined, { state: 'running' });
-    await screen.matchesSnapshot('Press y to do it');
+    await screen.matchesSnapshot('Press y to apply');
     await screen.press(KEY.down, KEY.down, KEY.down, 'd');
     await screen.matchesSnapshot('private key');
     await screen.press(KEY.right);
@@ -42,14 +42,14 @@ describe('the plan screen', () => {
     await screen.press(KEY.left, KEY.left);
     await screen.shows('install etcd from the distribution');
     await screen.press(KEY.escape);
-    await screen.shows('y do it');
+    await screen.shows('y apply');
   });
 
   test('accepts y only after time to read, also for fifty hosts', async () => {
     const screen = plan(undefined, undefined, fakePlan(Array.from({ length: 50 }, (_, index) => `host${index}`)));
     await screen.press('y');
     expect(screen.answer).not.toHaveBeenCalled();
-    await screen.fits('Press y to do it');
+    await screen.fits('Press y to apply');
     await screen.press('y');
     expect(screen.answer.mock.calls).toEqual([[true]]);
   });
@@ -69,15 +69,15 @@ describe('the plan screen', () => {
   });
 
   test.each([
-    ['an end', 'end of the cluster'],
-    ['a restore', 'restore of a snapshot'],
+    ['an end', 'cluster removal'],
+    ['a restore', 'snapshot restore'],
   ])('names in its title that the plan is %s', async (situation, name) => {
-    await plan(undefined, undefined, SITUATIONS[situation]?.()).shows(`${name}; not carried out yet`);
+    await plan(undefined, undefined, SITUATIONS[situation]?.()).shows(`${name}; not applied yet`);
   });
 
   test('says that the hosts have changed since the last plan', async () => {
     const screen = draw(<PromptScreen prompt={{ kind: 'plan', plan: fakePlan(), changed: true, answer() {} }} />);
-    await screen.shows('the hosts have changed: please review the new plan');
+    await screen.shows('the hosts have changed: review the new plan');
   });
 
   test('shows a finding of several hosts once, and counts accepted warnings', async () => {
@@ -91,7 +91,7 @@ describe('the plan screen', () => {
     } as const;
     const screen = plan(undefined, undefined, { findings: [...findings, accepted] });
     await screen.fits('The clock of pi1 is slow.');
-    expect(screen.words()).toContain('The same on pi2 and pi3.');
+    expect(screen.words()).toContain('Also applies to pi2 and pi3.');
     expect(screen.words()).toMatch(/accepted/);
     expect(screen.text().match(/is slow|It is old/g)).toHaveLength(1);
   });
@@ -119,7 +119,7 @@ describe('the plan screen', () => {
 
   test('declines the plan on Esc if the answers cannot be changed', async () => {
     const { shows, press, text, answer } = plan();
-    await shows('esc no, do nothing');
+    await shows('esc cancel');
     expect(text()).not.toContain('save only');
     await press(KEY.escape);
     expect(answer).toHaveBeenCalledWith(false);
@@ -139,7 +139,7 @@ describe('the plan screen', () => {
     expect(text()).toContain('Why 29.');
     expect(text()).toContain('sudo true');
     await press(KEY.escape);
-    await shows('y do it');
+    await shows('y apply');
     expect(text()).toMatch(/❯ · Finding 29\./);
   });
 
@@ -156,7 +156,7 @@ describe('the plan screen', () => {
     const { shows, press } = plan(undefined, undefined, { findings });
     await shows('Finding 0.');
     await press('?');
-    await shows('Keys that work here');
+    await shows('Keyboard shortcuts');
     await press(KEY.escape);
     await shows('Finding 0.');
   });
@@ -164,7 +164,7 @@ describe('the plan screen', () => {
   test('wraps the heading of details in a narrow window', async () => {
     const [first] = fakePlan().actions;
     if (first === undefined) throw new Error('no action');
-    const title = 'make two CAs: one for clients and servers, one for peers';
+    const title = 'create two CAs: one for clients and servers, one for peers';
     const { shows, press, text } = plan({ columns: 60, rows: 20 }, undefined, {
       actions: [{ ...first, title }],
       findings: [],

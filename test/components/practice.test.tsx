@@ -119,11 +119,11 @@ describe('the doctor in practice mode', () => {
     await screen.press('d');
     await screen.shows('f fix it');
     await screen.press('f');
-    await screen.shows('y do it');
+    await screen.shows('y apply');
     await screen.press('y');
     await screen.shows('continue');
     await screen.press(KEY.enter);
-    await screen.shows('✓ gone');
+    await screen.shows('✓ resolved');
     expect(diagnose.mock.calls[1]?.[4]).toBe(first);
     await screen.press(KEY.escape);
     await screen.shows(`Injected fault: ${FAULT}`);
@@ -134,7 +134,7 @@ describe('the doctor in practice mode', () => {
     await screen.press('d');
     await screen.shows('f fix it');
     await screen.press('f');
-    await screen.shows('y do it');
+    await screen.shows('y apply');
     await screen.press('n');
     await screen.shows('Nothing was changed.');
     await screen.press(KEY.escape);

@@ -57,7 +57,7 @@ describe('a password prompt', () => {
     const screen = open({ onUser() {} });
     void screen.interaction.secret({ ...PASSWORD, kind: 'sudo-password' });
     await screen.shows('Password');
-    expect(screen.text()).not.toContain('other user');
+    expect(screen.text()).not.toContain('switch user');
   });
 
   test.each([
@@ -114,9 +114,9 @@ test.each([
 
 test('a destructive operation needs the name of the cluster', async () => {
   const screen = open();
-  const answer = screen.interaction.typeName('lab', 'Its data is replaced.');
+  const answer = screen.interaction.typeName('lab', 'Its data will be replaced.');
   await screen.press('y', KEY.enter);
-  await screen.matchesSnapshot('That is not its name.');
+  await screen.matchesSnapshot('That does not match.');
   await screen.press(KEY.clear, ' lab ', KEY.enter);
   expect(await answer).toBe(true);
 });
@@ -126,7 +126,7 @@ describe('the prompt queue', () => {
     const queue = new PromptQueue();
     const { interaction } = queue;
     const answers = Promise.all([
-      interaction.typeName('lab', 'Its data is replaced.'),
+      interaction.typeName('lab', 'Its data will be replaced.'),
       interaction.acceptHostKey(key('pi10')),
       interaction.secret(PASSWORD),
       interaction.acceptHostKey(key('pi2')),

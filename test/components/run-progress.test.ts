@@ -112,7 +112,7 @@ describe('a run', () => {
     [
       'is healthy',
       [...planned, proof('ok'), { type: 'note', text: 'Slow disks.' }, end('healthy')],
-      'done: every member',
+      ': all members are up',
     ],
   ])('that %s says so at every width', (_state, events, essential, more) => {
     expect(joinRows(render(play(events, more)))).toMatchSnapshot();
@@ -121,8 +121,8 @@ describe('a run', () => {
   });
 
   test.each([
-    ['saved', '✓ done: the snapshot is saved, in 1:02'],
-    ['removed', '✓ done: the cluster is taken down, in 1:02'],
+    ['saved', '✓ done in 1:02: snapshot saved'],
+    ['removed', '✓ done in 1:02: cluster taken down'],
     ['nothing-to-do', '✓ nothing to do: the hosts match the profile'],
     ['declined', 'nothing was changed'],
     ['waiting', '· waiting for signed certificates from the external CA'],
@@ -134,8 +134,8 @@ describe('a run', () => {
     const done = plan.actions.map(({ id, kind }) => step(id, kind, 'done'));
     expect(show([])).toBe('   getting ready…');
     expect(show(connected)).toContain('checking the hosts');
-    expect(show(planned)).toContain('checking them again');
-    expect(show([...planned, ...done])).toContain('verifying the connections to every member');
+    expect(show(planned)).toContain('rechecking the hosts');
+    expect(show([...planned, ...done])).toContain('verifying connections to every member');
     expect(show([end('failed')])).toBe('');
   });
 

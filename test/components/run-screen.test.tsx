@@ -37,7 +37,7 @@ describe('the run screen', () => {
     const run = await startRun();
     await run.press('c');
     expect(run.stop.signal.aborted).toBe(true);
-    await run.shows('Stopping: what has begun is finished safely');
+    await run.shows('Stopping: letting current steps finish safely');
     expect(run.text()).not.toContain('c stop');
   });
 
@@ -134,7 +134,7 @@ describe('a finished run', () => {
   test('does not offer to resume if the caller does not support it', async () => {
     const run = await startRun();
     run.end('failed', ['That was it.']);
-    await run.shows('⏎ leave');
+    await run.shows('⏎ exit');
     expect(run.text()).not.toContain('resume');
   });
 });
@@ -181,6 +181,6 @@ describe('the run log', () => {
     await run.press('y');
     await run.shows('Stopping:');
     run.end('interrupted');
-    await run.shows('stopped; what is done stays');
+    await run.shows('stopped; progress is kept');
   });
 });

@@ -17,7 +17,7 @@ test('the app opens a saved cluster on Enter, returns on Esc and exits on q', as
   );
   onTestFinished(unmount);
   for (const [text, key] of [
-    ['first expiry', KEY.enter],
+    ['next expiry', KEY.enter],
     ['leader', KEY.escape],
     ['New cluster', 'q'],
   ] as const) {

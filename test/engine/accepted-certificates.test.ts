@@ -65,13 +65,13 @@ describe('a phase', () => {
     const probe = await issue(1);
     const state = { read: async () => ({ rotation: { phase: 'removal' } }), clients: { probe: async () => probe } };
     await expect(verifyPhase(await serve([{ cert, key }], state), new Map())).rejects.toThrow(
-      'It could not be verified that the old CA is refused by pi1.',
+      'Could not verify that the old CA is rejected by pi1.',
     );
   });
 
   it('cannot end a certificate that leads to the new CA', async () => {
     expect(await verify('removal', [false], await issue(0))).toEqual([
-      'A client certificate of the old CA is still accepted: the new CA has signed the old one.',
+      'A client certificate from the old CA is still accepted: the old CA is signed by the new one.',
     ]);
   });
 });

@@ -61,7 +61,7 @@ async function runWithoutLists(): Promise<{ events: RunEvent[]; error: unknown }
 it('a run stops if the version that it installed does not fit the profile', async () => {
   const { events, error } = await runWithoutLists();
   expect(error).toMatchObject({
-    message: expect.stringContaining('etcd 3.3.25 does not know etcd.extraArgs.pre-vote'),
+    message: expect.stringContaining('etcd 3.3.25 does not recognize etcd.extraArgs.pre-vote'),
   });
   expect(events.filter(({ type }) => type === 'plan')).toHaveLength(2);
 });

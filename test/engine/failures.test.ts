@@ -16,18 +16,18 @@ const failureAfter = (code: 'interrupted' | 'start', touched: string[], agreed: 
   });
   return { exitCode, why, next, partial };
 };
-const CA = 'What was made on this machine (CA, client certificates) is kept and used.';
+const CA = 'Files created on this computer (CA, client certificates) are kept and reused.';
 
 describe('the error of a failed run', () => {
   it.each([
-    ['an interruption before any change', 'interrupted', [], 130, 'This run has changed no host.', false],
-    ['a failure before any change', 'start', [], 1, 'This run has changed no host.', false],
+    ['an interruption before any change', 'interrupted', [], 130, 'This run did not change any hosts.', false],
+    ['a failure before any change', 'start', [], 1, 'This run did not change any hosts.', false],
     [
       'a failure after the CA was made and before any host changed',
       'start',
       ['controller'],
       1,
-      `This run has changed no host. ${CA}`,
+      `This run did not change any hosts. ${CA}`,
       true,
     ],
     ['an interruption after changes', 'interrupted', ['controller', 'pi1'], 130, `Changed so far: pi1. ${CA}`, true],
@@ -37,7 +37,7 @@ describe('the error of a failed run', () => {
   });
 
   it('ends with the one command that continues the run', () => {
-    const go = 'Completed steps are kept. To continue from there:';
+    const go = 'Completed steps are kept. To resume:';
     expect(failureAfter('start', ['pi1']).next).toEqual(['Look at it.', go, 'etcd-wizard replay homelab']);
     expect(failureAfter('interrupted', []).next).toEqual(['Look at it.', 'etcd-wizard replay homelab']);
   });
@@ -54,7 +54,7 @@ describe('the error of a failed run', () => {
 
   it('repeats a restart of all members only if some are left', () => {
     const operation = { command: 'etcd-wizard restart homelab', beginsAnew: true };
-    const again = 'To begin again with the first member:';
+    const again = 'To start over with the first member:';
     expect(failureAfter('interrupted', ['pi1'], { operation }).next.slice(-2)).toEqual([again, operation.command]);
     const unhealthy = new WizardError('proof', 'A host is off.', {
       step: 'proof',
@@ -73,7 +73,7 @@ describe('the error of a failed run', () => {
   });
 });
 
-const NO_ETCD = 'pi1: etcd’s package was installed, but no etcd is there.';
+const NO_ETCD = 'pi1: the etcd package was installed, but etcd is missing.';
 it('a first plan that changed nothing names what is still wrong', () => {
   const install = { id: 'package:pi1', kind: 'install-package' };
   const actions = [
@@ -89,7 +89,7 @@ it('a first plan that changed nothing names what is still wrong', () => {
   });
   expect(errors).toEqual([
     ['pi1: the clock is still wrong.', 'chronyc sources; timedatectl timesync-status'],
-    ['pi1: this could not be done: write 10.0.11.2 pi2.home.', 'cp -p /etc/hosts /backup'],
+    ['pi1: this step failed: write 10.0.11.2 pi2.home.', 'cp -p /etc/hosts /backup'],
     [NO_ETCD, 'apt-cache policy etcd-server; command -v etcd'],
     [NO_ETCD, 'apk policy etcd; command -v etcd'],
     [NO_ETCD, 'dnf info etcd; command -v etcd'],

@@ -109,7 +109,7 @@ describe('locks of all hosts', () => {
       expect([...held.values()].map(({ run }) => run)).toEqual(Array(3).fill('mine-now')),
     );
     expect(notes).toHaveLength(3);
-    expect(notes[0]).toContain('that run has ended');
+    expect(notes[0]).toContain('that run exited');
     expect(held.size).toBe(0);
   });
 

@@ -13,7 +13,7 @@ describe('the summary of the connection checks', () => {
         what: 'handshake' as const,
         outcome: outcome(from),
         ...(outcome(from) === 'unchecked' && {
-          detail: `forbidden to 10.0.0.${index} port 2379, so nothing was learnt`,
+          detail: `forbidden to 10.0.0.${index} port 2379, so it could not be checked`,
         }),
       })),
     );
@@ -31,20 +31,24 @@ describe('the summary of the connection checks', () => {
     ).join('\n');
 
   it('counts the handshakes from the controller and from all hosts', () => {
-    expect(summary(() => 'ok')).toContain('9 TLS handshakes with the client certificate, from here and from the hosts');
+    expect(summary(() => 'ok')).toContain(
+      '9 TLS handshakes with the client certificate from this computer and the hosts',
+    );
     expect(summary(() => 'ok')).not.toContain('Not checked');
   });
 
   it('says in one line that no host could dial the others', () => {
     const text = summary((from) => (from === 'controller' ? 'ok' : 'unchecked'));
-    expect(text).toContain('3 TLS handshakes with the client certificate, from here;');
-    expect(text).toContain('Not checked: from pi1, pi2, pi3 to the other members (forbidden, so nothing was learnt).');
+    expect(text).toContain('3 TLS handshakes with the client certificate from this computer;');
+    expect(text).toContain(
+      'Not checked: from pi1, pi2, pi3 to the other members (forbidden, so it could not be checked).',
+    );
     expect(text.match(/Not checked/g)).toHaveLength(1);
   });
 
   it('names the one host that could not dial the others', () => {
     const text = summary((from) => (from === 'pi2' ? 'unchecked' : 'ok'));
-    expect(text).toContain('from here and from the hosts');
+    expect(text).toContain('from this computer and the hosts');
     expect(text).toContain('Not checked: from pi2 to the other members');
   });
 });

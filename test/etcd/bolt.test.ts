@@ -23,8 +23,8 @@ describe('a damaged bucket', () => {
     const scan = async () => {
       for await (const _leaf of file.scan('key'));
     };
-    await expect(scan()).rejects.toThrow('damaged');
-    await expect(file.list('key')).rejects.toThrow('damaged');
+    await expect(scan()).rejects.toThrow('corrupted');
+    await expect(file.list('key')).rejects.toThrow('corrupted');
   });
 });
 
@@ -44,7 +44,7 @@ it('pages have at least 512 bytes', async () => {
     return BoltFile.open(reading(bytes));
   };
   await expect(open(512)).resolves.toBeInstanceOf(BoltFile);
-  await expect(open(511)).rejects.toThrow('Its format is not known.');
+  await expect(open(511)).rejects.toThrow('Its format is not recognized.');
 });
 
 it.each([0, 1, 5, 17, 100])(

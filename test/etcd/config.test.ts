@@ -72,7 +72,7 @@ describe('flags by version', () => {
     ['experimental-initial-corrupt-check', '3.7.0', /InitialCorruptCheck=true/],
     ['peer-cert-allowed-hostname', '3.3.25', /3\.4/],
     ['peer-cert-allowed-hostname', '3.4.23', undefined],
-    ['distributed-tracing-address', '3.4.34', /^it came with etcd 3\.6/],
+    ['distributed-tracing-address', '3.4.34', /^it was added in etcd 3\.6/],
     ['distributed-tracing-address', '3.5.16', /^in etcd 3\.5 it is called experimental-distributed-tracing-address/],
     ['debug', '3.5.16', /log-level/],
     ['hartbeat-interval', '3.5.16', /spelling/],

@@ -87,6 +87,6 @@ it('the table in the documentation has each fault below its severity', () => {
   const table = renderReleasesTable();
   expect(table.split('\n')).toHaveLength(2 + 4 + KNOWN_FAULTS.length);
   expect(table).toContain(
-    '| **Data lost, damaged or different between members** | | | |\n| 3.5.0 to 3.5.2 | Killed under load, members can lose changes. | 3.5.3 | [13766](https://github.com/etcd-io/etcd/issues/13766) |',
+    '| **Data loss, corruption or inconsistency** | | | |\n| 3.5.0 to 3.5.2 | Members killed under load can lose writes. | 3.5.3 | [13766](https://github.com/etcd-io/etcd/issues/13766) |',
   );
 });

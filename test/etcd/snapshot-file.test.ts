@@ -57,18 +57,18 @@ describe('readSnapshotContent', () => {
   });
 
   it.each([
-    ['an empty file', Buffer.alloc(0), 'no database'],
-    ['another file', Buffer.alloc(2 * PAGE, 'text'), 'no database'],
-    ['a file that is cut off', database().subarray(0, 5 * PAGE), 'damaged'],
-    ['pages in another order', Buffer.concat([database().subarray(0, 3 * PAGE), database()]), 'damaged'],
-    ['a later format', damage(0, 20, 3), 'format is not known'],
-    ['pages of 256 bytes', damage(0, 24, 0, 1), 'format is not known'],
-    ['a page of an unknown kind', damage(6, 8, 16), 'damaged'],
-    ['a page with more entries than fit', damage(6, 10, 255, 255), 'damaged'],
-    ['a value that ends behind its page', damage(6, 16 + 12, 255, 255), 'damaged'],
-    ['a page that goes on for gigabytes', damage(6, 12, 255, 255, 255), 'damaged'],
-    ['a page that leads to itself', damage(7, 8, 1, 0, 1, 0, 0, 0, 0, 0, 16, 0, 0, 0, 0, 0, 0, 0, 7), 'damaged'],
-    ['a database of another program', damage(7, 10, 0), 'not one of etcd'],
+    ['an empty file', Buffer.alloc(0), 'It is not an etcd database'],
+    ['another file', Buffer.alloc(2 * PAGE, 'text'), 'It is not an etcd database'],
+    ['a file that is cut off', database().subarray(0, 5 * PAGE), 'corrupted'],
+    ['pages in another order', Buffer.concat([database().subarray(0, 3 * PAGE), database()]), 'corrupted'],
+    ['a later format', damage(0, 20, 3), 'format is not recognized'],
+    ['pages of 256 bytes', damage(0, 24, 0, 1), 'format is not recognized'],
+    ['a page of an unknown kind', damage(6, 8, 16), 'corrupted'],
+    ['a page with more entries than fit', damage(6, 10, 255, 255), 'corrupted'],
+    ['a value that ends behind its page', damage(6, 16 + 12, 255, 255), 'corrupted'],
+    ['a page that goes on for gigabytes', damage(6, 12, 255, 255, 255), 'corrupted'],
+    ['a page that leads to itself', damage(7, 8, 1, 0, 1, 0, 0, 0, 0, 0, 16, 0, 0, 0, 0, 0, 0, 0, 7), 'corrupted'],
+    ['a database of another program', damage(7, 10, 0), 'not an etcd database'],
   ])('refuses %s', async (_, bytes, message) => {
     await expect(readSnapshotContent(reading(bytes))).rejects.toThrow(message);
   });
@@ -98,9 +98,9 @@ it.each([
 });
 
 it.each([
-  [0, 'cut off, or no snapshot'],
-  [4096, 'no checksum'],
-  [4100, 'cut off, or no snapshot'],
+  [0, 'truncated or is not an etcd snapshot'],
+  [4096, 'no trailing checksum'],
+  [4100, 'truncated or is not an etcd snapshot'],
   [4128, undefined],
 ])('recognizes by a size of %i bytes what a file lacks', (bytes, problem) => {
   const found = findSizeProblem(bytes);

@@ -26,8 +26,8 @@ describe('findTimingProblem', () => {
     ['250', '5000', undefined],
     [100, 499, 'election-timeout (499 ms) must be at least five times heartbeat-interval (100 ms).'],
     [100, 500, undefined],
-    [0, undefined, 'heartbeat-interval must be more than 0.'],
-    [1000, 60_000, 'election-timeout (60000 ms) may be at most 50000 ms.'],
+    [0, undefined, 'heartbeat-interval must be greater than 0.'],
+    [1000, 60_000, 'election-timeout (60000 ms) must be at most 50000 ms.'],
   ])('checks heartbeat interval %s with election timeout %s', (heartbeat, election, expected) => {
     const timing = parseTiming(heartbeat, election);
     expect(timing && findTimingProblem(timing)).toBe(expected);
@@ -58,9 +58,7 @@ describe('adviseOnDisks', () => {
 
   it('reports a slow disk without timing values where etcd’s defaults suffice', () => {
     const lines = adviseOnDisks(new Map(Object.entries({ pi1: 2, pi2: 41.2 })), { present });
-    expect(lines[0]).toBe(
-      'Slow disk: making one write safe takes pi2 41 ms (99th percentile); etcd wants under 10 ms.',
-    );
+    expect(lines[0]).toBe('Slow disk: syncing one write takes pi2 41 ms (99th percentile); etcd needs under 10 ms.');
     expect(lines.join()).not.toContain('extraArgs');
   });
 

@@ -14,16 +14,16 @@ it.each([
 
 it.each<[flag: string, version: string, problem: string | undefined]>([
   ['snapshot-count', '3.7.0', undefined],
-  ['snapshot-cuont', '3.7.9', 'no version of etcd has --snapshot-cuont; check its spelling'],
+  ['snapshot-cuont', '3.7.9', 'no etcd version has --snapshot-cuont; check the spelling'],
   ['snapshot-cuont', '3.8.0', undefined],
   ['next-cluster-version-compatible', '3.4.31', undefined],
-  ['next-cluster-version-compatible', '3.5.0', 'etcd 3.5 removed it; leave it out'],
+  ['next-cluster-version-compatible', '3.5.0', 'etcd 3.5 removed it; omit it'],
   ['experimental-memory-mlock', '3.7.0', 'etcd 3.7 removed it; use memory-mlock'],
   ['memory-mlock', '3.5.9', 'in etcd 3.5 it is called experimental-memory-mlock'],
-  ['memory-mlock', '3.4.9', 'it came with etcd 3.6.0; leave it out or use a later etcd'],
-  ['auth-token-ttl', '3.3.22', 'it came with etcd 3.3.23 and 3.4.10; leave it out or use a later etcd'],
+  ['memory-mlock', '3.4.9', 'it was added in etcd 3.6.0; omit it or use a newer etcd'],
+  ['auth-token-ttl', '3.3.22', 'it was added in etcd 3.3.23 and 3.4.10; omit it or use a newer etcd'],
   ['auth-token-ttl', '3.3.23', undefined],
-  ['auth-token-ttl', '3.4.9', 'it came with etcd 3.3.23 and 3.4.10; leave it out or use a later etcd'],
+  ['auth-token-ttl', '3.4.9', 'it was added in etcd 3.3.23 and 3.4.10; omit it or use a newer etcd'],
   ['auth-token-ttl', '3.5.0', undefined],
 ])('--%s in etcd %s: %s', (flag, version, problem) => expect(findFlagProblem(flag, version)).toBe(problem));
 

@@ -119,13 +119,13 @@ auto-compaction-retention: "1h"
 
   it.each([
     ['heartbeat-interval', '100', '3.5.16', undefined],
-    ['heartbeat-interval', '100ms', '3.5.16', /"100ms" is not a whole number/],
+    ['heartbeat-interval', '100ms', '3.5.16', /"100ms" is not a non-negative integer/],
     ['pre-vote', 'yes', '3.5.16', /not true or false/],
     ['grpc-keepalive-timeout', '20', '3.5.16', /not a duration/],
     ['grpc-keepalive-timeout', '0.5s', '3.5.16', undefined],
-    ['socket-reuse-port', 'true', '3.5.16', /command line only/],
-    ['peer-cert-allowed-hostname', 'etcd.lan', '3.4.23', /etcd 3\.4 has it on the command line only/],
-    ['peer-cert-allowed-hostname', 'etcd.lan', '3.5.2', /since 3\.5\.15 only/],
+    ['socket-reuse-port', 'true', '3.5.16', /only on the command line/],
+    ['peer-cert-allowed-hostname', 'etcd.lan', '3.4.23', /etcd 3\.4 accepts it only on the command line/],
+    ['peer-cert-allowed-hostname', 'etcd.lan', '3.5.2', /only since 3\.5\.15/],
     ['peer-cert-allowed-hostname', 'etcd.lan', '3.6.0', undefined],
   ])('has its values checked: %s with %s for etcd %s', (flag, value, version, expected) => {
     const problem = findYamlProblem(flag, value, version);

@@ -51,7 +51,7 @@ export class RequestHome extends Home {
   /** Asserts that a command refuses to rewrite `./lab.yaml`, and says what to write into it. @param more lines of that profile */
   async expectAdvice(line: string, more: string, advice: string): Promise<void> {
     await this.load(more, { isOwn: true });
-    await this.expectRun(line, 65, ['lab.yaml is your own file, and is not changed here.', advice]);
+    await this.expectRun(line, 65, ['lab.yaml is your own file, so the wizard does not change it.', advice]);
   }
 
   format = (value: unknown, names: Record<string, string> = {}): string =>

@@ -68,6 +68,6 @@ it('uses a secret once and reports its rejection without printing it', async () 
   const given = await answer(true, { sudoPassword: 'hunter2' });
   expect(await given.secret(ask('sudo-password'))).toBe('hunter2');
   const refused = await given.secret(ask('sudo-password', true)).catch((error: WizardError) => error);
-  expect(refused).toMatchObject({ code: 'privilege', message: 'The sudo password was refused.' });
+  expect(refused).toMatchObject({ code: 'privilege', message: 'The sudo password was rejected.' });
   expect(JSON.stringify(refused)).not.toContain('hunter2');
 });

@@ -110,8 +110,8 @@ describe('the app', () => {
     ['true', 'Nothing was changed.', 'error: Nothing was changed.'],
     [
       'false',
-      'The editor false ended with an error (1)',
-      '✗ The editor false ended with an error (1). Nothing was changed.',
+      'The editor false exited with an error (1)',
+      '✗ The editor false exited with an error (1). Nothing was changed.',
     ],
   ])('gives the terminal to the editor "%s", and comes back with what it said', async (EDITOR, message, line) => {
     const { io, answer, printed } = open({ EDITOR, PATH: process.env.PATH });

@@ -30,9 +30,9 @@ it('is absent without the flag, and refused where no file can be written', () =>
   expect(open().log).toBeUndefined();
   expect(() => open(folder)).toThrow(
     expect.objectContaining({
-      message: `The log file ${folder} cannot be written.`,
+      message: `Cannot write to log file ${folder}.`,
       why: expect.stringContaining('EISDIR'),
-      next: ['Name another file, or leave --log-file out.'],
+      next: ['Specify another file, or omit --log-file.'],
     }),
   );
 });
@@ -40,5 +40,7 @@ it('is absent without the flag, and refused where no file can be written', () =>
 it.runIf(process.platform === 'linux')('says once that the disk is full, and lets the run go on', () => {
   const { log, said } = open('/dev/full');
   for (const text of ['first', 'second']) log?.event({ type: 'note', text });
-  expect(said).toEqual([expect.stringMatching(/^The log file \/dev\/full .*no space.*The run goes on without it\.$/)]);
+  expect(said).toEqual([
+    expect.stringMatching(/^Cannot write to log file \/dev\/full\. .*no space.*Continuing without it\.$/),
+  ]);
 });

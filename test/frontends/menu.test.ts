@@ -36,18 +36,28 @@ describe('the menu', () => {
     expect(await walk(answers)).toMatchObject({ left: true, ran });
   });
 
+  it('runs an entry by its label in an earlier release, unless another entry has that label now', async () => {
+    const ran: string[] = [];
+    const entries = ['Reclaim space', 'Forget', 'Delete'].map((label) => ({
+      label,
+      run: async () => void ran.push(label),
+    }));
+    await walk(['free space', 'delete', 'q'], entries);
+    expect(ran).toEqual(['Reclaim space', 'Delete']);
+  });
+
   it.each(['0', '9', '-1', 'ne', '1x', 'x'.repeat(10_000)])(
     'rejects %s without running an entry or reloading the menu',
     async (typed) => {
       const { ran, transcript, shown } = await walk([typed, 'q']);
       expect(ran).toEqual([]);
-      expect(transcript).toContain('✗ Type the number or the name of a line');
+      expect(transcript).toContain('✗ Type a number or name, or press Enter');
       expect(shown).toBe(1);
     },
   );
 
   it('does not quit with "q" from a nested menu', async () => {
-    expect((await walk(['2', 'q', '<', 'q'])).transcript).toContain('✗ Type the number');
+    expect((await walk(['2', 'q', '<', 'q'])).transcript).toContain('✗ Type a number or name');
   });
 
   it('lists its entries again on "?", and those of a long menu only then', async () => {
@@ -58,7 +68,7 @@ describe('the menu', () => {
     };
     const { transcript } = await walk(['symptoms', '1', '1', '?', '<', 'q'], [symptoms]);
     expect(transcript.match(/1\. a symptom/g)).toHaveLength(2);
-    expect(transcript.match(/What do you see\? \(\? lists the lines again\)/g)).toHaveLength(2);
+    expect(transcript.match(/What do you see\? \(\? shows the list again\)/g)).toHaveLength(2);
     expect(transcript.match(/1\. new/g)).toHaveLength(2);
   });
 
@@ -112,10 +122,8 @@ it('the health prompt polls on Enter, shows a named member, opens the doctor on 
   await runHealthPrompt(prompter, source, (line) => lines.push(line), { menu: diagnose });
   expect(source).toMatchObject({ looks: 3, closed: true });
   expect(diagnosed).toEqual(['x']);
-  expect(lines.join('\n')).toMatch(
-    /^pi2$[\s\S]*leader: every write goes through it[\s\S]*cluster id +cdf818194e3a8c32/m,
-  );
-  expect(transcript).toContain('There is no member pi9.');
+  expect(lines.join('\n')).toMatch(/^pi2$[\s\S]*leader: handles all writes[\s\S]*cluster ID +cdf818194e3a8c32/m);
+  expect(transcript).toContain('No member named pi9.');
 });
 
 it.each([
@@ -139,7 +147,7 @@ it('a menu shows its title and entries again after a choice, but not after a mis
       2. homelab - 3 hosts
       3. quit
     Number [1]: x
-    ✗ Type the number or the name of a line, or Enter for the one in [ ]. < goes back, Ctrl-C leaves.
+    ✗ Type a number or name, or press Enter for the default in [ ]. < goes back, Ctrl-C quits.
     Number [1]: 2
 
     homelab

@@ -33,14 +33,14 @@ describe('an existing CA in the plain wizard', () => {
       { inspectCa: async () => seen },
     );
     expect(ca).toEqual({ source: 'existing', existing: { certFile: '/ca/int.crt', keyFile: '/ca/secret.key' } });
-    expect(text).toContain('✗ Give the whole path');
+    expect(text).toContain('✗ Type the full path');
     expect(text).toContain('[/ca/secret.key]> ');
     expect(text).toContain('[/ca/chain.pem] (- for none)> -');
-    expect(text).toContain('would it refuse a certificate for one of your hosts?');
+    expect(text).toContain('would it reject any of your hosts?');
     expect(text).toContain('Press Enter, or type r, < or ?.');
     // Once by itself, once by r, once on coming back to it.
     expect(checkedCas).toHaveLength(3);
-    expect(text).toContain('▲ Every client with a certificate of this CA');
+    expect(text).toContain('▲ Any client with a certificate from this CA');
   });
 
   it('is offered as a choice if a connection test finds one', async () => {
@@ -49,7 +49,7 @@ describe('an existing CA in the plain wizard', () => {
       { caSource: '4' },
       { probeHost: async () => ({ lines: ['  ● pi1: fine'], ca: found }) },
     );
-    expect(text).toContain('  4. the CA on pi1 - kubeadm’s, "etcd-ca", SHA256:AA');
+    expect(text).toContain('  4. the CA on pi1 - kubeadm CA "etcd-ca", SHA256:AA');
     expect(ca).toEqual({
       source: 'existing',
       dedicated: true,
@@ -84,8 +84,8 @@ describe('Vault in the plain wizard', () => {
         roles: { server: 'etcd', peer: 'etcd', client: 'etcd' },
       },
     });
-    expect(text).toContain('✗ Begin with https://, such as https://vault.home:8200.');
-    expect(text).toContain('✗ Give an address that begins with https://.');
+    expect(text).toContain('✗ Start with https://, such as https://vault.home:8200.');
+    expect(text).toContain('✗ Type an address that starts with https://.');
     expect(transcript.filter((line) => line.startsWith('Step'))).toEqual([
       'Step 1 of 7: Cluster',
       'Step 2 of 7: Hosts',

@@ -62,7 +62,7 @@ it('the plain wizard imports hosts by number, resolves names, sets zones, repeat
     '  1. attic=10.0.0.1 - ~/.ssh/config',
     '· 3 entries of known_hosts are hashed',
     '✗ Type numbers from 1 to 1.',
-    '✗ This name has no address, as seen from here.',
+    '✗ This name does not resolve from this computer.',
     '2. pi2=pi@10.0.0.2 pi2.home zone=az2',
     '  Checking attic…\n  ● attic: fine',
   ])
@@ -108,10 +108,10 @@ it('the plain wizard adds suggested addresses to certificates by number and othe
   );
   expect(profile.certificates).toMatchObject({ extraSans: ['192.168.1.7', 'etcd.home'] });
   for (const words of [
-    '· pi1 also has 192.168.1.7 (wlan0). If clients connect to that, add it. Type a 1 to add it.',
-    '✗ There is nothing of that number to add.',
+    '· pi1 also has 192.168.1.7 (wlan0). Add it if clients connect to it. Type a 1 to add it.',
+    '✗ No suggestion has that number.',
     '✗ "x$y" is not a DNS name or an IP address.',
-    'Added: 192.168.1.7 etcd.home (- takes all of it back).',
+    'Added: 192.168.1.7 etcd.home (type - to undo all).',
   ])
     expect(text).toContain(words);
 });
@@ -124,7 +124,7 @@ it('the plain wizard warns about a DNS name with another address but lets the us
     },
   );
   expect(profile).toMatchObject({ addressing: 'dns', hosts: [{ dnsNames: ['pi1.home'] }] });
-  expect(text).toContain('▲ pi1.home resolves to 10.9.9.9, as seen from here, not to 10.0.0.1.');
+  expect(text).toContain('▲ pi1.home resolves to 10.9.9.9 from this computer, not to 10.0.0.1.');
 });
 
 it('the plain wizard asks for another user of the hosts that refuse the login, until they let one in', async () => {
@@ -140,7 +140,7 @@ it('the plain wizard asks for another user of the hosts that refuse the login, u
   );
   expect(tried.map((each) => each.split('@')[0])).toEqual(['root', 'root', 'pi', 'admin', 'admin', 'pi', 'pi']);
   expect(profile.hosts.map(({ ssh }) => ssh)).toEqual([{ user: 'pi', port: 2222 }, { user: 'pi' }, { user: 'pi' }]);
-  expect(text).toContain('Another user for pi1 and pi2, or Enter to go on> ');
+  expect(text).toContain('Another user for pi1 and pi2, or Enter to skip> ');
 });
 
 const hosts = '10.0.11.1';
@@ -157,7 +157,7 @@ it('a host that refuses the login stays in the list, and can be edited', async (
   expect([profile.hosts[0]?.name, probeHost.mock.calls.length]).toEqual(['attic', 1]);
   expect(answered.map(({ prompt }) => prompt).filter((each) => /^( {2}|Another)/.test(each))).toMatchInlineSnapshot(`
     [
-      "Another user for pi1, or Enter to go on> ",
+      "Another user for pi1, or Enter to skip> ",
       "  name [pi1]> ",
       "  name [pi1]> ",
       "  address [10.0.11.1]> ",

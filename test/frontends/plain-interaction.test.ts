@@ -78,8 +78,8 @@ describe('the questions of a run', () => {
   const key = { host: 'pi1', address: '10.0.11.1', fingerprint: 'SHA256:abc' };
   const vault = { address: 'https://vault.example', what: 'your token' };
   const CASES: [ask: (person: Interaction) => Promise<unknown>, ...typed: string[]][] = [
-    [(person) => person.typeName('lab', 'Its data is replaced.'), 'Lab', 'lab'],
-    [(person) => person.typeName('lab', 'Its data is replaced.'), ''],
+    [(person) => person.typeName('lab', 'Its data will be replaced.'), 'Lab', 'lab'],
+    [(person) => person.typeName('lab', 'Its data will be replaced.'), ''],
     [(person) => person.sendCredentials(vault), ''],
     [(person) => person.sendCredentials({ ...vault, caFile: '/etc/vault.pem' }), 'maybe', 'y'],
     [(person) => person.acceptHostKey({ ...key, type: 'ssh-ed25519' }), ''],

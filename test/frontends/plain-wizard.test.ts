@@ -14,12 +14,12 @@ it('a multi-select question rejects invalid input, explains itself and keeps its
   });
   expect(profile.consumers).toEqual(['etcdctl', 'kubeadm', 'prometheus']);
   for (const words of [
-    '  1. kubeadm - The API servers of a Kubernetes made by kubeadm.',
-    'Always: etcdctl.',
-    'Numbers, such as 1 2; 0 for none of them [0]: 7\n✗ Type numbers from the list, such as 1 2, or 0.',
-    '✗ "nomad" is none of etcdctl, kubeadm, k3s, prometheus, patroni.',
-    'Everything that connects to etcd shows a certificate.',
-    'Numbers, such as 1 2; 0 for none of them [1 3]: ',
+    '  1. kubeadm - The API servers of a kubeadm cluster.',
+    'Always on: etcdctl.',
+    'Numbers, such as 1 2; 0 for none [0]: 7\n✗ Type numbers from the list, such as 1 2, or 0.',
+    '✗ "nomad" is not one of etcdctl, kubeadm, k3s, prometheus, patroni.',
+    'Every etcd client presents a certificate.',
+    'Numbers, such as 1 2; 0 for none [1 3]: ',
     'Used by        etcdctl, kubeadm, Prometheus',
     'etcd-wizard handoff kubeadm lab, etcd-wizard handoff prometheus lab.',
   ])
@@ -35,7 +35,7 @@ it('a stacked cluster always serves kubeadm and asks for the etcd version, not f
     consumers: ['etcdctl', 'kubeadm'],
     certificates: { clients: [{ commonName: 'root' }, { commonName: 'kube-apiserver-etcd-client' }] },
   });
-  expect(text).toContain('Always: etcdctl, kubeadm.');
+  expect(text).toContain('Always on: etcdctl, kubeadm.');
   expect(text).toMatch(/m1\n +server +10\.0\.0\.1 m1 localhost 127\.0\.0\.1 ::1\n +peer +10\.0\.0\.1 m1 localhost/);
   expect(text).not.toMatch(/What starts etcd|should etcd come from/);
 });
@@ -43,10 +43,10 @@ it('a stacked cluster always serves kubeadm and asks for the etcd version, not f
 it('"?" explains a question with a diagram of each choice and the effect of a failure', async () => {
   const { text } = await walkWizard({ topology: '?', runtime: '?', consumers: '0', hosts: '10.0.0.1' });
   for (const words of [
-    'External: etcd is a service of its own.',
-    'external:\n    Kubernetes, K3s, your programs\n',
+    'External: etcd runs as a separate service.',
+    'external:\n    Kubernetes, K3s, your apps\n',
     '  │ etcd  │──│ etcd  │──│ etcd  │',
-    'Losing a host costs one member and nothing else.',
+    'Losing a host costs only one member.',
     '  │ API server │  │ API server │  │ API server │',
     'the kubelet, as a static pod:\n  ┌─ pi1 ',
     'neither does etcd.',
@@ -65,10 +65,10 @@ it('the plain wizard takes one archive per host architecture and rejects incompl
   );
   expect(profile.etcd).toEqual({ install: 'archive', version: '3.5.33', archives: [{ arch: 'arm64', path: archive }] });
   for (const words of [
-    'Which release of etcd should the hosts get?  (a version to download, or archives that you have: one for each processor, arm64 (pi1), amd64 (pi2))',
-    '✗ Give the whole path',
+    'Which etcd version should the hosts get?  (a version to download, or your own archives: one per architecture, arm64 (pi1), amd64 (pi2))',
+    '✗ Type the full path',
     `["${archive}"]`,
-    '▲ pi2: an archive for amd64 is needed, and none is named.',
+    '▲ pi2: an archive for amd64 is required, but none was specified.',
   ])
     expect(text).toContain(words);
 });
@@ -81,8 +81,8 @@ it('asks again after a number that is not in the list', async () => {
   expect(transcript.filter((line) => line.startsWith('✗'))).toMatchInlineSnapshot(`
     [
       "✗ Type a number from 1 to 2.",
-      "✗ Type a number from the list, Enter or q.",
-      "✗ Type a number from the list, Enter or q.",
+      "✗ Type a number from the list or q, or press Enter.",
+      "✗ Type a number from the list or q, or press Enter.",
     ]
   `);
 });
@@ -103,7 +103,7 @@ it.each([
     throw error;
   });
   await expect(askWizardQuestions(prompter, { ...WIZARD, preset })).rejects.toBe(error);
-  expect(transcript.includes('Your answers are kept: etcd-wizard new continues with them.')).toBe(isSaid);
+  expect(transcript.includes('Your answers are saved. Run etcd-wizard new to resume.')).toBe(isSaid);
 });
 
 it('names the draft that it offers, and keeps drafts only until the last answer', async () => {
@@ -111,7 +111,7 @@ it('names the draft that it offers, and keeps drafts only until the last answer'
   prompter.confirm = async () => true;
   const saveDraft = vi.fn<typeof WIZARD.saveDraft>(async () => {});
   await askWizardQuestions(prompter, { ...WIZARD, draft: DRAFT, saveDraft });
-  expect(transcript.slice(0, 2)).toEqual(['A new cluster "attic" is not finished yet.', 'New cluster']);
+  expect(transcript.slice(0, 2)).toEqual(['You have an unfinished setup "attic".', 'New cluster']);
   expect(saveDraft.mock.lastCall?.[0]?.current).toBe('review');
 });
 
@@ -122,7 +122,7 @@ it('fails if a draft cannot be saved', async () => {
 it('leaves the review on a capital Q, and says that the answers are kept', async () => {
   const { prompter, transcript } = scripted(answerByQuestion({ hosts, review: 'Q' }));
   expect(await askWizardQuestions(prompter, WIZARD)).toBeUndefined();
-  expect(transcript.at(-1)).toBe('Your answers are kept: etcd-wizard new continues with them.');
+  expect(transcript.at(-1)).toBe('Your answers are saved. Run etcd-wizard new to resume.');
 });
 
 it('checks a download once, when the source of etcd is asked for or a draft goes on at the review', async () => {

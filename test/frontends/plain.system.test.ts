@@ -78,7 +78,7 @@ describe('the wizard through a pipe', () => {
     });
     expect(result).not.toHaveProperty('secret');
     expect(stderr).toContain('every member keeps a full copy of the data');
-    expect(stderr).toContain('✗ This is not an IPv4 address');
+    expect(stderr).toContain('✗ Invalid IPv4 address');
     expect(stderr).toContain('✗ There is no host 9.');
     expect(stderr).toMatch(/pi1 +10\.0\.11\.1 pi1\.home +10\.0\.11\.1 pi1\.home localhost 127\.0\.0\.1 ::1\n/);
   });
@@ -112,7 +112,7 @@ describe.skipIf(!hasTerminal)('the wizard in a terminal', () => {
     const { result, log } = await inTerminal(
       'dumb',
       ...(await listSteps(LAB)),
-      [/right one\? \[y\/N\] ?$/m, ['y', 'Enter']],
+      [/Does it match\? \[y\/N\] ?$/m, ['y', 'Enter']],
       [/sudo password for pi@pi1: ?$/m, ['hunterx', 'BSpace', '2', 'Enter']],
     );
     expect(result).toMatchObject({ answers: { name: 'lab', hosts: HOSTS }, key: true, secret: 'hunter2' });
@@ -138,14 +138,14 @@ describe.skipIf(!hasTerminal)('the wizard in a terminal', () => {
     expect(log).toContain('costs an API server');
     expect(log).toContain('✗ Type a number from 1 to 2.');
     expect(log).toContain('pi2=pi@10.0.21.1');
-    expect(log).toContain('Your answers are kept');
+    expect(log).toContain('Your answers are saved');
   });
 
   it('asks for a confirmation and hides a typed secret', async () => {
     const { result, log } = await inTerminal(
       'xterm-256color',
       ...(await listSteps({ hosts: 'pi@10.0.11.1' })),
-      [/right one\?/, ['y', 'Enter']],
+      [/Does it match\?/, ['y', 'Enter']],
       [/sudo password for pi@pi1:/, ['hunter2', 'Enter']],
     );
     expect(result).toMatchObject({ answers: { name: 'homelab' }, key: true, secret: 'hunter2' });

@@ -56,7 +56,7 @@ it.each([
   const io = open({ json });
   io.stdout.isTTY = isTTY;
   const error = new WizardError(code, 'The disk is full.');
-  const short = { code, message: 'This run has changed nothing.', cause: error };
+  const short = { code, message: 'This run made no changes.', cause: error };
   expect(shortenPreflightError(io, error)).toMatchObject(isShort ? short : { message: error.message });
 });
 
@@ -79,7 +79,7 @@ it('the log file has the events of a run and its outcome', async () => {
 });
 
 it.each([
-  ['preflight', 'failed', 'This run has changed nothing.'],
+  ['preflight', 'failed', 'This run made no changes.'],
   ['interrupted', 'interrupted', 'It ended.'],
   ['waiting', 'waiting', 'It ended.'],
 ] as const)('the log file has the whole error of %s, then the outcome %s', async (code, outcome, message) => {

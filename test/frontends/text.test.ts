@@ -83,7 +83,7 @@ describe('run event output', () => {
     [{ type: 'note', text: 'one\ntwo' }, ['one', 'two']],
     [
       { type: 'finished', outcome: 'healthy', elapsedMs: 2000, summary: ['3 members'] },
-      ['● healthy after 2.0 s', '3 members'],
+      ['● healthy in 2.0 s', '3 members'],
     ],
     [{ type: 'finished', outcome: 'declined', elapsedMs: 0, summary: [] }, ['· declined: nothing was changed']],
   ])('prints %j', (event, lines, verbose = lines) => {
@@ -109,7 +109,7 @@ describe('run event output', () => {
     for (const event of [wait, wait, { ...wait, reason: 'still none' }, wait]) emit(event);
     emit({ type: 'finished', outcome: 'healthy', elapsedMs: 1, summary: [] });
     expect(err).toHaveLength(3);
-    expect(out).toEqual(['● healthy after 0.0 s']);
+    expect(out).toEqual(['● healthy in 0.0 s']);
   });
 
   it('prints one JSON line per event with --json', () => {
@@ -142,12 +142,12 @@ describe('formatHealth', () => {
         { ...noAnswer, reachable: false, tls: 'none', healthy: false, error: `refused${HOSTILE}` },
       ),
     ],
-    { state: 'degraded', quorum: '2 of 3 up, none may fail', mayFail: 0, remarks: ['versions differ'] },
+    { state: 'degraded', quorum: '2 of 3 up, no fault tolerance', mayFail: 0, remarks: ['versions differ'] },
   );
 
   it('shows state and quorum, one row per member, and warnings with their member', () => {
     expect(formatHealth(health)).toEqual([
-      '▲ degraded   2 of 3 up, none may fail   leader pi2   term 4',
+      '▲ degraded   2 of 3 up, no fault tolerance   leader pi2   term 4',
       'member  state  role      latency  raft index  database  certificates  version',
       'pi1     up     follower  1.2 ms   100         4.5 MB    312 days      3.5.16',
       'pi2     up     leader    1.2 ms   100         4.5 MB    1 day         3.5.16',

@@ -51,7 +51,7 @@ describe.each(versions)('three members of etcd %s', (version) => {
         reason: expect.stringContaining('not started yet'),
       });
       cluster.start('m2', 'm3');
-      expect(await waiting).toMatchObject({ state: 'healthy', quorum: '3 of 3 up, 1 may fail' });
+      expect(await waiting).toMatchObject({ state: 'healthy', quorum: '3 of 3 up, tolerates 1 failure' });
     });
 
     it('stops waiting at the timeout, and names the member that did not start', async () => {
@@ -90,7 +90,7 @@ describe.each(versions)('three members of etcd %s', (version) => {
         expect(sample.chain[0]?.ipAddresses).toEqual(['127.0.0.1']);
         expect(daysLeft).toBe(99);
         // On a busy machine a member does answer slowly.
-        expect(remarks).toEqual((sample.latencyMs ?? 0) > 100 ? [expect.stringMatching(/^answers slowly/)] : []);
+        expect(remarks).toEqual((sample.latencyMs ?? 0) > 100 ? [expect.stringMatching(/^responding slowly/)] : []);
       }
     });
 
@@ -153,7 +153,7 @@ describe.each(versions)('three members of etcd %s', (version) => {
         const away = { ...cluster.member('m1'), clientUrl: 'https://127.0.0.1:1' };
         const host = loopback('m1', (port) => (port === 1 ? real : port));
         const proof = await prove({ members: [away, ...rest], transports: new Map([['m1', host]]) });
-        expect(proof.routes.m1).toBe('through test@m1');
+        expect(proof.routes.m1).toBe('via test@m1');
         expect(proof.ok).toBe(true);
       });
 
@@ -163,8 +163,8 @@ describe.each(versions)('three members of etcd %s', (version) => {
         const proof = await prove({ members, transports: new Map() });
         expect(proof.ok).toBe(false);
         expect(proof.problems).toEqual([
-          'pi9 is not in the cluster’s list of members.',
-          'The cluster has a member that the profile does not name: m3.',
+          'pi9 is not in the cluster’s member list.',
+          'The cluster has a member that is not in the profile: m3.',
         ]);
       });
 
@@ -202,15 +202,15 @@ describe.each(versions)('three members of etcd %s', (version) => {
           tls: 'refused-by-us',
           failedAt: 'tls',
           failure: 'server-certificate',
-          error: expect.stringContaining('not signed by the CA'),
+          error: expect.stringContaining('not signed by the trusted CA'),
           chain: [{ commonName: 'member' }],
         });
       });
 
       /** Go before 1.21, with which etcd 3.4 is built, gives no reason. */
-      const because = (reason: RegExp) => (version === '3.4' ? /refused our client certificate/ : reason);
+      const because = (reason: RegExp) => (version === '3.4' ? /rejected our client certificate/ : reason);
       it.each<[string, () => Promise<IssuedLeaf | undefined>, RegExp]>([
-        ['a missing client certificate', async () => undefined, /wants a client certificate/],
+        ['a missing client certificate', async () => undefined, /requires a client certificate/],
         [
           'a client certificate of another CA',
           async () => (await makeAuthority('other-ca')).issue({ role: 'client' }),
@@ -241,7 +241,7 @@ describe.each(versions)('three members of etcd %s', (version) => {
       it('reports an http URL for a TLS port', async () => {
         expect(
           await sampleWith(cluster.credentials, cluster.member('m1').clientUrl.replace('https', 'http')),
-        ).toMatchObject({ failure: 'tls-on-http', error: expect.stringContaining('must begin with https://') });
+        ).toMatchObject({ failure: 'tls-on-http', error: expect.stringContaining('must start with https://') });
       });
 
       it('reports a peer port used as an endpoint', async () => {
@@ -271,7 +271,7 @@ describe.each(versions)('three members of etcd %s', (version) => {
         await cluster.stop('m3');
         await expect
           .poll(async () => await source.sample(), { timeout: 10_000 })
-          .toMatchObject({ state: 'degraded', quorum: '2 of 3 up, none may fail', mayFail: 0 });
+          .toMatchObject({ state: 'degraded', quorum: '2 of 3 up, no fault tolerance', mayFail: 0 });
         expect((await source.sample()).members.find(({ name }) => name === 'm3')?.remarks[0]).toMatch(
           /connection refused/,
         );
@@ -298,7 +298,7 @@ describe.each(versions)('three members of etcd %s', (version) => {
         signal,
       });
       expect(proof.ok).toBe(false);
-      expect(proof.problems).toContainEqual(expect.stringMatching(/^controller dials m1: connection refused/));
+      expect(proof.problems).toContainEqual(expect.stringMatching(/^controller connecting to m1: connection refused/));
       expect(proof.problems).toContain('The cluster is not healthy: 0 of 3 up, quorum lost: 2 needed.');
     });
   });

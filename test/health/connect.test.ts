@@ -12,6 +12,6 @@ it.each(['10.0.0.1:2379', 'pi1:2379', 'unix://etcd'])('refuses %s as an endpoint
   await expect(async () => parseAddress(url)).rejects.toMatchObject({
     stage: 'dns',
     kind: 'unresolved',
-    message: `"${url}" is no endpoint; expected something like https://10.0.0.1:2379`,
+    message: `"${url}" is not a valid endpoint; expected something like https://10.0.0.1:2379`,
   });
 });

@@ -172,6 +172,6 @@ it('reports an answer that is no message of etcd', async () => {
   await expect(client.status()).rejects.toMatchObject({
     stage: 'http',
     kind: 'not-etcd',
-    message: '127.0.0.1 answers gRPC, but not as etcd does',
+    message: '127.0.0.1 responds to gRPC, but not like etcd',
   });
 });

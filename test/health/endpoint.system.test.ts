@@ -99,7 +99,7 @@ describe('EndpointClient', () => {
       [
         'an endless response',
         (stream) => void stream.end(Buffer.alloc(40 * 65_536)),
-        { failure: 'not-etcd', error: expect.stringContaining('without end') },
+        { failure: 'not-etcd', error: expect.stringContaining('endless response') },
       ],
       ['an unfinished response', (stream) => void stream.write('{'), { failure: 'silent' }],
       [
@@ -124,7 +124,7 @@ describe('EndpointClient', () => {
       const client = new EndpointClient(`https://127.0.0.1:${port}`, trust, { timeouts });
       await expect(client.members()).rejects.toMatchObject({
         stage: 'etcd',
-        message: 'etcd says: \\x1b[31mred\\u{202e}',
+        message: 'etcd reports: \\x1b[31mred\\u{202e}',
       });
       client.close();
     });
@@ -137,13 +137,13 @@ describe('EndpointClient', () => {
         { san: 'IP:10.0.20.31,DNS:pi3.home' },
         /is for pi3\.home, 10\.0\.20\.31, not 127\.0\.0\.1/,
       ],
-      ['with a common name only', {}, /names no host at all/],
+      ['with a common name only', {}, /has no subject alternative name/],
       ['with the address as a DNS name', { san: 'DNS:127.0.0.1' }, /not 127\.0\.0\.1/],
       ['that has expired', { san: 'IP:127.0.0.1', days: -1 }, /has expired/],
       [
         'not meant for servers',
         { san: 'IP:127.0.0.1', extensions: 'extendedKeyUsage=clientAuth' },
-        /not meant for servers/,
+        /not valid for servers/,
       ],
     ])('rejects a certificate %s', async (name, options, words) => {
       const { port } = await keep(etcdServer(await pki.leaf(name.replaceAll(' ', '-'), options)));
@@ -187,7 +187,7 @@ describe('EndpointClient', () => {
     });
     it('reports a self-signed certificate', async () => {
       const { port } = await keep(etcdServer(await pki.leaf('self', { san: 'IP:127.0.0.1', signer: '' })));
-      expect((await look(`https://127.0.0.1:${port}`)).error).toMatch(/signed by itself/);
+      expect((await look(`https://127.0.0.1:${port}`)).error).toMatch(/is self-signed/);
     });
     it('rejects a CA of the same name with another key', async () => {
       const second = await Openssl.create();
@@ -201,9 +201,9 @@ describe('EndpointClient', () => {
     [
       'the key of another certificate',
       () => ({ ...trust, certPem: good.cert, keyPem: otherKey }),
-      /does not belong to the client certificate/,
+      /does not match the client certificate/,
     ],
-    ['a CA file that is not PEM', () => ({ caPem: 'x', certPem: 'y', keyPem: 'z' }), /not PEM/],
+    ['a CA file that is not PEM', () => ({ caPem: 'x', certPem: 'y', keyPem: 'z' }), /not in PEM format/],
   ])('reports unusable credentials: %s', async (_, credentials, words) => {
     const { port } = await keep(etcdServer(good));
     const sample = await look(`https://127.0.0.1:${port}`, credentials());

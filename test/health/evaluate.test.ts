@@ -15,11 +15,11 @@ const beside = (third: Partial<Sample>) => [up('m1'), up('m2'), up('m3', third)]
 const known3 = ['m1', 'm2', 'm3'].map((name) => member(name));
 
 describe('evaluateHealth: state and quorum', () => {
-  const all = { quorum: '3 of 3 up, 1 may fail', mayFail: 1 };
-  const two = { quorum: '2 of 3 up, none may fail', mayFail: 0 };
+  const all = { quorum: '3 of 3 up, tolerates 1 failure', mayFail: 1 };
+  const two = { quorum: '2 of 3 up, no fault tolerance', mayFail: 0 };
   const none = { state: 'no-quorum', quorum: '0 of 3 up, quorum lost: 2 needed', mayFail: -2 } as const;
   const one = { state: 'no-quorum', quorum: '1 of 3 up, quorum lost: 2 needed', mayFail: -1 } as const;
-  const blind = { state: 'unknown', quorum: 'nothing known of 3 members: no look succeeded', mayFail: -2 } as const;
+  const blind = { state: 'unknown', quorum: 'status of 3 members unknown: all checks failed', mayFail: -2 } as const;
   const denied = { denied: 'no', memberId: undefined, leaderId: undefined, clusterId: undefined };
   const localhost = { endpoint: { name: 'm1', url: 'https://localhost:2379' } };
   it.each<[string, Sample[], Pick<ClusterHealth, 'state' | 'quorum' | 'mayFail'>, Partial<HealthContext>?]>([
@@ -27,11 +27,15 @@ describe('evaluateHealth: state and quorum', () => {
     [
       'five members up',
       [...three(up), up('m4'), up('m5')],
-      { state: 'healthy', quorum: '5 of 5 up, 2 may fail', mayFail: 2 },
+      { state: 'healthy', quorum: '5 of 5 up, tolerates 2 failures', mayFail: 2 },
     ],
-    ['four members up', [...three(up), up('m4')], { state: 'healthy', quorum: '4 of 4 up, 1 may fail', mayFail: 1 }],
-    ['two members up', [up('m1'), up('m2')], { state: 'healthy', quorum: '2 of 2 up, none may fail', mayFail: 0 }],
-    ['a single member', [up('m1')], { state: 'healthy', quorum: '1 of 1 up, none may fail', mayFail: 0 }],
+    [
+      'four members up',
+      [...three(up), up('m4')],
+      { state: 'healthy', quorum: '4 of 4 up, tolerates 1 failure', mayFail: 1 },
+    ],
+    ['two members up', [up('m1'), up('m2')], { state: 'healthy', quorum: '2 of 2 up, no fault tolerance', mayFail: 0 }],
+    ['a single member', [up('m1')], { state: 'healthy', quorum: '1 of 1 up, no fault tolerance', mayFail: 0 }],
     ['one of three members down', [up('m1'), up('m2'), down('m3')], { state: 'degraded', ...two }],
     [
       'one of three members behind a firewall',
@@ -47,7 +51,7 @@ describe('evaluateHealth: state and quorum', () => {
     [
       'three members without a leader',
       three(alone),
-      { state: 'no-quorum', quorum: '3 of 3 up, but no leader: 2 must agree on one', mayFail: 1 },
+      { state: 'no-quorum', quorum: '3 of 3 up, but no leader: 2 needed to elect one', mayFail: 1 },
     ],
     ['three refused connections', three(down), none],
     ['two refused connections and one timeout', [down('m1'), down('m2'), down('m3', 'timeout')], none],
@@ -60,18 +64,18 @@ describe('evaluateHealth: state and quorum', () => {
     [
       'one healthy member and two timeouts',
       [up('m1'), down('m2', 'timeout'), down('m3', 'timeout')],
-      { state: 'degraded', quorum: '1 of 3 reached; the cluster still has a quorum', mayFail: -1 },
+      { state: 'degraded', quorum: '1 of 3 reachable; the cluster still has quorum', mayFail: -1 },
     ],
     [
       'one checked endpoint of three known members',
       [up('m2')],
-      { state: 'healthy', quorum: '1 of 3 up, 2 not looked at; the cluster has a quorum', mayFail: -1 },
+      { state: 'healthy', quorum: '1 of 3 up, 2 not checked; the cluster has quorum', mayFail: -1 },
       { known: known3 },
     ],
     [
       'two checked endpoints of three known members',
       [up('m1'), up('m2')],
-      { state: 'healthy', quorum: '2 of 3 up, 1 not looked at', mayFail: 0 },
+      { state: 'healthy', quorum: '2 of 3 up, 1 not checked', mayFail: 0 },
       { known: known3 },
     ],
     [
@@ -83,7 +87,7 @@ describe('evaluateHealth: state and quorum', () => {
     [
       'a member of the profile without a sample',
       [up('m1'), up('m2')],
-      { state: 'healthy', quorum: '2 of 3 up, 1 not looked at', mayFail: 0 },
+      { state: 'healthy', quorum: '2 of 3 up, 1 not checked', mayFail: 0 },
       { expected: [member('m1'), member('m2'), member('m3')] },
     ],
     [
@@ -94,7 +98,7 @@ describe('evaluateHealth: state and quorum', () => {
     [
       'a learner that still sees the former leader',
       [alone('m1'), alone('m2'), up('m3', { isLearner: true, quorumRead: undefined })],
-      { state: 'no-quorum', quorum: '2 of 2 up, but no leader: 2 must agree on one', mayFail: 0 },
+      { state: 'no-quorum', quorum: '2 of 2 up, but no leader: 2 needed to elect one', mayFail: 0 },
       { known: [member('m1'), member('m2'), member('m3', true)] },
     ],
     [
@@ -153,38 +157,38 @@ describe('evaluateHealth: members', () => {
   });
 
   it.each<[string, Partial<Sample>, string]>([
-    ['a slow member', { latencyMs: 120.4 }, 'answers slowly (120 ms): slow disk, busy host or slow network'],
+    ['a slow member', { latencyMs: 120.4 }, 'responding slowly (120 ms): slow disk, busy host or slow network'],
     ['a member behind the leader', { raftIndex: 1 }, '5999 entries behind the leader'],
     [
       'a member that applies entries too slowly',
       { raftIndex: 6000, raftAppliedIndex: 10 },
-      '5990 entries wait to be applied: its disk or processor does not keep up',
+      '5990 entries waiting to be applied: its disk or CPU cannot keep up',
     ],
     ['a certificate that expires soon', { chain: [certificate(12)] }, 'its certificate expires in 12 days'],
     ['a certificate that expires tomorrow', { chain: [certificate(1)] }, 'its certificate expires in 1 day'],
     ['a certificate that expires today', { chain: [certificate(0)] }, 'its certificate expires today'],
     ['an expired certificate', { chain: [certificate(-3)] }, 'its certificate expired 3 days ago'],
-    ['a member without TLS', { tls: 'plain' }, 'plain http: nothing is encrypted and everybody is let in'],
+    ['a member without TLS', { tls: 'plain' }, 'plain HTTP: traffic is unencrypted and anyone can connect'],
     [
       'a member that reports another leader',
       { leaderId: '2' },
-      'sees another leader: an election is under way, or it is cut off',
+      'sees a different leader: an election is in progress, or it is partitioned',
     ],
     ['an alarm', { alarms: ['CORRUPT'], healthy: false }, 'alarm CORRUPT'],
     [
       'a database near its quota',
       { dbBytes: 1.8e9, dbInUseBytes: 1.75e9 },
-      'its database is nearly full: 1.7 GiB of 1.9 GiB; then etcd takes no more writes',
+      'its database is nearly full (1.7 GiB of 1.9 GiB); once it is full, etcd rejects writes',
     ],
     [
       'a database with much unused space',
       { dbBytes: 1e9, dbInUseBytes: 3e8 },
-      '667 MiB of its database are unused: "defrag" gives them back',
+      '667 MiB of its database is unused: run "defrag" to reclaim it',
     ],
     [
       'a database near the quota that the member tells',
       { dbBytes: 1e9, dbInUseBytes: 1e9, dbQuotaBytes: 1.1e9 },
-      'its database is nearly full: 953 MiB of 1.0 GiB; then etcd takes no more writes',
+      'its database is nearly full (953 MiB of 1.0 GiB); once it is full, etcd rejects writes',
     ],
   ])('adds a remark about %s', (_, over, remark) => {
     const index = { raftIndex: 6000, raftAppliedIndex: 6000 };
@@ -221,7 +225,7 @@ it('says when the database is full, by its growth', () => {
   ];
   const health = look([up('m1')], { quotaBytes: 2e9, sizes });
   expect(health).toMatchObject({ state: 'healthy', fullInDays: 40 });
-  expect(health.remarks).toEqual(['the database is full in about 40 days: it grows by 19 MiB a day']);
+  expect(health.remarks).toEqual(['the database will be full in about 40 days: it is growing by 19 MiB per day']);
   expect(look([up('m1')], { sizes }).fullInDays).toBeUndefined();
   expect(look([up('m1')], { quotaBytes: 8e9, sizes })).toMatchObject({ fullInDays: 340, remarks: [] });
 });
@@ -231,9 +235,9 @@ describe('evaluateHealth: remarks on the cluster', () => {
     [
       'two cluster IDs',
       [up('m1'), up('m2'), up('m3', { clusterId: '78' })],
-      'the endpoints belong to 2 different clusters: a member was started with another token, or with the data of another cluster',
+      'the endpoints belong to 2 different clusters: a member was started with a different token or with another cluster’s data',
     ],
-    ['a missing leader', [alone('m1'), alone('m2')], 'there is no leader: nothing can be written'],
+    ['a missing leader', [alone('m1'), alone('m2')], 'no leader: the cluster cannot accept writes'],
     [
       'an unfinished upgrade',
       [up('m1'), up('m2', { version: '3.4.23' })],
@@ -242,18 +246,18 @@ describe('evaluateHealth: remarks on the cluster', () => {
     [
       'versions too far apart',
       [up('m1', { version: '3.6.1' }), up('m2', { version: '3.4.23' })],
-      'versions are too far apart: 3.6.1 (m1), 3.4.23 (m2); etcd allows one minor version between members',
+      'versions are too far apart: 3.6.1 (m1), 3.4.23 (m2); members can differ by at most one minor version',
     ],
     [
       'a member that the profile does not name',
       [up('m1')],
-      'the cluster has 1 member that the profile does not name: m9',
+      'the cluster has 1 member not listed in the profile: m9',
       { expected: [member('m1')], known: [member('m1'), member('m9')] },
     ],
     [
       'a member that never joined',
       [up('m1')],
-      'not a member of the cluster, or never started: m2',
+      'not a cluster member, or never started: m2',
       { expected: [member('m1'), member('m2')], known: [member('m1')] },
     ],
     [
@@ -265,7 +269,7 @@ describe('evaluateHealth: remarks on the cluster', () => {
     [
       'a full database',
       [up('m1', { alarms: ['NOSPACE'], healthy: false })],
-      'alarm NOSPACE: the database is full, etcd takes only reads and deletes until it is compacted, defragmented and the alarm disarmed, which "defrag" does',
+      'NOSPACE alarm: the database is full, so etcd accepts only reads and deletes; run "defrag" to compact it, defragment it and disarm the alarm',
     ],
   ])('adds a remark about %s', (_, samples, remark, options) => {
     expect(look(samples, options).remarks).toContain(remark);
@@ -286,15 +290,15 @@ describe('listWaitReasons', () => {
       [
         { host: 'm1', reason: 'waiting for a leader: m3 has not joined yet' },
         { host: 'm2', reason: 'waiting for a leader: m3 has not joined yet' },
-        { host: 'm3', reason: 'not started yet: nothing listens on its client port' },
+        { host: 'm3', reason: 'not started yet: nothing is listening on its client port' },
       ],
     ],
     [
       'an election in progress',
       [alone('m1'), alone('m2')],
       [
-        { host: 'm1', reason: 'waiting for a leader: the members are still finding each other' },
-        { host: 'm2', reason: 'waiting for a leader: the members are still finding each other' },
+        { host: 'm1', reason: 'waiting for a leader: the members are still discovering each other' },
+        { host: 'm2', reason: 'waiting for a leader: the members are still discovering each other' },
       ],
     ],
     [
@@ -316,7 +320,7 @@ describe('the release that runs', () => {
     });
     expect(release).toEqual({
       version: '3.5.16',
-      text: 'etcd 3.5.16: Defragmenting can damage members that catch up.',
+      text: 'etcd 3.5.16: A defrag can corrupt members while they catch up.',
       better: '3.5.36',
       command: 'etcd-wizard upgrade homelab --to 3.5.36',
     });

@@ -13,17 +13,17 @@ const coded = (code: string) => Object.assign(new Error('raw words'), { code });
 describe('createTlsError', () => {
   const withOne = { host: 'pi1', clientCertificate: true, finished: true };
   it.each<[string, string, RegExp]>([
-    ['ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE', 'client-certificate', /without saying why/],
-    ['ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED', 'client-certificate', /wants a client certificate/],
+    ['ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE', 'client-certificate', /without a reason/],
+    ['ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED', 'client-certificate', /requires a client certificate/],
     ['ERR_SSL_TLSV1_ALERT_UNKNOWN_CA', 'client-certificate', /does not trust the CA/],
     ['ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED', 'client-certificate', /expired or is not yet valid/],
     ['ERR_SSL_SSLV3_ALERT_CERTIFICATE_REVOKED', 'client-certificate', /revoked/],
     ['ERR_SSL_TLSV1_ALERT_DECODE_ERROR', 'client-certificate', /could not read/],
-    ['ERR_SSL_SSLV3_ALERT_HANDSHAKE_FAILURE', 'handshake', /no common cipher/],
+    ['ERR_SSL_SSLV3_ALERT_HANDSHAKE_FAILURE', 'handshake', /no cipher in common/],
     ['ERR_SSL_TLSV1_ALERT_PROTOCOL_VERSION', 'handshake', /TLS 1\.2 or 1\.3/],
     ['ERR_SSL_TLSV1_ALERT_INTERNAL_ERROR', 'handshake', /own certificate/],
     ['ERR_SSL_TLSV1_ALERT_NO_RENEGOTIATION', 'handshake', /no renegotiation/],
-    ['ERR_SSL_WRONG_VERSION_NUMBER', 'not-tls', /does not speak TLS/],
+    ['ERR_SSL_WRONG_VERSION_NUMBER', 'not-tls', /does not use TLS/],
     ['ETIMEDOUT', 'silent', /waiting for its peers/],
     ['ECONNRESET', 'client-certificate', /right after the handshake/],
     ['ERR_SSL_SOMETHING_NEW', 'handshake', /raw words/],
@@ -37,7 +37,7 @@ describe('createTlsError', () => {
     (code) => {
       const failure = createTlsError(coded(code), { ...withOne, clientCertificate: false });
       expect(failure).toMatchObject({ kind: 'client-certificate', tls: 'refused-by-them' });
-      expect(failure.message).toMatch(/wants a client certificate and none was given/);
+      expect(failure.message).toMatch(/requires a client certificate, but none was provided/);
     },
   );
   it('blames no certificate if the server closes during the handshake', () => {
@@ -70,7 +70,7 @@ describe('createTcpError', () => {
 
 describe('createVerifyError', () => {
   it.each<[string, RegExp]>([
-    ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', /not signed by the CA/],
+    ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', /not signed by the trusted CA/],
     ['CERT_SIGNATURE_FAILURE', /same name/],
     ['CERT_NOT_YET_VALID', /not yet valid/],
     ['SOMETHING_NEW', /SOMETHING_NEW/],
@@ -83,9 +83,9 @@ describe('createVerifyError', () => {
 
 describe('createCredentialsError', () => {
   it.each<[string, RegExp]>([
-    ['ERR_OSSL_X509_KEY_VALUES_MISMATCH', /does not belong/],
+    ['ERR_OSSL_X509_KEY_VALUES_MISMATCH', /does not match/],
     ['ERR_OSSL_BAD_DECRYPT', /encrypted/],
-    ['ERR_OSSL_PEM_NO_START_LINE', /not PEM/],
+    ['ERR_OSSL_PEM_NO_START_LINE', /not in PEM format/],
     ['ERR_OSSL_SOMETHING', /cannot be used/],
   ])('explains %s', (code, words) => {
     expect(createCredentialsError(coded(code)).message).toMatch(words);

@@ -31,12 +31,12 @@ async function start(...answers: Answer[]) {
 }
 
 it.each<[string, Answer, object]>([
-  ['a refusal without a body', refuse, { kind: 'etcd', message: 'etcd says: 100% busy' }],
+  ['a refusal without a body', refuse, { kind: 'etcd', message: 'etcd reports: 100% busy' }],
   ['an answer that breaks off', cutOff, { kind: 'closed', code: 'ERR_CUT_OFF' }],
   [
     'an answer of more than a megabyte',
     (stream) => answerCall(stream, Buffer.alloc(1 << 20)),
-    { kind: 'not-etcd', message: '127.0.0.1 sends an answer without end: that is not etcd' },
+    { kind: 'not-etcd', message: '127.0.0.1 sends an endless response: it is not etcd' },
   ],
 ])('reports %s, and does not ask again', async (_, first, failure) => {
   const { client, answers } = await start(first, answer);
@@ -54,7 +54,7 @@ it('repeats a request once on a kept connection that the server closes', async (
 });
 
 it.each<[string, Answer, object]>([
-  ['is refused', refuse, { message: 'etcd says: 100% busy' }],
+  ['is refused', refuse, { message: 'etcd reports: 100% busy' }],
   ['breaks off', cutOff, { code: 'ERR_CUT_OFF' }],
 ])('fails if a stream %s, and stops listening to its signal', async (_, first, failure) => {
   const { client } = await start(first);

@@ -44,7 +44,7 @@ describe.each(versions)('the health of one member of etcd %s', (version) => {
     });
     expect(sample.chain).not.toEqual([]);
     const health = await sampleCluster({ members: cluster.members, credentials: cluster.credentials });
-    expect(health).toMatchObject({ state: 'healthy', quorum: '1 of 1 up, none may fail' });
+    expect(health).toMatchObject({ state: 'healthy', quorum: '1 of 1 up, no fault tolerance' });
   });
 
   it.skipIf(binary === undefined)('is degraded after an alarm, with the remedy as a remark', async () => {
@@ -57,7 +57,7 @@ describe.each(versions)('the health of one member of etcd %s', (version) => {
     expect(sample).toMatchObject({ alarms: ['NOSPACE'], healthy: false, quorumRead: true });
     const health = evaluateHealth([sample], { now: Date.now() });
     expect(health.state).toBe('degraded');
-    expect(health.remarks[0]).toMatch(/NOSPACE: the database is full/);
+    expect(health.remarks[0]).toMatch(/NOSPACE alarm: the database is full/);
   });
 
   it.skipIf(binary === undefined)('is read as the certificate’s user if authentication is on', async () => {
@@ -76,7 +76,7 @@ describe.each(versions)('the health of one member of etcd %s', (version) => {
 
     const { certificatePem, keyPem } = await cluster.authority.issue({ role: 'client', commonName: 'nobody' });
     const stranger = new EndpointClient(client.url, { ...cluster.credentials, certPem: certificatePem, keyPem });
-    const denied = expect.stringContaining('users and roles are on and deny this');
+    const denied = expect.stringContaining('authentication is enabled and denied the request');
     expect(await sampleEndpoint(stranger, { name: 'm1', url: client.url })).toMatchObject({ healthy: true, denied });
     await expect(stranger.put('a', 'b')).rejects.toMatchObject({ stage: 'etcd', kind: 'denied', message: denied });
     stranger.close();

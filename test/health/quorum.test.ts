@@ -66,12 +66,12 @@ it.each<[string, Sample[], object]>([
   [
     'an endpoint that is not named as its member',
     [up('m1'), up('m2'), up('m3', { endpoint: { name: '10.0.0.3', url: '' } })],
-    { quorum: '3 of 3 up, 1 may fail' },
+    { quorum: '3 of 3 up, tolerates 1 failure' },
   ],
   [
     'a member without an endpoint, beside one that is down',
     [up('m1'), down('m2')],
-    { quorum: '1 of 3 up, 1 not looked at; the cluster has a quorum' },
+    { quorum: '1 of 3 up, 1 not checked; the cluster has quorum' },
   ],
 ])('evaluates %s', (_, samples, health) => {
   expect(evaluateHealth(samples, { now, known })).toMatchObject(health);

@@ -31,10 +31,10 @@ describe('findFirstExpiry', () => {
       [row('controller', 'client root', 3)],
       undefined,
       3,
-      'certificate of client root',
+      'certificate for client root',
     ],
     ['the client CA', [row('controller', 'CA', 3)], undefined, 3, 'the CA'],
-    ['the peer CA', [row('controller', 'peer CA', 3)], undefined, 3, 'the peers’ CA'],
+    ['the peer CA', [row('controller', 'peer CA', 3)], undefined, 3, 'the peer CA'],
     [
       'the certificate that a member presents, if it expires first',
       [row('pi1', 'peer', 9)],
@@ -69,30 +69,34 @@ test('findFirstExpiry leaves out what a host has renewed by itself', () => {
 });
 
 describe('summarizeStatus', () => {
-  const down = (name: string, failure: Sample['failure'], error = 'no answer') =>
+  const down = (name: string, failure: Sample['failure'], error = 'no response') =>
     fakeMember(name, { up: false, role: 'unknown' }, { failure, error, failedAt: 'tcp', tls: 'none' });
   const lost = (failure: Sample['failure']) =>
     fakeHealth([down('pi1', failure)], { state: 'unknown', up: 0, total: 1, mayFail: -1, quorum: 'nothing known' });
   const late = { daysLeft: -1, whose: 'pi3: peer certificate' };
 
   const well = fakeHealth([fakeMember('pi1')]);
-  const slow = fakeHealth([fakeMember('pi1', { remarks: ['answers slowly'] })]);
+  const slow = fakeHealth([fakeMember('pi1', { remarks: ['responding slowly'] })]);
   const mixed = fakeHealth([fakeMember('pi1'), down('pi2', 'refused')], { state: 'degraded', remarks: ['more'] });
-  const noWay = { text: 'no way there from here', members: undefined, expiry: late };
+  const noWay = { text: 'unreachable from here', members: undefined, expiry: late };
   test.each<[string, ClusterHealth, Partial<ProfileStatus>, Parameters<typeof summarizeStatus>[1]?]>([
-    ['a healthy cluster', well, { state: 'healthy', text: '1 of 1 up, 1 may fail' }],
+    ['a healthy cluster', well, { state: 'healthy', text: '1 of 1 up, tolerates 1 failure' }],
     ['an expired certificate as degraded', well, { state: 'degraded', expiry: late }, late],
     ['no remark about a slow member of a healthy cluster', slow, { remark: undefined }],
     ['a remark about the whole cluster', { ...well, remarks: ['versions differ'] }, { remark: 'versions differ' }],
     [
       'the error of a failed member before other remarks',
       mixed,
-      { remark: 'pi2: no answer', members: { up: 1, of: 2, mayFail: 1 } },
+      { remark: 'pi2: no response', members: { up: 1, of: 2, mayFail: 1 } },
     ],
     ['a cluster that does not answer', lost('timeout'), { state: 'unknown', ...noWay }, late],
-    ['an untrusted server certificate', lost('server-certificate'), { state: 'unknown', text: 'not who it should be' }],
-    ['a refused client certificate', lost('client-certificate'), { state: 'unknown', text: 'it refuses us' }],
-    ['any other failure as unknown', lost('not-http'), { state: 'unknown', text: 'nothing learnt' }],
+    [
+      'an untrusted server certificate',
+      lost('server-certificate'),
+      { state: 'unknown', text: 'identity not verified' },
+    ],
+    ['a refused client certificate', lost('client-certificate'), { state: 'unknown', text: 'client cert rejected' }],
+    ['any other failure as unknown', lost('not-http'), { state: 'unknown', text: 'no information' }],
   ])('reports %s', (_what, health, expected, expiry) => {
     const status = summarizeStatus(health, expiry, true);
     for (const [key, value] of Object.entries(expected)) expect(status[key as keyof ProfileStatus]).toEqual(value);
@@ -101,7 +105,7 @@ describe('summarizeStatus', () => {
   });
 
   test('reports an unreachable cluster as new if its set-up was never finished', () => {
-    expect(summarizeStatus(lost('timeout'), undefined, false)).toEqual({ state: 'new', text: 'set-up not finished' });
+    expect(summarizeStatus(lost('timeout'), undefined, false)).toEqual({ state: 'new', text: 'setup incomplete' });
     expect(summarizeStatus(well, undefined, false).state).toBe('healthy');
   });
 });

@@ -70,7 +70,7 @@ describe('readTarget', () => {
   });
 
   it.each<[string, Record<string, string>, string, RegExp]>([
-    ['a missing CA file', { cacert: 'gone.pem' }, 'bad-input', /cannot be used.*It is not there/is],
+    ['a missing CA file', { cacert: 'gone.pem' }, 'bad-input', /cannot be used.*It does not exist/is],
     ['a private key given as the CA', { cacert: 'client-key.pem' }, 'bad-input', /private key, not a certificate/],
     [
       'a certificate given as the key',
@@ -78,9 +78,9 @@ describe('readTarget', () => {
       'bad-input',
       /certificate, not a private key/,
     ],
-    ['a damaged key', { cert: 'client.pem', key: 'cut-key.pem' }, 'bad-input', /damaged/],
-    ['the key of another certificate', { cert: 'client.pem', key: 'other-key.pem' }, 'bad-input', /does not belong/],
-    ['an encrypted key', { cert: 'client.pem', key: 'encrypted.pem' }, 'bad-input', /under a passphrase/],
+    ['a damaged key', { cert: 'client.pem', key: 'cut-key.pem' }, 'bad-input', /corrupt/],
+    ['the key of another certificate', { cert: 'client.pem', key: 'other-key.pem' }, 'bad-input', /does not match/],
+    ['an encrypted key', { cert: 'client.pem', key: 'encrypted.pem' }, 'bad-input', /passphrase-protected/],
     ['a certificate without its key', { cert: 'client.pem' }, 'usage', /without its key/],
     ['a key without its certificate', { key: 'client-key.pem' }, 'usage', /without its client certificate/],
   ])('rejects %s', async (_, flags, code, words) => {

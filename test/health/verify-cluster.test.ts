@@ -58,20 +58,20 @@ it.each<[string, () => unknown, Partial<VerificationOptions>, string[]]>([
     'a member that the profile does not name',
     () => joinUnknown('attic'),
     {},
-    ['The cluster has a member that the profile does not name: attic.'],
+    ['The cluster has a member that is not in the profile: attic.'],
   ],
   [
     'one that never started',
     () => joinUnknown(''),
     {},
-    ['The cluster has a member that the profile does not name: 9 (never started).'],
+    ['The cluster has a member that is not in the profile: 9 (never started).'],
   ],
   ['nothing about one that is left out for now', () => joinUnknown('attic'), { skipped: ['attic'] }, []],
   [
     'another peer URL',
     () => Object.assign(etcd.members[1] ?? {}, { peerUrl: 'https://10.0.0.2:2380' }),
     {},
-    [expect.stringMatching(/^pi2 is listed with the peer URL https:\/\/10\.0\.0\.2:2380, not https:/)],
+    [expect.stringMatching(/^pi2 is listed with peer URL https:\/\/10\.0\.0\.2:2380 instead of https:/)],
   ],
   [
     'a write that is lost',
@@ -79,7 +79,9 @@ it.each<[string, () => unknown, Partial<VerificationOptions>, string[]]>([
       etcd.keys.set = () => etcd.keys;
     },
     {},
-    ['pi1', 'pi2', 'pi3'].map((name) => `controller writes through ${name}: what was written was not what was read.`),
+    ['pi1', 'pi2', 'pi3'].map(
+      (name) => `controller writing through ${name}: the value read did not match the value written.`,
+    ),
   ],
   [
     'a key that stays',
@@ -88,10 +90,8 @@ it.each<[string, () => unknown, Partial<VerificationOptions>, string[]]>([
     },
     {},
     [
-      expect.stringMatching(/^3 keys of the proof are left below etcd-wizard\/proof\/\w+\/\.$/),
-      ...['pi1', 'pi2', 'pi3'].map(
-        (name) => `controller writes through ${name}: what was written could not be deleted.`,
-      ),
+      expect.stringMatching(/^3 test keys remain under etcd-wizard\/proof\/\w+\/\.$/),
+      ...['pi1', 'pi2', 'pi3'].map((name) => `controller writing through ${name}: the test key could not be deleted.`),
     ],
   ],
   [
@@ -100,7 +100,7 @@ it.each<[string, () => unknown, Partial<VerificationOptions>, string[]]>([
       etcd.isCrammed = true;
     },
     {},
-    [expect.stringMatching(/^Nothing could be written: .*space exceeded/)],
+    [expect.stringMatching(/^The test write failed: .*space exceeded/)],
   ],
   [
     'nothing about a full database if it only reads',
@@ -139,11 +139,11 @@ it('reports the alarm of each member of a cluster that is not healthy', async ()
   etcd.isFull = true;
   expect((await verify({ readOnly: true })).problems).toMatchInlineSnapshot(`
     [
-      "The cluster is not healthy: 3 of 3 up, 1 may fail.",
+      "The cluster is not healthy: 3 of 3 up, tolerates 1 failure.",
       "pi1: alarm NOSPACE.",
       "pi2: alarm NOSPACE.",
       "pi3: alarm NOSPACE.",
-      "alarm NOSPACE: the database is full, etcd takes only reads and deletes until it is compacted, defragmented and the alarm disarmed, which "defrag" does.",
+      "NOSPACE alarm: the database is full, so etcd accepts only reads and deletes; run "defrag" to compact it, defragment it and disarm the alarm.",
     ]
   `);
 });
@@ -159,7 +159,7 @@ it('stops dialling and writes nothing after an interruption', async () => {
     verify({ emit, signal: stop.signal, transports: new Map([['pi1', loopback('pi1')]]) }),
   ).rejects.toMatchObject({
     code: 'interrupted',
-    message: 'Interrupted during the proof; the cluster runs, nothing of the proof was left in it.',
+    message: 'Verification was interrupted. The cluster is running, and no test data was left behind.',
     step: 'proof',
   });
   expect(seen).toEqual(members.map(() => 'controller handshake'));
@@ -170,9 +170,9 @@ it('reports a list of members and a removal that etcd refuses', async () => {
   const { problems } = await verify({ members: [{ name: 'a', clientUrl: url, peerUrl: '' }] });
   expect(problems).toMatchInlineSnapshot(`
     [
-      "The list of members could not be read: etcd says: permission denied.",
-      "controller writes through a: what was written was not what was read.",
-      "The proof’s keys could not be removed (etcd says: no leader); etcd drops them itself within 60 s.",
+      "Could not read the member list: etcd reports: permission denied.",
+      "controller writing through a: the value read did not match the value written.",
+      "Could not remove the test keys (etcd reports: no leader); etcd deletes them automatically within 60 s.",
     ]
   `);
 });
@@ -186,7 +186,7 @@ it('only reads a key below its own prefix if it may not write', async () => {
 it('reports a write that etcd refuses', async () => {
   const { url } = await startFakeEtcd({ put: 'too many requests' }, server);
   const { problems } = await verify({ members: [{ name: 'a', clientUrl: url, peerUrl: '' }] });
-  expect(problems).toContain('controller writes through a: etcd says: too many requests.');
+  expect(problems).toContain('controller writing through a: etcd reports: too many requests.');
 });
 
 it('reports an interruption while it writes, and leaves nothing', async () => {

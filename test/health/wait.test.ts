@@ -47,7 +47,7 @@ it('names the other members that have not joined as the reason of one that canno
   const samples = [up('m1', { quorumRead: false }), down('m2')];
   expect(listWaitReasons(evaluateHealth(samples, { now }))[0]).toEqual({
     host: 'm1',
-    reason: 'waiting for the quorum: m2 has not joined yet',
+    reason: 'waiting for quorum: m2 has not joined yet',
   });
 });
 
@@ -60,7 +60,7 @@ describe('waitForQuorum', () => {
     end.catch(() => undefined);
     return { events, end, stop };
   };
-  const reason = 'waiting for a leader: the members are still finding each other';
+  const reason = 'waiting for a leader: the members are still discovering each other';
 
   it('says once why it waits for a member, and ends when all take part', async () => {
     const fakes: ChangingMember[] = [{ leader: 0 }, { leader: 0 }];

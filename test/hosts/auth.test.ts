@@ -29,12 +29,12 @@ function prepare(isPasswordPreset = false) {
 }
 
 describe('passwords for several hosts', () => {
-  const FIRST = 'ssh-password:pat@10.0.11.1:22: Password of pat on pi1 (10.0.11.1:22)';
-  const SECOND = 'ssh-password:pat@10.0.11.2:22: Password of pat on pi2 (10.0.11.2:22)';
-  const OTHER = 'ssh-password:ann@10.0.11.1:22: Password of ann on pi1 (10.0.11.1:22)';
+  const FIRST = 'ssh-password:pat@10.0.11.1:22: Password for pat on pi1 (10.0.11.1:22)';
+  const SECOND = 'ssh-password:pat@10.0.11.2:22: Password for pat on pi2 (10.0.11.2:22)';
+  const OTHER = 'ssh-password:ann@10.0.11.1:22: Password for ann on pi1 (10.0.11.1:22)';
 
   it.each([
-    ['wait for the former login of the same user', false, [FIRST, OTHER], [`${SECOND} (Enter: the same as on pi1)`]],
+    ['wait for the former login of the same user', false, [FIRST, OTHER], [`${SECOND} (Enter: same as pi1)`]],
     ['do not wait if a file has them', true, [FIRST, SECOND, OTHER], []],
   ])('%s', async (_title, isPreset, atOnce, later) => {
     const { asked, begin } = prepare(isPreset);
@@ -51,7 +51,7 @@ describe('passwords for several hosts', () => {
 });
 
 describe('a refused login', () => {
-  const SEE = ['or see what ssh itself says:', 'ssh -p 22 pat@10.0.11.1'];
+  const SEE = ['or try ssh directly:', 'ssh -p 22 pat@10.0.11.1'];
   const WITH_KEY: Partial<SshTarget> = { identityFiles: [{ path: KEY.label, from: 'config' }] };
 
   it('names too many keys, unusable ones, and a user that was only assumed', async () => {
@@ -59,12 +59,12 @@ describe('a refused login', () => {
     await login.next(['publickey']);
     expect(login.createError(['/b: no such file'], 'Too many authentication failures')).toMatchObject({
       why:
-        'The host gave up after too many keys (MaxAuthTries). Tried: key /my key. The host accepts: publickey.' +
-        ' Not usable: /b: no such file. pat is your user name on this computer; the host may have another.',
+        'The host disconnected after too many keys were tried (MaxAuthTries). Tried: key /my key. The host accepts: publickey.' +
+        ' Not usable: /b: no such file. pat is your username on this computer; it may be different on the host.',
       next: [
-        'Name the host’s user before the address, such as pi@10.0.11.1; in a profile: ssh: { user: pi }',
-        'Name the right key: ssh: { identityFile: … } in the profile, with "IdentitiesOnly yes" in ~/.ssh/config.',
-        ...['Put your public key on the host:', "ssh-copy-id -i '/my key.pub' -p 22 pat@10.0.11.1", ...SEE],
+        'Put the remote username before the address, as in pi@10.0.11.1; in a profile: ssh: { user: pi }',
+        'Specify the correct key: ssh: { identityFile: … } in the profile, with "IdentitiesOnly yes" in ~/.ssh/config.',
+        ...['Copy your public key to the host:', "ssh-copy-id -i '/my key.pub' -p 22 pat@10.0.11.1", ...SEE],
       ],
     });
   });

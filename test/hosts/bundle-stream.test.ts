@@ -58,12 +58,9 @@ it('a bundle has the sums of its entries and of copies, and private entries of r
 it.each<[Partial<FileBundle>, string]>([
   [
     { files: [file('/a/b', { content: { copyOf: 'old', sha256: 'ab'.repeat(32) } })] },
-    '"old" is not an absolute, normal path that can be used on a host',
+    '"old" is not a normalized absolute path that can be used on a host',
   ],
-  [
-    { versioned: [{ folder: '/ssl', version: 'v1', mode: 0o700, files: [file('/a/b')] }] },
-    '"/a/b" does not lie in /ssl',
-  ],
+  [{ versioned: [{ folder: '/ssl', version: 'v1', mode: 0o700, files: [file('/a/b')] }] }, '"/a/b" is not in /ssl'],
 ])('a refusal names the value and its fault (%#)', async (bundle, message) => {
   await expect(buildBundleStream({ ...empty, ...bundle })).rejects.toMatchObject({ message });
 });

@@ -173,7 +173,7 @@ describe.each(shells())('putBundle under $name', ({ use }) => {
   it('runs the script for after the write, and returns its output or failure', async () => {
     expect(await put({ files: [file('a', 'a')], after: 'cat; echo done; echo "$#"' })).toEqual({ output: 'done\n0\n' });
     const error = await failure(put({ files: [file('a', 'b')], after: 'echo said; echo why >&2; exit 7' }));
-    expect(error).toMatchObject({ code: 'remote', host: 'pi1', why: 'It ended with 7.', evidence: ['said', 'why'] });
+    expect(error).toMatchObject({ code: 'remote', host: 'pi1', why: 'It exited with 7.', evidence: ['said', 'why'] });
     expect(read('a'), 'the files stay').toBe('b');
   });
 
@@ -186,7 +186,7 @@ describe.each(shells())('putBundle under $name', ({ use }) => {
     make(join(folder, 'z/second'));
     const error = await failure(put({ files: [file('first', 'new'), file('z/second', 'new')] }));
     expect(error.why).toContain(`${join(folder, 'z/second')} ${why}`);
-    expect(error.why).toContain('Nothing that was there has been changed.');
+    expect(error.why).toContain('No existing files were changed.');
     expect(read('first')).toBe('old');
     expect(leftovers()).toEqual([]);
   });

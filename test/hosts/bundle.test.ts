@@ -15,7 +15,7 @@ async function fail(stderr: string, { stdout = '', code = 1 }: { stdout?: string
   );
 }
 const rows = (count: number) => Array.from({ length: count }, (_, index) => `error ${index + 1}`);
-const UNTOUCHED = 'Nothing that was there has been changed.';
+const UNTOUCHED = 'No existing files were changed.';
 const df = (free: number) => `@df /dev/sda1 100000 90000 ${free} 90% /var`;
 
 describe('a failed installation of files', () => {
@@ -27,24 +27,26 @@ describe('a failed installation of files', () => {
   });
 
   it('names the status where nothing was printed', async () => {
-    expect((await fail('', { code: 7 })).why).toBe(`the script ended with 7. ${UNTOUCHED}`);
-    expect((await fail('', { code: null })).why).toBe(`the script ended with SIGKILL. ${UNTOUCHED}`);
+    expect((await fail('', { code: 7 })).why).toBe(`the script exited with 7. ${UNTOUCHED}`);
+    expect((await fail('', { code: null })).why).toBe(`the script exited with SIGKILL. ${UNTOUCHED}`);
   });
 
   it('says that files are mixed if it ended between two renames', async () => {
     const { why } = await fail('@ renaming\n@! /etc/etcd is a folder\nmv: cannot move');
-    expect(why).toBe('/etc/etcd is a folder. Some files may be new and some old; the next run finishes this.');
+    expect(why).toBe(
+      '/etc/etcd is a folder. Some files may be new and others old; the next run will finish the update.',
+    );
   });
 
   it('separates a failed command from the files, which are in place', async () => {
     const error = await fail(`${rows(6).join('\n')}\n@ after`, { stdout: 'one\n\ntwo\nthree\nfour\nfive\n', code: 3 });
-    expect(error).toMatchObject({ step: 'install files: afterwards', why: 'It ended with 3.' });
+    expect(error).toMatchObject({ step: 'install files: afterwards', why: 'It exited with 3.' });
     expect(error.evidence).toEqual(['two', 'three', 'four', 'five', ...rows(6)]);
   });
 
   it.each([
-    ['space', 4096, /4096 of 100000 KiB free, which is too little/, false],
-    ['inodes', 4097, /takes no more files: its inodes or a quota are used up/, true],
+    ['space', 4096, /4096 of 100000 KiB free, which is not enough/, false],
+    ['inodes', 4097, /cannot store more files: it is out of inodes or over quota/, true],
   ])('tells a disk without %s from others', async (_what, free, why, hasCommand) => {
     const error = await fail(`@ unpacking\n${df(free)}\ntar: No space left on device`);
     expect(error.message).toBe('The file system /var is full');
@@ -58,16 +60,16 @@ describe('a failed installation of files', () => {
       {
         "message": "The file system has become read-only",
         "next": [
-          "Look at the log on the host:",
+          "Check the log on the host:",
           "sudo dmesg | grep -i -e error -e read-only",
           "Make it writable again, then run the same command again.",
         ],
-        "why": "/etc/etcd cannot be made. The kernel makes a disk or SD card that fails read-only, and says why in its log. Nothing that was there has been changed.",
+        "why": "/etc/etcd cannot be made. The kernel remounts a failing disk or SD card read-only and logs the reason. No existing files were changed.",
       }
     `);
   });
 
   it('does not blame the disk for another error', async () => {
-    expect((await fail(`${df(10)}\ntar: short read`)).message).toBe('The files could not be installed');
+    expect((await fail(`${df(10)}\ntar: short read`)).message).toBe('Could not install the files');
   });
 });

@@ -63,12 +63,12 @@ describe('a command', () => {
 });
 
 describe('a dial', () => {
-  const CLOSED = 'closed: the connection was lost while dialling pi2 port 2379';
+  const CLOSED = 'closed: the connection was lost while connecting to pi2 port 2379';
   const never = () => undefined;
   type During = (client: EventEmitter, controller: AbortController) => unknown;
 
   it.each<[string, string, (opened: Opened) => void, During]>([
-    ['no answer', 'timeout: pi2 port 2379 did not answer within 1.5 s', never, () => vi.advanceTimersByTime(1500)],
+    ['no response', 'timeout: pi2 port 2379 did not respond within 1.5 s', never, () => vi.advanceTimersByTime(1500)],
     ['an interruption', 'closed: interrupted', never, (_, controller) => controller.abort()],
     ['the end of the connection', CLOSED, never, (client) => client.emit('close')],
     ['a connection that has ended', CLOSED, notConnected, never],

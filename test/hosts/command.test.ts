@@ -27,8 +27,8 @@ it('a command that starts after its timeout is stopped, and gets no input', asyn
 });
 
 it.each([
-  ['stdout', undefined, 'pi1 sends output without end.'],
-  ['stderr', 'facts', 'pi1 sends output without end: facts.'],
+  ['stdout', undefined, 'pi1 is sending endless output.'],
+  ['stderr', 'facts', 'pi1 is sending endless output: facts.'],
 ] as const)('a command is stopped after 64 MiB on %s', async (stream, step, what) => {
   const { stop, failed, [stream]: output } = await run({ label: step });
   const mebibyte = Buffer.alloc(1024 * 1024);
@@ -38,8 +38,10 @@ it.each([
   output.emit('data', Buffer.of(1));
   expect(stop).toHaveBeenCalledOnce();
   expect((await failed).toJSON().error).toEqual({
-    ...{ code: 'remote', host: 'pi1', step, what, why: 'It was cut off after 64 MiB.', evidence: [] },
-    next: ['Check the login scripts on the host (~/.bashrc, ~/.profile): they must print nothing for commands.'],
+    ...{ code: 'remote', host: 'pi1', step, what, why: 'The output was cut off after 64 MiB.', evidence: [] },
+    next: [
+      'Check the login scripts on the host (~/.bashrc, ~/.profile): they must not print anything in non-interactive sessions.',
+    ],
   });
 });
 

@@ -106,7 +106,7 @@ describe.skipIf(MISSING !== undefined)('SSH connections', () => {
       ).rejects.toMatchObject({
         code: 'connect',
         message: expect.stringContaining('through bastion'),
-        why: expect.stringContaining('refuses'),
+        why: expect.stringContaining('refused the connection'),
       });
       const strict = await startSshd(world.folder, { config: ['AllowTcpForwarding no'] });
       const jump = `${user}@127.0.0.1:${strict.port}`;
@@ -138,7 +138,7 @@ describe.skipIf(MISSING !== undefined)('SSH connections', () => {
         code: 'connect',
         host: 'pi1',
         step: 'connecting',
-        why: expect.stringContaining('nothing listens'),
+        why: expect.stringContaining('nothing is listening'),
       });
       expect(error.message).toContain(`${user}@127.0.0.1:${port}`);
       expect(error.next).toContain(`ssh -p ${port} ${user}@127.0.0.1`);
@@ -147,7 +147,7 @@ describe.skipIf(MISSING !== undefined)('SSH connections', () => {
     test('report a host name that does not resolve', async () => {
       expect(await failure({ name: 'pi1', address: '10.0.0.1', ssh: { host: 'no-such-name.invalid' } })).toMatchObject({
         code: 'connect',
-        why: expect.stringContaining('no address'),
+        why: expect.stringContaining('Cannot resolve'),
       });
     });
 
@@ -156,7 +156,7 @@ describe.skipIf(MISSING !== undefined)('SSH connections', () => {
       const port = await listen(web);
       expect(await failure(world.host({ port }), { readyMs: 2_000 })).toMatchObject({
         code: 'connect',
-        why: expect.stringMatching(/not an SSH server|no SSH server/),
+        why: expect.stringMatching(/not an SSH server/),
       });
       web.close();
     });

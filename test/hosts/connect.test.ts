@@ -87,7 +87,7 @@ describe('an sshd that turns this computer away', () => {
       controller.abort();
     };
     expect((await fail(port, { signal: controller.signal, onWait })).code).toBe('interrupted');
-    const waits = `pi1 waits: its sshd lets nobody from here in for a moment ("${greeting}")`;
+    const waits = `pi1 waits: its sshd is temporarily refusing connections from this computer ("${greeting}")`;
     expect([events, sockets.length]).toEqual([['pi1 connecting pat@127.0.0.1', waits, 'pi1 failed'], 1]);
   });
 });
@@ -99,7 +99,9 @@ describe('a server that sends nothing', () => {
     const { port, sockets } = await listen((socket) => socket.once('data', () => vi.advanceTimersByTime(15_000)));
     const { code, why } = await fail(port);
     expect([code, sockets.length]).toEqual(['connect', 1]);
-    expect(why).toBe(`127.0.0.1:${port} accepts the connection but sends nothing: no SSH server, or one that hangs.`);
+    expect(why).toBe(
+      `127.0.0.1:${port} accepts the connection but sends nothing: it is not an SSH server, or the server is hung.`,
+    );
   });
 
   it('is left at an interruption, and not dialled after it', async () => {
@@ -189,13 +191,13 @@ own=\${11}; ${guest}`,
 
   it.each([
     [REFUSES, 'Permission denied (publickey).'],
-    ['exit 255', 'ssh did not log in'],
+    ['exit 255', 'ssh could not log in'],
   ])('is followed by the password where ssh fails: %s', async (login, said) => {
     fakeSsh(login);
     const error = await fail(port);
     expect(error).toMatchObject({ code: 'authentication', host: 'pi1', step: 'logging in' });
     expect(error.why).toBe(
-      `Tried: password: none was given. The host accepts: publickey, password. ssh itself says: ${said}`,
+      `Tried: password: none provided. The host accepts: publickey, password. ssh reports: ${said}`,
     );
     expect(events).toEqual(['pi1 connecting pat@127.0.0.1', 'asked for the ssh-password', 'pi1 failed']);
   });
@@ -206,7 +208,7 @@ own=\${11}; ${guest}`,
     const explain = ({ reason, message }: DialError) => `${reason}: ${message}`;
     expect(await transport.dial('pi2', 1).catch(({ message }) => message)).toBe('pi2 port 1: open failed');
     expect(await transport.dial('silent', 1, { timeoutMs: 1 }).catch(explain)).toBe(
-      'timeout: silent port 1 did not answer',
+      'timeout: silent port 1 did not respond',
     );
     const controller = new AbortController();
     setImmediate(() => controller.abort());

@@ -71,10 +71,10 @@ it('each answer is taken as in the file', async () => {
 });
 
 it.each<[Partial<FactQuestions>, string]>([
-  [{ files: ['etc/a'] }, '"etc/a" cannot be asked about (files)'],
-  [{ secrets: ['/etc/a\nb'] }, '"/etc/a\\nb" cannot be asked about (secrets)'],
-  [{ names: ['-x'] }, '"-x" cannot be asked about (names)'],
-  [{ services: ['etcd', 'a b'] }, '"a b" cannot be asked about (services)'],
+  [{ files: ['etc/a'] }, 'Cannot query "etc/a" (files)'],
+  [{ secrets: ['/etc/a\nb'] }, 'Cannot query "/etc/a\\nb" (secrets)'],
+  [{ names: ['-x'] }, 'Cannot query "-x" (names)'],
+  [{ services: ['etcd', 'a b'] }, 'Cannot query "a b" (services)'],
 ])('refuses the question %j', async (questions, message) => {
   const host = fakeTransport('pi1', () => expect.unreachable());
   await expect(inspectHost(host, questions)).rejects.toMatchObject({ code: 'bad-input', message });

@@ -163,8 +163,8 @@ done`,
     mkdirSync(at('ssl'));
     for (const link of ['theirs/link', 'ssl/.versions']) symlinkSync('../victim', at(link));
     await give('theirs/link', 'ssl/.versions');
-    await expect(put({ files: [file('theirs/link/new/file', '')] })).rejects.toThrow('could not be installed');
-    await expect(put({ versioned: [versioned('v1', { key: '' })] })).rejects.toThrow('could not be installed');
+    await expect(put({ files: [file('theirs/link/new/file', '')] })).rejects.toThrow('Could not install the files');
+    await expect(put({ versioned: [versioned('v1', { key: '' })] })).rejects.toThrow('Could not install the files');
     expect(readdirSync(at('victim'))).toEqual(['file']);
   });
 

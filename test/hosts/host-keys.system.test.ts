@@ -94,7 +94,7 @@ describe.skipIf(MISSING !== undefined)('openTransport', () => {
       known(`[127.0.0.1]:${sshd.port} ${publicKey(other)}\npi2 ${publicKey(sshd.hostKey)}\n`);
       await expect(openTransport(world.host(sshd), world.options())).rejects.toMatchObject({
         code: 'host-key-changed',
-        why: expect.stringMatching(/known_hosts:2 has for pi2: that host seems to have this address now/),
+        why: expect.stringMatching(/known_hosts:2 lists for pi2, so that host seems to have this address now/),
       });
     });
 

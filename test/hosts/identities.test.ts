@@ -76,8 +76,8 @@ describe('a login tries', () => {
     expect(await list(['second', 'first', 'second', 'broken', 'lone', 'none'])).toMatchObject({
       labels: ['second', 'first'],
       notes: [
-        expect.stringMatching(/^broken: not a key that can be used here/),
-        'lone: a public key, and the agent does not hold its private half',
+        expect.stringMatching(/^broken: not a usable key/),
+        'lone: this is a public key, and the agent does not have its private key',
         'none: no such file',
       ],
     });

@@ -29,7 +29,7 @@ describe.each(shells())('takeLock under $name', ({ use }) => {
     await expect(lockAs('bob@pc')).rejects.toMatchObject({
       code: 'locked',
       host: 'pi1',
-      why: expect.stringMatching(/held by ann@laptop, for the cluster homelab, and was last refreshed \d s ago/),
+      why: expect.stringMatching(/held by ann@laptop \(cluster homelab\) and was last refreshed \d s ago/),
     });
     await lock.release();
     expect(readdirSync(folder), 'nothing is left').toEqual([]);
@@ -69,7 +69,7 @@ describe.each(shells())('takeLock under $name', ({ use }) => {
     };
     leave();
     const alone = await lockAs('first');
-    expect(alone.note).toMatch(/^pi1: took over the lock of /);
+    expect(alone.note).toMatch(/^pi1: took over the lock from /);
     expect(alone.note).not.toContain('\x1b');
     leave();
     const results = await Promise.allSettled(['a', 'b', 'c', 'd'].map((who) => lockAs(who)));
@@ -94,7 +94,7 @@ describe.each(shells())('takeLock under $name', ({ use }) => {
     await expect(takeLock(createLocalTransport('pi1'), knowing(false))).rejects.toMatchObject({ code: 'locked' });
     const lock = await takeLock(createLocalTransport('pi1'), knowing(true));
     expect(asked).toEqual(['a1.77.x', 'a1.77.x']);
-    expect(lock.note).toMatch(/took over the lock of ann@laptop, .*: that run has ended without releasing it/);
+    expect(lock.note).toMatch(/took over the lock from ann@laptop \(.*\): that run exited without releasing it/);
     await expect(takeLock(createLocalTransport('pi1'), { ...options, owner: 'c' })).rejects.toMatchObject({
       code: 'locked',
     });
@@ -129,7 +129,7 @@ describe.each(shells())('takeLock under $name', ({ use }) => {
     await expect(lockAs('bob@pc')).rejects.toMatchObject({ code: 'locked' });
     age();
     const other = await lockAs('bob@pc');
-    expect(other.note).toContain('not refreshed for 10 min');
+    expect(other.note).toContain('not been refreshed for 10 min');
     await expect(lock.refresh()).rejects.toMatchObject({ code: 'locked', why: expect.stringContaining('bob@pc') });
     await lock.release();
     expect(readFileSync(path, 'utf8'), 'the other’s lock is left alone').toContain('bob@pc');
@@ -182,7 +182,7 @@ it('takeLock reports why it cannot write the lock', async () => {
   await expect(lockAs('ann')).rejects.toMatchObject({
     code: 'remote',
     host: 'pi1',
-    step: 'take the lock',
+    step: 'acquire the lock',
     why: expect.stringContaining('missing'),
   });
 });

@@ -40,8 +40,8 @@ describe('a lock', () => {
     expect((await transport.exec('false')).code).toBe(1);
     await expect(transport.exec('true')).rejects.toMatchObject({
       code: 'locked',
-      message: 'pi1: the lock was taken over by another run',
-      why: expect.stringMatching(/ held by an unknown user, for the cluster of an unknown name\.$/),
+      message: 'pi1: another run took over the lock',
+      why: expect.stringMatching(/ held by an unknown user \(cluster name unknown\)\.$/),
     });
   });
 
@@ -61,9 +61,9 @@ describe('a lock', () => {
     await expect(prepare(HELD).take()).rejects.toMatchObject({
       code: 'locked',
       host: 'pi1',
-      message: 'pi1 is being worked on by another run',
-      why: 'The lock is held by ann on desk, for the cluster other, and was last refreshed 90 s ago.',
-      next: ['Wait for that run to end. If it is gone, its lock counts as stale after 10 min.'],
+      message: 'pi1 is locked by another run',
+      why: 'The lock is held by ann on desk (cluster other) and was last refreshed 90 s ago.',
+      next: ['Wait for that run to finish. If it is no longer running, the lock goes stale after 10 min.'],
     });
   });
 
@@ -72,10 +72,10 @@ describe('a lock', () => {
     const { take, asked } = prepare(HELD, stale);
     const lock = await take((run) => run === 'run-7');
     expect(asked).toEqual(['take', 'take run-7']);
-    expect(lock.note).toMatch(/took over the lock of ann on desk.*: that run has ended without releasing it/);
+    expect(lock.note).toMatch(/took over the lock from ann on desk.*: that run exited without releasing it/);
     await expect(prepare(HELD, stale).take((run) => run === 'run-8')).rejects.toMatchObject({ code: 'locked' });
     expect((await prepare(stale).take()).note).toBe(
-      'pi1: took over the lock of ann on desk, for the cluster other: it was not refreshed for 90 s.',
+      'pi1: took over the lock from ann on desk (cluster other): it had not been refreshed for 90 s.',
     );
   });
 
@@ -121,7 +121,7 @@ describe('a lock with a path and a run of its own', () => {
       args?.[0] === 'take' ? {} : { code: 1, stderr: '1\n2\n3\n4\n5\n6\n' },
     );
     await expect((await takeLock(host, OPTIONS)).release()).rejects.toMatchObject({
-      ...{ message: 'The lock /lock cannot be written', step: 'release the lock', evidence: [...'23456'] },
+      ...{ message: 'Cannot write the lock file /lock', step: 'release the lock', evidence: [...'23456'] },
     });
   });
 });

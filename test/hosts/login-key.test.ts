@@ -32,7 +32,7 @@ test('is installed on a host, or the first line of the host’s error is reporte
     );
   await expect(allow({})).resolves.toBeUndefined();
   await expect(allow({ code: 1, stderr: '\nNo space left on device\nmore\n' })).rejects.toMatchObject({
-    message: 'Your SSH key could not be put on pi1.',
+    message: 'Could not copy your SSH key to pi1.',
     code: 'state',
     host: 'pi1',
     why: 'No space left on device',
@@ -47,8 +47,8 @@ test('is not replaced if its public half is missing; the command for that has th
   writeFileSync(path, 'mine');
   await expect(findOrCreateLoginKey({ HOME: home })).rejects.toMatchObject({
     code: 'state',
-    message: `The public half of ${path} is missing.`,
-    next: ['Write it again, then repeat this:', `ssh-keygen -y -f '${path}' > '${path}.pub'`],
+    message: `The public key for ${path} is missing.`,
+    next: ['Regenerate it, then try again:', `ssh-keygen -y -f '${path}' > '${path}.pub'`],
   });
   writeFileSync(`${path}.pub`, 'ssh-rsa AAAA pi \r\nmore\n');
   expect(await findOrCreateLoginKey({ HOME: home })).toEqual({ path, publicKey: 'ssh-rsa AAAA pi', isNew: false });

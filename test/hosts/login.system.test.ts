@@ -47,7 +47,7 @@ describe.skipIf(MISSING !== undefined)('SSH login', () => {
       const hosts = ['pi1', 'pi2', 'pi3'].map((name) => world.host(sshd, { name, ssh: { identityFile: key } }));
       const opened = await openTransports(hosts, world.options({ questions }));
       expect([...opened.values()].map((each) => ('close' in each ? 'in' : each.message))).toEqual(['in', 'in', 'in']);
-      expect(asked).toEqual([`key-passphrase: Passphrase of ${key}`, `key-passphrase again: Passphrase of ${key}`]);
+      expect(asked).toEqual([`key-passphrase: Passphrase for ${key}`, `key-passphrase again: Passphrase for ${key}`]);
       await Promise.all([...opened.values()].map((each) => 'close' in each && each.close()));
     });
 
@@ -57,7 +57,7 @@ describe.skipIf(MISSING !== undefined)('SSH login', () => {
       const { asked, questions } = scripted({ 'key-passphrase': ['a', 'b', 'c', 'right one'] });
       await expect(loginWith(key, questions)).rejects.toMatchObject({
         code: 'authentication',
-        why: expect.stringContaining(`${key} stays locked`),
+        why: expect.stringContaining(`${key} was not unlocked`),
       });
       expect(asked.filter((each) => each.startsWith('key-passphrase'))).toHaveLength(3);
     });
@@ -80,10 +80,10 @@ describe.skipIf(MISSING !== undefined)('SSH login', () => {
       [
         'broken',
         (path) => writeFileSync(path, '-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA\n-----END OPENSSH PRIVATE KEY-----\n'),
-        /not a key/,
+        /not a usable key/,
       ],
       ['a folder', (path) => mkdirSync(path), /EISDIR|directory/],
-      ['not a key file', (path) => writeFileSync(path, 'hello\n'), /not a key/],
+      ['not a key file', (path) => writeFileSync(path, 'hello\n'), /not a usable key/],
       [
         'a public key without its private key',
         (path) => writeFileSync(path, `${publicKey(world.key)}\n`),
@@ -108,7 +108,7 @@ describe.skipIf(MISSING !== undefined)('SSH login', () => {
 
     test('suggests another user if none was named, and to make a key if there is none', async () => {
       await expect(login()).rejects.toMatchObject({
-        why: expect.stringContaining(`${user} is your user name on this computer`),
+        why: expect.stringContaining(`${user} is your username on this computer`),
         next: expect.arrayContaining([expect.stringContaining('pi@127.0.0.1'), 'ssh-keygen -t ed25519']),
       });
     });
@@ -120,7 +120,7 @@ describe.skipIf(MISSING !== undefined)('SSH login', () => {
       });
       await expect(loginWith(key, undefined, strict)).rejects.toMatchObject({
         code: 'authentication',
-        message: expect.stringContaining(`does not let ${user} in`),
+        message: expect.stringContaining(`denied the login for ${user}.`),
         why: expect.stringMatching(/Tried: key .*stranger\. The host accepts: publickey/),
         next: expect.arrayContaining([`ssh-copy-id -i ${key}.pub -p ${strict.port} ${user}@127.0.0.1`]),
       });

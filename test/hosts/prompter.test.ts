@@ -27,7 +27,7 @@ function prompterWith(
 const of = (host: string) => ({
   id: `sudo-password:pat@${host}`,
   kind: 'sudo-password' as const,
-  prompt: `sudo password of pat on ${host}`,
+  prompt: `sudo password for pat on ${host}`,
 });
 
 describe('a prompt for a sudo password', () => {
@@ -37,8 +37,8 @@ describe('a prompt for a sudo password', () => {
     prompter.rememberAccepted(of('pi1').id, 'pat', 'pi1', 'right');
     expect(await prompter.secret(of('pi2'), undefined, 'pat')).toBe('right');
     expect(asked).toEqual([
-      { prompt: 'sudo password of pat on pi1', retry: false },
-      { prompt: 'sudo password of pat on pi2 (Enter: the same as on pi1)', retry: false, mayBeEmpty: true },
+      { prompt: 'sudo password for pat on pi1', retry: false },
+      { prompt: 'sudo password for pat on pi2 (Enter: same as pi1)', retry: false, mayBeEmpty: true },
     ]);
   });
 

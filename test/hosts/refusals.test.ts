@@ -13,9 +13,9 @@ const write = (title: string, { message, why, next }: WizardError): string =>
 const CONNECTIONS: readonly [stage: ConnectStage, message: string, code?: string, bastion?: string][] = [
   ['dialling', 'connect ECONNREFUSED', 'ECONNREFUSED'],
   ['dialling', 'connect ETIMEDOUT', 'ETIMEDOUT'],
-  ['greeting', 'no answer', 'ETIMEDOUT'],
-  ['handshake', 'no answer', 'ETIMEDOUT'],
-  ['login', 'no answer', 'ETIMEDOUT'],
+  ['greeting', 'no response', 'ETIMEDOUT'],
+  ['handshake', 'no response', 'ETIMEDOUT'],
+  ['login', 'no response', 'ETIMEDOUT'],
   ['dialling', 'connect EHOSTUNREACH', 'EHOSTUNREACH'],
   ['dialling', 'getaddrinfo ENOTFOUND pi1.lan', 'ENOTFOUND'],
   ['dialling', 'getaddrinfo ENOTFOUND pi1.lan', 'ENOTFOUND', 'jump.lan'],

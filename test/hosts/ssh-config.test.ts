@@ -221,10 +221,10 @@ test.each<[string, object]>([
 ])('parseHop reads %s', (hop, expected) => expect(parseHop(hop)).toEqual(expected));
 
 test.each(['', '-oProxyCommand=x', 'pi@-x', 'a:b:c@', '4', 'pi@10.1', 'a b'])('parseHop refuses "%s"', (hop) =>
-  expect(() => parseHop(hop)).toThrow(/no bastion/),
+  expect(() => parseHop(hop)).toThrow(/not a valid bastion/),
 );
 
 test.each(['pi:hunter2@bastion', 'ssh://pi:hunter2@bastion:22', 'pi:a/b@c:d@bastion', 'pi:hunter2@[fd00::1]:22'])(
   'parseHop refuses the password in %s without repeating it',
-  (hop) => expect(() => parseHop(hop)).toThrow(/^This cannot be a login name\.$/),
+  (hop) => expect(() => parseHop(hop)).toThrow(/^This is not a valid login name\.$/),
 );

@@ -122,7 +122,7 @@ describe.skipIf(MISSING !== undefined)('a login with a user certificate', () => 
     const host = world.host(sshd, { ssh: { identityFile: key } });
     await expect(openTransport(host, world.options({ questions: prompts.questions }))).rejects.toMatchObject({
       code: 'authentication',
-      why: expect.stringContaining('ssh itself says: '),
+      why: expect.stringContaining('ssh reports: '),
     });
     expect(prompts.asked[0], 'a password is the last way').toContain('ssh-password');
   });

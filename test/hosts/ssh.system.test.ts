@@ -135,7 +135,7 @@ describe.skipIf(MISSING !== undefined)('an SSH transport', () => {
       process.kill(daemon, 'SIGSTOP');
       await expect(frozen.exec('sleep 30')).rejects.toMatchObject({
         code: 'connect',
-        why: expect.stringContaining('stopped answering'),
+        why: expect.stringContaining('stopped responding'),
       });
     } finally {
       process.kill(daemon, 'SIGCONT');

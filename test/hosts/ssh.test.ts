@@ -96,7 +96,7 @@ describe('commands', () => {
     connection.emit('error', new Error('Keepalive timeout'));
     connection.emit('close');
     running[0]?.lose();
-    const why = 'The host has stopped answering. Whether the command there was completed is unknown.';
+    const why = 'The host stopped responding. The remote command may or may not have completed.';
     for (const error of [await first, await exec()])
       expect(error).toMatchObject({ code: 'connect', host: 'pi1', step: 'facts', why });
     await transport.close();
@@ -133,7 +133,7 @@ describe('the password of sudo', () => {
     const first = exec();
     await settle();
     running[0]?.end(1);
-    expect(await first).toMatchObject({ code: 'privilege', why: 'It gave no reason.' });
+    expect(await first).toMatchObject({ code: 'privilege', why: 'No reason was given.' });
     const second = exec();
     await settle();
     expect(running).toHaveLength(1);
@@ -167,8 +167,8 @@ describe('sudo on two hosts', () => {
     first?.running[0]?.end(PASSWORD_RIGHT);
     await settle();
     expect(asked).toEqual([
-      'sudo-password:pat@pi1.lan:22: sudo password of pat on pi1',
-      'sudo-password:pat@pi2.lan:22: sudo password of pat on pi2 (Enter: the same as on pi1)',
+      'sudo-password:pat@pi1.lan:22: sudo password for pat on pi1',
+      'sudo-password:pat@pi2.lan:22: sudo password for pat on pi2 (Enter: same as pi1)',
     ]);
   });
 

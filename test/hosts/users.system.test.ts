@@ -133,8 +133,8 @@ describe.skipIf(MISSING_USERS !== undefined)('an SSH transport for an ordinary u
     const host = await login('asks', { questions });
     await Promise.all([host.exec('true', { privileged: true }), host.exec('true', { privileged: true })]);
     expect(asked).toEqual([
-      'sudo-password: sudo password of asks on pi1',
-      'sudo-password again: sudo password of asks on pi1',
+      'sudo-password: sudo password for asks on pi1',
+      'sudo-password again: sudo password for asks on pi1',
     ]);
     await host.close();
   });
@@ -143,7 +143,11 @@ describe.skipIf(MISSING_USERS !== undefined)('an SSH transport for an ordinary u
     const { asked, questions } = scripted({ 'sudo-password': ['a', 'b', 'c', PASSWORD] });
     const host = await login('asks', { questions });
     const run = host.exec('cat', { privileged: true, input: Buffer.from(`${PASSWORD}\n`) });
-    await expect(run).rejects.toMatchObject({ code: 'privilege', host: 'pi1', why: expect.stringContaining('wrong') });
+    await expect(run).rejects.toMatchObject({
+      code: 'privilege',
+      host: 'pi1',
+      why: expect.stringContaining('incorrect'),
+    });
     expect(asked).toHaveLength(3);
     await host.close();
   });
@@ -155,7 +159,7 @@ describe.skipIf(MISSING_USERS !== undefined)('an SSH transport for an ordinary u
       () => expect.unreachable(),
       (thrown) => thrown,
     );
-    expect(error).toMatchObject({ code: 'privilege', why: expect.stringContaining('wrong') });
+    expect(error).toMatchObject({ code: 'privilege', why: expect.stringContaining('incorrect') });
     expect(JSON.stringify(error)).not.toContain('wrong secret');
     expect(asked).toEqual([]);
     await host.close();
@@ -166,7 +170,7 @@ describe.skipIf(MISSING_USERS !== undefined)('an SSH transport for an ordinary u
     const host = await login('asks', { questions });
     await expect(host.exec('true', { privileged: true })).rejects.toMatchObject({
       code: 'privilege',
-      why: expect.stringContaining('wrong'),
+      why: expect.stringContaining('incorrect'),
     });
     expect(asked).toHaveLength(2);
     await host.close();
@@ -182,7 +186,7 @@ describe.skipIf(MISSING_USERS !== undefined)('an SSH transport for an ordinary u
   });
 
   test.each([
-    ['stranger', /may not use sudo/],
+    ['stranger', /is not allowed to use sudo/],
     ['ttyonly', /terminal/],
   ])('reports why sudo refuses the user %s', async (user, why) => {
     const host = await login(user, { sudoPassword: PASSWORD });
@@ -273,8 +277,8 @@ describe.skipIf(MISSING_USERS !== undefined)('an SSH transport for an ordinary u
         expect((await host.exec('id -un')).stdout.toString()).toBe('pi\n');
         await (await withoutKeys('pi', server, questions, accepted)).close();
         expect(asked).toEqual([
-          `ssh-password: Password of pi on pi1 (127.0.0.1:${server.port})`,
-          `ssh-password again: Password of pi on pi1 (127.0.0.1:${server.port})`,
+          `ssh-password: Password for pi on pi1 (127.0.0.1:${server.port})`,
+          `ssh-password again: Password for pi on pi1 (127.0.0.1:${server.port})`,
         ]);
         await host.close();
         await server.stop();
@@ -293,7 +297,7 @@ describe.skipIf(MISSING_USERS !== undefined)('an SSH transport for an ordinary u
       }));
       const opened = await openTransports(hosts, world.options({ questions }));
       expect(asked).toHaveLength(2);
-      expect(asked[1]).toMatch(/\(Enter: the same as on pi[12]\)$/);
+      expect(asked[1]).toMatch(/\(Enter: same as pi[12]\)$/);
       for (const host of opened.values()) {
         if ('message' in host) throw host;
         await host.close();

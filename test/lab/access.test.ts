@@ -48,7 +48,7 @@ describe('replay with different SSH users and sudo rights', () => {
       env: { ETCD_WIZARD_SUDO_PASSWORD: USERS.guest.password },
     });
     expect(replay.code, replay.stderr).toBe(1);
-    expect(replay.stderr).toContain('guest may not use sudo there');
+    expect(replay.stderr).toContain('guest is not allowed to use sudo on the host');
     expect(replay.stderr, 'it was reached').not.toContain('could not be reached');
     expect(replay.stderr).toContain("echo 'guest ALL=(ALL) ALL' >>/etc/sudoers.d/etcd-wizard");
     expect(await readFileTrees(lab)).toEqual(before);
@@ -69,7 +69,7 @@ describe('replay with different SSH users and sudo rights', () => {
       password,
     ]);
     expect(replay.code, replay.stderr).toBe(1);
-    expect(replay.stderr).toContain('The sudo password is wrong');
+    expect(replay.stderr).toContain('The sudo password is incorrect');
     expect(await readFileTrees(lab)).toEqual(before);
     for (const host of lab.hosts) {
       const failures = (await host.journal()).match(/pam_unix\(sudo:auth\): authentication failure/g) ?? [];
@@ -88,19 +88,19 @@ describe('replay with different SSH users and sudo rights', () => {
     const screen = await Screen.open(lab.controller, ['plan', await pat(), '--plain']);
     let text = '';
     try {
-      await screen.until(/sudo password of pat on (pi\d):/);
+      await screen.until(/sudo password for pat on (pi\d):/);
       await screen.type(WRONG);
       await screen.until(/not accepted/);
       // The question itself comes after these words.
       await waitFor(
         'the question again',
-        async () => ((await screen.text()).match(/sudo password of pat on pi\d:/g) ?? []).length >= 2,
+        async () => ((await screen.text()).match(/sudo password for pat on pi\d:/g) ?? []).length >= 2,
       );
       await screen.type(PASSWORD);
       for (const nth of [1, 2]) {
         await waitFor(
           `offer ${nth}`,
-          async () => ((await screen.text()).match(/Enter: the same as on pi\d/g) ?? []).length >= nth,
+          async () => ((await screen.text()).match(/Enter: same as pi\d/g) ?? []).length >= nth,
         );
         await screen.type('');
       }
@@ -222,7 +222,7 @@ describe('replay over restricted networks', () => {
       const profile = await lab.controller.profile();
       const replay = await lab.run(['replay', profile, '--yes']);
       expect(replay.code, replay.stderr).toBe(0);
-      expect(`${replay.stdout}${replay.stderr}`).toContain('no way of its own');
+      expect(`${replay.stdout}${replay.stderr}`).toContain('no direct route');
       const health = await lab.run(['health', profile, '--once']);
       expect(health.code, health.stdout).toBe(0);
       expect(health.stdout).toMatch(/SSH/);

@@ -56,7 +56,7 @@ describe.each([{ tls: false }, { tls: true }])('cluster built by guide 002 (TLS:
     const trees = () => Promise.all(lab.hosts.map((host) => host.tree('/etc', '/opt', '/var/backups')));
     const before = await trees();
     const output = await run('adopt', `pi@${lab.host(0).address}`, '--name', 'byhand');
-    expect(output).toContain('byhand: 3 members, read and not changed.');
+    expect(output).toContain('byhand: 3 members inspected, nothing changed.');
     expect(await trees()).toEqual(before);
     const profile = JSON.parse(await run('profile', 'show', 'byhand', '--json'));
     expect(profile.hosts.map(({ name, address }: { name: string; address: string }) => ({ name, address }))).toEqual(
@@ -69,7 +69,7 @@ describe.each([{ tls: false }, { tls: true }])('cluster built by guide 002 (TLS:
     const plan = await lab.run(['plan', 'byhand']);
     expect(plan, plan.stdout + plan.stderr).toMatchObject({ code: 2 });
     const early = await lab.run(['member', 'update', 'byhand', '--dry-run']);
-    expect(early.stdout, early.stderr).toMatch(/still run as they were built[\s\S]*etcd-wizard replay byhand/);
+    expect(early.stdout, early.stderr).toMatch(/still use their original setup[\s\S]*etcd-wizard replay byhand/);
     const ids = await listIds();
     const stopClient = await startClient(lab.host(0), `${CTL} --endpoints ${endpoints()} ${flags}`);
     const endpoint = `${tls ? 'https' : 'http'}://${lab.host(0).address}:2379`;
@@ -119,7 +119,7 @@ describe('cluster built by guide 003, one of whose members has failed', () => {
     expect(adopted).toMatch(/master01 does not serve[\s\S]*etcd-wizard member replace masters master01/);
     const successor = ['--name', 'master04', '--address', lab.host(3).address];
     const replaced = await run('member', 'replace', 'masters', 'master01', ...successor, '--yes');
-    expect(replaced).toContain('masters is healthy: 3 of 3 up, 1 may fail');
+    expect(replaced).toContain('masters is healthy: 3 of 3 up, tolerates 1 failure');
   }, 300_000);
 
   it('gets a new member where the data was deleted, and then the configuration of its profile', async () => {

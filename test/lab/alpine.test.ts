@@ -41,6 +41,6 @@ describe('a cluster on Alpine', () => {
     expect(failed.stderr).toMatch(/pi2 runs etcd 3\.4\.\d+, not 3\.5/);
     await lab.host(1).sh('mv /sbin/apk.real /sbin/apk');
     expect(await run('upgrade', profile, '--yes')).toMatch(/homelab is healthy: 3 of 3 up.*, etcd 3\.5\.\d+\./);
-    expect(await run('upgrade', profile, '--yes')).toContain('know no later package');
+    expect(await run('upgrade', profile, '--yes')).toContain('No newer etcd package is available');
   });
 });

@@ -53,11 +53,11 @@ describe('wizard with an existing CA', () => {
     await screen.paste('pi@10.77.0.11', 'pi@10.77.0.12', 'pi@10.77.0.13');
     await screen.shows(/pi2 .*● Debian[\s\S]*pi3 .*● Debian[\s\S]*3 members/);
     await answerScreens(screen, { caSource: 'existing', caFile: '~/my ca/ca.crt' }, 'caKey');
-    await screen.shows(/❯ ~\/my ca\/ca\.key[\s\S]*the file beside the certificate/);
+    await screen.shows(/❯ ~\/my ca\/ca\.key[\s\S]*the file next to the certificate/);
     await answerScreens(screen, {}, 'caUse');
-    await screen.shows(/❯ it signs a separate CA for etcd/);
+    await screen.shows(/❯ to sign a separate CA for etcd/);
     await screen.press('Enter');
-    await screen.shows(/A passphrase is needed for the certificate authority’s key/);
+    await screen.shows(/CA key passphrase required/);
     await screen.type('wrong');
     await screen.shows(/That was not accepted/);
     await screen.type(PASSPHRASE);
@@ -65,11 +65,11 @@ describe('wizard with an existing CA', () => {
     await answerScreens(screen);
     await screen.press('Enter');
     // The passphrase is not asked for again.
-    await screen.shows(/homelab on pi1, pi2 and pi3[\s\S]*y do it/);
+    await screen.shows(/homelab on pi1, pi2 and pi3[\s\S]*y apply/);
     await screen.press('y');
-    await screen.shows(/100 %[\s\S]*done: every member is up and verified/, 90_000);
+    await screen.shows(/100 %[\s\S]*done in \S+: all members are up and verified/, 90_000);
     await screen.press('Enter');
-    await screen.shows(/homelab +● healthy +3 of 3 up, 1 may fail/);
+    await screen.shows(/homelab +● healthy +3 of 3 up, tolerates 1 failure/);
     await screen.press('q');
     await screen.until(/^status 0$/m);
     expect(await screen.text()).not.toContain(PASSPHRASE);
@@ -88,10 +88,10 @@ describe('wizard with an existing CA', () => {
     const offered = /4\. the CA on pi4[\s\S]*"etcd-ca", SHA256:[\s\S]*Number \[1\]:$/;
     await answerLines(screen, { name: 'kube', hosts: 'pi4=pi@10.77.0.14' }, offered);
     await screen.type('4');
-    await screen.until(/Passphrase of .*ca\.key/);
+    await screen.until(/Passphrase for .*ca\.key/);
     await screen.type(PASSPHRASE);
     await screen.until(/✓ .*etcd-ca[\s\S]*No problems found[\s\S]*Enter to continue, r to check again/);
-    await answerLines(screen, {}, /q to leave>$/);
+    await answerLines(screen, {}, /q to quit>$/);
     expect(await screen.text()).toMatch(/CA +the CA on pi4/);
     await screen.type('');
     await screen.until(/Plan for kube/);
@@ -128,7 +128,7 @@ describeVault('wizard with a Vault over https', () => {
 
   it('sets up an empty Vault with an AppRole user per host and keeps the token off the screen', async () => {
     await answerUntilVault('vaulted', 'pi5=pi@10.77.0.15');
-    await answerScreens(screen, { vaultReady: 'to be set up' }, 'vaultAuth');
+    await answerScreens(screen, { vaultReady: 'needs setup' }, 'vaultAuth');
     await screen.shows(/❯ AppRole/);
     await answerScreens(screen, { vaultAuth: 'user and password' }, 'vaultMount');
     await screen.shows(/❯ pki-vaulted/);
@@ -139,11 +139,11 @@ describeVault('wizard with a Vault over https', () => {
     // Not "may it be sent there?": the address was typed just now.
     await screen.shows(/Token for Vault at https:/);
     await screen.type(vault.rootToken);
-    await screen.shows(/Make the \d+ things marked with \+\?/);
+    await screen.shows(/Create the \d+ resources marked with \+\?/);
     await screen.type('y');
     await screen.shows(/Check the hosts and show the plan now\?/);
     await screen.press('Enter');
-    await screen.shows(/Plan for vaulted[\s\S]*y do it/);
+    await screen.shows(/Plan for vaulted[\s\S]*y apply/);
     await screen.press('y');
     await screen.until(/^status 0$/m, 90_000);
     expect(await screen.text()).toContain('vaulted is healthy: 1 of 1 up');
@@ -154,11 +154,11 @@ describeVault('wizard with a Vault over https', () => {
     await answerUntilVault('second', 'pi5=pi@10.77.0.15');
     await answerScreens(screen, { vaultMount: 'pki-vaulted' }, 'vaultUse');
     await screen.press('Down', 'Enter');
-    await screen.shows(/A token is needed for Vault/);
+    await screen.shows(/Vault token required/);
     await screen.type('no-such-token');
     await screen.shows(/That was not accepted/);
     await screen.type(vault.rootToken);
-    await screen.shows(/✓ Vault at https:\/\/vault\.home:8201 answers and is unsealed/);
+    await screen.shows(/✓ Vault at https:\/\/vault\.home:8201 is reachable and unsealed/);
     await screen.shows(/No problems found/);
     await vault.ask('DELETE', 'pki-vaulted/roles/etcd-root');
     await screen.press('r');

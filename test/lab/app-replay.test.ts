@@ -53,7 +53,7 @@ describe('replay in a terminal', () => {
     await writeChangedProfile();
     screen = await Screen.shell(otherMachine);
     await screen.type(`$EW replay cluster.yaml${REPORT_END}`);
-    await screen.shows(/y do it/);
+    await screen.shows(/y apply/);
     await screen.press('y');
     await screen.shows(RESTARTING);
   }
@@ -63,20 +63,20 @@ describe('replay in a terminal', () => {
     screen = await Screen.shell(otherMachine, { env: { NO_COLOR: '1' } });
     await screen.type(`$EW replay cluster.yaml${REPORT_END}`);
     // One page, with the key that agrees once it has been on the screen for a moment.
-    await screen.shows(/3 hosts are new to this computer[\s\S]*y they match/);
+    await screen.shows(/First connection to 3 hosts[\s\S]*y they match/);
     for (const host of lab.hosts) {
       const printed = await host.sh('ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub');
       expect(await screen.visible()).toContain(`${host.name}  ${/SHA256:\S+/.exec(printed)?.[0]}`);
     }
     await screen.press('y');
     // One password for all of them.
-    await screen.shows(/sudo password of pat on pi\d[\s\S]*\[x\] try it on the other hosts/);
+    await screen.shows(/sudo password for pat on pi\d[\s\S]*\[x\] also try it on the other hosts/);
     await screen.type(USERS.pat.password);
-    await screen.shows(/Plan for homelab[\s\S]*y do it/);
+    await screen.shows(/Plan for homelab[\s\S]*y apply/);
     for (const [columns, rows, words] of [
-      [60, 20, /y do it/],
+      [60, 20, /y apply/],
       [20, 5, /window too small/],
-      [80, 24, /y do it/],
+      [80, 24, /y apply/],
     ] as const) {
       await screen.resize(columns, rows);
       await screen.shows(words);
@@ -139,7 +139,7 @@ describe('replay in a terminal', () => {
     await startRollingRestart();
     const resume = await hang(lab.host(2), 'sshd');
     await screen.press('C-c');
-    await screen.shows(/Stopping: what has begun/);
+    await screen.shows(/Stopping: letting current steps/);
     await screen.press('C-c');
     await expectPrompt(screen, 130);
     await resume();

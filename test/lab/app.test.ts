@@ -27,22 +27,22 @@ describe('wizard', () => {
     await screen.type('pi@10.77.0.11');
     await screen.shows(/pi1 +pi@10.77.0.11 +● Debian 12, amd64, systemd, clock [+−]\d/);
     await answerScreens(screen, {}, 'topology');
-    await screen.shows(/on its own, or inside Kubernetes[\s\S]*│ etcd {2}│──│ etcd {2}│[\s\S]*w why/);
+    await screen.shows(/on its own or inside Kubernetes[\s\S]*│ etcd {2}│──│ etcd {2}│[\s\S]*w why/);
     await screen.press('w');
-    await screen.shows(/❯ external[\s\S]*External: etcd is[\s\S]*w hide why/);
+    await screen.shows(/❯ external[\s\S]*External: etcd runs[\s\S]*w hide why/);
     await screen.press('w');
     await answerScreens(screen, {}, 'consumers');
     await screen.press('j', 'j', 'Space');
     await screen.shows(/❯ \[x\] Prometheus/);
     await answerScreens(screen);
     await screen.press('Escape');
-    await screen.shows(/on its own, or inside Kubernetes/);
+    await screen.shows(/on its own or inside Kubernetes/);
     await screen.press('Escape');
     await screen.shows(/Which hosts will run etcd/);
     // Unplugged while somebody types: told within seconds, and what was typed stands.
     await cable(lab.host(0), 'down');
     await screen.press('1', '0', '.');
-    await screen.shows(/pi1 +pi@10.77.0.11 +✗ it was there, and is gone now[\s\S]*❯ \+ 10\./, 20_000);
+    await screen.shows(/pi1 +pi@10.77.0.11 +✗ connection lost[\s\S]*❯ \+ 10\./, 20_000);
     await cable(lab.host(0), 'up');
     await screen.press('C-u', 'Up', 't');
     await screen.shows(/❯ pi1 +pi@10.77.0.11 +● Debian 12/);
@@ -65,12 +65,12 @@ describe('wizard', () => {
     await screen.shows(/other names +192\.168\.9\.7/);
     await answerScreens(screen);
     await screen.press('Enter');
-    await screen.shows(/homelab on pi1, pi2 and pi3[\s\S]*y do it/);
+    await screen.shows(/homelab on pi1, pi2 and pi3[\s\S]*y apply/);
     // Back to the answers, and from there to the plan once more: the same profile is saved again.
     await screen.press('Escape');
     await screen.shows(/Which CA signs the certificates/);
     await screen.press('Enter');
-    await screen.shows(/homelab on pi1, pi2 and pi3[\s\S]*y do it/);
+    await screen.shows(/homelab on pi1, pi2 and pi3[\s\S]*y apply/);
     expect(await listLockedHosts(lab)).toEqual([]);
     expect((await lab.host(0).exec('test -e /etc/etcd/ssl')).code).not.toBe(0);
     await screen.press('y');
@@ -81,16 +81,16 @@ describe('wizard', () => {
     await screen.shows(/etcd-wizard replay homelab[\s\S]*⏎ (resume|check again)/);
     expect(await listLockedHosts(lab)).toEqual([]);
     await screen.press('Enter');
-    await screen.shows(/homelab[\s\S]*y do it/);
+    await screen.shows(/homelab[\s\S]*y apply/);
     await screen.press('y');
-    await screen.shows(/100 %[\s\S]*done: every member is up and verified/, 90_000);
+    await screen.shows(/100 %[\s\S]*done in \S+: all members are up and verified/, 90_000);
     await screen.press('Enter');
-    await screen.shows(/homelab +● healthy +3 of 3 up, 1 may fail/);
+    await screen.shows(/homelab +● healthy +3 of 3 up, tolerates 1 failure/);
     await screen.press('q');
     await expectPrompt(screen, 0);
     expect(await screen.visible()).not.toContain('q quit');
     const left = (await screen.text()).split('\n');
-    expect(left.join('\n')).toContain('homelab is healthy: 3 of 3 up, 1 may fail');
+    expect(left.join('\n')).toContain('homelab is healthy: 3 of 3 up, tolerates 1 failure');
     for (const next of ['shell homelab', 'handoff prometheus homelab', 'snapshot schedule homelab'])
       expect(left.some((line) => line.startsWith(`  etcd-wizard ${next} `))).toBe(true);
     expect(left.join('\n')).not.toContain('handoff kubeadm');
@@ -114,7 +114,7 @@ describe('wizard', () => {
     await screen.type('n');
     await screen.until(/single is saved[\s\S]*e to change an answer/);
     await screen.type('e');
-    await screen.until(/e to change an answer[\s\S]*Enter when it is right/);
+    await screen.until(/e to change an answer[\s\S]*Enter to accept/);
     await screen.type('');
     await screen.until(/e to change an answer[\s\S]*Plan for single[\s\S]*\[y\/N\]/);
     await screen.type('y');
@@ -132,11 +132,11 @@ describe('wizard', () => {
     await answerLines(
       screen,
       { name: 'third', topology: 'stacked', consumers: '2', hosts: ['pi@10.77.0.14', '<consumers'] },
-      /: Debian 12[\s\S]*none of them \[2\]:$/,
+      /: Debian 12[\s\S]*0 for none \[2\]:$/,
     );
     await screen.press('C-c');
     await expectPrompt(screen, 130);
-    expect(await screen.text()).toContain('Your answers are kept');
+    expect(await screen.text()).toContain('Your answers are saved');
   });
 });
 
@@ -147,10 +147,10 @@ describe('home screen', () => {
     await writeFile(file, before.replace('topology: external', 'topology: extrenal'));
     screen = await Screen.shell(lab.controller, { env: { EDITOR: 'sed -i s/extrenal/external/' } });
     await screen.type(`$EW${REPORT_END}`);
-    await screen.shows(/homelab +▲ settings +have an error; c mends it/);
+    await screen.shows(/homelab +▲ settings +are invalid; c to fix/);
     await screen.press('c');
     await screen.shows(
-      /❯ homelab +● healthy[\s\S]*Saved\. To see what it changes on the hosts: etcd-wizard plan homelab/,
+      /❯ homelab +● healthy[\s\S]*Saved\. To preview the changes on the hosts: etcd-wizard plan homelab/,
     );
     expect(await readFile(file, 'utf8')).toBe(before);
     await screen.press('q');
@@ -162,14 +162,14 @@ describe('health pane', () => {
   it('reports a host that loses power and its recovery', async () => {
     screen = await Screen.shell(lab.controller, { columns: 60, rows: 20 });
     await screen.type(`$EW health homelab --watch --interval 1${REPORT_END}`);
-    await screen.shows(/● healthy +3 of 3 up, 1 may fail/);
+    await screen.shows(/● healthy +3 of 3 up, tolerates 1 failure/);
     await lab.host(1).kill();
-    await screen.shows(/▲ degraded +2 of 3 up, none may fail[\s\S]*pi2 +✗ down/);
+    await screen.shows(/▲ degraded +2 of 3 up, no fault tolerance[\s\S]*pi2 +✗ down/);
     await screen.resize(20, 5);
     await screen.shows(/window too small/);
     await screen.resize(80, 24);
     await lab.host(1).boot();
-    await screen.shows(/● healthy +3 of 3 up, 1 may fail/, 60_000);
+    await screen.shows(/● healthy +3 of 3 up, tolerates 1 failure/, 60_000);
     await screen.press('q');
     await expectPrompt(screen, 0);
   });

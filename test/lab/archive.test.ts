@@ -101,11 +101,11 @@ describe('guide 002: etcd from release archives', () => {
       text.replaceAll(/(url: \S+)/g, `$1\n      sha256: ${'ab'.repeat(32)}`),
     );
     expect(await expectRefusal(wrong)).toMatch(
-      /does not have the SHA-256 that it should have\.\n +It has [0-9a-f]{64}; the profile says (ab){32}/,
+      /does not match the expected SHA-256 checksum\.\n +Its checksum is [0-9a-f]{64}; the profile specifies (ab){32}/,
     );
     const missing = await profile('gone.yaml', { ...old, version: '3.4.1', name: `etcd-v3.4.1-linux-${GO_ARCH}` });
     const output = await expectRefusal(missing);
-    expect(output).toMatch(/SHA256SUMS could not be downloaded\.\n +The server answers 404/);
+    expect(output).toMatch(/SHA256SUMS could not be downloaded\.\n +The server returned 404/);
     expect(output).toContain(`curl -fLO http://127.0.0.1:8000/releases/v3.4.1/etcd-v3.4.1-linux-${GO_ARCH}.tar.gz`);
     const other = await profile('other.yaml', old, (text) =>
       text
@@ -121,16 +121,16 @@ describe('guide 002: etcd from release archives', () => {
     const good = await profile('k8s-etcd.yaml', old);
     const host = lab.host(1);
     await host.sh('mount --bind /usr/local /usr/local && mount -o remount,bind,ro /usr/local');
-    expect(await expectRefusal(good)).toMatch(/On master2 nothing can be written to \S+: its file system is read-only/);
+    expect(await expectRefusal(good)).toMatch(/Cannot write to \S+ on master2: its file system is read-only/);
     await host.sh('umount /usr/local');
     await host.sh('mkdir -p /usr/local/lib/etcd-wizard && mount -t tmpfs -o size=30m tmpfs /usr/local/lib/etcd-wizard');
     expect(await expectRefusal(good)).toMatch(
-      /master2 has \d+ MiB left where \/usr\/local\/lib\/etcd-wizard is; \d+ MiB are needed/,
+      /master2 has \d+ MiB free for \/usr\/local\/lib\/etcd-wizard but needs \d+ MiB/,
     );
     await host.sh('umount /usr/local/lib/etcd-wizard && rmdir /usr/local/lib/etcd-wizard');
     await host.sh('printf "#!/bin/sh\\necho mine\\n" >/usr/local/bin/etcd && chmod 755 /usr/local/bin/etcd');
     expect(await expectRefusal(good)).toMatch(
-      /On master2 \/usr\/local\/bin\/etcd is there already, not from etcd-wizard/,
+      /\/usr\/local\/bin\/etcd is already on master2 and did not come from etcd-wizard/,
     );
   });
 
@@ -141,9 +141,9 @@ describe('guide 002: etcd from release archives', () => {
     expect(plan, plan.stdout + plan.stderr).toMatchObject({ code: 1 });
     expect(await readFileTrees()).toEqual(before);
     const output = await run('replay', 'k8s-etcd', '--yes', '--take-over', 'master2');
-    expect(output).toContain('k8s-etcd is healthy: 3 of 3 up, 1 may fail');
+    expect(output).toContain('k8s-etcd is healthy: 3 of 3 up, tolerates 1 failure');
     expect(output).toMatch(
-      new RegExp(`send ${old.name}\\.tar\\.gz \\(\\d+ MiB\\) and unpack it to ${LIB}/etcd-v${old.version}`),
+      new RegExp(`upload ${old.name}\\.tar\\.gz \\(\\d+ MiB\\) and extract it to ${LIB}/etcd-v${old.version}`),
     );
     expect(await lab.host(1).sh('cat /var/backups/etcd-wizard/k8s-etcd/*/usr/local/bin/etcd')).toContain('echo mine');
     // Decided once, for everybody who replays it.
@@ -206,7 +206,7 @@ describe('guide 002: etcd from release archives', () => {
     await lab.host(1).sh('systemctl daemon-reload');
     const undone = await whileWriting(() => lab.run(args));
     expect(undone.result, undone.result.stdout).toMatchObject({ code: 4 });
-    expect(undone.result.stderr).toMatch(/All members have the etcd of before again/);
+    expect(undone.result.stderr).toMatch(/All members were rolled back to the previous etcd version/);
     expect(undone.failed).toEqual([]);
     expect(await Promise.all(lab.hosts.map((host) => host.sh('readlink "/proc/$(pgrep -x etcd)/exe"')))).toEqual(old34);
     await lab.host(1).sh(`rm ${dropIn} && systemctl daemon-reload`);
@@ -215,10 +215,10 @@ describe('guide 002: etcd from release archives', () => {
     const { result, writes, failed } = await whileWriting(() => lab.run(args));
     expect(result, result.stdout + result.stderr).toMatchObject({ code: 0 });
     expect(result.stdout).toMatch(new RegExp(`etcd ${old.version} → ${next.version}`));
-    expect(result.stdout).toContain('switch the limits of clients off for the time of the upgrade');
+    expect(result.stdout).toContain('disable client restrictions during the upgrade');
     await expectLimits();
     expect(result.stdout).toMatch(
-      /note: master1, master2 and master3 go from etcd 3\.4\.\d+ to 3\.5\.\d+, one member after the other/,
+      /note: master1, master2 and master3 go from etcd 3\.4\.\d+ to 3\.5\.\d+, one member at a time/,
     );
     expect(failed).toEqual([]);
     expect(writes).toBeGreaterThan(10);
@@ -264,7 +264,7 @@ describe('guide 002: etcd from release archives', () => {
     );
     const tooNew = { ...next, version: '3.7.1', name: `etcd-v3.7.1-linux-${GO_ARCH}` };
     expect(await expectRefusal(await profile('far.yaml', tooNew))).toMatch(
-      /3\.7\.1: too far for one step\.[\s\S]*Go to etcd 3\.5\.32 first \(or later\)/,
+      /3\.7\.1: too far for a single upgrade\.[\s\S]*Upgrade to etcd 3\.5\.32 first \(or later\)/,
     );
   });
 

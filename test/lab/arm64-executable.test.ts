@@ -44,9 +44,9 @@ describe.skipIf((labObstacle() ?? arm64Obstacle()) !== undefined)('the arm64 exe
           }
           await screen.press('Enter');
         }
-        await screen.shows(/homelab on pi1, pi2 and pi3[\s\S]*y do it/, 2 * MINUTE);
+        await screen.shows(/homelab on pi1, pi2 and pi3[\s\S]*y apply/, 2 * MINUTE);
         await screen.press('y');
-        await screen.shows(/done: every member is up and verified/, 5 * MINUTE);
+        await screen.shows(/done in \S+: all members are up and verified/, 5 * MINUTE);
       } finally {
         await screen.close();
       }

@@ -49,7 +49,7 @@ function startLab(options: LabOptions) {
       expect(await here.readFileTrees()).toEqual(before);
       const replay = await here.run(['replay', profile, '--yes']);
       expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
-      expect(replay.stdout).toContain('homelab is healthy: 3 of 3 up, 1 may fail');
+      expect(replay.stdout).toContain('homelab is healthy: 3 of 3 up, tolerates 1 failure');
       const [files, pids] = [await here.readFileTrees(), await here.pids()];
       const again = await here.run(['replay', profile, '--yes']);
       expect(again, again.stdout + again.stderr).toMatchObject({ code: 0 });

@@ -158,7 +158,7 @@ describe('guide 003 with an intermediate CA, its chain and its encrypted key', (
     // Of the CA nothing is warned; Debian 12's etcd is too old for the kubeadm that the profile names.
     expect(plan.stdout.match(/^WARNING.*$/gm)).toEqual([
       expect.stringContaining('etcd 3.4.23, which the cluster will run'),
-      expect.stringContaining('which kubeadm of Kubernetes'),
+      expect.stringContaining('which kubeadm rejects in Kubernetes'),
     ]);
     const watch = lab.controller.exec('sh', [
       '-c',
@@ -252,7 +252,9 @@ describe('separate etcd CAs below an existing root', () => {
     );
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
-    expect(replay.stdout).toContain('make two CAs below "Homelab Root CA": one for clients and servers, one for peers');
+    expect(replay.stdout).toContain(
+      'create two CAs under "Homelab Root CA": one for clients and servers, one for peers',
+    );
     // Only of Debian 12's old etcd.
     expect(replay.stdout.match(/^WARNING.*$/gm)).toEqual([expect.stringContaining('which the cluster will run')]);
     for (const name of ['ca.pem', 'peer-ca.pem'])
@@ -294,7 +296,7 @@ describe('CA on a host, as kubeadm leaves it', () => {
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
     expect(replay.stdout).toContain(
-      'WARNING: Every client with a certificate of etcd-ca can read and write everything in etcd.',
+      'WARNING: Any client with a certificate from etcd-ca can read and write everything in etcd.',
     );
     expect(replay.stdout).toContain('found is healthy: 3 of 3 up');
     const key = bodyOf(await lab.host(0).read(`${CA}.key`));

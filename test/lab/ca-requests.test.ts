@@ -73,9 +73,9 @@ describe('new cluster with an external CA', () => {
     const before = await readFileTrees();
     const plan = await lab.run(['plan', profile]);
     expect(plan, plan.stderr).toMatchObject({ code: 2 });
-    expect(plan.stdout).toContain('10 certificates have to be signed by the external CA');
+    expect(plan.stdout).toContain('10 certificates need to be signed by the external CA');
     expect(plan.stdout).toContain(
-      'write requests for server, peer and client; their keys wait in /etc/etcd/ssl.pending',
+      'create CSRs for server, peer and client; their keys are held in /etc/etcd/ssl.pending',
     );
     expect(plan.stdout).not.toContain('start the member');
     expect(await readFileTrees()).toEqual(before);
@@ -129,7 +129,7 @@ describe('new cluster with an external CA', () => {
     const { code, stdout, stderr } = await replay();
     expect(code, stderr).toBe(4);
     expect(stderr).toContain('4 of 10 certificates are still missing.');
-    expect(stdout).toContain('wrong.pem, among the returned files: The certificate for pi3/server cannot be used');
+    expect(stdout).toContain('Returned file wrong.pem: The certificate for pi3/server cannot be used');
     expect(await readFileTrees()).toEqual(before);
     const listed = await lab.run(['certs', 'requests', profile]);
     expect(listed.code).toBe(0);
@@ -145,12 +145,12 @@ describe('new cluster with an external CA', () => {
     const before = await readdir(folder());
     const withKey = await lab.run(['certs', 'import', profile, join(desks, 'out/with-key.pem')]);
     expect(withKey.code).toBe(65);
-    expect(withKey.stderr).toContain('A private key is in');
+    expect(withKey.stderr).toContain('Found a private key in');
     const [request] = FILES;
     await writeFile(join(desks, 'out/still.csr'), await csr(request ?? ''));
     const unsigned = await lab.run(['certs', 'import', profile, join(desks, 'out/still.csr')]);
     expect(unsigned.code).toBe(65);
-    expect(unsigned.stderr).toContain('This is a request still');
+    expect(unsigned.stderr).toContain('This is still an unsigned CSR');
     expect(await readdir(folder())).toEqual(before);
   });
 
@@ -159,10 +159,10 @@ describe('new cluster with an external CA', () => {
     await writeFile(bundle, desk.pkcs7([...(await signed(FILES.slice(6))), issuing.pem, root.pem], 'DER'));
     const imported = await lab.run(['certs', 'import', profile, bundle]);
     expect(imported, imported.stderr).toMatchObject({ code: 0 });
-    expect(imported.stdout).toContain('All 10 certificates are here.');
+    expect(imported.stdout).toContain('All 10 certificates have arrived.');
     const done = await replay();
     expect(done, done.stderr).toMatchObject({ code: 0 });
-    expect(done.stdout).toContain('homelab is healthy: 3 of 3 up, 1 may fail');
+    expect(done.stdout).toContain('homelab is healthy: 3 of 3 up, tolerates 1 failure');
   });
 
   it('uses the pending keys with safe file modes and writes every certificate with its chain', async () => {
@@ -200,7 +200,7 @@ describe('certificate renewal with an external CA', () => {
     const killed = lab.controller.start(['certs', 'renew', profile, '--all', '--yes']);
     const begun = async () =>
       (await Promise.all(lab.hosts.map((host) => host.exists('/etc/etcd/ssl.pending')))).some(Boolean);
-    await waitFor('a key waits', begun, 30_000, 10);
+    await waitFor('a pending key', begun, 30_000, 10);
     killed.child.kill('SIGKILL');
     await killed.done;
     const again = await lab.run(['certs', 'renew', profile, '--all', '--yes']);
@@ -250,17 +250,17 @@ describe('certificate renewal with an external CA', () => {
     screen = await Screen.shell(lab.controller, { columns: 110, rows: 45 });
     const start = `$EW replay ${profile} --yes; echo status $?`;
     await screen.type(start);
-    await screen.shows(/0 of 7 certificates are here/);
+    await screen.shows(/0 of 7 certificates are ready/);
     await screen.press('C-c');
     await screen.until(/^status 130$/m);
     expect(await screen.text()).toContain('7 of 7 certificates are still missing.');
 
     await screen.type(`clear; ${start}`);
-    await screen.shows(/0 of 7 certificates are here/);
+    await screen.shows(/0 of 7 certificates are ready/);
     const rest = FILES.filter((name) => !name.startsWith('pi3-'));
     const pems = await signed(rest);
     await writeFile(folder('first.pem'), pems.slice(0, 2).join('') + issuing.pem);
-    await screen.shows(/2 of 7 certificates are here/);
+    await screen.shows(/2 of 7 certificates are ready/);
     await writeFile(folder('second.pem'), pems.slice(2).join(''));
     await screen.until(/^status 0$/m, 60_000);
     expect(await screen.visible()).toContain('homelab is healthy: 3 of 3 up');

@@ -55,7 +55,7 @@ describeVault('Vault over https with an AppRole and its CA in a file', () => {
     const other = await write({ caFile: undefined, roleId: 'x' }, 'unknown');
     const { code, stdout, stderr } = await lab.run(['vault', 'check', other], { env });
     expect(code, stdout + stderr).toBe(1);
-    expect(stdout + stderr).toMatch(/CA that this machine does not trust/);
+    expect(stdout + stderr).toMatch(/CA that this computer does not trust/);
   });
 
   it('prepares the Vault and builds a healthy cluster', async () => {
@@ -95,7 +95,7 @@ describeVault('Vault over https with an AppRole and its CA in a file', () => {
     };
     const recovered = await lab.run(['profile', 'recover', lab.host(0).address], { env: other });
     expect(recovered, recovered.stderr).toMatchObject({ code: 0 });
-    expect(recovered.stderr).not.toContain('The key of the CA');
+    expect(recovered.stderr).not.toContain('No member has the key of the CA');
     const shown = await lab.run(['profile', 'show', 'alone', '--json'], { env: other });
     expect(JSON.parse(shown.stdout)).toMatchObject({
       ca: {
@@ -152,7 +152,7 @@ describeVault('Vault over https with an AppRole and its CA in a file', () => {
     for (const command of [['plan'], ['certs', 'list'], ['doctor', '--verbose']]) {
       const { stdout, stderr } = await lab.run([...command, own]);
       expect(stdout + stderr, command.join(' ')).toMatch(
-        /alone could not renew its certificates by itself[\s\S]*does not\s+answer/,
+        /(?:alone could not renew its certificates automatically|Automatic certificate renewal failed on alone)[\s\S]*does not\s+answer/,
       );
     }
 
@@ -179,7 +179,7 @@ describeVault('Vault over https with an AppRole and its CA in a file', () => {
       env: { ...own, ETCD_WIZARD_VAULT_ALONE_TOKEN: 'hvs.wrong' },
     });
     expect(wrong.code).toBe(1);
-    expect(wrong.stdout + wrong.stderr).toContain('does not accept the token');
+    expect(wrong.stdout + wrong.stderr).toContain('Vault rejected the token');
     expect(await print()).toBe(before);
     const renew = await lab.run(['certs', 'renew', other, '--all', '--yes'], { env: own });
     expect(renew, renew.stderr).toMatchObject({ code: 0 });
@@ -205,6 +205,6 @@ describeVault('Vault over https with an AppRole and its CA in a file', () => {
     const admins = { ...admin(vault.address(SECURE)), VAULT_CACERT: vault.caFile };
     for (const path of commands) await vault.ask('DELETE', path ?? '');
     const check = await lab.run(['vault', 'check', own, '--vault-credentials', file], { env: { ...env, ...admins } });
-    expect(check.stdout + check.stderr).toContain('wrong role id or secret id');
+    expect(check.stdout + check.stderr).toContain('wrong role ID or secret ID');
   });
 });

@@ -94,7 +94,7 @@ describeVault('guide 000: Vault with one role and one user per host', () => {
     for (const secret of [...(await readSecrets(home(file))), vault.rootToken])
       expect(prepare.stdout + prepare.stderr).not.toContain(secret);
     const again = await lab.run(['vault', 'prepare', profile, '--yes'], { env });
-    expect(again.stdout).toContain('Nothing to do: everything is there.');
+    expect(again.stdout).toContain('Nothing to do: everything already exists.');
   });
 
   it('sends no credentials to Vault before its address is confirmed', async () => {
@@ -130,7 +130,9 @@ describeVault('guide 000: Vault with one role and one user per host', () => {
       env: admin(vault.address(PLAIN)),
     });
     expect(fix, fix.stderr).toMatchObject({ code: 0 });
-    expect(fix.stdout).toContain('allowed_domains: is web.home, would be etcd-az2, etcd.master.az2.k8s.cluster.home');
+    expect(fix.stdout).toContain(
+      'allowed_domains: currently web.home, would be etcd-az2, etcd.master.az2.k8s.cluster.home',
+    );
     await vault.seal();
     expect(await expectRefusal()).toContain('is sealed');
     await vault.unseal();
@@ -144,7 +146,7 @@ describeVault('guide 000: Vault with one role and one user per host', () => {
     });
     expect(await stopWatching()).toBe('');
     expect(replay, replay.stderr).toMatchObject({ code: 0 });
-    expect(replay.stdout).toContain('k8s-cluster-home is healthy: 3 of 3 up, 1 may fail');
+    expect(replay.stdout).toContain('k8s-cluster-home is healthy: 3 of 3 up, tolerates 1 failure');
     expect(await lab.run(['health', profile, '--once', '--json'])).toMatchObject({ code: 0 });
   });
 

@@ -112,7 +112,7 @@ describe('certificates of a running cluster', () => {
     await waitFor('a renewal', async () => (await lab.host(0).journal()).includes(line), 60_000, 500);
     await lab.host(1).sh('openssl x509 -noout -checkend 8640000 -in /etc/etcd/ssl/server.pem');
     const removal = await computer.exec('etcd-wizard certs renew ./homelab.yaml --timer --remove');
-    expect(removal.stderr).toContain('no longer renews homelab');
+    expect(removal.stderr).toContain('no longer renews certificates for homelab');
   });
 
   it('are renewed after the controller’s own client certificate has expired', async () => {
@@ -123,7 +123,7 @@ describe('certificates of a running cluster', () => {
     const running = await pids();
     const result = await renew();
     expect(result, result.stdout + result.stderr).toMatchObject({ code: 0 });
-    expect(result.stdout).toContain('Clients elsewhere keep their old certificate');
+    expect(result.stdout).toContain('Clients on other machines keep using their old certificate');
     expect(await pids()).toEqual(running);
     expect((await list()).code).toBe(0);
   });
@@ -144,7 +144,7 @@ describe('certificates of a running cluster', () => {
     const [before, running] = [await fingerprints(), await pids()];
     const dry = await lab.run(['certs', 'renew', profile, '--all', '--dry-run']);
     expect(dry).toMatchObject({ code: 2 });
-    expect(dry.stdout).toContain('renewed before the time');
+    expect(dry.stdout).toContain('renewed early');
     expect(await fingerprints()).toEqual(before);
     const result = await renew('--all', '--json');
     expect(result, result.stdout).toMatchObject({ code: 0 });
@@ -173,21 +173,21 @@ describe('certificates of a running cluster', () => {
       await screen.shows(/❯ Health/);
       await screen.press('t');
       // Somebody has put others there, which only a look at the host shows.
-      await screen.shows(/as installed from this machine[\s\S]*❯ pi1 +server +✓ \d{4} days/);
+      await screen.shows(/as installed from this computer[\s\S]*❯ pi1 +server +✓ \d{4} days/);
       await screen.press('l');
-      await screen.shows(/as found on the hosts[\s\S]*❯ pi1 +server +▲ 28 days, due[\s\S]*3 due: r renews/);
+      await screen.shows(/as found on the hosts[\s\S]*❯ pi1 +server +▲ 28 days, due[\s\S]*3 due: press r to renew/);
       await screen.press('r');
-      await screen.shows(/Plan for homelab[\s\S]*y do it/);
+      await screen.shows(/Plan for homelab[\s\S]*y apply/);
       expect(await fingerprints()).toEqual(before);
       await screen.press('y');
-      await screen.shows(/done: /, 60_000);
+      await screen.shows(/done in \S+: /, 60_000);
       await screen.press('Enter');
-      await screen.shows(/as installed from this machine[\s\S]*pi1 +server +✓ \d{4} days/);
+      await screen.shows(/as installed from this computer[\s\S]*pi1 +server +✓ \d{4} days/);
       expect(await screen.visible()).not.toContain('due:');
       await screen.press('s');
       await screen.shows(/Folder: \.\/homelab-root/);
       await screen.press('Enter');
-      await screen.shows(/✓ Written\.[\s\S]*root-key\.pem can only be read by you \(0600\)/);
+      await screen.shows(/✓ Saved\.[\s\S]*Only you can read root-key\.pem \(0600\)/);
       await screen.press('Enter', 'q', 'q', 'q');
       await screen.until(/^status 0$/m);
     } finally {
@@ -216,7 +216,7 @@ describe('certificates of a running cluster', () => {
     expect(await pids()).toEqual(running);
     const second = await lab.run(['replay', profile, '--yes']);
     expect(second, second.stdout + second.stderr).toMatchObject({ code: 0 });
-    expect(second.stdout).toMatch(/Proved: .* a write, a read and a delete through each member/);
+    expect(second.stdout).toMatch(/Verified: .* a write, a read and a delete through each member/);
     expect(await each('tr "\\0" "\\n" </proc/$(pidof etcd)/environ | grep ALLOWED | sort')).toEqual(
       Array(3).fill(
         'ETCD_CLIENT_CERT_ALLOWED_HOSTNAME=clients.homelab\nETCD_PEER_CERT_ALLOWED_HOSTNAME=members.homelab\n',

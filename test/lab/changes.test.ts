@@ -113,7 +113,7 @@ describe('replay of a running cluster', () => {
     );
     const unknown = await lab.run(['replay', misspelled, '--yes']);
     expect(unknown).toMatchObject({ code: 1 });
-    expect(unknown.stderr).toMatch(/No version of etcd has --hartbeat-interval/);
+    expect(unknown.stderr).toMatch(/No etcd version has --hartbeat-interval/);
     expect(await readFileTrees()).toEqual(trees);
 
     // One member has to be restarted, another hangs.
@@ -125,9 +125,9 @@ describe('replay of a running cluster', () => {
     const quorum = await replay('--yes');
     await lab.host(1).sh('systemctl kill -s CONT etcd');
     expect(quorum, quorum.stdout).toMatchObject({ code: 1 });
-    expect(quorum.stderr).toContain('pi1 cannot be restarted now: the cluster would lose its quorum.');
+    expect(quorum.stderr).toContain('pi1 cannot be restarted now: the cluster would lose quorum.');
     expect(quorum.stderr).toContain(
-      '2 of 3 up, none may fail. Without pi1 1 of 3 would be left; 2 are needed. This run has changed no host.',
+      '2 of 3 up, no fault tolerance. Without pi1, 1 of 3 would remain; quorum needs 2. This run did not change any hosts.',
     );
     expect(await readFileTrees()).toEqual(before);
     expect((await pids()).slice(1)).toEqual(running.slice(1));
@@ -160,10 +160,10 @@ describe('replay of a running cluster', () => {
     const plan = await lab.run(['plan', profile, '--diff']);
     expect(plan).toMatchObject({ code: 2 });
     for (const expected of [
-      /pi1 {2}correct modes and owners/,
+      /pi1 {2}fix permissions and ownership/,
       /\/etc\/etcd\/ssl\/server-key\.pem: mode 0400 etcd:etcd\n {2}has mode 0644 instead of 0400/,
-      /\/etc\/etcd\/ssl\/peer-key\.pem: mode 0400 etcd:etcd\n {2}belongs to root:root instead of etcd:etcd/,
-      /folder \/etc\/etcd\/ssl: 0750 root:etcd\nfolder \/var\/lib\/etcd\/homelab: 0700 etcd:etcd/,
+      /\/etc\/etcd\/ssl\/peer-key\.pem: mode 0400 etcd:etcd\n {2}is owned by root:root instead of etcd:etcd/,
+      /directory \/etc\/etcd\/ssl: 0750 root:etcd\ndirectory \/var\/lib\/etcd\/homelab: 0700 etcd:etcd/,
       /\n-ETCD_SNAPSHOT_COUNT=5\n/,
       /\n-Restart=no\n\+Restart=always\n/,
     ])

@@ -163,7 +163,7 @@ sed 's/etcd-homelab/named/' ${PATRONI} >/etc/patroni/named.yml`);
       const access = [{ prefix: '/postgresql-common/', may: 'write' }];
       profile = await writeProfile({ anonymous: true, access });
       const early = await lab.run(['replay', profile, '--yes']);
-      expect([early.code, early.stderr]).toEqual([1, expect.stringContaining('Patroni would lose its etcd')]);
+      expect([early.code, early.stderr]).toEqual([1, expect.stringContaining('Patroni would lose access to etcd')]);
 
       profile = await writeProfile({ anonymous: true });
       await run('replay', profile, '--yes');

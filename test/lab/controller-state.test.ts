@@ -46,9 +46,7 @@ describe('two replays at the same time', () => {
       const loser = runs[1 - winner];
       const both = runs.map(({ stdout, stderr }) => stdout + stderr).join('\n=====\n');
       expect(runs.map(({ code }) => code).sort(), both).toEqual([0, 1]);
-      expect(loser?.stderr).toMatch(
-        /is being worked on by another run|carry homelab’s CAs, which this machine does not have/,
-      );
+      expect(loser?.stderr).toMatch(/is locked by another run|hold homelab’s CAs, which this computer does not have/);
       expect(loser?.stderr).not.toContain('Changed so far');
       await expectNothingToDo(pair[winner] ?? mine);
       // From now on `mine` is the machine that has the cluster.
@@ -67,9 +65,9 @@ describe('two replays at the same time', () => {
     const stopped = await mine.run(['replay', profile, '--yes']);
     expect(stopped, stopped.stderr).toMatchObject({ code: 1 });
     expect(stopped.stderr).toMatch(
-      /pi2 is being worked on by another run\n.*held by ann@laptop \(pid 5\), for the cluster homelab, and was last refreshed 3\d s ago/,
+      /pi2 is locked by another run\n.*held by ann@laptop \(pid 5\) \(cluster homelab\) and was last refreshed 3\d s ago/,
     );
-    expect(stopped.stderr).toContain('This run has changed no host.');
+    expect(stopped.stderr).toContain('This run did not change any hosts.');
     expect(await lab.host(1).read('/run/etcd-wizard.lock')).toBe(foreignLock);
     for (const index of [0, 2]) expect(await lab.host(index).exists('/run/etcd-wizard.lock')).toBe(false);
     // What changes nothing needs no lock.
@@ -85,7 +83,7 @@ describe('two replays at the same time', () => {
       printf "other\\t%s\\thomelab\\tbob@pc\\n" "$(date +%s)" >/run/etcd-wizard.lock' >/dev/null 2>&1 </dev/null`);
     const stopped = await mine.run(['replay', changed, '--yes']);
     expect(stopped.code, stopped.stdout).not.toBe(0);
-    expect(stopped.stderr).toMatch(/pi2: the lock was taken over by another run\n.*held by bob@pc/);
+    expect(stopped.stderr).toMatch(/pi2: another run took over the lock\n.*held by bob@pc/);
     expect(await tree()).toEqual(before);
     expect(await lab.host(1).read('/run/etcd-wizard.lock')).toContain('bob@pc');
     await lab.host(1).sh('rm /run/etcd-wizard.lock');
@@ -100,7 +98,7 @@ describe('controller state folder', () => {
     await rm(folder(other), { recursive: true, force: true });
     const stopped = await replay(other, '--yes');
     expect(stopped, stopped.stdout).toMatchObject({ code: 1 });
-    expect(stopped.stderr).toContain('pi1, pi2 and pi3 carry homelab’s CAs, which this machine does not have.');
+    expect(stopped.stderr).toContain('pi1, pi2 and pi3 hold homelab’s CAs, which this computer does not have.');
     expect(stopped.stderr).toContain(
       'scp -rp THAT-MACHINE:.local/state/etcd-wizard/homelab ~/.local/state/etcd-wizard/',
     );
@@ -140,10 +138,10 @@ describe('controller state folder', () => {
       'cluster.json',
       'cut off',
       (path) => truncate(path, 20),
-      { replay: 1, says: 'cluster.json is damaged', health: 0 },
+      { replay: 1, says: 'cluster.json is corrupt', health: 0 },
     ],
     ['cluster.json', 'lost', rm, { replay: 0, health: 0 }],
-    ['issued.json', 'empty', (path) => truncate(path, 0), { replay: 1, says: 'issued.json is damaged', health: 6 }],
+    ['issued.json', 'empty', (path) => truncate(path, 0), { replay: 1, says: 'issued.json is corrupt', health: 6 }],
     ['issued.json', 'lost', rm, { replay: 0, health: 0 }],
     [
       'clients/root.pem',
@@ -151,8 +149,8 @@ describe('controller state folder', () => {
       (path) => truncate(path, 300),
       { replay: 0, says: 'issue the client certificate root', health: 0 },
     ],
-    ['ca.pem', 'cut off', (path) => truncate(path, 100), { replay: 1, says: 'ca.pem is damaged', health: 6 }],
-    ['ca-key.pem', 'lost', rm, { replay: 0, says: 'The key of homelab’s CA is not on this machine.', health: 0 }],
+    ['ca.pem', 'cut off', (path) => truncate(path, 100), { replay: 1, says: 'ca.pem is corrupt', health: 6 }],
+    ['ca-key.pem', 'lost', rm, { replay: 0, says: 'The CA key for homelab is not on this computer.', health: 0 }],
     ['ca-key.pem', 'empty', (path) => truncate(path, 0), { replay: 0, says: 'ca-key.pem', health: 0, change: 1 }],
     [
       'peer-ca-key.pem',
@@ -175,7 +173,7 @@ describe('controller state folder', () => {
       if (expected.change !== undefined) {
         const change = await mine.run(['replay', changed, '--yes']);
         expect(change, change.stdout + change.stderr).toMatchObject({ code: expected.change });
-        expect(change.stderr).toContain('This run has changed no host.');
+        expect(change.stderr).toContain('This run did not change any hosts.');
         output = change.stderr;
       }
       if (expected.says !== undefined) expect(output).toContain(expected.says);
@@ -207,12 +205,12 @@ describe('CA key with a passphrase', () => {
     const before = await readFileTrees();
     const missing = await mine.run(['replay', changed, '--yes']);
     expect(missing, missing.stdout).toMatchObject({ code: 64 });
-    expect(missing.stderr).toContain('The passphrase of the CA’s key is needed.');
+    expect(missing.stderr).toContain('The CA key passphrase is required.');
     const refused = await mine.run(['replay', changed, '--yes', '--ca-passphrase-file', wrong]);
     expect(refused, refused.stdout).toMatchObject({ code: 1 });
-    expect(refused.stderr).toContain('The passphrase of the CA’s key was refused.');
+    expect(refused.stderr).toContain('The CA key passphrase was rejected.');
     for (const { stderr } of [missing, refused]) {
-      expect(stderr).toContain('This run has changed no host.');
+      expect(stderr).toContain('This run did not change any hosts.');
       expect(stderr, 'found out before a host’s turn').not.toContain('failed  pi');
       expect(stderr).not.toContain('correct ho');
     }

@@ -120,7 +120,7 @@ describe('copies of snapshots', () => {
       expect(await host.sh('! /etc/etcd-wizard/snapshots/copy.sh now 2>&1')).toContain('Connection refused');
       await host.sh("sed -i 's/^copied: [0-9]*/copied: 1700000000/' /etc/etcd-wizard/snapshots/copied");
     }
-    expect((await checkHealth()).remarks).toContain('no snapshot was copied elsewhere lately');
+    expect((await checkHealth()).remarks).toContain('no recent off-site copy');
     expect((await lab.run(['plan', 'homelab'])).stdout).toContain('Connection refused');
     await nas.sh('systemctl start ssh');
     expect(await copyNow(second)).toContain('Copied homelab-pi2-');

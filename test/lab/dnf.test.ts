@@ -37,13 +37,13 @@ describe('replay of three hosts with dnf', () => {
     const unknown = await lab.run(['plan', profile]);
     expect(unknown).toMatchObject({ code: 1 });
     expect(unknown.stderr).toMatch(
-      /Whether there is a package of etcd for pi2 is not known; it runs Rocky Linux 9\.6\.[\s\S]*etcd\.install: archive[\s\S]*sudo dnf makecache/,
+      /Cannot determine whether there is an etcd package for pi2, which runs Rocky Linux 9\.6\.[\s\S]*etcd\.install: archive[\s\S]*sudo dnf makecache/,
     );
     await lab.host(1).sh('dnf makecache');
     const none = await lab.run(['replay', profile, '--yes']);
     expect(none).toMatchObject({ code: 1 });
     expect(none.stderr).toMatch(
-      /There is no package of etcd for pi2, which runs Rocky Linux 9\.6\.[\s\S]*None of dnf’s repositories there has one\.[\s\S]*etcd\.install: archive/,
+      /There is no etcd package for pi2, which runs Rocky Linux 9\.6\.[\s\S]*It is not in the host’s dnf repositories\.[\s\S]*etcd\.install: archive/,
     );
     expect(await readFileTrees()).toEqual(before);
     await restorePackage(lab.host(1));

@@ -62,7 +62,7 @@ describe('doctor --fix', () => {
         {
           id: 'changed-since-healthy',
           hosts: ['pi2'],
-          evidence: [expect.stringContaining('pi2: /etc/systemd/system/etcd.service was changed')],
+          evidence: [expect.stringContaining('pi2: /etc/systemd/system/etcd.service was modified')],
         },
         { id: 'member-down', under: 'changed-since-healthy' },
       ],
@@ -92,7 +92,7 @@ describe('doctor --fix', () => {
     });
     const output = await expectFix();
     expect(output).toContain('chronyc makestep');
-    expect(output).toMatch(/✓ fixed {4}.*pi2.*: etcd is not allowed to read \/etc\/etcd\/ssl\/server-key\.pem/);
+    expect(output).toMatch(/✓ fixed {6}.*pi2.*: etcd is not allowed to read \/etc\/etcd\/ssl\/server-key\.pem/);
     expect(await host(2).sh('ls /etc/systemd/system/etcd.service.d')).toBe('');
     expect(await host(2).sh('find /var/backups/etcd-wizard -type f')).toContain('10-local.conf');
     expect(await host(0).sh('stat -c %a /var/lib/etcd')).toBe('701\n');
@@ -109,7 +109,7 @@ describe('doctor --fix', () => {
       'wrong-ca': expect.arrayContaining(['pi2']),
     });
     const output = await expectFix();
-    expect(output).toMatch(/✓ fixed {4}.*pi1.*: A certificate has expired/);
+    expect(output).toMatch(/✓ fixed {6}.*pi1.*: A certificate has expired/);
     expect(await host(1).sh('systemctl is-enabled etcd')).toBe('enabled\n');
   });
 
@@ -127,7 +127,7 @@ describe('doctor --fix', () => {
     for (const each of lab.hosts) await each.sh('systemctl restart --no-block etcd');
     const fix = await lab.run(['doctor', profile, '--fix', '--yes']);
     expect(fix, fix.stdout + fix.stderr).toMatchObject({ code: 0 });
-    expect(fix.stdout).toMatch(/All members of homelab get the new CA at once[\s\S]*The CA has been replaced/);
+    expect(fix.stdout).toMatch(/All members of homelab get the new CA at once[\s\S]*The CA has been rotated/);
     expect(await data()).toBe(before);
   });
 });

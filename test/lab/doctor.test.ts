@@ -128,7 +128,7 @@ openssl req -x509 -new -key peer-key.pem -subj /CN=pi3 >peer.pem; systemctl rest
     for (const args of runs) results.push(await lab.run(args));
     return results.map(({ stdout, stderr }) => stdout + stderr).join('\n');
   };
-  const LOST = /lost (?:its|their|the) (?:majority|quorum)|quorum lost|more than half|fewer than half|no leader/i;
+  const LOST = /lost (?:its |their |the )?(?:majority|quorum)|quorum lost|more than half|too few members|no leader/i;
   const HARMFUL = /restor|force-new-cluster|etcdctl member remove/i;
   const waitUntilHealthy = () =>
     waitFor(
@@ -168,7 +168,7 @@ openssl req -x509 -new -key peer-key.pem -subj /CN=pi3 >peer.pem; systemctl rest
     for (const host of lab.hosts.slice(1)) await host.sh('systemctl start etcd');
     await waitUntilHealthy();
     expect(said).toContain('quorum lost');
-    expect(said).toContain('More than half of the members must run');
+    expect(said).toContain('More than half of the members must be running');
     expect(said).toContain(`etcd-wizard snapshot restore ${profile}`);
   });
 

@@ -30,11 +30,11 @@ describe('drill', () => {
     expect(report).toContain('All certificates can be renewed.');
     for (const { name } of lab.hosts) {
       expect(report).toMatch(new RegExp(`${name} can restore the data: revision \\d+, in \\d+\\.\\d s`));
-      expect(report).toMatch(new RegExp(`Without ${name} a client could not write for \\d\\.\\d s`));
+      expect(report).toMatch(new RegExp(`With ${name} down, client writes paused for \\d\\.\\d s`));
     }
     expect(report.match(/Verified: its data matches/g)).toHaveLength(3);
-    expect(report).toMatch(/\d{2,} keys written meanwhile, none was lost/);
-    expect(await run('health', 'homelab', '--once')).toMatch(/It last passed a drill at 20\d\d-/);
+    expect(report).toMatch(/\d{2,} keys written during the test, none lost/);
+    expect(await run('health', 'homelab', '--once')).toMatch(/Last successful drill: 20\d\d-/);
     for (const host of lab.hosts)
       expect(await host.sh('ls -A /var/tmp /var/lib/etcd | grep wizard-check || true; pgrep -c -x etcd')).toBe('1\n');
     expect(await run('plan', 'homelab')).toContain('nothing to do');
@@ -48,7 +48,7 @@ describe('drill', () => {
       await waitFor('a member is off', isOff, 120_000);
       drill.child.kill(signal);
       const { stderr } = await drill.done;
-      if (signal === 'SIGINT') expect(stderr).toContain('starts its etcd again by itself');
+      if (signal === 'SIGINT') expect(stderr).toContain('will restart etcd automatically');
       else expect(await isOff()).toBe(true);
       await waitFor('all members are back', async () => !(await isOff()), 30_000);
       await sleep(2000);

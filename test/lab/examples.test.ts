@@ -19,7 +19,7 @@ async function expectHealthyCluster(file: string, change: (text: string) => stri
   await writeFile(join(lab.controller.home, file), text);
   const first = await lab.run(['replay', `./${file}`, '--yes']);
   expect(first, first.stdout + first.stderr).toMatchObject({ code: 0 });
-  expect(first.stdout).toContain('is healthy: 3 of 3 up, 1 may fail');
+  expect(first.stdout).toContain('is healthy: 3 of 3 up, tolerates 1 failure');
   const second = await lab.run(['replay', `./${file}`]);
   expect(second, second.stdout + second.stderr).toMatchObject({ code: 0 });
   expect(second.stdout).toContain('nothing to do');

@@ -99,7 +99,7 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
   });
 
   it('builds a healthy cluster that etcdctl reaches with the installed client certificates', async () => {
-    expect(await run('replay', profile, '--yes')).toContain('kubeadm-etcd is healthy: 3 of 3 up, 1 may fail');
+    expect(await run('replay', profile, '--yes')).toContain('kubeadm-etcd is healthy: 3 of 3 up, tolerates 1 failure');
     expect(await endpointHealth('etcd/peer')).toMatch(/(is healthy[\s\S]*){3}/);
     expect(await endpointHealth('apiserver-etcd-client')).toMatch(/(is healthy[\s\S]*){3}/);
     for (const host of lab.hosts)
@@ -191,10 +191,10 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
   it('passes a drill, with the CA’s key and the hosts’ snapshots', async () => {
     const report = await run('drill', profile, '--yes');
     for (const { name } of lab.hosts) {
-      expect(report).toMatch(new RegExp(`${name} can restore its snapshot of 20`));
-      expect(report).toContain(`Without ${name} a client could not write for`);
+      expect(report).toMatch(new RegExp(`${name} can restore its snapshot from 20`));
+      expect(report).toContain(`With ${name} down, client writes paused for`);
     }
-    expect(report).toContain('none was lost');
+    expect(report).toContain('none lost');
   }, 180_000);
 
   it('applies a changed setting with a new manifest and keeps a backup of the old one', async () => {

@@ -72,7 +72,7 @@ describe('handoff', () => {
 
     const done = await handoff('dns', profile, '--install-hosts', '--yes');
     expect(done, done.stderr).toMatchObject({ code: 0 });
-    expect(done.stderr).toContain('every name resolves to its member on all members');
+    expect(done.stderr).toContain('every name resolves to the right member on all members');
     expect(await each('sed "/^# BEGIN/,/^# END/d" /etc/hosts; stat -c "%a %U:%G" /etc/hosts')).toEqual(old);
     for (const { name, address } of members())
       expect(await each(`getent hosts etcd.${name}.test`)).toEqual(
@@ -162,9 +162,9 @@ describe('handoff', () => {
   it('etcdctl checks members through SSH when the controller cannot resolve their names', async () => {
     const { stdout, stderr } = await handoff('etcdctl', profile);
     expect(stdout).toContain('https://etcd.pi1.test:2379');
-    expect(stderr).toContain('Checked from here: 3 of 3 endpoints answer');
-    expect(stderr).toContain('pi1, pi2, pi3: through the host’s SSH connection');
-    expect(stderr).toContain('this computer does not know etcd.pi1.test, etcd.pi2.test and etcd.pi3.test');
+    expect(stderr).toContain('Checked from this computer: 3 of 3 endpoints respond');
+    expect(stderr).toContain('pi1, pi2, pi3: reached through SSH');
+    expect(stderr).toContain('This computer cannot resolve etcd.pi1.test, etcd.pi2.test and etcd.pi3.test');
   });
 
   it('etcdctl --install writes nothing anywhere when a host lacks the user', async () => {
@@ -172,7 +172,7 @@ describe('handoff', () => {
     const before = await readFileTrees();
     const result = await handoff('etcdctl', profile, '--install', '--user', 'bob', '--yes');
     expect(result.code).toBe(65);
-    expect(result.stderr).toMatch(/There is no user bob on pi[23]/);
+    expect(result.stderr).toMatch(/User bob does not exist on pi[23]/);
     expect(await readFileTrees()).toEqual(before);
   });
 
@@ -183,7 +183,7 @@ describe('handoff', () => {
     const done = await handoff('k3s', profile, '--install', '--yes');
     expect(done, done.stderr).toMatchObject({ code: 0 });
     expect(done.stdout).toContain('datastore-cafile: /etc/rancher/k3s/etcd/ca.pem\n');
-    expect(done.stderr).toContain(`Checked from ${consumer().address}: 3 of 3 endpoints answer with these files.`);
+    expect(done.stderr).toContain(`Checked from ${consumer().address}: 3 of 3 endpoints respond using these files.`);
     expect(await consumer().sh('cd /etc/rancher/k3s && find . -printf "%p %m %u:%g\n" | sort')).toBe(
       [
         '. 755 root:root',
@@ -214,7 +214,7 @@ describe('handoff', () => {
       await consumer().write(path, found);
       const refused = await handoff('k3s', profile, '--install', '--yes');
       expect(refused.code).toBe(1);
-      expect(refused.stderr).toContain('another CA’s');
+      expect(refused.stderr).toContain('belongs to a different CA');
       expect(await consumer().read(path)).toBe(found);
     }
   });
@@ -232,7 +232,7 @@ describe('handoff', () => {
         '',
       ].join('\n'),
     );
-    expect(kubeadm.stderr).toContain(`Checked from ${consumer().address}: 3 of 3 endpoints answer with these files.`);
+    expect(kubeadm.stderr).toContain(`Checked from ${consumer().address}: 3 of 3 endpoints respond using these files.`);
     for (const version of ['v1beta4', 'v1beta3'])
       await expectReachable('kubeadm', version, (text) => {
         const { endpoints, caFile, certFile, keyFile } = parse(text).etcd.external;
@@ -246,7 +246,7 @@ describe('handoff', () => {
     const before = await consumer().tree('/etc');
     const refused = await handoff('prometheus', profile, '--install', '--yes');
     expect(refused.code).toBe(1);
-    expect(refused.stderr).toContain('no account prometheus');
+    expect(refused.stderr).toContain('The account prometheus does not exist');
     expect(await consumer().tree('/etc')).toBe(before);
     await consumer().sh('useradd -r prometheus');
     const done = await handoff('prometheus', profile, '--install', '--yes');
@@ -275,7 +275,7 @@ describe('handoff', () => {
     const before = await readFileTrees();
     const refused = await handoff('dns', profile, '--install-hosts', '--remove', '--yes');
     expect(refused.code).toBe(65);
-    expect(refused.stderr).toContain('do not belong together');
+    expect(refused.stderr).toContain('do not match');
     expect(await readFileTrees()).toEqual(before);
     await members()[1]?.sh("sed -i '/^# BEGIN etcd-wizard/,/test$/d' /etc/hosts");
     const removed = await handoff('dns', profile, '--install-hosts', '--remove', '--yes');

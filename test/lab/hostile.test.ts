@@ -181,9 +181,9 @@ describe('replay of hosts with faults or unusual names', () => {
       expect(replay.elapsedMs).toBeLessThan(60_000);
       for (const [host, words] of [
         [silent, 'accepts the connection but sends nothing'],
-        [swallowing, 'does not answer: the host is off'],
+        [swallowing, 'is not responding: the host is down'],
         [closing, 'closed the connection'],
-        [stuck, 'given up after 30 s'],
+        [stuck, 'timed out after 30 s'],
       ] as const) {
         const matching = replay.stderr.split('\n').filter((line) => line.includes(words));
         expect(matching.join('\n'), replay.stderr).toContain(host.name);
@@ -203,7 +203,7 @@ describe('replay of hosts with faults or unusual names', () => {
     expect(one.stderr).toContain('timedatectl set-ntp true');
     await Promise.all(lab.hosts.map((host) => clock(host, 7200)));
     const all = await expectRefusal();
-    expect(all.stderr).toMatch(/probably this machine/);
+    expect(all.stderr).toMatch(/this computer is probably/);
     await Promise.all(lab.hosts.map((host) => clock(host, 0)));
   });
 
@@ -219,12 +219,12 @@ describe('replay of hosts with faults or unusual names', () => {
     await lab.dns({ [three.dnsName]: null });
     const missing = await expectRefusal(dns);
     expect(missing.stderr).toContain(three.dnsName);
-    expect(missing.stderr).toMatch(/does not resolve|has no address|unknown/);
+    expect(missing.stderr).toMatch(/does not resolve|Cannot resolve|unknown/);
     await lab.dns({ [three.dnsName]: three.address });
 
     await one.sh(`sed -i 's/^127.0.1.1.*/& ${one.dnsName}/' /etc/hosts`);
     const loop = await expectRefusal(dns);
-    expect(loop.stderr).toContain(`On pi1 its own name ${one.dnsName} means 127.0.1.1`);
+    expect(loop.stderr).toContain(`On pi1, its own name ${one.dnsName} resolves to 127.0.1.1`);
     await one.sh(`sed -i 's/ ${one.dnsName}//' /etc/hosts`);
   });
 

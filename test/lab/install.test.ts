@@ -46,7 +46,7 @@ describe('replay of three hosts without etcd', () => {
       /etcd is not installed on pi1, pi2 and pi3\.[\s\S]*set etcd\.install to package/,
     );
     const pinned = await lab.controller.profile({ etcd: { version: '3.5.16' } }, { file: 'pinned.yaml' });
-    expect(await expectRefusal(pinned)).toMatch(/would get etcd 3\.4\.\d+, the profile wants 3\.5\.16/);
+    expect(await expectRefusal(pinned)).toMatch(/would get etcd 3\.4\.\d+, but the profile specifies 3\.5\.16/);
   });
 
   it('refuses a port that another program uses and names the program', async () => {
@@ -54,13 +54,13 @@ describe('replay of three hosts without etcd', () => {
     await lab.host(0).sh('setsid -f perl -e "$1" "$2:2380" >/dev/null 2>&1 </dev/null; sleep 0.3', {
       args: [listen, lab.host(0).address],
     });
-    expect(await expectRefusal()).toMatch(/On pi1 port 2380 is taken by perl \(process \d+\)/);
+    expect(await expectRefusal()).toMatch(/Port 2380 on pi1 is in use by perl \(process \d+\)/);
     await lab.host(0).sh('pkill -x perl');
   });
 
   it('refuses a full disk and names the file system', async () => {
     await fillDisk(lab.host(1), '/etc/etcd');
-    expect(await expectRefusal()).toMatch(/pi2 has \d+ KiB left on the file system of \/etc\/etcd/);
+    expect(await expectRefusal()).toMatch(/pi2 has \d+ KiB free on the file system of \/etc\/etcd/);
     await lab.host(1).sh('umount /etc/etcd && rmdir /etc/etcd');
   });
 
@@ -69,7 +69,7 @@ describe('replay of three hosts without etcd', () => {
     const scratch = join(lab.controller.home, '..');
     const disk = await fullDisk(lab.host(1), '/var/lib/etcd', { bytes: 800 << 20, free: 20 << 20, scratch });
     try {
-      expect(await expectRefusal()).toMatch(/pi2 has (19|20) MiB left where \/var\/lib\/etcd\/homelab is/);
+      expect(await expectRefusal()).toMatch(/pi2 has (19|20) MiB free for \/var\/lib\/etcd\/homelab\./);
       await disk.makeRoom();
       expect(await lab.run(['plan', profile])).toMatchObject({ code: 2 });
     } finally {
@@ -84,7 +84,7 @@ describe('replay of three hosts without etcd', () => {
     await host.sh('rm -f /var/lib/apt/lists/*Packages');
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay.stderr).toMatch(
-      /pi3, install: pi3: etcd could not be installed\.\n {2}apt there could not fetch http:\S+\/nowhere\//,
+      /pi3, install: pi3: etcd could not be installed\.\n {2}apt on the host could not fetch http:\S+\/nowhere\//,
     );
     expect(replay.stderr).toContain('    sudo apt-get update\n    sudo apt-get install etcd-server etcd-client\n');
     expect(replay).toMatchObject({ code: 4 });
@@ -104,7 +104,7 @@ describe('replay of three hosts without etcd', () => {
     );
     expect(full.stderr).toMatch(/waiting +pi3 +apt is in use by perl \(process \d+\)/);
     expect(full.stderr).toMatch(
-      /pi2, .*The file system \/etc\/etcd is full\n.* takes no more files: .*Nothing that was there has been changed\./,
+      /pi2, .*The file system \/etc\/etcd is full\n.* cannot store more files: .*No existing files were changed\./,
     );
     expect(await lab.host(1).sh('find /etc/etcd -mindepth 1')).toBe('');
     expect(await lab.host(1).exists('/etc/systemd/system/etcd.service')).toBe(false);
@@ -144,7 +144,7 @@ describe('replay of three hosts without etcd', () => {
     await lab.host(1).sh('systemctl daemon-reload');
     const undone = await upgrade();
     expect(undone, undone.stdout + undone.stderr).toMatchObject({ code: 4 });
-    expect(undone.stderr).toContain('All members have the etcd of before again');
+    expect(undone.stderr).toContain('All members were rolled back to the previous etcd version');
     expect(await programs()).toEqual(Array(3).fill('/usr/bin/etcd\n'));
     expect((await lab.run(['replay', 'homelab'])).stdout).toContain('nothing to do');
 
@@ -170,8 +170,8 @@ describe('replay of two hosts with different Debian releases and DNS names', () 
     const profile = await lab.controller.profile({}, options);
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
-    expect(replay.stdout).toMatch(/WARNING: The hosts have different versions of etcd: pi1 3\.4 and pi2 3\.5\./);
-    expect(replay.stdout).toMatch(/homelab is healthy: 2 of 2 up, none may fail, .*etcd 3\.4\.\d+ and 3\.5\.\d+/);
+    expect(replay.stdout).toMatch(/WARNING: The hosts have different etcd versions: pi1 3\.4 and pi2 3\.5\./);
+    expect(replay.stdout).toMatch(/homelab is healthy: 2 of 2 up, no fault tolerance, .*etcd 3\.4\.\d+ and 3\.5\.\d+/);
     expect(await lab.host(1).sh('systemctl --version')).toMatch(/^systemd 257/);
     expect(await lab.host(0).read('/etc/etcd/etcd.conf')).toContain(
       'ETCD_ADVERTISE_CLIENT_URLS="https://etcd.az1.home:2379"',
@@ -184,7 +184,9 @@ describe('replay of two hosts with different Debian releases and DNS names', () 
     const profile = await lab.controller.profile({ etcd: { extraArgs: { 'heartbeat-interval': 120 } } }, options);
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
-    expect(replay.stdout).toMatch(/WARNING: The cluster will be away for some seconds while pi\d and pi\d restart\./);
+    expect(replay.stdout).toMatch(
+      /WARNING: The cluster will be unavailable for a few seconds while pi\d and pi\d restart\./,
+    );
     expect((await lab.run(['replay', profile])).stdout).toContain('nothing to do');
   });
 
@@ -194,7 +196,7 @@ describe('replay of two hosts with different Debian releases and DNS names', () 
     await symlink(await aptRepository('trixie'), join(lab.www, 'debian'));
     const profile = await lab.controller.profile({ etcd: { extraArgs: { 'heartbeat-interval': 120 } } }, options);
     const nothing = await lab.run(['upgrade', profile, '--yes']);
-    expect(nothing.stdout).toMatch(/No host knows a later package of etcd[\s\S]*apt-get update/);
+    expect(nothing.stdout).toMatch(/No host has a newer etcd package[\s\S]*apt-get update/);
     await lab.host(0).sh('rm -rf /var/lib/apt/lists/* && apt-get -qq update');
     const countStops = async () => (await lab.host(0).journal('etcd')).match(/^Stopping /gm)?.length ?? 0;
     const before = await countStops();
@@ -207,7 +209,7 @@ describe('replay of two hosts with different Debian releases and DNS names', () 
     expect(await countStops()).toBe(before + 1);
     expect(await lab.host(0).exists('/run/systemd/system/etcd.service.d/etcd-wizard-installs.conf')).toBe(false);
     expect(upgrade.stdout).toMatch(/upgrade etcd-server and etcd-client to 3\.5\.\d+/);
-    expect(upgrade.stdout).toMatch(/homelab is healthy: 2 of 2 up, none may fail, [^\n]*etcd 3\.5\.\d+\./);
+    expect(upgrade.stdout).toMatch(/homelab is healthy: 2 of 2 up, no fault tolerance, [^\n]*etcd 3\.5\.\d+\./);
     await expectComesBack(lab, profile);
   }, 300_000);
 });

@@ -82,7 +82,7 @@ describe('rolling change that is interrupted', () => {
     const refused = await lab.run(['defrag', profile, '--yes']);
     expect(refused, refused.stdout).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('pi3 does not take part'),
+      stderr: expect.stringContaining('pi3 does not currently participate'),
     });
     await lab.host(2).sh('systemctl start etcd');
 
@@ -91,7 +91,10 @@ describe('rolling change that is interrupted', () => {
       const killed = await runUntil(lab.controller, ['defrag', profile, '--yes', '--json'], 3, 'SIGKILL');
       expect(killed.sent, killed.stdout).toBe(true);
       const done = await lab.run(['defrag', profile, '--yes']);
-      expect(done, done.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining('etcd takes writes again.') });
+      expect(done, done.stderr).toMatchObject({
+        code: 0,
+        stdout: expect.stringContaining('etcd is accepting writes again.'),
+      });
       expect(done.stdout + done.stderr).not.toContain('disk space');
       const countWritten = async () => (await askEtcd(lab, 'get', 'write/', '--prefix', '--keys-only')).length;
       await expect.poll(countWritten, { timeout: 30_000 }).toBeGreaterThan(50);

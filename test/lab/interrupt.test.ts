@@ -73,7 +73,7 @@ describe('replay of a new cluster that is interrupted', () => {
         expect(next.at(-1), at).toBe(`etcd-wizard replay ${profile}`);
         const started = actionsOf(ended).filter(({ state, host }) => state === 'started' && host !== 'controller');
         for (const { host } of started) expect(why, at).toMatch(new RegExp(`Changed so far: .*${host}`));
-        if (started.length === 0) expect(why, at).toContain('This run has changed no host.');
+        if (started.length === 0) expect(why, at).toContain('This run did not change any hosts.');
         else expect(partial, at).toBe(true);
       }
       expect(await hasLocks(), at).toEqual([false, false, false]);
@@ -94,7 +94,7 @@ describe('replay of a new cluster that is interrupted', () => {
       // A run with nothing to do writes nothing on hosts: the lock then stays for the next one that has.
       if (output.includes('nothing to do')) expect(await hasLocks(), at).toEqual([true, true, true]);
       else {
-        expect(output, at).toMatch(/pi1: took over the lock of .*: that run has ended without releasing it/);
+        expect(output, at).toMatch(/pi1: took over the lock from .*: that run exited without releasing it/);
         expect(await hasLocks(), at).toEqual([false, false, false]);
       }
       expect(JSON.parse(await readFile(clusterFile(), 'utf8')), at).toMatchObject({

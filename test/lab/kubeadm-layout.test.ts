@@ -26,7 +26,7 @@ describe('kubeadm’s certificate layout under systemd', () => {
   it('builds a healthy cluster with a note about the layout', async () => {
     const result = await replay('--yes');
     expect(result, result.stdout + result.stderr).toMatchObject({ code: 0 });
-    expect(result.stdout).toContain('homelab is healthy: 3 of 3 up, 1 may fail');
+    expect(result.stdout).toContain('homelab is healthy: 3 of 3 up, tolerates 1 failure');
     expect(result.stdout).toContain('kubeadm’s layout');
   });
 

@@ -52,11 +52,11 @@ localAPIEndpoint: { advertiseAddress: ${plane().address} }
     // This host can run no containers, which is its own error.
     const checks = await kubeadm('init', 'phase', 'preflight', '--ignore-preflight-errors=all');
     const about = checks.stdout.split('\n').filter((line) => /etcd/i.test(line));
-    const version = /(\S+) runs here/.exec(handoff.stderr)?.[1];
+    const version = /This cluster runs ([^\s,;]+)/.exec(handoff.stderr)?.[1];
     expect(about).toEqual([
       expect.stringMatching(`only supports external etcd version >= .*Current version: ${version}`),
     ]);
-    expect(about[0]).toContain(`>= ${/(\S+) in newer ones/.exec(handoff.stderr)?.[1]}`);
+    expect(about[0]).toContain(`>= ${/(\S+) in later versions/.exec(handoff.stderr)?.[1]}`);
   });
 
   it('keeps its objects in that etcd, also while the certificates are renewed', async () => {

@@ -38,9 +38,9 @@ describe.each(Object.entries(LOCALES))('in the language %s', (language, LANG) =>
       await screen.press('Enter');
     }
     // The key, too: the words alone may be part of a title.
-    await screen.shows(new RegExp(`y ${texts['do it']}`), 60_000);
+    await screen.shows(new RegExp(`y ${texts.apply}`), 60_000);
     await screen.press('y');
-    await shows('✓ done: every member is up and verified, in {0}', 90_000);
+    await shows('✓ done in {0}: all members are up and verified', 90_000);
     await screen.press('Enter');
     await shows('healthy');
     await screen.press('q');

@@ -72,7 +72,7 @@ describe('members of a running cluster', () => {
     await lab.host(2).sh('systemctl stop etcd');
     const refused = await member('remove', 'homelab', 'pi4');
     expect(refused.code).not.toBe(0);
-    expect(refused.stderr).toMatch(/would lose its majority[\s\S]*pi3 does not serve/);
+    expect(refused.stderr).toMatch(/would lose quorum[\s\S]*pi3 does not serve/);
     await lab.host(2).sh('systemctl start etcd');
   });
 

@@ -42,12 +42,12 @@ it('--plain shows health, certificates, hand-offs and a replay with nothing to d
   ];
   const { code, stdout, stderr } = await lab.run(['--plain'], { input: `${lines.join('\n')}\n` });
   expect(code, stderr).toBe(0);
-  expect(stdout.match(/● healthy {3}3 of 3 up, 1 may fail/g)).toHaveLength(2);
+  expect(stdout.match(/● healthy {3}3 of 3 up, tolerates 1 failure/g)).toHaveLength(2);
   expect(stdout).toMatch(/pi3 +peer +\d+ days/);
   expect(stdout).toContain('export ETCDCTL_ENDPOINTS=');
-  expect(stdout).toContain('homelab: nothing to do, the hosts are as the profile says.');
-  expect(stderr).toMatch(/^homelab: healthy, 3 of 3 up, 1 may fail$/m);
-  expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(/first to expire in \d+ days: pi1: server certificate/);
+  expect(stdout).toContain('homelab: nothing to do, the hosts match the profile.');
+  expect(stderr).toMatch(/^homelab: healthy, 3 of 3 up, tolerates 1 failure$/m);
+  expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(/next to expire in \d+ days: pi1: server certificate/);
 });
 
 it('TERM=dumb runs the app as numbered menus from the first question to a healthy member', async () => {
@@ -66,9 +66,9 @@ it('TERM=dumb runs the app as numbered menus from the first question to a health
     await screen.type('attic');
     await screen.until(/^attic: healthy[\s\S]*Number \[1\]: $/m);
     await screen.type('health');
-    await screen.until(/● healthy {3}1 of 1 up[\s\S]*Enter updates/);
+    await screen.until(/● healthy {3}1 of 1 up[\s\S]*Enter refreshes/);
     await screen.type('<');
-    await screen.until(/Enter updates[\s\S]*Number \[1\]: $/m);
+    await screen.until(/Enter refreshes[\s\S]*Number \[1\]: $/m);
     await screen.type('<');
     await screen.until(/quit\s+Number \[1\]: $/m);
     await screen.type('q');

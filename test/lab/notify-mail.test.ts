@@ -83,7 +83,7 @@ describe('notify by e-mail', () => {
     const { code, stderr } = await notify(...login, '--secret-file', 'password');
     expect(code, stderr).toBe(0);
     const { head, subject } = await receive();
-    expect(subject).toBe('homelab: pi1 can write to you.');
+    expect(subject).toBe('homelab: pi1 can send you alerts.');
     expect(head).toMatch(/^From: hosts@mail\.lan$/m);
   }, 120_000);
 

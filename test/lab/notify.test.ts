@@ -66,7 +66,7 @@ describe('notify', () => {
     await run(...to, '--secret-file', 'token');
     const messages = await readNew();
     expect(messages.map(({ title }) => title).sort()).toEqual(
-      [1, 2, 3].map((number) => `homelab: pi${number} can write to you.`),
+      [1, 2, 3].map((number) => `homelab: pi${number} can send you alerts.`),
     );
     expect(await lab.run(['plan', 'homelab'])).toMatchObject({ code: 0 });
     for (const host of lab.hosts.slice(0, 3)) {
@@ -84,21 +84,21 @@ describe('notify', () => {
     const [first, second, third] = lab.hosts as [Host, Host, Host];
     await watch(3, [first, second, third]);
     expect(await readNew()).toMatchObject([
-      { title: expect.stringMatching(/^homelab: etcd 3\.4\.\d+ can lose or damage data\. https:/) },
+      { title: expect.stringMatching(/^homelab: etcd 3\.4\.\d+ can lose or corrupt data\. https:/) },
     ]);
     await second.sh('systemctl stop etcd');
     await watch(4, [first, second, third]);
     const messages = await readNew();
     expect(messages).toMatchObject([
-      { from: first.address, title: 'homelab: pi2 does not answer.' },
-      { from: second.address, title: 'homelab: pi2 does not answer. The etcd service is stopped.' },
+      { from: first.address, title: 'homelab: pi2 is not responding.' },
+      { from: second.address, title: 'homelab: pi2 is not responding. The etcd service is stopped.' },
     ]);
     const [begin] = messages;
     expect(begin?.message).toContain('What to do: etcd-wizard doctor homelab');
-    expect(begin?.message).toContain('The cluster works. These members answer: pi1, pi3');
+    expect(begin?.message).toContain('The cluster is up. Members responding: pi1, pi3');
     await second.sh('systemctl start etcd');
     await watch(4, [first, second, third]);
-    expect(await readNew()).toMatchObject([{ title: 'homelab: It is over: pi2 does not answer.' }]);
+    expect(await readNew()).toMatchObject([{ title: 'homelab: Resolved: pi2 is not responding.' }]);
   }, 120_000);
 
   it('fills no mailbox while a member comes and goes', async () => {
@@ -110,11 +110,11 @@ describe('notify', () => {
       await watch(3, hosts);
     }
     expect((await readNew()).map(({ title }) => title)).toEqual([
-      'homelab: pi2 does not answer.',
-      'homelab: pi2 does not answer. The etcd service is stopped.',
+      'homelab: pi2 is not responding.',
+      'homelab: pi2 is not responding. The etcd service is stopped.',
     ]);
     await watch(6, hosts);
-    expect(await readNew()).toMatchObject([{ title: 'homelab: It is over: pi2 does not answer.' }]);
+    expect(await readNew()).toMatchObject([{ title: 'homelab: Resolved: pi2 is not responding.' }]);
   }, 180_000);
 
   it('has another host write if the first one is dead, and keeps messages for a service that is silent', async () => {
@@ -126,12 +126,12 @@ describe('notify', () => {
     expect(await second.sh('pgrep -c curl || true')).toBe('0\n');
     server.child.kill('SIGCONT');
     await watch(1, [second, third]);
-    expect(await readNew()).toMatchObject([{ from: second.address, title: 'homelab: pi1 does not answer.' }]);
+    expect(await readNew()).toMatchObject([{ from: second.address, title: 'homelab: pi1 is not responding.' }]);
     await first.boot();
     await first.settled();
     await first.sh('systemctl stop etcd-wizard-notify.timer');
     await watch(4, [first, second, third]);
-    expect(await readNew()).toMatchObject([{ title: 'homelab: It is over: pi1 does not answer.' }]);
+    expect(await readNew()).toMatchObject([{ title: 'homelab: Resolved: pi1 is not responding.' }]);
   }, 300_000);
 
   it('reports a member that is cut off from its peers, and a full database', async () => {
@@ -159,12 +159,12 @@ describe('notify', () => {
     const [{ title = '', message = '' } = {}] = await readNew();
     expect(title).toContain('pi3 has lost contact with the other members');
     expect(message).toContain('The database of homelab is full');
-    expect(message).toContain('The cluster takes no changes. These members answer: pi1, pi2');
+    expect(message).toContain('The cluster is not accepting writes. Members responding: pi1, pi2');
     await setAlarm('DEACTIVATE');
     await filter('del');
     await expectLeader(1);
     await watch(3, [first]);
-    expect(await readNew()).toMatchObject([{ title: expect.stringContaining('It is over: pi3 has lost contact') }]);
+    expect(await readNew()).toMatchObject([{ title: expect.stringContaining('Resolved: pi3 has lost contact') }]);
   }, 180_000);
 
   it('reports a disk that is full, or becomes read-only', async () => {
@@ -175,7 +175,7 @@ describe('notify', () => {
     expect(await readNew()).toMatchObject([
       {
         from: third.address,
-        title: expect.stringMatching(/^homelab: The disk of pi3 is nearly full\. \/var\/lib\/etcd\S*: 9\d%$/),
+        title: expect.stringMatching(/^homelab: The disk on pi3 is nearly full\. \/var\/lib\/etcd\S*: 9\d%$/),
       },
     ]);
     await third.sh('rm /var/lib/etcd/filling; systemctl stop etcd');
@@ -183,7 +183,7 @@ describe('notify', () => {
     await watch(3, hosts);
     const messages = await readNew();
     expect(messages.map(({ from }) => from).sort()).toEqual([hosts[0]?.address, third.address]);
-    expect(messages.map(({ message, title }) => title + message).join('\n')).toContain('The disk of pi3 is read-only');
+    expect(messages.map(({ message, title }) => title + message).join('\n')).toContain('The disk on pi3 is read-only');
     expect((await lab.run(['doctor', 'homelab', '--verbose'])).stdout).toContain('is read-only');
     await mountAgain();
     await third.sh('systemctl start etcd');
@@ -194,7 +194,7 @@ describe('notify', () => {
   it('comes to a new member, leaves a former one, and ends', async () => {
     const fourth = lab.host(3);
     await run('member', 'replace', 'homelab', 'pi2', '--name', 'pi4', '--address', `pi@${fourth.address}`, '--yes');
-    expect(await readNew()).toMatchObject([{ title: 'homelab: pi4 can write to you.' }]);
+    expect(await readNew()).toMatchObject([{ title: 'homelab: pi4 can send you alerts.' }]);
     expect(await fourth.read('/etc/etcd-wizard/notify/secret')).toBe(TOKEN);
     expect(await lab.host(0).read('/etc/etcd-wizard/notify/settings')).toContain('pi4=https://');
     expect(await lab.host(1).exists('/etc/etcd-wizard/notify')).toBe(false);

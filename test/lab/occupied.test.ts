@@ -55,12 +55,12 @@ describe('replay of hosts that already run etcd', () => {
     await lab.host(2).sh('ETCDCTL_API=3 etcdctl put precious value');
     const plan = await lab.run(['plan', profile]);
     expect(plan).toMatchObject({ code: 1 });
-    expect(plan.stdout).toContain('note: The package’s own etcd runs on pi2, with nothing stored in it.');
+    expect(plan.stdout).toContain('note: The package’s default etcd is running on pi2 and holds no data.');
     expect(plan.stdout).toContain(
-      'STOP: Another etcd runs on pi3 (etcd.service, data in /var/lib/etcd/default).\n  It has 1 key, and may still be in use.',
+      'STOP: Another etcd is running on pi3 (etcd.service, data in /var/lib/etcd/default).\n  It holds 1 key and may still be in use.',
     );
     expect(await expectRefusal()).toContain(`etcd-wizard replay ${profile} --take-over pi3`);
-    expect(await expectRefusal(profile, '--take-over', 'pi2')).toContain('Another etcd runs on pi3');
+    expect(await expectRefusal(profile, '--take-over', 'pi2')).toContain('Another etcd is running on pi3');
   });
 
   it('stops the named member and keeps its data, and stops an empty one without being told to', async () => {
@@ -79,9 +79,7 @@ describe('replay of hosts that already run etcd', () => {
     await lab.host(1).sh('systemctl enable -q --now etcd');
     const done = await lab.run(['replay', own, '--yes']);
     expectExitCode(done, 0);
-    expect(done.stdout).toMatch(
-      /pi2 +stop the etcd that is there[^\n]*\n +pi2 +move \/var\/lib\/etcd\/default aside\n/,
-    );
+    expect(done.stdout).toMatch(/pi2 +stop the existing etcd[^\n]*\n +pi2 +move \/var\/lib\/etcd\/default aside\n/);
     const kept = await lab.host(1).sh("find /var/backups/etcd-wizard/homelab -name '*.wal' -printf '%P\\n'");
     expect(kept).toMatch(/^\w+Z\/var-lib-etcd-default\/member\/wal\/\S+\.wal\n$/);
     expect((await lab.run(['replay', own])).stdout).toContain('nothing to do');
@@ -100,9 +98,9 @@ describe('replay of hosts that already run etcd', () => {
     await lab.host(1).sh('su pi -s /bin/sh -c "$1" >/dev/null 2>&1 </dev/null; sleep 0.5', { args: [byHand] });
 
     const output = await expectRefusal();
-    expect(output).toMatch(/Another etcd runs on pi1 \(kv\.service, data in \/var\/lib\/etcd\/kv\)/);
+    expect(output).toMatch(/Another etcd is running on pi1 \(kv\.service, data in \/var\/lib\/etcd\/kv\)/);
     expect(output).toMatch(
-      /Another etcd runs on pi2 \(process \d+, user pi, data in \/home\/pi\/default\.etcd\)\. It is not run by a service of its own/,
+      /Another etcd is running on pi2 \(process \d+, user pi, data in \/home\/pi\/default\.etcd\)\. It has no service of its own/,
     );
     expect(await expectRefusal(profile, '--take-over', 'pi1', '--take-over', 'pi2')).toContain(
       'Stop it where it was started',
@@ -126,32 +124,32 @@ describe('replay of hosts that already run etcd', () => {
     [
       'another name',
       () => ({ name: 'second' }),
-      /pi1, pi2 and pi3 run members of another cluster, homelab\.[\s\S]*put name: homelab back[\s\S]*etcd-wizard uninstall homelab[\s\S]*--take-over pi1 --take-over pi2 --take-over pi3/,
+      /pi1, pi2 and pi3 run members of another cluster, homelab\.[\s\S]*restore name: homelab\.[\s\S]*etcd-wizard uninstall homelab[\s\S]*--take-over pi1 --take-over pi2 --take-over pi3/,
     ],
     [
       'another data directory',
       () => ({ etcd: { dataDir: '/var/lib/etcd/other' } }),
-      /it lies in \/var\/lib\/etcd\/homelab[\s\S]*Put etcd\.dataDir: \/var\/lib\/etcd\/homelab back[\s\S]*etcd-wizard member replace \S+ pi1/,
+      /it is currently in \/var\/lib\/etcd\/homelab[\s\S]*Restore etcd\.dataDir: \/var\/lib\/etcd\/homelab in the profile[\s\S]*etcd-wizard member replace \S+ pi1/,
     ],
     [
       'another token',
       () => ({ etcd: { token: 'other' } }),
-      /pi1, pi2 and pi3 belong to a cluster with the token (homelab-\w+), not other[\s\S]*Put \1 back/,
+      /pi1, pi2 and pi3 belong to a cluster with the token (homelab-\w+), not other[\s\S]*Set etcd\.token back to \1 in the profile/,
     ],
     [
       'another peer port',
       () => ({ etcd: { peerPort: 3380 } }),
-      /pi1 is known to the others as https:\/\/10\.77\.0\.11:2380; the profile says https:\/\/10\.77\.0\.11:3380[\s\S]*etcd-wizard member update \S+/,
+      /pi1 is registered in the cluster as https:\/\/10\.77\.0\.11:2380, but the profile specifies https:\/\/10\.77\.0\.11:3380[\s\S]*etcd-wizard member update \S+/,
     ],
     [
       'DNS names instead of addresses',
       () => ({ hosts: changeHosts((index) => ({ dnsNames: [`etcd.az${index + 1}.home`] })) }),
-      /the profile says https:\/\/etcd\.az1\.home:2380[\s\S]*put the old address \(addressing, /,
+      /the profile specifies https:\/\/etcd\.az1\.home:2380[\s\S]*restore the old address \(addressing, /,
     ],
     [
       'one CA for clients and peers',
       () => ({ ca: { peers: 'same' } }),
-      /a CA of their own for peers; the profile says ca\.peers: same[\s\S]*etcd-wizard certs rotate-ca/,
+      /a separate CA for peers, but the profile specifies ca\.peers: same[\s\S]*etcd-wizard certs rotate-ca/,
     ],
     [
       'one host less',
@@ -161,7 +159,7 @@ describe('replay of hosts that already run etcd', () => {
     [
       'another host name',
       () => ({ hosts: changeHosts((index) => (index === 2 ? { name: 'pi9' } : {})) }),
-      /The member on 10\.77\.0\.13 is called pi3, not pi9[\s\S]*etcd-wizard member replace \S+ pi3 --address 10\.77\.0\.13 --name pi9/,
+      /The member on 10\.77\.0\.13 is named pi3, not pi9[\s\S]*etcd-wizard member replace \S+ pi3 --address 10\.77\.0\.13 --name pi9/,
     ],
   ])('refuses to give a running cluster %s', async (difference, overrides, output) => {
     const path = await lab.controller.profile(overrides(), { file: `${difference.replaceAll(' ', '-')}.yaml` });

@@ -60,7 +60,7 @@ describe('guide 004 on hosts with OpenRC', () => {
     expect(plan, plan.stdout + plan.stderr).toMatchObject({ code: 2 });
     expect(plan.stdout).toContain('/etc/init.d/etcd');
     expect(await readFileTrees()).toEqual(before);
-    expect(await run('replay', profile, '--yes')).toContain('k3s-edge is healthy: 3 of 3 up, 1 may fail');
+    expect(await run('replay', profile, '--yes')).toContain('k3s-edge is healthy: 3 of 3 up, tolerates 1 failure');
   });
 
   it('installs the guide’s files with the modes used under systemd and certificates for ten years', async () => {
@@ -124,7 +124,7 @@ describe('guide 004 on hosts with OpenRC', () => {
     await lab.host(1).sh(`cp -p /etc/etcd/conf.yml /root && sed -i 's/: 150$/: 140/' /etc/etcd/conf.yml
       rc-service etcd restart && mv /root/conf.yml /etc/etcd/conf.yml`);
     const again = await lab.run(['plan', profile]);
-    expect(again.stdout).toContain('its files changed since it was started');
+    expect(again.stdout).toContain('its files have changed since it was started');
     expect(again.stdout.match(/restart the member/g)).toHaveLength(1);
     await run('replay', profile, '--yes');
     expect(await run('replay', profile, '--yes')).toContain('nothing to do');
@@ -137,7 +137,7 @@ describe('guide 004 on hosts with OpenRC', () => {
     );
     const failed = await lab.run(['replay', profile, '--yes']);
     expect(failed, failed.stdout + failed.stderr).toMatchObject({ code: 4 });
-    expect(failed.stderr).toMatch(/etcd did not start\.[\s\S]*OpenRC starts etcd, but it ends again at once\./);
+    expect(failed.stderr).toMatch(/etcd did not start\.[\s\S]*OpenRC starts etcd, but it exits immediately\./);
     expect(failed.stderr).toContain('sometimes');
     await writeFile(profile, text);
     expect(await run('replay', profile, '--yes')).toContain('k3s-edge is healthy: 3 of 3 up');
@@ -178,7 +178,7 @@ describe('replay of hosts with systemd and OpenRC', () => {
     await waitFor('the package’s own member', async () => (await lab.host(2).exec('pgrep -x etcd')).code === 0);
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
-    expect(replay.stdout).toContain('The package’s own etcd runs on pi3, with nothing stored in it.');
+    expect(replay.stdout).toContain('The package’s default etcd is running on pi3 and holds no data.');
     expect(replay.stdout).toContain('homelab is healthy: 3 of 3 up');
     expect(await Promise.all(lab.hosts.map((host) => host.exists('/var/lib/etcd/default/member')))).toEqual([
       false,

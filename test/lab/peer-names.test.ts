@@ -36,7 +36,7 @@ describe('member that connects from an address outside its certificate', () => {
     const before = await Promise.all(lab.hosts.map((host) => host.tree()));
     const result = await lab.run(['replay', profile, '--yes']);
     expect(result.code).toBe(1);
-    expect(result.stderr).toContain(`pi1 would dial pi2 and pi3 from ${unlistedAddress}`);
+    expect(result.stderr).toContain(`pi1 would connect to pi2 and pi3 from ${unlistedAddress}`);
     expect(result.stderr).toContain('200.0.77.10.in-addr.arpa. IN PTR');
     expect(await Promise.all(lab.hosts.map((host) => host.tree()))).toEqual(before);
   });
@@ -46,7 +46,7 @@ describe('member that connects from an address outside its certificate', () => {
       input: `${pi1().address} ${pi1().dnsName}\n${unlistedAddress} ${pi1().dnsName}\n`,
     });
     const stillRefused = await lab.run(['replay', profile, '--yes']);
-    expect(stillRefused.stderr).toContain(`pi1 would dial pi3 from ${unlistedAddress}`);
+    expect(stillRefused.stderr).toContain(`pi1 would connect to pi3 from ${unlistedAddress}`);
 
     const record = `--ptr-record=200.0.77.10.in-addr.arpa,${pi1().dnsName}`;
     const dnsmasq = ['--keep-in-foreground', '--conf-file=/dev/null', '--no-resolv', '--no-hosts', '--pid-file='];
@@ -70,7 +70,7 @@ describe('member that connects from an address outside its certificate', () => {
       (await pi2().journal('etcd')).includes(`tls: \\"${unlistedAddress}\\" does not match any of DNSNames`),
     );
     const plan = await lab.run(['replay', profile, '--dry-run']);
-    expect(plan.stderr + plan.stdout).toContain(`pi1 would dial pi2 from ${unlistedAddress}`);
+    expect(plan.stderr + plan.stdout).toContain(`pi1 would connect to pi2 from ${unlistedAddress}`);
   });
 });
 
@@ -92,8 +92,8 @@ describe.skipIf(nft === undefined)('member behind address translation', () => {
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay.code).toBe(4);
     expect(replay.stderr).toMatch(
-      /does not cover the address it connects from.*pi2: .*valid for 10\.77\.0\.11, not 10\.77\.0\.200/,
+      /does not cover its source address.*pi2: .*valid for 10\.77\.0\.11, not 10\.77\.0\.200/,
     );
-    expect(replay.stderr).toContain('No address translation (NAT) is allowed between members');
+    expect(replay.stderr).toContain('Address translation (NAT) between members is not allowed');
   });
 });

@@ -54,9 +54,9 @@ it('the app builds a cluster that is healthy after a reboot of all hosts', async
   }
   await screen.shows(/needs a password: press Enter/);
   await screen.press('Enter');
-  await screen.shows(/sudo password of pi/);
+  await screen.shows(/sudo password for pi/);
   await screen.type(USERS.pi.password);
-  await screen.shows(/on its own, or inside Kubernetes/);
+  await screen.shows(/on its own or inside Kubernetes/);
   await screen.press('Enter');
   await screen.shows(/Which CA signs the certificates/);
   await screen.press('Enter');
@@ -66,15 +66,15 @@ it('the app builds a cluster that is healthy after a reboot of all hosts', async
   expect(handoff, handoff.stderr).toMatchObject({ code: 0 });
   await screen.press('Enter');
 
-  await screen.shows(/install etcd-server and etcd-client[\s\S]*y do it/);
+  await screen.shows(/install etcd-server and etcd-client[\s\S]*y apply/);
   // At the first boot cloud-init fetches the lists.
   const release = await holdLock(lab.host(1), '/var/lib/apt/lists/lock');
   await screen.press('y');
   await screen.shows(/etcd2 .*apt is in use by perl/, 60_000);
   await release();
-  await screen.shows(/first steps are done[\s\S]*y do it/, 120_000);
+  await screen.shows(/first steps are done[\s\S]*y apply/, 120_000);
   await screen.press('y');
-  await screen.shows(/done: every member is up and verified/, 120_000);
+  await screen.shows(/done in \S+: all members are up and verified/, 120_000);
   await screen.press('Enter');
   await screen.shows(/homelab +● healthy +3 of 3 up/);
   await screen.press('q');

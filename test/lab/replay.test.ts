@@ -28,7 +28,7 @@ describe('new cluster on three hosts', () => {
   it('replay --yes builds a healthy cluster', async () => {
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay, replay.stderr).toMatchObject({ code: 0 });
-    expect(replay.stdout).toContain('homelab is healthy: 3 of 3 up, 1 may fail');
+    expect(replay.stdout).toContain('homelab is healthy: 3 of 3 up, tolerates 1 failure');
   });
 
   it('certs export writes a client bundle that etcdctl can use', async () => {
@@ -117,7 +117,7 @@ describe('new cluster on three hosts', () => {
     await first?.sh('systemctl stop ssh');
     const begun = await lab.run(['uninstall', profile, '--confirm', 'homelab', '--yes']);
     await first?.sh('systemctl start ssh');
-    expect(begun, begun.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining('but not on pi1') });
+    expect(begun, begun.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining('except on pi1') });
     expect((await lab.run(['replay', profile, '--yes'])).stderr).toContain('etcd-wizard uninstall');
 
     // As it was printed: the name was given when it began.

@@ -35,7 +35,7 @@ describe('replay of a new cluster', () => {
     const replay = await lab.run(['replay', profile, '--yes']);
     await cable(lab.host(2), 'up');
     expect(replay, replay.stderr).toMatchObject({ code: 1 });
-    expect(replay.stderr).toMatch(/✗ pi3 could not be reached\.\n.*([Nn]othing answers|does not answer)/);
+    expect(replay.stderr).toMatch(/✗ pi3 could not be reached\.\n.*(is unreachable|is not responding)/);
     expect(replay.stdout).not.toContain('peer port');
     expect(await readFileTrees()).toEqual(before);
     expect(await lab.controller.exec('ls', ['.local/state/etcd-wizard/homelab'])).not.toMatchObject({ code: 0 });
@@ -50,7 +50,7 @@ describe('replay of a new cluster', () => {
     expect(ended, ended.stdout).toMatchObject({ code: 4 });
     expect(ended.elapsedMs, 'signs of life every 10 s, three of them missed').toBeLessThan(75_000);
     expect(ended.stdout).toContain('The connection to pi3 (10.77.0.13:22) was lost.');
-    expect(ended.stdout).toContain('stopped answering');
+    expect(ended.stdout).toContain('stopped responding');
     expect(ended.stdout).toContain(`etcd-wizard replay ${profile}`);
     for (const name of ['pi1', 'pi2'])
       expect(ended.stdout).toContain(

@@ -45,7 +45,7 @@ describe('running cluster', () => {
     await cable(lab.host(2), 'up');
     expect(replay, replay.stderr).toMatchObject({ code: 1 });
     expect(replay.stderr).toContain('pi3 could not be reached.');
-    expect(replay.stderr).toContain('The cluster itself runs (2 of 3 members)');
+    expect(replay.stderr).toContain('The cluster itself is running (2 of 3 members)');
     expect(replay.stderr).toContain(`member replace ${profile} pi3 --address 10.77.0.13`);
     expect(health).toMatchObject({ code: 3 });
     expect(JSON.parse(health.stdout)).toMatchObject({ state: 'degraded', up: 2 });

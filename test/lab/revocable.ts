@@ -24,7 +24,9 @@ export async function expectRevocable(
   };
   await run('certs', 'export', profile, '--client', client, '--out', 'lost');
   expect(await listOpen()).toEqual(urls);
-  expect(await run('certs', 'revoke', profile, client, '--yes')).toContain('is refused by every member');
+  expect(await run('certs', 'revoke', profile, client, '--yes')).toContain(
+    'Every member rejects the revoked certificate',
+  );
   expect(await listOpen()).toEqual([]);
   expect(await run('replay', profile)).toContain('nothing to do');
 }

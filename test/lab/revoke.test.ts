@@ -48,7 +48,7 @@ describe('a revoked client', () => {
     const command = ['certs', 'revoke', 'homelab', 'laptop'];
     const declined = await lab.run([...command, '--dry-run']);
     expect(declined, declined.stderr).toMatchObject({ code: 2 });
-    expect(declined.stdout).toContain('refuse the revoked certificates of laptop');
+    expect(declined.stdout).toContain('reject the revoked certificates of laptop');
     expect((await lab.run(['plan', 'homelab'])).code, 'nothing is revoked yet').toBe(0);
     // The client's new certificate, the first member's files and its restart.
     const cut = await runUntil(lab.controller, [...command, '--yes', '--json'], 6, 'SIGKILL');
@@ -58,7 +58,7 @@ describe('a revoked client', () => {
     expect(listed.code).toBe(2);
     expect(listed.stdout).toContain(`still accepted by ${(await listAccepting('lost')).join(', ')}`);
     await expectNamed(lab, 'homelab', command.join(' '));
-    expect(await run(...command, '--yes')).toContain('is refused by every member');
+    expect(await run(...command, '--yes')).toContain('Every member rejects the revoked certificate');
     expect([await listAccepting('lost'), await listAccepting('lost-later')]).toEqual([[], []]);
     await exportTo('laptop', 'found');
     expect(await listAccepting('found')).toEqual(ALL);
@@ -73,7 +73,7 @@ describe('a revoked client', () => {
     await lab.controller.exec('sh', ['-c', 'umask 077; echo correct horse >passphrase']);
     await run('profile', 'export', 'homelab', '--with-state', '--passphrase-file', 'passphrase');
     expect(await run('certs', 'revoke', 'homelab', 'root', '--yes')).toMatch(
-      /is refused by every member.*The pack from .* is out of date/s,
+      /Every member rejects the revoked certificate.*The pack from .* is out of date/s,
     );
     expect([await listAccepting('old-root', 'root'), await listAccepting('lost')]).toEqual([[], []]);
     await run('plan', 'homelab');

@@ -81,16 +81,16 @@ describeVault('the CA of a running cluster', () => {
           return result.stdout;
         };
         const [former, before, running] = [await readCa(), await readCertificates(), await pids()];
-        expect(await rotate()).toMatch(/new CA is accepted by every member[\s\S]*phase 1 of 3, is done/);
+        expect(await rotate()).toMatch(/new CA is accepted by every member[\s\S]*phase 1 of 3 is complete/);
         expect(await readCertificates(), 'only trusted CAs change in phase 1').toEqual(before);
         const restarted = await pids();
         expect(restarted.filter((pid, index) => pid === running[index])).toEqual([]);
         await exportClient('root-with-both-cas');
-        expect(await rotate()).toMatch(/old CA is accepted by every member[\s\S]*phase 2 of 3, is done/);
+        expect(await rotate()).toMatch(/old CA is accepted by every member[\s\S]*phase 2 of 3 is complete/);
         expect(await pids(), 'new certificates need no restart').toEqual(restarted);
         expect((await readCertificates()).filter((text, index) => text === before[index])).toEqual([]);
         await exportClient('root');
-        expect(await rotate()).toMatch(/old CA is refused by every member[\s\S]*The CA has been replaced/);
+        expect(await rotate()).toMatch(/old CA is refused by every member[\s\S]*The CA has been rotated/);
         expect(await readCa()).not.toContain(former.trim());
       }
     });
@@ -115,7 +115,7 @@ describeVault('the CA of a running cluster', () => {
     expect(JSON.parse(health.stdout)).toMatchObject({ state: 'degraded', up: 2 });
     const refused = await lab.run(args);
     expect(refused, refused.stdout).toMatchObject({ code: 1 });
-    expect(refused.stderr).toContain('On pi2 nothing can be written to /etc/etcd');
+    expect(refused.stderr).toContain('Cannot write to /etc/etcd on pi2');
     await lab.host(1).sh('mount -o remount,rw,bind /etc; umount /etc');
     const finished = await lab.run(args);
     expect(finished, finished.stdout + finished.stderr).toMatchObject({ code: 0 });
@@ -133,7 +133,7 @@ describeVault('the CA of a running cluster', () => {
       const names = command.length > 1 ? [host.name] : [];
       const back = await lab.run([...command, profile, ...names, '--yes']);
       expect(back, back.stdout + back.stderr).toMatchObject({ code: 0 });
-      expect(back.stdout).toContain('this cluster had that CA before');
+      expect(back.stdout).toContain('it is a previous CA of this cluster');
     },
     120_000,
   );

@@ -30,7 +30,7 @@ describe('plan for a member with high latency', () => {
     // The way from here to the hosts is taken off, as far as a busy machine lets it be measured.
     expect(latencyMs, output).toBeGreaterThan(FAR_MS * 0.7);
     expect(latencyMs).toBeLessThan(FAR_MS * 2);
-    expect(output).toContain('Every write takes that long, too.');
+    expect(output).toContain('Every write also takes that long.');
     const [heartbeat, election] = ['heartbeat-interval', 'election-timeout'].map((flag) =>
       Number(new RegExp(`${flag}: (\\d+)`).exec(output)?.[1]),
     ) as [number, number];

@@ -163,7 +163,7 @@ describe('snapshot', () => {
     const args = ['snapshot', 'restore', 'another', old, '--over', 'another', '--yes'];
     const refused = await lab.run(args);
     expect(refused.code).toBe(65);
-    expect(refused.stderr).toContain('is no snapshot of another');
+    expect(refused.stderr).toContain('is not a snapshot of another');
     expect(refused.stderr).toContain(`${old} --over another --other-cluster`);
     // From then on that data is this cluster's own.
     for (const more of [['--other-cluster'], []]) {

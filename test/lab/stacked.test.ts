@@ -56,7 +56,9 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
   });
 
   it('builds a healthy cluster with kubeadm’s etcd certificates and keeps the Kubernetes CA', async () => {
-    expect(await run('replay', profile, '--yes')).toContain('masters-stacked is healthy: 3 of 3 up, 1 may fail');
+    expect(await run('replay', profile, '--yes')).toContain(
+      'masters-stacked is healthy: 3 of 3 up, tolerates 1 failure',
+    );
     const pairs = ['apiserver-etcd-client', 'etcd/healthcheck-client', 'etcd/peer', 'etcd/server'];
     for (const files of await each(`cd ${PKI} && find . -type f -printf "%P %m %u:%g\\n" | sort`))
       expect(files.trim().split('\n')).toEqual(
@@ -125,7 +127,7 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
     await host.sh(command(after));
     const result = await lab.run(['replay', profile, '--yes']);
     expect(result, result.stdout + result.stderr).toMatchObject({ code: 0 });
-    expect(result.stdout).toContain('masters-stacked is healthy: 3 of 3 up, 1 may fail');
+    expect(result.stdout).toContain('masters-stacked is healthy: 3 of 3 up, tolerates 1 failure');
     expect(await id()).toBe(data);
     expect(await run('replay', profile)).toContain('nothing to do');
   });
@@ -133,7 +135,7 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
   it('replaces a member and restarts no other', async () => {
     const [first, , third] = await pids();
     const replaced = await run('member', 'replace', profile, 'master02', '--yes');
-    expect(replaced).toContain('masters-stacked is healthy: 3 of 3 up, 1 may fail');
+    expect(replaced).toContain('masters-stacked is healthy: 3 of 3 up, tolerates 1 failure');
     const after = await pids();
     expect([after[0], after[2]]).toEqual([first, third]);
     expect(await run('replay', profile)).toContain('nothing to do');
@@ -158,8 +160,8 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
         const result = await lab.run(['replay', other, '--yes', ...args]);
         expect(result, result.stdout + result.stderr).toMatchObject({ code: 1 });
         const output = result.stdout + result.stderr;
-        expect(result.stdout.match(/etcd runs already, as kubeadm sets it up/g)).toHaveLength(1);
-        expect(output).not.toMatch(/Another etcd|port 2379 is taken|will be replaced|holds an etcd’s data/);
+        expect(result.stdout.match(/A kubeadm-style etcd is already running/g)).toHaveLength(1);
+        expect(output).not.toMatch(/Another etcd|Port 2379 on \S+ is in use|will be replaced|contains etcd data/);
         expect(await readFileTrees()).toEqual(before);
         expect(await pids()).toEqual(running);
       },
@@ -191,7 +193,7 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
       }
       const [before, running] = [await readFileTrees(), await pids()];
       const login = `pi@${lab.host(0).address}`;
-      expect(await run('adopt', login, '--name', 'plane')).toContain('3 members, read and not changed');
+      expect(await run('adopt', login, '--name', 'plane')).toContain('3 members inspected, nothing changed');
       expect(await run('replay', 'plane')).toContain('nothing to do');
       expect(await readFileTrees()).toEqual(before);
       expect(await pids()).toEqual(running);

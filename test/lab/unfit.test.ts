@@ -35,7 +35,7 @@ describe('plan and replay of hosts that cannot run a member', () => {
     // What is left without it is sysvinit.
     await lab.host(1).sh('mv /run/openrc /run/hidden');
     expect(await expectRefusal()).toBe(`STOP: pi2 runs neither systemd nor OpenRC.
-  pi2 runs Debian GNU/Linux 12 (bookworm) with another init system; nothing there could keep etcd running.
+  pi2 runs Debian GNU/Linux 12 (bookworm) with another init system; nothing would keep etcd running.
     Use hosts with systemd, such as Debian, Ubuntu or Raspberry Pi OS, or with OpenRC, such as Alpine.`);
     await lab.host(1).sh('mv /run/hidden /run/openrc');
   });
@@ -46,10 +46,10 @@ describe('plan and replay of hosts that cannot run a member', () => {
       sed -i 's/^Package: etcd/Package: other/' "$list"; done`);
     expect(
       await expectRefusal(),
-    ).toBe(`STOP: There is no package of etcd for pi1, which runs Debian GNU/Linux 12 (bookworm).
-  None of apt’s repositories there has one. Debian has one; Ubuntu has it in universe, which may be switched off.
-    Have etcd from a release archive (in the profile etcd.install: archive, and etcd.archives).
-    Or, if that list is old, fetch it again on pi1:
+    ).toBe(`STOP: There is no etcd package for pi1, which runs Debian GNU/Linux 12 (bookworm).
+  It is not in the host’s apt repositories. Debian has the package; Ubuntu has it in universe, which may be disabled.
+    Install etcd from a release archive (set etcd.install: archive and etcd.archives in the profile).
+    Or, if the package list is outdated, refresh it on pi1:
     sudo apt-get update`);
     await host.sh('rm -r /var/lib/apt/lists && mv /root/lists /var/lib/apt');
   });
@@ -58,12 +58,10 @@ describe('plan and replay of hosts that cannot run a member', () => {
     const host = lab.host(2);
     const readOnly = 'mount --bind "$1" "$1" && mount -o remount,bind,ro "$1"';
     await host.sh(readOnly, { args: ['/usr'] });
-    expect(await expectRefusal()).toMatch(
-      /^STOP: On pi3 nothing can be written to \/usr: its file system is read-only\.$/m,
-    );
+    expect(await expectRefusal()).toMatch(/^STOP: Cannot write to \/usr on pi3: its file system is read-only\.$/m);
     for (const folder of ['/etc', '/var']) await host.sh(readOnly, { args: [folder] });
     expect(await expectRefusal()).toMatch(
-      /On pi3 nothing can be written to \/etc\/etcd, \/var\/lib\/etcd\/homelab and \/usr: their file systems are read-only/,
+      /Cannot write to \/etc\/etcd, \/var\/lib\/etcd\/homelab and \/usr on pi3: their file systems are read-only/,
     );
     await host.sh('umount -l /var /etc /usr');
   });
@@ -72,19 +70,19 @@ describe('plan and replay of hosts that cannot run a member', () => {
     // As Alpine's package beside Debian's; all that is asked of it here is its version.
     const program = '/usr/bin/etcd';
     await lab.host(1).sh(`printf '#!/bin/sh\necho etcd Version: 3.6.11\n' >${program} && chmod 755 ${program}`);
-    expect(await expectRefusal()).toBe(`STOP: The hosts have different versions of etcd: pi1 3.4, pi2 3.6 and pi3 3.4.
-  etcd allows members one minor version apart, and that only while a cluster is upgraded.
-    Have the same etcd on all of them: from a release archive (etcd.install: archive), or from the same release of one distribution.`);
+    expect(await expectRefusal()).toBe(`STOP: The hosts have different etcd versions: pi1 3.4, pi2 3.6 and pi3 3.4.
+  etcd allows members to be one minor version apart, and only during an upgrade.
+    Install the same etcd on all hosts, from a release archive (etcd.install: archive) or from the same release of one distribution.`);
     await lab.host(1).sh(`rm ${program}`);
   });
 
   it('refuse static pods on a host without a kubelet', async () => {
     const etcd = { version: '3.5.24' };
     expect(await expectRefusal({ topology: 'stacked', etcd })).toMatch(
-      /pi2 does not run systemd, as topology: stacked asks for[\s\S]*The kubelet is not installed on pi1 and pi3[\s\S]*topology to external[\s\S]*No container runtime runs on pi1 and pi3/,
+      /pi2 does not run systemd, which topology: stacked requires[\s\S]*The kubelet is not installed on pi1 and pi3[\s\S]*topology to external[\s\S]*No container runtime is running on pi1 and pi3/,
     );
     expect(await expectRefusal({ runtime: 'static-pod', etcd })).toMatch(
-      /as runtime: static-pod asks for[\s\S]*not installed on pi1 and pi3[\s\S]*set runtime to systemd/,
+      /which runtime: static-pod requires[\s\S]*not installed on pi1 and pi3[\s\S]*set runtime to systemd/,
     );
   });
 
@@ -94,7 +92,7 @@ describe('plan and replay of hosts that cannot run a member', () => {
       openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=etcd-ca -keyout ca.key -out ca.crt 2>/dev/null
       for pair in server peer; do cp ca.crt $pair.crt; cp ca.key $pair.key; done`);
     expect(await expectRefusal({ certificates: { directory: '/etc/kubernetes/pki' } })).toMatch(
-      /On pi1 are already \/etc\/kubernetes\/pki\/etcd\/ca\.crt, \S+ \S+ and 2 more, not of this cluster\.\n.*may need them\.\n[\s\S]*etcd-wizard replay \S+ --take-over pi1/,
+      /\/etc\/kubernetes\/pki\/etcd\/ca\.crt, \S+ \S+ and 2 more are already on pi1 and not part of this cluster\.\n.*may need them\.\n[\s\S]*etcd-wizard replay \S+ --take-over pi1/,
     );
     await host.sh('rm -r /etc/kubernetes');
   });
@@ -108,7 +106,7 @@ describe('plan and replay of hosts that cannot run a member', () => {
     await writeFile(join(archives, `${name}.tar.gz`), archive.subarray(0, archive.length / 2));
     const etcd = { install: 'archive', archives: [{ arch: GO_ARCH, path: `archives/${name}.tar.gz` }] };
     expect(await expectRefusal({ etcd })).toMatch(
-      /does not have the SHA-256 that it should have\.\n +It is cut off: it ends in the middle\./,
+      /does not match the expected SHA-256 checksum\.\n +It is truncated\./,
     );
   });
 });

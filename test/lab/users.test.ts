@@ -70,7 +70,7 @@ describe('a cluster with limited clients', () => {
 
   it('limits them, and everything of its own goes on', async () => {
     await limit(K3S);
-    expect(await run('replay', 'homelab', '--yes')).toContain('k3s may');
+    expect(await run('replay', 'homelab', '--yes')).toContain('k3s can');
     await expectLimits();
     expect(await run('replay', 'homelab', '--yes')).toContain('nothing to do');
     await run('health', 'homelab', '--once');
@@ -84,7 +84,7 @@ describe('a cluster with limited clients', () => {
   it('reports limits that are switched off in the cluster, and switches them on again', async () => {
     await run('certs', 'export', 'homelab', '--client', 'root', '--out', 'root', '--force');
     await askEtcd(lab, 'auth', 'disable');
-    expect(await run('health', 'homelab', '--once')).toMatch(/access limits are off.*etcd-wizard replay homelab/s);
+    expect(await run('health', 'homelab', '--once')).toMatch(/access limits are disabled.*etcd-wizard replay homelab/s);
     await run('replay', 'homelab', '--yes');
     await expectLimits();
   });

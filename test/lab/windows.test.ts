@@ -43,7 +43,7 @@ describe.skipIf(process.arch !== 'x64')('Node’s Windows build under Wine', () 
 
   it('shows its health, and finds no fault', async () => {
     expect(await run('health', 'homelab', '--once')).toContain('3 of 3 up');
-    expect(await run('doctor', 'homelab')).toContain('No fault found');
+    expect(await run('doctor', 'homelab')).toContain('No problems found');
   });
 
   it('renews and exports certificates, and saves a snapshot', async () => {

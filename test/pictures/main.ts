@@ -49,12 +49,12 @@ async function answer(): Promise<void> {
   await screen.paste(...lab.hosts.map(({ name, address }) => `${name}=pi@${address}`));
   await screen.shows(/pi1 .*●[\s\S]*pi2 .*●[\s\S]*pi3 .*●/);
   await next(/3 members/, 'hosts');
-  await next(/on its own, or inside Kubernetes/, 'wizard');
+  await next(/on its own or inside Kubernetes/, 'wizard');
   await screen.shows(/Which CA signs the certificates/);
   await screen.press('n');
   await next(/pi2 also has/, 'names');
   await next(/Which CA signs the certificates/);
-  await screen.shows(/Press y to do it/);
+  await screen.shows(/Press y to apply/);
   await take('plan');
   await screen.press('y');
 }
@@ -77,7 +77,7 @@ try {
   await answer();
   await screen.shows(/[3-9]\d %/);
   await take('progress');
-  await next(/done: every member is up and verified/);
+  await next(/done in \S+: all members are up and verified/);
   await screen.shows(/● healthy/);
   await sleep(9000);
   await take('health');

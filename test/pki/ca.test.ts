@@ -63,8 +63,8 @@ describe('a leaf certificate', () => {
   });
 
   it.each([
-    ['a name that is not ASCII', { dnsNames: ['käse.home'] }, /cannot carry the DNS name/],
-    ['a name with a blank', { dnsNames: ['pi1 home'] }, /cannot carry the DNS name/],
+    ['a name that is not ASCII', { dnsNames: ['käse.home'] }, /cannot include the DNS name/],
+    ['a name with a blank', { dnsNames: ['pi1 home'] }, /cannot include the DNS name/],
     ['an invalid address', { ipAddresses: ['10.0.0.256'] }, /is not an IP address/],
     ['an address with a zone', { ipAddresses: ['fe80::1%eth0'] }, /is not an IP address/],
   ])('is refused with %s', async (_, changes, message) => {
@@ -77,9 +77,9 @@ describe('a leaf certificate', () => {
 describe('a CA', () => {
   it('cannot be opened with another CA’s key, or from a leaf certificate', async () => {
     const other = await createCa({ commonName: 'homelab', keyAlgorithm: 'ecdsa-p256', validityDays: 1, now: NOW });
-    expect(() => openCa({ ...materials, keyPem: other.keyPem })).toThrow('does not belong');
+    expect(() => openCa({ ...materials, keyPem: other.keyPem })).toThrow('does not match');
     const leaf = await issueLeaf(ca, leafSpec(), NOW);
-    expect(() => openCa(leaf)).toThrow('may not sign');
+    expect(() => openCa(leaf)).toThrow('cannot sign');
   });
 
   const createBelow = async (issuer: OpenCa, commonName = 'etcd CA', validityDays = 365) =>

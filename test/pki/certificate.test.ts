@@ -78,34 +78,34 @@ describe('inspectCertificate refuses', () => {
   it.each<[string, string, RegExp]>([
     ['an empty file', '', /file is empty/],
     ['blanks', ' \r\n\n', /file is empty/],
-    ['a cut-off file', half, /begins on line 1 has no end/],
-    ['a file put together wrongly', `${half}\n${pem}`, /has no end/],
+    ['a cut-off file', half, /starts on line 1 has no END line/],
+    ['a file put together wrongly', `${half}\n${pem}`, /has no END line/],
     [
       'an end without a beginning',
       pem.replace(/^-----BEGIN.*\n/, ''),
-      /Line \d+ ends a CERTIFICATE that was never begun/,
+      /Line \d+ ends a CERTIFICATE that has no BEGIN line/,
     ],
-    ['an end of another kind', pem.replace('END CERT', 'END MY CERT'), /ends a MY CERTIFICATE that was never begun/],
-    ['a changed character', pem.replace(/^(-.*\n.{10})./, '$1!'), /begins on line 1 is damaged/],
-    ['a lost character', pem.replace(/^(-.*\n.{10})./, '$1'), /begins on line 1 is damaged/],
+    ['an end of another kind', pem.replace('END CERT', 'END MY CERT'), /ends a MY CERTIFICATE that has no BEGIN line/],
+    ['a changed character', pem.replace(/^(-.*\n.{10})./, '$1!'), /starts on line 1 is corrupt/],
+    ['a lost character', pem.replace(/^(-.*\n.{10})./, '$1'), /starts on line 1 is corrupt/],
     ['a lost line break between two', pem.trim() + pem, /^Line \d+ ends one block and begins the next/],
-    ['an empty block', '-----BEGIN CERTIFICATE-----\n-----END CERTIFICATE-----\n', /damaged/],
+    ['an empty block', '-----BEGIN CERTIFICATE-----\n-----END CERTIFICATE-----\n', /corrupt/],
     ['a private key', leaf.keyPem, /private key, not a certificate/],
-    ['a request', csrPem, /request, not a certificate/],
-    ['openssl’s trusted form', pem.replaceAll('CERTIFICATE', 'TRUSTED CERTIFICATE'), /"trusted" form/],
+    ['a CSR', csrPem, /request \(CSR\), not a certificate/],
+    ['openssl’s trusted form', pem.replaceAll('CERTIFICATE', 'TRUSTED CERTIFICATE'), /"trusted" format/],
     [
       'a public key',
       toPem('PUBLIC KEY', Buffer.from(inspectCertificate(pem).publicKey, 'base64')),
-      /no certificate but a PUBLIC KEY/,
+      /contains a PUBLIC KEY, not a certificate/,
     ],
-    ['DER read as UTF-8', der.toString('utf8'), /binary form \(DER\)/],
-    ['DER read byte for byte', der.toString('latin1'), /binary form \(DER\)/],
-    ['text', 'Not Found', /not a certificate in PEM form/],
-    ['a secret of Kubernetes', Buffer.from(pem).toString('base64'), /in base64 once more/],
+    ['DER read as UTF-8', der.toString('utf8'), /binary \(DER\) format/],
+    ['DER read byte for byte', der.toString('latin1'), /binary \(DER\) format/],
+    ['text', 'Not Found', /not a certificate in PEM format/],
+    ['a secret of Kubernetes', Buffer.from(pem).toString('base64'), /an extra layer of base64/],
     [
       'what openssl shows',
       'Certificate:\n    Data:\n        Version: 3 (0x2)\n',
-      /The certificate itself is not in it/,
+      /It does not include the certificate itself/,
     ],
     ['a certificate without line breaks', pem.replaceAll('\n', ' '), /has lost its line breaks/],
     ['a key’s bytes called a certificate', leaf.keyPem.replaceAll('PRIVATE KEY', 'CERTIFICATE'), /cannot be read/],
@@ -125,7 +125,7 @@ describe('inspectCertificate refuses', () => {
   ])('base64 of a file %s, and names the command that decodes it', (_, width, command) => {
     const text = Buffer.from(pem).toString('base64');
     expect(() => inspectCertificate(width === 0 ? text : text.replace(/.{76}/g, '$&\n'))).toThrow(
-      expect.objectContaining({ next: ['Decode it and name that file instead:', command] }),
+      expect.objectContaining({ next: ['Decode it and use the decoded file instead:', command] }),
     );
   });
 

@@ -16,7 +16,7 @@ const change = (info: Partial<Certificate['info']>, more: Partial<Certificate> =
 it('a signature by an unknown algorithm is refused', () => {
   expect(findSignatureProblem(change({ signatureAlgorithm: '1.2.156.10197.1.501' }), ca)).toMatchObject({
     code: 'weak-signature',
-    message: '"ca" is signed with an algorithm that Go does not know: 1.2.156.10197.1.501.',
+    message: '"ca" is signed with an algorithm that Go does not support: 1.2.156.10197.1.501.',
     go: 'x509: cannot verify signature: algorithm unimplemented',
   });
 });
@@ -27,7 +27,7 @@ it('a certificate of version 1 may be a root, but no intermediate', () => {
   for (const intermediate of [old, change({ isCa: false })])
     expect(findValidityProblem(intermediate, 'intermediate', [ca], NOW)).toMatchObject({
       code: 'issuer-not-ca',
-      message: '"ca" may not sign certificates: its basic constraints do not say CA:TRUE.',
+      message: '"ca" cannot sign certificates: its basic constraints lack CA:TRUE.',
       go: 'x509: certificate is not authorized to sign other certificates',
     });
 });
@@ -36,7 +36,7 @@ it('a path length above 0 is named with the number of CAs below it', () => {
   const check = (below: number) =>
     findValidityProblem(change({ pathLength: 2 }), 'root', Array(below + 1).fill(ca), NOW);
   expect(check(2)).toBeUndefined();
-  expect(check(3)?.message).toBe('"ca" allows at most 2 authorities between itself and a leaf, and there are 3.');
+  expect(check(3)?.message).toBe('"ca" allows at most 2 CAs between itself and a leaf certificate, but there are 3.');
 });
 
 it.each([
@@ -55,7 +55,7 @@ it.each([
 ])('a key of the kind %s signs nothing', async (kind, generate) => {
   await expect(makeCertificate({ name: 'pi1', signer: generate().privateKey })).rejects.toMatchObject({
     code: 'pki',
-    message: `The authority’s key is of a kind that Go’s TLS does not know: ${kind}.`,
-    next: ['Use an RSA key or an EC key on P-256, P-384 or P-521.'],
+    message: `The CA key is of a type that Go’s TLS library does not support: ${kind}.`,
+    next: ['Use an RSA key, or a P-256, P-384 or P-521 EC key.'],
   });
 });

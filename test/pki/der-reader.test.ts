@@ -25,19 +25,19 @@ const date = (element: Der) => new Date(readTime(element)).toISOString();
 it.each<[string, unknown, (element: Der) => unknown, string]>([
   ['the longest short length', 127, size, `047f${zeros(127)}`],
   ['the shortest long length', 128, size, `048180${zeros(128)}`],
-  ['a short length in the long form', '✗ a length that is not minimal', size, `04817f${zeros(127)}`],
+  ['a short length in the long form', '✗ a non-minimal length', size, `04817f${zeros(127)}`],
   ['a length of two bytes', 256, size, `04820100${zeros(256)}`],
-  ['a length with a leading zero', '✗ a length that is not minimal', size, `048200ff${zeros(255)}`],
+  ['a length with a leading zero', '✗ a non-minimal length', size, `048200ff${zeros(255)}`],
   ['an indefinite length', '✗ a bad length', size, '30800000'],
   ['a length of five bytes', '✗ a bad length', size, `048501${zeros(4)}`],
   ['a length that is cut off', '✗ a bad length', size, '048201'],
   ['content that is cut off', '✗ cut off', size, '040200'],
   ['a tag alone', '✗ cut off', size, '04'],
-  ['a long tag', '✗ a tag of several bytes', size, '1f0100'],
+  ['a long tag', '✗ a multi-byte tag', size, '1f0100'],
   ['the last identifier below arc 2', '1.39', readOid, '06014f'],
   ['an identifier below arc 2', '2.999.1', readOid, '0603883701'],
-  ['an identifier that does not end', '✗ a bad object identifier', readOid, '060180'],
-  ['an identifier of 65 bytes', '✗ a bad object identifier', readOid, `0641${zeros(65)}`],
+  ['an identifier that does not end', '✗ an invalid object identifier', readOid, '060180'],
+  ['an identifier of 65 bytes', '✗ an invalid object identifier', readOid, `0641${zeros(65)}`],
   ['the largest number', 2 ** 39 - 1, readSmallInteger, '02057fffffffff'],
   ['a number of six bytes', '✗ a bad number', readSmallInteger, `020601${zeros(5)}`],
   ['a negative number', '✗ a bad number', readSmallInteger, '020180'],
@@ -58,7 +58,7 @@ it.each<[string, unknown, (element: Der) => unknown, string]>([
   ['the last UTCTime', '2049-12-31T23:59:59.000Z', date, time('17', '491231235959Z')],
   ['the first UTCTime', '1950-01-01T00:00:00.000Z', date, time('17', '500101000000Z')],
   ['a time without seconds', '✗ a bad time', date, time('17', '5001010000Z')],
-  ['a text as a time', '✗ no time where one belongs', date, time('0c', '500101000000Z')],
+  ['a text as a time', '✗ a missing time value', date, time('0c', '500101000000Z')],
 ])('%s is read as %j', (_title, expected, reader, hex) => {
   expect(read(reader, hex)).toBe(expected);
 });

@@ -6,25 +6,25 @@ const BEGIN = '-----BEGIN KEY-----';
 const last = (command: string) => ({ next: [expect.any(String), command] });
 
 it.each<[string, string, object?, string?]>([
-  ['This is too large for a key: 1025 kB.', '#'.repeat(2 ** 20 + 1), { why: 'At most 1024 kB are read.' }],
+  ['This is too large to be a key: 1025 kB.', '#'.repeat(2 ** 20 + 1), { why: 'The limit is 1024 kB.' }],
   [
-    'The KEY that begins on line 2 has no end.',
+    'The KEY that starts on line 2 has no END line.',
     `\n${BEGIN}\nAAAA\n${BEGIN}`,
-    { why: 'Another block begins on line 4: the file is cut off or was put together wrongly.' },
+    { why: 'Another block starts on line 4: the file is truncated or was concatenated incorrectly.' },
   ],
   [
-    'This key is in binary form (DER); etcd reads PEM.',
+    'This key is in binary (DER) format, but etcd requires PEM.',
     '0\x82',
     last('openssl pkey -inform der -in FILE -out FILE.pem'),
   ],
   [
-    'This certificate is in binary form (DER); etcd reads PEM.',
+    'This certificate is in binary (DER) format, but etcd requires PEM.',
     '0\x82',
     last('openssl x509 -inform der -in FILE -out FILE.pem'),
     'certificate',
   ],
   [
-    'This key is written in base64 once more, as Kubernetes keeps it in a secret.',
+    'This key has an extra layer of base64 encoding, as in a Kubernetes secret.',
     `${btoa(BEGIN)}\n`,
     last('openssl base64 -d -A -in FILE -out FILE.pem'),
   ],

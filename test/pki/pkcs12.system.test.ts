@@ -14,7 +14,7 @@ run('genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out @ec.pem');
 run('genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:2048 -out @rsa.pem');
 for (const kind of ['ec', 'rsa']) run(`req -x509 -new -key @${kind}.pem -subj /CN=${kind} -days 30 -out @${kind}.crt`);
 
-const WRONG = 'The password of this PKCS#12 file is wrong.';
+const WRONG = 'Incorrect password for this PKCS#12 file.';
 /** @returns common names of the certificates, and whether the key is the first one's */
 function open(bytes: Buffer, passphrase: string): { subjects: string[]; hasKey: boolean } {
   const { certificates, keys } = openPkcs12(bytes, passphrase);

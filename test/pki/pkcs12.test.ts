@@ -40,7 +40,7 @@ describe('openPkcs12 opens with its password only', () => {
     ['a MAC by PBMAC1', PASSWORD, withPbmac1(usual, PASSWORD)],
   ])('a file with %s', (_, password, bytes) => {
     expect(open(bytes, password)).toEqual(['CN=ed', 'CN=ca', true]);
-    expect(() => open(bytes, 'Wiese')).toThrow('The password of this PKCS#12 file is wrong.');
+    expect(() => open(bytes, 'Wiese')).toThrow('Incorrect password for this PKCS#12 file.');
   });
 });
 
@@ -79,7 +79,7 @@ const MD5 = '1.2.840.113549.2.5';
 
 describe('openPkcs12 says why it cannot read', () => {
   it.each<[string, Buffer, string]>([
-    ['version 4', toDer(sequence(integer(4), data(Buffer.alloc(0)))), 'It is not of version 3.'],
+    ['version 4', toDer(sequence(integer(4), data(Buffer.alloc(0)))), 'It is not version 3.'],
     [
       'a signed file',
       toDer(sequence(integer(3), data(Buffer.alloc(0), OID.signedData))),
@@ -88,38 +88,38 @@ describe('openPkcs12 says why it cannot read', () => {
     [
       'a file for one receiver',
       file([data(Buffer.alloc(0), OID.envelopedData)]),
-      'It is locked with somebody’s public key instead of a password.',
+      'It is encrypted with a public key instead of a password.',
     ],
-    ['a MAC by MD5', file([], macBy(MD5, 16, 1)), `Its password check is of an unknown kind (${MD5}).`],
-    ['a long MAC', file([], macBy(OID.sha256, 65, 1)), 'Its password check is longer than any that there is.'],
-    ['no rounds', file([], macBy(OID.sha256, 32, 0)), 'Its password would have to be hashed 0 times.'],
+    ['a MAC by MD5', file([], macBy(MD5, 16, 1)), `Its password check (MAC) uses an unknown algorithm (${MD5}).`],
+    ['a long MAC', file([], macBy(OID.sha256, 65, 1)), 'Its password check (MAC) is longer than any valid one.'],
+    ['no rounds', file([], macBy(OID.sha256, 32, 0)), 'Its password would require 0 hash iterations.'],
     [
       'too many rounds',
       file([], macBy(OID.sha256, 32, 1_000_001)),
-      'Its password would have to be hashed 1000001 times.',
+      'Its password would require 1000001 hash iterations.',
     ],
     [
       'too many rounds for its certificates',
       pbes2(derivedBy(OID.pbkdf2, 1_000_001)),
-      'Its password would have to be hashed 1000001 times.',
+      'Its password would require 1000001 hash iterations.',
     ],
     [
       'an old scheme with MD5',
       encryptedBy(objectId('1.2.840.113549.1.5.3'), sequence(SALT, integer(1))),
-      'It is encrypted in an unknown way (1.2.840.113549.1.5.3).',
+      'It uses an unknown encryption scheme (1.2.840.113549.1.5.3).',
     ],
     [
       'an unknown cipher',
       pbes2(derivedBy(OID.pbkdf2, 1), cipher('1.2.3')),
       'It is encrypted with an unknown cipher (1.2.3).',
     ],
-    ['scrypt', pbes2(derivedBy('1.3.6.1.4.1.11591.4.11', 1)), 'Its key derivation is of an unknown kind.'],
+    ['scrypt', pbes2(derivedBy('1.3.6.1.4.1.11591.4.11', 1)), 'It uses an unknown key derivation function.'],
     [
       'a derivation by MD5',
       pbes2(derivedBy(OID.pbkdf2, 1, sequence(objectId(MD5)))),
-      'Its key derivation is of an unknown kind.',
+      'It uses an unknown key derivation function.',
     ],
-    ['half a file', usual.subarray(0, 300), 'It is damaged.'],
+    ['half a file', usual.subarray(0, 300), 'It is corrupt.'],
   ])('%s', (_, bytes, why) => {
     let error: WizardError | undefined;
     try {
@@ -130,7 +130,7 @@ describe('openPkcs12 says why it cannot read', () => {
     expect(error).toMatchObject({
       code: 'bad-input',
       why,
-      next: ['Write it as PEM and name that file instead:', 'openssl pkcs12 -in FILE -out FILE.pem'],
+      next: ['Convert it to PEM and use that file instead:', 'openssl pkcs12 -in FILE -out FILE.pem'],
     });
   });
 });

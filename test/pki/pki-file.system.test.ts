@@ -46,7 +46,7 @@ describe.each(['ec', 'rsa'])('readPkiFile reads a private key (%s)', (kind) => {
     expect(key && certificate.checkPrivateKey(key)).toBe(true);
     if (encrypted) {
       for (const wrong of ['Word', undefined])
-        expect(() => openKey(read('key'), wrong)).toThrow('The passphrase of this key is wrong.');
+        expect(() => openKey(read('key'), wrong)).toThrow('Incorrect passphrase for this key.');
     }
   });
 
@@ -63,7 +63,7 @@ describe.each(['ec', 'rsa'])('readPkiFile reads a private key (%s)', (kind) => {
   ])('under an obsolete cipher only after conversion: %s', (_, line) => {
     run(line.replaceAll('KIND', kind));
     expect(() => openKey(read('key'), 'word')).toThrow(
-      expect.objectContaining({ code: 'bad-input', why: expect.stringMatching(/given up long ago/) }),
+      expect.objectContaining({ code: 'bad-input', why: expect.stringMatching(/obsolete/) }),
     );
     run(`pkcs8 -topk8 ${legacy} -in @key -out @new -passin pass:word -passout pass:word`);
     expect(certificate.checkPrivateKey(openKey(read('new'), 'word') as never)).toBe(true);
@@ -108,7 +108,7 @@ describe('readPkiFile reads certificates', () => {
 
 describe('readPkiFile', () => {
   it.each([
-    ['a certificate request', 'req -new -key @ec.pem -subj /CN=pi1'],
+    ['a certificate signing request', 'req -new -key @ec.pem -subj /CN=pi1'],
     ['a public key', 'pkey -in @ec.pem -pubout'],
   ])('recognises %s', (word, line) => {
     for (const form of ['PEM', 'DER'])
@@ -122,8 +122,8 @@ describe('readPkiFile', () => {
 
   it.each([
     ['an empty file', '', /empty/],
-    ['a picture', '\x89PNG\r\n\x1a\n', /not a certificate or key in PEM form/],
-    ['half a block', () => both.slice(0, 200), /has no end/],
+    ['a picture', '\x89PNG\r\n\x1a\n', /not a certificate or key in PEM format/],
+    ['half a block', () => both.slice(0, 200), /has no END line/],
     ['DER cut off', () => run('x509 -in @ec.crt -outform DER').subarray(0, 100), /binary|not a certificate or key/],
   ])('refuses %s', (_, content, message) => {
     expect(() => readPkiFile(Buffer.from(typeof content === 'function' ? content() : content))).toThrow(message);

@@ -29,11 +29,11 @@ describe('a private key', () => {
   it.each([
     ['an empty file', '', /is empty/],
     ['a certificate', leaf.certificatePem, /This is a certificate, not a private key/],
-    ['another block', toPem('PUBLIC KEY', Buffer.of(1)), /^This holds no private key but a PUBLIC KEY\.$/],
-    ['a cut-off key', leaf.keyPem.slice(0, 90), /has no end/],
+    ['another block', toPem('PUBLIC KEY', Buffer.of(1)), /^This contains a PUBLIC KEY, not a private key\.$/],
+    ['a cut-off key', leaf.keyPem.slice(0, 90), /has no END line/],
     ['a damaged key', leaf.keyPem.replace(/MIG.{20}/, (start) => start.split('').reverse().join('')), /cannot be read/],
-    ['text', 'hello', /not a private key in PEM form/],
-    ['an encrypted key', encrypted, /under a passphrase/],
+    ['text', 'hello', /not a private key in PEM format/],
+    ['an encrypted key', encrypted, /passphrase-protected/],
   ])('is not read from %s', (_, text, message) => {
     expect(() => readPublicKey(text)).toThrow(message);
   });
@@ -51,7 +51,7 @@ describe('an encrypted key', () => {
       decryptKey(encrypted, wrong);
       expect.unreachable();
     } catch (error) {
-      expect(error).toMatchObject({ code: 'pki', message: 'The passphrase of this key is wrong.' });
+      expect(error).toMatchObject({ code: 'pki', message: 'Incorrect passphrase for this key.' });
       expect(JSON.stringify(error) + String(error)).not.toMatch(/Wiese|MII/);
     }
   });
@@ -64,5 +64,5 @@ describe('an encrypted key', () => {
 it('writePkcs12 refuses an empty passphrase and the key of another certificate', () => {
   const options = { ...leaf, caPem: ca.certificatePem, name: 'x', passphrase: 'y' };
   expect(() => writePkcs12({ ...options, passphrase: '' })).toThrow(/needs a passphrase/);
-  expect(() => writePkcs12({ ...options, keyPem: ca.keyPem })).toThrow(/does not belong/);
+  expect(() => writePkcs12({ ...options, keyPem: ca.keyPem })).toThrow(/does not match/);
 });

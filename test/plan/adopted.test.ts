@@ -224,9 +224,9 @@ describe('what clients will notice', () => {
       { 'listen-client-urls': 'https://0.0.0.0:2379', 'client-cert-auth': 'true' },
       [/no longer at every address/],
     ],
-    ['the end of plain http', { 'listen-client-urls': 'http://10.0.0.1:2379' }, [/without TLS are refused/]],
+    ['the end of plain http', { 'listen-client-urls': 'http://10.0.0.1:2379' }, [/without TLS are rejected/]],
     ['certificates that were not asked for', { 'listen-client-urls': 'https://10.0.0.1:2379' }, [/need a certificate/]],
-    ['a dropped flag', { cors: '*' }, [/^--cors=\* is dropped/]],
+    ['a dropped flag', { cors: '*' }, [/^--cors=\* is removed/]],
     ['a changed flag', { 'snapshot-count': '5000' }, [/--snapshot-count changes from 5000 to 10000/]],
   ])('%s', (_, before, expected) => {
     const changes = listNoticeableChanges(before, after);

@@ -24,7 +24,7 @@ describe('a cluster that keeps its whole history', () => {
       ['pi2', 'pi3', 'pi1'].flatMap((host) => [`files:${host}`, `restart:${host}`]),
     );
     expect(brief(findings)).toBe('note auto-compaction pi1,pi2,pi3');
-    expect(findings[0]?.what).toBe('From now on former values of keys are deleted after an hour on pi1, pi2 and pi3.');
+    expect(findings[0]?.what).toBe('From now on, old revisions of keys are deleted after an hour on pi1, pi2 and pi3.');
   });
 
   it('is left alone if the profile says so', () => {

@@ -42,7 +42,7 @@ describe('the unit of a member with its data on a disk of its own', () => {
     const world = mountData(healthyWorld(), '/mnt/ssd');
     const { actions } = planCluster(world.input);
     expect(actions.map(({ id }) => id).sort()).toEqual(['files:pi1', 'files:pi2', 'files:pi3']);
-    expect(actions[0]?.why).toBe(`${UNIT} does not wait for the disk of the data yet.`);
+    expect(actions[0]?.why).toBe(`${UNIT} does not wait for the data disk yet.`);
   });
 });
 

@@ -145,7 +145,7 @@ describe('a member whose files have a CA of before', () => {
     const plan = planCluster(world.input);
     expect(brief(plan.findings)).toBe('');
     expect(steps(plan)).toEqual(['files pi3', 'restart pi3']);
-    expect(plan.actions[0]?.why).toContain('this cluster had that CA before');
+    expect(plan.actions[0]?.why).toContain('it is a previous CA of this cluster');
   });
 
   it('is replaced alone if that CA is unknown, and no other member gets a new CA', () => {

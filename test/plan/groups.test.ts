@@ -6,6 +6,6 @@ it('findings that differ only in their host are one, and accepted ones are count
   const slow = (host: string, disk: string) => warn('slow', [host], { what: `${host} has a slow ${disk}.`, why: '' });
   const findings = [slow('pi1', 'card'), slow('pi2', 'stick'), slow('pi3', 'card')];
   const { shown, accepted } = selectFindings([...findings, { ...slow('pi4', 'card'), isAccepted: true }]);
-  expect(shown.map(({ what }) => what)).toEqual(['pi1 has a slow card. The same on pi3.', 'pi2 has a slow stick.']);
-  expect(formatAccepted(accepted)).toBe('1 warning of earlier plans, which you accepted, not repeated');
+  expect(shown.map(({ what }) => what)).toEqual(['pi1 has a slow card. Also applies to pi3.', 'pi2 has a slow stick.']);
+  expect(formatAccepted(accepted)).toBe('1 warning that you accepted in earlier plans not shown');
 });

@@ -135,7 +135,7 @@ describe('the remedy for a clock', () => {
     Object.assign(factsOf(world, 'pi3'), { package: { manager: 'dnf' } });
     const finding = planCluster(world.input).findings.find(({ id }) => id === 'clock-unattended');
     expect(finding?.remedy).toEqual([
-      'Install one or switch it on (a container needs none, its machine keeps the time):',
+      'Install or enable a time service (containers use their host’s clock and do not need one):',
       'On pi1 and pi2:',
       'sudo apt-get install systemd-timesyncd',
       'sudo timedatectl set-ntp true',

@@ -189,13 +189,13 @@ describe('kubeadm’s minimum for an external etcd', () => {
       '3.5.16',
       FOR_KUBEADM,
       () => {},
-      [[ALL, /have etcd 3\.5\.16, which newer kubeadms than that of Kubernetes 1\.31 refuse/, /archive/]],
+      [[ALL, /have etcd 3\.5\.16, which kubeadm rejects in Kubernetes versions after 1\.31/, /archive/]],
     ],
     [
       '3.5.16 of a package',
       FOR_KUBEADM,
       packaged,
-      [[ALL, /would get etcd 3\.5\.16, which newer/, /3\.5\.24 or later/]],
+      [[ALL, /would get etcd 3\.5\.16, which kubeadm rejects in Kubernetes versions after/, /3\.5\.24 or later/]],
     ],
     [
       '3.4.23 on one host',
@@ -203,7 +203,7 @@ describe('kubeadm’s minimum for an external etcd', () => {
       old,
       [
         [['pi1', 'pi3'], /3\.5\.16/, /3\.5\.24/],
-        [['pi2'], /pi2 has etcd 3\.4\.23, which kubeadm of Kubernetes 1\.31 and later refuses/, /takes 3\.4\.23/],
+        [['pi2'], /pi2 has etcd 3\.4\.23, which kubeadm rejects in Kubernetes 1\.31 and later/, /accepts 3\.4\.23/],
       ],
     ],
     ['a cluster that kubeadm does not use', { consumers: ['etcdctl', 'k3s'] }, old, []],
@@ -234,7 +234,7 @@ describe('kubeadm’s minimum for an external etcd', () => {
     expect(found.map(({ hosts, severity }) => [severity, hosts])).toEqual(expected.map(([hosts]) => ['warn', hosts]));
     expected.forEach(([, what, remedy], index) => {
       expect(found[index]?.what).toMatch(what);
-      expect(found[index]?.why).toMatch(/3\.5\.11 in Kubernetes 1\.31\.0, as of 3\.5\.24/);
+      expect(found[index]?.why).toMatch(/3\.5\.11 in Kubernetes 1\.31\.0 and 3\.5\.24/);
       expect(found[index]?.remedy.join(' ')).toMatch(remedy);
     });
   });

@@ -77,7 +77,7 @@ describe('certificates of a cluster', () => {
         ).toEqual([]);
         expect(
           findLeafProblems(spec, inspectCertificate(certificatePem), NOW, inspectCertificate(other.certificatePem)),
-        ).toEqual(['another CA signed it']);
+        ).toEqual(['it was signed by a different CA']);
       }
     },
   );
@@ -89,20 +89,24 @@ describe('the check of a certificate', () => {
   const info = inspect(fakeLeaf(spec, ca));
   it.each([
     ['is right', {}, []],
-    ['lacks an address', { ipAddresses: ['127.0.0.1', '::1'] }, ['10.0.11.1 is not in it']],
-    ['names a host too many', { dnsNames: [...spec.dnsNames, 'old.home'] }, ['it is also good for old.home']],
+    ['lacks an address', { ipAddresses: ['127.0.0.1', '::1'] }, ['it does not include 10.0.11.1']],
+    ['names a host too many', { dnsNames: [...spec.dnsNames, 'old.home'] }, ['it is also valid for old.home']],
     ['spells a name in capitals', { dnsNames: spec.dnsNames.map((name) => name.toUpperCase()) }, []],
     ['spells an address in another way', { ipAddresses: ['10.0.11.1', '127.0.0.1', '0:0:0:0:0:0:0:1'] }, []],
-    ['has another common name', { commonName: 'x' }, ['its name is x instead of pi1']],
-    ['may not dial itself', { extendedKeyUsage: ['serverAuth'] }, ['it may not be used for clientAuth']],
+    ['has another common name', { commonName: 'x' }, ['its common name is x instead of pi1']],
+    ['may not dial itself', { extendedKeyUsage: ['serverAuth'] }, ['it cannot be used for clientAuth']],
     [
       'has no usages at all',
       { extendedKeyUsage: undefined },
-      ['it may not be used for serverAuth', 'it may not be used for clientAuth'],
+      ['it cannot be used for serverAuth', 'it cannot be used for clientAuth'],
     ],
     ['has another kind of key', { publicKeyAlgorithm: 'rsa-2048' }, ['its key is rsa-2048 instead of ecdsa-p256']],
-    ['comes from another CA', { authorityKeyId: 'other' }, ['another CA signed it']],
-    ['comes from another CA, by name only', { authorityKeyId: undefined, issuer: 'CN=x' }, ['another CA signed it']],
+    ['comes from another CA', { authorityKeyId: 'other' }, ['it was signed by a different CA']],
+    [
+      'comes from another CA, by name only',
+      { authorityKeyId: undefined, issuer: 'CN=x' },
+      ['it was signed by a different CA'],
+    ],
     ['is not valid yet', { notBefore: NOW + 1 }, ['it is not valid yet']],
     ['has expired', { notBefore: NOW - 10 * DAY, notAfter: NOW - 3 * DAY }, ['it expired 3 days ago']],
     ['expires soon', { notBefore: NOW - 95 * DAY, notAfter: NOW + 5 * DAY }, ['it expires in 5 days']],
@@ -120,7 +124,7 @@ describe('the check of a certificate', () => {
         NOW,
         ca,
       ),
-    ).toEqual(['it may be used for serverAuth too']);
+    ).toEqual(['it can also be used for serverAuth']);
   });
 
   it('accepts the extra usages of a Vault role, but no extra names', () => {
@@ -128,7 +132,7 @@ describe('the check of a certificate', () => {
     const signed = { ...inspect(fakeLeaf(client, ca)), extendedKeyUsage: ['serverAuth', 'clientAuth'] };
     expect(findLeafProblems(client, signed, NOW, ca, [], 'usages')).toEqual([]);
     expect(findLeafProblems(client, { ...signed, dnsNames: ['old.home'] }, NOW, ca, [], 'usages')).toEqual([
-      'it is also good for old.home',
+      'it is also valid for old.home',
     ]);
   });
 });
@@ -188,13 +192,17 @@ describe('a certificate that an intermediate signed', () => {
 
   it.each([
     ['complete, with the intermediates in any order', [middle, issuing], []],
-    ['broken where one intermediate is missing', [issuing], ['another CA signed it']],
-    ['broken without intermediates', [], ['another CA signed it']],
-    ['broken by a certificate that is no CA', [middle, { ...issuing, isCa: false }], ['another CA signed it']],
+    ['broken where one intermediate is missing', [issuing], ['it was signed by a different CA']],
+    ['broken without intermediates', [], ['it was signed by a different CA']],
+    [
+      'broken by a certificate that is no CA',
+      [middle, { ...issuing, isCa: false }],
+      ['it was signed by a different CA'],
+    ],
     [
       'broken where two CAs signed each other',
       [ca('issuing', 'other'), ca('other', 'issuing')],
-      ['another CA signed it'],
+      ['it was signed by a different CA'],
     ],
   ])('has a chain to the trusted CA that is %s', (_, sent, expected) => expect(reasons(...sent)).toEqual(expected));
 });
@@ -221,8 +229,8 @@ describe('common names', () => {
     ];
     expect([without.subject, without.commonName]).toEqual(['O=patroni', undefined]);
     expect(findLeafProblems(anonymous, without, NOW)).toEqual([]);
-    expect(findLeafProblems(named, without, NOW)).toEqual(['its name is (none) instead of patroni']);
-    expect(findLeafProblems(anonymous, withName, NOW)).toEqual(['its name is patroni instead of (none)']);
+    expect(findLeafProblems(named, without, NOW)).toEqual(['its common name is (none) instead of patroni']);
+    expect(findLeafProblems(anonymous, withName, NOW)).toEqual(['its common name is patroni instead of (none)']);
   });
 });
 

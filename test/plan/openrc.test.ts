@@ -79,7 +79,7 @@ describe('members under OpenRC', () => {
     const [process] = factsOf(world, 'pi3').etcdProcesses;
     if (process) process.environment[START_CHECKSUM_VARIABLE] = 'of something else';
     expect(restarts(world)).toEqual([
-      ['restart:pi3', 'its files changed since it was started.', 'rc-service etcd restart'],
+      ['restart:pi3', 'its files have changed since it was started.', 'rc-service etcd restart'],
     ]);
   });
 

@@ -34,7 +34,7 @@ describe('a plan where a member dials from another address than its own', () => 
     const [finding, ...more] = found(from(newWorld({ addressing: 'dns' }), ['10.0.21.1', '10.0.31.1']));
     expect(more).toEqual([]);
     expect(finding).toMatchObject({ severity: 'stop', hosts: ['pi1', 'pi2', 'pi3'] });
-    expect(finding?.what).toContain(`pi1 would dial pi2 and pi3 from ${OTHER}`);
+    expect(finding?.what).toContain(`pi1 would connect to pi2 and pi3 from ${OTHER}`);
     expect(finding?.remedy).toContain('77.11.0.10.in-addr.arpa. IN PTR etcd.az1.home.');
     expect(finding?.remedy).toContain('ip route get 10.0.21.1');
     expect(finding?.remedy.join()).not.toContain('SetMemberLocalAddr');

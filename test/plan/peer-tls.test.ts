@@ -200,7 +200,7 @@ describe('members with http peer URLs', () => {
     stopMember(world, 'pi2');
     const plan = mended(world);
     expect(stops(plan).map(({ id }) => id)).toEqual(['peers-without-tls']);
-    expect(stops(plan)[0]?.why).toContain('none of its members answers');
+    expect(stops(plan)[0]?.why).toContain('none of its members is responding');
   });
 
   it('stop the repair where a listed address differs from the profile', () => {
@@ -230,7 +230,7 @@ describe('members with http peer URLs', () => {
 
 it('the printed repair of http peer URLs goes member by member and says why no data is lost', () => {
   const lines = formatPlan(mended(make(all(HTTP)))).map((line) => line.trim());
-  expect(lines.find((line) => line.includes('all data stays'))).toMatch(
+  expect(lines.find((line) => line.includes('all data is kept'))).toMatch(
     /^note: pi2, pi3 and pi1 go from http to https/,
   );
   const rows = lines.filter((line) => /^pi\d {2}/.test(line)).map((line) => line.slice(0, 3));

@@ -50,7 +50,7 @@ export function check(make: typeof newWorld, each: Case): void {
       expect(why).toMatch(/[.)]$|timed out/);
       if (severity === 'stop' && id !== 'unreachable') expect(remedy.length).toBeGreaterThan(0);
       const typed = remedy.filter((line) => /\bsudo /.test(line) && !line.includes('install sudo'));
-      if (privilege !== 'sudo' && !what.startsWith('This machine’s clock')) expect(typed).toEqual([]);
+      if (privilege !== 'sudo' && !what.startsWith('This computer’s clock')) expect(typed).toEqual([]);
     }
   }
 }

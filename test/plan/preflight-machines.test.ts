@@ -109,7 +109,7 @@ it('a plan says what is wrong with addresses, names and ports', () =>
         given({
           unreachable: [
             { host: 'pi2', reason: '', next: ['ping 10.0.21.1'] },
-            { host: 'pi3', what: 'sudo on pi3 does not make pi root.', reason: 'It said no.', next: ['visudo'] },
+            { host: 'pi3', what: 'sudo on pi3 does not let pi become root.', reason: 'It said no.', next: ['visudo'] },
           ],
         }),
       ],

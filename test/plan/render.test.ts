@@ -8,12 +8,12 @@ import { factsOf, healthyWorld, newWorld } from './fixtures.ts';
 describe('the printed plan', () => {
   it('shows hosts with the same step on one line', () => {
     expect(formatPlan(planCluster(newWorld().input))).toEqual([
-      'Plan for homelab: not carried out yet',
-      '  this machine  make two CAs: one for clients and servers, one for peers',
-      '  this machine  issue the client certificate root',
-      '  pi1 pi2 pi3   write certificates and keys in /etc/etcd/ssl, /etc/etcd/etcd.conf, /etc/systemd/system/etcd.service  (30 files)',
-      '  pi1 pi2 pi3   measure how fast the disk under /var/lib/etcd/homelab is',
-      '  pi1 pi2 pi3   start the member, together with the others',
+      'Plan for homelab: not applied yet',
+      '  this computer  create two CAs: one for clients and servers, one for peers',
+      '  this computer  issue the client certificate root',
+      '  pi1 pi2 pi3    write certificates and keys in /etc/etcd/ssl, /etc/etcd/etcd.conf, /etc/systemd/system/etcd.service  (30 files)',
+      '  pi1 pi2 pi3    measure disk speed in /var/lib/etcd/homelab',
+      '  pi1 pi2 pi3    start the member together with the others',
     ]);
   });
 
@@ -27,15 +27,15 @@ describe('the printed plan', () => {
       enabled: false,
       masked: false,
     };
-    const why = 'server certificate: etcd.example is not in it';
+    const why = 'server certificate: it does not include etcd.example';
     expect(formatPlan(planCluster(world.input)).slice(1)).toEqual([
       '  pi2 pi3 pi1  write certificates and keys in /etc/etcd/ssl  (24 files)',
-      `                 pi2: ${why}; etcd is not started at boot.`,
+      `                 pi2: ${why}; etcd is not enabled at boot.`,
       `                 pi3: ${why}.`,
       `                 pi1: ${why}.`,
       '',
       'WARNING: pi2 does not start etcd at boot.',
-      '  After a power cut or a restart of this host its member would stay down.',
+      '  After a power outage or reboot, this host’s member would stay down.',
       '',
     ]);
   });
@@ -47,7 +47,7 @@ describe('the printed plan', () => {
       warn('disk', [], { what: 'Little space.', why: 'It fills up.' }),
     ];
     const lines = formatPlan(plan);
-    expect(lines[0]).toBe('Plan for homelab: not carried out yet');
+    expect(lines[0]).toBe('Plan for homelab: not applied yet');
     expect(lines.slice(lines.indexOf(''))).toEqual([
       '',
       'WARNING: Little space.',
@@ -62,7 +62,7 @@ describe('the printed plan', () => {
 
   it('says so when there is nothing to do', () => {
     expect(formatPlan(planCluster(healthyWorld().input))).toEqual([
-      'homelab: nothing to do, the hosts are as the profile says.',
+      'homelab: nothing to do, the hosts match the profile.',
     ]);
   });
 
@@ -77,7 +77,7 @@ describe('the printed plan', () => {
     factsOf(world, 'pi2').init = 'other';
     const lines = formatPlan(planCluster(world.input));
     expect(lines[0]).toBe('STOP: pi2 runs neither systemd nor OpenRC.');
-    expect(lines.at(-1)).toBe('homelab: nothing is done until this is settled.');
+    expect(lines.at(-1)).toBe('homelab: nothing is applied until this is resolved.');
   });
 
   it('escapes control characters in text from hosts', () => {
@@ -121,8 +121,8 @@ describe('the diff of a plan', () => {
     expect(lines).toContain('--- /etc/etcd/etcd.conf');
     expect(lines).toContain('+ETCD_QUOTA_BACKEND_BYTES="4096"');
     expect(lines.filter((line) => line.startsWith('-') && !line.startsWith('---'))).toEqual([]);
-    expect(lines).toContain('  good for 10.0.21.1 127.0.0.1 ::1 etcd.az2.home vip.home localhost');
-    expect(lines).toContain('  because vip.home is not in it');
+    expect(lines).toContain('  valid for 10.0.21.1 127.0.0.1 ::1 etcd.az2.home vip.home localhost');
+    expect(lines).toContain('  because it does not include vip.home');
     expect(lines.filter((line) => line === '  private key, not shown')).toHaveLength(3);
   });
 });

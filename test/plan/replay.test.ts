@@ -121,7 +121,7 @@ describe('a replay', () => {
     expect(idsOf(world)).toEqual(['files:pi2']);
     const action = filesOn(world, 'pi2');
     expect(action?.leaves.map(({ id }) => id)).toEqual(['pi2/server', 'pi2/peer', 'pi2/client']);
-    expect(action?.why).toContain('extra.home is not in it');
+    expect(action?.why).toContain('it does not include extra.home');
     const plan = planCluster(world.input);
     carryOut(world, plan, plan.actions);
     expect(idsOf(world)).toEqual([]);
@@ -317,7 +317,7 @@ describe('restarts of a running cluster', () => {
 it('a plan names the one file that a member has lost', () => {
   const world = healthyWorld();
   delete factsOf(world, 'pi1').files['/etc/systemd/system/etcd.service'];
-  expect(filesOn(world, 'pi1')?.why).toBe('/etc/systemd/system/etcd.service is not there yet.');
+  expect(filesOn(world, 'pi1')?.why).toBe('/etc/systemd/system/etcd.service does not exist yet.');
 });
 
 const PATH = '/etc/etcd/ssl/ca.pem';

@@ -11,7 +11,7 @@ describe('a new cluster with an external CA', () => {
     expect(essence(plan)).toEqual(ASKED);
     expect(plan.waiting?.total).toBe(10);
     expect(plan.waiting?.missing).toHaveLength(10);
-    expect(formatPlan(plan).join('\n')).toContain('10 certificates have to be signed by the external CA: pi1/server');
+    expect(formatPlan(plan).join('\n')).toContain('10 certificates need to be signed by the external CA: pi1/server');
     const folder = plan.actions.flatMap((action) => (action.kind === 'request' ? [action.folder] : []));
     expect(folder).toEqual([undefined, ...Array(3).fill('/etc/etcd/ssl.pending')]);
   });
@@ -26,9 +26,9 @@ describe('a new cluster with an external CA', () => {
   it('shows the names and validity of each requested certificate in the diff', () => {
     const lines = formatPlan(planOf(newWorld({ ca })), { diff: true }).join('\n');
     expect(lines).toContain(
-      'pi1: write requests for server, peer and client; their keys wait in /etc/etcd/ssl.pending',
+      'pi1: create CSRs for server, peer and client; their keys are held in /etc/etcd/ssl.pending',
     );
-    expect(lines).toMatch(/server certificate pi1, ecdsa-p256, 1825 days\n {2}good for 10\.0\.11\.1 /);
+    expect(lines).toMatch(/server certificate pi1, ecdsa-p256, 1825 days\n {2}valid for 10\.0\.11\.1 /);
   });
 
   it('keeps new keys beside kubeadm’s folder until their certificates are signed', () => {
@@ -62,7 +62,7 @@ describe('a new cluster with an external CA', () => {
       const plan = planOf(world);
       expect(essence(plan)).toEqual([]);
       expect(plan.waiting?.missing).toHaveLength(10);
-      expect(formatPlan(plan).at(-1)).toContain('nothing to do before they are here');
+      expect(formatPlan(plan).at(-1)).toContain('nothing to do until the certificates arrive');
     }
     expect(requestKeys(world)).toBe(before);
   });

@@ -40,7 +40,7 @@ it('gives a host another pair where its own is revoked, together with the list',
     ],
   };
   expect(planCluster(world.input).findings.find(({ id }) => id === 'certificates-revoked')?.what).toMatch(
-    / refuse the revoked certificates\.$/,
+    / reject the revoked certificates\.$/,
   );
   expect(complete(world)).toEqual(['pi2', 'pi3', 'pi1'].flatMap((name) => [`files:${name}`, `restart:${name}`]));
   expect(serialOf(state.issued['pi2/client']?.certificatePem)).not.toBe(own);

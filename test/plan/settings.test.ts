@@ -35,9 +35,21 @@ it.each<[string, Record<string, unknown>, added: string, removed: string]>([
 
 it('a replay refuses to move running members between services and static pods', () => {
   const worlds = [build([healthyWorld, edited(POD)]), build([pods({}), created, edited({})])];
-  const remedy = ['Put the former topology or runtime back into the profile.'];
+  const remedy = ['Restore the previous topology or runtime in the profile.'];
   expect(worlds.map(({ input }) => planCluster(input).findings)).toMatchObject([
-    [{ severity: 'stop', what: 'A service runs etcd on pi1, pi2 and pi3; the profile has static pods.', remedy }],
-    [{ severity: 'stop', what: 'etcd runs in a static pod on pi1, pi2 and pi3; the profile has a service.', remedy }],
+    [
+      {
+        severity: 'stop',
+        what: 'etcd runs as a service on pi1, pi2 and pi3, but the profile specifies static pods.',
+        remedy,
+      },
+    ],
+    [
+      {
+        severity: 'stop',
+        what: 'etcd runs in a static pod on pi1, pi2 and pi3, but the profile specifies a service.',
+        remedy,
+      },
+    ],
   ]);
 });

@@ -74,7 +74,7 @@ it.each([
   ['failed', 1, 3 * HOUR + 1, 'pi1: No route.'],
   ['failed', -1, 3 * HOUR + 1, undefined],
   ['ok', 1, 4 * HOUR, undefined],
-  ['ok', 1, 4 * HOUR + 1, 'The newest copy has the data of 2026-11-21 12:00 UTC.'],
+  ['ok', 1, 4 * HOUR + 1, 'The latest copy contains data from 2026-11-21 12:00 UTC.'],
 ])('an hourly copy that reported "%s" %i s after the newest is judged after %i s: %s', (state, after, age, why) => {
   const result = readCopyResult(`copies: ${state} ${SECONDS + after} No route.\ncopied: ${SECONDS} x.db\n`);
   expect(result?.at).toBe(NOW + after * 1000);

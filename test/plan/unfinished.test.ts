@@ -70,8 +70,8 @@ describe('a member without a vote', () => {
     const { findings } = planCluster(withLearner(name));
     expect(brief(findings)).toBe('warn member-without-vote pi3');
     expect(findings[0]).toMatchObject({
-      what: 'pi3 has not finished joining: it has no vote.',
-      remedy: ['Go on with it:', 'etcd-wizard member add homelab pi3'],
+      what: 'pi3 has not finished joining: it cannot vote yet.',
+      remedy: ['To finish joining:', 'etcd-wizard member add homelab pi3'],
     });
   });
 

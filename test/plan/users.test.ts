@@ -40,7 +40,7 @@ describe('clients with limited access', () => {
     expect(brief(plan.findings)).toBe('warn users-on');
     const { commands = [], why } = usersOf(world) ?? {};
     expect(plan.actions.at(-1)?.kind).toBe('users');
-    expect(why).toContain('app may read and write /service/');
+    expect(why).toContain('app can read and write /service/');
     const users = commands.filter((command) => command.includes('user add'));
     expect(users).toEqual([
       'etcdctl user add root --no-password',

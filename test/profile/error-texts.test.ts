@@ -74,7 +74,7 @@ describe('the store', () => {
 
   it('saves no text over a profile that is there', async () => {
     await expect(store.saveText(profileOf('other'), 'new.yaml')).rejects.toMatchObject({
-      message: 'There is already a saved profile named other.',
+      message: 'A saved profile named other already exists.',
       next: [expect.any(String), 'etcd-wizard profile show other'],
     });
     expect(await store.text('other')).toBe(LAB);
@@ -83,15 +83,15 @@ describe('the store', () => {
   it('names both names of a profile in the file of another', async () => {
     const path = store.path('other');
     await expect(store.load('other')).rejects.toMatchObject({
-      message: `${path} holds a profile of another name.`,
-      why: expect.stringMatching(/^name is "lab"; the file’s name says "other"\. /),
+      message: `${path} contains a profile with a different name.`,
+      why: expect.stringMatching(/^name is "lab", but the file is named "other"\. /),
       next: [expect.any(String), `etcd-wizard profile import ${quote(path)}`],
     });
   });
 });
 
 it('refuses a file whose first byte is no text', () => {
-  expect(read('\0').why).toBe('Line 1, column 1 holds bytes that are not UTF-8 text. Save it as UTF-8.');
+  expect(read('\0').why).toBe('Line 1, column 1 contains bytes that are not valid UTF-8. Save the file as UTF-8.');
 });
 
 it('says why aliases cannot be resolved', () => {

@@ -44,9 +44,9 @@ describe('problems of an invalid profile', () => {
         '10.0.11.2',
         '0.0.0.0',
       ),
-      'name (line 2) is "../../x": expected a name of at most 63 lower-case letters, digits and "-", neither first nor last a "-"':
+      'name (line 2) is "../../x": expected a name of at most 63 lowercase letters, digits and "-", not starting or ending with "-"':
         GOOD.replace('name: lab', 'name: ../../x'),
-      'topologie (line 8) is "external": expected no field of this name; did you mean topology?': `${GOOD}topologie: external\n`,
+      'topologie (line 8) is "external": expected a known field name; did you mean topology?': `${GOOD}topologie: external\n`,
       'topology (line 8) is "inside": expected one of external, stacked': `${GOOD}topology: inside\n`,
       'hosts[0].zone (line 5) is 1: expected a zone name, in quotes: "1"': GOOD.replace(
         'name: pi1',
@@ -58,46 +58,48 @@ describe('problems of an invalid profile', () => {
       ),
       'etcd.version (line 8) is 3.5: expected a version in quotes, such as "3.5.16"': `${GOOD}etcd: { version: 3.5 }\n`,
       'snapshots.every (line 8) is "5m": expected a number of hours or days, such as 6h or 1d': `${GOOD}snapshots: { every: 5m }\n`,
-      'snapshots (line 8) is true: expected settings such as { every: 1d, keep: 7 }; {} takes these': `${GOOD}snapshots: true\n`,
-      'snapshots.directory (line 8) is "/var/lib/etcd/x": expected a folder outside of etcd’s data, which is moved when it is replaced': `${GOOD}snapshots: { directory: /var/lib/etcd/x }\n`,
+      'snapshots (line 8) is true: expected settings such as { every: 1d, keep: 7 }; {} uses these defaults': `${GOOD}snapshots: true\n`,
+      'snapshots.directory (line 8) is "/var/lib/etcd/x": expected a directory outside etcd’s data directory, which is moved when the data is replaced': `${GOOD}snapshots: { directory: /var/lib/etcd/x }\n`,
       'etcd.clientPort (line 8) is 70000: expected a port between 1 and 65535': `${GOOD}etcd: { clientPort: 70000 }\n`,
-      'etcd.image (line 8) is "mirror.home/etcd:3.5.24-0": expected no image: only static pods (runtime: static-pod) run one': `${GOOD}etcd: { image: mirror.home/etcd:3.5.24-0 }\n`,
-      'etcd.image (line 9) is "--privileged": expected a container image such as registry.k8s.io/etcd:3.6.8-0, not beginning with "-"': `${GOOD}runtime: static-pod\netcd: { image: --privileged }\n`,
-      'etcd.dataDir (line 8) is "/etc": expected an absolute folder without "..", "//" or a trailing slash, and not one of the system’s own': `${GOOD}etcd: { dataDir: /etc }\n`,
-      'etcd.dataDir (line 8) is "/var/lib/../../etc": expected an absolute folder without "..", "//" or a trailing slash, and not one of the system’s own': `${GOOD}etcd: { dataDir: /var/lib/../../etc }\n`,
-      'hosts[1].name (line 6) is "pi1": expected a name of its own; hosts[0] has the same': GOOD.replace('pi2', 'pi1'),
-      'hosts[1].name (line 6) is "PI1": expected a name that differs from hosts[0]’s by more than upper and lower case':
-        GOOD.replace('pi2', 'PI1'),
-      'hosts[1].address (line 7) is "10.0.11.1": expected an address of its own; hosts[0] has the same, with the same peer port':
+      'etcd.image (line 8) is "mirror.home/etcd:3.5.24-0": expected no image: only static pods (runtime: static-pod) use one': `${GOOD}etcd: { image: mirror.home/etcd:3.5.24-0 }\n`,
+      'etcd.image (line 9) is "--privileged": expected a container image such as registry.k8s.io/etcd:3.6.8-0, not starting with "-"': `${GOOD}runtime: static-pod\netcd: { image: --privileged }\n`,
+      'etcd.dataDir (line 8) is "/etc": expected an absolute path without "..", "//" or a trailing slash, and not a system directory': `${GOOD}etcd: { dataDir: /etc }\n`,
+      'etcd.dataDir (line 8) is "/var/lib/../../etc": expected an absolute path without "..", "//" or a trailing slash, and not a system directory': `${GOOD}etcd: { dataDir: /var/lib/../../etc }\n`,
+      'hosts[1].name (line 6) is "pi1": expected a unique name; hosts[0] has the same one': GOOD.replace('pi2', 'pi1'),
+      'hosts[1].name (line 6) is "PI1": expected a name that differs from hosts[0]’s by more than case': GOOD.replace(
+        'pi2',
+        'PI1',
+      ),
+      'hosts[1].address (line 7) is "10.0.11.1": expected a unique address; hosts[0] has the same address and peer port':
         GOOD.replace('10.0.11.2', '10.0.11.1'),
-      'hosts[0].ssh.user (line 5) is "-oProxyCommand=x": expected a login name, not beginning with "-"': GOOD.replace(
+      'hosts[0].ssh.user (line 5) is "-oProxyCommand=x": expected a login name, not starting with "-"': GOOD.replace(
         'name: pi1',
         'name: pi1\n    ssh: { user: -oProxyCommand=x }',
       ),
-      'hosts[0].ssh.jump (line 5) is "-oProxyCommand=x": expected a bastion as [user@]host[:port], not beginning with "-"':
+      'hosts[0].ssh.jump (line 5) is "-oProxyCommand=x": expected a bastion as [user@]host[:port], not starting with "-"':
         GOOD.replace('name: pi1', 'name: pi1\n    ssh: { jump: -oProxyCommand=x }'),
       'hosts[0].zone (line 5) is "az\\x1b[2J": expected a zone name, without control or invisible characters':
         GOOD.replace('name: pi1', 'name: pi1\n    zone: "az\\e[2J"'),
-      'etcd.extraArgs.cert-file (line 8) is "/tmp/x": expected another flag: the wizard sets the certificate files itself': `${GOOD}etcd: { extraArgs: { cert-file: /tmp/x } }\n`,
-      'ca.vault.address (line 8) is "https://vault.home;reboot": expected Vault’s URL such as https://vault.home:8200':
+      'etcd.extraArgs.cert-file (line 8) is "/tmp/x": expected a different flag: the wizard manages the certificate files': `${GOOD}etcd: { extraArgs: { cert-file: /tmp/x } }\n`,
+      'ca.vault.address (line 8) is "https://vault.home;reboot": expected a Vault URL such as https://vault.home:8200':
         VAULT.replace('VAULT', 'https://vault.home;reboot'),
-      'ca.vault.address (line 8) is "https://%24(reboot)": expected Vault’s URL such as https://vault.home:8200':
+      'ca.vault.address (line 8) is "https://%24(reboot)": expected a Vault URL such as https://vault.home:8200':
         VAULT.replace('VAULT', 'https://%24(reboot)'),
-      'ca.vault.address (line 8) is (not shown; it looks like a secret): expected Vault’s URL such as https://vault.home:8200':
+      'ca.vault.address (line 8) is (hidden; it looks like a secret): expected a Vault URL such as https://vault.home:8200':
         VAULT.replace('VAULT', 'https://me:hunter2@vault.home'),
-      'ca.vault.username (line 8) is "../../sys/seal": expected a user name, without "/"': VAULT.replace(
+      'ca.vault.username (line 8) is "../../sys/seal": expected a username without "/"': VAULT.replace(
         'VAULT',
         'https://vault.home',
       ).replace('roles', 'auth: userpass, username: ../../sys/seal, roles'),
-      'hosts[0].ssh.password (line 5) is (not shown; a profile holds no secrets): expected no field of this name; docs/profile.md lists them':
+      'hosts[0].ssh.password (line 5) is (hidden; profiles must not contain secrets): expected a known field name; see docs/profile.md':
         GOOD.replace('name: pi1', 'name: pi1\n    ssh: { password: hunter2 }'),
       'hosts[0].dnsNames (line 4) is missing: expected at least one DNS name, because addressing is dns':
         `${GOOD}addressing: dns\n`.replace('address: 10.0.11.2', 'address: 10.0.11.2\n    dnsNames: [pi2.home]'),
       'ca.vault (line 8) is missing: expected address and roles, because ca.source is vault': `${GOOD}ca: { source: vault }\n`,
-      'etcd.archives (line 8) is missing: expected one entry per architecture, or etcd.version alone for etcd’s own release, because install is archive': `${GOOD}etcd: { install: archive }\n`,
-      'hosts (line 3) is "pi1": expected a list of hosts, each with name and address':
+      'etcd.archives (line 8) is missing: expected one entry per architecture, or just etcd.version for the official etcd release, because install is archive': `${GOOD}etcd: { install: archive }\n`,
+      'hosts (line 3) is "pi1": expected a list of hosts, each with a name and an address':
         'schemaVersion: 1\nname: lab\nhosts: pi1\n',
-      '(the whole file) (line 1) is [{"schemaVersion":1}]: expected fields schemaVersion, name and hosts':
+      '(the whole file) (line 1) is [{"schemaVersion":1}]: expected the fields schemaVersion, name and hosts':
         '- schemaVersion: 1\n',
       'ca.vault.roles (line 8) is missing: expected server, peer and client, indented below it': `${GOOD}ca: { source: vault, vault: { address: "https://vault.home" } }\n`,
       'hosts[0].ssh (line 5) is "pi": expected fields, indented below it': GOOD.replace(
@@ -114,11 +116,11 @@ describe('problems of an invalid profile', () => {
       'schemaVersion: "1"\nname: Lab\nhosts:\n  - {name: a, address: 10.0.0.1}\n  - {name: a, address: nonsense}\n  - {name: b, address: 10.0.0.1}\netcd: {extraArgs: {name: x}}\n';
     expect(problems(text)).toEqual([
       'schemaVersion (line 1) is "1": expected the number 1, without quotes',
-      'name (line 2) is "Lab": expected a name of at most 63 lower-case letters, digits and "-", neither first nor last a "-"',
+      'name (line 2) is "Lab": expected a name of at most 63 lowercase letters, digits and "-", not starting or ending with "-"',
       'hosts[1].address (line 5) is "nonsense": expected an IPv4 or IPv6 address such as 10.0.11.1',
-      'hosts[1].name (line 5) is "a": expected a name of its own; hosts[0] has the same',
-      'hosts[2].address (line 6) is "10.0.0.1": expected an address of its own; hosts[0] has the same, with the same peer port',
-      'etcd.extraArgs.name (line 7) is "x": expected another flag: it comes from other fields of the profile',
+      'hosts[1].name (line 5) is "a": expected a unique name; hosts[0] has the same one',
+      'hosts[2].address (line 6) is "10.0.0.1": expected a unique address; hosts[0] has the same address and peer port',
+      'etcd.extraArgs.name (line 7) is "x": expected a different flag: this one is derived from other profile fields',
     ]);
     expect(errorOf(text)).toMatchObject({ code: 'bad-profile', exitCode: 65, message: 'lab.yaml has 6 problems.' });
   });
@@ -193,54 +195,44 @@ describe('file that is not a profile', () => {
     ],
     ['binary', 'a: 1\nb\0c', 'lab.yaml is not a text file.', /Line 2, column 2/],
     ['not UTF-8', 'name: \ufffd', 'lab.yaml is not a text file.', /Line 1, column 7/],
-    [
-      'a duplicate field',
-      'name: a\nname: b\n',
-      'lab.yaml is not valid YAML.',
-      /line 2, "name: b": this field is there twice/,
-    ],
-    ['a YAML tag', 'name: !!js/function x\n', 'lab.yaml is not valid YAML.', /line 1, .*begins with ! needs quotes/],
+    ['a duplicate field', 'name: a\nname: b\n', 'lab.yaml is not valid YAML.', /line 2, "name: b": duplicate field/],
+    ['a YAML tag', 'name: !!js/function x\n', 'lab.yaml is not valid YAML.', /line 1, .*starts with ! needs quotes/],
     ['two documents', 'a: 1\n---\nb: 2\n', 'lab.yaml is not valid YAML.', /line 2, "---": a second document/],
-    ['an alias in itself', `${GOOD}a: &a [*a]\n`, 'lab.yaml cannot be read.', /\*a stands within what it repeats/],
+    ['an alias in itself', `${GOOD}a: &a [*a]\n`, 'lab.yaml cannot be read.', /\*a refers to a block that contains it/],
     [
       'tens of thousands of fields',
       `${GOOD}${Array.from({ length: 40_000 }, (_, index) => `k${index}: 1\n`).join('')}`,
       'lab.yaml cannot be read.',
-      /more than 20000 names and values/,
+      /more than 20000 keys and values/,
     ],
-    ['an alias bomb', bomb, 'lab.yaml cannot be read.', /aliases/],
+    ['an alias bomb', bomb, 'Cannot read lab.yaml.', /aliases/],
     [
       'a wildcard without quotes',
       'names: [*.home]\n',
       'lab.yaml is not valid YAML.',
-      /column 9: "\*\.home" begins with \*/,
+      /column 9: "\*\.home" starts with \*/,
     ],
-    [
-      'a Markdown code fence',
-      '```yaml\na: 1\n```\n',
-      'lab.yaml is not valid YAML.',
-      /line 1, "```yaml": .*take it out/,
-    ],
+    ['a Markdown code fence', '```yaml\na: 1\n```\n', 'lab.yaml is not valid YAML.', /line 1, "```yaml": .*remove it/],
     [
       'a tab as indentation',
       'a:\n\tb: 1\n',
       'lab.yaml is not valid YAML.',
-      /line 2, "b: 1": it begins with a tab; use spaces/,
+      /line 2, "b: 1": the line starts with a tab; use spaces/,
     ],
     [
       'a dash without a space',
       'a:\n  -name: b\n   c: 1\n',
       'lab.yaml is not valid YAML.',
-      /line 2, .* begins with "-" and a space/,
+      /line 2, .* must start with "-" and a space/,
     ],
     [
       'a long dash',
       'a:\n  – name: b\n    c: 1\n',
       'lab.yaml is not valid YAML.',
-      /line 2, .* begins with "-" and a space/,
+      /line 2, .* must start with "-" and a space/,
     ],
     ['equals signs', 'name = a\nhosts:\n  b: 1\n', 'lab.yaml is not valid YAML.', /line 1, .* a colon and a space/],
-    ['no-break space', 'a:\u00a01\nb: 2\n', 'lab.yaml is not valid YAML.', /line 1, .* no ordinary space/],
+    ['no-break space', 'a:\u00a01\nb: 2\n', 'lab.yaml is not valid YAML.', /line 1, .* nonstandard space/],
     [
       'a Windows path in double quotes',
       'a: "C:\\Users"\n',
@@ -251,15 +243,15 @@ describe('file that is not a profile', () => {
       'several mistakes',
       'a:1\nb: 2\npassword:x\nc: 3\n',
       'lab.yaml is not valid YAML.',
-      /line 1, "a:1": a colon and a space .*\nline 3, \(not shown.*: a colon/,
+      /line 1, "a:1": a field name .* a colon and a space\nline 3, \(hidden.*: a field name .* a colon/,
     ],
-    ['more than a megabyte', `# ${'x'.repeat(1_000_001)}\n`, 'lab.yaml is too big for a profile.', /1000 kB/],
+    ['more than a megabyte', `# ${'x'.repeat(1_000_001)}\n`, 'lab.yaml is too large to be a profile.', /1000 kB/],
     ['endless nesting', `a: ${'['.repeat(100_000)}`, /lab\.yaml (is|cannot)/, /./],
     ['nested too deeply', `a: ${'['.repeat(200)}${']'.repeat(200)}`, 'lab.yaml is nested too deeply.', /line 1/],
     [
       'a profile of a newer version',
       GOOD.replace('schemaVersion: 1', 'schemaVersion: 7'),
-      'This profile was made by a newer etcd-wizard.',
+      'This profile was created by a newer version of etcd-wizard.',
       /schemaVersion is 7/,
     ],
   ])('is refused with a reason: %s', (_title, text, what, why) => {

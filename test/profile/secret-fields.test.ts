@@ -31,7 +31,7 @@ it('a profile with a token in an address still opens, by path and saved by an ea
 it('a new profile with one is not saved, and the refusal names the field only', async () => {
   const store = new ProfileStore(folder);
   const { file } = await store.load(join(folder, 'lab.yaml'));
-  const refusal = { code: 'bad-profile', message: 'The profile has a password or token in etcd.archives[0].url.' };
+  const refusal = { code: 'bad-profile', message: 'The profile contains a password or token in etcd.archives[0].url.' };
   await expect(store.save(file)).rejects.toMatchObject(refusal);
   const io = {
     paths: controllerPaths({ HOME: folder }),

@@ -104,8 +104,8 @@ describe('ProfileStore.load', () => {
     ['an empty file', '', /is empty/],
     ['a list', '- 1\n', /a problem/],
     ['bytes', Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0, 1, 2]), /not a text file/],
-    ['more than a megabyte', 'x'.repeat(1_000_001), /too big/],
-    ['another cluster’s profile', TEXT.replace('name: lab', 'name: other'), /another name/],
+    ['more than a megabyte', 'x'.repeat(1_000_001), /too large/],
+    ['another cluster’s profile', TEXT.replace('name: lab', 'name: other'), /a different name/],
   ])('reports %s and leaves it unchanged', async (_title, content, message) => {
     const path = saveText('lab', content);
     await expect(store.load('lab')).rejects.toMatchObject({
@@ -117,7 +117,7 @@ describe('ProfileStore.load', () => {
 
   it.each([
     ['gone', 'There is no saved profile named gone.'],
-    ['./gone.yaml', /There is no file .*gone\.yaml/],
+    ['./gone.yaml', /gone\.yaml does not exist/],
   ])('reports that %s does not exist', async (reference, message) => {
     await expect(store.load(reference)).rejects.toMatchObject({
       code: 'no-such-profile',
@@ -207,7 +207,7 @@ describe('DraftStore', () => {
 describe('a store that is in disorder', () => {
   const refusal = (code: string, path: string, why: string) => ({
     ...{ code, message: `Could not read ${path}.`, why: expect.stringContaining(why) },
-    next: ['Look at its rights:', `ls -ld ${path}`],
+    next: ['Check its permissions:', `ls -ld ${path}`],
   });
 
   it('names a file in place of its folder', async () => {

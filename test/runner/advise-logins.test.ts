@@ -12,10 +12,10 @@ const vault = (auth: object) =>
 it('names the login of a host that has left, and all of a cluster that has ended', async () => {
   const profile = vault({ auth: 'approle', roleId: 'etcd-{host}' });
   const [left, ...commands] = await adviseLogins(profile, 'pi4');
-  expect(left).toContain('Vault keeps the login of pi4');
+  expect(left).toContain('The login of pi4 remains in Vault');
   expect(commands).toEqual(['  vault delete auth/approle/role/etcd-pi4']);
   const [ended, ...all] = await adviseLogins(profile);
-  expect(ended).toContain('Vault keeps its logins');
+  expect(ended).toContain('The cluster’s logins remain in Vault');
   for (const name of ['pi1', 'pi2', 'pi3']) expect(all).toContain(`  vault delete auth/approle/role/etcd-${name}`);
 });
 

@@ -42,14 +42,19 @@ const RUNS = {
 };
 
 describe.each([
-  ['certs rotate-ca', '-----BEGIN PRIVATE KEY-----'],
-  ['replay --encrypt-ca', 'true'],
-] as const)('the new passphrase of %s', (command, success) => {
+  [
+    'certs rotate-ca',
+    '-----BEGIN PRIVATE KEY-----',
+    'Choose a passphrase for the new CA key',
+    'CA key needs a passphrase',
+  ],
+  ['replay --encrypt-ca', 'true', 'New passphrase for the CA key', 'CA key is required'],
+] as const)('the new passphrase of %s', (command, success, question, needed) => {
   it.each([
     ['is typed twice', ['correct horse', 'correct horse'], success],
-    ['is not mistyped', ['correct horse', 'correct hrose'], 'The two passphrases differ. Nothing was written.'],
+    ['is not mistyped', ['correct horse', 'correct hrose'], 'The passphrases do not match. Nothing was written.'],
     ['is not easy to guess', ['horse'], 'The new passphrase is too easy to guess. Nothing was written.'],
-    ['is needed', [undefined], 'CA’s key is needed'],
+    ['is needed', [undefined], needed],
   ])('%s', async (_, typed, expected) => {
     const asked: string[] = [];
     // The app knows the old key's passphrase from an earlier run.
@@ -60,7 +65,7 @@ describe.each([
     const run = { interaction, signal: new AbortController().signal, emit: () => {} };
     expect(await RUNS[command](run, typed[0]).catch((error: Error) => error.message)).toContain(expected);
     expect(asked.slice(1)).toEqual(
-      [expect.stringMatching(/^New passphrase for the /), 'Once more:'].slice(0, typed.length),
+      [expect.stringMatching(`^${question}`), 'Confirm passphrase:'].slice(0, typed.length),
     );
   });
 });

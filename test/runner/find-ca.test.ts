@@ -47,7 +47,7 @@ it('looks into a PKCS#12 file if it has no password, or its password is known', 
   const files = readFileSync(new URL('../pki/pkcs12-files.txt', import.meta.url), 'utf8').split('\n');
   const read = (name: string) =>
     Buffer.from(files.find((line) => line.startsWith(name))?.split('| ')[2] ?? '', 'base64');
-  const unknown = { ...ROOT, name: 'a PKCS#12 file with a password', keyFile: '~/my.crt' };
+  const unknown = { ...ROOT, name: 'a password-protected PKCS#12 file', keyFile: '~/my.crt' };
   expect(await inspect(read('AES-256'))).toEqual(unknown);
   expect(await inspect(read('AES-256'), [], 'another')).toEqual(unknown);
   const opened = await inspect(read('AES-256'), [], 'grüne-Wiese');

@@ -32,6 +32,6 @@ describe('faults for practice', () => {
   it('are suggested five at most', () => {
     const next = [...FAULTS.slice(0, 5).map(({ id }) => id), 'list'].map((id) => `etcd-wizard try --fault ${id}`);
     expect(() => findFault('')).toThrowError(expect.objectContaining({ next }));
-    expect(() => findFault('zzz')).toThrowError('There is no fault "zzz".');
+    expect(() => findFault('zzz')).toThrowError('Unknown fault "zzz".');
   });
 });

@@ -159,7 +159,7 @@ async function show({ programs = {}, cache = {}, isRoot, wanted, isInterrupted, 
       .replaceAll(new RegExp(`(?<=[-(])${arch()}\\b`, 'g'), 'ARCH')
       .replaceAll(/[\da-f]{64}/g, 'SUM')
       // Each tar has its own words.
-      .replace(/(?<=could not be unpacked\. )\S.*/, 'REASON'),
+      .replace(/(?<=Could not unpack the (?:package|release archive)\. )\S.*/, 'REASON'),
   );
 }
 

@@ -161,7 +161,7 @@ describe.skipIf(binaries === undefined || process.platform !== 'linux')('findEtc
         /does not match its checksum/,
       ],
       ['no checksum for this archive', () => files.set('/v3.5.16/SHA256SUMS', Buffer.from('')), /does not list/],
-      ['missing archive', () => files.delete(`/v3.5.16/${name}.tar.gz`), /answers 404/],
+      ['missing archive', () => files.delete(`/v3.5.16/${name}.tar.gz`), /returned 404/],
       ['no server', () => server.close(), /could not be downloaded/],
     ])('refuses a download and leaves no files behind: %s', async (_, spoil, why) => {
       spoil();

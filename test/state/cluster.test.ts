@@ -71,7 +71,7 @@ describe('ClusterState', () => {
     await state.saveCa('client', { certificatePem: PEM('CERTIFICATE', 'ca'), keyPem: PEM('PRIVATE KEY', 'ca') });
     await state.clients.save(leaf('root'));
     writeFileSync(join(state.folder, 'ca.pem'), PEM('CERTIFICATE', 'ca').slice(0, 30));
-    const damaged = { code: 'state', message: `${join(state.folder, 'ca.pem')} is damaged.` };
+    const damaged = { code: 'state', message: `${join(state.folder, 'ca.pem')} is corrupt.` };
     await expect(state.clients.read('root')).rejects.toMatchObject(damaged);
     await expect(state.read()).rejects.toMatchObject(damaged);
   });
@@ -115,7 +115,7 @@ describe('ClusterState', () => {
     writeFileSync(join(state.folder, 'cluster.json'), text);
     await expect(state.read()).rejects.toMatchObject({
       code: 'state',
-      message: expect.stringContaining('cluster.json is damaged'),
+      message: expect.stringContaining('cluster.json is corrupt'),
       next: expect.arrayContaining([expect.stringContaining('mv ')]),
     });
   });

@@ -32,7 +32,7 @@ describe('writeAtomic', () => {
     const { countOpen } = await fakeDisk(step);
     await expect(writeAtomic(at('a'), 'new', 0o600)).rejects.toMatchObject({
       ...{ code: 'state', message: `Could not write ${at('a')}.`, why: 'The disk is full.' },
-      next: ['Make room or correct the folder’s rights, then run the same command again.'],
+      next: ['Free up space or fix the folder’s permissions, then run the same command again.'],
     });
     expect([readdirSync(folder), readFileSync(at('a'), 'utf8'), countOpen()]).toEqual([['a'], content, 0]);
   });

@@ -21,7 +21,7 @@ describe('the file', () => {
 
   it.each([
     ['there is none', undefined],
-    ['it is cut off', '{"healthyAt":17'],
+    ['it is truncated', '{"healthyAt":17'],
     ['a host in it is damaged', JSON.stringify({ ...cluster, hosts: { pi1: { files: [] } } })],
   ])('counts as absent if %s, and is written again', async (_title, content) => {
     if (content !== undefined) await writeFile(path, content);

@@ -89,7 +89,7 @@ describe('a packed cluster', () => {
     ],
   ])('is refused if %s has other content than etcd-wizard writes: %#', (path, content) => {
     const bytes = Buffer.isBuffer(content) ? content : toBytes(content);
-    expect(() => select({ [path]: bytes })).toThrow(`${path} in all is damaged`);
+    expect(() => select({ [path]: bytes })).toThrow(`${path} in all is corrupt`);
   });
 
   const SSH_KEY = '-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl\n-----END OPENSSH PRIVATE KEY-----\n';
@@ -101,7 +101,7 @@ describe('a packed cluster', () => {
     ['copies/ssh-key', SSH_KEY],
   ])('brings %s, but not with another line', (path, text) => {
     expect(select({ [path]: toBytes(text) })).toEqual({ [path]: toBytes(text) });
-    expect(() => select({ [path]: toBytes(`${text}more\n`) })).toThrow(`${path} in all is damaged.`);
+    expect(() => select({ [path]: toBytes(`${text}more\n`) })).toThrow(`${path} in all is corrupt.`);
   });
 
   it('brings no command of the sender', () => {
@@ -109,7 +109,7 @@ describe('a packed cluster', () => {
     const restore = { checksum: 'ab'.repeat(32), token: 'a', begunAt: 1, command: evil, exchanges: true };
     const files = select({ 'cluster.json': toBytes({ restore, other: evil }) });
     expect(String(files['cluster.json'])).not.toContain('curl');
-    expect(() => select({ 'cluster.json': toBytes({ uninstall: evil }) })).toThrow('is damaged');
+    expect(() => select({ 'cluster.json': toBytes({ uninstall: evil }) })).toThrow('is corrupt');
     const readme = select({ ...corporate, 'requests/README.txt': toBytes(evil) }, 'corporate')['requests/README.txt'];
     expect(String(readme)).not.toContain('curl');
     expect(String(readme)).toContain('etcd-wizard replay corporate');
@@ -159,7 +159,7 @@ describe('a packed cluster', () => {
     'etcd-wizard member add a pi4\nreboot',
     'etcd-wizard member add a pi4 --vault-token-file /etc/shadow',
   ])('is refused with the command %j', (command) => {
-    expect(() => withCommand(command)).toThrow('is damaged');
+    expect(() => withCommand(command)).toThrow('is corrupt');
   });
 
   it('brings lines of the journal that a host’s name could have written, only', () => {

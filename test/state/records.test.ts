@@ -35,7 +35,7 @@ describe('the record', () => {
 
   it('is written again after a failure', async () => {
     writeFileSync(at('cluster.json'), '{');
-    await expect(state.saveUninstall('first')).rejects.toThrow('is damaged');
+    await expect(state.saveUninstall('first')).rejects.toThrow('is corrupt');
     rmSync(at('cluster.json'));
     await state.saveUninstall('second');
     expect(record()).toEqual({ uninstall: 'second' });
@@ -78,7 +78,7 @@ describe('the record', () => {
 });
 
 it.each<[string, 'file' | 'folder', () => Promise<unknown>, string, string[]]>([
-  ['issued.json', 'folder', () => state.issued(), 'EISDIR', ['Look at its rights: ls -l PATH']],
+  ['issued.json', 'folder', () => state.issued(), 'EISDIR', ['Check its permissions: ls -l PATH']],
   ['clients', 'file', () => state.clients.list(), 'ENOTDIR', []],
   ['requests', 'file', () => state.requests.signature(), 'ENOTDIR', []],
   ['other', 'file', () => readStateFiles(at('other'), 'lab'), 'ENOTDIR', []],

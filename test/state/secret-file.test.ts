@@ -36,16 +36,16 @@ it('an empty file is refused', async () => {
 it('a missing file is named if its folder exists', async () => {
   const path = join(folder, 'missing');
   await expect(readSecretFile(path)).rejects.toMatchObject({
-    message: `The secret file ${path} cannot be used.`,
-    why: 'It is not there.',
+    message: `Cannot use the secret file ${path}.`,
+    why: 'It does not exist.',
     next: [`ls -l ${path}`],
   });
 });
 
 it.each(['Rowan-52', 'Rowan/63'])('the missing file %s may be the secret itself, and is hidden', async (name) => {
   await expect(readSecretFile(name)).rejects.toMatchObject({
-    ...{ code: 'bad-input', message: 'A secret file that was named is not there.' },
-    next: ['Put the secret on the first line of a file that only you may read (chmod 600).'],
+    ...{ code: 'bad-input', message: 'The specified secret file does not exist.' },
+    next: ['Put the secret on the first line of a file that only you can read (chmod 600).'],
   });
   expect(hideSecrets(name)).toBe('[left out]');
 });

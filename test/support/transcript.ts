@@ -20,7 +20,8 @@ export function formatTranscript(args: readonly string[], { code, stdout, stderr
 }
 
 /** Who runs the tests logs in to hosts as that user. */
-const USER = new RegExp(`\\b(?:root|${userInfo().username})(?=@| in\\.)`, 'g');
+const USER_NAME = `(?:root|${userInfo().username})`;
+const USER = new RegExp(`\\b${USER_NAME}(?=@)|(?<=\\) denied the login for )${USER_NAME}(?=\\.)`, 'g');
 
 /** @returns the text with names for what differs from run to run */
 export const nameValues = (text: string): string =>

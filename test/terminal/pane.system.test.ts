@@ -70,7 +70,7 @@ test.each([
   [120, 40],
 ])('the health pane at %i x %i refreshes in place and restores the terminal on q', async (columns, rows) => {
   await start(columns, rows, 'pane.mjs');
-  await shows('3 of 3 up, 1 may fail');
+  await shows('3 of 3 up, tolerates 1 failure');
   await shows(/13 29[7-9]|13 30\d/);
   expect(screen()).toMatch(/pi1 +follower/);
   expect(screen()).toContain('what was there before');
@@ -131,7 +131,7 @@ test('the app leaves no old frames after resizing and restores the shell’s scr
   type('q');
   await shows('status 0');
   expect(history()).toContain('what was there before');
-  expect(history()).not.toMatch(/Try it here|Keys that work/);
+  expect(history()).not.toMatch(/Try it here|Keyboard shortcuts/);
 });
 
 test.each([
@@ -184,8 +184,8 @@ test.each([
     'homelab works.',
     ['homelab', 'Enter'],
   ],
-  ['upgrades etcd', ['u'], '❯ 3.5.33', [], 'see the plan', ['Enter']],
-  ['takes the cluster down', ['o', 'End', 'Enter'], 'homelab works.', [], 'To go on', ['homelab', 'Enter']],
+  ['upgrades etcd', ['u'], '❯ 3.5.33', [], 'show plan', ['Enter']],
+  ['takes the cluster down', ['o', 'End', 'Enter'], 'homelab works.', [], 'To continue', ['homelab', 'Enter']],
 ] as const)('the app %s after its plan was shown', async (_name, keys, first, next, then, last) => {
   await start(80, 24, 'app.mjs', { PROFILES: '1', PACE: '20' });
   await shows('❯ homelab  ● healthy');
@@ -194,9 +194,9 @@ test.each([
   if (next.length > 0) type(...next);
   await shows(then);
   type(...last);
-  await shows('y do it');
+  await shows('y apply');
   type('y');
-  await shows('done: every member is up');
+  await shows(/done in .*: all members are up/);
   type('C-c');
   await shows('status 130');
   expect(history()).toContain('homelab is up');

@@ -35,8 +35,8 @@ describe('number formats', () => {
     [formatClock(59_999), '0:59'],
     [formatClock(760_000), '12:40'],
     [formatTime(Date.UTC(2026, 10, 21, 14, 2, 59)), '2026-11-21 14:02 UTC'],
-    [formatTime(8.64e15 + 1), 'an impossible date'],
-    [formatTime(Number.NaN), 'an impossible date'],
+    [formatTime(8.64e15 + 1), 'an invalid date'],
+    [formatTime(Number.NaN), 'an invalid date'],
     [groupDigits(999), '999'],
     [groupDigits(1_234_567), '1 234 567'],
   ])('are %s', (shown, text) => expect(shown).toBe(text));

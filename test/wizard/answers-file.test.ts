@@ -48,6 +48,11 @@ describe('fillWizard with valid preset answers', () => {
       { certificates: 'own', validityDays: 1825, keyAlgorithm: 'ecdsa-p384', install: 'package' },
     ],
     [
+      'choices by the labels of earlier releases',
+      { hosts: THREE, certificates: 'no, my own settings', install: 'What is installed' },
+      { certificates: 'own', install: 'present' },
+    ],
+    [
       'yes and no as YAML has them',
       { hosts: THREE, caSource: 'Vault', vaultAddress: 'http://v:8200', vaultPlainHttp: true },
       { caSource: 'vault', vaultPlainHttp: 'agreed' },
@@ -90,7 +95,7 @@ describe('fillWizard with valid preset answers', () => {
     expect(wrong).toEqual([]);
     expect(state.answers.hosts?.[0]).toMatchObject({ address: '10.0.11.1', dnsNames: ['pi1.home'] });
     expect((await fill({ hosts: ['pi9.home', '10.0.21.1'] }, { resolveNames })).wrong).toEqual([
-      expect.stringMatching(/^hosts\[0\] \| This name has no address/),
+      expect.stringMatching(/^hosts\[0\] \| This name does not resolve/),
     ]);
   });
 
@@ -111,7 +116,7 @@ describe('fillWizard with valid preset answers', () => {
     expect(read.wrong).toEqual([]);
     expect(read.state.answers).toMatchObject({ caKey: '~/issuing.key', caChain: '~/chain.pem' });
     const unread = await fill(given, { inspectCa: async () => undefined });
-    expect(unread.warnings).toEqual(['No certificate can be read from ~/ca.pem.']);
+    expect(unread.warnings).toEqual(['Cannot read a certificate from ~/ca.pem.']);
   });
 });
 
@@ -127,16 +132,16 @@ describe('fillWizard with invalid preset answers', () => {
       install: 'pakage',
     });
     expect(wrong).toEqual([
-      'valdityDays | There is no such question; did you mean validityDays?',
-      expect.stringMatching(/^name \| Home Lab \| Use lower-case letters/),
+      'valdityDays | Unknown question; did you mean validityDays?',
+      expect.stringMatching(/^name \| Home Lab \| Use lowercase letters/),
       expect.stringMatching(/^hosts\[0\] \| .*four numbers/),
-      expect.stringMatching(/^hosts\[1\]\.adress \| There is no such field, only name, address/),
+      expect.stringMatching(/^hosts\[1\]\.adress \| Unknown field; expected one of name, address/),
       expect.stringMatching(/^hosts\[1\]\.address \| An address is missing/),
-      expect.stringMatching(/^hosts\[2\]\.name \| .*cannot be a member name/),
-      expect.stringMatching(/^hosts\[2\]\.ssh \| .*cannot be a login name/),
-      expect.stringMatching(/^hosts\[3\] \| Write a line such as/),
-      'keyAlgorithm | {"a":1} | Expected text.',
-      'validityDays | soon | Type a number of days from 1 to 36500, or a time such as 5 years.',
+      expect.stringMatching(/^hosts\[2\]\.name \| Invalid member name/),
+      expect.stringMatching(/^hosts\[2\]\.ssh \| .*is not a valid login name/),
+      expect.stringMatching(/^hosts\[3\] \| Use a string such as/),
+      'keyAlgorithm | {"a":1} | Expected a string.',
+      'validityDays | soon | Type a number of days from 1 to 36500, or a duration such as 5 years.',
       expect.stringMatching(/^install \| pakage \| Choose one of/),
     ]);
     expect(open).toEqual([]);
@@ -146,27 +151,27 @@ describe('fillWizard with invalid preset answers', () => {
     [
       'the name of a saved cluster',
       { name: 'taken' },
-      ['name | taken | There is already a saved cluster named taken; choose another name.'],
+      ['name | taken | A saved cluster named taken already exists; choose another name.'],
     ],
     [
       'an answer whose question depends on another answer',
       { clients: 'root' },
-      ['clients | This is not asked with these answers, only with certificates: own.'],
+      ['clients | This question does not apply with these answers, only with certificates: own.'],
     ],
     [
       'an answer whose question depends on several answers',
       { vaultRoleId: 'x' },
-      ['vaultRoleId | This is not asked with these answers.'],
+      ['vaultRoleId | This question does not apply with these answers.'],
     ],
     [
       'a question answered twice',
       { 'ca-source': 'vault', caSource: 'self-signed' },
-      ['caSource | This question is answered twice, also as ca-source.'],
+      ['caSource | This question is already answered as ca-source.'],
     ],
     [
       'unknown questions',
       { password: 'x', review: 'yes' },
-      ['password | There is no such question.', 'review | There is no such question.'],
+      ['password | Unknown question.', 'review | Unknown question.'],
     ],
     [
       'DNS names for an unknown host',
@@ -181,7 +186,7 @@ describe('fillWizard with invalid preset answers', () => {
     [
       'a jump host that ssh would read as an option',
       { hosts: [{ address: '10.0.1.1', ssh: { jump: '-oProxyCommand=x' } }] },
-      ['hosts[0].ssh.jump | This is not allowed here.'],
+      ['hosts[0].ssh.jump | This value is not allowed.'],
     ],
   ])('reports %s', async (_case, given, wrong) => {
     expect((await fill({ hosts: THREE, ...given })).wrong).toEqual(wrong);

@@ -30,11 +30,11 @@ describe('the release archives field', () => {
     ['arm64=~/etcd.tar.gz', undefined],
     ['aarch64=https://files.home/latest', undefined],
     [`x86_64=${AMD}`, undefined],
-    ['', /Type the URL or the path/],
-    ['etcd-v3.5.33-linux-arm64.tar.gz', /Give the whole path/],
+    ['', /Type the URL or path/],
+    ['etcd-v3.5.33-linux-arm64.tar.gz', /Type the full path/],
     ['/dl/', /is a folder/],
-    ['/dl/etcd-v3.5.33-linux-arm64', /no \.tar\.gz; name the archive as it was downloaded/],
-    ['/dl/etcd.tar.gz', /does not say for which processor .*arm64=\//],
+    ['/dl/etcd-v3.5.33-linux-arm64', /not a \.tar\.gz file; specify the downloaded archive/],
+    ['/dl/etcd.tar.gz', /does not include an architecture: .*arm64=\//],
     ['https://files.home/etcd.tar.gz', /arm64=https:/],
     ['/dl/etcd-v3.5.33-darwin-arm64.tar.gz', /is for macOS/],
     ['https://files.home/etcd-v3.5.33-windows-amd64.zip', /is for Windows/],
@@ -44,9 +44,9 @@ describe('the release archives field', () => {
     [`${ARM} arm64=/dl/other.tar.gz`, /Two archives are for arm64/],
     [`${ARM} /dl/etcd-v3.6.1-linux-amd64.tar.gz`, /etcd 3\.5\.33 and 3\.6\.1; all members/],
     ['ftp://files.home/etcd-v3.5.33-linux-arm64.tar.gz', /https or http/],
-    ['https://me:secret@files.home/etcd-v3.5.33-linux-arm64.tar.gz', /No user or password/],
-    ['https://a;reboot/etcd-v3.5.33-linux-arm64.tar.gz', /is not an address/],
-    ['https://', /is not an address/],
+    ['https://me:secret@files.home/etcd-v3.5.33-linux-arm64.tar.gz', /Remove the user name and password/],
+    ['https://a;reboot/etcd-v3.5.33-linux-arm64.tar.gz', /is not a URL/],
+    ['https://', /is not a URL/],
     ['/dl/\x1b[31metcd-v3.5.33-linux-arm64.tar.gz', /control or invisible/],
     [`/${'d'.repeat(2000)}/etcd-v3.5.33-linux-arm64.tar.gz`, /too long/],
     ['arm64=', /Type the path/],
@@ -81,9 +81,9 @@ describe('the release archives question', () => {
   const archives = (state: WizardState) => getQuestion(state).hint(state.answers);
 
   it('lists the architectures of the hosts in its hint', () => {
-    expect(archives(AT_ARCHIVES)).toMatch(/one for each processor, such as/);
+    expect(archives(AT_ARCHIVES)).toMatch(/one per architecture, such as/);
     expect(archives(play(probedHosts('arm64', 'arm64', 'arm'), AT_ARCHIVES))).toBe(
-      'a version to download, or archives that you have: one for each processor, arm64 (pi1, pi2), arm, which has none (pi3)',
+      'a version to download, or your own archives: one per architecture, arm64 (pi1, pi2), arm, no release (pi3)',
     );
     expect(archives(play(probedHosts('x\x1b[31m'), AT_ARCHIVES))).not.toContain('\x1b');
   });
@@ -95,7 +95,7 @@ describe('the release archives question', () => {
 
   it.each<[string, string[], string, RegExp[]]>([
     ['every archive named', ['arm64', 'arm64', 'amd64'], `${ARM} ${AMD}`, []],
-    ['one archive missing', ['arm64', 'amd64', 'amd64'], ARM, [/^pi2, pi3: an archive for amd64 is needed/]],
+    ['one archive missing', ['arm64', 'amd64', 'amd64'], ARM, [/^pi2, pi3: an archive for amd64 is required/]],
     ['no release for an architecture', ['arm64', 'arm64', 'arm'], ARM, [/^pi3: etcd has no release archive for arm;/]],
     ['architectures unknown', [], ARM, []],
   ])('matches the archives against the host architectures: %s', (_case, arches, text, expected) => {
@@ -150,7 +150,7 @@ describe('the wizard with release archives', () => {
   it('lists the archives in the review and restores them from a draft', () => {
     const state = play([...probedHosts('arm64'), next(ARM)], AT_ARCHIVES);
     expect(listReviewRows(state).filter(({ id }) => id === 'install' || id === 'archives')).toEqual([
-      { id: 'install', label: 'etcd comes from', value: 'an official release', editable: true },
+      { id: 'install', label: 'etcd source', value: 'an official release', editable: true },
       { id: 'archives', label: 'Release', value: ARM, editable: true },
     ]);
     const again = startWizard({ takenNames: [] }, JSON.parse(JSON.stringify(toDraft(state))));

@@ -71,9 +71,9 @@ describe('the wizard after a changed CA answer', () => {
     const unread: WizardAction = { type: 'seenCa', file: '/ca/nope.crt', ca: undefined };
     const state = play([next('existing'), next('/ca/nope.crt'), unread], AT_CA);
     expect(state.current).toBe('caSigner');
-    expect(getMessage(state)).toMatch(/No certificate can be read from \/ca\/nope\.crt: go back/);
+    expect(getMessage(state)).toMatch(/Cannot read a certificate from \/ca\/nope\.crt: go back/);
     const back = reduce(state, { type: 'back' });
-    expect(getMessage(back)).toBe('No certificate can be read from /ca/nope.crt.');
+    expect(getMessage(back)).toBe('Cannot read a certificate from /ca/nope.crt.');
     // The user may continue anyway.
     expect(getMessage(play([next()], state))).toBeUndefined();
     const mended = play([next('/ca/ca.crt'), seen('/ca/ca.crt', ROOT)], back);
@@ -90,7 +90,7 @@ describe('the wizard after a changed CA answer', () => {
     for (const no of [next('no'), next()])
       expect(reduce(moved, no)).toMatchObject({
         current: 'vaultAddress',
-        error: expect.stringMatching(/begins with https/),
+        error: expect.stringMatching(/starts with https/),
       });
     // Entering the same address again asks for consent again.
     expect(play([next('no'), next()], moved).current).toBe('vaultPlainHttp');

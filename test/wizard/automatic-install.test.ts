@@ -51,12 +51,12 @@ describe('the answer "automatic"', () => {
     expect(findUncheckedDownload(answers)).toBe(NEW_CLUSTER_RELEASE);
     expect(findUncheckedDownload({ ...answers, downloadProblem: '' })).toBeUndefined();
     expect(describeAutomaticInstall(answers)).toBe(
-      `etcd ${NEW_CLUSTER_RELEASE}, downloaded by this computer: hosts need no internet. The hosts’ package has etcd 3.4.23: It gets no more fixes, and has security holes.`,
+      `etcd ${NEW_CLUSTER_RELEASE}, downloaded by this computer: hosts need no internet. The hosts’ package is etcd 3.4.23: This version is end-of-life and has vulnerabilities.`,
     );
     expect(listInstallHints({ ...answers, downloadProblem: 'No internet.' })).toEqual([
       {
         severity: 'warn',
-        text: expect.stringMatching(/^The package: .* cannot be downloaded\. No internet\. .*3\.4\.23/),
+        text: expect.stringMatching(/^Using the package: .* cannot be downloaded\. No internet\. .*3\.4\.23/),
       },
     ]);
   });

@@ -15,7 +15,7 @@ describe('a discovered CA', () => {
       .slice(3);
 
   it('is offered with its name and fingerprint', () => {
-    expect(offers(hosts)).toEqual(['the CA on pi1: kubeadm’s, "etcd-ca", SHA256:AA:BB:CC:DD…']);
+    expect(offers(hosts)).toEqual(['the CA on pi1: kubeadm CA "etcd-ca", SHA256:AA:BB:CC:DD…']);
   });
 
   it('is offered once for several hosts, on the host that has its key', () => {
@@ -23,14 +23,14 @@ describe('a discovered CA', () => {
     const other = { ...publicPart, fingerprint: 'SHA256:00', name: 'other' };
     const state = play([found('10.0.11.1', publicPart), found('10.0.21.1', ETCD_CA), found('10.0.31.1', other)], AT_CA);
     expect(offers(state)).toEqual([
-      'the CA on pi2: kubeadm’s, "etcd-ca", SHA256:AA:BB:CC:DD…',
-      'the CA on pi3: kubeadm’s, "other", SHA256:00; its key is not there',
+      'the CA on pi2: kubeadm CA "etcd-ca", SHA256:AA:BB:CC:DD…',
+      'the CA on pi3: kubeadm CA "other", SHA256:00; its key is missing',
     ]);
   });
 
   it('is offered from this machine but not restored from a draft', () => {
     const state = startAtCa({ takenNames: [], caHere: ETCD_CA });
-    expect(offers(state)?.[0]).toMatch(/^the CA on this machine: kubeadm’s/);
+    expect(offers(state)?.[0]).toMatch(/^the CA on this computer: kubeadm CA/);
     const chosen = reduce(state, next('found:'));
     expect(buildProfile(chosen.answers).ca).toEqual({
       source: 'existing',

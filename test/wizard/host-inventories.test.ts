@@ -129,7 +129,7 @@ Host: 10.0.0.3 ()\tStatus: Down
   ])('tells servers from agents in %s', async (_label, text, group) => {
     expect(await read(text)).toEqual({
       hosts: ['pi1=10.0.0.1'],
-      note: `Only the hosts of the group ${group} are taken; 1 other host of the list is left out.`,
+      note: `Only the hosts in group ${group} are used; 1 other host in the list is skipped.`,
     });
   });
 
@@ -139,7 +139,7 @@ Host: 10.0.0.3 ()\tStatus: Down
 
   it('says which hosts are left out', async () => {
     expect((await read('[etcd]\npi1 ansible_host=10.0.0.1\n[web]\na\nb')).note).toBe(
-      'Only the hosts of the group etcd are taken; 2 other hosts of the list are left out.',
+      'Only the hosts in group etcd are used; 2 other hosts in the list are skipped.',
     );
   });
 });
@@ -150,13 +150,13 @@ describe('what programs print', () => {
       'neighbours, one of them without an answer',
       '10.0.0.1 dev eth0 lladdr dc:a6:32:00:00:01 REACHABLE\n10.0.0.2 dev eth0 lladdr dc:a6:32:00:00:02 STALE\n10.0.0.9 dev eth0 FAILED',
       PLAIN,
-      'Only the addresses were taken from this text. Left out because they are unclear or no hosts: line 3.',
+      'Only the addresses in this text were used. Skipped as unclear or not a host: line 3.',
     ],
     [
       'a mail',
       'Hello,\nhere are the servers: 10.0.0.1 and 10.0.0.2.\nPassword hunter2\nBye',
       PLAIN,
-      'Only the addresses were taken from this text.',
+      'Only the addresses in this text were used.',
     ],
   ])('is read: %s', async (_label, text, hosts, note) => {
     expect(await read(text)).toMatchObject({ hosts, problem: undefined, ...(note !== undefined && { note }) });
@@ -172,6 +172,6 @@ describe('what programs print', () => {
 
 it('reports a mistyped ansible_host instead of looking up the name of its host', async () => {
   expect((await read('[etcd]\npi1 ansible_host=10.0.0.999')).problem).toBe(
-    'This is not an IPv4 address: four numbers from 0 to 255.',
+    'Invalid IPv4 address: expected four numbers from 0 to 255.',
   );
 });

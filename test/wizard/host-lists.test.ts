@@ -53,7 +53,7 @@ describe('hosts that are typed or copied', () => {
 ff02::1 ip6-allnodes\n# Pis, all in the kitchen\n10.0.0.1\tpi1.home pi1\n10.0.0.2\tpi2.home pi2\n`;
     expect(await read(text)).toEqual({
       hosts: ['pi1=10.0.0.1 pi1.home', 'pi2=10.0.0.2 pi2.home'],
-      note: expect.stringMatching(/^Line 2 is left out/),
+      note: expect.stringMatching(/^Skipped line 2/),
     });
   });
 });
@@ -105,34 +105,38 @@ describe('a range of hosts', () => {
 
 describe('what is no list of hosts', () => {
   it.each([
-    ['an unknown column', 'pi1;10.0.0.1;hunter2\npi2;10.0.0.2;hunter3', 'Put titles above the columns'],
-    ['names and another word in each row', 'pi1;hunter2\npi2;hunter3', 'Put titles above the columns'],
+    ['an unknown column', 'pi1;10.0.0.1;hunter2\npi2;10.0.0.2;hunter3', 'Add a header row'],
+    ['names and another word in each row', 'pi1;hunter2\npi2;hunter3', 'Add a header row'],
     ['several names without an address', 'pi1 pi hunter2', 'An address is missing'],
-    ['a word behind an address', 'pi1 10.0.0.1 hunter2', 'It is unclear what the last words mean'],
-    ['settings', 'user: pi\npassword: hunter2', 'This is no list of hosts'],
-    ['a block of settings', 'login:\n  user: pi\n  password: hunter2', 'This is no list of hosts'],
-    ['a mail', 'Hello,\nthe servers are in the attic.\nPassword hunter2\nBye', 'This is no list of hosts'],
-    ['comments alone', '[etcd]\n# pi1 ansible_host=10.0.0.1\n', 'There are no hosts in this list'],
-    ['titles alone', 'Name;IP;User', 'This table has titles but no hosts'],
+    ['a word behind an address', 'pi1 10.0.0.1 hunter2', 'The last words were not recognized'],
+    ['settings', 'user: pi\npassword: hunter2', 'This is not a list of hosts'],
+    ['a block of settings', 'login:\n  user: pi\n  password: hunter2', 'This is not a list of hosts'],
+    ['a mail', 'Hello,\nthe servers are in the attic.\nPassword hunter2\nBye', 'This is not a list of hosts'],
+    ['comments alone', '[etcd]\n# pi1 ansible_host=10.0.0.1\n', 'This list contains no hosts'],
+    ['titles alone', 'Name;IP;User', 'This table has headers but no hosts'],
     [
       'a tab in YAML',
       'all:\n  hosts:\n\tpi1:\n\t  ansible_host: 10.0.0.1',
-      'Line 3 is not valid YAML: it begins with a tab',
+      'Line 3 is not valid YAML: it starts with a tab',
     ],
-    ['a network', '10.0.0.0/24', 'This is not an address'],
-    ['too many lines', '\n'.repeat(10_001), 'at most 10000 lines'],
-    ['an alias in itself', 'all: &a\n  hosts:\n    pi1: { ansible_host: 10.0.0.1 }\n  children: *a', 'would never end'],
+    ['a network', '10.0.0.0/24', 'Expected an IP address'],
+    ['too many lines', '\n'.repeat(10_001), 'the limit is 10000 lines'],
+    [
+      'an alias in itself',
+      'all: &a\n  hosts:\n    pi1: { ansible_host: 10.0.0.1 }\n  children: *a',
+      'would loop forever',
+    ],
     [
       'aliases in a circle',
       'all: &a\n  hosts: { pi1: { ansible_host: 10.0.0.1 } }\n  children: { b: &b { children: { c: *a } }, d: *b }',
-      'would never end',
+      'would loop forever',
     ],
     [
       'aliases that multiply',
       `all:\n  hosts: { pi1: {} }\na: &a { hosts: { pi1: {} } }\n${[...'bcdefghij'].map((name, index) => `${name}: &${name} { children: { ${[1, 2, 3, 4].map((each) => `x${each}: *${'abcdefghi'[index]}`).join(', ')} } }`).join('\n')}`,
-      'repeat too much',
+      'expand too much',
     ],
-    ['too much text', 'x'.repeat(300_000), 'at most 256 kB'],
+    ['too much text', 'x'.repeat(300_000), 'the limit is 256 kB'],
   ])('refuses %s in one sentence, without its words and without a look-up', async (_label, text, message) => {
     const { problem } = await read(text);
     expect(problem).toContain(message);

@@ -41,28 +41,28 @@ describe('parseHosts', () => {
   });
 
   it.each([
-    ['10.0.11.999', 'This is not an IPv4 address: four numbers from 0 to 255.'],
-    ['10.0.11', 'This is not an IPv4 address: four numbers from 0 to 255.'],
-    ['pi1.lan', 'This is a name, and etcd needs an address, such as 10.0.11.1.'],
-    ['pi@', 'An address is missing: type one such as 10.0.11.1, or pi@10.0.11.1.'],
-    ['10.0.11.1:99999', 'This is not a port between 1 and 65535.'],
-    ['10.0.11.1:ssh', 'This is not a port between 1 and 65535.'],
-    ['-oProxyCommand=x@10.0.0.1', 'This cannot be a name: use letters, digits, "-" and ".".'],
-    ['-l@10.0.0.1', 'This cannot be a login name.'],
-    ['0.0.0.0', '"0.0.0.0" means every address; give the one that other hosts can reach.'],
-    ['::', '"::" means every address; give the one that other hosts can reach.'],
-    ['127.0.0.1', '"127.0.0.1" only works on the host itself; give its address in your network.'],
-    ['::1', '"::1" only works on the host itself; give its address in your network.'],
-    ['169.254.3.4', '"169.254.3.4" is a link-local address, which may change; give the host a fixed one.'],
-    ['fe80::1', '"fe80::1" is a link-local address, which may change; give the host a fixed one.'],
-    ['fe80::1%eth0', 'This address holds a zone index; etcd needs an address that every host can reach.'],
+    ['10.0.11.999', 'Invalid IPv4 address: expected four numbers from 0 to 255.'],
+    ['10.0.11', 'Invalid IPv4 address: expected four numbers from 0 to 255.'],
+    ['pi1.lan', 'etcd needs an IP address, such as 10.0.11.1, not a name.'],
+    ['pi@', 'An address is missing: type one, such as 10.0.11.1 or pi@10.0.11.1.'],
+    ['10.0.11.1:99999', 'The port must be between 1 and 65535.'],
+    ['10.0.11.1:ssh', 'The port must be between 1 and 65535.'],
+    ['-oProxyCommand=x@10.0.0.1', 'Invalid name: use letters, digits, "-" and ".".'],
+    ['-l@10.0.0.1', 'This is not a valid login name.'],
+    ['0.0.0.0', '"0.0.0.0" means all addresses; type the one that other hosts can reach.'],
+    ['::', '"::" means all addresses; type the one that other hosts can reach.'],
+    ['127.0.0.1', '"127.0.0.1" works only on the host itself; type its network address.'],
+    ['::1', '"::1" works only on the host itself; type its network address.'],
+    ['169.254.3.4', '"169.254.3.4" is a link-local address, which may change; give the host a static one.'],
+    ['fe80::1', '"fe80::1" is a link-local address, which may change; give the host a static one.'],
+    ['fe80::1%eth0', 'This address has a zone index; etcd needs an address that every host can reach.'],
     ['224.0.0.1', '"224.0.0.1" is not the address of a single host.'],
-    ['a$b=10.0.0.1', 'This cannot be a name: use letters, digits, "-" and ".".'],
+    ['a$b=10.0.0.1', 'Invalid name: use letters, digits, "-" and ".".'],
     ['pi1\x1b[2J=10.0.0.1', 'This contains a control or invisible character.'],
     ['x'.repeat(10_000), 'This is too long for a host.'],
     [`10.0.0.1 zone=${'z'.repeat(64)}`, 'A zone is a short name such as az1.'],
-    ['pi@[fe80::1%eth0]:22', 'This address holds a zone index; etcd needs an address that every host can reach.'],
-    ['!?', 'This is not an address such as 10.0.11.1 or fd00::11.'],
+    ['pi@[fe80::1%eth0]:22', 'This address has a zone index; etcd needs an address that every host can reach.'],
+    ['!?', 'Expected an IP address, such as 10.0.11.1 or fd00::11.'],
   ])('rejects %j with an explanation', (text, message) => {
     expect(messages(text)).toEqual([message]);
   });
@@ -70,7 +70,7 @@ describe('parseHosts', () => {
   it('rejects duplicate names and addresses, also within a pasted list', () => {
     const existing = [host('pi1', '10.0.0.1')];
     expect(messages('PI1=10.0.0.2', existing)).toEqual(['There is already a host named pi1 (10.0.0.1).']);
-    expect(messages('10.0.0.1', existing)).toEqual(['10.0.0.1 is already the address of pi1.']);
+    expect(messages('10.0.0.1', existing)).toEqual(['10.0.0.1 is already used by pi1.']);
     expect(parseHosts('10.0.0.5\n10.0.0.5', []).hosts).toHaveLength(1);
   });
 
@@ -108,14 +108,14 @@ describe('the host table', () => {
 
   it.each([
     ['name', 'pi2', 'There is already a host named pi2 (10.0.0.2).'],
-    ['name', 'a b', 'This cannot be a member name: use letters, digits, "-", "_" and ".".'],
-    ['address', '10.0.0.2', '10.0.0.2 is already the address of pi2.'],
-    ['address', 'pi1', 'This is a name, and etcd needs an address, such as 10.0.11.1.'],
-    ['dnsNames', 'a.home 10.0.0.1', 'This is not a DNS name such as pi1.home.'],
+    ['name', 'a b', 'Invalid member name: use letters, digits, "-", "_" and ".".'],
+    ['address', '10.0.0.2', '10.0.0.2 is already used by pi2.'],
+    ['address', 'pi1', 'etcd needs an IP address, such as 10.0.11.1, not a name.'],
+    ['dnsNames', 'a.home 10.0.0.1', 'Expected a DNS name, such as pi1.home.'],
     ['zone', 'z'.repeat(64), 'A zone is a short name such as az1.'],
     ['zone', 'a\u0007', 'This contains a control or invisible character.'],
-    ['ssh', '-oProxyCommand=x', 'This is not a way to log in such as pi@pi1.lan:22.'],
-    ['ssh', 'pi@host:0', 'This is not a port between 1 and 65535.'],
+    ['ssh', '-oProxyCommand=x', 'Expected an SSH login, such as pi@pi1.lan:22.'],
+    ['ssh', 'pi@host:0', 'The port must be between 1 and 65535.'],
   ] as const)('rejects %s "%s"', (field, text, message) => {
     expect(editHost(hosts, 0, field, text)).toEqual({ ok: false, message });
   });
@@ -148,10 +148,13 @@ describe('resolving host names', () => {
   });
 
   it.each([
-    [[], 'This name has no address, as seen from here. Check its spelling, or type both, such as pi1=10.0.11.1.'],
+    [
+      [],
+      'This name does not resolve from this computer. Check the spelling, or add the address, such as pi1=10.0.11.1.',
+    ],
     [
       ['127.0.1.1'],
-      'This name resolves to 127.0.1.1, as seen from here, which other hosts cannot reach; type both, such as pi1=10.0.11.1.',
+      'On this computer, this name resolves to 127.0.1.1, which other hosts cannot reach. Add the address, such as pi1=10.0.11.1.',
     ],
   ])('rejects a name that resolves to %j', (addresses, message) => {
     expect(parseHosts('pi1.home', [], { 'pi1.home': addresses }).failed).toEqual([{ line: 'pi1.home', message }]);
@@ -166,7 +169,7 @@ describe('the host field', () => {
     expect(state.answers.hosts?.map(({ address }) => address)).toEqual(['10.0.0.1', '10.0.0.2']);
     expect(state.typed.hosts).toBe('10.0.0.999, !?');
     expect(getMessage(state)).toBe(
-      'Line 2: this is not an IPv4 address: four numbers from 0 to 255. 1 more waits in the line.',
+      'Line 2: invalid IPv4 address: expected four numbers from 0 to 255. 1 more remains on the line.',
     );
   });
 
@@ -189,9 +192,9 @@ describe('the host field', () => {
 
 it('the host field says which lines of a table it left out', () => {
   const add = (text: string) => reduce(startWizard(), { type: 'addHosts', text });
-  expect(add('name;ip\npi1;10.0.0.1\nTotal;1').notice).toBe('Left out because they are unclear or no hosts: line 3.');
+  expect(add('name;ip\npi1;10.0.0.1\nTotal;1').notice).toBe('Skipped as unclear or not a host: line 3.');
   expect(add('name;ip\na;10.0.0.300\nb;10.0.0.301').error).toBe(
-    'Line 2: this is not an IPv4 address: four numbers from 0 to 255.',
+    'Line 2: invalid IPv4 address: expected four numbers from 0 to 255.',
   );
 });
 

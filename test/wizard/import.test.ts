@@ -38,7 +38,7 @@ it('gives a suggestion the typed login, else leaves its own', () => {
 it('takes 99 hosts, and no more', () => {
   const many = Array.from({ length: 100 }, (_, index) => host('', `10.0.1.${index + 1}`));
   const { hosts, refused } = importHosts(many, []);
-  expect([hosts.length, refused]).toEqual([99, ['More than 99 hosts are not taken.']]);
+  expect([hosts.length, refused]).toEqual([99, ['You can add at most 99 hosts.']]);
 });
 
 describe('importing hosts', () => {
@@ -63,6 +63,6 @@ describe('importing hosts', () => {
       [host('pi1', '10.0.0.1')],
     );
     expect(hosts.map(({ name }) => name)).toEqual(['pi1', 'pi2', 'pi3']);
-    expect(refused).toEqual(['10.0.0.1 is already the address of pi1.']);
+    expect(refused).toEqual(['10.0.0.1 is already used by pi1.']);
   });
 });

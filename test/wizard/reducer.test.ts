@@ -33,7 +33,7 @@ describe('the wizard', () => {
 
   it('keeps an invalid answer in its field and shows an error until it is corrected', () => {
     const wrong = play([{ type: 'type', text: 'Home Lab' }]);
-    expect(getMessage(wrong)).toMatch(/lower-case/);
+    expect(getMessage(wrong)).toMatch(/lowercase/);
     const refused = reduce(wrong, next());
     expect([refused.current, getFieldText(refused)]).toEqual(['name', 'Home Lab']);
     const mended = play([{ type: 'type', text: 'home-lab' }], refused);

@@ -89,11 +89,11 @@ it('the review shows every answer', () => {
     'Started by: the host’s service manager',
     'Used by: etcdctl',
     'Hosts: pi1=pi@10.0.11.1\npi2=pi@10.0.21.1\npi3=pi@10.0.31.1',
-    'Members use: by IP address',
+    'Addressing: by IP address',
     'CA: self-signed',
-    'Certificates: yes, the usual',
-    'Also covers: none',
-    'etcd comes from: automatic',
+    'Certificates: yes, defaults',
+    'Extra names: none',
+    'etcd source: automatic',
   ]);
 });
 
@@ -105,15 +105,15 @@ it('the review has a row for every answer about Vault, but none for the CA check
     'Vault: https://vault.home',
     'Vault’s CA: ~/vault ca.pem',
     'Namespace: home/lab',
-    'Vault is: ready',
+    'Vault status: ready',
     'Login: user and password',
-    'Login at: people',
+    'Auth path: people',
     'User: u-{host}',
     'Mount: pki_int',
     'Roles: other names',
-    'Role, server: s-{host}',
-    'Role, peer: p',
-    'Role, client: c',
-    'Mount signs: no, only for etcd',
+    'Role (server): s-{host}',
+    'Role (peer): p',
+    'Role (client): c',
+    'Shared mount: no, only for etcd',
   ]);
 });

@@ -62,7 +62,7 @@ describe('a hint about addresses missing from certificates', () => {
 
   it('suggests an additional host address until the user adds it', () => {
     expect(texts({ hosts })).toEqual([
-      ['note', 'pi2 also has 192.168.1.7 (wlan0). If clients connect to that, add it.', '192.168.1.7'],
+      ['note', 'pi2 also has 192.168.1.7 (wlan0). Add it if clients connect to it.', '192.168.1.7'],
     ]);
     expect(texts({ hosts, sanTable: ['192.168.1.7'] })).toEqual([]);
     expect(texts({ hosts, certificates: 'own', extraSans: ['192.168.1.7'] })).toEqual([]);
@@ -76,7 +76,7 @@ describe('a hint about addresses missing from certificates', () => {
     ];
     expect(texts({ hosts: [...hosts, ...listening] })[0]).toEqual([
       'warn',
-      'pi3 listens on 10.9.9.9 but no certificate covers it.',
+      'pi3 listens on 10.9.9.9, but no certificate covers it.',
       '10.9.9.9',
     ]);
   });
@@ -110,8 +110,8 @@ describe('the warning about a DNS name', () => {
   it.each([
     [{}, undefined],
     [{ 'pi1.home': ['10.0.11.1', '10.0.11.2'] }, undefined],
-    [{ 'pi1.home': [] }, /^pi1\.home has no address yet/],
-    [{ 'pi1.home': ['10.9.9.9'] }, /resolves to 10\.9\.9\.9, as seen from here, not to 10\.0\.11\.1/],
+    [{ 'pi1.home': [] }, /^pi1\.home does not resolve from this computer yet/],
+    [{ 'pi1.home': ['10.9.9.9'] }, /resolves to 10\.9\.9\.9 from this computer, not to 10\.0\.11\.1/],
   ])('checks the resolved addresses %j', (lookedUp, message) => {
     if (message === undefined) expect(describeDnsMismatch(pi1, lookedUp)).toBeUndefined();
     else expect(describeDnsMismatch(pi1, lookedUp)).toMatch(message);

@@ -120,7 +120,7 @@ describe('the question for consumers', () => {
   it('warns about a consumer without a client certificate', () => {
     const answers: Answers = { certificates: 'own', clients: ['root'], consumers: ['etcdctl', 'k3s'] };
     expect(listHints(answers).map(({ text }) => text)).toContainEqual(
-      expect.stringMatching(/^No client certificate of its own is made for k3s \(k3s\)/),
+      expect.stringMatching(/^No client certificate is issued for k3s \(k3s\)/),
     );
   });
 
@@ -144,7 +144,7 @@ it('an older draft resumes and asks newly added questions before the wizard ends
   };
   const atReview = walk({}, { state: startWizard({ takenNames: [] }, draft), to: 'review' });
   const open = reduce(atReview, next());
-  expect([open.current, open.error]).toEqual(['topology', 'This has not been answered yet.']);
+  expect([open.current, open.error]).toEqual(['topology', 'This question has not been answered yet.']);
   expect(outcome(walk({}, { state: open })).consumers).toEqual(['etcdctl']);
 });
 

@@ -35,9 +35,9 @@ it.each<[QuestionId, string]>([
 });
 
 it.each<[QuestionId, string, RegExp]>([
-  ['name', 'My Lab!', /^Use lower-case letters, digits and "-", such as my-lab\.$/],
-  ['name', '', /lower-case/],
-  ['name', 'taken', /already a saved cluster named taken/],
+  ['name', 'My Lab!', /^Use lowercase letters, digits and "-", such as my-lab\.$/],
+  ['name', '', /lowercase/],
+  ['name', 'taken', /A saved cluster named taken already exists/],
   ['validityDays', '0', /from 1 to 36500/],
   ['validityDays', '1e3', /from 1 to 36500/],
   ['clients', '', /at least one client/],
@@ -49,39 +49,39 @@ it.each<[QuestionId, string, RegExp]>([
   ['extraSans', words(65), /At most 64/],
   ['keyAlgorithm', 'md5', /Choose one of ecdsa-p256/],
   ['etcdVersion', '', /Type a version such as/],
-  ['etcdVersion', '3.5', /is not a version of three numbers/],
+  ['etcdVersion', '3.5', /is not a three-part version/],
   ['etcdVersion', '3.3.25', /older than 3\.4/],
-  ['consumers', 'etcdctl nomad', /"nomad" is none of etcdctl, kubeadm, k3s, prometheus/],
+  ['consumers', 'etcdctl nomad', /"nomad" is not one of etcdctl, kubeadm, k3s, prometheus/],
   ['allowedClient', ' ', /Type a name such as/],
   ['allowedClient', 'a name', /"a name" is not a DNS name/],
-  ['allowedPeer', 'Clients.Lab.etcd', /a different name from the clients/],
+  ['allowedPeer', 'Clients.Lab.etcd', /must differ from the client name/],
   ['caFile', '', /Type the path/],
-  ['caFile', 'ca.crt', /whole path/],
+  ['caFile', 'ca.crt', /full path/],
   ['caFile', '~/ca/', /is a folder/],
   ['caFile', '/ca/\x1b[31m.crt', /"\/ca\/\\x1b\[31m\.crt" contains a control/],
   ['caFile', `/${'a'.repeat(10_000)}`, /^"\/a{38}…" is too long/],
   ['caKey', '/ca/ca.pem', /That is the certificate/],
-  ['caChain', 'chain.pem', /whole path/],
+  ['caChain', 'chain.pem', /full path/],
   ['vaultAddress', '', /Type Vault’s address/],
-  ['vaultAddress', 'vault home', /Begin with https:\/\/, such as https:\/\/vault\.home:8200\./],
-  ['vaultAddress', 'ftp://vault.home', /begin with https/],
+  ['vaultAddress', 'vault home', /Start with https:\/\/, such as https:\/\/vault\.home:8200\./],
+  ['vaultAddress', 'ftp://vault.home', /start with https/],
   ['vaultAddress', 'https://', /such as https:\/\/vault\.home:8200/],
   ['vaultAddress', 'https://vault home', /is not an address/],
-  ['vaultAddress', 'https://me:secret@vault.home', /No user or password/],
-  ['vaultAddress', 'https://ann@vault.home', /No user or password/],
-  ['vaultAddress', 'https://vault.home/?x=1', /Only the beginning/],
+  ['vaultAddress', 'https://me:secret@vault.home', /Remove the user name and password/],
+  ['vaultAddress', 'https://ann@vault.home', /Remove the user name and password/],
+  ['vaultAddress', 'https://vault.home/?x=1', /Type only the base address/],
   ['vaultAddress', `https://${'a'.repeat(10_000)}`, /too long/],
-  ['vaultCa', 'vault.pem', /whole path/],
+  ['vaultCa', 'vault.pem', /full path/],
   ['vaultNamespace', 'a b', /is not a namespace/],
-  ['vaultRoleId', '', /Type a role id/],
+  ['vaultRoleId', '', /Type a role ID/],
   ['vaultUser', 'a b', /one word/],
   ['vaultUser', 'etcd-{hots}', /\{host\} is the only/],
   ['vaultAuthMount', '../sys', /is not a path such as approle/],
   ['vaultMount', '../sys', /is not a mount/],
   ['vaultMount', '/pki', /is not a mount/],
   ['vaultServerRole', 'etcd-{host', /\{host\} is the only/],
-  ['vaultServerRole', '', /Type the name of a role/],
-  ['vaultClientRole', 'a\u202eb', /is not the name of a role/],
+  ['vaultServerRole', '', /Type a role name/],
+  ['vaultClientRole', 'a\u202eb', /is not a role name/],
 ])('%s rejects the text in row %#', (id, text, message) => {
   expect(validate(id, text)).toMatch(message);
 });
@@ -92,7 +92,7 @@ it('two members cannot announce the same DNS name but can share an additional on
     hosts: names.map((dnsNames, index) => host(`pi${index + 1}`, `10.0.0.${index + 1}`, { dnsNames })),
   });
   const validate = (...names: string[][]) => question?.validate('', named(...names), { takenNames: [] });
-  expect(validate(['a.home'], ['b.home'], ['A.home'])).toMatch(/a\.home is that of pi1 and of pi3/);
+  expect(validate(['a.home'], ['b.home'], ['A.home'])).toMatch(/pi1 and pi3 both use a\.home/);
   expect(validate(['a.home', 'all.home'], ['b.home', 'all.home'])).toBeUndefined();
   expect(validate(['a.home'], [])).toMatch(/missing for pi2/);
 });
@@ -100,7 +100,7 @@ it('two members cannot announce the same DNS name but can share an additional on
 describe('a path', () => {
   it('has to begin with a drive on Windows', () => {
     pretendPlatform('win32');
-    expect(validate('caFile', '/ca.pem')).toMatch(/beginning with "C:\\" or "~\\"/);
+    expect(validate('caFile', '/ca.pem')).toMatch(/starting with "C:\\" or "~\\"/);
   });
 
   it('loses the quotes and backslashes that terminals add to a dropped file', () => {

@@ -13,8 +13,8 @@ describe('the fault tolerance summary', () => {
     [['a', 'a', 'b'], 'Losing zone a stops the cluster: fewer than 2 of 3 members would be left.'],
     [['a', 'a', 'b', 'b'], 'Losing zone a or b stops the cluster: fewer than 3 of 4 members would be left.'],
     [['a', 'a', 'a'], 'Losing zone a stops the cluster: fewer than 2 of 3 members would be left.'],
-    [['a', 'b', undefined], 'Give pi3 a zone, too, to see which zone you can lose.'],
-    [['a', undefined, undefined], 'Give pi2, pi3 a zone, too, to see which zone you can lose.'],
+    [['a', 'b', undefined], 'Also set a zone for pi3 to see which zones you can lose.'],
+    [['a', undefined, undefined], 'Also set a zone for pi2, pi3 to see which zones you can lose.'],
     [[undefined, undefined, undefined], undefined],
     [['a', 'b'], undefined],
     [['a'], undefined],
@@ -24,10 +24,10 @@ describe('the fault tolerance summary', () => {
 
   it('advises against an even number of members but lets the user continue', () => {
     expect(describeFaultTolerance(zoned('a', 'b', 'c', 'd'))).toBe(
-      '4 members: the cluster keeps working when any 1 is down. 4 members survive no more failures than 3; an odd number is better. You can lose any single zone.',
+      '4 members: the cluster stays up if any 1 is down. 4 members tolerate no more failures than 3; use an odd number. You can lose any single zone.',
     );
     expect(describeFaultTolerance(zoned(undefined, undefined))).toMatch(
-      /^2 members: both are needed\. Three keep working/,
+      /^2 members: both must be up\. Three members tolerate 1 failure/,
     );
     const two = reduce(startWizard(), { type: 'addHosts', text: '10.0.0.1, 10.0.0.2' });
     expect(reduce({ ...two, current: 'hosts' }, { type: 'next', text: '' }).current).toBe('addressing');

@@ -39,13 +39,13 @@ function Ways({ name, present, typed, message, onOperate, onBack }: WaysProps): 
     return <WayForm name={name} way={chosen} onDone={start} onBack={() => setChosen(undefined)} />;
   return (
     <MenuScreen
-      title={line(bold(name), dim(t`   messages`))}
+      title={line(bold(name), dim(t`   alerts`))}
       head={[
         line(
           ' ',
           present === undefined
-            ? t`The hosts watch each other, and write when the cluster needs help.`
-            : t`The hosts write to ${present.to}.`,
+            ? t`The hosts monitor each other and alert you when the cluster needs attention.`
+            : t`Alerts are sent to ${present.to}.`,
         ),
         BLANK,
       ]}
@@ -59,14 +59,14 @@ function Ways({ name, present, typed, message, onOperate, onBack }: WaysProps): 
           ? []
           : [
               {
-                title: t`End it`,
-                detail: t`nobody writes any more`,
+                title: t`Turn off`,
+                detail: t`stop sending alerts`,
                 run: () => onOperate({ kind: 'notify', off: true }),
               },
             ]),
       ]}
       message={message}
-      about={t`They do so also while this computer is off: when a member is down, a disk fills up, a certificate is not renewed. Each host sends a test message at once. Nothing is changed before you have seen the plan.`}
+      about={t`The hosts alert you when a member is down, a disk fills up or a certificate is not renewed, even while this computer is off. Each host sends a test alert right away. Nothing changes until you review the plan.`}
       onBack={onBack}
     />
   );
@@ -94,11 +94,11 @@ function WayForm({ name, way, onDone, onBack }: WayFormProps): ReactNode {
     way.fields.map((field, index) => ({
       ...field,
       value: values[index] ?? '',
-      ...(wrong === field.label && { warning: t`It should look like this: ${field.placeholder}` }),
+      ...(wrong === field.label && { warning: t`Expected format: ${field.placeholder}` }),
     })),
     {
       cells: columns,
-      verb: t`see the plan`,
+      verb: t`show plan`,
       onChange: (index, text) => {
         setWrong(undefined);
         setValues(values.with(index, text));
@@ -111,7 +111,7 @@ function WayForm({ name, way, onDone, onBack }: WayFormProps): ReactNode {
     <Frame
       title={line(bold(name), dim(`   ${way.title}`))}
       body={[form.lines, BLANK, paragraph(way.about, columns - 2, { indent: 1, role: 'dim' })]}
-      about={t`The password or token is asked for next. Only root can read it on the hosts, and only you on this computer.`}
+      about={t`You will be asked for the password or token next. It is readable only by root on the hosts and by you on this computer.`}
     />
   );
 }

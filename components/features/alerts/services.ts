@@ -35,8 +35,8 @@ export function listWays(cluster: string, present?: NotifyDestination): Way[] {
     {
       service: 'ntfy',
       title: t`Phone`,
-      detail: t`by the free app ntfy, without an account`,
-      about: t`In the app ntfy subscribe to this topic. Who knows its name can read it, so it is one that nobody guesses.`,
+      detail: t`via the free ntfy app; no account needed`,
+      about: t`Subscribe to this topic in the ntfy app. Anyone who knows the name can read it, so the name is hard to guess.`,
       fields: [
         { label: t`Topic`, value: topic ?? `${cluster}-${createSuffix()}`, placeholder: 'homelab-7f3a91c2d05e' },
         { label: t`Server`, value: ntfy ?? 'https://ntfy.sh', placeholder: 'https://ntfy.sh' },
@@ -45,13 +45,13 @@ export function listWays(cluster: string, present?: NotifyDestination): Way[] {
     },
     {
       service: 'mail',
-      title: t`E-mail`,
-      detail: t`by your mail provider or a server at home`,
-      about: t`Without a login the server has to take mail from the hosts as it is. Many providers want a password for this program alone.`,
+      title: t`Email`,
+      detail: t`via your email provider or your own server`,
+      about: t`Without a login, the server must accept unauthenticated mail from the hosts. Many providers require an app password.`,
       fields: [
         { label: t`To`, value: address ?? '', placeholder: 'you@example.org' },
         { label: t`Mail server`, value: present?.server ?? '', placeholder: 'smtps://smtp.example.org' },
-        { label: t`Login`, value: present?.login ?? '', placeholder: t`empty if it asks for none` },
+        { label: t`Login`, value: present?.login ?? '', placeholder: t`leave blank if not required` },
       ],
       build: ([to = '', server = '', login = '']) => ({
         to: `mail:${to}`,
@@ -62,8 +62,8 @@ export function listWays(cluster: string, present?: NotifyDestination): Way[] {
     {
       service: 'matrix',
       title: 'Matrix',
-      detail: t`into a room, such as one of Element`,
-      about: t`The account that writes has to be in the room, and the room not encrypted. Its id is in the room’s settings, under Advanced.`,
+      detail: t`to a room, such as one in Element`,
+      about: t`The sending account must be in the room, and the room must be unencrypted. The room ID is in its settings, under Advanced.`,
       fields: [
         { label: t`Server`, value: matrix ?? '', placeholder: 'https://matrix.example.org' },
         { label: t`Room`, value: room ?? '', placeholder: '!ROOM:example.org' },
@@ -80,9 +80,9 @@ export function listWays(cluster: string, present?: NotifyDestination): Way[] {
     },
     {
       service: 'command',
-      title: t`Program of your own`,
-      detail: t`which the hosts start with each message`,
-      about: t`It is on each host. Root starts it, so that root alone may be able to replace it.`,
+      title: t`Custom program`,
+      detail: t`run by the hosts for each alert`,
+      about: t`It must exist on every host. It runs as root, so only root may have write access.`,
       fields: [{ label: t`Path`, value: program ?? '', placeholder: '/usr/local/bin/tell' }],
       build: ([path = '']) => ({ to: `command:${path}` }),
     },

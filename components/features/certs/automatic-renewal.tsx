@@ -32,25 +32,25 @@ export function AutomaticRenewal({ name, services, onChange, onRemind, onBack }:
       title={line(bold(name), dim(t`   automatic renewal`))}
       entries={[
         {
-          title: t`By this computer`,
+          title: t`From this computer`,
           detail: t`every few hours, while it is on`,
           run: () => run(services.setUpTimer(name)),
         },
         {
-          title: t`No longer by this computer`,
-          detail: t`removes its timer`,
+          title: t`Disable on this computer`,
+          detail: t`removes the timer`,
           run: () => run(services.removeTimer(name)),
         },
         ...(vault === undefined
           ? []
           : [
               {
-                title: isOn ? t`No longer by the hosts` : t`By the hosts`,
-                detail: t`each with its own login for Vault; shows the plan first`,
+                title: isOn ? t`Disable on the hosts` : t`On the hosts`,
+                detail: t`each uses its own Vault login; shows the plan first`,
                 run: () => onChange(setOnHosts),
               },
             ]),
-        { title: t`By you`, detail: t`write an entry for your calendar`, run: onRemind },
+        { title: t`Manually`, detail: t`create a calendar reminder`, run: onRemind },
       ]}
       tail={
         result.length > 0 && [
@@ -60,7 +60,7 @@ export function AutomaticRenewal({ name, services, onChange, onRemind, onBack }:
           ),
         ]
       }
-      about={t`Certificates are renewed once two thirds of their life are over. A timer cannot answer questions, so that this computer first tries whether it gets into the hosts without any.`}
+      about={t`Certificates are renewed two-thirds of the way through their lifetime. A timer cannot answer prompts, so this computer first checks that it can log in to the hosts without any.`}
       onBack={onBack}
     />
   );

@@ -45,7 +45,7 @@ function formatUses({ extendedKeyUsage, isCa }: CertificateInfo): string {
 }
 
 function renderDaysLeft(info: CertificateInfo, now: number) {
-  if (getValidity(info, now) === 'not-yet-valid') return warn(t`▲ not valid yet: is a clock wrong?`);
+  if (getValidity(info, now) === 'not-yet-valid') return warn(t`▲ not yet valid: is a clock wrong?`);
   const days = countDaysLeft(info.notAfter, now);
   if (days < 0) return bad(`✗ ${formatDaysLeft(days)}`);
   return isExpiryNear(days, isShortLived(info, now)) ? warn(`▲ ${formatDaysLeft(days)}`) : dim(formatDaysLeft(days));

@@ -40,14 +40,14 @@ export function sortWorstFirst(rows: readonly ExpiryRow[]): ExpiryRow[] {
 /** For example "28 days, due". */
 function renderDaysLeft(row: ExpiryRow): Span {
   const { state, daysLeft = 0 } = row;
-  if (isUnknown(row)) return dim(t`· not known here`);
+  if (isUnknown(row)) return dim(t`· no local record`);
   switch (state) {
     case 'expired':
       return bad(`✗ ${formatDaysLeft(daysLeft)}`);
     case 'missing':
       return bad(t`✗ missing`);
     case 'unreadable':
-      return bad(t`✗ cannot be read`);
+      return bad(t`✗ unreadable`);
     case 'due':
       return warn(t`▲ ${formatCount(daysLeft, 'day')}, due`);
     case 'fine':
@@ -55,15 +55,15 @@ function renderDaysLeft(row: ExpiryRow): Span {
   }
 }
 
-export const getPlace = ({ host }: ExpiryRow): string => (host === 'controller' ? t`this machine` : host);
+export const getPlace = ({ host }: ExpiryRow): string => (host === 'controller' ? t`this computer` : host);
 
 const PURPOSES: Record<string, string> = {
-  server: t`its clients`,
-  peer: t`other members`,
-  client: t`programs there`,
+  server: t`serving clients`,
+  peer: t`peer traffic`,
+  client: t`local clients`,
   apiserver: t`the API server`,
   CA: t`signing`,
-  'peer CA': t`signing members`,
+  'peer CA': t`signing peers`,
 };
 
 const getPurpose = ({ certificate }: ExpiryRow): string =>
@@ -84,9 +84,9 @@ export function renderCertificateTable(
     { title: t`certificate`, drop: 0, max: 24 },
     { title: t`left`, drop: 0, min: 14 },
     { title: t`signed by`, drop: 1, max: 26 },
-    { title: t`for`, drop: 2 },
+    { title: t`used for`, drop: 2 },
     { title: t`expires`, drop: 3 },
-    { title: t`names it covers`, drop: 4, max: 60 },
+    { title: t`valid for`, drop: 4, max: 60 },
   ];
   return renderTable({
     columns,
@@ -107,7 +107,7 @@ export function renderCertificateTable(
 /** Describes whether the table shows records or the state on the hosts. */
 export function renderSource({ inspectedAt, rows, failed }: CertificateFacts): Line {
   const hosts = new Set(rows.flatMap(({ host }) => (host === 'controller' ? [] : host)));
-  const put = t`as installed from this machine`;
+  const put = t`as installed from this computer`;
   return line(
     ' ',
     dim(
@@ -137,25 +137,25 @@ export function renderWarnings(
     failed[0] !== undefined &&
       say(
         'warn',
-        t`${failed.map(({ host }) => host).join(', ')} could not be checked, so the table shows what was last installed there. ${failed[0].what}`,
+        t`${failed.map(({ host }) => host).join(', ')} could not be checked, so the table shows what was last installed. ${failed[0].what}`,
       ),
     old !== '' &&
-      say(expired > 0 ? 'bad' : 'warn', t`${old}: r renews, one member after the other; the cluster stays up.`),
-    isNew && say('warn', t`Nothing has been installed from this machine yet: replay the cluster to set it up.`),
+      say(expired > 0 ? 'bad' : 'warn', t`${old}: press r to renew, one member at a time. The cluster stays up.`),
+    isNew && say('warn', t`Nothing has been installed from this computer yet. Replay the cluster to set it up.`),
     !isNew &&
       count('missing', 'unreadable') > 0 &&
-      say('bad', t`Replay the cluster to replace what is missing or cannot be read.`),
+      say('bad', t`Replay the cluster to replace missing or unreadable certificates.`),
     rotation !== undefined
-      ? say('warn', t`${rotation} n goes on.`)
+      ? say('warn', t`${rotation} Press n to continue.`)
       : rows.some((row) => isCa(row) && (row.state === 'due' || row.state === 'expired')) &&
         say(
           'warn',
           rows.some((row) => isCa(row) && row.state === 'expired')
-            ? t`A CA has expired, and everything it signed with it: n replaces it.`
-            : t`A CA expires soon, and everything it signed with it: n replaces it.`,
+            ? t`A CA has expired, and so has everything it signed. Press n to replace it.`
+            : t`A CA expires soon, along with everything it signed. Press n to replace it.`,
         ),
     pendingRequests !== undefined && [
-      say('warn', t`${pendingRequests}. To see them, and to import what comes back signed:`),
+      say('warn', t`${pendingRequests}. To list them and import the signed certificates:`),
       renderStep(`etcd-wizard certs requests ${name}`, cells, 3),
       renderStep(`etcd-wizard certs import ${name} FILE...`, cells, 3),
     ],
@@ -164,12 +164,16 @@ export function renderWarnings(
 
 export function renderCertificateDetail(row: ExpiryRow, cells: number, now: number): Rows {
   const why = isUnknown(row)
-    ? t`This machine has no record of it: it was installed from another machine, or never. Press l to check the hosts.`
+    ? t`This computer has no record of it: it was installed from another computer or not at all. Press l to check the hosts.`
     : row.state === 'missing'
-      ? t`There is no such file. Replay the cluster to create it.`
-      : t`There is a file, but it is not a readable certificate. Replay the cluster to replace it.`;
+      ? t`The file does not exist. Replay the cluster to create it.`
+      : t`The file is not a readable certificate. Replay the cluster to replace it.`;
   return [
-    line('   ', renderDaysLeft(row), dim(`   ${row.recorded ? t`as installed from this machine` : t`as found there`}`)),
+    line(
+      '   ',
+      renderDaysLeft(row),
+      dim(`   ${row.recorded ? t`as installed from this computer` : t`as found on the host`}`),
+    ),
     line('   ', dim(t`for `), getPurpose(row)),
     BLANK,
     row.info === undefined ? paragraph(why, cells - 2, { indent: 3 }) : renderCertificate(row.info, cells, now),

@@ -56,12 +56,12 @@ export function Certificates(props: CertificatesProps): ReactNode {
   if (at === 'remind')
     return (
       <SaveScreen
-        title={t`A reminder for ${name}`}
-        description={t`Writes a file that calendars open: an entry a month before the first certificate expires, with the command that renews it.`}
+        title={t`Reminder for ${name}`}
+        description={t`Creates a calendar file with a reminder one month before the first certificate expires. It includes the renewal command.`}
         label={t`File`}
         initial={`./${name}.ics`}
         save={(file, replace) => services.saveReminder(name, file, replace, certificates.facts?.rows)}
-        permissions={t`Open it with your calendar. After a renewal, a new file replaces the entry.`}
+        permissions={t`Open it in your calendar app. After a renewal, a new file replaces the reminder.`}
         onDone={onBack}
       />
     );
@@ -71,11 +71,11 @@ export function Certificates(props: CertificatesProps): ReactNode {
     return (
       <ProposalScreen
         title={line(bold(name), dim(t`   import certificates`))}
-        description={t`Takes in what the external CA has signed, in any form and order; a replay installs it.`}
+        description={t`Imports certificates signed by the external CA, in any format and order. A replay installs them.`}
         label={t`Files`}
         placeholder="~/Downloads/pi1.cer, ~/Downloads/pi2.cer"
         proposals={[]}
-        about={t`PEM, DER or PKCS#7. Each certificate is compared with its request. Nothing is changed on any host.`}
+        about={t`PEM, DER or PKCS#7. Each certificate is checked against its CSR. Nothing is changed on any host.`}
         check={(files) => services.importCertificates(name, files)}
         onDone={() => {
           certificates.reload();
@@ -150,48 +150,48 @@ function List({
     {
       keys: ['r'],
       hint: t`renew due`,
-      help: t`renew what is due; shows the plan first`,
+      help: t`renew certificates that are due; shows the plan first`,
       run: () => onRenew('due'),
     },
     {
       keys: ['R'],
       hint: t`renew all`,
-      help: t`renew all, also those that are not due; shows the plan first`,
+      help: t`renew all certificates, due or not; shows the plan first`,
       run: () => onRenew('all'),
     },
     {
       keys: ['n'],
-      hint: facts?.rotation === undefined ? t`new CA` : t`go on with new CA`,
-      help: t`replace the CA in three phases; shows the plan of each first`,
+      hint: facts?.rotation === undefined ? t`new CA` : t`continue new CA`,
+      help: t`replace the CA in three phases; shows each plan first`,
       run: onRotateCa,
     },
     {
       keys: ['s'],
       hint: t`save`,
-      help: t`write a client’s certificate, key and CA`,
+      help: t`export a client’s certificate, key and CA`,
       run: () => onView({ at: 'export', row: rows[index] }),
     },
     client !== undefined && {
       keys: ['x'],
       hint: t`revoke`,
-      help: t`have members refuse all certificates that this client has had; shows the plan first`,
+      help: t`make members reject every certificate issued to this client; shows the plan first`,
       run: () => onRevoke(client),
     },
     facts !== undefined && {
       keys: ['i'],
-      help: t`write an entry for your calendar`,
+      help: t`create a calendar reminder`,
       run: () => onView({ at: 'remind', row: rows[index] }),
     },
     facts?.pendingRequests !== undefined && {
       keys: ['g'],
       hint: t`import`,
-      help: t`take in what the external CA has signed`,
+      help: t`import certificates signed by the external CA`,
       run: () => onView({ at: 'import', row: rows[index] }),
     },
     {
       keys: ['o'],
       hint: t`automatic`,
-      help: t`have them renewed by themselves, or end that`,
+      help: t`turn automatic renewal on or off`,
       run: () => onView({ at: 'automatic', row: rows[index] }),
     },
     !isInspecting && {
@@ -205,7 +205,7 @@ function List({
   const head = isInspecting
     ? line(' ', dim(t`${spinner} checking the hosts over SSH…`))
     : facts === undefined
-      ? line(' ', dim(error === undefined ? t`${spinner} reading the records of this machine` : ''))
+      ? line(' ', dim(error === undefined ? t`${spinner} reading local records` : ''))
       : renderSource(facts);
   const warnings = facts === undefined ? [] : flatten(renderWarnings(name, facts, columns));
   return (
@@ -218,7 +218,7 @@ function List({
       ]}
       tail={warnings.length > 0 && [BLANK, warnings]}
       message={message}
-      about={t`Every certificate of the cluster, the worst first. Each host has one for its clients, one for the other members and one for its own client tools; the CAs sign them all. Members are renewed one at a time, so the cluster stays up. A certificate is due for renewal after two thirds of its life.`}
+      about={t`All of the cluster’s certificates, most urgent first. Each host has one for serving clients, one for its peers and one for its own client tools, all signed by the CAs. Members are renewed one at a time, so the cluster stays up. A certificate is due for renewal two-thirds of the way through its lifetime.`}
     />
   );
 }
@@ -237,7 +237,7 @@ function Detail({ name, row, onExport, onBack }: DetailProps): ReactNode {
     getClientName(row.certificate) !== undefined && {
       keys: ['s'],
       hint: t`save`,
-      help: t`write this client’s files to a folder`,
+      help: t`export this client’s files to a folder`,
       run: onExport,
     },
     { keys: ['escape', 'q', 'enter'], label: 'esc', hint: t`back`, run: onBack },
@@ -252,7 +252,7 @@ function Detail({ name, row, onExport, onBack }: DetailProps): ReactNode {
         bold(getPlace(row)),
       )}
       body={renderCertificateDetail(row, columns, now)}
-      about={t`The names are those at which it can be reached: a client that uses any other name refuses it. The fingerprint is openssl’s SHA-256.`}
+      about={t`The certificate is valid only for the names listed: a client that connects by any other name rejects it. The fingerprint is SHA-256, as shown by openssl.`}
     />
   );
 }

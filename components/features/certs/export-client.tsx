@@ -25,18 +25,18 @@ export function ExportClient({
         title={line(bold(name), t`   which client?`)}
         entries={clients.map((each) => ({ title: each, run: () => setChosen(each) }))}
         initial={Math.max(0, clients.indexOf(first ?? ''))}
-        about={t`Clients are listed in the profile under certificates.clients; root may do everything.`}
+        about={t`Clients are listed in the profile under certificates.clients; root has full access.`}
         onBack={onDone}
       />
     );
   return (
     <SaveScreen
-      title={t`Export ${client} of ${name}`}
-      description={t`Writes what a program needs to use the cluster as "${client}": ca.pem, ${client}.pem and its key, ${client}-key.pem. The key grants all rights of ${client}, so copy it over encrypted connections only.`}
+      title={t`Export ${client} from ${name}`}
+      description={t`Writes the files an application needs to connect as "${client}": ca.pem, ${client}.pem and its key, ${client}-key.pem. The key grants all permissions of ${client}, so copy it only over encrypted connections.`}
       label={t`Folder`}
       initial={`./${name}-${client}`}
       save={(folder, replace) => services.exportClient(name, client, folder, replace)}
-      permissions={t`${client}-key.pem can only be read by you (0600); the certificates are not secret.`}
+      permissions={t`Only you can read ${client}-key.pem (0600); the certificates are not secret.`}
       onDone={onDone}
     />
   );

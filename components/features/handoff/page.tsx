@@ -21,8 +21,8 @@ export function Handoffs({ name, services, onBack }: ClusterPageProps): ReactNod
     return <HandoffText {...{ name, services, consumer }} onBack={() => setOpen(false)} />;
   return (
     <MenuScreen
-      title={line(bold(name), dim(t`   connect a program`))}
-      head={[line(' ', dim(t`What will use the cluster? Nothing is changed anywhere.`)), BLANK]}
+      title={line(bold(name), dim(t`   connect a client`))}
+      head={[line(' ', dim(t`What will use the cluster? Nothing will be changed.`)), BLANK]}
       entries={HANDOFF_TARGETS.map((target, index) => ({
         ...target,
         run: () => {
@@ -31,7 +31,7 @@ export function Handoffs({ name, services, onBack }: ClusterPageProps): ReactNod
         },
       }))}
       initial={chosen}
-      about={t`A hand-off is ready-to-paste configuration for whatever uses the cluster: its endpoints, and where the certificates are. It never contains a key.`}
+      about={t`A handoff is ready-to-paste configuration for a client: the cluster’s endpoints and the certificate paths. It never contains a key.`}
       onBack={onBack}
     />
   );
@@ -53,8 +53,8 @@ function HandoffText({ name, services, consumer, onBack }: ClusterPageProps & { 
   if (saving && text !== undefined)
     return (
       <SaveScreen
-        title={t`${name}: save the hand-off for ${title}`}
-        description={t`The text is written to a file on this machine. There is no key in it, only the paths of certificates.`}
+        title={t`${name}: save the handoff for ${title}`}
+        description={t`Saves the text to a file on this computer. It contains no keys, only certificate paths.`}
         label={t`File`}
         initial={`./${getFileName(name, kind, format)}`}
         save={(file, replace) => services.saveText(file, text.content, replace)}
@@ -68,20 +68,20 @@ function HandoffText({ name, services, consumer, onBack }: ClusterPageProps & { 
   const others = formats.length > 1;
   return (
     <TextPage
-      title={line(bold(name), dim(t`   hand-off to `), bold(title))}
+      title={line(bold(name), dim(t`   handoff to `), bold(title))}
       head={[
         others && renderFormats(kind, formats, format, columns),
         use === undefined
           ? line(' ', width(command) + 12 <= columns && dim(t`printed by `), command)
-          : [line(' ', t`Type this in a shell, and etcdctl works there:`), line('  ', use)],
+          : [line(' ', t`Run this in a shell to set up etcdctl:`), line('  ', use)],
         BLANK,
       ]}
       body={[
         error !== undefined && renderError(error, columns),
-        text === undefined && line(' ', dim(error === undefined ? t`${spinner} writing it` : '')),
+        text === undefined && line(' ', dim(error === undefined ? t`${spinner} generating` : '')),
         text !== undefined && [
           toPageText(text.content),
-          isLoading && [BLANK, line(' ', dim(t`${spinner} trying its files on every member`))],
+          isLoading && [BLANK, line(' ', dim(t`${spinner} testing its files against every member`))],
           text.notes.length > 0 && BLANK,
           // Indented lines are commands, which are never wrapped.
           text.notes.map((note) =>
@@ -104,8 +104,8 @@ function HandoffText({ name, services, consumer, onBack }: ClusterPageProps & { 
         others && [
           {
             keys: ['tab'],
-            hint: t`other form`,
-            help: t`the same for another version or place`,
+            hint: t`next format`,
+            help: t`switch to the format for another version or location`,
             run: () => setAt((at + 1) % formats.length),
           },
           { keys: ['shift-tab'], run: () => setAt((at + formats.length - 1) % formats.length) },
@@ -114,12 +114,12 @@ function HandoffText({ name, services, consumer, onBack }: ClusterPageProps & { 
           text.content !== '' && {
             keys: ['s'],
             hint: t`save`,
-            help: t`write it to a file; asks where`,
+            help: t`save to a file; asks for the path`,
             run: () => setSaving(true),
           },
         { keys: ['escape', 'q'], hint: t`back`, run: onBack },
       ]}
-      about={t`The text begins at the window’s edge and is never broken, so that it can be copied. Below it is what it needs; run the commands in another terminal.`}
+      about={t`The text is not indented or wrapped, so you can copy it as is. Its prerequisites are listed below it; run those commands in another terminal.`}
     />
   );
 }
@@ -132,7 +132,7 @@ function renderFormats(kind: HandoffKind, formats: readonly string[], format: st
   const about = FORMAT_DESCRIPTIONS[`${kind} ${format}`];
   const all = line(
     ' ',
-    dim(t`form`),
+    dim(t`format`),
     ...formats.flatMap((each) => [
       '  ',
       each === format ? line(accent('['), bold(each), accent(']')) : dim(` ${each} `),

@@ -62,14 +62,14 @@ export function MemberForm({ profile, member, hasMoved = false, onDone, onCancel
   };
   const title =
     former === undefined
-      ? t`   one more member`
+      ? t`   add a member`
       : hasMoved
-        ? t`   new address of ${former.name}`
+        ? t`   new address for ${former.name}`
         : t`   replace ${former.name}`;
   const { field, warning } = useTextInput({ value: text, placeholder: 'pi@10.0.11.4', onChange: change });
   useBindings(
     [
-      text.trim() !== '' && { keys: ['enter'], hint: t`see the plan`, run: submit },
+      text.trim() !== '' && { keys: ['enter'], hint: t`show plan`, run: submit },
       { keys: ['ctrl-u'], hint: t`clear`, run: () => change('') },
       { keys: ['escape'], hint: t`cancel`, run: onCancel },
     ],
@@ -81,10 +81,10 @@ export function MemberForm({ profile, member, hasMoved = false, onDone, onCancel
       body={[
         paragraph(
           former === undefined
-            ? t`Where is its host? The wizard installs etcd there; the others go on meanwhile.`
+            ? t`Which host will it run on? The wizard installs etcd on it while the other members keep running.`
             : hasMoved
-              ? t`Which address does its host have now? The member keeps its data; certificates and settings follow.`
-              : t`On which host does it come back? Leave it as it is for the same host with a new disk or a fresh installation.`,
+              ? t`What is the host’s new address? The member keeps its data; certificates and settings are updated.`
+              : t`Which host will replace it? Leave this unchanged to reuse the same host with a new disk or a fresh install.`,
           columns - 2,
           { indent: 1 },
         ),
@@ -92,7 +92,7 @@ export function MemberForm({ profile, member, hasMoved = false, onDone, onCancel
         line(' ', dim(t`Host: `), field(columns - 8)),
         (problem ?? warning) !== undefined && [BLANK, notice('warn', problem ?? warning ?? '', columns - 2)],
       ]}
-      about={t`An address, with the login name if it needs one: pi@10.0.11.4. A name of your choice may stand before it: pi4=pi@10.0.11.4. Nothing is changed before you have seen the plan.`}
+      about={t`An address, with a user name if needed: pi@10.0.11.4. To name the member, add a prefix: pi4=pi@10.0.11.4. Nothing changes until you review the plan.`}
     />
   );
 }

@@ -56,24 +56,24 @@ function Members({
   });
   const chosen = hosts[index]?.name;
   useBindings([
-    { keys: ['a'], hint: t`add`, help: t`let one more host join; the others go on meanwhile`, run: () => setForm({}) },
+    { keys: ['a'], hint: t`add`, help: t`add a host; the other members keep running`, run: () => setForm({}) },
     chosen !== undefined && {
       keys: ['r'],
       hint: t`replace`,
-      help: t`put another host, or a new disk, in the place of the selected member; shows the plan first`,
+      help: t`replace the selected member’s host or disk; shows the plan first`,
       run: () => setForm({ member: chosen }),
     },
     chosen !== undefined && {
       keys: ['c'],
       hint: t`address`,
-      help: t`its host has another address now; shows the plan first`,
+      help: t`update the address of its host; shows the plan first`,
       run: () => setForm({ member: chosen, hasMoved: true }),
     },
     chosen !== undefined &&
       hosts.length > 1 && {
         keys: ['x'],
         hint: t`remove`,
-        help: t`take the selected member out of the cluster; shows the plan first`,
+        help: t`remove the selected member from the cluster; shows the plan first`,
         run: () => onEdit({ verb: 'remove', name: chosen }),
       },
     { keys: ['escape', 'q'], hint: t`back`, run: onBack },
@@ -87,7 +87,7 @@ function Members({
       tail={[
         BLANK,
         said === undefined
-          ? line(' ', dim(t`${spinner} asking the members for their roles`))
+          ? line(' ', dim(t`${spinner} checking member roles`))
           : paragraph(said, columns - 2, { indent: 1, role: why === undefined ? undefined : 'warn' }),
         check.value?.members.map(
           ({ name: each, up, remarks: [remark] }) =>
@@ -95,7 +95,7 @@ function Members({
         ),
       ]}
       message={message}
-      about={t`A member is one etcd. One of them is the leader, through which every write goes; if it fails, the others choose a new one, as long as more than half of all are up. Add or replace one at any time; the others go on meanwhile. A learner follows and has no vote yet.`}
+      about={t`A member is one etcd instance. All writes go through the leader; if it fails, the rest elect a new one, as long as more than half of all members are up. You can add or replace a member at any time while the rest keep running. A learner replicates data but cannot vote yet.`}
     />
   );
 }

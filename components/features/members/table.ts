@@ -45,7 +45,7 @@ export function renderMemberTable(
       { title: t`role`, drop: 0, min: ROLE_CELLS + 2 },
       { title: t`DNS names`, drop: 2, max: 48 },
       // Dropped rather than cut, because a part of a URL is of no use.
-      { title: t`clients dial`, drop: 3, min: Math.max(...urls.map(width)) },
+      { title: t`client URL`, drop: 3, min: Math.max(...urls.map(width)) },
     ],
     rows: profile.hosts.map(({ name, address, zone, dnsNames }, index): Cell[] => [
       bold(name),
@@ -59,10 +59,10 @@ export function renderMemberTable(
 }
 
 function renderRole(name: string, check: Loaded<ClusterHealth>): Span {
-  if (check.value === undefined && check.error === undefined) return dim(t`· asking`);
+  if (check.value === undefined && check.error === undefined) return dim(t`· querying`);
   const member = check.value?.members.find((each) => each.name === name);
-  if (member === undefined) return dim(t`not known`);
+  if (member === undefined) return dim(t`unknown`);
   if (!member.up) return bad(t`✗ down`);
   if (member.role === 'leader') return ok(t`● leader`);
-  return member.role === 'unknown' ? warn(t`▲ not known`) : ok(`✓ ${MEMBER_ROLES[member.role]}`);
+  return member.role === 'unknown' ? warn(t`▲ unknown`) : ok(`✓ ${MEMBER_ROLES[member.role]}`);
 }

@@ -25,8 +25,8 @@ export function ProfilePage({ name, services, onEdit, onBack }: ProfilePageProps
   if (saving)
     return (
       <SaveScreen
-        title={t`Export the profile ${name}`}
-        description={t`A copy of the profile, with its comments, for another machine or a repository. There is no secret in it. On another machine: etcd-wizard profile import FILE`}
+        title={t`Export profile ${name}`}
+        description={t`Copies the profile, including comments, for another computer or a repository. It contains no secrets. On the other computer, run: etcd-wizard profile import FILE`}
         label={t`File`}
         initial={`./${name}.yaml`}
         save={(file, replace) => services.saveText(file, saved.text, replace)}
@@ -40,17 +40,17 @@ export function ProfilePage({ name, services, onEdit, onBack }: ProfilePageProps
       body={[
         toPageText(saved.text),
         BLANK,
-        line(' ', t`The file is:`),
+        line(' ', t`File:`),
         toCommandLine(`  ${saved.path}`, columns),
         line(' ', t`To print it in the terminal:`),
         toCommandLine(nameProgram(`  etcd-wizard profile show ${name}`), columns),
       ]}
       keys={[
         { keys: ['c'], hint: t`edit`, help: t`open it in your editor ($EDITOR)`, run: onEdit },
-        { keys: ['s'], hint: t`save a copy`, help: t`copy it to a file; asks where`, run: () => setSaving(true) },
+        { keys: ['s'], hint: t`save a copy`, help: t`copy to a file; asks for the path`, run: () => setSaving(true) },
         { keys: ['escape', 'q'], hint: t`back`, run: onBack },
       ]}
-      about={t`Your answers for this cluster, as saved. You can edit the file: "etcd-wizard plan" then shows what that would change, and a replay does it. It never contains passwords or keys.`}
+      about={t`Your saved answers for this cluster. If you edit the file, "etcd-wizard plan" shows what would change and a replay applies it. It never contains passwords or keys.`}
     />
   );
 }

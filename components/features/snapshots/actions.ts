@@ -5,9 +5,9 @@ export type BackupAction = 'save-daily' | 'copies' | 'snapshot' | 'restore' | 'r
 
 /** The entries of the Backups page. */
 export const BACKUP_ACTIONS: readonly Action<BackupAction>[] = [
-  { id: 'save-daily', title: t`Save daily`, detail: t`its hosts save the data every day` },
-  { id: 'snapshot', title: t`Save now`, detail: t`all its data, into a file in this folder` },
-  { id: 'restore', title: t`Restore`, detail: t`bring the data of such a file back` },
-  { id: 'restore-keys', title: t`Restore single keys`, detail: t`of such a file; all others stay` },
-  { id: 'copies', title: t`Copy elsewhere`, detail: t`out of the house: to another computer, a disk or S3` },
+  { id: 'save-daily', title: t`Back up daily`, detail: t`the hosts take a snapshot every day` },
+  { id: 'snapshot', title: t`Back up now`, detail: t`save all data to a file in this folder` },
+  { id: 'restore', title: t`Restore`, detail: t`recover the data from a snapshot file` },
+  { id: 'restore-keys', title: t`Restore selected keys`, detail: t`from a snapshot; other keys are kept` },
+  { id: 'copies', title: t`Copy off-site`, detail: t`to another computer, a disk or S3` },
 ];

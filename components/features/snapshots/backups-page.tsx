@@ -12,7 +12,7 @@ export function BackupsPage({ name, message, onAction, onOperate, onBack }: Page
       title={line(bold(name), dim(t`   backups`))}
       entries={BACKUP_ACTIONS.map((action) => ({ ...action, run: () => choose(action.id) }))}
       message={message}
-      about={t`A snapshot is a file with all data of the cluster. Nothing is changed on any host before you have seen the plan and agreed to it.`}
+      about={t`A snapshot is a file that contains all of the cluster’s data. Nothing changes on any host until you confirm the plan.`}
       onBack={onBack}
     />
   );

@@ -14,22 +14,22 @@ export function CopiesPage({ name, services, message, last, onOperate, onBack }:
   const to = saved.profile.snapshots?.copies?.to;
   return (
     <ProposalScreen
-      title={line(bold(name), dim(t`   copy snapshots elsewhere`))}
-      description={t`The hosts save the data, and copy it there, encrypted: a fire takes them and their snapshots.`}
-      label={t`Place`}
+      title={line(bold(name), dim(t`   off-site copies`))}
+      description={t`The hosts take snapshots and send encrypted copies off-site, in case a fire destroys the hosts and their snapshots.`}
+      label={t`Location`}
       placeholder="backup@nas.home:/srv/etcd"
       proposals={
         to === undefined
           ? []
           : [
               { value: to, text: to },
-              { value: 'none', text: t`none   ends it; the copies stay` },
+              { value: 'none', text: t`none   turns this off; existing copies are kept` },
             ]
       }
       initial={last?.kind === 'copies' ? last.to : undefined}
-      hint={t`A host with SSH: backup@nas.home:/srv/etcd. A disk at one of the hosts: /mnt/usb. S3: s3:https://SERVER/BUCKET.`}
+      hint={t`SSH host: backup@nas.home:/srv/etcd. Disk on one of the hosts: /mnt/usb. S3: s3:https://SERVER/BUCKET.`}
       message={message}
-      about={t`Logins and keys are asked for next, and lie on the hosts where root alone can read them. At the end you get the password of the copies, without which nobody can open them. Nothing is changed before you have seen the plan.`}
+      about={t`You will be asked for logins and keys next. They are stored on the hosts, readable only by root. At the end you get the password for the copies; they cannot be opened without it. Nothing changes until you review the plan.`}
       check={(place) => services.checkOperation(name, { kind: 'copies', to: place })}
       onDone={(place) => onOperate({ kind: 'copies', to: place })}
       onBack={onBack}

@@ -66,23 +66,23 @@ function KeysList({
     count: rows.length,
     index: row,
     onMove: (next) => setPath([...path.slice(0, -1), { prefix: wanted, row: next }]),
-    verb: (at) => (rows[at]?.entry === undefined ? t`see the plan` : rows[at].entry.isFolder ? t`open` : t`mark`),
+    verb: (at) => (rows[at]?.entry === undefined ? t`show plan` : rows[at].entry.isFolder ? t`open` : t`select`),
     onChoose: (at) => rows[at] && open(rows[at]),
   });
   const selected = rows[index];
   useBindings([
     selected?.entry !== undefined && {
       keys: [' '],
-      hint: t`mark`,
-      help: t`marks a key, or all keys in a folder`,
+      hint: t`select`,
+      help: t`selects a key, or all keys in a folder`,
       run: () => toggle(selected),
     },
-    marked.size > 0 && { keys: ['b'], hint: t`bring back`, help: t`shows the plan for what is marked`, run: restore },
+    marked.size > 0 && { keys: ['b'], hint: t`restore`, help: t`shows the plan for the selected keys`, run: restore },
     { keys: ['escape', 'left'], hint: t`back`, run: () => (path.length > 1 ? setPath(path.slice(0, -1)) : onBack()) },
   ]);
   return (
     <Frame
-      title={line(bold(name), dim(t`   single keys of a snapshot`))}
+      title={line(bold(name), dim(t`   keys in the snapshot`))}
       head={[
         paragraph(prefix === '' ? t`All keys` : formatKey(prefix), columns - 2, { indent: 1 }),
         snapshot.problem !== undefined && notice('warn', snapshot.problem, columns - 2),
@@ -90,11 +90,11 @@ function KeysList({
       ]}
       body={
         rows.length === 0
-          ? line(' ', t`There are no keys in it.`)
+          ? line(' ', t`It contains no keys.`)
           : rows.map((each, at) => renderRow(each, at === index, marked))
       }
       tail={others > 0 && line(' ', dim(t`${others} more not shown.`))}
-      about={t`What is marked comes back as it was in the snapshot; all other keys stay as they are. The plan says what would be overwritten. Nothing is changed before you have seen it.`}
+      about={t`The selected keys are restored from the snapshot; all other keys are left unchanged. The plan shows what would be overwritten. Nothing changes until you review it.`}
     />
   );
 }

@@ -31,7 +31,7 @@ export function listRows(
   return {
     prefix,
     rows: [
-      ...(deleted > 0 ? [{ title: t`all that was deleted here`, detail: formatCount(deleted, 'key') }] : []),
+      ...(deleted > 0 ? [{ title: t`everything deleted here`, detail: formatCount(deleted, 'key') }] : []),
       ...shown,
     ],
     others: entries.length - shown.length,

@@ -25,19 +25,19 @@ export function RestorePage({
   if (snapshots === undefined) return <LoadingScreen name={name} what={t`looking for snapshots`} onBack={onBack} />;
   const shared = {
     label: t`File`,
-    placeholder: t`type the path of a snapshot`,
+    placeholder: t`type the path to a snapshot`,
     proposals: snapshots,
     initial: last?.kind === 'restore' || last?.kind === 'restore-keys' ? last.file : undefined,
-    hint: t`${snapshots.length > 0 ? '' : t`There is no snapshot of ${name} in this folder. `}To save a new one, press Esc, then s. That also works when most members are lost, as long as one is left.`,
+    hint: t`${snapshots.length > 0 ? '' : t`No snapshots of ${name} in this folder. `}To take a new one, press Esc, then s. This works as long as at least one member is left.`,
     message,
     onBack,
   } satisfies Partial<ProposalScreenProps>;
   return onlyKeys ? (
     <ProposalScreen
       {...shared}
-      title={line(bold(name), dim(t`   restore single keys`))}
-      description={t`First the snapshot, then the keys in it that are to come back. All others stay as they are.`}
-      about={t`A path on this machine; ~/ is your home. Snapshots of etcdctl work, too.`}
+      title={line(bold(name), dim(t`   restore selected keys`))}
+      description={t`Choose a snapshot, then the keys to restore. All other keys are left unchanged.`}
+      about={t`A path on this computer; ~/ is your home folder. Snapshots from etcdctl also work.`}
       verb={t`open`}
       check={async () => undefined}
       onDone={setOpened}
@@ -46,10 +46,10 @@ export function RestorePage({
     <ProposalScreen
       {...shared}
       title={line(bold(name), dim(t`   restore a snapshot`))}
-      description={t`All members get the data of this file. What they have now is moved aside on each host, not deleted.`}
-      about={t`A path on this machine; ~/ is your home. Snapshots of etcdctl work, too. Every change that is later than the snapshot will be lost; the plan says how many there are. Nothing is changed before you have seen it.`}
+      description={t`All members are restored from this file. Their current data is moved aside on each host, not deleted.`}
+      about={t`A path on this computer; ~/ is your home folder. Snapshots from etcdctl also work. All changes made after the snapshot will be lost; the plan shows how many. Nothing changes until you review it.`}
       check={(file) => services.checkOperation(name, { kind: 'restore', file })}
-      also={{ hint: t`single keys`, help: t`shows the keys in it, to bring back only some`, run: setOpened }}
+      also={{ hint: t`select keys`, help: t`lists its keys so you can restore only some`, run: setOpened }}
       onDone={(file) => onOperate({ kind: 'restore', file })}
     />
   );

@@ -9,7 +9,7 @@ import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import { ProposalScreen } from '../../screens/proposal-screen.tsx';
 import { useLoaded } from '../../use-loaded.ts';
 
-const ABOUT = t`The data is saved into a snapshot first. Then one member after another restarts with the other release, the leader last; the others go on meanwhile. Nothing is changed before you have seen the plan.`;
+const ABOUT = t`A snapshot is taken first. Then the members restart on the new version one at a time, leader last, while the rest keep running. Nothing changes until you review the plan.`;
 
 export function UpgradePage({ name, services, message, last, onOperate, onBack }: OperationPageProps): ReactNode {
   const { value: upgrades, error } = useLoaded(() => services.listUpgrades(name));
@@ -24,24 +24,24 @@ export function UpgradePage({ name, services, message, last, onOperate, onBack }
         entries={[
           {
             title: t`Latest package`,
-            detail: t`the latest one that its hosts can install`,
+            detail: t`the newest version the hosts can install`,
             run: () => onOperate({ kind: 'upgrade' }),
           },
           ...releases.map(({ value }) => ({
             title: `etcd ${value}`,
-            detail: t`etcd’s own release, downloaded by this computer`,
+            detail: t`official release, downloaded by this computer`,
             run: () => onOperate({ kind: 'upgrade', to: value }),
           })),
         ]}
         message={message}
-        about={t`The package manager of each host knows which release its latest package has. ${ABOUT}`}
+        about={t`Each host’s package manager determines the latest version. ${ABOUT}`}
         onBack={onBack}
       />
     );
   return (
     <ProposalScreen
       title={title}
-      description={t`${name} has etcd ${present}. Its data is saved first; then one member after another is upgraded.`}
+      description={t`${name} runs etcd ${present}. A snapshot is taken first, then members are upgraded one at a time.`}
       label={t`Version`}
       placeholder={t`type a version, such as 3.5.33`}
       proposals={releases}
@@ -49,7 +49,7 @@ export function UpgradePage({ name, services, message, last, onOperate, onBack }
       hint={
         folder === undefined
           ? t`You can also type another version.`
-          : t`For another version, put its archive into ${folder}, and type the version.`
+          : t`For another version, put its archive in ${folder} and type the version.`
       }
       message={message}
       about={t`One minor version at a time. ${ABOUT}`}

@@ -62,5 +62,5 @@ const getCheckKey = (profile: ProfileFile | undefined): string =>
   JSON.stringify([profile?.name, profile?.addressing, profile?.hosts, profile?.ca]);
 
 const MISSING: AuthorityProbe['lines'] = [
-  { state: 'failed', text: t`A question about the hosts or the CA is still open: go back and answer it.`, next: [] },
+  { state: 'failed', text: t`A question about the hosts or the CA is unanswered. Go back and answer it.`, next: [] },
 ];

@@ -24,10 +24,10 @@ export function CheckQuestion(props: QuestionProps & { check: CaCheck }): ReactN
     {
       keys: ['enter'],
       hint: isRunning ? t`skip` : t`next`,
-      help: t`to the next question, whatever was found`,
+      help: t`continue regardless of the result`,
       run: leave(() => dispatch({ type: 'next', text: '' })),
     },
-    { keys: ['r'], hint: t`check again`, help: t`after you have fixed a problem`, run: check.restart },
+    { keys: ['r'], hint: t`check again`, help: t`after fixing a problem`, run: check.restart },
   ]);
   return (
     <QuestionFrame

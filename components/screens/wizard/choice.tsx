@@ -47,8 +47,8 @@ export function ChoiceQuestion(props: QuestionProps & { onNames?: (() => void) |
     checked !== undefined &&
       pointed !== undefined && {
         keys: [' ', 'x'],
-        hint: checked.includes(pointed) ? t`leave out` : t`choose`,
-        help: t`choose this one, or leave it out`,
+        hint: checked.includes(pointed) ? t`deselect` : t`choose`,
+        help: t`select or deselect this item`,
         run: () => dispatch({ type: 'type', text: toggleChoice(choices, text, pointed.value) }),
       },
     { level: LEVEL.widget },
@@ -57,7 +57,7 @@ export function ChoiceQuestion(props: QuestionProps & { onNames?: (() => void) |
     props.onNames !== undefined && {
       keys: ['n'],
       hint: t`more names`,
-      help: t`names and addresses that the certificates cover`,
+      help: t`names and addresses the certificates cover`,
       run: props.onNames,
     },
     { active: !state.editing },
@@ -66,7 +66,7 @@ export function ChoiceQuestion(props: QuestionProps & { onNames?: (() => void) |
   const options = [...selectable, ...choices.filter(({ isRequired }) => isRequired)].map((choice) => ({
     head: renderHead(choice, choice === pointed, checked?.includes(choice)),
     name: choice === pointed ? bold(choice.label) : choice.label,
-    detail: choice.isRequired ? t`${choice.detail} Always.` : choice.detail,
+    detail: choice.isRequired ? t`${choice.detail} Always on.` : choice.detail,
   }));
   // The hint explains the default, so it is hidden for other choices.
   const showsHint = checked !== undefined || pointed?.value === question.default(state.answers, state.context);

@@ -65,7 +65,7 @@ export function renderCheck(lines: AuthorityProbe['lines'], cells: number, comma
   const failed = lines.filter(({ state }) => state === 'failed').length;
   const summary =
     failed > 0
-      ? t`${formatCount(failed, 'problem')} found. Change your answer, or fix the cause and press r to check again. You can also continue and fix it later: the plan checks again.`
+      ? t`${formatCount(failed, 'problem')} found. Change your answer, or fix the cause and press r to check again. You can also continue and fix it later; the plan checks again.`
       : lines.some(({ state }) => state === 'warn')
         ? t`No problems found, but read the warnings.`
         : t`No problems found.`;

@@ -37,7 +37,7 @@ export function HostForm({ hosts, index, field: first, resolvedNames, dispatch, 
     onEnd: onDone,
   });
   useBindings([{ keys: ['escape'], hint: t`back to the hosts`, run: onDone }]);
-  const status = isValid ? t`Changes are kept as you type.` : t`What is marked is not kept: the host stays as it was.`;
+  const status = isValid ? t`Changes are saved as you type.` : t`Marked fields are not saved; the host is unchanged.`;
   return (
     <Frame
       title={title}

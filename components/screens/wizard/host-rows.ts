@@ -65,19 +65,17 @@ export function renderHosts(
 /** One line: all hosts with their sources if that fits, otherwise as many names as fit. */
 export function renderSuggestions(hosts: ReturnType<typeof suggestHosts>, cells: number): Line {
   const names = hosts.map(({ label }) => label);
-  const whole = t`This computer knows ${hosts.map(({ label, from }) => (from === undefined ? label : `${label} (${from})`)).join(', ')}`;
+  const whole = t`Known hosts: ${hosts.map(({ label, from }) => (from === undefined ? label : `${label} (${from})`)).join(', ')}`;
   if (width(whole) <= cells) return line('   ', dim(whole));
   const format = (count: number) =>
-    t`This computer knows ${names.slice(0, count).join(', ')}${count < names.length ? ', …' : ''}`;
+    t`Known hosts: ${names.slice(0, count).join(', ')}${count < names.length ? ', …' : ''}`;
   const fitting = names.findLastIndex((_name, index) => width(format(index + 1)) <= cells);
   return line('   ', dim(format(fitting + 1)));
 }
 
 function renderProbe(probe: ProbeState | undefined): Span {
   if (probe?.state === 'running' && probe.asks !== undefined)
-    return warn(
-      `▲ ${probe.asks === 'host-key' ? t`new to this computer: press Enter` : t`needs a password: press Enter`}`,
-    );
+    return warn(`▲ ${probe.asks === 'host-key' ? t`unknown host key: press Enter` : t`needs a password: press Enter`}`);
   if (probe === undefined || probe.state === 'running') return dim(t`${spinner} connecting`);
   if (probe.state === 'failed') return bad(`✗ ${probe.what}`);
   return probe.warnings.length > 0 ? warn(`▲ ${probe.summary}`) : ok(`● ${probe.summary}`);

@@ -92,7 +92,7 @@ function HostList(props: HostListProps): ReactNode {
   };
   const suggested = known === undefined || !isAdding ? [] : suggestHosts(known, hosts, typed);
   const [first] = typed === '' ? [] : suggested;
-  const toImport = { hint: t`import`, help: t`pick hosts that this computer knows`, run: onImport };
+  const toImport = { hint: t`import`, help: t`pick from known hosts`, run: onImport };
   const move = (by: number) => setRow(Math.max(0, Math.min(hosts.length, row + by)));
   useBindings([
     isAdding && [
@@ -119,8 +119,8 @@ function HostList(props: HostListProps): ReactNode {
         run: () => onEdit(row),
       },
       { keys: ['x', 'delete'], hint: t`remove`, run: () => dispatch({ type: 'removeHost', index: row }) },
-      { keys: ['t'], hint: t`test again`, run: () => probes.restart(host) },
-      { keys: ['z'], hint: t`zone`, help: t`say which zone it is in`, run: () => onEdit(row, 'zone') },
+      { keys: ['t'], hint: t`retest`, run: () => probes.restart(host) },
+      { keys: ['z'], hint: t`zone`, help: t`set its zone`, run: () => onEdit(row, 'zone') },
     ],
     host !== undefined &&
       hosts.length > 1 && [
@@ -136,8 +136,8 @@ function HostList(props: HostListProps): ReactNode {
     hosts.length > 0 && {
       keys: ['up'],
       label: '↑↓',
-      hint: isAdding ? t`to the hosts` : t`move`,
-      help: t`up to the hosts, to edit or remove them`,
+      hint: isAdding ? t`host list` : t`move`,
+      help: t`up to the list, to edit or remove hosts`,
       run: () => move(-1),
     },
     { keys: ['down'], run: () => move(1) },

@@ -26,7 +26,7 @@ export function ImportList({ found, hosts, title, onDone }: ImportListProps): Re
   const offered = found === undefined ? [] : listOfferedHosts(found, hosts);
   const [index] = useSelect({
     count: offered.length,
-    verb: ticked.size > 0 ? t`add ${ticked.size}` : t`add this one`,
+    verb: ticked.size > 0 ? t`add ${ticked.size}` : t`add this host`,
     onChoose: (row) => {
       const chosen = offered.filter((each, place) => (ticked.size > 0 ? ticked.has(each) : place === row));
       onDone(chosen.map(({ host }) => host));
@@ -36,7 +36,7 @@ export function ImportList({ found, hosts, title, onDone }: ImportListProps): Re
   useBindings(
     pointed !== undefined && {
       keys: [' ', 'x'],
-      hint: ticked.has(pointed) ? t`leave out` : t`choose`,
+      hint: ticked.has(pointed) ? t`deselect` : t`choose`,
       run: () => {
         const next = new Set(ticked);
         if (!next.delete(pointed)) next.add(pointed);
@@ -50,16 +50,16 @@ export function ImportList({ found, hosts, title, onDone }: ImportListProps): Re
   const columnsOf = ({ host, from, model, through }: ImportableHost): Cell[] => [
     host.name === '' ? dim(t`(new)`) : host.name,
     formatLogin(host),
-    dim([from, model, ...host.dnsNames, through && t`through ${through}`].filter(Boolean).join(', ')),
+    dim([from, model, ...host.dnsNames, through && t`via ${through}`].filter(Boolean).join(', ')),
   ];
   return (
     <Frame
       title={title}
       body={[
-        line(' ', bold(t`Hosts that this computer knows`)),
+        line(' ', bold(t`Known hosts`)),
         BLANK,
-        found === undefined && line('   ', dim(t`${spinner} reading what this computer knows`)),
-        found !== undefined && offered.length === 0 && line('   ', t`No others were found.`),
+        found === undefined && line('   ', dim(t`${spinner} looking for known hosts`)),
+        found !== undefined && offered.length === 0 && line('   ', t`No other hosts found.`),
         renderTable({
           columns: [
             { title: '', drop: 0, min: 4, max: 20 },

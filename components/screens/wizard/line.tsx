@@ -16,7 +16,7 @@ export function LineQuestion(props: QuestionProps): ReactNode {
   const input = useTextInput({ value, placeholder: standard, onChange: (text) => dispatch({ type: 'type', text }) });
   useBindings({
     keys: ['enter'],
-    hint: value !== '' || standard === '' ? t`next` : width(standard) > 30 ? t`take it` : t`take ${standard}`,
+    hint: value !== '' || standard === '' ? t`next` : width(standard) > 30 ? t`accept` : t`use ${standard}`,
     run: () => dispatch({ type: 'next', text: value.trim() === '' ? standard : value.trim() }),
   });
   const field = line(' ', renderPointer(true), input.field(columns - 4));

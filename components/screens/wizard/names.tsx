@@ -22,7 +22,7 @@ export function NamesQuestion(props: QuestionProps & { resolvedNames: ResolvedNa
       index,
       field: 'dnsNames',
       label: name,
-      placeholder: t`such as ${name}.home`,
+      placeholder: t`e.g. ${name}.home`,
       typed: typed.get(name),
     })),
     {

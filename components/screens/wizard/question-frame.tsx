@@ -58,7 +58,7 @@ export function QuestionFrame(props: QuestionFrameProps): ReactNode {
     {
       keys: ['c'],
       hint: t`settings`,
-      help: t`every other answer, such as the name, DNS names and the release of etcd`,
+      help: t`all other settings, such as the name, DNS names and etcd version`,
       run: () => dispatch({ type: 'edit', id: 'review' }),
     },
     // Text fields need the letter.
@@ -76,7 +76,7 @@ export function QuestionFrame(props: QuestionFrameProps): ReactNode {
       // Text fields need the letter.
       keys: ['w', 'ctrl-y'],
       hint: shown ? t`hide why` : t`why`,
-      help: t`why this is asked; shown or hidden for every question`,
+      help: t`show or hide the explanation for every question`,
       run: () => showWhy(!shown),
     },
     { level: LEVEL.app },

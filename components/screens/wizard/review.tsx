@@ -46,7 +46,7 @@ export function ReviewQuestion(props: QuestionProps & { probes: Probes; check: C
   const unreachable = (state.answers.hosts ?? []).filter((host) => probes.get(host)?.state === 'failed');
   const names = unreachable.map(({ name }) => name).join(', ');
   const hints = flatten<Hint>([
-    names !== '' && { severity: 'warn', text: t`${names} could not be reached yet; the plan checks again.` },
+    names !== '' && { severity: 'warn', text: t`${names} could not be reached; the plan checks again.` },
     check.lines?.some((each) => each.state === 'failed') && {
       severity: 'warn',
       text: t`The CA check found a problem; the plan checks again.`,

@@ -27,7 +27,7 @@ export function SansQuestion(props: QuestionProps): ReactNode {
   const input = useTextInput({
     value: text,
     active: writing,
-    placeholder: t`none; such as etcd.home 10.0.11.9`,
+    placeholder: t`none; e.g. etcd.home 10.0.11.9`,
     onChange: type,
   });
   useBindings(
@@ -37,18 +37,18 @@ export function SansQuestion(props: QuestionProps): ReactNode {
         pointed !== undefined && {
           keys: ['a'],
           hint: t`add ${pointed.add}`,
-          help: t`it goes into every server certificate`,
+          help: t`adds it to every server certificate`,
           run: () => type(`${text} ${pointed.add}`.trim()),
         },
         open.length > 1 && [
-          { keys: ['up'], label: '↑↓', hint: t`which`, run: () => setRow(Math.max(0, row - 1)) },
+          { keys: ['up'], label: '↑↓', hint: t`move`, run: () => setRow(Math.max(0, row - 1)) },
           { keys: ['down'], run: () => setRow(Math.min(open.length - 1, row + 1)) },
         ],
       ],
       {
         keys: ['tab'],
         hint: writing ? t`done typing` : t`other names`,
-        help: t`more names and addresses for every server certificate`,
+        help: t`extra names and addresses for every server certificate`,
         run: () => setWriting(!writing),
       },
     ],

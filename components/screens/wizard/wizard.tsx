@@ -60,9 +60,7 @@ function WizardQuestions(props: WizardProps & { context: WizardContext; draft: W
   const check = useCaCheck(services, prompts, acceptDefaults(state).answers);
 
   const leave = () =>
-    onCancel(
-      toDraft(state) === undefined ? undefined : t`Your answers are kept: New cluster continues where you left off.`,
-    );
+    onCancel(toDraft(state) === undefined ? undefined : t`Your answers are saved. Choose New cluster to resume.`);
   const onBack = () => {
     if (settingsOf !== undefined && question.kind === 'review') return leave();
     const before = reduce(state, { type: 'back' });
@@ -76,11 +74,11 @@ function WizardQuestions(props: WizardProps & { context: WizardContext; draft: W
   // Listed after the question's own keys in the footer.
   useBindings(
     settingsOf === undefined && [
-      { keys: ['ctrl-x'], hint: t`leave`, help: t`back to the start; New cluster continues here`, run: leave },
+      { keys: ['ctrl-x'], hint: t`exit`, help: t`back to the start; New cluster resumes here`, run: leave },
       isResumed && {
         keys: ['ctrl-r'],
         hint: t`start over`,
-        help: t`forget the answers from last time`,
+        help: t`discard your previous answers`,
         run: startOver,
       },
     ],
@@ -145,7 +143,7 @@ function ConnectingScreen({ onBack }: { onBack(): void }): ReactNode {
   return (
     <Frame
       title={line(bold(t`Connecting`))}
-      body={paragraph(t`${spinner} If a host needs anything else from you, it appears here.`, columns - 2, {
+      body={paragraph(t`${spinner} Any prompts from the hosts will appear here.`, columns - 2, {
         indent: 1,
       })}
     />

@@ -11,7 +11,7 @@ export function checkNewPassphrase(passphrase: string): string {
   const characters = [...passphrase.normalize('NFC').trim()];
   if (characters.length >= MIN_CHARACTERS && new Set(characters).size >= MIN_DIFFERENT) return passphrase;
   throw new WizardError('bad-input', t`The new passphrase is too easy to guess. Nothing was written.`, {
-    why: t`A copy of the file could be opened by trying all short passphrases.`,
-    next: [t`Take at least ${MIN_CHARACTERS} characters, ${MIN_DIFFERENT} of them different; several words are best.`],
+    why: t`Anyone with a copy of the file could brute-force a short passphrase.`,
+    next: [t`Use at least ${MIN_CHARACTERS} characters, ${MIN_DIFFERENT} of them distinct. Several words work best.`],
   });
 }

@@ -15,7 +15,7 @@ export interface CaFileContent extends Omit<PkiFile, 'certificates' | 'pkcs12Fil
   certificates: Certificate[];
 }
 
-const formatOther = ({ others: [other] }: CaFileContent): string => (other === undefined ? '' : t` but ${other}`);
+const formatOther = ({ others: [other] }: CaFileContent): string => (other === undefined ? '' : t` (found ${other})`);
 
 export function createNoCertificateError(
   certFile: CaFile,
@@ -24,29 +24,29 @@ export function createNoCertificateError(
   keys?: CaFileContent,
 ): CaFileError {
   const name = formatFileName(certFile);
-  const why = t`ca.existing.certFile names the CA’s certificate, which members trust.`;
+  const why = t`ca.existing.certFile must point to the CA certificate that members trust.`;
   if (certs.keys.length > 0 && keyFile && keys && keys.certificates.length > 0 && keys.keys.length === 0)
     return createFileError(certFile, 'ca-files-swapped', {
-      what: t`${name} holds the key and ${formatFileName(keyFile)} the certificate.`,
-      why: t`The two are swapped in the profile.`,
+      what: t`${name} contains the key and ${formatFileName(keyFile)} contains the certificate.`,
+      why: t`The two paths are swapped in the profile.`,
       remedy: [t`Swap them:`, `certFile: ${cleanLine(keyFile.path)}`, `keyFile: ${cleanLine(certFile.path)}`],
     });
   if (certs.keys.length > 0)
     return createFileError(certFile, 'ca-certificate-is-key', {
-      what: t`${name} holds a private key and no certificate.`,
+      what: t`${name} contains a private key but no certificate.`,
       why,
-      remedy: [t`Name the certificate that belongs to this key, and this file as ca.existing.keyFile.`],
+      remedy: [t`Specify the certificate that matches this key, and set ca.existing.keyFile to this file.`],
     });
-  if (certs.others[0] === t`a certificate request`)
+  if (certs.others[0] === t`a certificate signing request`)
     return createFileError(certFile, 'ca-certificate-is-request', {
-      what: t`${name} is a certificate request, not a certificate.`,
+      what: t`${name} is a certificate signing request (CSR), not a certificate.`,
       why: t`A CA has to sign it first.`,
-      remedy: [t`Name the certificate that was issued for it.`],
+      remedy: [t`Specify the certificate that was issued for this CSR.`],
     });
   return createFileError(certFile, 'ca-certificate-missing', {
-    what: t`${name} holds no certificate${formatOther(certs)}.`,
+    what: t`${name} contains no certificate${formatOther(certs)}.`,
     why,
-    remedy: [t`Check its content:`, 'openssl storeutl -noout -text FILE'],
+    remedy: [t`Check its contents:`, 'openssl storeutl -noout -text FILE'],
   });
 }
 
@@ -55,11 +55,11 @@ export function createNoKeyError(keyFile: CaFile, keys: CaFileContent): CaFileEr
   const name = formatFileName(keyFile);
   return createFileError(keyFile, isCertificate ? 'ca-key-is-certificate' : 'ca-key-missing', {
     what: isCertificate
-      ? t`${name} holds a certificate and no private key.`
-      : t`${name} holds no private key${formatOther(keys)}.`,
-    why: t`ca.existing.keyFile names the key that signs.`,
+      ? t`${name} contains a certificate but no private key.`
+      : t`${name} contains no private key${formatOther(keys)}.`,
+    why: t`ca.existing.keyFile must point to the signing key.`,
     remedy: [
-      t`Name the file of the key. Without access to the key, remove ca.existing.keyFile: certificate requests are written instead.`,
+      t`Specify the key file. If you have no access to the key, remove ca.existing.keyFile to generate certificate signing requests (CSRs) instead.`,
     ],
   });
 }
@@ -80,23 +80,30 @@ export function evaluateChainFile(
       ? []
       : [
           warn(id, hosts, {
-            what: t`${name} also holds ${formatList(ignored.map(formatCertificateName))}, which is ignored.`,
+            what: t`${name} also contains ${formatList(ignored.map(formatCertificateName))}, which is ignored.`,
             why,
             remedy: [],
           }),
         ];
-  const findings = warnIgnored('ca-chain-leaf', leaves, t`It is not a CA; a chain holds the CAs above the signing CA.`);
+  const findings = warnIgnored(
+    'ca-chain-leaf',
+    leaves,
+    t`It is not a CA. A chain contains only the CAs above the signing CA.`,
+  );
   if (missing === undefined)
-    return [...findings, ...warnIgnored('ca-chain-stray', cas, t`It is not above ${formatCertificateName(ca)}.`)];
+    return [
+      ...findings,
+      ...warnIgnored('ca-chain-stray', cas, t`It is not in the chain of ${formatCertificateName(ca)}.`),
+    ];
   if (cas.length === 0) return findings;
   const top = formatCertificateName(chain.at(-1) ?? ca);
   const isUnrelated = chain.length === 0;
   return [
     ...findings,
     stop(isUnrelated ? 'ca-chain-unrelated' : 'ca-chain-gap', hosts, {
-      what: isUnrelated ? t`${name} does not hold the issuer of ${top}.` : t`The chain in ${name} ends at ${top}.`,
-      why: t`${top} was signed by "${cleanLine(missing)}", which is not in it; it holds ${formatList(cas.map(formatCertificateName))}.`,
-      remedy: [t`Add that CA’s certificate, or remove ca.existing.chainFile; etcd does not need it.`],
+      what: isUnrelated ? t`${name} does not contain the issuer of ${top}.` : t`The chain in ${name} ends at ${top}.`,
+      why: t`${top} was signed by "${cleanLine(missing)}", which is not in the file. The file contains ${formatList(cas.map(formatCertificateName))}.`,
+      remedy: [t`Add that CA’s certificate, or remove ca.existing.chainFile (etcd does not need it).`],
     }),
   ];
 }

@@ -35,8 +35,8 @@ export interface RuleInput {
 
 type Rule = (input: RuleInput) => Findings;
 
-const ASK_ISSUER = t`Have this CA reissued without that, or name another CA.`;
-const ROOT_CLIENTS = t`Members, and clients that trust the signing CA, are not affected; programs that trust only the root refuse the certificates.`;
+const ASK_ISSUER = t`Have this CA reissued to fix this, or use a different CA.`;
+const ROOT_CLIENTS = t`Members and clients that trust the signing CA are not affected. Clients that trust only the root will reject the certificates.`;
 
 const buildInspectCommand = ({ certFile, hosts: [host] }: RuleInput, extension: string): string[] => [
   host === undefined ? t`Inspect it:` : t`Inspect it on ${host}:`,
@@ -49,7 +49,7 @@ const checkEncoding: Rule = ({ ca, chain, hosts }) =>
     (each) =>
       each.malformed !== undefined &&
       stop('ca-malformed', hosts, {
-        what: t`${formatCertificateName(each)} is encoded in a way that etcd refuses to read.`,
+        what: t`${formatCertificateName(each)} uses an encoding that etcd cannot parse.`,
         why: t`Go reports: "${cleanLine(each.malformed)}".`,
         remedy: [ASK_ISSUER],
       }),
@@ -61,22 +61,22 @@ const checkIsCa: Rule = (input) => {
   if (info.isCa) return undefined;
   if (version < 3)
     return stop('ca-version', hosts, {
-      what: t`${formatCertificateName(ca)} is a certificate of version ${version}, which cannot say that it is a CA.`,
-      why: t`Only version 3 has basic constraints. Some programs accept an older CA, others refuse it.`,
+      what: t`${formatCertificateName(ca)} is a version ${version} certificate, so it cannot be marked as a CA.`,
+      why: t`Only version 3 supports basic constraints. Some clients accept older CA certificates and others reject them.`,
       remedy: [
-        t`Make a new certificate with the same key:`,
+        t`Create a new certificate with the same key:`,
         'openssl req -x509 -new -key KEY -subj SUBJECT -days 3650 -out CERTIFICATE',
       ],
     });
   if (rawSan !== undefined || (info.extendedKeyUsage !== undefined && !info.selfSigned))
     return stop('ca-is-leaf', hosts, {
-      what: t`${formatCertificateName(ca)} is the certificate of a server or client, not of a CA.`,
-      why: t`Clients refuse certificates that it signs.`,
-      remedy: [t`Name the certificate of the CA that issued it:`, cleanLine(info.issuer)],
+      what: t`${formatCertificateName(ca)} is a server or client certificate, not a CA certificate.`,
+      why: t`Clients reject any certificate it signs.`,
+      remedy: [t`Specify the certificate of the CA that issued it:`, cleanLine(info.issuer)],
     });
   return stop('ca-flag', hosts, {
-    what: t`${formatCertificateName(ca)} may not sign certificates: its basic constraints do not say CA:TRUE.`,
-    why: t`etcd refuses everything that it signs (x509: parent certificate cannot sign this kind of certificate).`,
+    what: t`${formatCertificateName(ca)} cannot sign certificates: its basic constraints lack CA:TRUE.`,
+    why: t`etcd rejects anything it signs (x509: parent certificate cannot sign this kind of certificate).`,
     remedy: buildInspectCommand(input, 'basicConstraints'),
   });
 };
@@ -85,8 +85,8 @@ const checkKeyUsage: Rule = (input) => {
   const { keyUsage } = input.ca.info;
   if (keyUsage.length === 0 || keyUsage.includes('keyCertSign')) return undefined;
   return stop('ca-key-usage', input.hosts, {
-    what: t`${formatCertificateName(input.ca)} may not sign certificates: its key usage lacks keyCertSign.`,
-    why: t`It has ${formatList(keyUsage)}; etcd refuses everything that it signs.`,
+    what: t`${formatCertificateName(input.ca)} cannot sign certificates: its key usage lacks keyCertSign.`,
+    why: t`Its key usage is ${formatList(keyUsage)}, so etcd rejects anything it signs.`,
     remedy: buildInspectCommand(input, 'keyUsage'),
   });
 };
@@ -95,11 +95,11 @@ const checkKeyUsage: Rule = (input) => {
 const checkPathLength: Rule = ({ ca, chain, intermediate, hosts }) => {
   if (intermediate && ca.info.pathLength === 0)
     return stop('ca-path-length', hosts, {
-      what: t`${formatCertificateName(ca)} may not sign a CA of etcd’s own: its path length is 0.`,
-      why: t`It may sign only certificates that are not a CA.`,
+      what: t`${formatCertificateName(ca)} cannot sign an intermediate CA for etcd: its path length is 0.`,
+      why: t`It can sign only leaf certificates.`,
       remedy: [
-        t`Let it sign etcd’s certificates itself (ca.existing.intermediate: false),`,
-        t`or have the CA above it sign one for etcd.`,
+        t`Use it to sign etcd’s certificates directly (ca.existing.intermediate: false),`,
+        t`or have its parent CA sign an intermediate CA for etcd.`,
       ],
     });
   return chain.flatMap((above, index) => {
@@ -107,7 +107,7 @@ const checkPathLength: Rule = ({ ca, chain, intermediate, hosts }) => {
     const allowed = above.info.pathLength;
     if (allowed === undefined || between <= allowed) return [];
     return warn('ca-chain-path-length', hosts, {
-      what: t`${formatCertificateName(above)} has path length ${allowed}, but ${between} would be needed here.`,
+      what: t`${formatCertificateName(above)} has path length ${allowed}, but this chain needs ${between}.`,
       why: ROOT_CLIENTS,
       remedy: [ASK_ISSUER],
     });
@@ -140,8 +140,8 @@ const checkExtendedUsage: Rule = (input) =>
     const lacking = ['serverAuth', 'clientAuth'].filter((usage) => !usages.includes(usage));
     if (lacking.length === 0) return undefined;
     return {
-      what: t`${formatCertificateName(certificate)} limits what is signed below it to ${formatList(usages)}; etcd’s certificates need ${formatList(lacking)} too.`,
-      why: t`Its extended key usage binds every certificate below it; etcd would report "certificate specifies an incompatible key usage".`,
+      what: t`${formatCertificateName(certificate)} restricts certificates below it to ${formatList(usages)}, but etcd’s certificates also need ${formatList(lacking)}.`,
+      why: t`Its extended key usage applies to every certificate below it, so etcd would report "certificate specifies an incompatible key usage".`,
       remedy: [ASK_ISSUER, ...buildInspectCommand(input, 'extendedKeyUsage')],
     };
   });
@@ -157,9 +157,9 @@ const checkNameConstraints: Rule = (input) =>
     ]);
     if (excluded.length === 0) return undefined;
     return {
-      what: t`${formatCertificateName(certificate)} may not sign for ${formatList([...new Set(excluded)].map(cleanLine))}.`,
-      why: t`Its name constraints exclude them; etcd would refuse such certificates. Every member needs localhost and the loopback addresses.`,
-      remedy: [t`Have a CA issued that permits them, or change the hosts’ dnsNames to names that this one permits.`],
+      what: t`${formatCertificateName(certificate)} is not allowed to sign for ${formatList([...new Set(excluded)].map(cleanLine))}.`,
+      why: t`Its name constraints exclude these names, so etcd would reject the certificates. Every member needs localhost and the loopback addresses.`,
+      remedy: [t`Get a CA that permits these names, or change the hosts’ dnsNames to names that this CA permits.`],
     };
   });
 
@@ -168,8 +168,8 @@ const checkCriticalExtensions: Rule = (input) =>
     certificate.unhandledCritical.length === 0
       ? undefined
       : {
-          what: t`${formatCertificateName(certificate)} has a critical extension that Go does not know: ${formatList(certificate.unhandledCritical)}.`,
-          why: t`etcd refuses a CA with a critical extension that it does not understand.`,
+          what: t`${formatCertificateName(certificate)} has a critical extension that Go does not recognize: ${formatList(certificate.unhandledCritical)}.`,
+          why: t`etcd rejects any CA with an unrecognized critical extension.`,
           remedy: [ASK_ISSUER],
         },
   );
@@ -182,23 +182,23 @@ const checkDates: Rule = ({ ca, chain, due, now, hosts }) => {
   if (validity === 'expired')
     return stop('ca-expired', hosts, {
       what: t`${formatCertificateName(ca)} expired on ${formatDay(notAfter)}.`,
-      why: t`Clients refuse everything that it signs now.`,
-      remedy: [t`Name its renewed certificate, or another CA. Is this machine’s clock right?`, 'date -u'],
+      why: t`Clients now reject anything it signs.`,
+      remedy: [t`Specify its renewed certificate or a different CA. Is this computer’s clock correct?`, 'date -u'],
     });
   if (validity === 'not-yet-valid')
     return stop('ca-not-yet-valid', hosts, {
       what: t`${formatCertificateName(ca)} is not valid before ${formatMinute(notBefore)}.`,
-      why: t`This machine’s clock says ${formatMinute(now)}.`,
-      remedy: [t`Check the clock here and where the CA was made:`, 'date -u'],
+      why: t`The time on this computer is ${formatMinute(now)}.`,
+      remedy: [t`Check the clock on this computer and where the CA was created:`, 'date -u'],
     });
   const left = countDaysLeft(notAfter, now);
   const wanted = Math.max(0, ...due.map(({ validityDays }) => validityDays));
   return [
     wanted > left &&
       warn('ca-ends-early', hosts, {
-        what: t`${formatCertificateName(ca)} ends on ${formatDay(notAfter)}, in ${formatCount(left, 'day')}; certificates were to be valid for ${formatCount(wanted, 'day')}.`,
-        why: t`No certificate outlives the CA that signed it, and a new CA has to be trusted everywhere before that day.`,
-        remedy: [t`Renew the CA first, or set a shorter validity in the profile (certificates.validityDays).`],
+        what: t`${formatCertificateName(ca)} expires on ${formatDay(notAfter)} (in ${formatCount(left, 'day')}), but certificates should be valid for ${formatCount(wanted, 'day')}.`,
+        why: t`A certificate cannot outlive the CA that signed it, and a new CA must be trusted everywhere before that date.`,
+        remedy: [t`Renew the CA first, or set a shorter lifetime in the profile (certificates.validityDays).`],
       }),
     chain.map((each) => {
       const dates = getValidity(each.info, now);
@@ -207,24 +207,24 @@ const checkDates: Rule = ({ ca, chain, due, now, hosts }) => {
       return (
         dates !== 'valid' &&
         warn('ca-chain-expired', hosts, {
-          what: t`${formatCertificateName(each)}, above ${formatCertificateName(ca)}, ${dates === 'expired' ? end : begin}.`,
+          what: t`${formatCertificateName(each)}, in the chain of ${formatCertificateName(ca)}, ${dates === 'expired' ? end : begin}.`,
           why: ROOT_CLIENTS,
-          remedy: [t`Name its renewed certificate in ca.existing.chainFile.`],
+          remedy: [t`Set ca.existing.chainFile to its renewed certificate.`],
         })
       );
     }),
   ];
 };
 
-const REMEDY = [t`Name a CA with an RSA key of 2048 bits or more, or an EC key on P-256 or P-384.`];
+const REMEDY = [t`Use a CA with an RSA key of at least 2048 bits, or a P-256 or P-384 EC key.`];
 
 /** Runs before all other rules: Go cannot even parse certificates with some of these keys. */
 const checkKeyKind: Rule = ({ ca, hosts }) =>
   /^(rsa-\d+|ecdsa-p\d+|ed25519)$/.test(ca.info.publicKeyAlgorithm)
     ? undefined
     : stop('ca-key-kind', hosts, {
-        what: t`${formatCertificateName(ca)} has a key type that Go’s TLS does not know: ${cleanLine(ca.info.publicKeyAlgorithm)}.`,
-        why: t`etcd cannot verify what it signs.`,
+        what: t`${formatCertificateName(ca)} has a key type that Go’s TLS library does not support: ${cleanLine(ca.info.publicKeyAlgorithm)}.`,
+        why: t`etcd cannot verify its signatures.`,
         remedy: REMEDY,
       });
 
@@ -233,14 +233,14 @@ const checkKeyStrength: Rule = ({ ca, hosts }) => {
   const bits = ca.publicKey.asymmetricKeyDetails?.modulusLength ?? 0;
   if (algorithm.startsWith('rsa-') && bits < 2048)
     return stop('ca-key-weak', hosts, {
-      what: t`${formatCertificateName(ca)} has an RSA key of ${bits} bits.`,
-      why: t`Fewer than 2048 bits are no longer safe; newer versions of Go and OpenSSL refuse them.`,
+      what: t`${formatCertificateName(ca)} has a ${bits}-bit RSA key.`,
+      why: t`Keys shorter than 2048 bits are no longer secure, and newer versions of Go and OpenSSL reject them.`,
       remedy: REMEDY,
     });
   if (algorithm !== 'ecdsa-p521' && algorithm !== 'ed25519') return undefined;
   return warn('ca-key-uncommon', hosts, {
     what: t`${formatCertificateName(ca)} has a key of type ${algorithm === 'ed25519' ? 'Ed25519' : 'P-521'}.`,
-    why: t`etcd and Go support it; some browsers, Java and hardware do not, and could not connect to this cluster.`,
+    why: t`etcd and Go support this type, but some browsers, Java clients and hardware do not and would be unable to connect to this cluster.`,
     remedy: REMEDY,
   });
 };
@@ -252,27 +252,27 @@ const checkSignature: Rule = ({ ca, chain, hosts }) =>
     .map((each) =>
       each.info.selfSigned
         ? note('ca-weak-self-signature', hosts, {
-            what: t`${formatCertificateName(each)} signed itself with ${each.info.signatureAlgorithm}.`,
-            why: t`Go and OpenSSL do not check the signature of a root; some Java programs and scanners complain. It signs with SHA-256 here.`,
-            remedy: [t`When the CA is renewed, have it signed with SHA-256.`],
+            what: t`${formatCertificateName(each)} is self-signed with ${each.info.signatureAlgorithm}.`,
+            why: t`Go and OpenSSL do not check a root’s signature, but some Java applications and scanners complain. New certificates are signed with SHA-256.`,
+            remedy: [t`Use SHA-256 when you renew the CA.`],
           })
         : warn('ca-weak-signature', hosts, {
-            what: t`${formatCertificateName(each)} was signed with ${each.info.signatureAlgorithm}, which is refused as unsafe.`,
+            what: t`${formatCertificateName(each)} was signed with ${each.info.signatureAlgorithm}, which is rejected as insecure.`,
             why: ROOT_CLIENTS,
-            remedy: [t`Have it signed again with SHA-256.`],
+            remedy: [t`Have it re-signed with SHA-256.`],
           }),
     );
 
 /** Extensions that `openssl req -x509` omits by default and very old CAs lack. Go does not require them. */
 const checkStrictness: Rule = ({ ca: { info }, ca, hosts }) => {
   const lacking = [
-    ...(info.keyUsage.length === 0 ? [t`a key usage`] : []),
+    ...(info.keyUsage.length === 0 ? [t`a key usage extension`] : []),
     ...(info.subjectKeyId === undefined ? [t`a subject key identifier`] : []),
   ];
   if (lacking.length === 0) return undefined;
   return note('ca-not-strict', hosts, {
     what: t`${formatCertificateName(ca)} lacks ${formatList(lacking)}.`,
-    why: t`etcd does not require it; programs that check strictly (Python 3.13 and later, "openssl verify -x509_strict") refuse such a CA.`,
+    why: t`etcd does not require this, but strict clients (Python 3.13 and later, "openssl verify -x509_strict") reject such a CA.`,
   });
 };
 

@@ -56,9 +56,9 @@ export function createFileError(
 }
 
 const CONTENT: Record<CaFile['field'], string> = {
-  certFile: t`the CA’s certificate`,
+  certFile: t`the CA certificate`,
   keyFile: t`the CA’s private key`,
-  chainFile: t`the CAs above it`,
+  chainFile: t`the CA’s certificate chain`,
 };
 
 /** Id of the finding, its sentence after the file's name, and the remedy. */
@@ -66,13 +66,17 @@ const FAILURES = {
   missing: [
     'ca-file-missing',
     t`is missing`,
-    [t`Correct the path; a relative one starts in the current folder. To list it:`, 'ls -l FILE'],
+    [t`Correct the path (relative paths start from the current directory). To check it:`, 'ls -l FILE'],
   ],
-  folder: ['ca-file-folder', t`is a folder`, [t`Name the file in it:`, 'ls -l FILE']],
-  special: ['ca-file-special', t`is not a regular file`, [t`Name a regular file; devices and pipes are not read.`]],
-  forbidden: ['ca-file-unreadable', t`is not readable`, [t`Check its owner and mode:`, 'ls -l FILE']],
+  folder: ['ca-file-folder', t`is a folder`, [t`Specify a file inside it:`, 'ls -l FILE']],
+  special: [
+    'ca-file-special',
+    t`is not a regular file`,
+    [t`Specify a regular file. Devices and pipes are not supported.`],
+  ],
+  forbidden: ['ca-file-unreadable', t`is not readable`, [t`Check its owner and permissions:`, 'ls -l FILE']],
   empty: ['ca-file-empty', t`is empty`, [t`Restore it from a backup, or create it again.`]],
-  huge: ['ca-file-huge', t`is larger than ${MAX_BYTES / 1024} kB`, [t`Check what it is:`, 'file FILE']],
+  huge: ['ca-file-huge', t`is larger than ${MAX_BYTES / 1024} kB`, [t`Check the file type:`, 'file FILE']],
 } as const satisfies Partial<Record<ReadFailure | 'empty', readonly [string, string, readonly string[]]>>;
 
 function createReadError(file: CaFile, failure: keyof typeof FAILURES): CaFileError {
@@ -80,8 +84,8 @@ function createReadError(file: CaFile, failure: keyof typeof FAILURES): CaFileEr
   return createFileError(file, id, {
     what: `${formatFileName(file)} ${sentence}.`,
     why: file.isUnsaved
-      ? t`It should hold ${CONTENT[file.field]}.`
-      : t`The profile names it as ${CONTENT[file.field]} (ca.existing.${file.field}).`,
+      ? t`It should contain ${CONTENT[file.field]}.`
+      : t`The profile lists it as ${CONTENT[file.field]} (ca.existing.${file.field}).`,
     remedy,
   });
 }
@@ -108,8 +112,8 @@ async function readLocalFile(file: CaFile, { environment }: CaReadOptions): Prom
     if (cause.hindrance !== 'failed') throw createReadError(file, cause.hindrance);
     throw createFileError(file, 'ca-file-failed', {
       what: t`${formatFileName(file)} could not be read.`,
-      why: t`The system reports: ${cleanLine(cause.message)}`,
-      remedy: [t`To list it:`, 'ls -l FILE'],
+      why: t`System error: ${cleanLine(cause.message)}`,
+      remedy: [t`Check the file:`, 'ls -l FILE'],
     });
   }
 }
@@ -127,14 +131,14 @@ async function readRemoteFile(file: CaFile, host: string, { transports, signal }
   const transport = transports.get(host);
   if (transport === undefined)
     throw createFileError(file, 'ca-host', {
-      what: t`${formatFileName(file)} cannot be read: there is no connection to ${host}.`,
-      why: t`The profile says that the CA is on ${host} (ca.existing.host).`,
-      remedy: [t`Make ${host} reachable, or copy the CA’s files to this machine and remove ca.existing.host.`],
+      what: t`Cannot read ${formatFileName(file)}: not connected to ${host}.`,
+      why: t`According to the profile, the CA is on ${host} (ca.existing.host).`,
+      remedy: [t`Make sure ${host} is reachable, or copy the CA files to this computer and remove ca.existing.host.`],
     });
   if (!file.path.startsWith('/'))
     throw createFileError(file, 'ca-file-relative', {
       what: t`${formatFileName(file)} is not an absolute path.`,
-      why: t`Root reads it on ${host}, where your current folder does not exist.`,
+      why: t`The file is read as root on ${host}, where your current directory does not exist.`,
       remedy: [t`Use a path such as /etc/kubernetes/pki/etcd/ca.crt (ca.existing.${file.field}).`],
     });
   try {
@@ -164,8 +168,10 @@ export function toFileError(file: CaFile, thrown: unknown): CaFileError {
   if (!(thrown instanceof WizardError) || (thrown.code !== 'bad-input' && thrown.code !== 'pki')) throw thrown;
   return createFileError(file, 'ca-file-unusable', {
     what: t`${formatFileName(file)} cannot be used. ${thrown.message}`,
-    why: thrown.why ?? t`It should hold ${CONTENT[file.field]}.`,
+    why: thrown.why ?? t`It should contain ${CONTENT[file.field]}.`,
     remedy:
-      thrown.next.length > 0 ? thrown.next : [t`Copy it again from the CA. To check what it is now:`, 'file FILE'],
+      thrown.next.length > 0
+        ? thrown.next
+        : [t`Copy it from the CA again. To check the current file type:`, 'file FILE'],
   });
 }

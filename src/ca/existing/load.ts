@@ -67,9 +67,9 @@ export async function loadExistingCa(options: LoadOptions): Promise<ExistingCa> 
   if (keyFile && keys?.keys.length === 0) throw createNoKeyError(keyFile, keys);
   if (chainFile && above?.certificates.length === 0)
     throw createFileError(chainFile, 'ca-chain-empty', {
-      what: t`${formatFileName(chainFile)} holds no certificate${above.keys.length > 0 ? t` but a private key` : ''}.`,
-      why: t`The chain file holds the certificates of the CAs above the one that signs.`,
-      remedy: [t`Name that file, or remove ca.existing.chainFile; etcd does not need it.`],
+      what: t`${formatFileName(chainFile)} contains no certificate${above.keys.length > 0 ? t` (found a private key)` : ''}.`,
+      why: t`The chain file must contain the certificates of the CAs above the signing CA.`,
+      remedy: [t`Specify that file, or remove ca.existing.chainFile (etcd does not need it).`],
     });
 
   const candidates = certs.certificates;
@@ -84,7 +84,7 @@ export async function loadExistingCa(options: LoadOptions): Promise<ExistingCa> 
       : { ca: selectLowest(options, candidates), key: undefined };
   const findings: PreflightFinding[] = [];
   const checks: string[] = [];
-  if (key) checks.push(t`The key in ${formatFileName(keyFile ?? certFile)} belongs to ${formatCertificateName(ca)}.`);
+  if (key) checks.push(t`The key in ${formatFileName(keyFile ?? certFile)} matches ${formatCertificateName(ca)}.`);
   const ordered = orderChain(ca, [...candidates, ...(above?.certificates ?? [])], options.now);
   // A CA that was renewed with its key has several certificates.
   const isSameCa = ({ info, rawSubject }: Certificate) =>
@@ -95,14 +95,14 @@ export async function loadExistingCa(options: LoadOptions): Promise<ExistingCa> 
   if (unrelated.length > 0)
     findings.push(
       note('ca-several', listHosts(certFile), {
-        what: t`${formatFileName(certFile)} holds ${unrelated.length + 1} different CAs; ${formatCertificateName(ca)} is used.`,
-        why: key ? t`The key belongs to this one.` : t`It has signed none of the others.`,
+        what: t`${formatFileName(certFile)} contains ${unrelated.length + 1} different CAs; using ${formatCertificateName(ca)}.`,
+        why: key ? t`The key matches this CA.` : t`It did not sign any of the other CAs.`,
         remedy: [],
       }),
     );
   if (chainFile && above)
     findings.push(...evaluateChainFile(chainFile, uniqueCertificates(above.certificates), ca, ordered));
-  if (ordered.chain.length > 0) checks.push(t`Above it: ${formatList(ordered.chain.map(formatCertificateName))}.`);
+  if (ordered.chain.length > 0) checks.push(t`Chain: ${formatList(ordered.chain.map(formatCertificateName))}.`);
   return { ca, key, chain: ordered.chain, findings, checks };
 }
 
@@ -150,10 +150,10 @@ function matchKey(
   const [pair] = pairs.toSorted((a, b) => Number(b.ca.info.isCa) - Number(a.ca.info.isCa));
   if (pair) return pair;
   throw createFileError(keyFile, 'ca-key-mismatch', {
-    what: t`The key in ${formatFileName(keyFile)} does not belong to ${formatList(uniqueCertificates(candidates).map(formatCertificateName))}.`,
-    why: t`The public key in the certificate is a different one, so clients would refuse what this key signs.`,
+    what: t`The key in ${formatFileName(keyFile)} does not match ${formatList(uniqueCertificates(candidates).map(formatCertificateName))}.`,
+    why: t`The certificate has a different public key, so clients would reject anything this key signs.`,
     remedy: [
-      t`Take certificate and key from the same place. Both commands print the same for a pair:`,
+      t`Use a certificate and key from the same source. For a matching pair, these commands print the same output:`,
       `openssl x509 -in ${quotePath(cleanLine(certFile.path))} -noout -pubkey`,
       'openssl pkey -in FILE -pubout',
     ],

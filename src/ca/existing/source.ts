@@ -35,7 +35,7 @@ export interface ExistingSourceOptions
 export function createExistingSource(options: ExistingSourceOptions): CaSource {
   const { profile, state, now, askOwn } = options;
   const { existing } = profile.ca;
-  if (existing === undefined) throw new WizardError('bug', t`The profile names no existing CA.`);
+  if (existing === undefined) throw new WizardError('bug', t`The profile does not specify an existing CA.`);
   const { intermediate } = existing;
   const fileName = formatFileName({ path: existing.certFile, host: existing.host });
   const base = createFacts(t`the CA in ${fileName}`, existing.keyFile === undefined ? 'requests' : 'now');
@@ -62,11 +62,11 @@ export function createExistingSource(options: ExistingSourceOptions): CaSource {
     if (key !== undefined) return { certificate: ca, chain, key };
     throw new WizardError(
       'pki',
-      t`An external CA signs for ${profile.name}: the key of ${formatCertificateName(ca)} is not available here.`,
+      t`${profile.name} uses an external CA: the key for ${formatCertificateName(ca)} is not available on this computer.`,
       {
-        why: t`The profile names no key (ca.existing.keyFile), so certificate requests are written instead.`,
+        why: t`The profile specifies no key (ca.existing.keyFile), so certificate signing requests (CSRs) are generated instead.`,
         next: [
-          t`Write the requests, have them signed, and run the same command again:`,
+          t`Generate the CSRs, have them signed, then run the same command again:`,
           `etcd-wizard replay ${options.profileArg}`,
         ],
       },
@@ -90,7 +90,7 @@ export function createExistingSource(options: ExistingSourceOptions): CaSource {
     },
 
     async mint(_anchor, { commonName, validityDays }) {
-      if (!intermediate) throw new WizardError('bug', t`${profile.name} has no CA of its own.`);
+      if (!intermediate) throw new WizardError('bug', t`${profile.name} does not have its own CA.`);
       const { keyAlgorithm } = profile.certificates;
       return createIntermediate(await loadSigner(), { commonName, keyAlgorithm, validityDays, now: now() });
     },
@@ -125,9 +125,9 @@ async function inspectCa(
   if (key === undefined && intermediate)
     findings.push(
       stop('ca-key-missing', hosts, {
-        what: t`${fileName} holds no private key, and the profile names none.`,
-        why: t`The CA has to sign an intermediate CA for etcd (ca.existing.intermediate: true).`,
-        remedy: [t`Name the key’s file as ca.existing.keyFile.`],
+        what: t`${fileName} contains no private key, and the profile does not specify one.`,
+        why: t`The CA must sign an intermediate CA for etcd (ca.existing.intermediate: true).`,
+        remedy: [t`Set ca.existing.keyFile to the key file.`],
       }),
     );
   const isUsable = findings.every(({ severity }) => severity !== 'stop');
@@ -170,9 +170,9 @@ async function loadTrustedCa(options: ExistingSourceOptions, existing: ExistingS
     before.rawSubject.equals(ca.rawSubject);
   if (!isRenewed) return found;
   const finding = note('ca-renewed', listHosts(existing), {
-    what: t`${formatCertificateName(ca)} was renewed with the same key; members still trust its old certificate.`,
-    why: t`Certificates signed with the key are valid under both, until the old one ends.`,
-    remedy: [t`To have the new one trusted everywhere:`, `etcd-wizard certs rotate-ca ${profileArg}`],
+    what: t`${formatCertificateName(ca)} was renewed with the same key, but members still trust its old certificate.`,
+    why: t`Certificates signed with this key are valid under both until the old CA certificate expires.`,
+    remedy: [t`To roll out the new CA certificate:`, `etcd-wizard certs rotate-ca ${profileArg}`],
   });
   return { ...found, ca: before, findings: [...found.findings, finding] };
 }
@@ -195,7 +195,9 @@ function listChecks({ ca, key, chain }: ExistingCa, now: number): string[] {
   const end = formatDay(info.notAfter);
   return [
     t`${formatCertificateName(ca)} is a CA (${info.publicKeyAlgorithm}), valid until ${end}${years > 0 ? t`, ${formatCount(years, 'year')} from now` : ''}.`,
-    ...(key === undefined ? [] : [t`etcd would accept what it signs: verified with trial certificates in memory.`]),
-    ...(chain.length === 0 && !info.selfSigned ? [t`It is an intermediate CA; members trust only this one.`] : []),
+    ...(key === undefined ? [] : [t`etcd will accept its certificates (verified with in-memory test certificates).`]),
+    ...(chain.length === 0 && !info.selfSigned
+      ? [t`It is an intermediate CA and the only CA that members trust.`]
+      : []),
   ];
 }

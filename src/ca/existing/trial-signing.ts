@@ -43,18 +43,18 @@ export async function signTrialCertificates({
     if (!trusted.ok)
       return [
         stop('ca-refused', hosts, {
-          what: t`etcd would refuse what ${formatCertificateName(ca)} signs.`,
+          what: t`etcd would reject certificates signed by ${formatCertificateName(ca)}.`,
           why: formatProblem(trusted.problems[0]),
-          remedy: [t`Name another CA.`],
+          remedy: [t`Use a different CA.`],
         }),
       ];
     const fromRoot = root && verifyForRole(role, { leaf, roots: toCertificatePem(root), now });
     if (root && fromRoot?.ok === false)
       return [
         warn('ca-root-refuses', hosts, {
-          what: t`Programs that trust only ${formatCertificateName(root)} would refuse etcd’s certificates.`,
+          what: t`Clients that trust only ${formatCertificateName(root)} would reject etcd’s certificates.`,
           why: formatProblem(fromRoot.problems[0]),
-          remedy: [t`Have them trust the signing CA: ca.pem, exported with every client certificate.`],
+          remedy: [t`Configure them to trust the signing CA: ca.pem is exported with every client certificate.`],
         }),
       ];
   }

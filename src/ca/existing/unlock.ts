@@ -35,13 +35,18 @@ export function createUnlock(ask: AskPassphrase): Unlock {
     }
     const noun = kind === 'pkcs12' ? t`password` : t`passphrase`;
     for (let tries = 0; tries < TRIES; tries += 1) {
-      const prompt = t`${kind === 'pkcs12' ? t`Password` : t`Passphrase`} of ${formatFileName(file)}`;
+      const prompt =
+        kind === 'pkcs12' ? t`Password for ${formatFileName(file)}` : t`Passphrase for ${formatFileName(file)}`;
       const passphrase = await ask({ retry: tries > 0, prompt });
       if (passphrase === undefined && tries === 0)
-        throw new WizardError('no-terminal', t`${formatFileName(file)} needs a ${noun}, and there is no terminal.`, {
-          why: t`The CA cannot sign before it is opened.`,
-          next: [t`Give it with --ca-passphrase-file FILE.`],
-        });
+        throw new WizardError(
+          'no-terminal',
+          t`${formatFileName(file)} needs a ${noun}, but there is no terminal to prompt for it.`,
+          {
+            why: t`The CA cannot sign until it is unlocked.`,
+            next: [t`Pass it with --ca-passphrase-file FILE.`],
+          },
+        );
       if (passphrase === undefined) break;
       const opened = tryOpen(passphrase);
       if (opened) {
@@ -50,10 +55,10 @@ export function createUnlock(ask: AskPassphrase): Unlock {
       }
     }
     throw createFileError(file, 'ca-passphrase', {
-      what: t`The ${noun} of ${formatFileName(file)} is wrong.`,
-      why: t`It did not open the file.`,
+      what: t`Incorrect ${noun} for ${formatFileName(file)}.`,
+      why: t`It did not unlock the file.`,
       remedy: [
-        t`Try it manually; upper and lower case matter:`,
+        t`Try it manually (it is case-sensitive):`,
         kind === 'pkcs12' ? 'openssl pkcs12 -in FILE -noout' : 'openssl pkey -in FILE -noout',
       ],
     });

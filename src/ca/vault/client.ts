@@ -112,7 +112,7 @@ export class VaultClient {
         if (isAccepted || options.isFinal) return answer;
         throw this.createError(answer, options);
       }
-      if (waits === QUIET_WAITS) this.#options.report?.(t`Vault at ${this.origin} ${obstacle.reason}; trying again.`);
+      if (waits === QUIET_WAITS) this.#options.report?.(t`Vault at ${this.origin} ${obstacle.reason}; retrying.`);
       await pause(Math.max(pauseMs, answer.retryMs ?? 0), this.#options.signal);
       waits += 1;
     }
@@ -157,10 +157,10 @@ export class VaultClient {
     const downgrade = from.protocol === 'https:' && to.protocol === 'http:';
     throw new VaultError('redirect', t`Vault at ${this.origin} redirects to ${to.origin}.`, {
       why: downgrade
-        ? t`That would leave TLS, so neither token nor password is sent there.`
-        : t`A standby that does not forward requests does so (its api_addr, or a load balancer). Tokens and passwords are sent only to the confirmed address.`,
+        ? t`The redirect target does not use TLS, so no token or password is sent to it.`
+        : t`This happens when a standby does not forward requests (its api_addr, or a load balancer). Tokens and passwords are sent only to the confirmed address.`,
       next: downgrade
-        ? [t`Correct api_addr in Vault’s configuration: it must begin with https://.`]
+        ? [t`Correct api_addr in the Vault configuration: it must start with https://.`]
         : [t`If that is your Vault, set this in the profile:`, `ca.vault.address: ${to.origin}`],
     });
   }

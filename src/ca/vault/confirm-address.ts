@@ -54,7 +54,7 @@ export async function confirmAddress(options: ConfirmOptions): Promise<void> {
   if (confirmed?.origin === origin && confirmed.ca === ca) return;
   if (!(await interaction.sendCredentials({ address: origin, what, ...(caFile !== undefined && { caFile }) })))
     throw new VaultError('not-confirmed', t`Nothing was sent to ${origin}: you declined.`, {
-      why: t`Vault signs nothing without credentials.`,
+      why: t`Vault cannot sign without credentials.`,
       next: [
         t`If that is not your Vault, correct ca.vault.address in the profile.`,
         t`If it is, confirm it, or set it in the environment: ${formatVaultVariables(origin, caFile)}`,

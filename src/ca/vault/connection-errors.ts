@@ -26,10 +26,10 @@ export async function toConnectionError(error: unknown, url: URL, caFile?: strin
   if (error instanceof VaultError) return error;
   const { code = '', reason, message: text } = toDialError(error);
   const message = cleanLine(text.split('\n')[0] ?? '');
-  if (code === 'ERR_TOO_LARGE') return createNotVaultError(url, t`It sends an answer without end.`);
+  if (code === 'ERR_TOO_LARGE') return createNotVaultError(url, t`It sends an endless response.`);
   if (code === 'ERR_NO_ANSWER')
-    return new VaultError('timeout', t`Vault at ${url.origin} accepts the connection, but does not answer.`, {
-      why: t`Vault is overloaded or waits for its storage, or a proxy before it cannot reach it.`,
+    return new VaultError('timeout', t`Vault at ${url.origin} accepts the connection but is not responding.`, {
+      why: t`Vault is overloaded or waiting on its storage, or a proxy in front of it cannot reach it.`,
       next: [formatHealthCommand(url)],
     });
   if (code.startsWith('HPE_')) return createNotVaultError(url, t`It does not speak HTTP.`);
@@ -41,9 +41,12 @@ export async function toConnectionError(error: unknown, url: URL, caFile?: strin
 }
 
 export const createNotVaultError = (url: URL, why: string): VaultError =>
-  new VaultError('not-vault', t`What answers at ${url.origin} is not Vault’s API.`, {
+  new VaultError('not-vault', t`The service at ${url.origin} is not the Vault API.`, {
     why,
-    next: [t`Correct ca.vault.address; Vault’s usual port is 8200. To see what answers:`, formatHealthCommand(url)],
+    next: [
+      t`Correct ca.vault.address (Vault usually uses port 8200). To check what is responding:`,
+      formatHealthCommand(url),
+    ],
   });
 
 const formatHealthCommand = ({ origin }: URL): string => `curl -sS -m 5 ${origin}/v1/sys/health`;
@@ -54,28 +57,28 @@ function explainRoute(reason: DialError['reason'], message: string, url: URL): E
   const [host, port] = [getHost(url), getPort(url)];
   const explain = (kind: VaultKind, why: string, next: string[]): Explanation => [
     kind,
-    t`Vault at ${url.origin} cannot be reached.`,
+    t`Vault at ${url.origin} is unreachable.`,
     why,
     next,
   ];
   switch (reason) {
     case 'unresolved':
-      return explain(reason, t`The name ${host} cannot be resolved here (${message}).`, [
+      return explain(reason, t`This computer cannot resolve ${host} (${message}).`, [
         formatLookup(host),
-        t`Correct ca.vault.address, or add the record.`,
+        t`Correct ca.vault.address, or add the DNS record.`,
       ]);
     case 'refused':
       return explain(
         reason,
-        t`Nothing listens on port ${port} of ${host}: Vault is not running, or listens on another address.`,
+        t`Nothing is listening on port ${port} of ${host}: Vault is not running, or is listening on a different address.`,
         [t`On the Vault host:`, `systemctl status vault; ss -ltn 'sport = :${port}'`],
       );
     case 'timeout':
-      return explain(reason, t`The host is down, the address is wrong, or a firewall drops port ${port}.`, [
+      return explain(reason, t`The host is down, the address is wrong, or a firewall is blocking port ${port}.`, [
         formatHealthCommand(url),
       ]);
     case 'unreachable':
-      return explain(reason, t`There is no route to it from here (${message}).`, [
+      return explain(reason, t`This computer has no route to the host (${message}).`, [
         ...listMissingPermissions(),
         process.platform === 'linux' ? `ip route get ${host}` : `ping ${host}`,
       ]);
@@ -109,21 +112,21 @@ async function explainCertificate(
   if (kind === undefined) return undefined;
   const certificate = await fetchCertificate(url);
   const isSelfSigned = certificate !== undefined && certificate.subject === certificate.issuer;
-  const what = t`The certificate of Vault at ${url.origin}`;
+  const what = t`The certificate for Vault at ${url.origin}`;
   const why = certificate === undefined ? t`OpenSSL reports ${code}.` : describeCertificate(certificate, isSelfSigned);
   if (kind === 'tls-not-yet-valid' || kind === 'tls-expired')
     return [
       kind,
       `${what} ${kind === 'tls-expired' ? t`has expired` : t`is not valid yet`}.`,
-      t`${why} This machine’s clock says ${formatMoment(Date.now())}.`,
-      [t`If the clock is wrong, set it. Else renew the certificate, or the CA above it, and reload Vault:`, RELOAD],
+      t`${why} The time on this computer is ${formatMoment(Date.now())}.`,
+      [t`If the clock is wrong, correct it. Otherwise, renew the certificate or its CA and reload Vault:`, RELOAD],
     ];
   if (kind === 'tls-name')
     return [
       kind,
-      t`${what} is not for ${getHost(url)}.`,
+      t`${what} is not valid for ${getHost(url)}.`,
       why,
-      [t`Use one of its names in ca.vault.address, or have it reissued with this one and reload Vault:`, RELOAD],
+      [t`Set ca.vault.address to a name in the certificate, or reissue it with this name and reload Vault:`, RELOAD],
     ];
   // OpenSSL reports a CA certificate used by a server as a wrong purpose; a self-signed one is an unknown CA.
   if (kind === 'tls' && !isSelfSigned)
@@ -131,18 +134,18 @@ async function explainCertificate(
       kind,
       t`${what} is not a server certificate.`,
       t`Its extended key usage lacks serverAuth, or its issuer is not a CA.`,
-      [t`Give Vault a server certificate (listener: tls_cert_file).`],
+      [t`Configure Vault with a server certificate (listener: tls_cert_file).`],
     ];
   return [
     'tls-unknown-ca',
     caFile === undefined
-      ? t`${what} comes from a CA that this machine does not trust.`
+      ? t`${what} was issued by a CA that this computer does not trust.`
       : t`${what} was not signed by the CA in ${caFile}.`,
-    t`${why} An attacker on the network could present a similar one, so it is not accepted unchecked.`,
+    t`${why} An attacker on the network could present a similar certificate, so you need to verify it first.`,
     [
-      t`Check on the Vault host that the fingerprint is the same (tls_cert_file of its listener):`,
+      t`On the Vault host, check that the fingerprint matches (the listener’s tls_cert_file):`,
       'openssl x509 -in TLS_CERT_FILE -noout -fingerprint -sha256',
-      t`Then copy ${isSelfSigned ? t`that file` : t`the certificate of its CA`} here over a trusted connection, and name it in the profile:`,
+      t`Then copy ${isSelfSigned ? t`that file` : t`its CA certificate`} to this computer over a trusted connection and add it to the profile:`,
       'ca.vault.caFile: ./vault-ca.pem',
     ],
   ];
@@ -156,8 +159,8 @@ function describeCertificate(certificate: X509Certificate, isSelfSigned: boolean
   const signer = cleanLine(/^CN=(.*)$/m.exec(issuer)?.[1] ?? issuer.replaceAll('\n', ', '));
   return [
     isSelfSigned ? t`It is self-signed` : t`It was signed by "${signer}"`,
-    t`, is for ${cleanLine(subjectAltName).slice(0, 400)}`,
-    t`, valid from ${formatMoment(validFrom)} until ${formatMoment(validTo)}`,
+    t`, covers ${cleanLine(subjectAltName).slice(0, 400)}`,
+    t`, and is valid from ${formatMoment(validFrom)} to ${formatMoment(validTo)}`,
     t`; its fingerprint is SHA256:${fingerprint256}.`,
   ].join('');
 }
@@ -169,10 +172,10 @@ function explainTls(code: string, message: string, url: URL): Explanation {
   if (/wrong.version.number|packet.length/i.test(text))
     return [
       'plain-http',
-      t`What answers at ${url.host} does not speak TLS.`,
-      t`Vault’s listener there has tls_disable set, or another program uses the port.`,
+      t`The service at ${url.host} does not use TLS.`,
+      t`The Vault listener has tls_disable set, or another program is using the port.`,
       [
-        t`Give Vault a certificate (listener: tls_cert_file, tls_key_file). Only on a trusted network, set in the profile:`,
+        t`Configure Vault with a certificate (listener: tls_cert_file, tls_key_file). Or, on a trusted network only, set this in the profile:`,
         t`ca.vault.address: http://${url.host}  and  ca.vault.plainHttp: true`,
       ],
     ];
@@ -180,14 +183,14 @@ function explainTls(code: string, message: string, url: URL): Explanation {
     return [
       'tls-client-certificate',
       t`${vault} requires a client certificate.`,
-      t`Its listener has tls_require_and_verify_client_cert set; etcd-wizard does not support that.`,
-      [t`Use a listener of Vault without it.`],
+      t`Its listener has tls_require_and_verify_client_cert set, which etcd-wizard does not support.`,
+      [t`Use a Vault listener without that setting.`],
     ];
   const isTls = code.startsWith('ERR_SSL') || code === 'EPROTO';
   return [
     isTls ? 'tls' : 'closed',
     t`${isTls ? t`The TLS handshake with` : t`The request to`} ${vault} failed.`,
-    t`${message}. A firewall or proxy may have cut it, or another program listens there.`,
+    t`${message}. A firewall or proxy may have dropped the connection, or another program is using the port.`,
     [formatHealthCommand(url)],
   ];
 }

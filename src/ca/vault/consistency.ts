@@ -24,18 +24,18 @@ const SHORT = GROWING.slice(0, 5);
 const STEADY = Array<number>(5).fill(1000);
 
 export function findTemporaryError({ status, errors }: ParsedResponse): Obstacle | undefined {
-  if (status === 429) return { reason: t`limits requests`, pauses: STEADY };
-  if (status === 412) return { reason: t`does not know the last change on all nodes yet`, pauses: GROWING };
+  if (status === 429) return { reason: t`is rate limiting requests`, pauses: STEADY };
+  if (status === 412) return { reason: t`has not replicated the last change to all nodes yet`, pauses: GROWING };
   // A sealed Vault needs an operator, so retrying is useless.
   if (status === 503 && !/sealed/i.test(errors.join()))
-    return { reason: t`is overloaded (${cleanLine(errors[0] ?? t`answer 503`)})`, pauses: GROWING };
+    return { reason: t`is overloaded (${cleanLine(errors[0] ?? t`status 503`)})`, pauses: GROWING };
   return undefined;
 }
 
 /** Certificates are backdated by 30 s, and may not begin before a CA that another program has just signed. */
 export const findNewCa = ({ errors }: ParsedResponse): Obstacle | undefined =>
   errors.some((text) => text.includes("notBefore before signer's notBefore"))
-    ? { reason: t`signs nothing yet, because its CA is new`, pauses: [...GROWING, 8000] }
+    ? { reason: t`cannot sign yet because its CA is too new`, pauses: [...GROWING, 8000] }
     : undefined;
 
 /** Read-after-write consistency across the nodes of a Vault cluster. */
@@ -60,7 +60,7 @@ export class Consistency {
   findLag(path: string, { status, errors }: ParsedResponse): Obstacle | undefined {
     const isMissing = status === 403 || (status === 404 && errors.some((text) => /no handler for route/i.test(text)));
     return isMissing && this.#mounts.some((mount) => path.startsWith(mount))
-      ? { reason: t`does not know ${cleanLine(path)} on all nodes yet`, pauses: SHORT }
+      ? { reason: t`has not replicated ${cleanLine(path)} to all nodes yet`, pauses: SHORT }
       : undefined;
   }
 }

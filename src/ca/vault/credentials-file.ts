@@ -20,9 +20,9 @@ export function parseCredentials(text: string, path: string): VaultSecrets {
     const [, name, value = ''] = /^\s*(?:export\s+)?([A-Z0-9_]+)=(.*?)\s*$/.exec(line) ?? [];
     const unquoted = value.replace(/^(["'])(.*)\1$/, '$2');
     if (name === undefined || unquoted === '' || (name !== 'VAULT_TOKEN' && !VAULT_VARIABLE.test(name)))
-      throw new WizardError('bad-input', t`Line ${index + 1} of ${path} is not a credential for Vault.`, {
-        why: t`Each line is a variable and its value: VAULT_TOKEN=…, ETCD_WIZARD_VAULT_<HOST>_TOKEN=…, …_SECRET_ID=…, …_PASSWORD=….`,
-        next: [t`Correct the line, or start it with # to ignore it.`],
+      throw new WizardError('bad-input', t`Line ${index + 1} of ${path} is not a Vault credential.`, {
+        why: t`Each line must set a variable: VAULT_TOKEN=…, ETCD_WIZARD_VAULT_<HOST>_TOKEN=…, …_SECRET_ID=…, …_PASSWORD=….`,
+        next: [t`Correct the line, or comment it out with #.`],
       });
     registerSecret(unquoted);
     if (name === 'VAULT_TOKEN') token = unquoted;

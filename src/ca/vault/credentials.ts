@@ -35,7 +35,7 @@ export function describeCredentials(identities: readonly VaultIdentity[]): strin
   const many = identities.length > 1;
   if (first === undefined || first.auth === 'token') return many ? t`${identities.length} tokens` : t`a token`;
   const names = [...new Set(identities.map(({ name = '' }) => cleanLine(name)))];
-  return t`the ${SECRETS[first.auth].noun}${many ? 's' : ''} of ${formatList(names)}`;
+  return t`the ${SECRETS[first.auth].noun}${many ? 's' : ''} for ${formatList(names)}`;
 }
 
 /** Searches the identity's own variable, `VAULT_TOKEN` and `~/.vault-token`. @throws VaultError `token-file` */
@@ -63,14 +63,14 @@ export async function promptCredential(
   const prompt =
     identity.name === undefined
       ? t`${what} for Vault at ${origin}`
-      : t`${what} of ${identity.name} for Vault at ${origin}`;
+      : t`${what} for ${identity.name} (Vault at ${origin})`;
   // The origin is part of the id, so a remembered answer is never sent to another server.
   const id = `vault:${profile}:${origin}:${identity.key}`;
   const value = await interaction.secret({ id, kind, prompt, retry });
   if (value === undefined)
-    throw new WizardError('no-terminal', t`${what} for Vault is needed, and there is no terminal.`, {
+    throw new WizardError('no-terminal', t`${what} for Vault is required, but there is no terminal to prompt for it.`, {
       why: t`The prompt would be: ${prompt}.`,
-      next: [t`Give it in the environment:`, getVariable(identity.auth, identity.subjects[0])],
+      next: [t`Set this environment variable:`, getVariable(identity.auth, identity.subjects[0])],
     });
   return { value: value.trim() };
 }
@@ -81,7 +81,7 @@ const MAX_TOKEN_FILE = 64 * 1024;
 /** The file that `vault login` writes. */
 async function readTokenFile(path: string): Promise<Credential | undefined> {
   const createFileError = (why: string, next: string[]) =>
-    new VaultError('token-file', t`The token file ${path} cannot be used.`, { why, next });
+    new VaultError('token-file', t`Cannot use the token file ${path}.`, { why, next });
   let file: RegularFile;
   try {
     file = await readRegularFile(path, MAX_TOKEN_FILE);
@@ -94,6 +94,6 @@ async function readTokenFile(path: string): Promise<Credential | undefined> {
   if (value === '') return undefined;
   // As ssh does with private keys that others can read.
   if (isOpenToOthers(file.mode))
-    throw createFileError(t`Other users of this machine may read it.`, [`chmod 600 ${quote(path)}`]);
+    throw createFileError(t`Other users on this computer can read it.`, [`chmod 600 ${quote(path)}`]);
   return { value, from: path };
 }

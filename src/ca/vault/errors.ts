@@ -112,23 +112,23 @@ export function createResponseError(
   const { status, errors } = response;
   const { namespace, as = t`the token`, method, host } = context;
   const message = formatVaultErrors(errors);
-  const reported = message === '' ? t`It answered ${status}.` : t`Vault reports: ${message.replace(/\.$/, '')}.`;
+  const reported = message === '' ? t`It returned status ${status}.` : t`Vault reports: ${message.replace(/\.$/, '')}.`;
   const create = (kind: VaultKind, what: string, why: string, next: string[]) =>
     new VaultError(kind, what, { ...(host !== undefined && { host }), why, next });
   const path = cleanLine(context.path);
   const action = context.purpose ?? `${CAPABILITY[method]} ${path}`;
-  const scope = namespace === undefined ? '' : t` in the namespace ${cleanLine(namespace)}`;
+  const scope = namespace === undefined ? '' : t` in namespace ${cleanLine(namespace)}`;
   const flag = formatNamespaceFlag(namespace);
 
   if (/is sealed/i.test(message)) return createSealedError(origin);
   if (/local node not active|active cluster node not found/i.test(message))
     return create('standby', t`Vault at ${origin} is a standby, and no node is active.`, reported, [
-      t`Check the other nodes: one must be unsealed and become active.`,
+      t`Check the other nodes: one of them must be unsealed and become active.`,
       `VAULT_ADDR=${origin} vault status`,
     ]);
   if (status === 429 || /rate limit quota/i.test(message))
     return create('rate-limit', t`Vault’s rate limit was exceeded.`, reported, [
-      t`Wait, then run the same command again; or raise the quota:`,
+      t`Wait and run the same command again, or raise the quota:`,
       'vault list sys/quotas/rate-limit',
     ]);
   if (/namespace not found/i.test(message))
@@ -137,14 +137,16 @@ export function createResponseError(
       'vault namespace list',
     ]);
   if (/operation unavailable in namespaces/i.test(message))
-    return create('namespace', t`Vault does not ${action} within a namespace.`, reported, [
-      t`Remove ca.vault.namespace, or use the namespace that holds the PKI mount.`,
+    return create('namespace', t`Vault cannot ${action} within a namespace.`, reported, [
+      t`Remove ca.vault.namespace, or use the namespace that contains the PKI mount.`,
     ]);
   if (status === 404 || /no handler for route|unsupported path/i.test(message))
-    return create('mount', t`Vault has nothing at ${path}${scope}.`, reported, [
-      t`Check that ca.vault.mount names a PKI mount. Mounts${scope}:`,
+    return create('mount', t`Path ${path} does not exist in Vault${scope}.`, reported, [
+      t`Check that ca.vault.mount points to a PKI mount. Mounts${scope}:`,
       `vault secrets list${flag}`,
-      ...(namespace === undefined ? [t`With namespaces (Vault Enterprise, OpenBao) also set ca.vault.namespace.`] : []),
+      ...(namespace === undefined
+        ? [t`If you use namespaces (Vault Enterprise, OpenBao), also set ca.vault.namespace.`]
+        : []),
     ]);
   if (status === 403) {
     // Vault answers an unknown token before it checks policies: with this text alone instead of a list of errors.
@@ -152,14 +154,14 @@ export function createResponseError(
     if (isUnknown || /invalid token|bad token|token.*expired/i.test(message))
       return create(
         'token-invalid',
-        t`Vault does not accept ${formatTokenName(as)}.`,
-        t`${reported} It has expired, was revoked, or belongs to another Vault or namespace.`,
+        t`Vault rejected ${formatTokenName(as)}.`,
+        t`${reported} The token has expired, was revoked, or belongs to a different Vault or namespace.`,
         [t`Log in again:`, `VAULT_ADDR=${origin} vault login${flag}`],
       );
     return create(
       'permission',
-      t`${context.as ?? t`This token`} may not ${action}${scope}.`,
-      t`${reported} Vault answers the same for a missing mount and for a wrong namespace.`,
+      t`${context.as ?? t`This token`} is not allowed to ${action}${scope}.`,
+      t`${reported} Vault returns the same error for a missing mount or the wrong namespace.`,
       [t`Add this to its policy with "vault policy write":`, formatPolicyRule(path, CAPABILITY[method])],
     );
   }
@@ -173,22 +175,22 @@ export function createResponseError(
 
 /** "the token (VAULT_TOKEN)", "your token", "the token of etcd-pi1 (userpass)". */
 const formatTokenName = (as: string): string =>
-  /^(the|your) token/i.test(as) ? `${as.charAt(0).toLowerCase()}${as.slice(1)}` : t`the token of ${as}`;
+  /^(the|your) token/i.test(as) ? `${as.charAt(0).toLowerCase()}${as.slice(1)}` : t`the token for ${as}`;
 
 export const createSealedError = (origin: string): VaultError =>
   new VaultError('sealed', t`Vault at ${origin} is sealed.`, {
-    why: t`It was restarted or sealed manually. Until it is unsealed it can neither sign nor accept logins.`,
+    why: t`It was restarted or manually sealed. It cannot sign or accept logins until it is unsealed.`,
     next: [
-      t`Unseal it, once for each key that it asks for, then run the same command again:`,
+      t`Unseal it (once per required key), then run the same command again:`,
       `VAULT_ADDR=${origin} vault operator unseal`,
     ],
   });
 
 export const createUninitialisedError = (origin: string): VaultError =>
-  new VaultError('uninitialised', t`Vault at ${origin} has never been initialised.`, {
+  new VaultError('uninitialised', t`Vault at ${origin} is not initialized.`, {
     why: t`It is running but has no keys, mounts or users yet.`,
     next: [
-      t`Initialise it, and keep the unseal keys and the root token; they are printed only once:`,
+      t`Initialize it and save the unseal keys and root token, which are shown only once:`,
       `VAULT_ADDR=${origin} vault operator init`,
     ],
   });
@@ -199,7 +201,7 @@ export const createUnknownRoleError = (
   role: string,
   details: ErrorDetails,
 ): VaultError =>
-  new VaultError('unknown-role', t`The mount ${cleanLine(mount)} has no role ${cleanLine(role)}.`, {
+  new VaultError('unknown-role', t`Mount ${cleanLine(mount)} has no role named ${cleanLine(role)}.`, {
     ...details,
     next: [
       t`Correct ca.vault.roles in the profile, or have the wizard create the role:`,

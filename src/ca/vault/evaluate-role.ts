@@ -55,23 +55,23 @@ export function evaluateRole(role: VaultRole, leaves: readonly LeafSpec[], limit
   if (keys.some(([, algorithm]) => algorithm === undefined))
     mismatches.push({
       id: 'key',
-      what: t`accepts only keys that etcd-wizard does not create`,
+      what: t`accepts only key types that etcd-wizard cannot generate`,
       settings: { key_type: 'ec', key_bits: '256' },
-      reason: t`Possible are ECDSA P-256 and P-384, and RSA with 2048, 3072 and 4096 bits.`,
+      reason: t`Supported types are ECDSA P-256 and P-384, and 2048-, 3072- and 4096-bit RSA.`,
     });
   if (days < 1)
     mismatches.push({
       id: 'ttl',
-      what: t`signs for ${Math.floor(days * 24 * 60)} minutes only`,
+      what: t`issues only ${Math.floor(days * 24 * 60)}-minute certificates`,
       settings: role.text('not_after') === '' ? { max_ttl: '720h' } : { not_after: '' },
-      reason: t`A member whose certificate expires leaves the cluster; less than a day cannot be renewed in time.`,
+      reason: t`A member drops out of the cluster when its certificate expires, and a lifetime under one day is too short to renew in time.`,
     });
   if (role.isOn('generate_lease'))
     mismatches.push({
       id: 'lease',
-      what: t`ties certificates to the token by which they were signed`,
+      what: t`ties certificates to the token that requested them`,
       settings: { generate_lease: false },
-      reason: t`When that token ends, Vault adds them to its revocation list. etcd does not check it; other programs may.`,
+      reason: t`When that token expires, Vault adds them to its revocation list. etcd does not check the list, but other software may.`,
     });
   const hosts = [...new Set(leaves.flatMap(({ host }) => host ?? []))];
   const findings = mismatches.map((each) => createFinding(role, each, hosts, limits.namespace));
@@ -101,7 +101,7 @@ function formatCheck(
   const names = new Set(leaves.flatMap((leaf) => [leaf.commonName, ...leaf.dnsNames, ...leaf.ipAddresses]));
   const wanted = Math.max(...leaves.map(({ validityDays }) => validityDays));
   return [
-    t`The role ${cleanLine(name)} signs ${kinds} certificates for ${formatList([...names].map(cleanLine))}`,
+    t`Role ${cleanLine(name)} signs ${kinds} certificates for ${formatList([...names].map(cleanLine))}`,
     isTemplated ? t` (only Vault can resolve its templates)` : '',
     keys.length > 0 ? t`; it requires ${formatList([...new Set(keys)])} keys` : '',
     days < wanted ? t`; certificates will be valid for ${formatCount(Math.floor(days), 'day')}, not ${wanted}` : '',
@@ -118,11 +118,11 @@ function createFinding(
   const create = id === 'lease' ? warn : stop;
   const current = Object.keys(settings).map((setting) => role.format(setting));
   return create(`vault-role-${id}`, hosts, {
-    what: t`The role ${cleanLine(role.name)} (mount ${cleanLine(role.mount)}) ${what}.`,
+    what: t`Role ${cleanLine(role.name)} (mount ${cleanLine(role.mount)}) ${what}.`,
     why: [t`Its ${formatList(current)}.`, reason].filter(Boolean).join(' '),
     remedy: [
       // `vault write` would reset all other settings to their defaults.
-      t`To change that (Vault 1.11 and later; "vault write" would reset all other settings):`,
+      t`To change this (Vault 1.11 or later; "vault write" would reset all other settings):`,
       [
         `vault patch${formatNamespaceFlag(namespace)}`,
         quote(cleanLine(`${role.mount}/roles/${role.name}`)),
@@ -164,7 +164,7 @@ function listRefusedNames(role: VaultRole, leaves: readonly LeafSpec[]): Mismatc
       id: 'csr-names',
       what: t`would omit ${formatList([...others].map(cleanLine))} from certificates`,
       settings: { use_csr_sans: true },
-      reason: t`Vault then drops other names than host names silently.`,
+      reason: t`Vault silently drops any names that are not hostnames.`,
     });
   return mismatches;
 }
@@ -204,15 +204,15 @@ function listMissingUsages(role: VaultRole, leaves: readonly LeafSpec[]): Mismat
       what: t`issues certificates without ${formatList(missing.map(({ usage }) => usage))}`,
       settings: Object.fromEntries(missing.map(({ setting }) => [setting, true])),
       // Peers dial peers, and a member’s gateway dials its own client port with the server certificate.
-      reason: t`etcd’s servers are clients too: they dial each other, and themselves.`,
+      reason: t`etcd servers are also clients: they connect to each other and to themselves.`,
     });
   const keyUsage = role.list('key_usage').map(simplify);
   if (keyUsage.length > 0 && !keyUsage.includes('digitalsignature'))
     mismatches.push({
       id: 'key-usage',
-      what: t`issues certificates without the key usage digitalSignature`,
+      what: t`issues certificates without the digitalSignature key usage`,
       settings: { key_usage: 'DigitalSignature,KeyEncipherment' },
-      reason: t`OpenSSL and other TLS libraries refuse them in a handshake.`,
+      reason: t`OpenSSL and other TLS libraries reject them during the handshake.`,
     });
   return mismatches;
 }

@@ -27,24 +27,27 @@ export async function readHealth(client: VaultClient): Promise<Health> {
   if (status === 501 || !getFlag(body, 'initialized', true)) throw createUninitialisedError(client.origin);
   if (status === 503 || getFlag(body, 'sealed', false)) throw createSealedError(client.origin);
   if (status === 472)
-    throw new VaultError('standby', t`Vault at ${client.origin} is a disaster recovery replica and signs nothing.`, {
-      why: t`It takes over only when it is promoted.`,
+    throw new VaultError('standby', t`Vault at ${client.origin} is a disaster recovery replica and cannot sign.`, {
+      why: t`It becomes active only when promoted.`,
       next: [t`Set ca.vault.address to the primary cluster.`],
     });
   if (status === 474)
-    throw new VaultError('standby', t`Vault at ${client.origin} is a standby that does not reach its active node.`, {
-      why: t`It cannot forward requests, so it signs nothing.`,
+    throw new VaultError('standby', t`Vault at ${client.origin} is a standby that cannot reach the active node.`, {
+      why: t`It cannot forward requests, so it cannot sign.`,
       next: [t`Check the network between the nodes (port 8201), or set ca.vault.address to another node.`],
     });
   if (status === 530)
     throw new VaultError('standby', t`Vault at ${client.origin} was removed from its cluster.`, {
-      why: t`It answers no more requests until it has joined a cluster again.`,
-      next: [t`Set ca.vault.address to a node of the cluster. On one of them:`, 'vault operator raft list-peers'],
+      why: t`It will not serve requests until it rejoins a cluster.`,
+      next: [
+        t`Set ca.vault.address to a node in the cluster. On one of those nodes, run:`,
+        'vault operator raft list-peers',
+      ],
     });
   return { version: getText(body, 'version'), standby: status === 429 || getFlag(body, 'standby', false), aheadMs };
 }
 
-const CLOCK_REMEDY = [t`Set both clocks by NTP:`, 'timedatectl', 'date -u'];
+const CLOCK_REMEDY = [t`Sync both clocks with NTP:`, 'timedatectl', 'date -u'];
 
 /** @param backdate seconds that certificates begin before Vault’s own time (not_before_duration) */
 export function evaluateVaultHealth(
@@ -57,23 +60,23 @@ export function evaluateVaultHealth(
     findings.push(
       note('vault-standby', [], {
         what: t`Vault at ${origin} is a standby; it forwards requests to the active node.`,
-        why: t`That works as long as it can reach that node.`,
+        why: t`This works as long as it can reach that node.`,
       }),
     );
   // 2 s for the rounding of the Date header.
   if (aheadMs >= backdate * 1000 - 2000)
     findings.push(
       stop('vault-clock', [], {
-        what: t`Vault’s clock is ${formatDuration(aheadMs)} ahead of this machine’s.`,
-        why: t`Its certificates begin ${backdate} s before its own time (not_before_duration), so they would not be valid yet here and on hosts with the right time.`,
+        what: t`Vault’s clock is ${formatDuration(aheadMs)} ahead of this computer’s.`,
+        why: t`Vault backdates certificates by ${backdate} s (not_before_duration), so they would not be valid yet on this computer or on hosts with the correct time.`,
         remedy: CLOCK_REMEDY,
       }),
     );
   if (aheadMs < -3_600_000)
     findings.push(
       warn('vault-clock', [], {
-        what: t`Vault’s clock is ${formatDuration(aheadMs)} behind this machine’s.`,
-        why: t`Certificates will end that much too early.`,
+        what: t`Vault’s clock is ${formatDuration(aheadMs)} behind this computer’s.`,
+        why: t`Certificates will expire that much earlier.`,
         remedy: CLOCK_REMEDY,
       }),
     );

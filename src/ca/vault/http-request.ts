@@ -107,9 +107,9 @@ export function parseResponse(
     return { ...EMPTY, status, location: headers.location };
   // Go’s HTTP server answers this in plain text, before Vault sees the request.
   if (url.protocol === 'http:' && status === 400 && /HTTP request to an HTTPS server/i.test(text))
-    throw new VaultError('https-only', t`Vault at ${url.origin} requires https.`, {
-      why: t`Its listener has TLS; the profile says http://.`,
-      next: [t`Set this in the profile, and remove plainHttp:`, `ca.vault.address: https://${url.host}`],
+    throw new VaultError('https-only', t`Vault at ${url.origin} requires HTTPS.`, {
+      why: t`Its listener uses TLS, but the profile specifies http://.`,
+      next: [t`Set this in the profile and remove plainHttp:`, `ca.vault.address: https://${url.host}`],
     });
   const moment = Date.parse(headers.date ?? '');
   // The header has whole seconds, rounded down: half a second corrects that on average.
@@ -125,7 +125,7 @@ export function parseResponse(
   };
   if (text.trim() === '') return base;
   const body = parseJson(text);
-  if (!isObject(body)) throw createNotVaultError(url, t`It answered ${status} with text that is not JSON.`);
+  if (!isObject(body)) throw createNotVaultError(url, t`It returned status ${status} with a non-JSON body.`);
   return {
     ...base,
     body,

@@ -29,7 +29,7 @@ export interface VaultIdentity {
 /** The secret of each kind of login: its name, its prompt, and the end of its variables. */
 export const SECRETS = {
   token: { noun: t`token`, kind: 'vault-token', suffix: 'TOKEN' },
-  approle: { noun: 'secret id', kind: 'vault-secret-id', suffix: 'SECRET_ID' },
+  approle: { noun: 'secret ID', kind: 'vault-secret-id', suffix: 'SECRET_ID' },
   userpass: { noun: t`password`, kind: 'vault-password', suffix: 'PASSWORD' },
 } as const satisfies Record<Auth, object>;
 
@@ -57,9 +57,9 @@ export function listIdentities(
     const variable = byVariable[own] !== undefined ? own : byVariable[common] !== undefined ? common : undefined;
     const other = owners.get(own);
     if (variable === own && other !== undefined)
-      throw new VaultError('credentials-variable', t`${own} would be the secret of both ${other} and ${subject}.`, {
-        why: t`Variable names consist of letters, digits and "_", so both names give the same variable.`,
-        next: [t`Leave that variable unset and answer the prompts, or give one of them another name.`],
+      throw new VaultError('credentials-variable', t`${own} would hold the secret for both ${other} and ${subject}.`, {
+        why: t`Variable names can contain only letters, digits and "_", so both names map to the same variable.`,
+        next: [t`Leave the variable unset and answer the prompts, or rename one of the two.`],
       });
     owners.set(own, subject);
     const identity = createIdentity(vault, subject, variable);
@@ -76,19 +76,19 @@ function createIdentity(vault: VaultProfile, subject: string, variable: string |
   const base = { auth, mount, subjects: [subject], variable };
   if (auth === 'token') {
     const own = variable !== undefined && variable !== getVariable(auth);
-    return { ...base, key: `token ${variable ?? ''}`, label: own ? t`The token of ${subject}` : t`The token` };
+    return { ...base, key: `token ${variable ?? ''}`, label: own ? t`The token for ${subject}` : t`The token` };
   }
   const template = auth === 'approle' ? vault.roleId : vault.username;
   if (template === undefined)
     throw new VaultError(
       'login',
-      t`ca.vault.${auth === 'approle' ? 'roleId' : 'username'} is missing in the profile.`,
+      t`ca.vault.${auth === 'approle' ? 'roleId' : 'username'} is missing from the profile.`,
       {
         why: t`ca.vault.auth is ${auth}.`,
         next: [
           auth === 'approle'
             ? 'vault read auth/approle/role/ROLE/role-id'
-            : t`Set the user name; {host} in it is replaced by the name of the host.`,
+            : t`Set the username; {host} is replaced with the host’s name.`,
         ],
       },
     );

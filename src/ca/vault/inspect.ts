@@ -56,7 +56,7 @@ export async function inspectLogin(
     try {
       const role = isAllowed(path, 'read') ? await readRole(session, own) : undefined;
       if (role === undefined)
-        return { checks: [t`The role ${cleanLine(path)} is not readable: refusals appear only when it signs.`] };
+        return { checks: [t`Cannot read role ${cleanLine(path)}: any problems will show up only when it signs.`] };
       roles.set(path, role);
       const maxLease = role.number('max_ttl') || (await readMaxLease(session, role.mount));
       const { namespace } = session.client;
@@ -94,9 +94,9 @@ async function readRole(
   const { mount, role, leaf, subject } = assignment;
   const field = `ca.vault.roles.${leaf.role}`;
   if (!API_NAME.test(role))
-    throw new VaultError('unknown-role', t`Vault cannot have a role named ${cleanLine(role)}.`, {
-      why: t`Role names consist of letters, digits, "_", "." and "-". ${cleanLine(leaf.id)} needs this one (${field}).`,
-      next: [t`Set ${field} without {host}, or rename ${cleanLine(subject)}.`],
+    throw new VaultError('unknown-role', t`${cleanLine(role)} is not a valid Vault role name.`, {
+      why: t`Role names can contain only letters, digits, "_", "." and "-". ${cleanLine(leaf.id)} needs this role (${field}).`,
+      next: [t`Remove {host} from ${field}, or rename ${cleanLine(subject)}.`],
     });
   const request = { method: 'GET', path: buildPath(mount, 'roles', role) } as const;
   const response = await session.read({ ...request, accept: [403, 404] });
@@ -104,7 +104,7 @@ async function readRole(
   if (response.status === 403) return undefined;
   if (response.errors.length > 0) throw session.createError(response, request);
   throw createUnknownRoleError(session.client, mount, role, {
-    why: t`It should sign ${leaf.role} certificates (${field}).`,
+    why: t`It is needed to sign ${leaf.role} certificates (${field}).`,
   });
 }
 
@@ -130,11 +130,11 @@ function evaluateLogin(
   return flattenFindings([
     forbidden.length > 0 &&
       stop('vault-permission', hosts, {
-        what: t`${session.label} may not sign at ${formatList(forbidden.map(cleanLine))}.`,
+        what: t`${session.label} is not allowed to sign at ${formatList(forbidden.map(cleanLine))}.`,
         why:
           token === undefined
-            ? t`None of its policies allows that.`
-            : t`Its policies are ${formatPolicies(token)}; none of them allows that.`,
+            ? t`None of its policies allow this.`
+            : t`None of its policies (${formatPolicies(token)}) allow this.`,
         remedy: [
           t`Add this to one of them with "vault policy write":`,
           ...forbidden.map((each) => formatPolicyRule(each, 'update')),
@@ -142,10 +142,10 @@ function evaluateLogin(
       }),
     usesLeft < needed &&
       stop('vault-token-uses', hosts, {
-        what: t`${session.label} has a token for ${formatCount(usesLeft, 'more request')}; ${needed} are needed.`,
-        why: t`Its number of uses is limited (token_num_uses).`,
+        what: t`${session.label} has a token that allows ${formatCount(usesLeft, 'more request')}, but ${needed} are needed.`,
+        why: t`The token has a use limit (token_num_uses).`,
         remedy: [
-          t`Allow more, or remove the limit (0):`,
+          t`Raise the limit, or remove it (0):`,
           `vault write${formatNamespaceFlag(session.client.namespace)} ${path} token_num_uses=0`,
         ],
       }),
@@ -155,7 +155,8 @@ function evaluateLogin(
 function formatLogin({ label }: VaultSession, token: TokenInfo | undefined): string {
   if (token === undefined) return t`${label} is logged in.`;
   const name = token.displayName === undefined ? '' : t` as ${cleanLine(token.displayName)}`;
-  const policies = `${token.policies.length === 1 ? 'policy' : 'policies'} ${formatPolicies(token)}`;
+  const policies =
+    token.policies.length === 1 ? t`policy ${formatPolicies(token)}` : t`policies ${formatPolicies(token)}`;
   const ttl = token.ttl === undefined ? '' : t`; its token is valid for ${formatDuration(token.ttl * 1000)}`;
   return t`${label} is logged in${name} (${policies})${ttl}.`;
 }

@@ -77,9 +77,9 @@ function createIssuerError(
   if (response.status === 403 || /no handler for route/i.test(message))
     return new VaultError(
       'mount',
-      t`Vault at ${origin} has no PKI mount ${mount}${namespace === undefined ? '' : t` in the namespace ${namespace}`}.`,
+      t`Vault at ${origin} has no PKI mount named ${mount}${namespace === undefined ? '' : t` in namespace ${namespace}`}.`,
       {
-        why: t`Vault reports: ${message}, which is also its answer for a missing mount.`,
+        why: t`Vault reports: ${message}, which it also returns for a missing mount.`,
         next: [
           t`Correct ca.vault.mount (and ca.vault.namespace) in the profile. Existing mounts:`,
           `vault secrets list${flag}`,
@@ -91,11 +91,11 @@ function createIssuerError(
     return new VaultError(
       'no-issuer',
       reference === 'default'
-        ? t`The PKI mount ${mount} has no CA yet.`
-        : t`The PKI mount ${mount} has no issuer ${reference}.`,
+        ? t`PKI mount ${mount} has no CA yet.`
+        : t`PKI mount ${mount} has no issuer named ${reference}.`,
       {
-        why: message === '' ? t`It has no certificate to sign with.` : t`Vault reports: ${message}`,
-        next: [t`Its issuers:`, `vault list${flag} ${mount}/issuers`, ...prepare],
+        why: message === '' ? t`It has no signing certificate.` : t`Vault reports: ${message}`,
+        next: [t`List its issuers:`, `vault list${flag} ${mount}/issuers`, ...prepare],
       },
     );
   return client.createError(response, { method: 'GET', path });
@@ -118,9 +118,9 @@ export function evaluateIssuers(
   if (different.length > 0) {
     const finding = stop('vault-different-cas', [], {
       what: t`The roles sign with different CAs: ${formatList([first, ...different].map(format))}.`,
-      why: t`All members and clients of a cluster trust one CA and refuse certificates from the others.`,
+      why: t`All members and clients of a cluster trust a single CA and reject certificates from any other.`,
       remedy: [
-        t`Give all mounts the same intermediate CA, or use one mount with a role for each host:`,
+        t`Use the same intermediate CA in all mounts, or use a single mount with one role per host:`,
         'ca.vault.mount',
       ],
     });
@@ -129,7 +129,7 @@ export function evaluateIssuers(
   const mount = cleanLine(first.mount);
   const { chain } = orderChain(ca, above, now);
   const remedy = [
-    t`Have that CA reissued, or sign with another issuer or mount. Its issuers:`,
+    t`Have that CA reissued, or use a different issuer or mount. To list issuers:`,
     `vault list${formatNamespaceFlag(namespace)} ${mount}/issuers`,
   ];
   const findings = evaluateCa({ ca, chain, intermediate: false, due, certFile: '', hosts: [], now }).map((finding) =>
@@ -142,7 +142,7 @@ export function evaluateIssuers(
     chainPem: toCertificatePem(...chain.filter(({ info }) => !info.selfSigned)) || undefined,
     checks: findings.some(({ severity }) => severity === 'stop')
       ? []
-      : [t`${formatCertificateName(ca)} signs (mount ${mount}), until ${end}: ${ca.info.fingerprint}`],
+      : [t`Signing CA is ${formatCertificateName(ca)} (mount ${mount}), valid until ${end}: ${ca.info.fingerprint}`],
     cappedDays: capDays(ca.info.notAfter, due, now),
   };
 }

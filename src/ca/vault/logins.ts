@@ -97,8 +97,8 @@ export class Logins {
   async #tokenSession(identity: VaultIdentity, { value, from }: Credential): Promise<VaultSession> {
     const where = from === undefined ? '' : ` (${from})`;
     if (!/^[\x21-\x7e]+$/.test(value))
-      throw new VaultError('token-invalid', t`${identity.label}${where} is not a token of Vault.`, {
-        why: t`A token consists of ASCII characters without spaces.`,
+      throw new VaultError('token-invalid', t`${identity.label}${where} is not a valid Vault token.`, {
+        why: t`A token contains only ASCII characters and no spaces.`,
       });
     const session = new VaultSession(this.#client, value, { label: `${identity.label}${where}`, obtained: false });
     await session.lookup();
@@ -113,7 +113,7 @@ export class Logins {
       method: 'POST',
       path,
       body,
-      purpose: t`log in ${label}`,
+      purpose: t`authenticate ${label}`,
       accept: [400, 403, 404],
     });
     if (answer.status >= 400) throw this.#refused(identity, answer, from, tries);
@@ -141,8 +141,8 @@ export class Logins {
         next: [t`Correct ca.vault.authMount in the profile. Existing auth methods:`, list],
       });
     if (status === 403)
-      return new VaultError(tries > 1 ? 'login-locked' : 'login-mount', t`Vault refused the login of ${label}.`, {
-        why: t`It answers "${message}", either because nothing is mounted at auth/${mount}, or because the ${auth === 'userpass' ? t`user` : t`role`} is locked for 15 minutes after too many failures.`,
+      return new VaultError(tries > 1 ? 'login-locked' : 'login-mount', t`Vault denied the login for ${label}.`, {
+        why: t`It returned "${message}": either nothing is mounted at auth/${mount}, or the ${auth === 'userpass' ? t`user` : t`role`} is locked out for 15 minutes after too many failed attempts.`,
         next: [
           t`Existing auth methods (ca.vault.authMount${namespace === undefined ? t`, ca.vault.namespace` : ''}):`,
           list,
@@ -151,19 +151,19 @@ export class Logins {
       });
     return new VaultError(
       'login',
-      t`Vault did not accept ${label}: wrong ${auth === 'approle' ? t`role id or secret id` : t`user name or password`}.`,
+      t`Vault rejected ${label}: incorrect ${auth === 'approle' ? t`role ID or secret ID` : t`username or password`}.`,
       {
         why: [
           t`Vault reports: ${message}.`,
           from === undefined ? '' : t`The ${SECRETS[auth].noun} came from ${from}.`,
-          auth === 'approle' ? t`A secret id also expires, or ends after its last use.` : '',
+          auth === 'approle' ? t`A secret ID can also expire or run out of uses.` : '',
         ]
           .filter(Boolean)
           .join(' '),
         next:
           auth === 'approle'
             ? [
-                t`Create a new secret id (ROLE is the role’s name):`,
+                t`Create a new secret ID (ROLE is the role name):`,
                 `vault write${flag} -f auth/${mount}/role/ROLE/secret-id`,
               ]
             : [
@@ -181,10 +181,10 @@ function createMissingTokenError(
   { origin }: VaultClient,
 ): VaultError {
   if (answer.auth?.mfa_requirement)
-    return new VaultError('login-mfa', t`Vault requires a second factor for ${label}.`, {
-      why: t`etcd-wizard does not support one.`,
+    return new VaultError('login-mfa', t`Vault requires multi-factor authentication for ${label}.`, {
+      why: t`etcd-wizard does not support MFA.`,
       next: [
-        t`Log in manually, and set ca.vault.auth: token in the profile:`,
+        t`Log in manually and set ca.vault.auth: token in the profile:`,
         `VAULT_ADDR=${origin} vault login -method=${auth}`,
       ],
     });

@@ -53,12 +53,12 @@ export function createSignError(response: VaultResponse, attempt: SignAttempt): 
   const [kind] = REFUSALS.find(([, pattern]) => pattern.test(message)) ?? [];
   if (kind === undefined) return session.createError(response, request);
   const [mount, role] = [cleanLine(attempt.mount), cleanLine(attempt.role)];
-  return new VaultError(kind, t`The role ${role} (mount ${mount}) does not sign ${spec.id} as the profile wants it.`, {
+  return new VaultError(kind, t`Role ${role} (mount ${mount}) will not sign ${spec.id} as specified in the profile.`, {
     ...details,
     next: [
-      t`Its settings:`,
+      t`View its settings:`,
       `vault read${formatNamespaceFlag(session.client.namespace)} ${mount}/roles/${role}`,
-      t`With a policy that lets the login read them, etcd-wizard names the one to change, and chooses key type and validity by them:`,
+      t`If a policy lets the login read these settings, etcd-wizard shows which one to change and picks a matching key type and lifetime:`,
       formatPolicyRule(`${mount}/roles/${role}`, 'read'),
     ],
   });

@@ -41,7 +41,7 @@ export async function signLeaf(spec: LeafSpec, options: SignOptions): Promise<Is
   const request = {
     method: 'POST',
     path: buildPath(mount, 'sign', role),
-    purpose: t`sign ${spec.id} by the role ${cleanLine(role)}`,
+    purpose: t`sign ${spec.id} with role ${cleanLine(role)}`,
     host: spec.host,
   } as const;
   const response = await session.request({
@@ -96,22 +96,26 @@ function verifyCertificate(
   const { info } = leaf;
   if (info.publicKey !== readPublicKey(keyPem))
     throw fail(
-      t`Vault returned a certificate for ${spec.id} with another key than the requested one.`,
-      t`A proxy between this machine and Vault changed the request or the response.`,
-      [t`Nothing was installed. Find that proxy before you go on.`],
+      t`Vault returned a certificate for ${spec.id} that does not match the requested key.`,
+      t`A proxy between this computer and Vault modified the request or the response.`,
+      [t`Nothing was installed. Find that proxy before you continue.`],
     );
   if (info.notBefore > now)
     throw fail(
-      t`Vault’s clock is ahead of this machine’s: the certificate for ${spec.id} is not valid yet.`,
-      t`It begins in ${formatDuration(info.notBefore - now)}.`,
-      [t`Set both clocks by NTP, then run the same command again:`, 'timedatectl'],
+      t`Vault’s clock is ahead of this computer’s: the certificate for ${spec.id} is not valid yet.`,
+      t`It becomes valid in ${formatDuration(info.notBefore - now)}.`,
+      [t`Sync both clocks with NTP, then run the same command again:`, 'timedatectl'],
       'clock',
     );
   const chain = orderChain(leaf, others, now).chain.filter((each) => !each.info.selfSigned);
   const sent = chain.map((each) => each.info);
   const differences = findLeafProblems(spec, info, now, anchor.info, sent, 'usages');
   if (differences.length > 0)
-    throw fail(t`Vault signed another certificate than ${spec.id} needs.`, `${differences.join('; ')}.`, inspectRole);
+    throw fail(
+      t`The certificate that Vault signed does not match what ${spec.id} needs.`,
+      `${differences.join('; ')}.`,
+      inspectRole,
+    );
   const verified = verifyForRole(spec.role, {
     leaf: toCertificatePem(leaf, ...chain),
     roots: toCertificatePem(anchor),
@@ -119,7 +123,7 @@ function verifyCertificate(
   });
   if (!verified.ok)
     throw fail(
-      t`etcd would refuse what Vault signed for ${spec.id}.`,
+      t`etcd would reject the certificate that Vault signed for ${spec.id}.`,
       verified.problems.map(({ message }) => message).join(' '),
       inspectRole,
     );

@@ -35,11 +35,11 @@ export type VaultSourceOptions = Pick<
 /** @throws WizardError `bug` for a profile that names no Vault */
 export function createVaultSource(options: VaultSourceOptions): CaSource {
   const { vault } = options.profile.ca;
-  if (vault === undefined) throw new WizardError('bug', t`The profile names no Vault.`);
+  if (vault === undefined) throw new WizardError('bug', t`The profile has no Vault settings.`);
   const source = new VaultSource(options, vault);
   return {
     inspect: (due) => source.examine(due),
-    mint: () => Promise.reject(new WizardError('bug', t`${options.profile.name} has no CA of its own.`)),
+    mint: () => Promise.reject(new WizardError('bug', t`${options.profile.name} does not have its own CA.`)),
     open: () => Promise.resolve(source),
     getHostLogin: (host) => source.getHostLogin(host),
     close: () => source.close(),
@@ -89,7 +89,7 @@ class VaultSource implements CertificateAuthority {
     }
     const { version } = health;
     facts.checks.push(
-      t`Vault at ${origin} answers and is unsealed${version === undefined ? '' : t` (version ${cleanLine(version)})`}.`,
+      t`Vault at ${origin} is reachable and unsealed${version === undefined ? '' : t` (version ${cleanLine(version)})`}.`,
     );
     if (due.length === 0 && this.#trusted !== undefined) return { ...facts, ...this.#trusted };
     const assignments = due.map((leaf) => assignRole(this.#vault, leaf));
@@ -142,7 +142,7 @@ class VaultSource implements CertificateAuthority {
     const own = identities.find(({ auth, subjects }) => auth !== 'token' && subjects.includes(name));
     if (own === undefined || (await findCredential(own, this.#sources)) !== undefined) return;
     report?.(
-      t`Vault signs for ${name} when it has a login and a role there. Without them, end this and run:\n    etcd-wizard vault prepare ${this.#client.profileArg}`,
+      t`${name} needs a login and a role in Vault to get certificates. If it has none, cancel and run:\n    etcd-wizard vault prepare ${this.#client.profileArg}`,
     );
   }
 
@@ -192,7 +192,7 @@ class VaultSource implements CertificateAuthority {
       // One failure ends the run, so the remaining certificates would be unused.
       if (failed) throw createInterruptedError();
       const identity = identities.find(({ subjects }) => subjects.includes(assignment.subject));
-      if (identity === undefined) throw new WizardError('bug', t`No identity signs ${assignment.leaf.id}.`);
+      if (identity === undefined) throw new WizardError('bug', t`No identity is set up to sign ${assignment.leaf.id}.`);
       const sign = (session: VaultSession) =>
         signLeaf(assignment.leaf, {
           session,
@@ -219,7 +219,7 @@ class VaultSource implements CertificateAuthority {
   /** The body of the host's login request. @throws VaultError; WizardError `no-terminal`, `interrupted` */
   async getHostLogin(host: string): Promise<string> {
     const [identity] = listIdentities(this.#vault, [host], this.#options.vault?.byVariable ?? {});
-    if (identity === undefined) throw new WizardError('bug', t`${host} has no login for Vault.`);
+    if (identity === undefined) throw new WizardError('bug', t`${host} has no Vault login.`);
     await this.#confirm([identity]);
     const secret = await this.#logins.getSecret(identity);
     return JSON.stringify(
@@ -281,9 +281,9 @@ function addToFacts(facts: AuthorityFacts, report: Partial<AuthorityFacts>): voi
 
 const createPlainHttpFinding = (origin: string): PreflightFinding =>
   warn('vault-plain-http', [], {
-    what: t`The connection to Vault at ${origin} has no TLS.`,
-    why: t`Anyone on the network can read the token or password and have certificates signed with it, or return certificates of another CA. Private keys are never sent.`,
+    what: t`The connection to Vault at ${origin} does not use TLS.`,
+    why: t`Anyone on the network can read the token or password and use it to get certificates signed, or return certificates from a different CA. Private keys are never sent.`,
     remedy: [
-      t`Give Vault a certificate (listener: tls_cert_file, tls_key_file), use https:// in ca.vault.address and remove plainHttp.`,
+      t`Configure Vault with a certificate (listener: tls_cert_file, tls_key_file), use https:// in ca.vault.address and remove plainHttp.`,
     ],
   });

@@ -19,7 +19,7 @@ const MAX_BYTES = 1 << 20;
  */
 export async function readTrustedCas(path: string, now: number): Promise<string[]> {
   const createFileError = (why: string, next: readonly string[], cause?: unknown) =>
-    new VaultError('ca-file', t`ca.vault.caFile cannot be used: ${path}`, {
+    new VaultError('ca-file', t`Cannot use ca.vault.caFile: ${path}`, {
       why,
       next: [...next, t`It must be the PEM certificate of the CA that signed Vault’s own certificate.`],
       cause,
@@ -33,6 +33,6 @@ export async function readTrustedCas(path: string, now: number): Promise<string[
   }
   const [first, ...others] = certificates;
   if (first !== undefined && others.length === 0 && getValidity(first.info, now) === 'expired')
-    throw createFileError(t`The certificate in it expired on ${formatDay(first.info.notAfter)}.`, []);
+    throw createFileError(t`Its certificate expired on ${formatDay(first.info.notAfter)}.`, []);
   return certificates.map((each) => toCertificatePem(each).trim());
 }

@@ -4,7 +4,7 @@ import { FEATURES } from '../../features/index.ts';
 
 /** These lead to the app's own parts: the health pane, the doctor and the wizard. */
 const APP_ITEMS = [
-  { id: 'health', position: 1, key: 'h', title: t`Health`, detail: t`every member, live` },
+  { id: 'health', position: 1, key: 'h', title: t`Health`, detail: t`live member status` },
   {
     id: 'diagnose',
     position: 3,
@@ -12,7 +12,7 @@ const APP_ITEMS = [
     title: t`Troubleshoot`,
     detail: t`find the cause of a problem, with evidence`,
   },
-  { id: 'clone', position: 8, title: t`Clone`, detail: t`the same settings on other hosts` },
+  { id: 'clone', position: 8, title: t`Clone`, detail: t`reuse these settings on other hosts` },
 ] as const;
 
 export const CLUSTER_MENU = [...APP_ITEMS, ...FEATURES.flatMap(({ menu = [] }) => menu)].sort(

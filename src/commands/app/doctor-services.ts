@@ -69,7 +69,7 @@ export function createDoctorServices(
       const options = { ...toOptions({ interaction, emit, signal }), before: before?.inspection };
       if ('embedded' in target) {
         const running = tried();
-        if (running === undefined) throw new Error(t`nothing of try runs any more`);
+        if (running === undefined) throw new Error(t`the sandbox is no longer running`);
         const looked = await running.inspect(io, options);
         const { dropProfileCommands } = await import('../doctor/report.ts');
         return buildFixableReport(io, looked, { name: target.embedded, isSaved: false }, dropProfileCommands);

@@ -39,7 +39,7 @@ export async function listImportableHosts(
   const remarks = [...config.warnings, ...known.warnings];
   return {
     hosts,
-    warnings: hosts.length === 0 && remarks.length === 0 ? [t`This computer knows no other host yet.`] : remarks,
+    warnings: hosts.length === 0 && remarks.length === 0 ? [t`No other known hosts on this computer.`] : remarks,
   };
 }
 
@@ -66,13 +66,13 @@ async function readSshConfig(home: string, environment: NodeJS.ProcessEnv): Prom
 
 /** The profile stores the alias, so that user, port, keys and bastion of ~/.ssh/config apply on every connection. */
 async function readAlias(alias: string, environment: NodeJS.ProcessEnv): Promise<ImportableHost | string | undefined> {
-  if (isIP(alias) === 0 && !isDnsName(alias)) return t`"${alias}" of ~/.ssh/config cannot be a host’s name here.`;
+  if (isIP(alias) === 0 && !isDnsName(alias)) return t`"${alias}" in ~/.ssh/config cannot be used as a host name.`;
   const { hostname, port, user, jump } = await resolveTarget(alias, alias, { host: alias }, { environment });
   if (user === 'git') return undefined;
   const isName = isIP(hostname) === 0;
   const address = isName ? pickReachableAddress(await resolveAddresses(hostname)) : hostname;
   if (address === undefined)
-    return t`${alias}: ${hostname} resolves to no address that other hosts can reach; add it as ${alias}=10.0.11.1.`;
+    return t`${alias}: ${hostname} does not resolve to an address that other hosts can reach; add it as ${alias}=10.0.11.1.`;
   const own = environment.USER ?? userInfo().username;
   return {
     from: '~/.ssh/config',
@@ -114,12 +114,12 @@ async function readKnownHosts(files: readonly string[]): Promise<ImportableHosts
   if (hashed > 0)
     warnings.push(
       hashed === 1
-        ? t`1 entry of known_hosts is hashed, so its host name cannot be read.`
-        : t`${hashed} entries of known_hosts are hashed, so their host names cannot be read.`,
+        ? t`1 entry in known_hosts is hashed, so its host name cannot be read.`
+        : t`${hashed} entries in known_hosts are hashed, so their host names cannot be read.`,
     );
   if (withoutAddress.size > 0)
     warnings.push(
-      t`Named in known_hosts without an address: ${[...withoutAddress].slice(0, 5).map(cleanLine).join(', ')}${withoutAddress.size > 5 ? ', …' : ''}. Type a name to resolve it.`,
+      t`Listed in known_hosts without an address: ${[...withoutAddress].slice(0, 5).map(cleanLine).join(', ')}${withoutAddress.size > 5 ? ', …' : ''}. Type a name to resolve it.`,
     );
   const hosts = [...byAddress].map(
     ([address, { port, names }]): ImportableHost => ({

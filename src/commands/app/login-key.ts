@@ -31,12 +31,12 @@ export async function installLoginKey(
         return (await Promise.all(done)).filter((host) => host !== undefined);
       },
     );
-    const made = key.isNew ? t` It is new: ${key.path}.` : '';
+    const made = key.isNew ? t` New key: ${key.path}.` : '';
     return failed.length === 0
-      ? t`From now on your SSH key opens these hosts.${made}`
-      : t`Your SSH key could not be put on ${formatList(failed)}. A password is still needed there.${made}`;
+      ? t`You can now log in to these hosts with your SSH key.${made}`
+      : t`Could not install your SSH key on ${formatList(failed)}, so a password is still required.${made}`;
   } catch (thrown) {
     const { message, next } = asWizardError(thrown);
-    return [t`The hosts go on asking for a password.`, message, ...next].join(' ');
+    return [t`The hosts will keep asking for a password.`, message, ...next].join(' ');
   }
 }

@@ -32,7 +32,7 @@ export async function openMenu(io: CommandIo): Promise<boolean> {
 async function listHomeEntries(tools: AppTools): Promise<PlainMenuEntry[]> {
   const { io, services, prompter } = tools;
   const saved = await services.listProfiles();
-  if (saved.length > 0) prompter.print('', t`Checking the saved clusters…`);
+  if (saved.length > 0) prompter.print('', t`Checking saved clusters…`);
   const clusters = await Promise.all(
     saved.map(
       async (each): Promise<SavedCluster> =>
@@ -51,7 +51,7 @@ async function listHomeEntries(tools: AppTools): Promise<PlainMenuEntry[]> {
       label: title,
       detail:
         id === 'new' && draft !== undefined
-          ? t`goes on with the one${formatDraftName(draft)} that is not finished, or starts over`
+          ? t`resume the unfinished setup${formatDraftName(draft)} or start over`
           : id === 'troubleshoot'
             ? t`find the cause of a problem, with evidence`
             : detail,
@@ -63,7 +63,7 @@ async function listHomeEntries(tools: AppTools): Promise<PlainMenuEntry[]> {
     ...(create === undefined ? [] : [create]),
     ...clusters.map((cluster): PlainMenuEntry => {
       const { name, status } = cluster;
-      const label = `${name}: ${status === undefined ? t`its settings have an error` : formatState(status)}`;
+      const label = `${name}: ${status === undefined ? t`its settings are invalid` : formatState(status)}`;
       return {
         name,
         label,
@@ -94,14 +94,12 @@ function listClusterEntries(tools: MenuTools, { name, problem }: SavedCluster): 
   const isOffered = (id: string) => problem === undefined || id === 'delete' || id === 'settings';
   const entries = CLUSTER_MENU.filter(({ id }) => isOffered(id)).map((item): PlainMenuEntry => {
     const shown = { label: item.title, detail: item.detail };
-    return 'plain' in item
-      ? { ...shown, name: item.formerTitle, ...item.plain(tools, name) }
-      : { ...shown, ...appWork[item.id] };
+    return 'plain' in item ? { ...shown, ...item.plain(tools, name) } : { ...shown, ...appWork[item.id] };
   });
   if (problem === undefined) return entries;
   prompter.printText(problem);
   const check = async () => (await import('../../features/profile/run.ts')).validateProfile(io, name);
-  return [{ label: t`Check`, detail: t`lists every error in it`, run: check }, ...entries];
+  return [{ label: t`Check`, detail: t`lists all errors`, run: check }, ...entries];
 }
 
 async function cloneProfile({ io, services, prompter }: MenuTools, name: string): Promise<void> {
@@ -110,15 +108,12 @@ async function cloneProfile({ io, services, prompter }: MenuTools, name: string)
   const unfinished = await services.loadDraft();
   if (
     unfinished !== undefined &&
-    !(await prompter.confirm(
-      t`Another new cluster${formatDraftName(unfinished)} is not finished yet. Replace it?`,
-      false,
-    ))
+    !(await prompter.confirm(t`Another cluster setup${formatDraftName(unfinished)} is unfinished. Replace it?`, false))
   )
     return;
   if (dropped.length > 0)
     prompter.printText(
-      t`No question asks for these; add them to the new profile: ${dropped.map(cleanLine).join(', ')}`,
+      t`The wizard does not ask about these; add them to the new profile: ${dropped.map(cleanLine).join(', ')}`,
     );
   await (await import('../new/plain.ts')).runPlainWizard(io, {}, draft);
 }
@@ -129,7 +124,7 @@ async function runEmbeddedCluster({ io, services, prompter }: AppTools): Promise
   try {
     await runHealthPrompt(prompter, source, (line) => io.out(line));
   } finally {
-    prompter.print(t`Stopping the members on this machine…`);
+    prompter.print(t`Stopping the members on this computer…`);
     await services.waitForCleanup();
     prompter.print(t`Stopped and cleaned up.`);
   }

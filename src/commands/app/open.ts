@@ -38,7 +38,7 @@ export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> 
   messages.push(...left.messages);
   const { failed, prepare } = left;
   const stopping = services.isStopping();
-  if (stopping) io.err(t`Stopping the members on this machine…`);
+  if (stopping) io.err(t`Stopping the members on this computer…`);
   await services.waitForCleanup();
   if (stopping) io.err(t`Stopped and cleaned up.`);
   for (const each of messages) {

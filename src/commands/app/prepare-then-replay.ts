@@ -20,7 +20,7 @@ export async function prepareThenReplay(io: CommandIo, name: string, access: Acc
   const later = () =>
     prompter.print('', t`When you are ready:`, `  etcd-wizard vault prepare ${name}`, `  etcd-wizard replay ${name}`);
   try {
-    if (!(await prompter.confirm(t`Set up Vault now? Every command is shown before anything is done.`, true))) {
+    if (!(await prompter.confirm(t`Set up Vault now? You will see every command before anything runs.`, true))) {
       later();
       return EXIT.ok;
     }

@@ -125,24 +125,24 @@ function listWarnings(facts: HostFacts, address: string): HostWarning[] {
   const user = cleanLine(facts.user);
   return flatten([
     off !== 0 && {
-      text: t`its clock is ${formatDuration(off)} ${off < 0 ? t`behind: certificates would look "not yet valid"` : t`ahead: certificates would look expired too soon`}. Set the clock, then test again:`,
+      text: t`its clock is ${formatDuration(off)} ${off < 0 ? t`behind: certificates would look "not yet valid"` : t`ahead: certificates would seem to expire early`}. Set the clock, then test again:`,
       remedy: getClockCommands(facts),
     },
     own !== 0 && {
-      text: t`its clock is set by a time server, and this computer’s is ${formatDuration(own)} ${own < 0 ? t`behind` : t`ahead`}. Set the clock here, then test again:`,
+      text: t`its clock is synced to a time server, but this computer is ${formatDuration(own)} ${own < 0 ? t`behind` : t`ahead`}. Set this computer’s clock, then test again:`,
       remedy: ['sudo timedatectl set-ntp true'],
     },
     facts.privilege === 'none' && {
-      text: t`${user} cannot become root there. Log in as another user, or allow it there, as root:`,
+      text: t`${user} cannot become root on this host. Log in as another user, or grant access as root:`,
       remedy: [getRootAccessCommand(facts.package.manager, user)],
     },
     facts.init === 'other' && {
-      text: t`neither systemd nor OpenRC runs there, and one of them is needed`,
+      text: t`systemd or OpenRC is required, but neither is running`,
       remedy: [],
     },
     here.length > 0 &&
       !here.includes(address) && {
-        text: t`it has no address ${address}, so etcd cannot listen there; it has ${others.length > 0 ? others.join(', ') : t`none that others can dial`}. Edit the address, or give it this one.`,
+        text: t`etcd cannot listen on ${address}: the host does not have that address (it has ${others.length > 0 ? others.join(', ') : t`none that other hosts can reach`}). Edit the address or assign it to the host.`,
         remedy: [],
       },
     // The plan replaces the empty member that the package starts, so there is nothing to decide.
@@ -150,7 +150,7 @@ function listWarnings(facts: HostFacts, address: string): HostWarning[] {
       .filter((each) => !isPackageDefault(each))
       .slice(0, 1)
       .map(({ dataDir }) => ({
-        text: t`an etcd runs there already${dataDir === undefined ? '' : t`, its data in ${cleanLine(dataDir)}`}. Nothing happens to it before the plan names it and you agree. To go on with its cluster and data, read that one into a profile instead:`,
+        text: t`etcd is already running on this host${dataDir === undefined ? '' : t`, with data in ${cleanLine(dataDir)}`}. It is not touched unless the plan lists it and you confirm. To keep its cluster and data, adopt it instead:`,
         remedy: [nameProgram(`etcd-wizard adopt ${quote(`${user}@${address}`)}`)],
       })),
   ]);

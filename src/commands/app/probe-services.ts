@@ -37,8 +37,8 @@ export const createProbeServices = (
 
 const CONNECTION_LOST: HostProbe = {
   state: 'failed',
-  what: t`it was there, and is gone now`,
-  why: t`The connection ended: the host is unplugged or switched off, or the network is down. You can carry on meanwhile.`,
+  what: t`connection lost`,
+  why: t`The host is unplugged or powered off, or the network is down. You can continue in the meantime.`,
   next: [],
 };
 

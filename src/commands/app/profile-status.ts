@@ -40,9 +40,9 @@ export async function readProfileStatus(
     // The token goes with the cluster; the rest is kept for the next one.
     const isTakenDown = !everUp && resolved !== undefined && resolved.token === undefined;
     if (access === undefined) {
-      if (everUp) return { state: 'unknown', text: t`no client certificate here`, ...known };
+      if (everUp) return { state: 'unknown', text: t`no local client certificate`, ...known };
       const isWaiting = Object.keys(state.requests ?? {}).length > 0;
-      return { state: 'new', text: isWaiting ? t`waits for signatures` : t`not set up yet`, ...known };
+      return { state: 'new', text: isWaiting ? t`awaiting signatures` : t`not set up yet`, ...known };
     }
     const health = await unlessAborted(
       sampleCluster({ members: listMembers(profile), ...access, timeouts: TIMEOUTS }),
@@ -57,7 +57,7 @@ export async function readProfileStatus(
     return {
       state: 'unknown',
       text: t`not checked`,
-      remark: signal.aborted ? t`stopped before the check ended` : message,
+      remark: signal.aborted ? t`stopped before the check finished` : message,
     };
   }
 }

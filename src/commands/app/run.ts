@@ -16,9 +16,9 @@ export async function runApp(given: CommandIo): Promise<number> {
     if ((await openMenu(io)) || io.interactive) return EXIT.ok;
   }
   throw new WizardError('no-terminal', t`The app needs a terminal.`, {
-    why: t`Standard input or output is not one.`,
+    why: t`Standard input or output is not a terminal.`,
     next: [
-      t`Name a command instead, for example:`,
+      t`Run a command instead, for example:`,
       'etcd-wizard try --once',
       'etcd-wizard replay PROFILE --yes',
       'etcd-wizard --help',

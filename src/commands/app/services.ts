@@ -97,7 +97,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
     checkOperation: (name, operation) => checkOperation(io, name, operation),
     fixEmbedded: (operation, run) =>
       runToOutcome(run.emit, async () => {
-        if (tried === undefined) throw new Error(t`nothing of try runs any more`);
+        if (tried === undefined) throw new Error(t`the sandbox is no longer running`);
         const end = await tried.converge(run, await getFix(operation));
         await tried.reopen();
         return end;

@@ -9,8 +9,8 @@ const SHELLS: readonly Shell[] = ['bash', 'zsh', 'fish'];
 export function addCompletionCommand(program: CliCommand): void {
   program
     .command('completion')
-    .addArgument(new Argument('<shell>', 'the shell that you type into; there is none for PowerShell').choices(SHELLS))
-    .description('print what completes commands, options and saved profiles on Tab')
+    .addArgument(new Argument('<shell>', 'your shell; PowerShell is not supported').choices(SHELLS))
+    .description('print a Tab completion script for commands, options and saved profiles')
     .examples(
       'eval "$(etcd-wizard completion bash)"     in ~/.bashrc',
       'eval "$(etcd-wizard completion zsh)"      in ~/.zshrc, after compinit',

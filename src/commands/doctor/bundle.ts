@@ -13,8 +13,8 @@ import type { CommandIo } from '../../frontends/io.ts';
 export async function assertPathFree(path: string): Promise<void> {
   const found = await lstat(path).catch(() => undefined); // missing, or writing will report the error
   if (found === undefined) return;
-  throw new WizardError('bad-input', t`${cleanLine(path)} is there already; it is left alone.`, {
-    next: [t`Name another file, or take it away:`, `rm ${quote(path)}`],
+  throw new WizardError('bad-input', t`${cleanLine(path)} already exists and was not overwritten.`, {
+    next: [t`Specify another file, or delete this one:`, `rm ${quote(path)}`],
   });
 }
 
@@ -33,6 +33,6 @@ export async function writeBundle(
   const archive = await buildTarGz(buildBundle({ ...found, versions }), found.evidence.at);
   await writeAtomic(path, archive, 0o600);
   io.err(
-    t`Written to ${cleanLine(path)}, readable by you alone. Keys, passwords and tokens are left out where they are recognized, so look through it before you share it: tar -xzOf ${quote(path)} | less`,
+    t`Saved to ${cleanLine(path)}, readable only by you. Recognized keys, passwords and tokens are removed, but review it before sharing: tar -xzOf ${quote(path)} | less`,
   );
 }

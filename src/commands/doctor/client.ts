@@ -84,15 +84,15 @@ async function inspectOn(
   // The variables of this computer say nothing about another host.
   const environment = host.name === undefined ? io.environment : {};
   const { configs, problem } = await readClient(host, text, { fileName: file, environment });
-  const place = cleanLine(file ?? t`the given text`);
+  const place = cleanLine(file ?? t`the input`);
   if (problem !== undefined)
-    throw new WizardError('bad-input', t`Line ${problem.line} of ${place} cannot be used.`, { why: problem.message });
+    throw new WizardError('bad-input', t`Line ${problem.line} of ${place} is not usable.`, { why: problem.message });
   if (configs.flatMap(({ endpoints }) => endpoints).length > MAX_ENDPOINTS)
-    throw new WizardError('bad-input', t`There are more than ${MAX_ENDPOINTS} etcd endpoints in ${place}.`, {
-      why: t`Check a copy that has only the failing connection.`,
+    throw new WizardError('bad-input', t`Found more than ${MAX_ENDPOINTS} etcd endpoints in ${place}.`, {
+      why: t`Check a copy that contains only the failing connection.`,
     });
   const cluster = await findSavedCluster(io, configs, profile);
-  const check = { host: host.name ?? THIS_COMPUTER, check: t`client’s files and connections` };
+  const check = { host: host.name ?? THIS_COMPUTER, check: t`client files and connections` };
   const limit = AbortSignal.timeout(options.timeout * 1000);
   const signal = AbortSignal.any([options.signal, limit]);
   if (configs.length > 0) options.emit({ ...check, state: 'running' });
@@ -107,7 +107,7 @@ async function inspectOn(
   });
   if (first === undefined)
     throw new WizardError('bad-input', t`No etcd endpoint was found in ${place}.`, {
-      why: t`--client takes the client’s own configuration file or command line, not its log.`,
+      why: t`--client expects the client’s configuration file or command line, not its log.`,
       next: [
         'etcd-wizard doctor --explain-file client.log',
         'etcd-wizard doctor --endpoints https://10.0.11.1:2379 --cacert ca.pem --cert client.pem --key client-key.pem',
@@ -143,16 +143,16 @@ async function findSavedCluster(
 }
 
 const REFUSALS: Readonly<Record<string, string>> = {
-  missing: t`There is no such file.`,
-  folder: t`It is a folder.`,
+  missing: t`The file does not exist.`,
+  folder: t`It is a directory.`,
   special: t`It is not a regular file. To read from a pipe, use --client -.`,
-  forbidden: t`This user may not read it.`,
+  forbidden: t`You do not have permission to read it.`,
   huge: t`It is larger than 512 KiB, too large for a configuration file.`,
   binary: t`It is not a text file.`,
 };
 
 const refuseFile = (path: string, reason = '', cause?: unknown): WizardError =>
-  new WizardError('bad-input', t`${cleanLine(path)} cannot be read.`, {
+  new WizardError('bad-input', t`Cannot read ${cleanLine(path)}.`, {
     why: REFUSALS[reason] ?? (cause instanceof Error ? cause.message : undefined),
     cause,
   });

@@ -6,26 +6,21 @@ export const addDoctorCommand = (program: CliCommand): CliCommand =>
   program
     .command('doctor')
     .profileArgument('[profile]')
-    .description(
-      'find out why TLS fails or etcd does not start: cause, evidence and fix (exit code 0: nothing found, 5: findings)',
-    )
+    .description('diagnose TLS and startup problems: cause, evidence and fix (exit code 0: nothing found, 5: findings)')
     .accessOptions()
-    .option(
-      '--endpoints <urls>',
-      'addresses of a cluster without a profile, separated by commas; or set ETCDCTL_ENDPOINTS',
-    )
+    .option('--endpoints <urls>', 'comma-separated endpoints of a cluster without a profile; or set ETCDCTL_ENDPOINTS')
     .credentialOptions()
     .repeatableOption('--ssh <user@host>', 'also read files, settings and logs on this host; changes nothing')
     .option(
       '--client <file>',
-      'test a client with its own configuration file, or with - its command line on standard input; with --ssh, on that host',
+      'test a client using its configuration file (- reads its command line from standard input); with --ssh, test from that host',
     )
-    .option('--explain <line>', 'explain a line of a log, or with - a whole log on standard input; contacts nothing')
-    .option('--explain-file <file>', 'the same for a log in a file')
-    .option('--watch', 'follow the members’ logs while you run your client: says who was rejected and why')
-    .option('--fix', 'fix the findings: shows the plan first, and checks again afterwards')
+    .option('--explain <line>', 'explain a log line (- reads a whole log from standard input); works offline')
+    .option('--explain-file <file>', 'explain a log file')
+    .option('--watch', 'follow the members’ logs while you run your client, and report who was rejected and why')
+    .option('--fix', 'fix the findings: show the plan, apply it, then check again')
     .option('--bundle <file>', 'write the findings to a .tgz for support, without keys, passwords or tokens')
-    .secondsOption('--timeout <seconds>', 'how long to check at most', 1, 60)
+    .secondsOption('--timeout <seconds>', 'time limit for all checks', 1, 60)
     .examples(
       'etcd-wizard doctor homelab',
       'etcd-wizard doctor homelab --fix',

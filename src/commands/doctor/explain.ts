@@ -29,8 +29,8 @@ export async function explainInput(
     return explainStream(readInput(io.stdin, io.signal), known);
   }
   if (line.trim() === '')
-    throw new WizardError('usage', t`No line was given.`, {
-      why: t`--explain takes a line of a log, or - for a whole log on standard input.`,
+    throw new WizardError('usage', t`No log line was provided.`, {
+      why: t`--explain expects a log line, or - to read a whole log from standard input.`,
       next: [
         "etcd-wizard doctor --explain 'remote error: tls: bad certificate'",
         'journalctl -u etcd | etcd-wizard doctor --explain -',
@@ -60,14 +60,14 @@ export async function* readInput(stream: Readable, signal: AbortSignal, path?: s
 }
 
 const WHY: Record<string, string> = {
-  ENOENT: t`There is no such file.`,
-  EACCES: t`This user may not read it.`,
-  EISDIR: t`It is a folder.`,
+  ENOENT: t`The file does not exist.`,
+  EACCES: t`You do not have permission to read it.`,
+  EISDIR: t`It is a directory.`,
 };
 
 function toUnreadableError(path: string, thrown: unknown): WizardError {
   const code = thrown instanceof Error && 'code' in thrown ? String(thrown.code) : '';
-  return new WizardError('bad-input', t`${cleanLine(path)} cannot be read.`, {
+  return new WizardError('bad-input', t`Cannot read ${cleanLine(path)}.`, {
     why: WHY[code] ?? t`System error: ${code === '' ? asWizardError(thrown).message : code}.`,
     next: code === 'EACCES' ? [`sudo cat ${quote(path)} | etcd-wizard doctor --explain -`] : [`ls -l ${quote(path)}`],
     cause: thrown,

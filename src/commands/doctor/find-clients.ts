@@ -41,7 +41,7 @@ export async function findClients(
           return files.map(({ file, ...program }) => ({ ...program, detail: file, source: { file, ssh: host } }));
         } catch (thrown) {
           if (ssh !== undefined || options.signal.aborted) throw thrown;
-          gaps.push(cleanLine(t`Could not look on ${name}: ${asWizardError(thrown).message}`));
+          gaps.push(cleanLine(t`Could not search ${name}: ${asWizardError(thrown).message}`));
           return [];
         }
       }),

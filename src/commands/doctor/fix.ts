@@ -162,7 +162,7 @@ async function reportFixes(
     return code;
   }
   io.out('');
-  io.out(t`Before, and now:`);
+  io.out(t`Before and after:`);
   for (const line of compareFindings(before, after)) io.out(`  ${line}`);
   io.out('');
   return printReport(io, { evidence, diagnosis: after, next: [] });
@@ -173,7 +173,7 @@ function compareFindings(before: Diagnosis, after: Diagnosis): string[] {
   const still = new Set(after.findings.map(({ id }) => id));
   const known = new Set(before.findings.map(({ id }) => id));
   const where = (hosts: readonly string[]) => hosts.filter((host) => host !== '').join(', ');
-  const [remains, fixed, added] = [t`remains`, t`fixed`, t`new`];
+  const [remains, fixed, added] = [t`not fixed`, t`fixed`, t`new`];
   const width = Math.max(...[remains, fixed, added].map(displayWidth));
   const line = (mark: string, word: string, { title, hosts }: Diagnosis['findings'][number]) =>
     cleanLine(`${mark} ${pad(word, width)}  ${where(hosts) === '' ? '' : `${where(hosts)}: `}${title}`);

@@ -89,7 +89,7 @@ export async function inspectProfile(
   const evidence = await withHosts(io, located, options, (opened) => gather(io, what, located, opened, options));
   if (own === undefined)
     evidence.gaps.push({
-      what: t`no client certificate of ${profile.name} is on this computer: its members were dialled without one`,
+      what: t`no client certificate for ${profile.name} on this computer: connected to its members without one`,
     });
   const { diagnoseEvidence, listChanges, recordHealthy } = await loadDiagnosis();
   const changedAt = await state.lastDoneAt();
@@ -259,7 +259,7 @@ export function parseSshHost(text: string): ReturnType<typeof parseHop> {
     return parseHop(text.trim());
   } catch (thrown) {
     if (!(thrown instanceof WizardError) || thrown.code === 'usage') throw thrown;
-    throw new WizardError('usage', t`"${text}" is not a host for SSH.`, {
+    throw new WizardError('usage', t`"${text}" is not a valid SSH host.`, {
       why: t`Expected user@host, host, or user@host:port.`,
       next: ['etcd-wizard doctor --endpoints https://10.0.11.1:2379 --ssh pi@10.0.11.1'],
       cause: thrown,

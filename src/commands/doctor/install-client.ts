@@ -108,7 +108,7 @@ export async function installClientFiles(io: CommandIo, request: InstallRequest)
   const choice = { format: '', check: false, ...((isNew || isKnown) && { client: own }) };
   const bundle = await findBundle(io, profile, quote(name), kind ?? 'etcdctl', choice);
   const { client } = bundle;
-  const rights = isCaOnly ? [] : [t`With these files, it can use ${profile.name} as the client "${client}".`];
+  const rights = isCaOnly ? [] : [t`With these files, it can connect to ${profile.name} as client "${client}".`];
   if (host === undefined) {
     const out = join(io.environment.HOME ?? homedir(), `etcd-${profile.name}-${client}`);
     const files = { ca: join(out, 'ca.pem'), cert: join(out, `${client}.pem`), key: join(out, `${client}-key.pem`) };
@@ -142,10 +142,10 @@ function describeChange(test: ClientTest, { ca, cert, key }: ClientFiles, isCaOn
   const { name, reload } = config.program;
   const place = cleanLine([host, file].filter((each) => each !== undefined).join(':'));
   const restart = reload === 'restart' ? service?.restart : undefined;
-  const step = file === undefined ? t`Now change the client’s settings:` : t`Now change ${place}:`;
+  const step = file === undefined ? t`Now update the client’s settings:` : t`Now update ${place}:`;
   return [
     head('ok', t`The files are installed.`),
-    text(isDone ? t`The client’s settings already name them.` : step),
+    text(isDone ? t`The client’s settings already point to them.` : step),
     ...(isDone || edits.length > 0 ? [] : Object.values(wanted).map((path) => text(path))),
     ...reportFileChange({ words: [], commands: [], edits, ...(restart && { restart }) }),
     ...(reload === 'restart' && restart === undefined ? [text(t`Then restart ${name}.`)] : []),

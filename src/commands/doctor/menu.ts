@@ -34,7 +34,7 @@ export async function listDoctorEntries(tools: MenuTools): Promise<PlainMenuEntr
     { label: t`Paste an error`, detail: t`a line, or a whole log`, ...buildPasteEntry(tools) },
     {
       label: t`Choose a symptom`,
-      detail: t`without a log line: lists possible causes`,
+      detail: t`no log needed; lists possible causes`,
       menu: {
         title: t`What do you see?`,
         isListedOnce: true,
@@ -55,7 +55,7 @@ export async function listDoctorEntries(tools: MenuTools): Promise<PlainMenuEntr
     ...saved.map(({ name }) => ({
       ...buildDiagnosisEntry(tools, name),
       label: name,
-      detail: t`saved cluster: dials it, reads files and logs`,
+      detail: t`saved cluster: connects, reads files and logs`,
     })),
     // Last, so that the other entries keep their numbers.
     buildTestEntry(tools, {}),
@@ -84,7 +84,7 @@ function buildPasteEntry(tools: MenuTools): Pick<PlainMenuEntry, 'run' | 'menu'>
     const isOpen = findings.every(({ certainty }) => certainty === 'possible');
     if (inspectable !== undefined && isOpen) {
       const run = () => ('profile' in inspectable ? inspect(tools, inspectable) : askEndpoints(tools, inspectable));
-      entries.push({ label: t`Check it`, detail: t`finds out which cause it is; changes nothing`, run });
+      entries.push({ label: t`Run checks`, detail: t`identifies the cause; changes nothing`, run });
     }
     const profile = inspectable && 'profile' in inspectable ? inspectable.profile : undefined;
     if (entries.length > 0 || tools.io.interactive) entries.push(buildTestEntry(tools, { pasted, profile }));
@@ -108,7 +108,7 @@ async function askEndpoints(tools: MenuTools, known: EndpointsTarget): Promise<v
   const target = { ...known };
   for (const { id, title, placeholder } of ENDPOINT_FIELDS)
     target[id] =
-      (await tools.prompter.text(`${title} [${target[id] || t`none; such as ${placeholder}`}]: `)) || target[id];
+      (await tools.prompter.text(`${title} [${target[id] || t`none; e.g. ${placeholder}`}]: `)) || target[id];
   await inspect(tools, target);
 }
 
@@ -156,7 +156,7 @@ export function buildDiagnosisEntry(
             : [
                 {
                   label: t`Fix`,
-                  detail: t`shows the plan first, then repeats the failed checks`,
+                  detail: t`shows the plan first, then reruns the failed checks`,
                   run: () => fix(shown),
                 },
               ]),
@@ -170,7 +170,7 @@ export function buildDiagnosisEntry(
 
 /** Reads until an empty line or the end of input. */
 async function readPastedText(prompter: Prompter): Promise<string> {
-  prompter.print(t`Paste the line or the log, then an empty line:`);
+  prompter.print(t`Paste the line or log, followed by an empty line:`);
   const lines: string[] = [];
   for (;;) {
     try {

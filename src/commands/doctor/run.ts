@@ -16,8 +16,8 @@ const ENDPOINTS_EXAMPLE =
 /** @returns 0 nothing found, 5 findings */
 export async function runDoctor(io: CommandIo, profile: string | undefined, options: DoctorOptions): Promise<number> {
   if (options.fix && options.bundle !== undefined)
-    throw new WizardError('usage', t`Either --fix or --bundle, not both.`, {
-      why: t`A bundle records the faults, so it is written before they are fixed.`,
+    throw new WizardError('usage', t`Use either --fix or --bundle, not both.`, {
+      why: t`A bundle records the problems, so create it before fixing them.`,
       next: ['etcd-wizard doctor homelab --bundle homelab.tgz', 'etcd-wizard doctor homelab --fix'],
     });
   if (options.client === undefined) assertOptionsFit(profile, options);
@@ -36,7 +36,7 @@ export async function runDoctor(io: CommandIo, profile: string | undefined, opti
     if ((await openDoctorMenu(io)) || io.interactive) return EXIT.ok;
   }
   throw new WizardError('usage', t`Nothing to diagnose.`, {
-    why: t`The doctor needs a profile, endpoints, or lines of a log.`,
+    why: t`The doctor needs a profile, endpoints or log lines.`,
     next: [
       'etcd-wizard doctor homelab',
       `${ENDPOINTS_EXAMPLE} --ssh pi@10.0.11.1`,
@@ -52,13 +52,17 @@ function assertOptionsFit(profile: string | undefined, options: DoctorOptions): 
     throw new WizardError('usage', what, { why, next });
   };
   if (explain !== undefined && explainFile !== undefined)
-    refuse(t`Either --explain or --explain-file, not both.`, undefined, 'etcd-wizard doctor --explain-file etcd.log');
+    refuse(
+      t`Use either --explain or --explain-file, not both.`,
+      undefined,
+      'etcd-wizard doctor --explain-file etcd.log',
+    );
   const other = Object.entries({ explain, 'explain-file': explainFile, fix, bundle }).find(([, value]) => value);
   if (options.watch && other !== undefined)
-    refuse(t`Either --watch or ${`--${other[0]}`}, not both.`, undefined, 'etcd-wizard doctor homelab --watch');
+    refuse(t`Use either --watch or ${`--${other[0]}`}, not both.`, undefined, 'etcd-wizard doctor homelab --watch');
   if (options.watch && profile === undefined && endpoints === undefined && ssh.length === 0)
     refuse(
-      t`--watch needs a profile, or the members’ hosts.`,
+      t`--watch needs a profile or the members’ hosts.`,
       undefined,
       'etcd-wizard doctor homelab --watch',
       'etcd-wizard doctor --watch --ssh pi@10.0.11.1 --ssh pi@10.0.21.1',
@@ -72,13 +76,13 @@ function assertOptionsFit(profile: string | undefined, options: DoctorOptions): 
   const hasEndpoints = endpoints !== undefined || ssh.length > 0;
   if ((explain !== undefined || explainFile !== undefined) && (profile !== undefined || hasEndpoints))
     refuse(
-      t`--explain reads only the given log lines.`,
-      t`Without it, the doctor dials ${profile === undefined ? t`the endpoints` : t`the profile’s hosts`} and reads their logs.`,
+      t`--explain reads only the log lines you provide.`,
+      t`Without it, the doctor connects to ${profile === undefined ? t`the endpoints` : t`the profile’s hosts`} and reads their logs.`,
       profile === undefined ? ENDPOINTS_EXAMPLE : `etcd-wizard doctor ${quote(profile)}`,
     );
   if (profile !== undefined && hasEndpoints)
     refuse(
-      t`Either a profile or --endpoints and --ssh, not both.`,
+      t`Use either a profile or --endpoints and --ssh, not both.`,
       t`A profile already contains its endpoints.`,
       `etcd-wizard doctor ${quote(profile)}`,
     );
@@ -92,7 +96,7 @@ function assertClientOptionsFit(options: DoctorOptions): void {
   if (flag === undefined && ssh.length <= 1) return;
   throw new WizardError(
     'usage',
-    flag === undefined ? t`--client takes only one --ssh host.` : t`Either --client or --${flag}, not both.`,
+    flag === undefined ? t`--client accepts only one --ssh host.` : t`Use either --client or --${flag}, not both.`,
     {
       why: t`A client is tested on its own host, with exactly the values in its configuration.`,
       next: ['etcd-wizard doctor --client /etc/patroni/config.yml --ssh pi@db1'],

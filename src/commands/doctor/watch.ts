@@ -76,7 +76,7 @@ export async function watchClients(io: CommandIo, target: WatchTarget, options: 
     const gaps = evidence.gaps.map(({ host, what }) => cleanLine(`${host}: ${what}`));
     if (watched.members.length > 0) return { ...watched, gaps, rejections: log.list(), hasOwn: log.hasOwn };
     if (options.signal.aborted) throw new WizardError('interrupted', 'Interrupted.');
-    throw new WizardError('remote', t`No member’s log can be read.`, {
+    throw new WizardError('remote', t`Cannot read any member’s log.`, {
       why: gaps.join(' ') || t`The logs are read over SSH: add --ssh USER@HOST for each member.`,
       next: [formatCheck(target)],
     });
@@ -172,7 +172,7 @@ async function follow(
           else endIn(SETTLE_MS);
         },
       });
-      if (!members.includes(name)) gaps.push({ host: name, what: t`etcd’s log was not found, or needs root access` });
+      if (!members.includes(name)) gaps.push({ host: name, what: t`etcd’s log was not found or requires root access` });
     } catch (thrown) {
       if (!signal.aborted) gaps.push({ host: name, what: asWizardError(thrown).message });
     }
@@ -188,14 +188,16 @@ export function describeWatch({ diagnosis, members, seconds, hasOwn }: WatchResu
   const { findings, gaps } = diagnosis;
   const shown = full ? findings : findings.slice(0, MAX_SHOWN);
   const silence = [
-    head('unknown', t`${formatList(members)} rejected no client in ${seconds} s`),
+    head('unknown', t`${formatList(members)} rejected no clients in ${seconds} s`),
     text(
-      t`If your client failed meanwhile, it never got to the TLS handshake (wrong address or port, a firewall, unreadable files), or failed in a way that etcd does not log.`,
+      t`If your client failed during that time, it never reached the TLS handshake (wrong address or port, firewall, unreadable files) or failed in a way that etcd does not log.`,
     ),
   ];
   const notes = [
     ...(shown.length < findings.length ? [t`… and ${findings.length - shown.length} more`] : []),
-    ...(hasOwn ? [t`Members also reject each other or their own gateway: the cluster itself has a fault.`] : []),
+    ...(hasOwn
+      ? [t`Members are also rejecting each other or their own gateway: the cluster itself has a problem.`]
+      : []),
     ...gaps.map((gap) => t`Not watched: ${gap}`),
   ];
   return [
@@ -213,7 +215,7 @@ export async function runWatch(io: CommandIo, target: WatchTarget, options: Insp
   const result = await watchClients(io, target, {
     ...options,
     onReady: (members) =>
-      io.err(t`Run your client now. Watching ${formatList(members)} for ${options.timeout} s; Ctrl-C stops.`),
+      io.err(t`Run your client now. Watching ${formatList(members)} for ${options.timeout} s (Ctrl-C to stop).`),
     onNote: (note) => io.err(note),
   });
   // The terminal has echoed "^C".

@@ -48,24 +48,24 @@ export async function readPresetAnswers(
   const filled = await fillWizard(await services.loadWizardContext(), given, services);
   const problems = [...inFile.problems, ...byFlag.problems, ...filled.problems];
   const open = filled.open.map(({ id, why }) => t`${id}: not answered. ${why}`);
-  const source = options.answers === undefined ? t`Answers by flags` : formatSource(options.answers);
+  const source = options.answers === undefined ? t`Answers from flags` : formatSource(options.answers);
   if (problems.length > 0)
     throw new WizardError(
       'bad-input',
       t`${source}: ${problems.length === 1 ? t`an answer is` : t`${problems.length} answers are`} not valid.`,
       {
         why: [...problems.map(formatAnswerProblem), ...open].join('\n'),
-        next: [t`Correct what is named; these are the questions and their answers:`, 'etcd-wizard new --help'],
+        next: [t`Fix the answers listed above. To see the questions and valid answers:`, 'etcd-wizard new --help'],
       },
     );
   if (open.length > 0 && !mayAsk)
     throw new WizardError(
       'no-terminal',
-      t`${open.length === 1 ? t`A question is` : t`${open.length} questions are`} open.`,
+      t`${open.length === 1 ? t`A question is` : t`${open.length} questions are`} unanswered.`,
       {
         why: open.join('\n'),
         next: [
-          t`Answer them in the file, by flags, or in a terminal without --yes and --save-only:`,
+          t`Answer them in the file, with flags, or in a terminal without --yes and --save-only:`,
           'etcd-wizard new --help',
         ],
       },
@@ -95,13 +95,13 @@ async function readAnswersFile(io: CommandIo, path: string): Promise<Record<stri
   const value = readUntrustedYaml(text, source, 'answers');
   if (isObject(value) && 'schemaVersion' in value)
     throw new WizardError('bad-input', t`${source} is a profile.`, {
-      why: t`It needs no answers.`,
+      why: t`A profile does not need answers.`,
       next: [t`Save it, then apply it:`, `etcd-wizard profile import ${quote(path)}`],
     });
   if (isObject(value)) return value;
-  throw new WizardError('bad-input', t`${source} holds no answers.`, {
-    why: t`Expected YAML or JSON with a question before each answer, such as "name: homelab".`,
-    next: [t`See the questions:`, 'etcd-wizard new --help'],
+  throw new WizardError('bad-input', t`${source} contains no answers.`, {
+    why: t`Expected YAML or JSON that maps questions to answers, such as "name: homelab".`,
+    next: [t`List the questions:`, 'etcd-wizard new --help'],
   });
 }
 
@@ -110,9 +110,9 @@ async function readFileText(path: string, source: string): Promise<string> {
     return decodeText((await readRegularFile(path, MAX_BYTES)).bytes);
   } catch (thrown) {
     if (!(thrown instanceof UnreadableFileError)) throw thrown;
-    throw new WizardError('bad-input', t`${source} cannot be read.`, {
+    throw new WizardError('bad-input', t`Cannot read ${source}.`, {
       why: thrown.message,
-      next: [t`Name a file of answers; these are the questions:`, 'etcd-wizard new --help'],
+      next: [t`Specify an answers file. To list the questions:`, 'etcd-wizard new --help'],
       cause: thrown,
     });
   }
@@ -125,8 +125,8 @@ async function readStdin(stdin: AsyncIterable<Buffer | string>): Promise<string>
     chunks.push(Buffer.from(chunk));
     bytes += chunk.length;
     if (bytes > MAX_BYTES)
-      throw new WizardError('bad-input', t`Standard input is too large for answers.`, {
-        why: t`At most ${MAX_BYTES / 1000} kB are read.`,
+      throw new WizardError('bad-input', t`The answers on standard input are too large.`, {
+        why: t`The limit is ${MAX_BYTES / 1000} kB.`,
       });
   }
   return decodeText(Buffer.concat(chunks));
@@ -135,6 +135,6 @@ async function readStdin(stdin: AsyncIterable<Buffer | string>): Promise<string>
 /** For a run without a terminal and without --yes. @returns the error to throw */
 export const createConsentError = (): WizardError =>
   new WizardError('no-terminal', t`The changes need confirmation.`, {
-    why: t`There is no terminal for questions.`,
-    next: [t`Add --yes to save the profile and apply it, or --save-only to save it and stop.`],
+    why: t`No terminal is available for prompts.`,
+    next: [t`Add --yes to save and apply the profile, or --save-only to just save it.`],
   });

@@ -8,9 +8,9 @@ import type { NewOptions } from './answers.ts';
 export function addNewCommand(program: CliCommand): void {
   const command = program
     .command('new')
-    .description('set up a new cluster: a few questions, then a plan to agree to')
-    .option('--answers <file>', 'file with answers, as YAML or JSON; - reads standard input')
-    .option('--save-only', 'save the profile, and change no host')
+    .description('set up a new cluster: answer a few questions, then confirm the plan')
+    .option('--answers <file>', 'YAML or JSON file with answers; - reads standard input')
+    .option('--save-only', 'save the profile without changing any host')
     .examples(
       'etcd-wizard new',
       'etcd-wizard new --plain',
@@ -18,12 +18,10 @@ export function addNewCommand(program: CliCommand): void {
       'etcd-wizard new --answers homelab-answers.yaml --save-only',
       'etcd-wizard new --answers homelab-answers.yaml --install package --yes --accept-new-host-keys',
     )
-    .optionsGroup(
-      'Answers, one flag each; what is missing is asked for (in a file, write vaultAddress for --vault-address):',
-    );
+    .optionsGroup('Answers (missing ones are prompted for; in a file, --vault-address becomes vaultAddress):');
   for (const question of ANSWERABLE_QUESTIONS) addAnswerOption(command, question);
   command
-    .optionsGroup('Access to the hosts:')
+    .optionsGroup('Host access:')
     .accessOptions()
     .runs(async (io, options: Record<string, unknown>) =>
       (await import('./run.ts')).createCluster(io, splitOptions(options)),

@@ -31,14 +31,14 @@ export async function createFromAnswers(given: CommandIo, options: NewOptions): 
   const filled = await readPresetAnswers(io, options, services, mayAsk);
   if (mayAsk) {
     const draft = toFilledDraft(filled);
-    if ((await services.loadDraft()) !== undefined) io.err(t`These answers replace the unfinished wizard.`);
+    if ((await services.loadDraft()) !== undefined) io.err(t`These answers replace your unfinished setup.`);
     if (!(await canUseInk(io))) return runPlainWizard(io, options, draft);
     return (await import('../app/open.ts')).openAppAt(io, { start: 'new', draft: draft });
   }
   if (!io.flags.yes && options.saveOnly !== true) throw createConsentError();
   const { answers, status, error } = reduce(filled.state, { type: 'next' });
   if (status !== 'done')
-    throw new WizardError('bad-input', t`The answers do not make a valid profile.`, { why: error });
+    throw new WizardError('bad-input', t`The answers do not produce a valid profile.`, { why: error });
   const profile = buildProfile(answers);
   for (const line of formatRemarks(filled)) io.err(line);
   const path = cleanLine(await services.saveProfile(profile));
@@ -52,6 +52,6 @@ export async function createFromAnswers(given: CommandIo, options: NewOptions): 
 }
 
 const createVaultSetupError = (name: string): WizardError =>
-  new WizardError('no-terminal', t`${name} is saved; its Vault has to be set up before the first run.`, {
+  new WizardError('no-terminal', t`${name} is saved; Vault must be set up before the first run.`, {
     next: [`etcd-wizard vault prepare ${name} --yes`, `etcd-wizard replay ${name} --yes`],
   });

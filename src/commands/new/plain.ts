@@ -111,7 +111,7 @@ async function replayUntilDone(
       code = error.exitCode;
       mayChange &&= !error.partial;
     }
-    prompter.print('', t`${name} is saved. To go on at any time:`, `  etcd-wizard replay ${name}`);
+    prompter.print('', t`${name} is saved. To continue at any time:`, `  etcd-wizard replay ${name}`);
     // A pipe has no further answers.
     if (!io.interactive) return code;
     const answer = await prompter.text(t`r to retry, ${mayChange ? t`e to change an answer, ` : ''}Enter to quit> `);

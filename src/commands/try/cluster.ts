@@ -41,15 +41,15 @@ export async function startCluster(
   found?: FoundEtcd,
 ) {
   if (isWindows())
-    throw new WizardError('unsupported', t`Windows cannot run this practice cluster.`, {
-      why: t`Its members need a Unix shell. Clusters on hosts of their own work from Windows, too.`,
-      next: [t`Use it in WSL, which is a Linux on this computer:`, 'wsl --install'],
+    throw new WizardError('unsupported', t`The sandbox cluster does not run on Windows.`, {
+      why: t`Its members need a Unix shell. You can still manage clusters on other hosts from Windows.`,
+      next: [t`Run it in WSL (Windows Subsystem for Linux):`, 'wsl --install'],
     });
   await removeStaleFolders(io.paths.cache);
   const etcd = found ?? (await findEtcd({ cacheDir: io.paths.cache, emit, signal }));
   emit({ type: 'note', text: t`etcd ${etcd.version} from ${etcd.path}` });
   const parsed = parseProfile(await createTryProfile(members));
-  if (!parsed.ok) throw new Error(t`the profile of try is not valid: ${JSON.stringify(parsed.problems)}`);
+  if (!parsed.ok) throw new Error(t`the sandbox profile is invalid: ${JSON.stringify(parsed.problems)}`);
   const { profile } = parsed;
   const folder = await createRunFolder(io.paths.cache);
   const embedded: Embedded = { root: folder.path, etcdPath: etcd.path, etcdVersion: etcd.version };
@@ -127,7 +127,7 @@ const AUTO_ACCEPT: Interaction = {
 
 async function openHealthSource(profile: Profile, state: ClusterState) {
   const credentials = await readClientCredentials(profile, state);
-  if (credentials === undefined) throw new Error(t`try made no client certificate`);
+  if (credentials === undefined) throw new Error(t`the sandbox has no client certificate`);
   return createHealthSource({
     title: profile.name,
     endpoints: listMembers(profile).map(({ name, clientUrl }) => ({ name, url: clientUrl })),
@@ -142,7 +142,7 @@ function formatEtcdctlSetup(profile: Profile, embedded: Embedded): string[] {
   const { certificates, trust } = getLayout(profile, { name: 'm1' }, embedded);
   const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
   return [
-    t`To try etcdctl while it runs:`,
+    t`To try etcdctl while the cluster is running:`,
     `export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=${quote(endpoints.join(','))}`,
     `export ETCDCTL_CACERT=${quote(trust.client)} ETCDCTL_CERT=${quote(certificates.client.cert)} ETCDCTL_KEY=${quote(certificates.client.key)}`,
   ];

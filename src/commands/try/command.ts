@@ -7,10 +7,10 @@ type TryOptions = { members: number; once?: boolean; fix?: boolean; tell?: boole
 export const addTryCommand = (program: CliCommand): CliCommand =>
   program
     .command('try')
-    .description('start a real cluster on this machine, to try things out; needs no root and no SSH')
-    .option('--members <n>', 'how many members, from 1 to 9', parseMemberCount, 3)
-    .option('--once', 'show that it works, then stop it and clean up')
-    .option('--fault <id>', 'inject a fault, to practise diagnosis; "--fault list" names all faults')
+    .description('start a real, throwaway cluster on this computer; needs no root or SSH')
+    .option('--members <n>', 'number of members, from 1 to 9', parseMemberCount, 3)
+    .option('--once', 'verify the cluster, then stop it and clean up')
+    .option('--fault <id>', 'inject a fault to practice troubleshooting; "--fault list" lists them')
     .option('--fix', 'with --fault: diagnose it, fix it as "doctor --fix" does, and stop')
     .option('--tell', 'with --fault: reveal the fault')
     .examples(

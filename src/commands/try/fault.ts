@@ -43,7 +43,7 @@ export async function tryFault(io: CommandIo, options: TryFaultOptions): Promise
   if (options.fault === 'list') return listFaults(io);
   const fault = findFault(options.fault);
   if (options.members !== MEMBERS)
-    throw new WizardError('usage', t`Faults need a cluster of ${MEMBERS} members.`, {
+    throw new WizardError('usage', t`Practice faults require a cluster of ${MEMBERS} members.`, {
       next: [`etcd-wizard try --fault ${fault.id}`],
     });
   if (!options.once && !options.fix && (await canUseInk(io))) {
@@ -52,7 +52,7 @@ export async function tryFault(io: CommandIo, options: TryFaultOptions): Promise
     return openAppAt(io, { start: 'try', members: MEMBERS, fault: practice });
   }
   const talk = io.flags.json ? () => undefined : (line: string) => io.err(line);
-  talk(t`Starting ${MEMBERS} members of etcd on this machine…`);
+  talk(t`Starting ${MEMBERS} etcd members on this computer…`);
   const emit = io.flags.verbose && !io.flags.json ? createEventPrinter(io) : () => undefined;
   const cluster = await startCluster(io, MEMBERS, emit, io.signal);
   try {
@@ -62,7 +62,11 @@ export async function tryFault(io: CommandIo, options: TryFaultOptions): Promise
     if (options.fix) return await fixCluster(io, cluster);
     if (options.once) return await runDoctor(io, undefined, doctorOptions);
     if (!options.tell) talk(t`Practice: one fault was injected. Find its cause.`);
-    for (const line of [t`In another terminal:`, formatDoctorCommand(doctorOptions), t`Ctrl-C stops and cleans up.`])
+    for (const line of [
+      t`In another terminal:`,
+      formatDoctorCommand(doctorOptions),
+      t`Press Ctrl-C to stop and clean up.`,
+    ])
       talk(line);
     const isFixWanted = io.interactive && !io.flags.json && (await waitForEnter(io));
     const code = isFixWanted ? await fixCluster(io, cluster) : EXIT.ok;
@@ -114,7 +118,10 @@ function listFaults(io: CommandIo): number {
   if (io.flags.json) io.out(formatJsonLine({ faults: rows }));
   else
     for (const line of formatTable(
-      rows.map(({ id, title, obstacle }) => [id, obstacle === undefined ? title : t`${title} (not here: ${obstacle})`]),
+      rows.map(({ id, title, obstacle }) => [
+        id,
+        obstacle === undefined ? title : t`${title} (unavailable: ${obstacle})`,
+      ]),
     ))
       io.out(line);
   return EXIT.ok;

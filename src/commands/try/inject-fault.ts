@@ -22,7 +22,7 @@ export async function injectAndSettle(
   const injector = await cluster.openFaultInjector();
   const why = fault.findObstacle?.(injector.version);
   if (why !== undefined)
-    throw new WizardError('usage', t`"${fault.id}" cannot be made here.`, {
+    throw new WizardError('usage', t`"${fault.id}" cannot be injected on this computer.`, {
       why: `${why}.`,
       next: ['etcd-wizard try --fault list'],
     });

@@ -34,7 +34,7 @@ async function reportHealth(io: CommandIo, cluster: EmbeddedCluster): Promise<vo
     let shown = '';
     await watchHealth(source, INTERVAL_MS, io.signal, (health) => {
       if (health.state !== shown)
-        for (const line of [...formatHealth(health), t`Ctrl-C stops and cleans up.`]) io.err(line);
+        for (const line of [...formatHealth(health), t`Press Ctrl-C to stop and clean up.`]) io.err(line);
       shown = health.state;
     });
   } finally {

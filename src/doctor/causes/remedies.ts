@@ -13,9 +13,9 @@ export const UPDATE_MEMBER = onlyIf('quorum', 'etcdctl member update ID --peer-u
 /** For a Rancher or RKE node that belonged to another cluster before. */
 export const FORMER_RANCHER: Remedy = {
   instructions: [
-    t`Compare the date and fingerprint of kube-ca.pem on the nodes. A node that was in another cluster, or whose Rancher was reinstalled, still has the old one and has to be cleaned.`,
-    t`If the node has nothing yet that is needed, clean it: stop and remove its Kubernetes containers, move /etc/kubernetes, /var/lib/etcd, /opt/rke, /etc/cni and /var/lib/cni aside (keep them until all works), and start the machine anew. Then register it again, or run "rke up".`,
-    t`If the Rancher server runs on the same machine, leave its container and its folder (most often /var/lib/rancher) alone: they hold all clusters.`,
+    t`Compare the date and fingerprint of kube-ca.pem across the nodes. A node that was in another cluster, or whose Rancher was reinstalled, still has the old file and must be cleaned.`,
+    t`If the node holds nothing you need, clean it: stop and remove its Kubernetes containers, move /etc/kubernetes, /var/lib/etcd, /opt/rke, /etc/cni and /var/lib/cni aside (keep them until everything works) and reboot. Then register it again, or run "rke up".`,
+    t`If the Rancher server runs on the same host, do not touch its container or directory (usually /var/lib/rancher): they hold all clusters.`,
   ],
   commands: [
     'sudo ls -l --time-style=long-iso /etc/kubernetes/ssl/kube-ca.pem /var/lib/etcd',
@@ -33,10 +33,10 @@ export const REJOIN_REMEDIES: Cause['remedies'] = {
   k3s: {
     instructions: [
       ifOthersHealthy(
-        t`Delete this node in Kubernetes, stop its service, move its folder server/db away (keep it), and start the service: it joins again.`,
+        t`Delete this node in Kubernetes, stop its service, move its server/db directory aside (keep it) and start the service: the node rejoins.`,
       ),
       ifQuorumLost(
-        t`If no other server is left: start it once with --cluster-reset --cluster-reset-restore-path and its newest snapshot.`,
+        t`If no other server is left, start this one once with --cluster-reset --cluster-reset-restore-path and its latest snapshot.`,
       ),
     ],
   },
@@ -44,30 +44,28 @@ export const REJOIN_REMEDIES: Cause['remedies'] = {
     instructions: [
       t`Keep the volumes of all pods for now.`,
       ifOthersHealthy(
-        t`Save a snapshot on another pod, and remove this member there ("etcdctl member remove"). Then delete this pod’s volume claim and the pod: it joins with an empty volume.`,
+        t`On another pod, take a snapshot and remove this member ("etcdctl member remove"). Then delete this pod’s volume claim and the pod: it rejoins with an empty volume.`,
       ),
-      ifQuorumLost(t`If no other pod is left: restore the newest snapshot into a new release of the chart.`),
+      ifQuorumLost(t`If no other pod is left, restore the latest snapshot into a new release of the chart.`),
     ],
     commands: [({ log }) => log()],
   },
   rke: {
     instructions: [
       ifOthersHealthy(
-        t`Take this node out of cluster.yml and run "rke up". On the node move /var/lib/etcd away (keep it), then add it again.`,
+        t`Remove this node from cluster.yml and run "rke up". On the node, move /var/lib/etcd aside (keep it), then add the node again.`,
       ),
       ifQuorumLost(
-        t`If no other node of etcd is left: "rke etcd snapshot-restore" restores the newest snapshot on all.`,
+        t`If no other etcd node is left, run "rke etcd snapshot-restore" to restore the latest snapshot on all nodes.`,
       ),
     ],
     commands: [({ log }) => log()],
   },
   talos: {
     instructions: [
-      ifOthersHealthy(
-        t`Remove this member on another node, and reset this node alone: it joins again with empty data.`,
-      ),
+      ifOthersHealthy(t`From another node, remove this member, then reset only this node: it rejoins with empty data.`),
       ifQuorumLost(
-        t`If no control plane node is left, reset them all and start the first one from the newest snapshot.`,
+        t`If no control plane node is left, reset them all and start the first one from the latest snapshot.`,
       ),
     ],
     commands: [
@@ -78,38 +76,38 @@ export const REJOIN_REMEDIES: Cause['remedies'] = {
 };
 
 export const INSPECT_POD: Remedy = {
-  instructions: t`Read the last lines that etcd wrote before it was ended, and the events of its pod: a probe that timed out, too little memory, or a volume that cannot be mounted.`,
+  instructions: t`Check etcd’s last log lines before it was terminated, and its pod’s events: look for a probe timeout, insufficient memory or a volume that cannot be mounted.`,
   commands: [({ log }) => log(), ({ status }) => status],
 };
 
 export const STOPPED_REMEDIES: Cause['remedies'] = {
   k3s: {
     instructions: [
-      t`K3s runs etcd in its own process: the reason is in the log of its service. RKE2 runs it as a pod: see /var/log/pods/kube-system_etcd-*/etcd/*.log on that server.`,
-      t`A server that joins also needs the ports 2379, 2380 and 6443 of the others (RKE2: 9345, too).`,
-      ifOthersHealthy(t`If it is gone for good, delete its node in Kubernetes: that removes its member.`),
+      t`K3s runs etcd inside its own process: check the K3s service log. RKE2 runs etcd as a pod: check /var/log/pods/kube-system_etcd-*/etcd/*.log on that server.`,
+      t`A joining server must also reach ports 2379, 2380 and 6443 on the other servers (plus 9345 for RKE2).`,
+      ifOthersHealthy(t`If it is permanently gone, delete its Kubernetes node, which removes its member.`),
     ],
     commands: [({ log }) => log(200)],
   },
   'static-pod': {
-    instructions: t`On that host, find out why etcd’s container is not running; the last lines of its log have the reason.`,
+    instructions: t`On that host, check the end of the etcd container’s log to find out why it is not running.`,
     commands: [({ all }) => all, ({ log }) => log()],
   },
 };
 
 export const LOST_HOST_REMEDIES: Cause['remedies'] = {
   profile: {
-    instructions: ['…', ifOthersHealthy(t`If its host or disk is gone for good, put a new member in its place.`)],
+    instructions: ['…', ifOthersHealthy(t`If its host or disk is permanently gone, replace the member.`)],
     commands: [REPLACE_WITH_PROFILE],
   },
   'profile-without-majority': {
     instructions: [
-      t`More than half of the members must run. Start their hosts and wait: then nothing is lost.`,
-      t`If a host is gone for good, put a new one in its place into the profile, and ask the doctor again.`,
+      t`More than half of the members must be running. Start their hosts and wait: no data is lost this way.`,
+      t`If a host is permanently gone, replace it with a new one in the profile and run the doctor again.`,
       ifQuorumLost(
-        t`If etcd cannot be started any more on most of them, save the data of a member that is left, and restore it on all hosts. Changes that this member had not received yet are lost; "snapshot save" names its last revision.`,
+        t`If etcd can no longer start on most hosts, take a snapshot from a remaining member and restore it on all hosts. Changes that member had not yet received are lost; "snapshot save" shows its last revision.`,
       ),
-      ifQuorumLost(t`If no member is left, restore the newest snapshot: every later change is lost.`),
+      ifQuorumLost(t`If no member is left, restore the latest snapshot: all later changes are lost.`),
     ],
     commands: [
       'etcd-wizard health PROFILE --once',
@@ -120,7 +118,7 @@ export const LOST_HOST_REMEDIES: Cause['remedies'] = {
 };
 
 export const UPDATE_PEER_URLS: Remedy = {
-  instructions: t`Give the members the peer URLs of the profile, in the cluster and in their settings. Their data stays.`,
+  instructions: t`Apply the profile’s peer URLs to the cluster and to the members’ settings. Their data is kept.`,
   commands: ['etcd-wizard member update PROFILE'],
 };
 
@@ -128,21 +126,21 @@ export const SETTING_REMEDIES: Cause['remedies'] = {
   'static-pod': {
     instructions: [
       '…',
-      t`The kubelet starts etcd from its manifest. Correct it there, and in the ClusterConfiguration of kubeadm, or the next upgrade brings the old value back.`,
+      t`The kubelet starts etcd from its manifest. Correct the setting there and in kubeadm’s ClusterConfiguration, or the next upgrade will restore the old value.`,
     ],
     commands: ['sudo cat /etc/kubernetes/manifests/etcd.yaml', 'kubectl -n kube-system edit configmap kubeadm-config'],
   },
   pod: {
     instructions: [
       '…',
-      t`Correct it in the values of the chart, or in the pod’s own manifest, and apply that again: a change within the pod is lost.`,
+      t`Correct the setting in the chart’s values or the pod’s manifest, and reapply it: changes made inside the pod are lost.`,
     ],
     commands: [({ status }) => status],
   },
   container: {
     instructions: [
       '…',
-      t`Correct it where the container is made (its compose file, or the command that ran it), and make the container anew: a restart keeps the old command.`,
+      t`Correct the setting where the container is defined (its Compose file or run command), and recreate the container: a restart keeps the old command.`,
     ],
     commands: [({ settings }) => settings],
   },

@@ -38,13 +38,13 @@ export function compareHost(host: string, before: HealthyHost, present: PresentH
     ...compareUnits(before, now),
     ...compareSettings(before.settings, now.settings),
     ...compareTexts(before.versions, now.versions, (name, was, is) =>
-      was && is ? t`${PROGRAMS[name] ?? ''} ${is} instead of ${was}`.trim() : undefined,
+      was && is ? t`${PROGRAMS[name] ?? ''} version changed from ${was} to ${is}`.trim() : undefined,
     ),
     ...compareAddresses(before.addresses, now.addresses),
     ...compareTexts(joinAll(before.names), joinAll(now.names), (name, was, is) =>
       was === undefined || is === undefined
         ? undefined
-        : t`${name} leads to ${is || t`no address`} instead of ${was || t`none`}`,
+        : t`${name} now resolves to ${is || t`no address`}, previously ${was || t`none`}`,
     ),
     ...compareBoots(before, now),
   ].map((change) => ({ host, ...change }));
@@ -57,14 +57,15 @@ function compareFiles(before: HealthyHost, { record, skewMs, asked, changedAt }:
     const changed = changedAt(path);
     const at = changed === undefined ? undefined : changed - skewMs;
     const toChange = (what: string): Change => ({ what, path, ...(at !== undefined && { at }), isReplayed: true });
-    if (is === undefined) return asked.has(path) ? [toChange(t`${path} is gone`)] : [];
+    if (is === undefined) return asked.has(path) ? [toChange(t`${path} was removed`)] : [];
     // An older file was just not inspected before.
-    if (was === undefined) return at !== undefined && at > before.at ? [toChange(t`${path} is new`)] : [];
+    if (was === undefined) return at !== undefined && at > before.at ? [toChange(t`${path} was added`)] : [];
     const differs = (key: 'sum' | 'changedAt') =>
       was[key] !== undefined && is[key] !== undefined && was[key] !== is[key];
-    if (differs('sum')) return [toChange(t`${path} was changed`)];
-    if (was.access !== is.access) return [toChange(t`${path} has ${is.access} instead of ${was.access}`)];
-    return differs('changedAt') ? [toChange(t`${path} was written again`)] : [];
+    if (differs('sum')) return [toChange(t`${path} was modified`)];
+    if (was.access !== is.access)
+      return [toChange(t`permissions on ${path} changed from ${was.access} to ${is.access}`)];
+    return differs('changedAt') ? [toChange(t`${path} was rewritten`)] : [];
   });
 }
 
@@ -73,8 +74,8 @@ function compareUnits({ files, unitFiles: was }: HealthyHost, { unitFiles: is }:
   const added = is.filter((path) => !was.includes(path) && files[path] === undefined);
   const gone = was.filter((path) => !is.includes(path) && files[path] === undefined);
   return [
-    ...added.map((path) => ({ what: t`${path} is new`, path })),
-    ...gone.map((path) => ({ what: t`${path} is gone`, path })),
+    ...added.map((path) => ({ what: t`${path} was added`, path })),
+    ...gone.map((path) => ({ what: t`${path} was removed`, path })),
   ];
 }
 
@@ -84,10 +85,10 @@ const compareSettings = (before: HealthyHost['settings'], now: HealthyHost['sett
     ? []
     : compareTexts(before, now, (flag, was, is) =>
         is === undefined
-          ? t`${flag}=${was} is gone`
+          ? t`${flag}=${was} was removed`
           : was === undefined
-            ? t`${flag}=${is} is new`
-            : t`${flag}=${is} instead of ${was}`,
+            ? t`${flag}=${is} was added`
+            : t`${flag} changed from ${was} to ${is}`,
       ).map((change) => ({ ...change, isReplayed: true }));
 
 function compareTexts(
@@ -105,15 +106,15 @@ function compareTexts(
 function compareAddresses(before: readonly string[], now: readonly string[]): Change[] {
   const gone = before.filter((address) => !now.includes(address)).join(', ');
   const added = now.filter((address) => !before.includes(address)).join(', ');
-  if (gone !== '' && added !== '') return [{ what: t`address ${added} instead of ${gone}` }];
-  if (gone !== '') return [{ what: t`address ${gone} is gone` }];
-  return added === '' ? [] : [{ what: t`address ${added} is new` }];
+  if (gone !== '' && added !== '') return [{ what: t`address changed from ${gone} to ${added}` }];
+  if (gone !== '') return [{ what: t`address ${gone} was removed` }];
+  return added === '' ? [] : [{ what: t`address ${added} was added` }];
 }
 
 const compareBoots = ({ bootedAt: was }: HealthyHost, { bootedAt: is }: HealthyHost): Change[] =>
   was === undefined || is === undefined || is - was < BOOT_TOLERANCE_MS
     ? []
-    : [{ what: t`the host was restarted`, at: is }];
+    : [{ what: t`the host was rebooted`, at: is }];
 
 const joinAll = (lists: Readonly<Record<string, readonly string[]>>): Record<string, string> =>
   Object.fromEntries(Object.entries(lists).map(([name, list]) => [name, list.join(', ')]));
@@ -131,7 +132,7 @@ export function compareMembers(
       const url = before[name];
       if (url === undefined) return [{ what: t`the cluster has a new member: ${name || peerUrls.join(', ')}` }];
       if (peerUrls.includes(url)) return [];
-      return [{ what: t`${name} has the peer URL ${peerUrls.join(', ')} instead of ${url}` }];
+      return [{ what: t`${name}’s peer URL changed from ${url} to ${peerUrls.join(', ')}` }];
     }),
   ];
 }

@@ -83,13 +83,11 @@ function blame(suspects: readonly Change[], healthyAt: number, consequences: rea
     certainty: 'likely',
     hosts: unique(suspects.flatMap(({ host }) => host ?? [])).map(cleanLine),
     evidence: suspects.map((change) => clean(formatChange(change))),
-    explanation: t`The cluster worked at ${formatTime(healthyAt)}. No known cause explains the fault, so it is probably what changed between then and the first error.`,
+    explanation: t`The cluster was working at ${formatTime(healthyAt)}. No known cause matches, so a change between then and the first error is probably responsible.`,
     fix: {
       words: [
-        t`Undo the change, if it was not intended.`,
-        ...(isReplayed
-          ? [t`A replay restores the files and settings of the cluster. It shows first what it would change.`]
-          : []),
+        t`Undo the change if it was unintended.`,
+        ...(isReplayed ? [t`A replay restores the cluster’s files and settings. It previews the changes first.`] : []),
       ],
       commands: [
         ...(isReplayed ? ['etcd-wizard replay PROFILE'] : []),

@@ -53,7 +53,7 @@ export function findWrongPort({ from, to, port, url }: DialEvidence, evidence: E
   return {
     id: 'listens-elsewhere',
     hosts: [publisher?.name ?? toHost(from)],
-    text: t`${formatSide(from)} dials ${url}, but etcd listens at ${formatUrls(others)}.`,
+    text: t`${formatSide(from)} connects to ${url}, but etcd listens on ${formatUrls(others)}.`,
   };
 }
 
@@ -77,7 +77,7 @@ export function findOtherListenAddress({ from, to, port, url }: DialEvidence, ev
   if (same.length === 0 || addresses.length === 0 || isServed) return [];
   return {
     id: 'listens-elsewhere',
-    text: t`${formatSide(from)} dials ${url}, but ${to} listens only at ${formatUrls(same)}.`,
+    text: t`${formatSide(from)} connects to ${url}, but ${to} listens only on ${formatUrls(same)}.`,
   };
 }
 
@@ -104,11 +104,11 @@ export function checkAnswer(dial: DialEvidence, evidence: Evidence): Verdict[] {
   const isServing = member !== undefined && servesAt(member, dial);
   const found: Verdict[] = isSilent(dial) ? checkSilentPort(dial, member, evidence) : [];
   const add = (id: Verdict['id'], text: string, more: Partial<Verdict> = {}) => void found.push({ id, text, ...more });
-  if (url.startsWith('https:') && plain === 'http') add('tls-to-http-port', t`${url} answers in plain HTTP.`);
+  if (url.startsWith('https:') && plain === 'http') add('tls-to-http-port', t`${url} responds with plain HTTP.`);
   if (isCutOff(dial))
     add(
       'large-packets-lost',
-      t`${formatSide(from)} gets an answer from ${url} to a small request, but none to a handshake, which fills a whole packet.`,
+      t`${formatSide(from)} gets a response from ${url} to a small request, but not to a handshake, which fills a whole packet.`,
       // A single time-out may come from a busy server.
       {
         certainty: evidence.dials.filter(isCutOff).length > 1 ? 'proved' : 'likely',
@@ -117,20 +117,20 @@ export function checkAnswer(dial: DialEvidence, evidence: Evidence): Verdict[] {
     );
   // No etcd runs on that host: a proxy has no backend.
   if (plain === 'closed' && chain.length === 0 && !isServing)
-    add('proxy-backend-dead', t`${url} accepts connections and closes them at once, with TLS and in plain text.`, {
+    add('proxy-backend-dead', t`${url} accepts connections and closes them immediately, with or without TLS.`, {
       certainty: member?.notRunning === undefined ? 'likely' : 'proved',
     });
   if (stage === 'tls' && alert === undefined && plain === 'closed' && !chain[0] && /^(?:ECONNRESET|EPIPE|)$/.test(code))
-    add('handshake-cut', t`${url} closes the connection in the middle of the handshake.`);
+    add('handshake-cut', t`${url} closes the connection during the handshake.`);
   if (alert === INTERNAL_ERROR)
     add(
       'internal-error-alert',
-      t`${url} ends the handshake with the alert "internal error": it cannot load its own certificate.`,
+      t`${url} aborts the handshake with an "internal error" alert: it cannot load its own certificate.`,
     );
   else if (findRefusedDials(evidence).includes(dial)) {
     const id = alert === undefined ? 'closed-after-handshake' : (ALERT_SYMPTOMS[alert] ?? 'client-certificate-refused');
     const how = alert === undefined ? t`closed without an alert` : t`TLS alert ${alert}`;
-    add(id, t`${url} refuses the client’s certificate (${how}).`, { hosts: [CLIENT] });
+    add(id, t`${url} rejects the client’s certificate (${how}).`, { hosts: [CLIENT] });
   }
   return found;
 }
@@ -148,15 +148,15 @@ function checkSilentPort(dial: DialEvidence, member: MemberEvidence | undefined,
   if (member !== undefined && isRunning(member) && isWaiting)
     found.push({
       id: 'publish-timeout',
-      text: t`${url} never answers, although etcd is running: it waits for the others.`,
+      text: t`${url} never responds, although etcd is running: it is waiting for the other members.`,
     });
   if (isServing && isWaiting && !isHalted) return found;
-  const more = isHalted ? t`like the other port of ${to}: its process hangs` : t`although ${to} has no other member`;
+  const more = isHalted ? t`like ${to}’s other port: the process is hung` : t`although ${to} is the only member`;
   const isKnown = member !== undefined && (member.notRunning !== undefined || isRunning(member));
   found.push({
     id: 'silent-port',
     certainty: isKnown ? 'proved' : 'likely',
-    text: t`${url} accepts connections and never answers${isServing ? `, ${more}` : ''}.`,
+    text: t`${url} accepts connections but never responds${isServing ? `, ${more}` : ''}.`,
   });
   return found;
 }

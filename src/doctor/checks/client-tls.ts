@@ -37,7 +37,7 @@ export function findAnswer({ id, lines = [] }: RuleMatch, evidence: Evidence): s
     (line) =>
       line.program !== 'etcd' && ANSWER.test(line.raw) && (line.row ?? 0) >= last - MAX_ROWS_BEFORE && isSameHost(line),
   );
-  return answer && t`etcd answered this client: ${quoteLine(answer)}`;
+  return answer && t`etcd responded to this client: ${quoteLine(answer)}`;
 }
 
 const REFUSED = /remote error: tls: (?:bad|unknown|expired) certificate(?! authority)/;

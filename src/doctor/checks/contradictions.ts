@@ -39,13 +39,13 @@ export const fileExists = ruleOutByFile(
 export const fileIsReadable = ruleOutByFile(
   'file',
   ({ mode = 0, owner }) => (mode & OTHERS_READ) !== 0 || (owner === 'etcd' && (mode & OWNER_READS) !== 0),
-  (path) => t`etcd’s user may read ${path}.`,
+  (path) => t`The etcd user can read ${path}.`,
 );
 
 export const folderIsWritable = ruleOutByFile(
   'path',
   ({ mode = 0, owner }) => owner === 'etcd' && (mode & OWNER_WRITES) !== 0,
-  (path) => t`${path} belongs to etcd’s user.`,
+  (path) => t`${path} is owned by the etcd user.`,
 );
 
 export const diskHasSpace: Exclusion = (later, { values }) => {
@@ -54,7 +54,7 @@ export const diskHasSpace: Exclusion = (later, { values }) => {
   const above = disks.filter(({ mountedOn }) => `${path}/`.startsWith(mountedOn.replace(/\/?$/, '/')));
   const disk = above.toSorted((a, b) => a.mountedOn.length - b.mountedOn.length).at(-1);
   return disk !== undefined && disk.usedPercent < FULL_PERCENT
-    ? t`${disk.usedPercent} % of the disk at ${disk.mountedOn} are used.`
+    ? t`The disk at ${disk.mountedOn} is ${disk.usedPercent}% full.`
     : undefined;
 };
 
@@ -161,7 +161,7 @@ export const certificateHasName = ruleOutByCertificate(
   },
   ({ names }, { values }) => names !== undefined && values?.name !== undefined && isValidForHost(names, values.name),
   ({ path }, { values }) =>
-    t`The certificate${path ? ` ${path}` : ''} names ${values?.name ?? ''}. If the error comes again, etcd presents another file.`,
+    t`The certificate${path ? ` ${path}` : ''} is valid for ${values?.name ?? ''}. If the error recurs, etcd is presenting a different file.`,
 );
 
 export const certificateIsValid = ruleOutByCertificate(
@@ -185,7 +185,7 @@ export const certificateHasUsages = ruleOutByCertificate(
   ({ usages }) =>
     usages !== undefined &&
     (usages.length === 0 || ['serverAuth', 'clientAuth'].every((each) => usages.includes(each))),
-  ({ path }) => t`The certificate ${path ?? ''} is for servers and clients.`,
+  ({ path }) => t`The certificate ${path ?? ''} is valid for servers and clients.`,
 );
 
 export const chainIsVerified: Exclusion = (later, suspect, evidence) => {
@@ -207,7 +207,7 @@ export const portIsFree: Exclusion = (later, { values }) => {
   const holder = listeners.findLast((each) => String(each.port) === port);
   if (listeners.length === 0 || port === undefined || (holder !== undefined && holder.process !== 'etcd'))
     return undefined;
-  return holder === undefined ? t`Nothing listens on port ${port}.` : t`etcd itself listens on port ${port}.`;
+  return holder === undefined ? t`Nothing is listening on port ${port}.` : t`etcd itself is listening on port ${port}.`;
 };
 
 /** Something listens at the dialed address. */
@@ -217,7 +217,7 @@ export const portIsOpen: Exclusion = (later, { values }) => {
     ({ address, port }) =>
       dialled !== undefined && String(port) === dialled.port && isReachableAt(address, dialled.host),
   );
-  return open && t`${open.process ?? t`A program`} listens at ${normalizeIp(open.address)}:${open.port}.`;
+  return open && t`${open.process ?? t`A process`} is listening on ${normalizeIp(open.address)}:${open.port}.`;
 };
 
 /** The newest answer of each endpoint. */
@@ -323,12 +323,12 @@ export const endedEtcdIsRunning: Exclusion = (later, suspect, evidence) =>
     : undefined;
 
 export const alarmIsOff: Exclusion = (later, ...about) =>
-  listFacts(later, 'alarms').at(-1)?.fact.length === 0 ? t`No alarm is raised.` : clusterIsHealthy(later, ...about);
+  listFacts(later, 'alarms').at(-1)?.fact.length === 0 ? t`No alarms are active.` : clusterIsHealthy(later, ...about);
 
 export const memberIsListed: Exclusion = (later, { values, lines = [] }) => {
   const members = listFacts(later, 'memberList').at(-1)?.fact ?? [];
   const listed = members.find(
     ({ name }) => name !== '' && (name === values?.name || lines.some(({ host }) => host === name)),
   );
-  return listed && t`The member list has ${listed.name}, which is started.`;
+  return listed && t`The member list shows ${listed.name} as started.`;
 };

@@ -56,7 +56,7 @@ function checkEndpoint({ to, url, plain, alpn, etcd }: DialEvidence, { members }
     const isEtcd = etcd?.version !== undefined || etcd?.health?.healthy !== undefined;
     add(
       'proxy-without-http2',
-      t`${url} selected ${alpn === '' ? t`neither HTTP/2 nor HTTP/1.1` : alpn}, but etcd itself selects HTTP/2: a proxy in between terminates TLS${isEtcd ? t` and connects to etcd with HTTP/1.1` : ''}.`,
+      t`${url} negotiated ${alpn === '' ? t`neither HTTP/2 nor HTTP/1.1` : alpn}, but etcd itself negotiates HTTP/2: a proxy terminates TLS${isEtcd ? t` and connects to etcd over HTTP/1.1` : ''}.`,
       { hosts: [], certainty: isEtcd ? 'proved' : 'likely' },
     );
   }
@@ -66,7 +66,7 @@ function checkEndpoint({ to, url, plain, alpn, etcd }: DialEvidence, { members }
     const [grpc] = ['advertise-client-urls', 'listen-client-urls'].flatMap((each) => getSettingUrls(member, each));
     add(
       'listens-elsewhere',
-      t`The endpoint ${url} has a port of --${httpFlag} of ${to} (${getSettingValue(member, httpFlag)}), which serves HTTP but no gRPC${grpc === undefined ? '' : t`; ${grpc.url} serves gRPC`}.`,
+      t`The endpoint ${url} uses a port from ${to}’s --${httpFlag} (${getSettingValue(member, httpFlag)}), which serves HTTP but not gRPC${grpc === undefined ? '' : t`; ${grpc.url} serves gRPC`}.`,
     );
     return found;
   }
@@ -78,9 +78,9 @@ function checkEndpoint({ to, url, plain, alpn, etcd }: DialEvidence, { members }
     return host === dialled.host && port === dialled.port;
   });
   if (etcd?.health?.status === 404 || etcd?.members !== undefined)
-    add('client-dials-peer-port', t`${url} answers like a peer port: it has no /health.`);
+    add('client-dials-peer-port', t`${url} responds like a peer port: it has no /health.`);
   else if ((has('listen-peer-urls') || isListed) && !has('listen-client-urls'))
-    add('client-dials-peer-port', t`The endpoint ${url} has the peer port of ${to}.`);
+    add('client-dials-peer-port', t`The endpoint ${url} uses ${to}’s peer port.`);
   return found;
 }
 
@@ -100,14 +100,14 @@ function checkConnection(dial: DialEvidence, evidence: Evidence): Verdict[] {
       .filter((each) => each.to === to && each.url === url && each.from !== from && hasReachedTls(each))
       .map((each) => formatSide(each.from)),
   );
-  const reaching = others.length > 0 ? t` and ${others.join(', ')} reaches that port` : '';
+  const reaching = others.length > 0 ? t` and ${others.join(', ')} can reach that port` : '';
   const how =
     findMember(evidence, to)?.facts !== undefined || others.length > 0
-      ? t`, although the host is reachable${reaching}: a firewall or route drops the packets`
+      ? t`, although the host is reachable${reaching}: a firewall or route is dropping packets`
       : '';
   const unreachable: Verdict = {
     id: 'peer-unreachable',
-    text: t`${formatSide(from)} gets no answer from ${url} (${code})${how}.`,
+    text: t`${formatSide(from)} gets no response from ${url} (${code})${how}.`,
     values: { remote: parseUrl(url)?.host ?? to, remotePort: parseUrl(url)?.port || '2380' },
   };
   // This computer is not a member: the members may still reach each other, and a replay cannot open this route.
@@ -122,8 +122,8 @@ export function detectMissingQuorum(evidence: Evidence): Observation | [] {
   const needed = getQuorum(total);
   const text =
     up < needed
-      ? t`${up} of ${total} members answer; ${needed} are required for a quorum.`
-      : t`${up} of ${total} members answer, but see no leader: an election lasts a few seconds.`;
+      ? t`${up} of ${total} members responding; quorum requires ${needed}.`
+      : t`${up} of ${total} members responding, but no leader: an election takes a few seconds.`;
   return { text };
 }
 

@@ -67,8 +67,13 @@ export const checkFiles = memoize((evidence: Evidence): Verdict[] => {
       if (version === undefined || compareVersions(version, '3.6.0') < 0) return [];
       return [member.files['client-crl'], member.files['peer-crl']].flatMap((file) => {
         if (file?.crl === undefined || (file.form === 'der' && file.crl.version === 2)) return [];
-        const has = file.form === 'der' ? t`is of version ${file.crl.version ?? 1}` : t`is PEM`;
-        return ofFile('crl-not-readable', member.name, file, t`${has}; etcd ${version} reads only DER of version 2`);
+        const has = file.form === 'der' ? t`is version ${file.crl.version ?? 1}` : t`is PEM`;
+        return ofFile(
+          'crl-not-readable',
+          member.name,
+          file,
+          t`${has}; etcd ${version} reads only version 2 in DER format`,
+        );
       });
     }),
     ...listPairs(evidence).flatMap(({ host, certificate, key }) => {
@@ -121,7 +126,7 @@ const isPresented = ({ members, dials }: Evidence, { host, file }: Placed): bool
   );
 
 /** The gatherers' text for a folder: there is no content to check. */
-const FOLDER = t`it is a folder`;
+const FOLDER = t`it is a directory`;
 
 type Problem = readonly [id: Verdict['id'], text: string] | undefined;
 
@@ -144,7 +149,7 @@ function findProblem({ host, kind, file }: Placed): Problem {
   if (kind === 'key') return isPem ? findKeyProblem(file) : ['key-not-pem', formatForm(file)];
   if (isPem) return findCertificateProblem(file, kind);
   return kind === 'ca'
-    ? ['ca-file-empty', t`${formatForm(file)}, so no certificate is trusted`]
+    ? ['ca-file-empty', t`${formatForm(file)}, so no certificates are trusted`]
     : ['certificate-not-pem', formatForm(file)];
 }
 
@@ -152,14 +157,14 @@ function findCrlProblem(file: FileEvidence): Problem {
   // etcd has no size limit for a list.
   if (file.crl !== undefined || file.form === 'oversized') return undefined;
   // DER is the right format here, so its usual explanation ("etcd reads PEM") does not apply.
-  if (file.form === 'der') return ['crl-not-readable', t`is damaged or is not a revocation list`];
-  return ['crl-not-readable', t`holds no revocation list${formatDamage(file)}`];
+  if (file.form === 'der') return ['crl-not-readable', t`is corrupt or is not a revocation list`];
+  return ['crl-not-readable', t`contains no revocation list${formatDamage(file)}`];
 }
 
 /** Characters that a shell removes, but an environment file keeps. */
 function describePath(path: string): string {
   if (/["'“”‘’„]/.test(path)) return t`: the path includes the quotation marks`;
-  return / #/.test(path) ? t`: the path includes the text after "#", which is no comment there` : '';
+  return / #/.test(path) ? t`: the path includes the text after "#", which is not treated as a comment` : '';
 }
 
 const FORMS: Record<NonNullable<FileEvidence['form']>, string> = {
@@ -180,13 +185,13 @@ const GO_KEYS = /^(?:rsa-\d|ecdsa-p(?:256|384|521)|ed25519)/;
 
 function findKeyProblem(file: FileEvidence): Problem {
   const { key } = file;
-  if (key === undefined) return ['wrong-file-content', t`is configured as the key but holds ${formatBlocks(file)}`];
+  if (key === undefined) return ['wrong-file-content', t`is configured as the key but contains ${formatBlocks(file)}`];
   if (key.encrypted) return ['key-not-parsable', t`is encrypted with a passphrase`];
   if (key.unread) return undefined;
   if (key.publicKey === undefined)
-    return ['key-not-parsable', t`holds ${formatBlocks(file)} that cannot be parsed${formatDamage(file)}`];
+    return ['key-not-parsable', t`contains ${formatBlocks(file)}, which cannot be parsed${formatDamage(file)}`];
   if (GO_KEYS.test(key.algorithm ?? 'ed25519')) return undefined;
-  return ['key-kind-unsupported', t`holds a key of the unsupported type ${key.algorithm}`];
+  return ['key-kind-unsupported', t`contains a key of unsupported type ${key.algorithm}`];
 }
 
 /** `openssl x509 -trustout`, and the label of the oldest releases. */
@@ -201,16 +206,16 @@ function findCertificateProblem(file: FileEvidence, kind: 'certificate' | 'ca'):
   if (!hasOwn && kind === 'certificate' && blocks.some(isOther))
     return [
       'certificate-not-pem',
-      t`holds ${formatBlocks(file)}, a label that only OpenSSL reads; Go requires "CERTIFICATE"`,
+      t`contains ${formatBlocks(file)}, a label that only OpenSSL reads; Go requires "CERTIFICATE"`,
     ];
   if (!hasOwn)
     return [
       'wrong-file-content',
-      t`is configured as the ${kind === 'ca' ? t`CA file` : t`certificate`} but holds ${formatBlocks(file)}`,
+      t`is configured as the ${kind === 'ca' ? t`CA file` : t`certificate`} but contains ${formatBlocks(file)}`,
     ];
   const [error = 'x509: malformed certificate'] = malformed;
   if (malformed.length === 0 && certificates.length > 0) return undefined;
-  return ['certificate-malformed', t`holds a certificate that Go cannot parse (${error})${formatDamage(file)}`];
+  return ['certificate-malformed', t`contains a certificate that Go cannot parse (${error})${formatDamage(file)}`];
 }
 
 const listPairs = ({ client, members }: Evidence): { host: string; certificate: FileEvidence; key: FileEvidence }[] =>
@@ -234,7 +239,7 @@ function comparePair(
   if (rest.some((each) => each.publicKey === key.publicKey))
     return [
       'certificate-order',
-      t`begins with "${leaf.subject}", but the key ${path} matches a later certificate of the same file`,
+      t`starts with "${leaf.subject}", but the key ${path} matches a later certificate in the file`,
     ];
   // Different write times show that only one of the two was renewed.
   const { modifiedAt: written } = certificate;
@@ -242,5 +247,5 @@ function comparePair(
     written === undefined || modifiedAt === undefined || Math.abs(written - modifiedAt) < 60_000
       ? ''
       : t`: the certificate was written at ${formatTime(written)}, the key at ${formatTime(modifiedAt)}`;
-  return ['key-mismatch', t`holds "${leaf.subject}", which does not match the key ${path}${renewal}`];
+  return ['key-mismatch', t`contains "${leaf.subject}", which does not match the key ${path}${renewal}`];
 }

@@ -141,13 +141,13 @@ function explainDateProblem(evidence: Evidence, handshake: Handshake, code: Veri
   if (!atTrueTime.some((each) => each.code === code)) {
     return make('clock-wrong', {
       hosts: [verifier],
-      text: t`The clock of ${formatSide(verifier)} shows ${formatTime(now)}, ${formatDuration(off)} ${off > 0 ? t`ahead` : t`behind`}, so ${presented.label} looks invalid there, although it is valid by the right time.`,
+      text: t`The clock on ${formatSide(verifier)} shows ${formatTime(now)}, ${formatDuration(off)} ${off > 0 ? t`ahead` : t`behind`}, so ${presented.label} looks invalid to that host, although it is actually valid.`,
       values: { host: formatSide(verifier) },
     });
   }
   if (code === 'expired' || code === 'not-yet-valid')
     return make(code === 'expired' ? 'certificate-expired' : 'certificate-not-yet-valid', {
-      text: t`${presented.label} is valid ${formatValidity(presented.certificates[0])}, but the time of ${formatSide(verifier)} is ${formatTime(now)}.`,
+      text: t`${presented.label} is valid ${formatValidity(presented.certificates[0])}, but the time on ${formatSide(verifier)} is ${formatTime(now)}.`,
     });
   const cas = [...(trusted?.certificates ?? []), ...presented.certificates.slice(1)];
   const bad = cas.find((each) => getValidity(each, now) !== 'valid');
@@ -155,14 +155,14 @@ function explainDateProblem(evidence: Evidence, handshake: Handshake, code: Veri
   const place = inTrusted && trusted !== undefined ? trusted : presented;
   return make(code === 'ca-expired' ? 'ca-expired' : 'certificate-not-yet-valid', {
     hosts: [place.host],
-    text: t`The CA ${bad?.subject ?? ''} in ${place.label} is valid ${formatValidity(bad)}, but the time of ${formatSide(verifier)} is ${formatTime(now)}.`,
+    text: t`The CA ${bad?.subject ?? ''} in ${place.label} is valid ${formatValidity(bad)}, but the time on ${formatSide(verifier)} is ${formatTime(now)}.`,
     values: { ...locate(place), host: formatSide(place.host) },
   });
 }
 
 const formatValidity = (certificate: { notBefore: number; notAfter: number } | undefined): string =>
   certificate === undefined
-    ? t`at another time`
+    ? t`for a different period`
     : t`from ${formatTime(certificate.notBefore)} to ${formatTime(certificate.notAfter)}`;
 
 function classifyNameMismatch({ presented, name, port }: Handshake): Verdict['id'] {
@@ -178,15 +178,14 @@ function describeNameMismatch({ presented, name, verifier, presenter }: Handshak
   const names = [...(leaf?.dnsNames ?? []), ...(leaf?.ipAddresses ?? [])];
   const has =
     names.length > 0
-      ? t`names ${names.join(', ')}`
-      : t`names no host (only the common name "${leaf?.commonName ?? ''}")`;
+      ? t`is valid for ${names.join(', ')}`
+      : t`has no SANs (only the common name "${leaf?.commonName ?? ''}")`;
   // A certificate with the names of several members identifies none of them.
   const owners = members.filter(({ peerUrl = '', clientUrl = '' }) =>
     [peerUrl, clientUrl].some((url) => leaf !== undefined && isValidForHost(leaf, parseUrl(url)?.host ?? '-')),
   );
-  const whose =
-    owners.length === 1 && owners[0]?.name !== presenter ? t`: it is the certificate of ${owners[0]?.name}` : '';
-  return t`${presented.label} ${has}${whose}; ${formatSide(verifier)} dials ${name ?? ''}${explainNearMatch(leaf?.dnsNames ?? [], name ?? '')}.`;
+  const whose = owners.length === 1 && owners[0]?.name !== presenter ? t`: it is ${owners[0]?.name}’s certificate` : '';
+  return t`${presented.label} ${has}${whose}; ${formatSide(verifier)} connects to ${name ?? ''}${explainNearMatch(leaf?.dnsNames ?? [], name ?? '')}.`;
 }
 
 /** Explains a name that looks right but does not count for Go. */
@@ -200,8 +199,8 @@ function explainNearMatch(dnsNames: readonly string[], name: string): string {
   );
   if (near === undefined) return '';
   return near === name
-    ? t`, which is in the certificate as a DNS name and not as an address (IP:…, not DNS:…)`
-    : t`; "${near}" does not match it: names in a certificate have no scheme and no port`;
+    ? t`, which the certificate lists as a DNS name, not an IP address (use IP:…, not DNS:…)`
+    : t`; "${near}" does not match: names in a certificate must not include a scheme or port`;
 }
 
 /** The fingerprints and keys of the two CAs of the same name. */
@@ -209,8 +208,9 @@ function describeFingerprints({ presented, trusted }: Handshake): string[] {
   const top = presented.certificates.at(-1);
   const same = trusted?.certificates.find(({ subject }) => subject === top?.issuer);
   if (top === undefined || same === undefined || trusted === undefined) return [];
-  const signer = top.authorityKeyId === undefined ? '' : t` the key ${top.authorityKeyId} signed ${presented.label};`;
+  const signer =
+    top.authorityKeyId === undefined ? '' : t` ${presented.label} was signed with key ${top.authorityKeyId};`;
   return [
-    t`${trusted.label} has the CA "${same.subject}" with ${same.fingerprint};${signer} its own key is ${same.subjectKeyId ?? t`another`}.`,
+    t`${trusted.label} contains the CA "${same.subject}" with fingerprint ${same.fingerprint};${signer} that CA’s key is ${same.subjectKeyId ?? t`different`}.`,
   ];
 }

@@ -76,7 +76,7 @@ const sent = ({ url, chain, chainPem }: DialEvidence, host: string): Certificate
   chain.length === 0 || chainPem === undefined
     ? undefined
     : {
-        label: t`the certificate that ${url} sends`,
+        label: t`the certificate presented by ${url}`,
         sender: new URL(url).host,
         host,
         pem: certificatesPem(chainPem),
@@ -269,4 +269,4 @@ export function isConnectionAccepted(
 export const isFromController = ({ from }: DialEvidence): boolean => isController(from);
 
 export const formatRefusal = ({ presented, trusted, verifier, now }: Handshake, { message }: VerifyProblem): string =>
-  t`${presented.label} is refused by ${formatSide(verifier)}${trusted ? t`, which trusts ${trusted.label}` : ''} (its clock: ${formatTime(now)}): ${message}`;
+  t`${presented.label} is rejected by ${formatSide(verifier)}${trusted ? t`, which trusts ${trusted.label}` : ''} (its clock: ${formatTime(now)}): ${message}`;

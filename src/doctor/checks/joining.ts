@@ -52,13 +52,13 @@ export const isWithoutOnlyOther = memoizeByLog((lines: readonly LogLine[]) => {
 
 const OF_KUBEADM: Remedy = {
   instructions: [
-    t`On the host that joined, mend what stopped it (a full disk, a missing image), and let its kubelet start etcd: the manifest is /etc/kubernetes/manifests/etcd.yaml, and needs --initial-cluster-state=existing and both members in --initial-cluster. As soon as it runs there is a leader, and the API server works again.`,
+    t`On the host that joined, fix what stopped it (a full disk, a missing image) and let its kubelet start etcd: the manifest, /etc/kubernetes/manifests/etcd.yaml, needs --initial-cluster-state=existing and both members in --initial-cluster. Once it is running, a leader is elected and the API server works again.`,
     ifOthersHealthy(
-      t`Only then it can leave again, if you do not want it: "kubeadm reset" on that host takes it out of etcd.`,
+      t`Only then can you remove it, if you do not want it: "kubeadm reset" on that host removes it from etcd.`,
     ),
-    t`If it cannot run: copy /var/lib/etcd of the first host to another place before anything else. It has the only copy of the data.`,
+    t`If it cannot run, back up /var/lib/etcd on the first host before you do anything else. That is the only copy of the data.`,
     ifQuorumLost(
-      t`Then add --force-new-cluster to the first host’s manifest: it keeps the data, and is a cluster of one. Take the flag out again once it answers.`,
+      t`Then add --force-new-cluster to the first host’s manifest: it keeps the data and becomes a single-member cluster. Remove the flag once etcd responds.`,
     ),
   ],
   commands: ['sudo crictl ps -a --name etcd', 'sudo cat /etc/kubernetes/manifests/etcd.yaml', 'df -h /var/lib'],
@@ -73,7 +73,7 @@ export const detectJoinedAndGone: Check = inPastedText(({ lines, userContext = [
     /\bkubeadm\b|\bcontrol[- ]?planes?\b|\bkubelet\b|\/etc\/kubernetes/i.test(raw),
   );
   return {
-    title: t`The second member does not run, and a cluster of two needs both`,
+    title: t`The second member is not running, and a two-member cluster needs both`,
     text: [quoteStatement(added), quoteLine(asking)],
     lines: lines.filter(
       ({ raw, isProse }) => isProse !== true && /candidate|Vote|election|could not connect|refused/.test(raw),

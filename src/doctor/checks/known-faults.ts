@@ -35,12 +35,12 @@ function findRelease({ host, at, lastAt = at }: LogLine, evidence: Evidence, fau
 /** A newer release starts on such data no better. */
 const REPLACE: Remedy = {
   instructions: [
-    t`Copy the data directory to another place first, and delete nothing in it.`,
-    t`Upgrade the members that still run to {better}: it prevents the fault, and does not repair data that has it.`,
+    t`Back up the data directory first, and do not delete anything in it.`,
+    t`Upgrade the members that are still running to {better}: this prevents the bug but does not repair affected data.`,
     ifOthersHealthy(
-      t`Then remove this member, move its data directory away, and add it again: it copies the data from the others.`,
+      t`Then remove this member, move its data directory aside and add it back: it copies the data from the other members.`,
     ),
-    t`If no majority runs, the copy has a database that is whole (member/snap/db): a new cluster can be made of it.`,
+    t`If quorum is lost, the copy contains an intact database (member/snap/db): you can create a new cluster from it.`,
   ],
   commands: ['etcdctl endpoint status --cluster -w table'],
 };
@@ -59,10 +59,10 @@ export const detectFaultyRelease = (evidence: Evidence): Observation[] =>
     return {
       ...citeLine(line),
       title: fault.leavesDamage
-        ? t`A known fault of etcd {release} has left this member’s database behind its log`
-        : t`etcd {release} has a known fault; data and settings are not to blame`,
+        ? t`A known bug in etcd {release} left this member’s database lagging behind its log`
+        : t`etcd {release} has a known bug; your data and settings are not the cause`,
       ...(fault.leavesDamage && { ...REPLACE }),
-      text: [t`etcd ${release} has a known fault: ${fault.harm}`, quoteLine(line)],
+      text: [t`etcd ${release} has a known bug: ${fault.harm}`, quoteLine(line)],
       certainty: line.isOwn && isOwn ? 'proved' : 'likely',
       values: { release, better: findNewestPatch(release) ?? release },
     };
@@ -116,9 +116,11 @@ export const detectMessageFault = memoize((evidence: Evidence) =>
     const isMended = Object.values(fault.affected).some(([, mended]) => mended !== undefined);
     const named = release ?? (isMended ? listFaultyReleases(fault).join(', ') : undefined);
     return {
-      ...(release !== undefined && { title: t`etcd {release} has a known fault; data and settings are not to blame` }),
+      ...(release !== undefined && {
+        title: t`etcd {release} has a known bug; your data and settings are not the cause`,
+      }),
       text: [
-        named === undefined ? t`A fault of etcd itself: ${fault.harm}` : t`A fault of etcd ${named}: ${fault.harm}`,
+        named === undefined ? t`A bug in etcd itself: ${fault.harm}` : t`A bug in etcd ${named}: ${fault.harm}`,
         quoteLine(first),
       ],
       hosts: first.host === undefined ? [] : [first.host],

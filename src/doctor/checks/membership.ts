@@ -75,7 +75,7 @@ function checkInitialCluster(member: MemberEvidence, advertised: readonly string
     return t`${member.name} has --name=${own}; --initial-cluster has ${has}.`;
   }
   const twice = pairs.find(({ url }, index) => pairs.findIndex((each) => each.url === url) < index)?.url;
-  if (twice !== undefined) return t`--initial-cluster of ${member.name} has ${twice} twice.`;
+  if (twice !== undefined) return t`${member.name}’s --initial-cluster lists ${twice} twice.`;
   // etcd resolves names before it compares them; the results are not known here.
   const hasNames = [...listed, ...advertised].some((url) => !isIpAddress(parseUrl(url)?.host ?? ''));
   const comparable = (urls: readonly string[]): string =>
@@ -84,7 +84,7 @@ function checkInitialCluster(member: MemberEvidence, advertised: readonly string
       .toSorted()
       .join(',');
   if (advertised.length === 0 || comparable(listed) === comparable(advertised)) return undefined;
-  return t`${member.name} has --initial-advertise-peer-urls=${advertised.join(',')}; --initial-cluster has ${listed.join(',')} for it.`;
+  return t`${member.name} has --initial-advertise-peer-urls=${advertised.join(',')}, but --initial-cluster lists it as ${listed.join(',')}.`;
 }
 
 export function checkNewMember(member: MemberEvidence, evidence: Evidence): Found {
@@ -97,12 +97,12 @@ export function checkNewMember(member: MemberEvidence, evidence: Evidence): Foun
   const entry = findListed(list, { ...member, peerUrl: own[0] ?? '' });
   if (entry === undefined)
     return isJoining(member)
-      ? ['member-not-added', t`The cluster’s member list has no peer URL ${own.join(', ')}: ${name} was not added.`]
+      ? ['member-not-added', t`The member list does not include the peer URL ${own.join(', ')}: ${name} was not added.`]
       : undefined;
   if (!entry.peerUrls.some((url) => own.includes(normalizeUrl(url))))
     return [
       'peer-url-not-registered',
-      t`${name} starts with the peer URL ${own.join(', ')}, but the member list has ${entry.peerUrls.join(', ')} for it.`,
+      t`${name} starts with the peer URL ${own.join(', ')}, but the member list shows ${entry.peerUrls.join(', ')}.`,
     ];
   const wanted = parseInitialCluster(member).length;
   if (isJoining(member))
@@ -110,7 +110,7 @@ export function checkNewMember(member: MemberEvidence, evidence: Evidence): Foun
       ? undefined
       : [
           'member-not-added',
-          t`--initial-cluster of ${name} lists ${formatCount(wanted, 'member')}, but the cluster has ${list.length}.`,
+          t`${name}’s --initial-cluster lists ${formatCount(wanted, 'member')}, but the cluster has ${list.length}.`,
         ];
   // A member that never started has no client URLs in the list (etcdserver, isMemberBootstrapped).
   if (entry.clientUrls.length === 0) return undefined;
@@ -135,7 +135,7 @@ function checkRemoval(member: MemberEvidence, evidence: Evidence): Found {
   if ((begunWith.length > 0 && isOther) || findListed(entries, member) !== undefined) return undefined;
   return [
     'member-removed',
-    t`${member.name} has a member’s data in ${member.dataDir?.path}, but is not in the member list of ${others[0]?.name}.`,
+    t`${member.name} has member data in ${member.dataDir?.path}, but is not in ${others[0]?.name}’s member list.`,
   ];
 }
 
@@ -159,7 +159,7 @@ function checkSplit(member: MemberEvidence, { members }: Evidence): Found {
   const why = flag ? t`: it was started with ${formatSetting(flag)}` : t`, where it is still listed as a member`;
   return [
     'cluster-split',
-    t`${name} leads a cluster of its own (${memberList.map((each) => each.name).join(', ')}) without ${formatNames(forgotten)}${why}.`,
+    t`${name} is leading its own cluster (${memberList.map((each) => each.name).join(', ')}) without ${formatNames(forgotten)}${why}.`,
   ];
 }
 
@@ -184,7 +184,7 @@ function checkPeerUrl(member: MemberEvidence, evidence: Evidence): Found {
   if (isThere || listed.length === 0) return undefined;
   return [
     'peer-url-not-registered',
-    t`The member list has ${listed.map(({ url }) => url).join(', ')} for ${name}, but it now listens at ${listening.map(({ url }) => url).join(', ')}.`,
+    t`The member list shows ${listed.map(({ url }) => url).join(', ')} for ${name}, but it now listens on ${listening.map(({ url }) => url).join(', ')}.`,
   ];
 }
 
@@ -192,6 +192,6 @@ function checkPeerUrl(member: MemberEvidence, evidence: Evidence): Found {
 function checkLearner({ name, sample }: MemberEvidence, { source, members }: Evidence): Found {
   const alone = source === 'endpoints' && members.every((each) => each.sample?.isLearner === true);
   if (sample?.isLearner !== true || !(alone || !sample.healthy)) return undefined;
-  const text = t`${name} is a learner: it refuses linearizable reads and writes until it is promoted.`;
-  return ['learner', alone ? t`${text} No other member is an endpoint here.` : text];
+  const text = t`${name} is a learner: it rejects linearizable reads and writes until it is promoted.`;
+  return ['learner', alone ? t`${text} The endpoints include no other member.` : text];
 }

@@ -13,32 +13,32 @@ import { checkPlannedCertificates } from './printed-certificates.ts';
 
 type Outcome = NonNullable<Printed['outcome']>;
 
-const ASK_EACH = t`Ask each member by itself, with the same command and one endpoint: the answers show which one differs.`;
+const ASK_EACH = t`Run the same command against each member, one endpoint at a time, to find the one that differs.`;
 
 const CASES: Readonly<Record<Exclude<Outcome, 'answered'>, { id: CauseId; title: string } & Remedy>> = {
   denied: {
     id: 'auth-permission-denied',
-    title: t`The members do not agree on users and rights: the same request is refused only sometimes`,
+    title: t`Members disagree on users and permissions: the same request is denied intermittently`,
     instructions: [
       ASK_EACH,
-      t`Name, password and role are right, since some members accept them. Restart the member that refuses: it reads its users again.`,
-      t`Members of etcd before 3.4.22 and 3.5.6 can lose step with each other in this. Update all of them to the newest patch release.`,
+      t`The username, password and role are correct, since some members accept them. Restart the member that denies the request so that it reloads its users.`,
+      t`Before etcd 3.4.22 and 3.5.6, auth data can get out of sync between members. Upgrade all members to the latest patch release.`,
     ],
     commands: ['etcdctl --endpoints=ENDPOINT member list', 'etcd --version'],
   },
   empty: {
     id: 'endpoints-of-several-clusters',
-    title: t`The endpoints give different answers to the same request`,
+    title: t`The endpoints return different results for the same request`,
     instructions: [
       ASK_EACH,
-      t`One with another list of members belongs to another cluster: take it out of the endpoints. If all lists are the same, compare the revisions: a member that stays behind has a fault of its own.`,
+      t`An endpoint with a different member list belongs to another cluster: remove it from the endpoints. If the lists match, compare revisions: a member that stays behind has a separate problem.`,
     ],
     commands: ['etcdctl --endpoints=ENDPOINT member list', 'etcdctl endpoint status --cluster -w table'],
   },
   failed: {
     id: 'member-down',
-    title: t`One of the endpoints does not answer: the same request fails only sometimes`,
-    instructions: [ASK_EACH, t`On the host of that member the last lines of etcd’s log have the reason.`],
+    title: t`One endpoint is not responding: the same request fails intermittently`,
+    instructions: [ASK_EACH, t`On that member’s host, check the end of etcd’s log for the reason.`],
     commands: ['etcdctl endpoint health --cluster', ({ log }) => log()],
   },
 };
@@ -60,7 +60,7 @@ function detectChangingAnswers({ printed = [], lines }: Evidence): Verdict | [] 
     const good = outcomes.filter((each) => each === 'answered').length;
     return {
       ...found,
-      text: [t`"${command}" was run ${outcomes.length} times, and had an answer ${good} times.`],
+      text: [t`"${command}" got a response in ${good} of ${outcomes.length} runs.`],
       lines: lines.filter(({ raw }) => /denied|credentials|^Error\b/i.test(raw)),
     };
   }
@@ -96,13 +96,13 @@ function detectForeignCa({ source, lines }: Evidence): Verdict | [] {
       if (folder === undefined || refused.length === 0 || source !== 'lines') continue;
       return {
         id: 'wrong-ca',
-        title: t`The client was given the CA of Kubernetes, and etcd has another one`,
+        title: t`The client is using the Kubernetes CA, but etcd has a different CA`,
         text: [quoteLine(line), ...refused.slice(0, 2).map(quoteLine)],
         lines: refused,
         values: { given: path, own: own(folder) },
         instructions: [
-          t`{given} is the CA of the API of Kubernetes. etcd’s certificates have a CA of their own: give the client {own} in its place.`,
-          t`For an etcd outside of the cluster take the CA file that its hosts have (--trusted-ca-file). The client’s certificate has to come from that CA, too.`,
+          t`{given} is the Kubernetes API’s CA. etcd has its own CA: point the client to {own} instead.`,
+          t`For an external etcd, use the CA file from its hosts (--trusted-ca-file). The client certificate must come from that CA too.`,
         ],
         commands: ['openssl x509 -in {own} -noout -subject -fingerprint -sha256'],
       };
@@ -133,17 +133,17 @@ function detectOldEtcdctl({ source, lines }: Evidence): Verdict | [] {
     id,
     title:
       id === 'client-without-ca'
-        ? t`etcdctl was not given the CA of the cluster`
-        : t`etcdctl was given no certificate of its own, and etcd requires one`,
+        ? t`etcdctl was run without the cluster’s CA`
+        : t`etcdctl was run without a certificate, but etcd requires one`,
     text: [
-      ...(isOfToday ? [t`This etcdctl speaks API 2 and ignores --cacert and ETCDCTL_CACERT.`] : []),
+      ...(isOfToday ? [t`This etcdctl uses the v2 API and ignores --cacert and ETCDCTL_CACERT.`] : []),
       ...refused.slice(0, 2).map(quoteLine),
     ],
     // Without the command it may have been given the file, but a wrong one.
     ...(listTyped(typed).length > 0 ? { lines: refused } : { certainty: 'possible' as const }),
     instructions: [
-      t`The cluster itself need not have a fault. This etcdctl speaks API 2, as its error shows: there the files are --ca-file, --cert-file and --key-file, or ETCDCTL_CA_FILE, ETCDCTL_CERT_FILE and ETCDCTL_KEY_FILE.`,
-      t`Better use API 3, which has the keys of today’s programs: with ETCDCTL_API=3 the flags are --cacert, --cert and --key.`,
+      t`The cluster itself may be fine. The error shows that this etcdctl uses the v2 API, which expects --ca-file, --cert-file and --key-file, or ETCDCTL_CA_FILE, ETCDCTL_CERT_FILE and ETCDCTL_KEY_FILE.`,
+      t`Prefer the v3 API, where current applications store their keys: with ETCDCTL_API=3, the flags are --cacert, --cert and --key.`,
     ],
     commands: [
       'etcdctl --ca-file=CA --cert-file=CERTIFICATE --key-file=KEY cluster-health',

@@ -62,7 +62,7 @@ export const detectPrintedNameMissing =
     return [
       {
         text: [
-          t`${first} is dialled; ${describeCertificate(leaf)} names ${has.length === 0 ? t`no host` : formatList(has)}.`,
+          t`Connecting to ${first}; ${describeCertificate(leaf)} is valid for ${has.length === 0 ? t`no host` : formatList(has)}.`,
           ...refused.map(quoteLine),
         ],
         hosts: [first],
@@ -79,16 +79,16 @@ const TIMED_OUT = /deadline exceeded|is unhealthy/;
 type Tool = PlannedCertificate['tool'];
 
 const ADD_USAGE: Readonly<Record<Tool, string>> = {
-  cfssl: t`In the file of -config give the profile {profile} both usages, "server auth" and "client auth". Then make the certificates again with it, copy them to their members, and restart etcd.`,
-  openssl: t`Write extendedKeyUsage = serverAuth, clientAuth into the section {profile}. Then sign the certificates again, copy them to their members, and restart etcd.`,
-  'cert-manager': t`Add "client auth" and "server auth" to the usages of the Certificate {profile}. cert-manager then issues it again; restart the pods of etcd.`,
-  'easy-rsa': t`Make the certificates again with "easyrsa build-serverClient-full", which gives both usages, copy them to their members, and restart etcd.`,
+  cfssl: t`In the -config file, give profile {profile} both usages, "server auth" and "client auth". Then reissue the certificates with it, copy them to their members and restart etcd.`,
+  openssl: t`Add extendedKeyUsage = serverAuth, clientAuth to section {profile}. Then sign the certificates again, copy them to their members and restart etcd.`,
+  'cert-manager': t`Add "client auth" and "server auth" to the usages of Certificate {profile}. After cert-manager reissues it, restart the etcd pods.`,
+  'easy-rsa': t`Reissue the certificates with "easyrsa build-serverClient-full", which sets both usages, then copy them to their members and restart etcd.`,
 };
 const ADD_NAME: Readonly<Record<Tool, string>> = {
-  cfssl: t`Add {name} to "hosts" of the request, and make the certificate again. The CA stays as it is.`,
-  openssl: t`Add {name} to subjectAltName (IP.5 = ADDRESS, DNS.5 = NAME), and sign the certificate again. The CA stays as it is.`,
-  'cert-manager': t`Add {name} to dnsNames, or to ipAddresses, of the Certificate {profile}. cert-manager then issues it again.`,
-  'easy-rsa': t`Make the certificate again with --subject-alt-name=IP:ADDRESS,DNS:NAME that has {name}, too. The CA stays as it is.`,
+  cfssl: t`Add {name} to "hosts" in the CSR and reissue the certificate. The CA does not change.`,
+  openssl: t`Add {name} to subjectAltName (IP.5 = ADDRESS, DNS.5 = NAME) and sign the certificate again. The CA does not change.`,
+  'cert-manager': t`Add {name} to dnsNames or ipAddresses in Certificate {profile}. cert-manager then reissues it.`,
+  'easy-rsa': t`Reissue the certificate with --subject-alt-name=IP:ADDRESS,DNS:NAME, including {name}. The CA does not change.`,
 };
 
 /** Refusals without a reason; [] if another line names one. */
@@ -109,15 +109,15 @@ const withoutUsage = (id: CauseId, used: PlannedCertificate, usage: string, line
   id,
   title:
     id === 'server-without-client-auth'
-      ? t`The server certificate is made without the usage "client auth", and etcd also presents it to itself`
-      : t`The certificate of the members is made without the usage "${usage}", which they need, too`,
-  text: [t`${used.name} gives only ${formatList(used.usages ?? [])}.`, ...lines.slice(0, 2).map(quoteLine)],
+      ? t`The server certificate lacks the "client auth" usage, but etcd also presents it to itself`
+      : t`The members’ certificate lacks the "${usage}" usage, which they also need`,
+  text: [t`${used.name} allows only ${formatList(used.usages ?? [])}.`, ...lines.slice(0, 2).map(quoteLine)],
   lines,
   values: { profile: used.name },
   instructions: [
     ADD_USAGE[used.tool],
     ...(id === 'server-without-client-auth'
-      ? [t`Until then the cluster works for clients with gRPC; requests in JSON and the log lines are what fails.`]
+      ? [t`Until then, gRPC clients still work; only JSON requests fail, and errors are logged.`]
       : []),
   ],
   commands: ['openssl x509 -in CERTIFICATE-FILE -noout -ext extendedKeyUsage'],
@@ -183,21 +183,21 @@ function checkNames(planned: readonly PlannedCertificate[], evidence: Evidence):
         ? 'peer-san-missing'
         : 'server-san-missing',
     title: isEmpty
-      ? t`The certificate is made without any name or address, so no client accepts it`
-      : t`The certificate is made for other addresses, and not for {name}`,
+      ? t`The certificate has no names or addresses, so no client accepts it`
+      : t`The certificate was issued for other addresses, not for {name}`,
     text: [
       isEmpty
-        ? t`What ${first.name} is made from puts no subject alternative name into it.`
-        : t`${first.name} is made for ${formatList([...(first.names?.dnsNames ?? []), ...(first.names?.ipAddresses ?? [])])}.`,
+        ? t`The configuration for ${first.name} sets no subject alternative names.`
+        : t`${first.name} was issued for ${formatList([...(first.names?.dnsNames ?? []), ...(first.names?.ipAddresses ?? [])])}.`,
       ...lines.slice(0, 2).map(quoteLine),
     ],
     lines,
     values: { profile: first.name, ...(name !== '' && { name }) },
     instructions: [
       isEmpty && first.tool === 'openssl'
-        ? t`Sign the request again, and name the file with the names there, too: "openssl x509 -req" takes none from the request unless it has -extfile and -extensions (from openssl 3 on also -copy_extensions copy).`
+        ? t`Sign the CSR again, and also pass the file that lists the names: "openssl x509 -req" ignores the names in the CSR and needs -extfile and -extensions (or -copy_extensions copy, in openssl 3 and later).`
         : ADD_NAME[first.tool],
-      t`Put the certificate in place on the member. etcd reads it again at the next connection.`,
+      t`Install the certificate on the member. etcd reloads it on the next connection.`,
     ],
     commands: ['openssl x509 -in CERTIFICATE-FILE -noout -ext subjectAltName'],
   };

@@ -41,7 +41,7 @@ export const detectOutdatedCa = forEachMember(({ name, files, process }, evidenc
     const isRefused = findRefusedDials(evidence).some((dial) => dial.to === name && isRefusedByCa(dial));
     if (isSame && (port === 'peer' || !isRefused || isShownByHandshakes(evidence, CLIENT_FAULTS))) return [];
     return {
-      text: t`${formatFile(file, name)} was changed at ${formatTime(file.modifiedAt)}, but etcd has been running since ${formatTime(startedAt)} and still uses the old content.`,
+      text: t`${formatFile(file, name)} was modified at ${formatTime(file.modifiedAt)}, but etcd has been running since ${formatTime(startedAt)} and still uses the old contents.`,
       values: { file: file.path },
     };
   }),
@@ -71,7 +71,7 @@ export const detectTlsInterception = forEachDial((dial, evidence) => {
     return undefined;
   if (dial.chain.some(({ issuer }) => known.some(({ subject }) => subject === issuer))) return undefined;
   return {
-    text: t`${formatFile(file, member.name)} is "${own.subject}" (${own.fingerprint}), but ${dial.url} presents "${leaf.subject}" of "${leaf.issuer}" (${leaf.fingerprint}), which is in none of the files.`,
+    text: t`${formatFile(file, member.name)} is "${own.subject}" (${own.fingerprint}), but ${dial.url} presents "${leaf.subject}" issued by "${leaf.issuer}" (${leaf.fingerprint}), which is not in any of the files.`,
     values: { target: dial.url },
   };
 });

@@ -7,15 +7,15 @@ import type { Evidence, MemberEvidence } from '../evidence.ts';
 
 /** Instructions for an ExecStart command that ends too early or too late. */
 export const COMMAND_STEPS = {
-  'two backslashes': t`End each line of the command with one backslash, and nothing behind it. Two are for a shell that writes the file (cat <<EOF): systemd ends the command there, and etcd gets none of the flags below.`,
-  'one backslash too many': t`Take the backslash off the last line of the command: it makes the next line of the unit an argument of etcd.`,
-  'open quotation': t`Close the quotation in this line, or take its mark away: systemd does not accept a line with an open one.`,
+  'two backslashes': t`End each line of the command with a single backslash and nothing after it. Double backslashes are for writing the file from a shell (cat <<EOF): systemd ends the command there, so etcd gets none of the remaining flags.`,
+  'one backslash too many': t`Remove the backslash from the last line of the command: it turns the unit’s next line into an etcd argument.`,
+  'open quotation': t`Close or remove the quote on this line: systemd rejects lines with unbalanced quotes.`,
 };
 
 export const formatDirective = ({ key, value, from }: Directive): string => `${key}=${value} (${from})`;
 
 export const correctLines = (lines: string): Pick<Observation, 'instructions' | 'commands'> => ({
-  instructions: t`Correct or remove this line, or create what it names: ${lines}. Then have systemd read its files again, and start etcd.`,
+  instructions: t`Fix or remove this line, or create what it refers to: ${lines}. Then reload systemd and start etcd.`,
   commands: [({ settings }) => settings, ({ reload }) => reload, ({ restart }) => restart],
 });
 

@@ -31,17 +31,17 @@ export function explainUnknownAuthority(
   const link = missingLink(evidence, handshake, now);
   if (link !== undefined) {
     return make('intermediate-missing', {
-      text: t`${presented.label} has ${presented.certificates.length === 1 ? t`only one certificate` : t`${presented.certificates.length} certificates`}, and ${trusted.label} does not hold its issuer "${leaf.issuer}"; ${link.label} holds it, and completes the chain.`,
+      text: t`${presented.label} has ${presented.certificates.length === 1 ? t`only one certificate` : t`${presented.certificates.length} certificates`}, and ${trusted.label} does not contain the issuer "${leaf.issuer}"; ${link.label} does, and completes the chain.`,
     });
   }
   if (trusted.certificates.every(({ isCa }) => !isCa) && !leaf.selfSigned) {
     const [held] = trusted.certificates;
     return make('ca-not-a-ca', {
-      text: t`${trusted.label} holds "${held?.subject ?? ''}", which is not a CA, but "${leaf.issuer}" signed ${presented.label}.`,
+      text: t`${trusted.label} contains "${held?.subject ?? ''}", which is not a CA; ${presented.label} was signed by "${leaf.issuer}".`,
       values: { file: trusted.path ?? '', host: formatSide(verifier) },
     });
   }
-  const more = t`${trusted.label} has ${trusted.certificates.map(({ subject }) => `"${subject}"`).join(', ')}; ${presented.label} was signed by ${leaf.selfSigned ? t`itself` : `"${leaf.issuer}"`}.`;
+  const more = t`${trusted.label} contains ${trusted.certificates.map(({ subject }) => `"${subject}"`).join(', ')}; ${presented.label} was signed by ${leaf.selfSigned ? t`itself` : `"${leaf.issuer}"`}.`;
   if (leaf.selfSigned && purpose === 'server') return make('self-signed-server', { text: more });
   if (isForeign(evidence, handshake)) return make('wrong-ca', { text: [more, formatRefusal(handshake, problem)] });
   // The issuer is unknown: either another CA, or a missing intermediate.
@@ -51,7 +51,7 @@ export function explainUnknownAuthority(
       certainty: 'likely',
       text: [
         more,
-        t`"${root.subject}" is also trusted by other hosts but signed no certificate here directly: the CA between it and "${leaf.subject}" is missing in ${presented.label}.`,
+        t`"${root.subject}" is also trusted by other hosts but did not directly sign any of these certificates: the intermediate CA between it and "${leaf.subject}" is missing from ${presented.label}.`,
       ],
     });
   const shared = findSharedCa(evidence, handshake);

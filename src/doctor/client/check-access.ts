@@ -51,8 +51,8 @@ export const checkAccepted: ClientCheck = (test, probe) => {
     title: t`${program.name} has no client certificate, but etcd requires one`,
     fact:
       misplaced.length > 0
-        ? t`${program.name} ignores this setting as it is written.`
-        : t`${formatProbeAddress(probe)} refused a connection without one.`,
+        ? t`${program.name} ignores this setting as written.`
+        : t`${formatProbeAddress(probe)} rejected a connection without one.`,
     setting: misplaced[0]?.setting,
     fix:
       misplaced.length > 0 ? { words: t`Correct the setting.`, edits: misplaced.flatMap(({ edits }) => edits) } : fix,
@@ -76,7 +76,7 @@ function explainRefusal(
     return {
       id: 'client-without-client-auth',
       title: t`${name}’s certificate is not valid for clients`,
-      fact: t`Its extended key usage has ${leaf.extendedKeyUsage?.join(', ')}, but not clientAuth.`,
+      fact: t`Its extended key usage includes ${leaf.extendedKeyUsage?.join(', ')}, but not clientAuth.`,
     };
   const issuer = shortenName(leaf.issuer);
   if (!isAcceptable(file, probe)) {
@@ -89,12 +89,12 @@ function explainRefusal(
         id: 'intermediate-missing',
         title: t`${name} does not send its intermediate CA`,
         fact: t`Its certificate was signed by "${issuer}", which etcd does not have.`,
-        fix: { words: t`Append the certificate of "${issuer}" to ${file.path}.` },
+        fix: { words: t`Append the "${issuer}" certificate to ${file.path}.` },
       };
     const accepted = formatSome(port.acceptableCas?.map((each) => `"${shortenName(each)}"`) ?? [], 2);
     return {
       id: 'wrong-ca',
-      title: t`etcd does not trust the CA of ${name}’s certificate`,
+      title: t`etcd does not trust the CA that signed ${name}’s certificate`,
       fact: t`It was signed by "${issuer}", but etcd accepts only ${accepted}.`,
     };
   }
@@ -103,24 +103,24 @@ function explainRefusal(
     return {
       id: 'ca-same-name-other-key',
       title: t`${name}’s certificate is from another CA with the same name`,
-      fact: t`It names "${issuer}" as its issuer, but a different key signed it.`,
+      fact: t`It lists "${issuer}" as its issuer, but was signed with a different key.`,
     };
   if (answer.alert === EXPIRED)
     return {
       id: 'clock-wrong',
       certainty: 'likely',
-      title: t`The clock of etcd’s host is wrong`,
-      fact: t`etcd refuses the certificate for its dates, which are valid by this host’s clock.`,
+      title: t`The clock on etcd’s host is wrong`,
+      fact: t`etcd rejects the certificate’s dates, but they are valid by this host’s clock.`,
       isOnServer: true,
       fix: fixServer(test, t`Synchronize the clock with NTP.`),
     };
   return {
     id: 'certificate-revoked',
     certainty: 'possible',
-    title: t`etcd refuses ${name}’s certificate`,
+    title: t`etcd rejects ${name}’s certificate`,
     fact: t`Its CA, dates and usage are fine. It may be revoked, or its name may not be allowed.`,
     isOnServer: true,
-    fix: fixServer(test, t`Look for "rejected connection" in this member’s log: it has the reason.`),
+    fix: fixServer(test, t`Check this member’s log for "rejected connection" to find the reason.`),
   };
 }
 
@@ -146,16 +146,16 @@ export const checkRequest: ClientCheck = (test, probe) => {
       : {
           id: 'auth-permission-denied',
           certainty: 'likely',
-          title: t`etcd requires a login, but ${program.name} has none`,
-          fact: t`etcd answers: ${text}`,
-          fix: { words: t`Give ${program.name} the name and password of an etcd user.` },
+          title: t`etcd requires credentials, but ${program.name} has none`,
+          fact: t`etcd responds: ${text}`,
+          fix: { words: t`Configure ${program.name} with an etcd username and password.` },
         };
   const [leaf] = port.chain;
   if (api === 'gateway' && status !== 404 && port.asksCertificate && leaf && !hasUsage(leaf, 'clientAuth'))
     return {
       ...ofServer(
         'server-without-client-auth',
-        t`etcd’s JSON gateway fails, and ${program.name} depends on it`,
+        t`etcd’s JSON gateway is failing, and ${program.name} depends on it`,
         t`The gateway connects to etcd with the server certificate, which lacks the clientAuth usage.`,
         t`Reissue this member’s server certificate with serverAuth and clientAuth.`,
       ),
@@ -165,25 +165,25 @@ export const checkRequest: ClientCheck = (test, probe) => {
     return ofServer(
       'etcdctl-api-version',
       t`etcd does not serve the API that ${program.name} uses`,
-      t`${address} answers ${api === 'gateway' ? '/v3' : path} with 404.`,
+      t`${address} returns 404 for ${api === 'gateway' ? '/v3' : path}.`,
       api === 'gateway'
         ? t`Start etcd with enable-grpc-gateway: true.`
-        : t`Switch ${program.name} to etcd’s v3 API: v2 is off by default, and gone since etcd 3.6.`,
+        : t`Switch ${program.name} to etcd’s v3 API: v2 is off by default and was removed in etcd 3.6.`,
     );
   if (api === 'grpc' && (answer.kind === 'other' || answer.kind === 'closed'))
     return {
       id: 'proxy-without-http2',
       certainty: 'likely',
       title: t`${address} does not speak gRPC`,
-      fact: t`${program.name} needs gRPC over HTTP/2. A proxy or a metrics port may be answering instead.`,
+      fact: t`${program.name} needs gRPC over HTTP/2. This may be a proxy or a metrics port.`,
       setting: probe.endpoint.setting,
-      fix: { words: t`Connect to etcd’s client port directly, or make the proxy pass TCP through.` },
+      fix: { words: t`Connect directly to etcd’s client port, or use TCP passthrough on the proxy.` },
     };
   if (status === 404)
     return {
       id: 'request-wrong',
-      title: t`etcd has nothing at ${path}`,
-      fact: t`TLS works, but ${address} answers with 404.`,
+      title: t`etcd does not serve ${path}`,
+      fact: t`TLS works, but ${address} returns 404.`,
       setting: probe.endpoint.setting,
       fix: { words: t`Correct the path: etcd serves /health, /metrics, /version and /v3.` },
     };
@@ -191,8 +191,8 @@ export const checkRequest: ClientCheck = (test, probe) => {
     ...ofServer(
       'majority-lost',
       t`The connection works, but etcd cannot serve the request`,
-      text === '' ? t`${address} gave no answer in time.` : t`etcd answers: ${text}`,
-      t`Check the cluster’s health: it may have lost its quorum.`,
+      text === '' ? t`${address} did not respond in time.` : t`etcd responds: ${text}`,
+      t`Check the cluster’s health: it may have lost quorum.`,
     ),
     certainty: 'possible',
   };
@@ -222,23 +222,24 @@ export const checkLimits: ClientCheck = (test, probe) => {
       fact: t`It compares ${address} only with the DNS names in etcd’s certificate.`,
       setting: config.serverName ?? endpoint.setting,
       fix:
-        provideName(test, probe) ?? fixServer(test, t`Add a DNS name to the server certificates, and connect by it.`),
+        provideName(test, probe) ??
+        fixServer(test, t`Add a DNS name to the server certificates and connect using that name.`),
     };
   if (limits.needsRoot && leaf !== undefined && files.ca?.certificates.every(({ selfSigned }) => !selfSigned))
     return {
       id: 'intermediate-missing',
       title: t`${name} needs the root CA`,
-      fact: t`That file has only an intermediate CA, and ${name} trusts a chain only up to a root.`,
+      fact: t`That file contains only an intermediate CA, but ${name} needs a chain that ends at a root.`,
       setting: config.ca,
-      fix: { words: t`Append the certificate of the root above "${getServerIssuer(probe)}" to ${files.ca.path}.` },
+      fix: { words: t`Append the root certificate for "${getServerIssuer(probe)}" to ${files.ca.path}.` },
     };
   if (answer?.kind !== 'error' || !REFUSES_COMMON_NAME.test(answer.text)) return undefined;
   const fix = provideCertificate(test, probe, { isAnonymous: true });
   return {
     id: 'auth-permission-denied',
-    title: t`etcd’s JSON gateway refuses ${name}’s certificate`,
-    fact: t`With authentication on, it accepts only certificates without a Common Name.`,
+    title: t`etcd’s JSON gateway rejects ${name}’s certificate`,
+    fact: t`With authentication enabled, it accepts only certificates without a Common Name.`,
     setting: config.certificate,
-    fix: config.hasLogin ? fix : { ...fix, words: `${fix.words} ${t`Also set an etcd user name and password.`}` },
+    fix: config.hasLogin ? fix : { ...fix, words: `${fix.words} ${t`Also set an etcd username and password.`}` },
   };
 };

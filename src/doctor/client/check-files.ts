@@ -41,10 +41,10 @@ function replaceFile(test: ClientTest, probe: Probe, role: ClientFileRole): Reme
   const { certificate } = test.files;
   const key = role === 'key' && certificate ? findKeyFile(test, certificate) : undefined;
   if (key === undefined) return provideCertificate(test, probe);
-  const words = t`Use the key that belongs to the certificate.`;
+  const words = t`Use the key that matches the certificate.`;
   if (!test.config.program.limits.readsKeyBesideCertificate) return { words, change: { key: key.path } };
   if (key.certificates.length > 0) return { words, change: { certificate: key.path } };
-  return { words: t`Put the key from ${key.path} into ${certificate?.path}, in place of any other.` };
+  return { words: t`Put the key from ${key.path} into ${certificate?.path}, replacing any existing key.` };
 }
 
 const findUnreadable: FileCheck = (test, probe, role, file) => {
@@ -53,13 +53,13 @@ const findUnreadable: FileCheck = (test, probe, role, file) => {
     const isElsewhere = test.host === undefined && Object.values(test.files).every(({ exists }) => !exists);
     const isInContainer = test.config[role]?.isInContainer;
     const words = isInContainer
-      ? t`Run this check inside the container, or on a copy of the settings with the host’s paths.`
+      ? t`Run this check inside the container, or on a copy of the settings that uses host paths.`
       : t`If ${name} runs on another host, add --ssh USER@HOST. Otherwise correct the path.`;
     return {
       id: 'file-missing',
       certainty: isInContainer ? 'possible' : isElsewhere ? 'likely' : 'proved',
       title: t`${name}’s ${ROLE_NAMES[role]} does not exist`,
-      fact: file.target ? t`${file.path} is a broken link to ${file.target}.` : t`There is no file ${file.path}.`,
+      fact: file.target ? t`${file.path} is a broken link to ${file.target}.` : t`${file.path} does not exist.`,
       fix: isInContainer || (isElsewhere && test.nearby.length === 0) ? { words } : replaceFile(test, probe, role),
     };
   }
@@ -67,8 +67,8 @@ const findUnreadable: FileCheck = (test, probe, role, file) => {
     return {
       id: 'file-unreadable',
       title: t`${name} cannot read its ${ROLE_NAMES[role]}`,
-      fact: t`It runs as ${test.service?.user}, who has no access to ${file.denied}.`,
-      fix: { words: t`Give that user access.`, commands: grantAccess(test, file) },
+      fact: t`It runs as ${test.service?.user}, which cannot access ${file.denied}.`,
+      fix: { words: t`Grant that user access.`, commands: grantAccess(test, file) },
     };
   // A folder has a description, and is reported as the wrong content.
   if (file.unreadable === undefined || file.damage !== undefined) return undefined;
@@ -101,9 +101,9 @@ export const checkReadable: ClientCheck = (test, probe) => checkEach(findUnreada
 
 function describeContent({ path, form, blocks = [], damage, certificates: [first], key }: ClientFileEvidence): string {
   if (damage !== undefined) return `${path}: ${damage}.`;
-  if (first !== undefined) return t`${path} holds the certificate "${shortenName(first.subject)}".`;
-  if (key !== undefined) return t`${path} holds a private key.`;
-  if (blocks.length > 0) return t`${path} holds only a PEM block "${blocks[0]}".`;
+  if (first !== undefined) return t`${path} contains the certificate "${shortenName(first.subject)}".`;
+  if (key !== undefined) return t`${path} contains a private key.`;
+  if (blocks.length > 0) return t`${path} contains only a "${blocks[0]}" PEM block.`;
   return form === 'empty' ? t`${path} is empty.` : t`${path} is not a PEM file.`;
 }
 
@@ -124,7 +124,7 @@ const findWrongContent: FileCheck = (test, probe, role, file) => {
       change: { certificate: files.key.path, key: file.path },
     });
   if (role === 'key' && config.key === undefined)
-    return fail('key-pair-incomplete', t`${name} has a certificate, but no key`);
+    return fail('key-pair-incomplete', t`${name} has a certificate but no key`);
   if (file.form === 'pem' && file.damage === undefined)
     return fail('wrong-file-content', t`${name}’s ${ROLE_NAMES[role]} is the wrong kind of file`);
   const title = t`${name}’s ${ROLE_NAMES[role]} cannot be parsed`;
@@ -140,13 +140,13 @@ function findUnusableKey(test: ClientTest, probe: Probe, { key, path }: ClientFi
     return {
       id: 'key-not-parsable',
       title: t`${program.name}’s key is encrypted`,
-      fact: t`${path} needs a passphrase, and ${program.name} is given none.`,
+      fact: t`${path} needs a passphrase, but ${program.name} has none.`,
       fix: { words: t`Use a copy without the passphrase.`, ...convertFile(test, 'key', '-plain', ['pkey']) },
     };
   if (key?.encrypted || key?.unread || key?.publicKey !== undefined) return undefined;
   return {
     id: 'key-not-parsable',
-    title: t`${program.name}’s key is damaged`,
+    title: t`${program.name}’s key is corrupt`,
     fact: t`The private key in ${path} cannot be parsed.`,
     fix: replaceFile(test, probe, 'key'),
   };
@@ -162,8 +162,8 @@ export const checkKey: ClientCheck = (test, probe) => {
   if (certificate === undefined || key === undefined)
     return {
       id: 'key-pair-incomplete',
-      title: key ? t`${name} has a key, but no certificate` : t`${name} has a certificate, but no key`,
-      fact: t`A client certificate works only together with its key.`,
+      title: key ? t`${name} has a key but no certificate` : t`${name} has a certificate but no key`,
+      fact: t`A client certificate and its key must be used together.`,
       setting: config.certificate ?? config.key,
       fix: replaceFile(test, probe, key ? 'certificate' : 'key'),
     };
@@ -176,14 +176,14 @@ export const checkKey: ClientCheck = (test, probe) => {
     return {
       id: 'key-mismatch',
       title: t`${name}’s certificate file is in the wrong order`,
-      fact: t`It begins with "${first}", but the key belongs to certificate ${position + 1}.`,
+      fact: t`It starts with "${first}", but the key matches certificate ${position + 1}.`,
       setting: config.certificate,
       fix: { words: t`Move the client’s own certificate to the top of ${certificate.path}.` },
     };
   return {
     id: 'key-mismatch',
     title: t`${name}’s key does not match its certificate`,
-    fact: t`The certificate "${first}" was issued for another key.`,
+    fact: t`The certificate "${first}" was issued for a different key.`,
     setting: config.key ?? config.certificate,
     fix: replaceFile(test, probe, 'key'),
   };

@@ -18,8 +18,8 @@ export const checkTcp: ClientCheck = (test, probe) => {
     return { ...failure, id: 'name-unknown', fix: { words: t`Correct the name, or add it to DNS or /etc/hosts.` } };
   const isRefused = /refused/i.test(code);
   const words = isRefused
-    ? t`Check the port, that etcd is running, and that its --listen-client-urls has this address.`
-    : t`Check the address, that the host is up, and that firewalls allow this port.`;
+    ? t`Check that the port is correct, etcd is running and --listen-client-urls includes this address.`
+    : t`Check that the address is correct, the host is up and firewalls allow this port.`;
   const id = isRefused ? 'member-down' : 'peer-unreachable';
   return { ...failure, id, certainty: 'likely', isOnServer: true, fix: fixServer(test, words) };
 };
@@ -52,7 +52,7 @@ export const checkProtocol: ClientCheck = (test, probe) => {
     return {
       id: 'http-to-tls-port',
       title: t`${name} uses plain HTTP, but etcd expects TLS`,
-      fact: t`${address} answers only TLS.`,
+      fact: t`${address} accepts only TLS.`,
       setting: ignored?.setting ?? setting,
       fix: ignored ? { words: t`Correct the setting.`, edits: ignored.edits } : turnOnTls(test, probe),
     };
@@ -60,8 +60,8 @@ export const checkProtocol: ClientCheck = (test, probe) => {
   if (plain === 'http' && isSecure(probe))
     return {
       id: 'tls-to-http-port',
-      title: t`${name} uses TLS, but this port has none`,
-      fact: t`${address} answers in plain HTTP.`,
+      title: t`${name} uses TLS, but this port does not`,
+      fact: t`${address} responds with plain HTTP.`,
       setting,
       fix: { words: t`Turn on TLS in etcd, or connect without encryption.`, change: { scheme: 'http' } },
     };
@@ -69,11 +69,11 @@ export const checkProtocol: ClientCheck = (test, probe) => {
   return {
     id: plain === 'other' ? 'listens-elsewhere' : 'silent-port',
     certainty: 'likely',
-    title: t`${address} does not answer like etcd`,
-    fact: said ? `${said}.` : t`It closes the connection without an answer.`,
+    title: t`${address} does not respond like etcd`,
+    fact: said ? `${said}.` : t`It closes the connection without responding.`,
     setting: probe.endpoint.setting,
     isOnServer: true,
-    fix: fixServer(test, t`Check that this is etcd’s client port, and that the cluster has a quorum.`),
+    fix: fixServer(test, t`Check that this is etcd’s client port and that the cluster has quorum.`),
   };
 };
 

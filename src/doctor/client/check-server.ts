@@ -61,7 +61,7 @@ export const checkChain: ClientCheck = (test, probe) => {
   if (unfit && id && !(isUnknown && unfit.code === 'incompatible-usage'))
     return {
       id,
-      title: t`${name} refuses etcd’s certificate`,
+      title: t`${name} rejects etcd’s certificate`,
       fact: unfit.message,
       isOnServer: true,
       fix: fixServer(test, t`Issue a new server certificate for this member.`),
@@ -74,8 +74,8 @@ export const checkChain: ClientCheck = (test, probe) => {
   if (problems?.some(({ code }) => code === 'bad-signature'))
     return {
       id: 'ca-same-name-other-key',
-      title: t`${name} trusts another CA with the same name`,
-      fact: t`That file holds "${issuer}", but with a different key than the one that signed etcd’s certificate.`,
+      title: t`${name} trusts a different CA with the same name`,
+      fact: t`That file contains "${issuer}", but its key is not the one that signed etcd’s certificate.`,
       setting,
       fix,
     };
@@ -83,7 +83,7 @@ export const checkChain: ClientCheck = (test, probe) => {
     return {
       id: 'self-signed-server',
       title: t`etcd’s certificate is self-signed`,
-      fact: t`No CA signed it, so ${name} cannot verify it. etcd’s --auto-tls makes such certificates.`,
+      fact: t`No CA signed it, so ${name} cannot verify it. etcd’s --auto-tls generates such certificates.`,
       isOnServer: true,
       fix: fixServer(test, t`Give this member a server certificate from your CA.`),
     };
@@ -97,14 +97,14 @@ function describeMissingCa(test: ClientTest, probe: Probe): Failure {
   if (misplaced !== undefined)
     return {
       ...failure,
-      fact: t`${program.name} ignores this setting as it is written.`,
+      fact: t`${program.name} ignores this setting as written.`,
       setting: misplaced.setting,
       fix: { words: t`Correct the setting.`, edits: misplaced.edits },
     };
   return {
     ...failure,
     certainty: test.systemCas === undefined && !program.limits.needsCa ? 'likely' : 'proved',
-    fact: t`etcd’s certificate was signed by "${getServerIssuer(probe)}", which it does not trust by default.`,
+    fact: t`etcd’s certificate was signed by "${getServerIssuer(probe)}", which is not trusted by default.`,
     fix: provideCa(test, probe),
   };
 }
@@ -116,7 +116,7 @@ function describeWrongCa(test: ClientTest, probe: Probe): Omit<Failure, 'fix'> {
     id: 'wrong-ca',
     certainty: isKnown ? 'proved' : 'likely',
     title: t`${test.config.program.name} trusts the wrong CA`,
-    fact: t`That file holds ${trusted}, but etcd’s certificate was signed by "${getServerIssuer(probe)}".`,
+    fact: t`That file contains ${trusted}, but etcd’s certificate was signed by "${getServerIssuer(probe)}".`,
   };
 }
 
@@ -142,7 +142,7 @@ function findMissingIntermediate(test: ClientTest, probe: Probe): Failure | unde
   const isProved = [certificate?.text, test.cluster?.caPem].some((more) => isTrusted(test, probe, ca?.text, more));
   if (!isProved && (findCaFile(test, probe) !== undefined || !suggestsIntermediate(ca?.certificates ?? [], probe)))
     return undefined;
-  const fix = fixServer(test, t`Append the certificate of "${issuer}" to the member’s --cert-file.`);
+  const fix = fixServer(test, t`Append the "${issuer}" certificate to the member’s --cert-file.`);
   return { ...failure, certainty: isProved ? 'proved' : 'likely', isOnServer: true, fix };
 }
 
@@ -198,7 +198,7 @@ export function findServerDateFault(test: ClientTest, probe: Probe): Failure | u
     return {
       id: 'clock-wrong',
       certainty: 'likely',
-      title: t`The clock of ${config.program.name}’s host is wrong`,
+      title: t`The clock on ${config.program.name}’s host is wrong`,
       fact: t`It differs from etcd’s by ${formatDuration(Math.abs(skewMs))}, so etcd’s certificate looks invalid.`,
       fix: { words: t`Synchronize the clock with NTP.` },
     };
@@ -206,11 +206,11 @@ export function findServerDateFault(test: ClientTest, probe: Probe): Failure | u
   const roots = getRoots(test, probe);
   const problems = roots === '' ? [] : listChainProblems(test, probe, roots);
   if (!problems.some(({ code }) => code === 'ca-expired' || code === 'ca-not-yet-valid')) return undefined;
-  const fix = fixServer(test, t`Renew the CA’s certificate, and give it to all members and clients.`);
+  const fix = fixServer(test, t`Renew the CA certificate and distribute it to all members and clients.`);
   const issuers = new Set(probe.port.chain.map(({ issuer }) => issuer));
   return [...(test.files.ca?.certificates ?? []), ...probe.port.chain]
     .filter(({ subject }) => issuers.has(subject))
-    .map((each) => describeDates(each, now, t`The CA’s certificate`, fix))
+    .map((each) => describeDates(each, now, t`The CA certificate`, fix))
     .find((each) => each !== undefined);
 }
 
@@ -220,7 +220,7 @@ export function provideName(test: ClientTest, { endpoint, alias, port, advertise
   // The client would switch back to this advertised name.
   if (advertised?.includes(endpoint.url)) return undefined;
   const [dnsName] = port.chain[0]?.dnsNames.filter((name) => !name.includes('*')) ?? [];
-  const words = t`Use a name that the certificate has.`;
+  const words = t`Use a name that is in the certificate.`;
   // One setting names all members, so it fits only if there is one.
   const isSettable = dnsName !== undefined && config.edit({ serverName: dnsName }).length > 0;
   const isDialed = config.serverName === undefined && endpoint.url.includes(endpoint.name ?? '');

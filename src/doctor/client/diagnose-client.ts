@@ -17,7 +17,7 @@ import type { ClientChange } from './types.ts';
 
 const CHECKS: readonly { id: string; title: string; run: ClientCheck }[] = [
   { id: 'files', title: t`files are readable`, run: checkReadable },
-  { id: 'roles', title: t`each file is in the right role`, run: checkRoles },
+  { id: 'roles', title: t`file roles are correct`, run: checkRoles },
   { id: 'key', title: t`key matches certificate`, run: checkKey },
   { id: 'tcp', title: t`TCP connection`, run: checkTcp },
   { id: 'protocol', title: t`TLS or plain HTTP`, run: checkProtocol },
@@ -27,7 +27,7 @@ const CHECKS: readonly { id: string; title: string; run: ClientCheck }[] = [
   { id: 'name', title: t`server name`, run: checkName },
   { id: 'client-certificate', title: t`client certificate is accepted`, run: checkAccepted },
   { id: 'request', title: t`real request`, run: checkRequest },
-  { id: 'limits', title: t`limits of the program`, run: checkLimits },
+  { id: 'limits', title: t`client limitations`, run: checkLimits },
 ];
 
 interface Outcome {
@@ -63,7 +63,7 @@ function blameAdvertisedUrl(test: ClientTest, { endpoint }: Probe, { setting, ..
   if (setting !== endpoint.setting && setting !== test.config.scheme) return { ...failure, setting };
   const { name } = test.config.program;
   const fix = failure.isOnServer ? failure.fix : fixServer(test, t`Correct this member’s --advertise-client-urls.`);
-  const fact = `${failure.fact} ${t`${name} has this URL from the member list.`}`;
+  const fact = `${failure.fact} ${t`${name} got this URL from the member list.`}`;
   return { ...failure, fact, isOnServer: true, fix };
 }
 
@@ -94,9 +94,9 @@ export function diagnoseClient(tests: readonly [ClientTest, ...ClientTest[]], ca
 function listGaps(tests: readonly ClientTest[], isUntested: boolean): string[] {
   const unread = tests
     .flatMap(({ config }) => config.unread ?? [])
-    .map(({ setting: { name, line } }) => cleanLine(t`${name} (line ${line}) is not the path of a file.`));
+    .map(({ setting: { name, line } }) => cleanLine(t`${name} (line ${line}) is not a file path.`));
   if (unread.length > 0 || !isUntested) return unique(unread);
-  return [t`No request was sent: that needs an unencrypted key, and openssl on an SSH host.`];
+  return [t`No request was sent: that requires an unencrypted key and, on an SSH host, openssl.`];
 }
 
 function createFinding(group: readonly Required<Outcome>[], causes: readonly Cause[]): Finding[] {

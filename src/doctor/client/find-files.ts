@@ -41,7 +41,7 @@ export function provideCa(test: ClientTest, probe: Probe): Remedy {
   const ca = choosePath(test, 'etcd-ca.pem');
   const issuer = getServerIssuer(probe);
   return {
-    words: issuer === '' ? t`Copy etcd’s CA certificate to ${ca}.` : t`Copy the certificate of "${issuer}" to ${ca}.`,
+    words: issuer === '' ? t`Copy etcd’s CA certificate to ${ca}.` : t`Copy the "${issuer}" certificate to ${ca}.`,
     change: { ca },
     needsFiles: true,
   };
@@ -86,13 +86,13 @@ export function provideCertificate(test: ClientTest, probe: Probe, { isAnonymous
       return key ? [{ certificate: file.path, key: key.path }] : [];
     return file.key || key.path === `${file.path}.key` ? [{ certificate: file.path }] : [];
   });
-  if (pair !== undefined) return { words: t`Use the valid client certificate in the same folder.`, change: pair };
+  if (pair !== undefined) return { words: t`Use the valid client certificate in the same directory.`, change: pair };
   const ca = shortenName(probe.port.acceptableCas?.[0] ?? probe.port.chain.at(-1)?.issuer ?? 'etcd');
   const words = isAnonymous
-    ? t`Issue a client certificate without a Common Name from "${ca}".`
+    ? t`Use "${ca}" to issue a client certificate without a Common Name.`
     : t`Issue a client certificate (clientAuth) from "${ca}".`;
   const certificate = choosePath(test, 'etcd-client.pem');
   if (test.config.program.limits.readsKeyBesideCertificate)
-    return { words: `${words} ${t`Put it and its key into one file.`}`, change: { certificate }, needsFiles: true };
+    return { words: `${words} ${t`Combine it and its key into one file.`}`, change: { certificate }, needsFiles: true };
   return { words, change: { certificate, key: choosePath(test, 'etcd-client-key.pem') }, needsFiles: true };
 }

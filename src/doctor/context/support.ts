@@ -9,7 +9,7 @@ import type { UserEvent, UserStatement } from './types.ts';
 
 type Context = Pick<Evidence, 'userContext'>;
 
-export const quoteStatement = ({ quote }: UserStatement): string => t`You write: "${quote}"`;
+export const quoteStatement = ({ quote }: UserStatement): string => t`You wrote: "${quote}"`;
 
 /** Quotes the user's sentences about events that lead to the cause. */
 export const listSupport = ({ suggestedBy = {} }: Cause, { userContext = [] }: Context): string[] =>

@@ -78,7 +78,7 @@ export function dropContradicted(
     sorted.ruledOut.push(observation);
     const about = findEntry(observation);
     const title = about === undefined ? observation.id : 'title' in about ? about.title : about.example;
-    sorted.past.push(cleanLine(t`"${title}" was reported, but further down the text shows: ${shown}`));
+    sorted.past.push(cleanLine(t`"${title}" was reported, but later output shows: ${shown}`));
   }
   return sorted;
 }

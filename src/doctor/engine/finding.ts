@@ -74,7 +74,7 @@ export function createFinding(cause: FixableCause, observations: readonly RuleMa
 }
 
 /** Fallbacks for missing values in sentences. */
-const UNNAMED = { address: t`that address`, name: t`the dialled name`, remote: t`the other end` };
+const UNNAMED = { address: t`that address`, name: t`the target name`, remote: t`the other end` };
 
 /** Replaces `{name}` by its value, or by the name in capitals for the user to fill in. */
 const fillTemplate = (text: string, values: Record<string, string>, shown: (value: string) => string): string =>

@@ -135,7 +135,7 @@ function summarizeLine({ raw, message, error, remote, at }: LogLine): string {
 
 const fillSummary = (template: string, match: RegExpExecArray, line: LogLine): string =>
   template
-    .replaceAll('HOST', line.host ?? t`the member that printed this`)
+    .replaceAll('HOST', line.host ?? t`the member that logged this`)
     .replaceAll('REMOTE', line.remote ?? t`the other end`)
     .replace(/\$(\d)/g, (_, group: string) => match[Number(group)] ?? '');
 

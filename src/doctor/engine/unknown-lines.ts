@@ -41,12 +41,12 @@ export function collectUnknownLines(
     ...(search.length > 0 && { search }),
     gather: [
       service.log(1000) === ''
-        ? t`The whole log of every member from its last start on, not only the last lines.`
-        : t`The whole log of every member from its last start on, not only the last lines: ${service.log(1000)}`,
+        ? t`Each member’s full log since it last started, not just the last lines.`
+        : t`Each member’s full log since it last started, not just the last lines: ${service.log(1000)}`,
       service.settings === ''
-        ? t`How etcd is started: its command line, and its environment or configuration file.`
+        ? t`How etcd is started: its command line and its environment or configuration file.`
         : t`How etcd is started: ${service.settings}, and its environment or configuration file.`,
-      t`What etcdctl endpoint status says with the same flags.`,
+      t`The output of etcdctl endpoint status with the same flags.`,
     ],
   };
 }

@@ -73,8 +73,7 @@ function findServed({ lines, clientSettings }: Evidence, dialled: readonly UrlPa
   const there = all.filter(({ host, port }) =>
     dialled.some((each) => each.port === port && isReachableAt(host, each.host)),
   );
-  if (all.length > 0)
-    return compareSchemes(there.length > 0 ? there : all, (url) => t`etcd serves its clients at ${url}.`);
+  if (all.length > 0) return compareSchemes(there.length > 0 ? there : all, (url) => t`etcd serves clients on ${url}.`);
   const certificate = find(CERTIFICATE).find((path) => path !== clientSettings?.certificate);
   if (certificate !== undefined) return { holds: true, text: t`etcd has a server certificate: ${certificate}.` };
   const logged = lines.find(({ raw }) => SERVES_TLS.test(raw) || SERVES_PLAIN.test(raw) || AWAITS_PLAIN.test(raw));
@@ -84,7 +83,7 @@ function findServed({ lines, clientSettings }: Evidence, dialled: readonly UrlPa
 function showDialled(dialled: readonly UrlParts[]): Shown {
   const [first] = dialled;
   if (first === undefined) return {};
-  const describe = (url: string): string => t`The client dials ${url}.`;
+  const describe = (url: string): string => t`The client connects to ${url}.`;
   const scheme = compareSchemes(dialled, describe);
   return {
     target: first.url,
@@ -108,7 +107,7 @@ function showFailed({ id, lines = [] }: Pick<RuleMatch, 'id' | 'lines'>): Shown 
   const subjects = lines.every(({ raw }) => OTHER_SERVER.test(raw)) ? [] : (SHOWN_BY[id] ?? []);
   return {
     ...dialled,
-    ...(isPeerPort && { 'client port dialled': { holds: false, text: t`The client dials port 2380.` } }),
+    ...(isPeerPort && { 'client port dialled': { holds: false, text: t`The client connects to port 2380.` } }),
     ...Object.fromEntries(subjects.map((subject) => [subject, { holds: true }])),
   };
 }
@@ -123,10 +122,10 @@ function showCommands({ lines, program }: Evidence): Shown {
   const ca = isReachedWithCa || !isTool ? undefined : hasCa(lines);
   return {
     ...((isGiven || lacksCertificate) && {
-      'certificate given': { holds: isGiven, text: t`The client was given no certificate.` },
+      'certificate given': { holds: isGiven, text: t`The client has no certificate configured.` },
     }),
-    ...(ca !== undefined && { 'CA given': { holds: ca, text: t`The client was given no CA file.` } }),
-    ...(isReachedWithCa && { 'CA given': { holds: false, text: t`curl gets an answer when it is given the CA.` } }),
+    ...(ca !== undefined && { 'CA given': { holds: ca, text: t`The client has no CA file configured.` } }),
+    ...(isReachedWithCa && { 'CA given': { holds: false, text: t`curl gets a response when it uses the CA.` } }),
   };
 }
 
@@ -136,7 +135,7 @@ function showSettings({ clientSettings, program }: Evidence): Shown {
   const { urls, ca, certificate, verifies, ignored } = clientSettings;
   const { name } = program;
   const describe = (role: string, missing: string): string =>
-    ignored[role] === undefined ? missing : t`${name} ignores "${ignored[role]}" in this place.`;
+    ignored[role] === undefined ? missing : t`${name} ignores "${ignored[role]}" in this location.`;
   const file = ca ?? certificate;
   return {
     ...showDialled(urls.flatMap((url) => parseUrl(url) ?? [])),
@@ -165,7 +164,7 @@ const readShown = memoize((evidence: Evidence): Shown => {
     ...showSettings(evidence),
     ...(served && { 'served with TLS': served }),
     ...(isRequired && {
-      'certificate required': { holds: true, text: t`etcd requires a certificate of its clients.` },
+      'certificate required': { holds: true, text: t`etcd requires client certificates.` },
     }),
   };
 });

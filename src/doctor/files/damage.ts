@@ -16,7 +16,7 @@ export function describePemDamage(text: string, read: number): string | undefine
   const seen = text.match(BEGIN_MARK)?.length ?? 0;
   if (seen <= read) return undefined;
   if (/^\xef\xbb\xbf-----BEGIN /.test(text))
-    return t`a byte-order mark (UTF-8 BOM) precedes the first line, so Go skips the block that begins there`;
+    return t`a byte-order mark (UTF-8 BOM) precedes the first line, so Go skips the first block`;
   if (/-----BEGIN [A-Z0-9 ]{1,64}-----\\r?\\?n/.test(text))
     return t`its line breaks are written as "\\n", as in JSON, so Go finds no block`;
   return findDamagedLine(text.split('\n', MAX_LINES));
@@ -28,15 +28,15 @@ function findDamagedLine(lines: readonly string[]): string | undefined {
     const line = raw.trim();
     const number = index + 1;
     if (/-----END [A-Z0-9 ]{1,64}-----[ \t]*-----BEGIN /.test(line))
-      return t`line ${number} ends one block and begins the next: two blocks are glued together, and Go reads neither`;
+      return t`line ${number} ends one block and starts the next: without a line break between them, Go reads neither`;
     const begin = /-----BEGIN ([A-Z0-9 ]{1,64})-----(.?)/.exec(line);
     const end = /^-----END ([A-Z0-9 ]{0,64})(-*)(.?)/.exec(line);
     if (begin) {
-      if (open) return t`the END line of the ${open.label} that begins on line ${open.number} is missing`;
+      if (open) return t`the ${open.label} that starts on line ${open.number} has no END line`;
       if (line.includes('-----END ')) return t`BEGIN and END are on one line (${number}); Go needs separate lines`;
-      if (begin[2] !== '') return t`there is more text after BEGIN on line ${number}, so Go skips the block`;
+      if (begin[2] !== '') return t`there is extra text after BEGIN on line ${number}, so Go skips the block`;
       if (/^[ \t]/.test(raw))
-        return t`line ${number} is indented, as in YAML: Go skips blocks whose BEGIN does not start the line`;
+        return t`line ${number} is indented, as in YAML: Go skips a block unless BEGIN starts the line`;
       if (begin.index > 0) return t`there is text before BEGIN on line ${number}, so Go skips the block`;
       open = { label: begin[1] ?? '', number, body: [] };
     } else if (end) {
@@ -47,45 +47,43 @@ function findDamagedLine(lines: readonly string[]): string | undefined {
       open = undefined;
     } else if (open && line !== '' && !line.includes(':')) open.body.push(line);
   }
-  return (
-    open && t`the END line of the ${open.label} that begins on line ${open.number} is missing: the file is cut off`
-  );
+  return open && t`the ${open.label} that starts on line ${open.number} has no END line: the file is truncated`;
 }
 
 function describeEndDamage(
   open: { label: string; number: number; body: string[] },
   end: { raw: string; label: string; dashes: string; more: string; number: number },
 ): string | undefined {
-  if (/^[ \t]/.test(end.raw)) return t`line ${end.number} is indented, so Go does not find the END of the block`;
+  if (/^[ \t]/.test(end.raw)) return t`line ${end.number} is indented, so Go cannot find the block’s END`;
   if (end.label !== open.label)
-    return t`line ${end.number} ends a ${end.label || t`block`}, but what begins on line ${open.number} is a ${open.label}`;
+    return t`line ${end.number} ends a ${end.label || t`block`}, but line ${open.number} starts a ${open.label}`;
   if (end.dashes !== '-----' || end.more !== '')
-    return t`the END line ${end.number} does not end with five dashes and nothing else`;
+    return t`the END line (line ${end.number}) must end with exactly five dashes`;
   const body = open.body.join('').replace(/[ \t]+/g, '');
   if (isBase64(body)) return undefined;
   const odd = /[^A-Za-z0-9+/=]/.test(body) || /=[^=]/.test(body);
   return odd
-    ? t`the text between BEGIN (line ${open.number}) and END is not base64: characters were changed`
-    : t`the base64 that begins on line ${open.number} is cut off: characters are missing`;
+    ? t`the text between BEGIN (line ${open.number}) and END is not valid base64: characters were altered`
+    : t`the base64 that starts on line ${open.number} is truncated: characters are missing`;
 }
 
 /** Describes a text without any PEM block. */
 export function describeTextDamage(text: string): string | undefined {
   const bare = text.replace(/^\xef\xbb\xbf/, '').trim();
   if (/^\s*<(?:!doctype|html|\?xml)/i.test(bare))
-    return t`it is a web page, most likely an error message that was saved in its place`;
+    return t`it is a web page, most likely an error page saved by mistake`;
   if (/^[{[]/.test(bare)) return t`it is JSON, not PEM`;
   const packed = bare.replace(/\s+/g, '');
   if (packed.length >= 40 && isBase64(packed)) {
     if (packed.startsWith('LS0tLS1CRUdJTi'))
-      return t`the whole file is base64 of a PEM text, as a Kubernetes Secret holds it`;
+      return t`the whole file is base64-encoded PEM, as stored in a Kubernetes Secret`;
     return packed.startsWith('MI')
-      ? t`it is base64 without the lines BEGIN and END`
-      : t`it is base64 of something else`;
+      ? t`it is base64 without BEGIN and END lines`
+      : t`it is some other base64-encoded data`;
   }
   // A wrong number of dashes, or a word processor's long ones.
   if (/[-\x80-\xff]\s?BEGIN [A-Z0-9 ]{1,64}[-\x80-\xff]/.test(bare))
-    return t`the dashes around BEGIN are damaged: it needs five "-" on each side`;
+    return t`the dashes around BEGIN are malformed: it needs five "-" on each side`;
   return undefined;
 }
 
@@ -93,7 +91,7 @@ export function describeBlockDamage(der: Buffer): string | undefined {
   if (der.length === 0) return t`there is nothing between BEGIN and END`;
   const start = der.subarray(0, 64).toString('latin1').trimStart();
   if (start.startsWith('-----BEGIN ') || start.startsWith('LS0tLS1CRUdJTi') || /^MI[A-Za-z0-9+/]{6}/.test(start))
-    return t`base64 was applied twice`;
+    return t`it was base64-encoded twice`;
   if (start.startsWith('<')) return t`there is a web page between BEGIN and END`;
   return undefined;
 }

@@ -40,15 +40,15 @@ export function buildFileEvidence(bytes: Buffer, about: FileMetadata): FileEvide
   if (text.includes('-----BEGIN ')) return { ...evidence, form: 'pem', ...readPemFile(text) };
   // Matches both byte orders: one is the other shifted by a byte.
   if (bytes.includes(Buffer.from('-----BEGIN', 'utf16le')))
-    return { ...evidence, form: 'none', damage: t`it is UTF-16 text, as PowerShell writes it; Go needs UTF-8` };
+    return { ...evidence, form: 'none', damage: t`it is UTF-16 text, as written by PowerShell; Go needs UTF-8` };
   return { ...evidence, ...readBinaryFile(bytes, text) };
 }
 
 /** Display texts for openssl's labels. */
 const DER_CONTENT: Readonly<Record<string, string>> = {
   CERTIFICATE: t`a certificate`,
-  'CERTIFICATE REQUEST': t`a certificate request (CSR)`,
-  PKCS7: t`a PKCS#7 bundle of certificates`,
+  'CERTIFICATE REQUEST': t`a certificate signing request (CSR)`,
+  PKCS7: t`a PKCS#7 certificate bundle`,
   'PUBLIC KEY': t`a public key`,
 };
 

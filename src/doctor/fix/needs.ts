@@ -47,7 +47,7 @@ interface NeedRule {
 }
 
 const checkMembers = (): Check => ({
-  words: t`Before you go further, find out which members work, and start those that do not: while more than half work, no data is lost.`,
+  words: t`Before you continue, check which members are healthy and start any that are down: no data is lost as long as the cluster has quorum.`,
   command: 'etcdctl endpoint health --cluster',
   withProfile: 'etcd-wizard health PROFILE --once',
 });
@@ -57,12 +57,12 @@ const checkOthers = (): Check => ({
   ...checkMembers(),
   words: [
     checkMembers().words,
-    t`If they do, an empty member takes the place of this one: its entry leaves the list, the host is added again, and it copies the data from the others. Once the doctor reaches the members itself, it shows each step.`,
+    t`If it has quorum, replace this member with an empty one: remove it from the member list and add the host again, and it copies the data from the other members. The doctor shows each step once it can reach the members.`,
   ].flat(),
 });
 
 const checkRelease = ({ suspectReleases }: NeedContext): Check => ({
-  words: t`First see which release it is: etcd ${formatList(suspectReleases)} can say this although the data is sound. Then start the newest release of the same minor version on the same data, and do nothing else.`,
+  words: t`Check the version first: etcd ${formatList(suspectReleases)} can report this even if the data is intact. In that case, just start the latest patch release of the same minor version on the same data.`,
   command: 'etcd --version',
   withProfile: 'etcd --version',
 });

@@ -47,7 +47,7 @@ export function buildPeerTlsSteps(members: readonly PeerTlsMember[], etcdctl: st
   const of = new Map(members.map((each) => [each.id, each]));
   return [
     {
-      words: t`Save a snapshot first, as a precaution: the steps below change no data.`,
+      words: t`Take a snapshot first as a precaution; the steps below do not change any data.`,
       settings: [],
       commands: [`${keepFirstEndpoint(etcdctl)} snapshot save before-peer-tls.db`],
       restart: false,
@@ -62,7 +62,7 @@ export function buildPeerTlsSteps(members: readonly PeerTlsMember[], etcdctl: st
 
 const dialStep = ({ name, files, restart }: PeerTlsMember, healthy: string): PeerTlsStep => ({
   member: name,
-  words: t`Enable ${name} to dial peers with TLS; it still listens without TLS. Its certificate needs its own address and the usages serverAuth and clientAuth.`,
+  words: t`Configure ${name} to connect to peers over TLS; it still listens without TLS. Its certificate must include its own address and the serverAuth and clientAuth usages.`,
   settings: [
     ['peer-cert-file', files.cert],
     ['peer-key-file', files.key],
@@ -78,7 +78,7 @@ const listenStep = (
   etcdctl: string,
 ): PeerTlsStep => ({
   member: name,
-  words: t`Let ${name} listen with TLS: change its URL in the cluster first, then in the settings of the member.`,
+  words: t`Configure ${name} to listen with TLS: update its URL in the cluster first, then in the member’s settings.`,
   settings: [
     ['listen-peer-urls', listenPeerUrls.map(toHttps).join(',')],
     ['initial-advertise-peer-urls', peerUrls.map(toHttps).join(',')],

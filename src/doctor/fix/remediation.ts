@@ -33,10 +33,10 @@ export function buildRemediation(evidence: Evidence, { findings }: Pick<Diagnosi
   const restarts = [
     ...findings
       .filter(({ id, fix }) => id === 'settings-not-in-force' && fix.by !== undefined)
-      .flatMap(({ hosts }) => hosts.map((host) => ({ host, reason: t`its files changed after its start` }))),
+      .flatMap(({ hosts }) => hosts.map((host) => ({ host, reason: t`its files have changed since it started` }))),
     ...members
       .filter(({ settings }) => settings.some(({ onDisk }) => onDisk !== undefined))
-      .map(({ name }) => ({ host: name, reason: t`its files changed after its start` })),
+      .map(({ name }) => ({ host: name, reason: t`its files have changed since it started` })),
   ];
   return {
     clocks: members.filter(({ name }) => getHostClockError(evidence, name) !== 0).map(({ name }) => name),

@@ -75,7 +75,7 @@ export async function readLocalFile(path: string): Promise<{ evidence: FileEvide
     if (!(error instanceof UnreadableFileError)) throw error;
     const { hindrance, message } = error;
     const absent = buildAbsentFileEvidence(about, hindrance === 'missing' ? undefined : message);
-    return { evidence: hindrance === 'folder' ? { ...absent, damage: t`it is a folder` } : absent, text: '' };
+    return { evidence: hindrance === 'folder' ? { ...absent, damage: t`it is a directory` } : absent, text: '' };
   }
 }
 

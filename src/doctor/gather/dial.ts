@@ -155,8 +155,8 @@ class PortInspection {
     if (hello.answer === 'closed') return await this.#attemptAll({ plain });
     const silent =
       plain === 'silent'
-        ? t`accepts connections but does not answer: etcd may be waiting for its peers (no quorum yet), or something else listens there`
-        : t`answers short requests but no handshake: large packets seem to get lost`;
+        ? t`accepts connections but does not respond: etcd may be waiting for its peers (no quorum yet), or something else is listening`
+        : t`responds to short requests but not to handshakes: large packets seem to be dropped`;
     return [this.#toEvidence(first, { stage: 'tls', code: 'ETIMEDOUT', plain, said: this.#describe(silent) })];
   }
 
@@ -175,7 +175,7 @@ class PortInspection {
         (error: unknown) => ({
           stage: 'http' as const,
           code: getErrorCode(error),
-          said: this.#describe(t`did not finish its answer`),
+          said: this.#describe(t`sent an incomplete response`),
         }),
       );
       return { plain, ...answers };
@@ -187,7 +187,7 @@ class PortInspection {
         plain: 'tls',
         stage: 'plain',
         code: 'TLS_PORT',
-        said: this.#describe(t`speaks TLS: the URL must begin with https://`),
+        said: this.#describe(t`speaks TLS: the URL must start with https://`),
       };
     const codes: Partial<Record<PlainAnswer['plain'], string>> = { closed: 'ECONNRESET', silent: 'ETIMEDOUT' };
     return { plain, stage: 'plain', code: codes[plain] ?? 'NOT_HTTP', said };
@@ -211,11 +211,11 @@ class PortInspection {
     const head = received.toString('latin1');
     const answer = (plain: PlainAnswer['plain'], what: string) => ({ plain, said: this.#describe(what) });
     if (received[0] === 0x15 || head.includes('HTTPS server')) return answer('tls', t`speaks TLS`);
-    if (head.startsWith('HTTP/') || isHttp2Frame(received)) return answer('http', t`speaks plain http: TLS is off`);
-    if (head !== '') return answer('other', t`speaks neither TLS nor http: "${head.trim().slice(0, 60)}"`);
+    if (head.startsWith('HTTP/') || isHttp2Frame(received)) return answer('http', t`speaks plain HTTP: TLS is off`);
+    if (head !== '') return answer('other', t`speaks neither TLS nor HTTP: "${head.trim().slice(0, 60)}"`);
     return ended === 'closed'
-      ? answer('closed', t`accepts connections and closes them without an answer`)
-      : answer('silent', t`accepts connections but does not answer`);
+      ? answer('closed', t`accepts connections and closes them without responding`)
+      : answer('silent', t`accepts connections but does not respond`);
   }
 
   #describe(what: string): string {

@@ -117,7 +117,7 @@ async function dialWithoutForwarding(jobs: readonly Job[], request: DialsRequest
     if (outcome === undefined || outcome === 'unchecked') continue;
     const found = outcome === 'open' ? ({ stage: 'tls', code: 'prohibited' } as const) : { code: outcome };
     const what = outcome === 'open' ? t`the port is open` : outcome;
-    const said = t`${what}; TLS was not checked from there because the SSH server forbids forwarding`;
+    const said = t`${what}; TLS was not checked from that host because its SSH server does not allow forwarding`;
     report(
       job,
       job.dials.map((dial) => ({ ...dial, ...found, said })),

@@ -54,7 +54,7 @@ export async function gatherEmbedded(folder: string, about: HostTarget): Promise
   return {
     member: {
       name: about.name,
-      host: t`this machine`,
+      host: t`this computer`,
       clientUrl: about.clientUrl,
       peerUrl: about.peerUrl,
       clock: { skewMs: 0, errorMs: 0 },
@@ -100,7 +100,7 @@ async function readFileEvidence(path: string): Promise<FileEvidence> {
   const { evidence } = await readLocalFile(path);
   const { unreadable, ...known } = evidence;
   if (unreadable === undefined) return evidence;
-  return known.damage ? { ...known, form: 'binary' } : { ...evidence, denied: t`${path} may not be read` };
+  return known.damage ? { ...known, form: 'binary' } : { ...evidence, denied: t`no permission to read ${path}` };
 }
 
 async function readDataDir(path: string): Promise<NonNullable<MemberEvidence['dataDir']>> {

@@ -24,7 +24,7 @@ export async function findClientFiles(transport: Transport, signal: AbortSignal)
   const records = await new HostScripts(transport, signal).run(FIND_CLIENTS_SCRIPT, {
     args: [processes, ...CLIENTS.flatMap(({ paths }) => paths)],
     timeoutMs: TIMEOUT_MS,
-    label: t`look for clients`,
+    label: t`find clients`,
     // On this computer, clients are tested as the current user.
     ...(transport.kind === 'local' && { privileged: false }),
   });

@@ -57,7 +57,7 @@ function describeDenial(found: FileReport, path: string): string | undefined {
   const [which, owned, label] = found.all('denied', path)[0] ?? [];
   if (which === undefined) return undefined;
   const [mode = '', owner = ''] = (owned ?? '').split(' ');
-  const words = /^[0-7]+$/.test(mode) ? t`mode ${formatMode(Number.parseInt(mode, 8))}, ${owner}` : t`mode not known`;
+  const words = /^[0-7]+$/.test(mode) ? t`mode ${formatMode(Number.parseInt(mode, 8))}, ${owner}` : t`mode unknown`;
   return `${which} (${words}${label && label !== '?' ? `, ${label}` : ''})`;
 }
 
@@ -71,10 +71,10 @@ function buildFile(
   read: (base: FileEvidence, kind: string | undefined) => FileEvidence,
 ): FileEvidence {
   const known = readMetadata(found, path);
-  if (found.has('hidden', path)) return buildAbsentFileEvidence(known, t`searching its folder requires root access`);
+  if (found.has('hidden', path)) return buildAbsentFileEvidence(known, t`searching its directory requires root access`);
   if (found.has('unreadable', path)) return buildAbsentFileEvidence(known, t`reading it requires root access`);
   const [link] = found.all('dangling', path)[0] ?? [];
-  if (link !== undefined) return { ...buildAbsentFileEvidence(known), target: link, damage: t`its link leads nowhere` };
+  if (link !== undefined) return { ...buildAbsentFileEvidence(known), target: link, damage: t`it is a broken link` };
   if (!found.has('stat', path)) return buildAbsentFileEvidence(known);
   return read({ ...known, exists: true, certificates: [] }, found.all('kind', path)[0]?.[0]);
 }
@@ -94,10 +94,10 @@ const UNREAD_CONTENT: Readonly<Record<string, Partial<FileEvidence>>> = {
   der: { form: 'der', damage: t`it is in binary form (DER); etcd reads PEM` },
   key: {
     form: 'none',
-    damage: t`a private key is in it, not as PEM has it: it was put together wrongly or is cut off`,
+    damage: t`it contains a private key that is not valid PEM: the file is malformed or truncated`,
   },
-  folder: { form: 'binary', damage: t`it is a folder` },
-  other: { form: 'binary', damage: t`it is no regular file` },
+  folder: { form: 'binary', damage: t`it is a directory` },
+  other: { form: 'binary', damage: t`it is not a regular file` },
 };
 
 /** Hosts send only the public half of a key. */
@@ -114,9 +114,7 @@ export const buildKeyFile = (found: FileReport, path: string): FileEvidence =>
         ...base,
         form: 'pem',
         blocks: blocks.filter((label) => !isKey(label)),
-        damage: marks.includes('begin')
-          ? t`the END line is missing`
-          : t`the BEGIN line does not stand alone at the beginning of its line`,
+        damage: marks.includes('begin') ? t`the END line is missing` : t`the BEGIN marker must start its own line`,
       };
     const encrypted = found.has('encrypted', path);
     const spki = found.data('publickey', path);

@@ -91,10 +91,10 @@ export async function gatherHost(
     if (etcd === undefined) {
       gap(
         others.length > 0
-          ? t`no etcd with this name or address was found here, only ${others.map((each) => `${getSetting(each, 'name')} (${each.label})`).join(', ')}`
+          ? t`no etcd with this name or address was found on this host, only ${others.map((each) => `${getSetting(each, 'name')} (${each.label})`).join(', ')}`
           : found.kubelet
-            ? t`no etcd runs here, and no static pod manifest starts one`
-            : t`no etcd runs here, and no service was found that starts one`,
+            ? t`etcd is not running on this host, and no static pod manifest starts it`
+            : t`etcd is not running on this host, and no service that starts it was found`,
       );
       if (others.length > 0) member.others = others.map(describeOther);
       const seen = await inspectFiles(transport, { found, others: [] }, signal);
@@ -106,10 +106,10 @@ export async function gatherHost(
     Object.assign(member, buildMemberEvidence(etcd, others));
     const seen = await inspectFiles(transport, { etcd, found, others }, signal);
     Object.assign(member, buildFiles(etcd, seen, gap));
-    if (seen.missingUser !== undefined) gap(t`etcd’s user "${seen.missingUser}" does not exist`);
+    if (seen.missingUser !== undefined) gap(t`the etcd user "${seen.missingUser}" does not exist`);
     else if (getTestUser(etcd) !== undefined && seen.testedUser === undefined)
-      gap(t`could not check whether etcd’s user can read its files`);
-    if (etcd.process?.isEnvironmentHidden) gap(t`reading the environment of the etcd process requires root access`);
+      gap(t`could not check whether the etcd user can read its files`);
+    if (etcd.process?.isEnvironmentHidden) gap(t`reading the etcd process’s environment requires root access`);
     return { member, lines: collectLines(seen, name, etcd.process !== undefined, gap), gaps, logs: listOwnLogs(etcd) };
   } catch (thrown) {
     const error = asWizardError(thrown);
@@ -182,6 +182,6 @@ function buildFiles(
 
 function collectLines(seen: FileReport, name: string, running: boolean, gap: (what: string) => void): LogLine[] {
   const { lines, broken } = parseLogs(seen.logs, name, running);
-  for (const log of broken) gap(t`the log ${log} could not be unpacked`);
+  for (const log of broken) gap(t`could not decompress the log ${log}`);
   return lines;
 }

@@ -148,13 +148,13 @@ const createCheckRunner =
     } catch (thrown) {
       if (request.signal.aborted) throw createInterruptedError({ cause: thrown });
       const seconds = Math.round((late.aborted ? limitMs : request.limitMs) / 1000);
-      const said = host === THIS_COMPUTER ? t`not finished` : t`no answer`;
+      const said = host === THIS_COMPUTER ? t`did not finish` : t`no response`;
       const what = until.aborted ? t`${said} within ${seconds} s` : asWizardError(thrown).message;
       if (host === THIS_COMPUTER) gaps.push({ what: `${check}: ${what}` });
       else
         gaps.push({
           host,
-          what: until.aborted ? t`did not answer within ${seconds} s: ${check}` : `${check}: ${what}`,
+          what: until.aborted ? t`did not respond within ${seconds} s: ${check}` : `${check}: ${what}`,
         });
       request.emit({ host, check, state: 'failed', detail: cleanLine(what) });
       return undefined;
@@ -236,7 +236,7 @@ async function gatherConnections(
   const check = t`connections`;
   const made: DialEvidence[] = [];
   const onDial = (dial: DialEvidence) =>
-    emit({ host: THIS_COMPUTER, check, state: 'running', detail: t`${made.push(dial)} made` });
+    emit({ host: THIS_COMPUTER, check, state: 'running', detail: t`${made.push(dial)} tried` });
   // Each connection has its own limit and this check comes last, so it gets all remaining time. Finished connections
   // count even after a timeout.
   const found = await runCheck(THIS_COMPUTER, check, () => gatherDials({ ...request, members, onDial }), 1);

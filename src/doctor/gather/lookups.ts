@@ -78,7 +78,7 @@ export function markFailedNames(dials: readonly DialEvidence[], members: readonl
   const waiting = new Set(dials.filter((dial) => isLate(dial) && isUnknown(dial)).map(({ from }) => from));
   return dials.flatMap((dial): DialEvidence | [] => {
     if (!isLate(dial) || !waiting.has(dial.from)) return dial;
-    return isUnknown(dial) ? { ...dial, stage: 'dns', code: 'EAI_AGAIN', said: t`no answer` } : [];
+    return isUnknown(dial) ? { ...dial, stage: 'dns', code: 'EAI_AGAIN', said: t`no response` } : [];
   });
 }
 
@@ -112,7 +112,7 @@ async function resolveName(name: string, timeoutMs: number): Promise<Pick<Lookup
   } catch (error) {
     const code = getErrorCode(error);
     const isLate = error instanceof Error && error.name === 'TimeoutError';
-    const failed = isLate || code === 'EAI_AGAIN' ? t`no answer` : code === 'ENOTFOUND' ? 'NXDOMAIN' : code;
+    const failed = isLate || code === 'EAI_AGAIN' ? t`no response` : code === 'ENOTFOUND' ? 'NXDOMAIN' : code;
     return { addresses: [], failed: failed || String(error) };
   }
 }

@@ -76,7 +76,7 @@ function correct(id: string, config: ClientConfig): Correction | undefined {
   if (id === 'client-without-certificate' && certificate === undefined)
     return (
       restore('certificate', 'key') ?? {
-        words: t`Give ${program.name} a client certificate and key from the CA that etcd trusts.`,
+        words: t`Give ${program.name} a client certificate and key from a CA that etcd trusts.`,
         edits: add({ certificate: beside('etcd-client.pem'), key: beside('etcd-client-key.pem') }),
       }
     );

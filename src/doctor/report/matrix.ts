@@ -115,12 +115,12 @@ function describeFailure(
   { stage, code = '', alert, plain, chain, url, httpStatus }: DialEvidence,
   port: Matrix['port'],
 ): string | undefined {
-  if (stage === 'dns') return t`no such name`;
+  if (stage === 'dns') return t`no such host`;
   if (stage === 'tcp') return describeTcpFailure(code);
   if (stage === 'ok') return undefined;
   if (stage === 'plain' || (plain === 'http' && url.startsWith('https:')))
     return plain === 'http' ? t`plain http` : t`no TLS`;
-  if (plain === 'tls' && url.startsWith('http:')) return t`TLS there`;
+  if (plain === 'tls' && url.startsWith('http:')) return t`uses TLS`;
   // Only members have a peer certificate, so rejecting this client is correct.
   if (port === 'peer' && chain.length > 0) return undefined;
   if (stage === 'http') return httpStatus === undefined || httpStatus < 400 ? undefined : `http ${httpStatus}`;
@@ -138,7 +138,7 @@ const describeTcpFailure = (code: string): string =>
       ? t`no route`
       : /prohibited/i.test(code)
         ? t`not allowed`
-        : t`no answer`;
+        : t`no response`;
 
 const VERIFY_REASONS: Record<VerifyCode, string> = {
   malformed: t`file`,

@@ -74,16 +74,16 @@ export const isFoundClient = (step: string): boolean => / --client .* --ssh /.te
 /** @param answer how certain the answer is; `clear`: no fault was found, so the step is for a user whose error remains */
 export function explainNextStep(step: string, answer: Certainty | 'clear' = 'possible'): string {
   if (step.startsWith('etcd-wizard adopt '))
-    return t`To read this cluster into a profile, so that etcd-wizard can fix and change it (changes nothing on its hosts)`;
+    return t`To import this cluster into a profile so that etcd-wizard can fix and manage it (changes nothing on its hosts)`;
   if (/ --watch\b/.test(step))
     return answer === 'clear'
-      ? t`If it still fails, run this, then the client, to see what etcd logs:`
-      : t`To see which client is rejected and why, run this, then the client:`;
+      ? t`If it still fails, run this and retry the client to see what etcd logs:`
+      : t`To see which client is rejected and why, run this and retry the client:`;
   if (step.endsWith(' --client -')) return t`To test the client itself, run this and paste its command line:`;
-  if (isFoundClient(step)) return t`To test a client that was found on the host:`;
+  if (isFoundClient(step)) return t`To test a client found on the host:`;
   if (!step.includes(' --client '))
     return answer === 'clear'
-      ? t`If the problem remains, inspect the cluster (read-only):`
+      ? t`If the problem persists, inspect the cluster (read-only):`
       : t`Next, inspect the cluster (read-only):`;
   if (answer === 'clear') return t`If a client fails, test its config file (add --ssh HOST if it is remote):`;
   return answer === 'possible'

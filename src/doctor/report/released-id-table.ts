@@ -35,8 +35,8 @@ export const SPLIT: Readonly<Record<string, IdsByEvidence>> = {
     'out-of-memory': /^(?:LimitAS|LimitDATA)=/,
   },
   'ca-usage-limited': {
-    'peer-without-client-auth': /may not be used by a server/,
-    'client-without-client-auth': /need clientAuth|may not be used by a client/,
+    'peer-without-client-auth': /cannot be used by a server/,
+    'client-without-client-auth': /need clientAuth|cannot be used by a client/,
   },
   'certificate-of-other-member': {
     'peer-source-not-in-san': /does not match any of DNSNames|rejected connection.*certificate is valid for/,
@@ -86,7 +86,7 @@ export const ALIASES: Readonly<Record<string, IdsByEvidence>> = {
     'certificate-malformed': /x509: |error decoding message/,
     'key-not-pem': /PEM data in key input|key\.pem on \S+ (?:is|has no)/,
   },
-  'certificate-without-san': { 'san-trailing-dot': /valid for \S+\., not|names \S+\.;/ },
+  'certificate-without-san': { 'san-trailing-dot': /valid for \S+\.(?:, not|;)/ },
   'client-without-ca': { 'platform-rules': /not standards compliant/, 'wrong-ca': /signed by unknown authority/ },
   'data-dir-is-file': { 'data-dir-not-empty': /is not empty/ },
   'data-dir-not-writable': { 'data-dir-mode': /without desired (?:file )?permission/ },
@@ -104,7 +104,7 @@ export const ALIASES: Readonly<Record<string, IdsByEvidence>> = {
   'file-missing': { 'file-is-directory': /is a (?:directory|folder)|directory onto a file/ },
   'flag-value': {
     'advertise-client-urls-missing': /advertise-client-urls is (?:required|not set)|must advertise accessible url/,
-    'allowed-name-settings': /Allowed\w+ are mutually exclusive|cert-allowed-.* exclude each other/,
+    'allowed-name-settings': /Allowed\w+ are mutually exclusive|cert-allowed-.* are mutually exclusive/,
     'auth-token-setting': /JWT|jwt|token (?:type|provider|(?:specific )?option)/,
     'auto-tls-failed': /self-signed certs|could not get certs/,
     'cipher-suites-setting': /cipher.?suite|TLS version|than max version|tls-min-version/i,
@@ -125,11 +125,12 @@ export const ALIASES: Readonly<Record<string, IdsByEvidence>> = {
   learner: { 'reconfiguration-refused': /only promote a learner|too many learner members/ },
   'listens-elsewhere': {
     'separate-http-listener':
-      /malformed HTTP response|bogus greeting|gRPC request content-type|server: 404|HTTP but no gRPC/,
-    'wrong-port': /but etcd listens at/,
+      /malformed HTTP response|bogus greeting|gRPC request content-type|server: 404|HTTP but not gRPC/,
+    'wrong-port': /connects to \S+, but etcd listens on/,
   },
   'name-unknown': {
-    'dns-failure': /lookup \S+(?: on \S+)?: (?!no such host)|Temporary failure|SERVFAIL|EAI_AGAIN|resolved: no answer/,
+    'dns-failure':
+      /lookup \S+(?: on \S+)?: (?!no such host)|Temporary failure|SERVFAIL|EAI_AGAIN|resolved: no response/,
   },
   'no-common-version': {
     'fips-mode': /fips/i,
@@ -138,7 +139,7 @@ export const ALIASES: Readonly<Record<string, IdsByEvidence>> = {
   'peer-source-not-in-san': { 'peer-san-name-unresolved': /\(lookup |has only DNS names/ },
   'peer-without-client-auth': {
     'peer-without-server-auth':
-      /may not be used by a server|^(?!.*rejected connection).*(?:incompatible key usage|purpose)/i,
+      /cannot be used by a server|^(?!.*rejected connection).*(?:incompatible key usage|purpose)/i,
   },
   'port-in-use': { 'another-etcd-answers': /another etcd on the same host/ },
   'proxy-without-http2': {
@@ -166,9 +167,9 @@ export const ALIASES: Readonly<Record<string, IdsByEvidence>> = {
   'request-wrong': {
     'host-not-allowed': /DNS rebinding/,
     'member-exists':
-      /already exist|member list has \S+ already|duplicate node name|(?:peerURL|ID) exists|member URLs are invalid/,
+      /already exist|member list already has|duplicate node name|(?:peerURL|ID) exists|member URLs are invalid/,
     'no-endpoint-given':
-      /no (?:available )?endpoint|etcd endpoint|invalid endpoint|zero addresses|missing address|cannot dial it/,
+      /no (?:available )?endpoint|etcd endpoint|invalid endpoint|zero addresses|missing address|cannot connect to it/,
     'request-too-large': /too large|larger than max|too many operations|request limit/,
   },
   'routine-warnings': {
@@ -207,5 +208,5 @@ export const ALIASES: Readonly<Record<string, IdsByEvidence>> = {
   'wrong-binary': {
     'binary-missing': /No such file|Permission denied|(?:command|file|etcd:|etcdctl:) not found|no etcd was found/i,
   },
-  'wrong-file-content': { 'ca-as-certificate': /names no host/ },
+  'wrong-file-content': { 'ca-as-certificate': /has no (?:SANs|subject alternative name)|not include any hosts/ },
 } satisfies ByCause;

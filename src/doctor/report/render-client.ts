@@ -29,7 +29,7 @@ export function reportWorkingClient(client: ClientSummary, hasGaps: boolean): Re
   const targets = formatSome(endpoints);
   return [
     hasGaps
-      ? head('unknown', t`No fault found in ${name}’s settings, but they were not fully tested.`)
+      ? head('unknown', t`No problems found in ${name}’s settings, but they were not fully tested.`)
       : head('ok', t`${name}’s settings work: ${passed} passed.`),
     text(host === undefined ? t`Tested ${targets} from this computer.` : t`Tested ${targets} from ${host}.`),
   ];

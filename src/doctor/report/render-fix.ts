@@ -20,9 +20,9 @@ const reportEdits = (edits: readonly Edit[], { label, isCompact }: Layout): Repo
       const continues = before !== undefined && before.old === undefined && before.line === line;
       return [...(continues ? [] : [text(t`Add after line ${line}:`, label)]), code(added, label)];
     }
-    if (added === '') return [verbatim(t`In line ${line}, remove ${old.trim()}`, label)];
+    if (added === '') return [verbatim(t`On line ${line}, remove ${old.trim()}`, label)];
     if (result !== undefined && !isCompact) return [text(t`Change line ${line} to:`, label), code(result, label)];
-    return [verbatim(t`In line ${line}, replace ${old} with ${added}`, label)];
+    return [verbatim(t`On line ${line}, replace ${old} with ${added}`, label)];
   });
 
 /** The changes to a client's file, and what makes the client read them. */
@@ -33,7 +33,9 @@ export const reportFileChange = ({ edits = [], restart }: SelectedFix, layout: L
 
 /** A command with an unknown value is text: only complete ones look ready to run. */
 export const reportCommand = (each: string, label?: string): ReportSection =>
-  isComplete(each) ? command(each, label) : text(t`With your own values: ${describePlaceholders(each)}`, label, true);
+  isComplete(each)
+    ? command(each, label)
+    : text(t`Fill in your own values: ${describePlaceholders(each)}`, label, true);
 
 export const reportFix = (fix: SelectedFix): ReportSection[] => [
   ...fix.words.map((each) => text(each, 'fix')),

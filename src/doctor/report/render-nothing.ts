@@ -18,12 +18,12 @@ export function reportNothingFound({ evidence, diagnosis }: ReportInput): Report
       (showsHealth(evidence) || diagnosis.harmless.length > 0 || diagnosis.past !== undefined);
     return [
       isWell
-        ? head('ok', t`No fault found in ${read}${rest}.`)
+        ? head('ok', t`No problems found in ${read}${rest}.`)
         : head(
             'unknown',
             showsHealth(evidence)
-              ? t`No known fault in ${read}${rest}, but signs that etcd works. They show no more than that.`
-              : t`No known fault in ${read}${rest}. They do not show that etcd works, either.`,
+              ? t`No known problems in ${read}${rest}. The log shows only that etcd appears to work.`
+              : t`No known problems in ${read}${rest}. Nothing shows that etcd works, either.`,
           ),
     ];
   }
@@ -34,7 +34,7 @@ export function reportNothingFound({ evidence, diagnosis }: ReportInput): Report
       well === 0 ? 'unknown' : 'ok',
       well === 0
         ? t`No cause found, and no connection succeeded.`
-        : t`No fault found: ${connections}, and certificates and names match.`,
+        : t`No problems found: ${connections}, and certificates and names match.`,
     ),
   ];
 }

@@ -120,7 +120,7 @@ function listFixForms(finding: Finding, { fixCommand, catalogue }: ReportInput):
   const first = say(...beginnings.slice(0, 1));
   const rest = approach === undefined ? t`All steps` : t`Read all steps before you start`;
   if (fixCommand !== undefined) {
-    const run = { ...command(fixCommand), item: t`Or let the wizard do it:` };
+    const run = { ...command(fixCommand), item: t`Or let the wizard fix it:` };
     const sections = [{ ...run, item: t`Fix:` }];
     const partial = beginnings.map((each) => [...say(each), run]);
     return { least: { sections, rest }, partial, whole: { sections: partial.at(-1) ?? sections, rest }, look: [] };
@@ -173,7 +173,7 @@ function answerCandidates(input: ReportInput): ReportSection[] {
   const { causes, more: footer } = list(2);
   return fitSections(
     {
-      title: [head('unknown', t`Several causes are possible, most likely:`)],
+      title: [head('unknown', t`Several causes are possible. Most likely:`)],
       causes,
       gap: [],
       blank: [],
@@ -189,8 +189,8 @@ function answerUnknown(input: ReportInput): ReportSection[] {
   const [line] = unknown.lines;
   const known =
     unknown.advice === undefined
-      ? t`The doctor does not know this error.`
-      : t`The doctor does not know this error, but it says what to do:`;
+      ? t`The doctor does not recognize this error.`
+      : t`Unrecognized error, but the message itself suggests a fix:`;
   const collect = unknown.gather[0] ?? findings[0]?.fix.words[0];
   return fitSections(
     {
@@ -200,7 +200,7 @@ function answerUnknown(input: ReportInput): ReportSection[] {
       blank: [],
       next: reportNextStep({ ...input, next: input.next?.length ? input.next : [CHECK_CLIENT] }),
       collect: [],
-      more: [more(t`Details, and what to collect`)],
+      more: [more(t`Details and what to collect`)],
     },
     [
       line !== undefined && { line: [quoted(line)] },
@@ -235,7 +235,7 @@ function answerNothingFound(input: ReportInput): ReportSection[] {
       ...clients.map((_, index) => ({ clients: clients.slice(0, index + 1) })),
       { gap: reportGaps(input) },
       ...(client === undefined ? [] : listCheckForms(client).map((checks) => ({ checks }))),
-      past[0] !== undefined && { note: [text(t`No longer so: ${past[0]}`)] },
+      past[0] !== undefined && { note: [text(t`No longer applies: ${past[0]}`)] },
       calm && { note: [text(t`Usually harmless: ${calm.title}.`)] },
       { blank: [BLANK] },
     ],

@@ -69,14 +69,14 @@ function buildFullReport(input: ReportInput): ReportSection[] {
 
 /** Labels and certainties, which are compared in English. */
 const WORDS: Readonly<Record<string, string>> = {
-  certain: t`certain`,
+  certain: t`known`,
   change: t`change`,
   consequence: t`consequence`,
   'could be': t`could be`,
   evidence: t`evidence`,
-  'find out': t`find out`,
+  'find out': t`diagnose`,
   fix: t`fix`,
-  gather: t`gather`,
+  gather: t`collect`,
   inspect: t`inspect`,
   likely: t`likely`,
   line: t`line`,
@@ -115,7 +115,7 @@ function reportLookalikes({ id }: Finding, { causes }: Catalogue): TextSection[]
   const known = Object.entries(causes.find((cause) => cause.id === id)?.confusedWith ?? {});
   return known.map(([other, difference]) => {
     const title = causes.find((cause) => cause.id === other)?.title ?? other;
-    return text(t`${title}: ${difference.charAt(0).toLowerCase()}${difference.slice(1)}`, t`or else`, true);
+    return text(t`${title}: ${difference.charAt(0).toLowerCase()}${difference.slice(1)}`, t`rule out`, true);
   });
 }
 
@@ -169,7 +169,7 @@ function reportChanges({ sinceHealthy, findings }: Diagnosis): ReportSection[] {
   const changes = sinceHealthy?.changes.map(formatChange).filter((each) => !cited.has(each)) ?? [];
   if (sinceHealthy === undefined || changes.length === 0) return [];
   return [
-    head('note', t`Worked at ${formatTime(sinceHealthy.at)}; changed since then`),
+    head('note', t`Changes since the cluster last worked at ${formatTime(sinceHealthy.at)}`),
     ...changes.map((each) => text(each)),
   ];
 }
@@ -182,7 +182,7 @@ const reportNextCommands = (diagnosis: Diagnosis, next: readonly string[]): Repo
 
 /** Reported above in the text, and contradicted by what it shows further down. */
 const reportPast = ({ past = [] }: Diagnosis): ReportSection[] =>
-  past.length === 0 ? [] : [head('ok', t`No longer so`), ...past.map((each) => text(each))];
+  past.length === 0 ? [] : [head('ok', t`No longer applies`), ...past.map((each) => text(each))];
 
 /** @param isOpen the user reports a problem that nothing explains */
 function reportHarmless(finding: Finding, index: number, { evidence }: ReportInput, isOpen: boolean): ReportSection[] {
@@ -198,16 +198,16 @@ function reportHarmless(finding: Finding, index: number, { evidence }: ReportInp
 }
 
 function reportUnknownLines({ unknown: { lines, gather, advice, search = [] } }: Diagnosis): ReportSection[] {
-  const others = t`Search GitHub’s issues for these words: others met them, and often wrote what helped.`;
+  const others = t`Search GitHub issues for this text: other users often post what fixed it.`;
   if (lines.length === 0) return search.length === 0 ? [] : [head('note', others), ...search.map((each) => link(each))];
   return [
     head(
       'unknown',
       advice !== undefined
-        ? t`Not known here, but it says itself what to do`
+        ? t`Unrecognized error, but the message itself suggests a fix`
         : lines.length === 1
-          ? t`Unknown line`
-          : t`Unknown lines`,
+          ? t`Unrecognized line`
+          : t`Unrecognized lines`,
     ),
     ...lines.map((each) => text(each, 'line')),
     ...(search.length > 0 ? [text(others, 'search'), ...search.map((each) => link(each, 'search'))] : []),

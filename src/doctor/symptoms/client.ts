@@ -13,7 +13,7 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     id: 'gateway-refused',
     example:
       'addrConn.createTransport failed to connect to {0.0.0.0:2379 …}. Err: … remote error: tls: bad certificate',
-    meaning: t`etcd refused itself: its JSON gateway dials its own client port and presents the server certificate there.`,
+    meaning: t`etcd rejected its own connection: its JSON gateway connects to the client port and presents the server certificate.`,
     patterns: [
       {
         match:
@@ -38,14 +38,14 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
       'certificate-expired',
     ],
     decide: [
-      t`etcd’s own line "rejected connection" at the same second, from its own address or 127.0.0.1, has the reason.`,
-      t`Run "openssl x509 -noout -ext extendedKeyUsage -in" with the server’s certificate: without clientAuth ("TLS Web Client Authentication") etcd refuses itself.`,
+      t`For the reason, check etcd’s log for "rejected connection" at the same time, from its own address or 127.0.0.1.`,
+      t`Run "openssl x509 -noout -ext extendedKeyUsage -in" on the server certificate: without clientAuth ("TLS Web Client Authentication"), etcd rejects its own connection.`,
     ],
   },
   {
     id: 'server-refused',
     example: 'certificate verify failed',
-    meaning: t`The client refused the server’s certificate; the line does not say why.`,
+    meaning: t`The client rejected the server’s certificate; the line does not say why.`,
     patterns: [
       {
         match: anyCaseOf([
@@ -74,14 +74,14 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     ],
     rareCauses: CERTIFICATE_CAUSES,
     decide: [
-      t`Run "openssl s_client -connect HOST:2379 -verify_hostname HOST -CAfile" with the client’s CA file: it shows the reason ("verify error").`,
+      t`Run "openssl s_client -connect HOST:2379 -verify_hostname HOST -CAfile" with the client’s CA file to see the reason ("verify error").`,
       DIAL,
     ],
   },
   {
     id: 'client-gives-no-reason',
     example: 'io.grpc.StatusRuntimeException: UNAVAILABLE: io exception',
-    meaning: t`The client could not connect to etcd and gives no reason.`,
+    meaning: t`The client could not connect to etcd and does not report why.`,
     patterns: [
       {
         match: anyCaseOf([
@@ -146,15 +146,15 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     candidates: ['member-down', ...HANDSHAKE_CAUSES, 'peer-unreachable', 'silent-port', 'proxy-without-http2'],
     rareCauses: CERTIFICATE_CAUSES,
     decide: [
-      t`Check the surrounding lines: in Java the last "Caused by", in Python the first exception; with a gRPC library set GRPC_VERBOSITY=debug. jetcd reports only a timeout unless it has waitForReady(false).`,
-      t`Run etcdctl endpoint status with the same endpoint, CA, certificate and key: it shows the reason where these clients do not.`,
+      t`Check the surrounding lines: the last "Caused by" in Java, the first exception in Python; for gRPC libraries, set GRPC_VERBOSITY=debug. jetcd reports only a timeout unless waitForReady(false) is set.`,
+      t`Run etcdctl endpoint status with the same endpoint, CA, certificate and key: unlike these clients, it shows the reason.`,
       DIAL,
     ],
   },
   {
     id: 'gateway-unavailable',
     example: '503 Service Unavailable',
-    meaning: t`The port answers, but requests over HTTP get no result.`,
+    meaning: t`The port responds, but HTTP requests return no result.`,
     patterns: [
       {
         match:
@@ -169,7 +169,7 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
   {
     id: 'path-not-found',
     example: '404 page not found',
-    meaning: t`The port answers, but does not serve the requested path.`,
+    meaning: t`The port responds, but does not serve the requested path.`,
     patterns: [
       {
         match: /404 page not found|wrong status, code: 404|ERROR 404: Not Found|Etcd3Exception: Not Found/,
@@ -214,14 +214,14 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     ],
     rareCauses: CERTIFICATE_CAUSES,
     decide: [
-      t`Compare the public keys: "openssl x509 -noout -pubkey -in" with the certificate and "openssl pkey -pubout -in" with the key must print the same.`,
-      t`Run "openssl pkey -noout -in" with the key: it shows whether the key can be read, and asks for a passphrase if it is encrypted.`,
+      t`Compare the public keys: "openssl x509 -noout -pubkey -in" on the certificate and "openssl pkey -pubout -in" on the key must match.`,
+      t`Run "openssl pkey -noout -in" on the key: it shows whether the key is readable and prompts for a passphrase if it is encrypted.`,
     ],
   },
   {
     id: 'closed-after-handshake',
     example: t`the handshake succeeds, then the connection is closed`,
-    meaning: t`The server closed the connection after the handshake, without an alert: etcd does so after its own checks.`,
+    meaning: t`The server closed the connection after the handshake without an alert: etcd does this when its own checks fail.`,
     checks: [checkDials],
     // The first three are etcd's own checks; for the others the alert may have been lost.
     candidates: [
@@ -232,6 +232,6 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
       'client-without-client-auth',
     ],
     rareCauses: [...CERTIFICATE_CAUSES, 'client-without-certificate', 'proxy-without-http2'],
-    decide: [t`The log of the dialled member at the same second has the reason next to "rejected connection".`],
+    decide: [t`Check the target member’s log for "rejected connection" at the same time: it gives the reason.`],
   },
 ];

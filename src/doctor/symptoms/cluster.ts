@@ -37,13 +37,13 @@ const BETWEEN_MEMBERS: readonly CauseId[] = [
   'quota-exceeded',
 ];
 
-const OTHER_LOGS = t`Look at the logs of the other members, at the same second.`;
+const OTHER_LOGS = t`Check the other members’ logs at the same timestamp.`;
 
 export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
   {
     id: 'publish-timeout',
     example: 'failed to publish local member to cluster through raft … request timed out',
-    meaning: t`The member cannot join the others: the cluster has no quorum, or this member does not reach it.`,
+    meaning: t`The member cannot join the cluster: either there is no quorum, or this member cannot reach it.`,
     patterns: [
       {
         match:
@@ -66,14 +66,14 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
     ],
     rareCauses: BETWEEN_MEMBERS,
     decide: [
-      t`Check the same log further up for lines about a peer ("prober", "health check for peer", "rejected connection"): they show why the others cannot be reached.`,
+      t`Check earlier in the same log for lines about a peer ("prober", "health check for peer", "rejected connection"): they show why the other members are unreachable.`,
       OTHER_LOGS,
     ],
   },
   {
     id: 'no-quorum',
     example: 'etcdserver: no leader',
-    meaning: t`The cluster has no leader: fewer than half of the members can reach each other.`,
+    meaning: t`The cluster has no leader: too few members can reach each other to form a quorum.`,
     patterns: [
       {
         match: anyOf([
@@ -102,7 +102,7 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
     ruledOutBy: [clusterIsHealthy],
     candidates: ['member-down', 'peer-unreachable', 'slow-disk', 'peer-san-missing', 'wrong-ca', 'cluster-id-mismatch'],
     rareCauses: BETWEEN_MEMBERS,
-    decide: [t`Check which members are running, and what the log of each reports about its peers.`],
+    decide: [t`Check which members are running and what each one logs about its peers.`],
   },
   {
     id: 'peer-inactive',
@@ -133,12 +133,12 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
     ruledOutBy: [clusterIsHealthy],
     candidates: ['member-down', 'host-restarted', 'peer-unreachable', 'slow-disk', 'certificate-expired', 'wrong-ca'],
     rareCauses: BETWEEN_MEMBERS,
-    decide: [OTHER_LOGS, t`Check whether that other member is running.`],
+    decide: [OTHER_LOGS, t`Check whether that member is running.`],
   },
   {
     id: 'write-failed',
     example: 'failed to save Raft state and entries',
-    meaning: t`etcd could not write to its data directory; the error in the same line has the reason.`,
+    meaning: t`etcd could not write to its data directory; the error on the same line gives the reason.`,
     patterns: [
       {
         match: anyOf([
@@ -156,14 +156,14 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
     ruledOutBy: [clusterIsHealthy],
     candidates: ['disk-full', 'disk-error', 'data-dir-not-writable', 'database-damaged'],
     decide: [
-      t`Read the text after "error" in the same line.`,
-      t`On that host check df -h, dmesg -T | tail, and the owner and mode of the data directory.`,
+      t`Read the text after "error" on the same line.`,
+      t`On that host, check df -h, dmesg -T | tail and the data directory’s owner and mode.`,
     ],
   },
   {
     id: 'requests-slow',
     example: 'apply request took too long',
-    meaning: t`Requests took too long: the disk, the processor or the network is slow, or clients request too much.`,
+    meaning: t`Requests took too long: the disk, CPU or network is slow, or client load is too high.`,
     patterns: [
       {
         match: anyOf([
@@ -187,14 +187,14 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
     isVague: true,
     candidates: ['slow-disk', 'peer-unreachable'],
     decide: [
-      t`If the same log has "slow fdatasync" or "sync duration", the disk is slow.`,
+      t`If the same log contains "slow fdatasync" or "sync duration", the disk is slow.`,
       t`Run top and iostat -x 1 5 on that host.`,
     ],
   },
   {
     id: 'deadline-exceeded',
     example: 'Error: context deadline exceeded',
-    meaning: t`No answer came in time. etcdctl prints this for a dozen different faults.`,
+    meaning: t`The request timed out. etcdctl prints this for a dozen different problems.`,
     patterns: [
       {
         match: anyOf([
@@ -232,9 +232,9 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
     candidates: ['member-down', 'peer-unreachable', ...HANDSHAKE_CAUSES, 'proxy-in-environment', 'slow-disk'],
     rareCauses: [...CERTIFICATE_CAUSES, 'silent-port', 'majority-lost'],
     decide: [
-      t`etcdctl endpoint status with the same flags shows the reason where endpoint health does not.`,
+      t`Run etcdctl endpoint status with the same flags: unlike endpoint health, it shows the reason.`,
       DIAL,
-      t`Check the logs of the members: if the port opens but never answers, they are waiting for a quorum.`,
+      t`Check the members’ logs: if the port is open but never responds, they are waiting for quorum.`,
     ],
   },
 ];

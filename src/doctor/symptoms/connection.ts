@@ -21,7 +21,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
   {
     id: 'remote-bad-certificate',
     example: 'rejected connection … remote error: tls: bad certificate',
-    meaning: t`A client of this member refused its certificate. Only the client knows the reason.`,
+    meaning: t`A client rejected this member’s certificate. Only the client knows why.`,
     patterns: [
       { match: BAD, on: 'text', certainty: 'proved', when: (line) => isAcceptor(line) && !isBetweenPeers(line) },
       {
@@ -43,27 +43,27 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     ],
     rareCauses: [...CERTIFICATE_CAUSES, 'client-without-certificate', 'client-dials-peer-port', 'no-common-version'],
     decide: [
-      t`Check the client’s own output (its log, or etcdctl endpoint status with the same flags): it has the reason. "bad record MAC" comes from curl and other programs with OpenSSL.`,
+      t`Check the client’s output (its log, or etcdctl endpoint status with the same flags) for the reason. "bad record MAC" comes from curl and other OpenSSL-based clients.`,
       DIAL,
     ],
   },
   {
     id: 'peer-refused-here',
     example: 'rejected connection on peer endpoint … remote error: tls: bad certificate',
-    meaning: t`Another member dialled this one on the peer port and refused its certificate. Only that other member knows the reason.`,
+    meaning: t`Another member connected to this member’s peer port and rejected its certificate. Only the other member knows why.`,
     patterns: [
       { match: BAD, on: 'text', certainty: 'proved', when: (line) => isAcceptor(line) && isBetweenPeers(line) },
     ],
     candidates: ['peer-san-missing', 'wrong-ca', 'ca-same-name-other-key', 'certificate-expired'],
     rareCauses: CERTIFICATE_CAUSES,
     decide: [
-      t`Check the log of the other member (remote-addr) at the same second: the reason is next to "prober" or "failed to reach the peer URL".`,
+      t`Check the other member’s log (remote-addr) at the same timestamp: the reason is next to "prober" or "failed to reach the peer URL".`,
     ],
   },
   {
     id: 'peer-refused-there',
     example: 'prober detected unhealthy status … remote error: tls: bad certificate',
-    meaning: t`The dialled member refused the certificate of the member that printed this. Only the log of the dialled member has the reason.`,
+    meaning: t`The target member rejected the certificate of the member that logged this. Only the target member’s log shows why.`,
     patterns: [
       { match: BAD, on: 'text', certainty: 'proved', when: (line) => !isAcceptor(line) && isBetweenPeers(line) },
     ],
@@ -74,7 +74,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
   {
     id: 'client-certificate-refused',
     example: 'remote error: tls: bad certificate',
-    meaning: t`The server refused the client’s certificate, or the client presented none.`,
+    meaning: t`The server rejected the client’s certificate, or the client did not present one.`,
     patterns: [
       {
         match: BAD,
@@ -111,7 +111,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
   {
     id: 'unknown-ca-alert',
     example: 'remote error: tls: unknown certificate authority',
-    meaning: t`The other end does not trust the CA of the presented certificate; its log has more.`,
+    meaning: t`The other end does not trust the presented certificate’s CA; check its log for details.`,
     patterns: [{ match: /remote error: tls: unknown certificate authority/, on: 'text', certainty: 'proved' }],
     checks: [checkDials],
     ruledOutBy: [chainIsVerified],
@@ -125,7 +125,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
   {
     id: 'dates-alert',
     example: 'remote error: tls: expired certificate',
-    meaning: t`The other end refused a certificate by its dates: expired, or not yet valid by that end’s clock.`,
+    meaning: t`The other end rejected a certificate as expired or not yet valid, according to its own clock.`,
     patterns: [
       { match: /remote error: tls: expired certificate/, on: 'text', certainty: 'proved' },
       { match: /curl: \(60\) SSL certificate verification failed\b|validity check failed/, certainty: 'proved' },
@@ -135,14 +135,14 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     ruledOutBy: [certificateIsValid],
     candidates: ['certificate-expired', 'certificate-not-yet-valid', 'clock-wrong', 'ca-expired'],
     decide: [
-      t`Run "openssl x509 -noout -dates -in" with the presented certificate and the CAs above it, and "date -u" on both hosts.`,
+      t`Run "openssl x509 -noout -dates -in" on the presented certificate and its CA chain, and "date -u" on both hosts.`,
       ACCEPTOR_LOG,
     ],
   },
   {
     id: 'internal-error-alert',
     example: 'remote error: tls: internal error',
-    meaning: t`The server could not load its own certificate for this connection; its log names the file.`,
+    meaning: t`The server could not load its own certificate for this connection; its log shows which file.`,
     patterns: [
       { match: /remote error: tls: internal error|alert internal error|ALERT_INTERNAL_ERROR/i, certainty: 'proved' },
     ],
@@ -154,7 +154,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
   {
     id: 'peer-eof',
     example: 'prober detected unhealthy status … EOF',
-    meaning: t`The dialled member closed the connection without a message. etcd does that when names or the revocation list do not allow a certificate.`,
+    meaning: t`The target member closed the connection without a message. etcd does this when a certificate fails its name or revocation list checks.`,
     patterns: [
       {
         match: /(?:^|: )(?:EOF|unexpected EOF)$|connection reset by peer/,
@@ -171,7 +171,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
   {
     id: 'connection-refused',
     example: 'dial tcp …: connect: connection refused',
-    meaning: t`The host is reachable, but no program listens at the dialled address and port.`,
+    meaning: t`The host is reachable, but nothing is listening on that address and port.`,
     patterns: [
       {
         match: /connection refused|ECONNREFUSED|Failed to connect to .{1,80} port|actively refused it/i,
@@ -184,14 +184,14 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     candidates: ['member-down', 'listens-elsewhere', 'service-restarts'],
     rareCauses: ['advertised-client-url-wrong', 'request-wrong'],
     decide: [
-      t`On the dialled host, sudo ss -ltnp shows whether etcd listens, and on which address and port.`,
-      t`If etcd is not running, its last log lines have the reason: {log}`,
+      t`On the target host, run sudo ss -ltnp to see whether etcd is listening, and on which address and port.`,
+      t`If etcd is not running, check the end of its log for the reason: {log}`,
     ],
   },
   {
     id: 'handshake-cut',
     example: 'authentication handshake failed: EOF',
-    meaning: t`The other end closed the connection in the middle of the TLS handshake, without an alert.`,
+    meaning: t`The other end closed the connection during the TLS handshake, without an alert.`,
     patterns: [
       {
         match:
@@ -212,14 +212,14 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
       'http-to-tls-port',
     ],
     decide: [
-      t`Check what answers there without TLS: curl -sS http://HOST:2379/version`,
+      t`Check what responds on that port without TLS: curl -sS http://HOST:2379/version`,
       t`Check whether there is a load balancer in front of etcd, and whether etcd is running behind it.`,
     ],
   },
   {
     id: 'connection-closed',
     example: 'error reading server preface: EOF',
-    meaning: t`The other end closed the connection without a reason.`,
+    meaning: t`The other end closed the connection without giving a reason.`,
     patterns: [
       {
         match: anyCaseOf([

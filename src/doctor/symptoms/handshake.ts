@@ -13,7 +13,7 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
   {
     id: 'unknown-authority',
     example: 'x509: certificate signed by unknown authority',
-    meaning: t`The client cannot link the server’s certificate to a CA that it trusts.`,
+    meaning: t`The client cannot chain the server’s certificate to a trusted CA.`,
     patterns: [
       { match: UNKNOWN_AUTHORITY, on: 'error', certainty: 'proved', when: (line) => !isOfMember(line) },
       {
@@ -48,7 +48,7 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
   {
     id: 'gateway-untrusted',
     example: 'rejected connection from "127.0.0.1:…" … x509: certificate signed by unknown authority',
-    meaning: t`etcd’s JSON gateway presents the server certificate to etcd itself, which cannot link it to a trusted CA.`,
+    meaning: t`etcd’s JSON gateway presents the server certificate to etcd itself, which cannot chain it to a trusted CA.`,
     patterns: [
       {
         match: UNKNOWN_AUTHORITY,
@@ -66,7 +66,7 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
   {
     id: 'certificate-required',
     example: 'Received fatal alert: certificate_required',
-    meaning: t`The client sent no certificate. It has none, or withholds one that is not from a CA that etcd asks for.`,
+    meaning: t`The client sent no certificate. Either it has none, or it withholds one from a CA that etcd does not ask for.`,
     patterns: [{ match: CERTIFICATE_REQUIRED, on: 'text', certainty: 'proved', when: ifText(mayWithholdCertificate) }],
     candidates: ['client-without-certificate', 'wrong-ca'],
     rareCauses: CERTIFICATE_CAUSES,

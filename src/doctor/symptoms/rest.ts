@@ -12,7 +12,7 @@ export const GENERAL_SYMPTOMS: readonly Symptom[] = [
   {
     id: 'etcd-crashed',
     example: 'panic: …',
-    meaning: t`etcd stopped because of an impossible state: its data contradicts itself, or this release has a bug.`,
+    meaning: t`etcd stopped in an impossible state: its data is inconsistent, or this version has a bug.`,
     patterns: [
       {
         match: /./,
@@ -36,32 +36,32 @@ export const GENERAL_SYMPTOMS: readonly Symptom[] = [
     candidates: ['database-damaged', 'snapshot-restore', 'version-incompatible', 'disk-error'],
     rareCauses: ['flag-value'],
     decide: [
-      t`Consider the latest changes: a restore, an upgrade, a power cut, files copied into the data directory.`,
-      t`Check whether the other members are running. If they are, this one can be removed, emptied and added again without data loss.`,
+      t`Review recent events: a restore, an upgrade, a power outage or files copied into the data directory.`,
+      t`Check whether the other members are running. If so, you can remove this member, wipe its data and add it back without data loss.`,
     ],
   },
   {
     id: 'tls-disagreement',
     example: 'tls: unexpected message',
-    meaning: t`The two ends do not agree about a detail of the TLS handshake, or a device between them changes it.`,
+    meaning: t`The two ends disagree on part of the TLS handshake, or a device between them is altering it.`,
     // "tls: verify: true" is a setting.
     patterns: [{ match: /^(?:(?:local|remote) error: )?tls: (?![\w-]+(?::|$))\w/, on: 'error', certainty: 'proved' }],
     isVague: true,
     candidates: ['proxy-without-http2', 'no-common-version', 'tls-to-http-port'],
     decide: [
-      t`openssl s_client -connect HOST:2379 -showcerts </dev/null shows which server answers there, and whether openssl gets further.`,
-      t`Check whether a proxy, a load balancer or a very old client is at one end.`,
+      t`Run openssl s_client -connect HOST:2379 -showcerts </dev/null to see which server responds and whether openssl gets further.`,
+      t`Check whether either end is a proxy, a load balancer or a very old client.`,
     ],
   },
   {
     id: 'certificate-unusable',
     example: 'x509: …',
-    meaning: t`Go refuses a certificate or key for the reason in the line.`,
+    meaning: t`Go rejected a certificate or key; the line gives the reason.`,
     patterns: [
       { match: /^x509: (?!certificate specifies an incompatible key usage)\w/, on: 'error', certainty: 'proved' },
     ],
     isVague: true,
     candidates: ['certificate-not-pem', 'weak-signature', 'key-not-parsable', 'wrong-ca'],
-    decide: [t`Run "openssl x509 -noout -text -in" with the certificate: it shows the details.`],
+    decide: [t`Run "openssl x509 -noout -text -in" on the certificate to see the details.`],
   },
 ];

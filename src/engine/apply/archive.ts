@@ -26,14 +26,14 @@ export async function sendArchive(
   context: ApplyContext,
   { host, arch, version, sha256, top, programs }: ActionOf<'send-archive'>,
 ): Promise<void> {
-  if (context.archives === undefined) throw new WizardError('bug', t`There is no source of release archives.`);
+  if (context.archives === undefined) throw new WizardError('bug', t`No source of release archives is available.`);
   const input = context.archives.bytes(arch);
   let reported = 0;
   await runScript(context, host, SEND_SCRIPT, {
     args: [PROGRAM_FOLDER, posix.basename(getVersionFolder(version)), sha256, version, arch, top, ...programs],
     input,
     timeoutMs: SEND_MS,
-    step: t`send the archive`,
+    step: t`upload the archive`,
     ...describeFailure(version),
     isProgress: (line) => {
       const got = Number(/^@got (\d+)$/.exec(line)?.[1] ?? Number.NaN);
@@ -41,7 +41,7 @@ export async function sendArchive(
       // In steps of a tenth: every second would be too often over a slow connection.
       if (got - reported < input.length / 10) return true;
       reported = got;
-      const reason = t`${Math.floor(got / MIB)} of ${Math.ceil(input.length / MIB)} MiB of etcd ${version} have arrived`;
+      const reason = t`${Math.floor(got / MIB)} of ${Math.ceil(input.length / MIB)} MiB of etcd ${version} transferred`;
       context.emit({ type: 'waiting', host, reason });
       return true;
     },
@@ -71,6 +71,6 @@ const describeFailure = (version: string) => ({
     const reason = /^@! (.*)$/m.exec(output)?.[1] ?? t`the script was interrupted`;
     const isFull = /No space left/i.test(output);
     const isReadOnly = /Read-only file system/i.test(output);
-    return t`${reason.charAt(0).toUpperCase()}${reason.slice(1)}${isFull ? t`: its disk is full` : isReadOnly ? t`: its file system is read-only` : ''}. The active version there (${CURRENT}) is unchanged.`;
+    return t`${reason.charAt(0).toUpperCase()}${reason.slice(1)}${isFull ? t`: its disk is full` : isReadOnly ? t`: its file system is read-only` : ''}. The host’s active version (${CURRENT}) is unchanged.`;
   },
 });

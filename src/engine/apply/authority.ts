@@ -18,7 +18,7 @@ export async function mintAuthorities(context: ApplyContext, action: ActionOf<'m
   const others = await Promise.all((['client', 'peer'] as const).map((anchor) => context.state.cas.key(anchor)));
   // A run that was interrupted between two CAs must continue with the same choice.
   if (context.newCaPassphrase === undefined && others.some((key) => key !== undefined && isEncryptedKey(key))) {
-    throw new WizardError('usage', t`The new CA’s key would have no passphrase, but that of the other CA has one.`, {
+    throw new WizardError('usage', t`The new CA’s key would have no passphrase, but the other CA’s key has one.`, {
       next: [t`To continue with a passphrase:`, `etcd-wizard replay ${context.profileArg} --encrypt-ca`],
     });
   }

@@ -146,6 +146,6 @@ async function correctModes(context: ApplyContext, action: FilesAction): Promise
   await runScript(context, action.host, CORRECT_MODES, {
     input: Buffer.from(input),
     step: 'files',
-    what: t`modes and owners could not be corrected`,
+    what: t`permissions and ownership could not be fixed`,
   });
 }

@@ -26,7 +26,7 @@ export const stopForeign = (context: ApplyContext, { host, init, service, pod }:
     : runScript(context, host, getInit(init).scripts.stop, {
         args: [service],
         step: 'stop',
-        what: t`the etcd that was there (${service}) could not be stopped`,
+        what: t`the existing etcd (${service}) could not be stopped`,
       });
 
 export const moveAside = (context: ApplyContext, { host, from, to }: ActionOf<'move-aside'>) =>
@@ -37,20 +37,20 @@ export const moveAside = (context: ApplyContext, { host, from, to }: ActionOf<'m
     what: t`${from} could not be moved to ${to}`,
     explain: (output) => {
       const [, free, needed] = /^@! (\d+) (\d+)$/m.exec(output) ?? [];
-      return free && t`It is ${needed} KiB large, and ${free} KiB are free there. It stays where it is.`;
+      return free && t`It needs ${needed} KiB, but the destination has ${free} KiB free. It was not moved.`;
     },
-    next: [t`See what is wrong on the host, such as a full disk:`, quoteAll(['df', '-h', from, posix.dirname(to)])],
+    next: [t`Check the host for problems such as a full disk:`, quoteAll(['df', '-h', from, posix.dirname(to)])],
   });
 
 export const ensureUser = (context: ApplyContext, { host }: ActionOf<'ensure-user'>) =>
-  runScript(context, host, ENSURE_USER, { step: 'user', what: t`the user etcd could not be made` });
+  runScript(context, host, ENSURE_USER, { step: 'user', what: t`the etcd user could not be created` });
 
 /** Runs the commands as the plan showed them. They are already quoted. */
 export function runFix(
   context: ApplyContext,
   { host, title, commands, removes, writes }: ActionOf<'mend'>,
 ): Promise<void> {
-  const what = t`this could not be done: ${title}`;
+  const what = t`this step failed: ${title}`;
   if (removes) return removePackages(context, { host, commands, ...removes }, what);
   if (writes) return writeTexts(context, host, writes);
   return runScript(context, host, ['set -e', ...commands].join('\n'), { step: 'mend', what, next: commands });

@@ -44,7 +44,7 @@ export async function changeThroughApi(
       throw new WizardError(code, refused, { ...details, next: [t`To try it manually:`, ...commands] });
     // Manual commands would repeat the change blindly; the same run reads the state first.
     const next = [
-      t`Check the cluster, then run the command again. It continues from the current state:`,
+      t`Check the cluster, then run the command again to resume from the current state:`,
       `etcd-wizard health ${profileArg}`,
       operation.command ?? `etcd-wizard replay ${profileArg}`,
     ];
@@ -76,17 +76,13 @@ export const updateMember = (context: ApplyContext, action: ActionOf<'member-upd
   changeMembership(
     context,
     action,
-    t`The peer URL of ${action.host} could not be changed in the cluster.`,
+    t`The peer URL of ${action.host} could not be updated in the cluster.`,
     async (client, members) => {
       const listed = members.find(({ id }) => id === action.memberId) ?? findListed(members, { name: action.host });
       if (listed === undefined) throw new EndpointError('etcd', 'etcd', t`the cluster has no member ${action.host}`);
       // The plan refuses it, too, if it knew the member list.
       if (listed.isLearner && cannotMoveLearner((await client.status()).version))
-        throw new EndpointError(
-          'etcd',
-          'etcd',
-          t`it has no vote yet, and this release of etcd would never give it one`,
-        );
+        throw new EndpointError('etcd', 'etcd', t`it is still a learner, and this etcd version would never promote it`);
       await client.updateMember(listed.id, action.peerUrls);
     },
   );

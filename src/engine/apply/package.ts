@@ -70,26 +70,29 @@ const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
   // Only dnf's second attempt counts: another transaction may have blocked the first.
   [
     /Gave up waiting for the lock|Unable to lock database|Another transaction is in progress(?!.*Once more, with)/s,
-    t`Another program there held %’s lock for five minutes.`,
+    t`Another process on the host held the % lock for five minutes.`,
   ],
-  [/No space left|have enough free space|more space needed on the|needs \d+\w* more space/i, t`Its disk is full.`],
+  [
+    /No space left|have enough free space|more space needed on the|needs \d+\w* more space/i,
+    t`The host’s disk is full.`,
+  ],
   // apt calls a repository unsigned, too, if a login page of the network answers for it (NOSPLIT).
   [
     /UNTRUSTED signature|NO_PUBKEY|GPG (?:error|check FAILED)|(?<!NOSPLIT[\s\S]*)is not signed|key .*is not installed|Signature verification/i,
-    t`% there does not trust the signature of its repositories.`,
+    t`% on the host does not trust the signature of its repositories.`,
   ],
   // apk continues without an index that it could not fetch, and then does not know the package.
   [
     /^(?:[EW]: Failed to fetch|(?:WARNING|ERROR): (?:fetching|updating and opening|opening)) (https?:\S+?):?(?:\s|$)/m,
-    t`% there could not fetch $1: its repositories or its network are not in order.`,
+    t`% on the host could not fetch $1 because of a repository or network problem.`,
   ],
   [
     /Failed to (?:download metadata|synchronize cache) (?:for repo '|\(.*\) for repository ")([^'"]+)/,
-    t`% there could not fetch what its repository $1 has: the repository or the network is not in order.`,
+    t`% on the host could not fetch the metadata of repository $1 because of a repository or network problem.`,
   ],
   [
     /Failed to fetch|Curl error|Failed to download metadata|Error downloading packages|All mirrors were (?:already )?tried/i,
-    t`% there could not fetch from its repositories: they or the network are not in order.`,
+    t`% on the host could not fetch from its repositories because of a repository or network problem.`,
   ],
 ];
 
@@ -97,19 +100,19 @@ const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
 const NO_ETCD: typeof REASONS = [
   [
     /Unable to locate package|has no installation candidate/,
-    t`None of %’s sources there has the package (in Ubuntu it is in universe).`,
+    t`The package is not in the host’s % sources (on Ubuntu it is in universe).`,
   ],
-  [/no such package/, t`None of %’s repositories there has the package (since Alpine 3.22 it is in community).`],
+  [/no such package/, t`The package is not in the host’s % repositories (since Alpine 3.22 it is in community).`],
   [
     /Unable to find a match|No match for argument|no enabled repositories/i,
-    t`None of %’s repositories there has the package. Have etcd from a release archive (etcd.install: archive).`,
+    t`The package is not in the host’s % repositories. Install etcd from a release archive (etcd.install: archive).`,
   ],
 ];
 
 const NO_TOOL: typeof REASONS = [
   [
     /Unable to locate package|has no installation candidate|no such package|Unable to find a match|No match for argument/,
-    t`A package is missing from %’s repositories there.`,
+    t`A package is missing from the host’s % repositories.`,
   ],
 ];
 

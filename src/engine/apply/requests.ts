@@ -54,9 +54,9 @@ export async function importClient(
   const { requests } = context.state;
   const keyPem = await requests.clientKey(spec.commonName);
   if (keyPem === undefined || !hasMatchingKey(certificatePem, keyPem)) {
-    throw new WizardError('state', t`The key of the client ${spec.commonName} is no longer on this machine.`, {
-      why: t`It was here when the plan was computed.`,
-      next: [t`Run the same command again. It creates a new key and a new request.`],
+    throw new WizardError('state', t`The key of client ${spec.commonName} is no longer on this computer.`, {
+      why: t`It existed when the plan was created.`,
+      next: [t`Run the same command again to generate a new key and CSR.`],
     });
   }
   context.touched.add(CONTROLLER);

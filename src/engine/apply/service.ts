@@ -76,7 +76,7 @@ export function createServiceControl(
         throw new WizardError('start', t`${transport.host}: etcd did not start.`, {
           host: transport.host,
           step: 'start',
-          why: reasons?.[code ?? 0] ?? t`${name} says: ${await control.state(transport)}.`,
+          why: reasons?.[code ?? 0] ?? t`${name} reports: ${await control.state(transport)}.`,
           evidence: [
             ...splitLines(stderr),
             ...(await control.logs(transport, 20)),

@@ -37,7 +37,7 @@ export async function startTogether(
       perform(context, action, () =>
         startService(context, action, signal).catch((cause: unknown) => {
           if (failed.signal.aborted && !context.signal.aborted)
-            throw new WizardError('interrupted', t`not waited for any longer: another member failed`, { cause });
+            throw new WizardError('interrupted', t`stopped waiting: another member failed`, { cause });
           failed.abort();
           throw cause;
         }),
@@ -46,7 +46,7 @@ export async function startTogether(
   );
   const errors = results.flatMap((result) => (result.status === 'rejected' ? [asWizardError(result.reason)] : []));
   if (context.signal.aborted)
-    throw new WizardError('interrupted', t`Interrupted while the members started.`, { step: 'start' });
+    throw new WizardError('interrupted', t`Interrupted while the members were starting.`, { step: 'start' });
   // Members that were abandoned because another failed are not the cause.
   const cause = errors.find((error) => error.code !== 'interrupted');
   if (cause) throw await addLogs(context, cause);
@@ -88,9 +88,9 @@ function assertVersions({ plan }: ApplyContext, actions: readonly StartAction[],
     throw new WizardError('install', t`${host} runs etcd ${running}, not ${version}.`, {
       host,
       step: 'upgrade',
-      why: t`It was upgraded and restarted, but what starts there is another etcd. The members after it were left alone.`,
+      why: t`The member was upgraded and restarted, but the host starts a different etcd. The remaining members were not changed.`,
       next: [
-        t`See on the host which etcd is installed, and from where:`,
+        t`Check which etcd is installed on the host and where it came from:`,
         'command -v etcd; etcd --version',
         ...(installation?.commands.slice(-1) ?? []),
       ],
@@ -130,11 +130,11 @@ export async function assertQuorumWithout(context: ApplyContext, host: string): 
     const unavoidable = health.total - needed === 0 && others === health.total - 1;
     if (others >= needed || unavoidable) return;
     if (performance.now() > until)
-      throw new WizardError('quorum', t`${host} cannot be restarted now: the cluster would lose its quorum.`, {
+      throw new WizardError('quorum', t`${host} cannot be restarted now: the cluster would lose quorum.`, {
         host,
         step: 'restart',
-        why: t`${health.quorum}. Without ${host} ${others} of ${health.total} would be left; ${needed} are needed.`,
-        next: [t`Bring the other members up first:`, `etcd-wizard health ${context.profileArg}`],
+        why: t`${health.quorum}. Without ${host}, ${others} of ${health.total} would remain; quorum needs ${needed}.`,
+        next: [t`Bring up the other members first:`, `etcd-wizard health ${context.profileArg}`],
       });
     await pause(500, context.signal);
   }
@@ -157,10 +157,10 @@ export async function assertMemberServes(context: ApplyContext, host: string): P
   const health = await sampleCluster(await getHealthTarget(context));
   const member = health.members.find(({ name }) => name === host);
   if (member?.up) return;
-  throw new WizardError('proof', t`${host} does not answer with its new certificates.`, {
+  throw new WizardError('proof', t`${host} is not responding with its new certificates.`, {
     host,
     step: 'renew',
-    why: t`${member?.sample.error ?? t`It gave no reason`}. The remaining members were not changed. Its previous files are in /var/backups/etcd-wizard on that host.`,
+    why: t`${member?.sample.error ?? t`No reason was reported`}. The remaining members were not changed. Its previous files are in /var/backups/etcd-wizard on that host.`,
     next: [`etcd-wizard health ${context.profileArg}`],
   });
 }

@@ -93,11 +93,9 @@ async function putBack(
   }
   const hosts = [...new Set(begun.map(({ host }) => host))].filter((host) => !failed.has(host));
   const lines = [
-    ...(hosts.length > 0 ? [t`The etcd on ${formatList(hosts)} runs again as before.`] : []),
-    ...(failed.size > 0
-      ? [t`The etcd on ${formatList([...failed])} could not be started again; its data is kept.`]
-      : []),
-    ...[...withoutData].map(([host, folder]) => t`What was moved on ${host} is in ${folder}.`),
+    ...(hosts.length > 0 ? [t`etcd on ${formatList(hosts)} is running again as before.`] : []),
+    ...(failed.size > 0 ? [t`etcd on ${formatList([...failed])} could not be restarted; its data is kept.`] : []),
+    ...[...withoutData].map(([host, folder]) => t`The files moved on ${host} are in ${folder}.`),
   ];
   return error.extend({ why: lines.join(' ') });
 }
@@ -107,11 +105,11 @@ const undo = (context: ApplyContext, action: TakeOver, isEnabled: boolean): Prom
     ? runScript(context, action.host, MOVE_BACK, {
         args: [action.from, action.to],
         timeoutMs: MOVE_MS,
-        step: t`put back`,
+        step: t`roll back`,
         what: t`${action.to} could not be moved back to ${action.from}`,
       })
     : runScript(context, action.host, getInit(action.init).scripts.startAgain, {
         args: [action.service, isEnabled ? 'enabled' : ''],
-        step: t`put back`,
-        what: t`${action.service} could not be started again`,
+        step: t`roll back`,
+        what: t`${action.service} could not be restarted`,
       });

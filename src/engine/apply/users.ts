@@ -26,7 +26,7 @@ export async function setUsers(context: ApplyContext, action: ActionOf<'users'>)
     for (const step of steps)
       await changeUsers(client, step, step.passwordOf && (await state.clients.readPassword(step.passwordOf)));
   };
-  const refused = t`etcd’s own users could not be changed.`;
+  const refused = t`etcd’s users could not be updated.`;
   const unconfirmed = t`etcd did not confirm the change to its users.`;
   await changeThroughApi(context, action, { step: 'users', code: 'remote', refused, unconfirmed }, change);
 }

@@ -30,10 +30,12 @@ export function isInsecureUrl(url: string): boolean {
 export async function fetchText(url: string, options: DownloadOptions): Promise<string> {
   const refuse = (why: string) => new WizardError('install', t`${url} could not be downloaded.`, { why });
   if (isInsecureUrl(url))
-    throw refuse(t`It is an address without https, where an attacker on the route could change it.`);
+    throw refuse(t`The URL does not use https, so an attacker on the network could tamper with the download.`);
   const { bytes, end } = await receive(url, MAX_TEXT_BYTES, options);
   if (isInsecureUrl(end))
-    throw refuse(t`The server redirects to an address without https, where an attacker on the route could change it.`);
+    throw refuse(
+      t`The server redirects to a URL without https, so an attacker on the network could tamper with the download.`,
+    );
   return bytes.toString('utf8');
 }
 
@@ -44,13 +46,13 @@ async function receive(
   { signal, onProgress }: DownloadOptions,
 ): Promise<{ bytes: Buffer; end: string }> {
   const silent = new AbortController();
-  const timer = setTimeout(() => silent.abort(new Error(t`nothing came for ${SILENCE_MS / 1000} s`)), SILENCE_MS);
+  const timer = setTimeout(() => silent.abort(new Error(t`no data received for ${SILENCE_MS / 1000} s`)), SILENCE_MS);
   try {
     const response = await fetch(url, {
       signal: AbortSignal.any([signal, silent.signal]),
       headers: { 'accept-encoding': 'identity' },
     });
-    if (!response.ok) throw new Error(t`the server answers ${response.status}`);
+    if (!response.ok) throw new Error(t`the server returned ${response.status}`);
     const length = Number(response.headers.get('content-length') ?? Number.NaN);
     const chunks: Uint8Array[] = [];
     let received = 0;
@@ -58,13 +60,13 @@ async function receive(
       timer.refresh();
       chunks.push(chunk);
       received += chunk.length;
-      if (received > maxBytes) throw new Error(t`it is far too large`);
+      if (received > maxBytes) throw new Error(t`the download is far too large`);
       onProgress?.(received, Number.isNaN(length) ? undefined : length);
     }
-    if (received < length) throw new Error(t`it ended early`);
+    if (received < length) throw new Error(t`the download was cut short`);
     return { bytes: Buffer.concat(chunks), end: response.url };
   } catch (cause) {
-    if (signal.aborted) throw new WizardError('interrupted', t`Interrupted while ${url} was fetched.`, { cause });
+    if (signal.aborted) throw new WizardError('interrupted', t`Interrupted while downloading ${url}.`, { cause });
     throw new WizardError('install', t`${url} could not be downloaded.`, { why: getReason(cause), cause });
   } finally {
     clearTimeout(timer);
@@ -76,8 +78,8 @@ function getReason(error: unknown): string {
   const inner = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   const { code, hostname } = inner as { code?: string; hostname?: string };
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
-    return t`${hostname ?? t`The server`} has no address here: this computer may have no internet.`;
-  if (code === 'UND_ERR_CONNECT_TIMEOUT') return t`The server does not answer: this computer may have no internet.`;
+    return t`${hostname ?? t`The server`} could not be resolved: this computer may be offline.`;
+  if (code === 'UND_ERR_CONNECT_TIMEOUT') return t`The server is not responding: this computer may be offline.`;
   const text = inner instanceof Error ? inner.message : String(inner);
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
@@ -98,7 +100,7 @@ export async function findDownloadProblem(
     return '';
   } catch (thrown) {
     const { message, why = '' } = asWizardError(thrown);
-    return late.aborted ? t`The server does not answer: this computer may have no internet.` : why || message;
+    return late.aborted ? t`The server is not responding: this computer may be offline.` : why || message;
   }
 }
 
@@ -111,9 +113,9 @@ export function toMirror(url: string, { ETCD_WIZARD_RELEASES: mirror }: Readonly
   if (!mirror || !url.startsWith(`${RELEASES_URL}/`)) return url;
   const { protocol, username, password, search, hash } = URL.canParse(mirror) ? new URL(mirror) : {};
   if (!/^https?:$/.test(protocol ?? '') || username || password || search || hash)
-    throw new WizardError('bad-input', t`ETCD_WIZARD_RELEASES is no address of a mirror.`, {
-      why: t`Expected an http(s) address without a login, such as https://mirror.home/etcd.`,
-      next: [t`Correct it in the environment, or unset it to use etcd’s own releases.`],
+    throw new WizardError('bad-input', t`ETCD_WIZARD_RELEASES is not a valid mirror URL.`, {
+      why: t`Expected an http(s) URL without credentials, such as https://mirror.home/etcd.`,
+      next: [t`Fix the environment variable, or unset it to use the official etcd releases.`],
     });
   return `${mirror.replace(/\/+$/, '')}${url.slice(RELEASES_URL.length)}`;
 }

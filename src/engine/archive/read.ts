@@ -39,18 +39,18 @@ export async function readArchive(archive: Buffer, arch: string): Promise<Archiv
       entries += 1;
       bytes += size;
       if (entries > MAX_ENTRIES || bytes > MAX_UNPACKED)
-        throw createArchiveError(t`It holds far more than an etcd release does.`);
+        throw createArchiveError(t`It is far larger than an etcd release.`);
       if (name.startsWith('/') || name.split('/').includes('..'))
-        throw createArchiveError(t`It holds "${name}", a path that leads out of the folder that it is unpacked to.`);
+        throw createArchiveError(t`It contains "${name}", a path outside the extraction directory.`);
       const [top = '', program = '', ...deeper] = posix.normalize(name).split('/');
       // Hosts unpack only the programs. Other entries may be anything: the documentation of 3.3 and 3.4 has a symlink.
       const isUnpacked = (PROGRAMS as readonly string[]).includes(program);
       if (isUnpacked && type !== 'file' && type !== 'directory')
-        throw createArchiveError(t`It holds a ${type} ("${name}") in place of a program.`);
+        throw createArchiveError(t`It contains a ${type} ("${name}") instead of a binary.`);
       const wanted = isUnpacked && type === 'file' && deeper.length === 0;
-      if (wanted && found.has(program)) throw createArchiveError(t`It holds ${program} twice.`);
+      if (wanted && found.has(program)) throw createArchiveError(t`It contains ${program} twice.`);
       if (wanted && name !== `${top}/${program}`)
-        throw createArchiveError(t`It names its files "${name}", not as an etcd release does.`);
+        throw createArchiveError(t`Its file names ("${name}") do not match an etcd release.`);
       const head: Buffer[] = [];
       let have = 0;
       for await (const chunk of entry as AsyncIterable<Buffer>) {
@@ -73,17 +73,18 @@ function describeContents(
   arch: string,
 ): ArchiveContents {
   const missing = REQUIRED_PROGRAMS.filter((program) => !found.has(program));
-  if (missing.length > 0) throw createArchiveError(t`It holds no ${formatAlternatives(missing)} in its first folder.`);
+  if (missing.length > 0)
+    throw createArchiveError(t`Its top-level directory does not contain ${formatAlternatives(missing)}.`);
   const tops = new Set([...found.values()].map(({ top }) => top));
   const [top = ''] = tops;
   if (tops.size > 1 || !/^[A-Za-z0-9][A-Za-z0-9._+-]{0,99}$/.test(top))
-    throw createArchiveError(t`Its programs do not lie in one folder, as those of an etcd release do.`);
+    throw createArchiveError(t`Its binaries are not in a single directory, unlike those of an etcd release.`);
   for (const [program, { head }] of found) {
     const is = readElfArch(head);
-    if (is === undefined) throw createArchiveError(t`Its ${program} is no Linux program.`);
+    if (is === undefined) throw createArchiveError(t`Its ${program} is not a Linux binary.`);
     if (is !== arch)
       throw createArchiveError(
-        t`Its ${program} is for ${is === 'unknown' ? t`another processor` : is}, the profile says ${arch}.`,
+        t`Its ${program} is built for ${is === 'unknown' ? t`another architecture` : is}, but the profile specifies ${arch}.`,
       );
   }
   const version = parseReleaseName(top)?.version;
@@ -99,8 +100,7 @@ function describeContents(
 function explainReadError(cause: unknown): WizardError {
   const code = (cause as NodeJS.ErrnoException).code;
   const text = cause instanceof Error ? cause.message : String(cause);
-  if (code === 'Z_BUF_ERROR' || /unexpected end/i.test(text))
-    return createArchiveError(t`It is cut off: it ends in the middle.`, cause);
-  if (code === 'Z_DATA_ERROR') return createArchiveError(t`It is no gzipped archive, or it is damaged.`, cause);
+  if (code === 'Z_BUF_ERROR' || /unexpected end/i.test(text)) return createArchiveError(t`It is truncated.`, cause);
+  if (code === 'Z_DATA_ERROR') return createArchiveError(t`It is not a gzip archive, or it is corrupted.`, cause);
   return createArchiveError(t`It cannot be read: ${text}.`, cause);
 }

@@ -83,7 +83,7 @@ export function createArchiveSource(options: ArchiveSourceOptions): ArchiveSourc
     },
     bytes(arch) {
       const known = held.get(arch);
-      if (known === undefined) throw new WizardError('bug', t`The archive for ${arch} was not examined.`);
+      if (known === undefined) throw new WizardError('bug', t`The archive for ${arch} was not inspected.`);
       return known.bytes;
     },
   };
@@ -92,9 +92,9 @@ export function createArchiveSource(options: ArchiveSourceOptions): ArchiveSourc
 /** A checksum fetched over the same insecure connection protects nothing. */
 const refusePlainHttp = (hosts: readonly string[], url: string) =>
   stop('archive-plain-http', hosts, {
-    what: t`${formatList([url], t`comes`, t`come`)} over plain http, and the sum with it.`,
-    why: t`An attacker on the route could replace both.`,
-    remedy: [t`Put the sum that etcd’s authors publish into the profile (sha256), or use https.`],
+    what: t`${formatList([url], t`comes`, t`come`)} over plain http, and so does the checksum.`,
+    why: t`An attacker on the network could replace both.`,
+    remedy: [t`Add the checksum published by the etcd project to the profile (sha256), or use https.`],
   });
 
 async function examineArchive(
@@ -113,31 +113,33 @@ async function examineArchive(
   const problem = contents instanceof WizardError ? contents.why : undefined;
   if (sum !== wanted) {
     const whose =
-      entry.sha256 !== undefined ? t`the profile says` : decided ? t`an earlier run recorded` : t`SHA256SUMS says`;
-    throw new WizardError('bad-input', t`${source} does not have the SHA-256 that it should have.`, {
+      entry.sha256 !== undefined
+        ? t`the profile specifies`
+        : decided
+          ? t`an earlier run recorded`
+          : t`SHA256SUMS lists`;
+    throw new WizardError('bad-input', t`${source} does not match the expected SHA-256 checksum.`, {
       why: isWebPage(bytes.toString('latin1', 0, 512))
         ? t`The server sent a web page, not an archive.`
-        : t`${problem === undefined ? '' : `${problem} `}It has ${sum}; ${whose} ${wanted}.`,
+        : t`${problem === undefined ? '' : `${problem} `}Its checksum is ${sum}; ${whose} ${wanted}.`,
       next: [
         url === undefined
-          ? t`Fetch it again, from etcd’s own releases.`
+          ? t`Download it again from the official etcd releases.`
           : t`Check the URL and sha256 in the profile. The download was deleted.`,
       ],
     });
   }
   if (contents instanceof WizardError)
-    throw new WizardError('bad-input', t`${source} is not etcd’s release archive for ${arch}.`, {
+    throw new WizardError('bad-input', t`${source} is not an etcd release archive for ${arch}.`, {
       why: problem,
-      next: [t`Take the archive from etcd’s own releases: etcd-vX.Y.Z-linux-ARCH.tar.gz`],
+      next: [t`Use an archive from the official etcd releases: etcd-vX.Y.Z-linux-ARCH.tar.gz`],
       cause: contents,
     });
   const version = contents.version ?? options.profile.etcd.version;
   if (version === undefined)
-    throw new WizardError('bad-input', t`${source} does not say which version of etcd it is.`, {
-      why: t`Its folder is called ${contents.top}, not etcd-vX.Y.Z-linux-${arch}.`,
-      next: [
-        t`Set etcd.version in the profile; the program’s own version is checked on the host before it is activated.`,
-      ],
+    throw new WizardError('bad-input', t`The etcd version in ${source} cannot be determined.`, {
+      why: t`Its directory is named ${contents.top}, not etcd-vX.Y.Z-linux-${arch}.`,
+      next: [t`Set etcd.version in the profile; the binary’s version is checked on the host before activation.`],
     });
   return { bytes, fact: { ...contents, arch, source, sha256: sum, version, bytes: bytes.length } };
 }
@@ -147,7 +149,7 @@ const isWebPage = (text: string): boolean => /^\s*<(!doctype|html|\?xml)/i.test(
 const resolvePath = ({ environment }: ArchiveSourceOptions, path: string): string =>
   resolve(expandHome(path, environment.HOME || undefined));
 
-const NO_SUM = t`Without a checksum the archive cannot be compared with etcd’s release.`;
+const NO_SUM = t`Without a checksum, the archive cannot be verified against the etcd release.`;
 
 /** Reads SHA256SUMS beside the archive. @throws WizardError if it is missing or has no line for the archive */
 async function readChecksum(
@@ -163,12 +165,12 @@ async function readChecksum(
   throw new WizardError(
     'bad-input',
     text === undefined
-      ? t`There is no SHA256SUMS beside ${path}, and no sha256 in the profile.`
-      : t`${place} has no line for ${name}.`,
+      ? t`There is no SHA256SUMS next to ${path} and no sha256 in the profile.`
+      : t`${place} has no entry for ${name}.`,
     {
       why: isWebPage(text ?? '') ? t`It is a web page.` : NO_SUM,
       next: [
-        t`Put the archive’s SHA-256 into the profile (etcd.archives, sha256), as ${url === undefined ? t`SHA256SUMS of that release` : t`etcd’s release page`} gives it.`,
+        t`Copy the archive’s SHA-256 from ${url === undefined ? t`that release’s SHA256SUMS` : t`the etcd release page`} into the profile (etcd.archives, sha256).`,
       ],
     },
   );
@@ -180,9 +182,9 @@ async function readLocal(options: ArchiveSourceOptions, path: string): Promise<B
   try {
     return (await readRegularFile(resolvePath(options, path), MAX_ARCHIVE_BYTES)).bytes;
   } catch (cause) {
-    throw new WizardError('bad-input', t`${path} cannot be read.`, {
+    throw new WizardError('bad-input', t`Cannot read ${path}.`, {
       why: explainFileError(cause).why,
-      next: [t`Correct etcd.archives in the profile; a relative path counts from where the command is run.`],
+      next: [t`Fix etcd.archives in the profile; relative paths are resolved from the current directory.`],
       cause,
     });
   }
@@ -198,7 +200,7 @@ async function fetchArchive(
   const cached = await readFile(kept).catch(() => undefined);
   if (cached !== undefined && sha256(cached) === sum) return cached;
   const name = getFileName(url);
-  emit({ type: 'note', text: t`Fetching ${name} to this machine.` });
+  emit({ type: 'note', text: t`Downloading ${name} to this computer.` });
   const report = (reason: string) => emit({ type: 'waiting', host: 'controller', reason });
   let reportedAt = Date.now();
   let hasReported = false;
@@ -213,7 +215,7 @@ async function fetchArchive(
     },
   });
   if (sha256(bytes) === sum) await writeAtomic(kept, bytes, 0o600);
-  if (hasReported) report(t`${name} is here`);
+  if (hasReported) report(t`${name} downloaded`);
   return bytes;
 }
 
@@ -223,9 +225,9 @@ function adviseOnManualDownload({ environment }: ArchiveSourceOptions, { url = '
     (name) => environment[name],
   );
   return {
-    why: isProxied ? t` The proxy that the environment names is not used.` : '',
+    why: isProxied ? t` The proxy set in the environment is not used.` : '',
     remedy: [
-      t`Download both on another machine, put them here into one folder, and set path: instead of url: in the profile:`,
+      t`Download both files on another computer, copy them to one folder on this one, and set path: instead of url: in the profile:`,
       `curl -fLO ${quote(url)}`,
       `curl -fLO ${quote(new URL('SHA256SUMS', url).href)}`,
     ],

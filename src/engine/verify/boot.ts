@@ -32,7 +32,7 @@ export async function verifyBoot(
     throw new WizardError('proof', describeMissingStart(host, missing.join(', ')), {
       host,
       step: 'proof',
-      why: t`The cluster works, and would be without it after a power cut.`,
+      why: t`The cluster works now, but would be missing this member after a power outage.`,
       next: [t`On that host:`, ...toRootCommands(transport, missing.map(getInit(init).enable))],
     });
   });

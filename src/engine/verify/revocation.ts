@@ -44,7 +44,7 @@ export async function verifyRevocation(
       next: [`etcd-wizard replay ${quote(profileName)}`],
     });
   await state.clients.deleteRevoked();
-  return [t`The revoked certificate is refused by every member.`];
+  return [t`Every member rejects the revoked certificate.`];
 }
 
 /**
@@ -59,7 +59,7 @@ export async function storeRevocations({ state }: Run, target: ClusterTarget, is
   await askWithQuorum(target, async (client) => {
     if ((await client.get(REVOKED_KEY)) !== value) await client.put(REVOKED_KEY, value);
   }).catch((cause: Error) => {
-    throw new WizardError('proof', t`The list of revoked certificates could not be stored in the cluster.`, {
+    throw new WizardError('proof', t`The certificate revocation list could not be stored in the cluster.`, {
       step: 'proof',
       why: t`${cause.message}. Until it is stored, new snapshots do not include it.`,
       cause,

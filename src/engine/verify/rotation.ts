@@ -38,12 +38,12 @@ export async function verifyPhase(
     import('../../pki/certificate.ts'),
     import('../../health/wait.ts'),
   ]);
-  const subject = t`A client certificate of the ${ca === 'old' ? t`old` : t`new`} CA`;
+  const subject = t`A client certificate from the ${ca === 'old' ? t`old` : t`new`} CA`;
   const [leaf, ...sent] = inspectCertificates(credentials.certPem);
   const [trusted] = inspectCertificates(credentials.caPem);
   if (leaf === undefined || trusted === undefined || leaf.notAfter < Date.now()) return [];
   if (!isAccepted && chainsTo(leaf, trusted, sent))
-    return [t`${subject} is still accepted: the new CA has signed the old one.`];
+    return [t`${subject} is still accepted: the old CA is signed by the new one.`];
   const samples = await withLinks({ members: listMembers(profile), credentials, transports }, (links) =>
     sampleLinks(links, signal),
   );
@@ -59,11 +59,11 @@ export async function verifyPhase(
   throw new WizardError(
     'proof',
     verdict === undefined
-      ? t`It could not be verified that the old CA is refused by ${formatList(names)}.`
+      ? t`Could not verify that the old CA is rejected by ${formatList(names)}.`
       : t`${subject} is ${verdict} by ${formatList(names)}.`,
     {
       step: 'proof',
-      why: others.map(({ endpoint, error }) => `${endpoint.name}: ${error ?? t`it answered`}.`).join(' '),
+      why: others.map(({ endpoint, error }) => `${endpoint.name}: ${error ?? t`it responded`}.`).join(' '),
       next: [`etcd-wizard replay ${quote(profileName)}`],
     },
   );

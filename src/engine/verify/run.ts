@@ -99,7 +99,7 @@ export async function verifyRun(
     ...(await verifyRevocation(options, transports)),
     ...(off.length > 0
       ? [
-          t`${formatList(off, t`does`, t`do`)} not answer, but ${pluralize(off.length, t`is`, t`are`)} in the cluster still.`,
+          t`${formatList(off, t`does`, t`do`)} not respond but ${pluralize(off.length, t`is`, t`are`)} still in the cluster.`,
         ]
       : []),
   ];
@@ -112,7 +112,7 @@ export async function requireMemberAccess(
 ): Promise<{ credentials: TlsCredentials; plain: boolean }> {
   const access = await readMemberAccess(profile, state);
   if (access !== undefined) return access;
-  throw new WizardError('state', t`No client certificate of ${profile.name} is on this machine.`, {
-    next: [t`Run the replay on the machine that made the cluster, or copy its state folder here.`],
+  throw new WizardError('state', t`This computer has no client certificate for ${profile.name}.`, {
+    next: [t`Run the replay on the computer that created the cluster, or copy its state folder to this one.`],
   });
 }

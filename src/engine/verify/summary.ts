@@ -19,8 +19,8 @@ export function formatSummary(profile: Profile, { health, results, routes }: Pro
   const versions = [...new Set(health.members.flatMap(({ sample }) => sample.version ?? []))];
   return [
     t`${profile.name} is ${HEALTH_STATES[health.state]}: ${health.quorum}${health.leader ? t`, leader ${health.leader}` : ''}${versions.length > 0 ? t`, etcd ${formatList(versions)}` : ''}.`,
-    t`Proved: ${formatCount(handshakes, 'TLS handshake')} with the client certificate, ${fromHosts ? t`from here and from the hosts` : t`from here`}${peers > 0 ? t`, and ${peers} on the peer ports` : ''}; ${readOnly ? t`a read` : t`a write, a read and a delete`} through ${each}.`,
-    ...detours.map(([name, route]) => t`${name} was reached ${route}: this machine has no route to it.`),
+    t`Verified: ${formatCount(handshakes, 'TLS handshake')} with the client certificate ${fromHosts ? t`from this computer and the hosts` : t`from this computer`}${peers > 0 ? t`, plus ${peers} on the peer ports` : ''}; ${readOnly ? t`a read` : t`a write, a read and a delete`} through ${each}.`,
+    ...detours.map(([name, route]) => t`${name} was reached ${route}: this computer has no route to it.`),
     ...listUnchecked(
       unchecked,
       profile.hosts.map(({ name }) => name),

@@ -104,7 +104,7 @@ async function describeCluster(
   const strangers = connected.filter((each) => options.hosts.includes(each.login) && !isMember(each));
   if (strangers.length > 0)
     throw new AdoptionError([
-      t`The etcd on ${formatList(strangers.map(({ login }) => login.host))} belongs to another cluster than the one on ${options.hosts[0]?.host}.`,
+      t`etcd on ${formatList(strangers.map(({ login }) => login.host))} belongs to a different cluster than etcd on ${options.hosts[0]?.host}.`,
     ]);
   const own = connected.filter(isMember);
   const ca = await findCaOn(own, options);
@@ -184,7 +184,7 @@ async function getClient(
     : await findClient(given.map(getRunning), getTransports(given), trusted, options);
   if (found === undefined)
     throw new AdoptionError([
-      t`The key of the CA "${ca.keyless[0]}" is on none of the members, and no certificate for clients either: without one the members do not answer. Name the key’s file on this machine with --ca-key FILE.`,
+      t`No member has the key of the CA "${ca.keyless[0]}" or a client certificate, and the members do not respond without one. Pass the key file on this computer with --ca-key FILE.`,
       ...unread,
     ]);
   const client: IssuedLeaf = { spec, ...found };
@@ -201,7 +201,7 @@ async function matchMember(
   const host = getHost(listed.peerUrls[0]);
   if (found === undefined || listed.name === '')
     throw new AdoptionError([
-      t`The cluster lists ${listed.name || t`a member without a name`} at ${formatList(listed.peerUrls)}, but it does not run there.`,
+      t`The cluster lists ${listed.name || t`an unnamed member`} at ${formatList(listed.peerUrls)}, but it is not running there.`,
     ]);
   const { running, login } = found;
   const own = running.facts.addresses.map(({ address }) => address);
@@ -209,7 +209,7 @@ async function matchMember(
   const address = [...(isIP(host) === 0 ? await resolve(host) : [host]), listening].find((each) => own.includes(each));
   if (address === undefined)
     throw new AdoptionError([
-      t`The others reach ${listed.name} at ${host}, which is no address of its host: there is a translation of addresses in between. A profile cannot have that.`,
+      t`The other members reach ${listed.name} at ${host}, which is not an address of its host. Profiles do not support address translation (NAT) between members.`,
     ]);
   const { host: at, ...rest } = login;
   return { running, listed, address, ssh: { ...rest, ...(at !== address && { host: at }) } };

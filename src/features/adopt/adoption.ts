@@ -65,7 +65,7 @@ export async function readRunningCluster(
     return describeCluster(io, cluster);
   } catch (thrown) {
     if (!(thrown instanceof AdoptionError)) throw thrown;
-    throw new WizardError('unsupported', t`This cluster cannot be adopted as it is.`, {
+    throw new WizardError('unsupported', t`This cluster cannot be adopted in its current state.`, {
       why: thrown.problems.map(cleanLine).join('\n'),
       next: [t`Nothing was changed.`],
     });
@@ -87,7 +87,7 @@ function parseHost(text: string): ReturnType<typeof parseHop> {
     return parseHop(text.trim());
   } catch (cause) {
     if (cause instanceof WizardError && cause.code === 'usage') throw cause;
-    throw new WizardError('usage', t`"${text}" is not a host for SSH.`, {
+    throw new WizardError('usage', t`"${text}" is not a valid SSH host.`, {
       why: t`Expected user@host, host, or user@host:port.`,
       next: ['etcd-wizard adopt pi@10.0.11.1 --name homelab'],
       cause,
@@ -100,7 +100,7 @@ function describeCluster(io: CommandIo, cluster: AdoptedCluster): RunningCluster
   const isControlPlane = members.some(({ running }) => running.isControlPlane);
   const parsed = parseProfile(file);
   if (!parsed.ok)
-    throw new AdoptionError(parsed.problems.map(({ field, expected }) => t`${field}: a profile needs ${expected}.`));
+    throw new AdoptionError(parsed.problems.map(({ field, expected }) => t`${field}: a profile requires ${expected}.`));
   return {
     name: file.name,
     members: members.map(({ running, listed, address }) => ({
@@ -119,23 +119,23 @@ function describeCluster(io: CommandIo, cluster: AdoptedCluster): RunningCluster
               failed.map(({ listed }) => listed.name),
               t`does`,
               t`do`,
-            )} not serve. Members can be replaced at once, before a replay.`,
+            )} not serve requests. You can replace members right away, before a replay.`,
           ]
         : []),
       ...(file.ca?.source === 'vault' ? [] : (ca?.keyless ?? [])).map(
         (name) =>
-          t`The key of the CA "${name}" is on none of the members, and without it no certificate can be issued. If you have it, name its file (--ca-key). If it is lost, "certs rotate-ca" changes to a new CA.`,
+          t`No member has the key of the CA "${name}", so no certificates can be issued. If you have the key file, pass it with --ca-key. If it is lost, use "certs rotate-ca" to switch to a new CA.`,
       ),
       isControlPlane
-        ? t`It is the etcd of a Kubernetes control plane: kubeadm goes on deciding its settings, version and members, and a replay changes none of its manifests. Health, diagnosis and certificates are had from here.`
+        ? t`This etcd belongs to a Kubernetes control plane: kubeadm still manages its settings, version and members, and a replay does not change its manifests. The wizard handles health checks, diagnosis and certificates.`
         : cluster.isRecovered
           ? t`etcd-wizard built this cluster: a replay changes only what differs from the profile.`
-          : t`A replay keeps data, names, addresses and membership. It replaces configuration, certificates and service, one member at a time.`,
+          : t`A replay keeps the data, names, addresses and membership. It replaces the configuration, certificates and service, one member at a time.`,
       ...(file.etcd?.plainHttp
         ? [
             members.every(({ running }) => canServeBoth(running.version))
-              ? t`Members and clients go from http to https; clients may use both until you end that.`
-              : t`Members and clients go from http to https. This version of etcd cannot serve both to clients: the plan says how to choose.`,
+              ? t`Members and clients switch from http to https. Clients can use both until you turn off http.`
+              : t`Members and clients switch from http to https. This etcd version cannot serve both to clients; the plan explains how to choose.`,
           ]
         : []),
     ],
@@ -186,15 +186,15 @@ export async function saveCluster(
 export async function assertNameFree(io: Pick<CommandIo, 'paths'>, name: string): Promise<void> {
   const store = new ProfileStore(io.paths.config);
   if (!PROFILE_NAME.test(name))
-    throw new WizardError('usage', t`"${cleanLine(name).slice(0, 80)}" cannot be the name of a profile. ${NAME_RULE}`);
+    throw new WizardError('usage', t`"${cleanLine(name).slice(0, 80)}" is not a valid profile name. ${NAME_RULE}`);
   const known = await new ClusterState(io.paths.state, name).read();
   const isTaken = (await store.has(name)) || (known.adopted === undefined && known.bootstrappedAt !== undefined);
   if (!isTaken && (known.adopted !== undefined || known.ca.client === undefined)) return;
-  throw new WizardError('bad-input', t`There is already a cluster named ${name} on this computer.`, {
+  throw new WizardError('bad-input', t`A cluster named ${name} already exists on this computer.`, {
     next: [
       t`Choose another name:`,
       'etcd-wizard adopt … --name NAME',
-      t`See which there are:`,
+      t`List the existing profiles:`,
       'etcd-wizard profile list',
     ],
   });

@@ -54,7 +54,7 @@ export function buildProfile(
   const isStacked = stacked.length > 0;
   if (isStacked && stacked.length < members.length)
     throw new AdoptionError([
-      t`Only ${formatList(stacked.map(({ listed }) => listed.name))} belongs to a Kubernetes control plane; a profile has one kind of members.`,
+      t`Only ${formatList(stacked.map(({ listed }) => listed.name))} belongs to a Kubernetes control plane; a profile cannot mix member types.`,
     ]);
   const images = [...new Set(members.map(({ running }) => running.image))];
   // kubeadm upgrades one member after another.
@@ -132,21 +132,21 @@ function assertNamesFit(all: readonly FailedMember[]): void {
   const problems = all.flatMap(({ listed }) => [
     ...(MEMBER_NAME.test(listed.name)
       ? []
-      : [t`The member name "${listed.name}" has other characters than letters, digits, "-", "_" and ".".`]),
+      : [t`The member name "${listed.name}" contains characters other than letters, digits, "-", "_" and ".".`]),
     ...(listed.peerUrls.length === 1
       ? []
-      : [t`${listed.name} has ${listed.peerUrls.length} peer URLs; a profile has one for each member.`]),
+      : [t`${listed.name} has ${listed.peerUrls.length} peer URLs; a profile allows only one per member.`]),
   ]);
   const twins = all.filter(({ listed }, index) => all.findIndex((each) => each.listed.name === listed.name) < index);
   if (twins.length > 0)
     problems.push(
-      t`Several members are named "${twins[0]?.listed.name}". Give each a --name of its own and restart it first.`,
+      t`Several members are named "${twins[0]?.listed.name}". First give each a unique --name and restart it.`,
     );
   const peerHosts = all.map(({ listed }) => getHost(listed.peerUrls[0]));
   const byName = peerHosts.filter((each) => isIP(each) === 0);
   if (byName.length > 0 && byName.length < peerHosts.length)
     problems.push(
-      t`Some members are known by name (${formatList(byName)}), others by address. A profile has one of both.`,
+      t`Some members use DNS names (${formatList(byName)}) and others use IP addresses. A profile cannot mix the two.`,
     );
   if (problems.length > 0) throw new AdoptionError(problems);
 }
@@ -180,7 +180,7 @@ function pickProgram(members: readonly FoundMember[]): string | undefined {
   if (members.every(({ running }) => running.program === running.facts.etcd?.path)) return undefined;
   if (programs.length === 1) return programs[0];
   throw new AdoptionError([
-    t`The members run different programs: ${formatList(programs)}. A profile has one path for all; link them to the same one.`,
+    t`The members run different binaries: ${formatList(programs)}. A profile uses one path for all members, so link them to the same path.`,
   ]);
 }
 
@@ -201,6 +201,6 @@ function collectExtraArgs(members: readonly RunningMember[]): Pick<BuiltProfile,
     ),
     dropped: allowed
       .filter((flag) => !isCommon(flag))
-      .map((flag) => t`--${flag} differs between the members; a profile has one value for all, so it is left out.`),
+      .map((flag) => t`--${flag} is omitted: it differs between members, and a profile has one value for all of them.`),
   };
 }

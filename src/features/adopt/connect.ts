@@ -91,7 +91,7 @@ async function readRenewalFiles(
     args: [LOGIN_FILE],
     privileged: true,
     signal,
-    label: t`login for Vault`,
+    label: t`Vault login`,
   });
   return {
     settings,
@@ -130,7 +130,7 @@ export async function connectOther(
       why,
       next: [
         ...next,
-        t`If the login differs between the members, name each of them:`,
+        t`If the members use different logins, specify each one:`,
         'etcd-wizard adopt USER@HOST USER@HOST …',
       ],
       cause: thrown,
@@ -178,8 +178,8 @@ export async function listMembers(members: readonly Connected[], credentials: Tl
         client.close();
       }
     }
-  throw new WizardError('quorum', t`No member tells who belongs to the cluster.`, {
+  throw new WizardError('quorum', t`No member returned the member list.`, {
     why: last && `${last.message}.`,
-    next: [t`Bring the cluster up as it was, then run the same command again.`],
+    next: [t`Start the cluster with its existing setup, then run the same command again.`],
   });
 }

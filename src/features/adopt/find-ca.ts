@@ -88,13 +88,13 @@ export async function findCa(
   const [client, peer] = [forClients ?? forPeers, forPeers ?? forClients];
   if (client === undefined || peer === undefined)
     throw new AdoptionError([
-      t`The members use TLS, but name no CA that they trust (--trusted-ca-file). Give them one first, so that etcd can check its clients.`,
+      t`The members use TLS but have no trusted CA (--trusted-ca-file). Set one first so that etcd can verify its clients.`,
     ]);
   const all = [...client, ...peer];
   const unused = own.find(({ publicKey }) => all.every(({ certificate }) => certificate.info.publicKey !== publicKey));
   if (unused)
     throw new WizardError('bad-input', t`${cleanLine(unused.path)} is not the key of a CA that the members trust.`, {
-      next: [t`Name the file with that key:`, 'etcd-wizard adopt … --ca-key FILE'],
+      next: [t`Specify the correct key file:`, 'etcd-wizard adopt … --ca-key FILE'],
     });
 
   const open = async ([{ key }]: TrustedCas) =>
@@ -182,7 +182,7 @@ async function openKey(
   const file: CaFile = { field: 'keyFile', isUnsaved: true, ...place };
   try {
     const [stored] = readPkiFile(await readCaFile(file, { transports, environment, signal })).keys;
-    if (stored === undefined) throw new WizardError('bad-input', t`It holds no private key.`);
+    if (stored === undefined) throw new WizardError('bad-input', t`The file contains no private key.`);
     let passphrase: string | undefined;
     const key = await createUnlock(ask)(file, stored.encrypted ? 'key' : 'plain', (typed) => {
       passphrase = typed;

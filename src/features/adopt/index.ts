@@ -6,15 +6,10 @@ export const adopt: Feature = {
   commands: {
     adopt: (command) =>
       command
-        .argument('<user@host...>', 'one member is enough; the others are found in the cluster’s own list')
-        .description(
-          'read a running cluster that was built by other means into a profile; changes nothing on its hosts',
-        )
-        .option('--name <name>', 'name of the profile; default: the one that it had, else etcd')
-        .repeatableOption(
-          '--ca-key <file>',
-          'key of the CA that the members trust, if it is on this computer and not on a member',
-        )
+        .argument('<user@host...>', 'one member is enough; the others are discovered from the member list')
+        .description('create a profile from an existing cluster, without changing its hosts')
+        .option('--name <name>', 'profile name; default: its previous name, or etcd')
+        .repeatableOption('--ca-key <file>', 'key of the cluster’s CA, if it is on this computer instead of a member')
         .accessOptions()
         .examples(
           'etcd-wizard adopt pi@10.0.11.1 --name homelab',

@@ -44,11 +44,11 @@ export async function runAdopt(
     ...cluster.changes,
     ...cluster.failed.flatMap((member) => [
       '',
-      t`Put a new member in the place of ${member}:`,
+      t`Replace ${member} with a new member:`,
       `  etcd-wizard member replace ${name} ${quote(member)}`,
     ]),
     '',
-    t`See every change before anything is done:`,
+    t`Preview the changes before applying them:`,
     `  etcd-wizard plan ${name} --diff`,
   ]);
   return EXIT.ok;
@@ -56,13 +56,13 @@ export async function runAdopt(
 
 /** Asks for the host, and for a name once the cluster has been read. */
 export async function adoptWithPrompts(io: CommandIo, prompter: Prompter): Promise<void> {
-  const typed = await prompter.text(t`One of its hosts, such as pi@10.0.11.1 (< to go back)> `);
+  const typed = await prompter.text(t`Any cluster host, such as pi@10.0.11.1 (< to go back)> `);
   const hosts = splitLogins(typed);
   if (hosts.length === 0 || typed === '<') return;
   const cluster = await readAloud(io, hosts, { caKey: [] });
   printMembers(io, cluster, 'Found');
   printText(io, [...cluster.about, ...cluster.changes]);
-  const name = await prompter.text(t`Name of its profile [${cluster.name}], < to go back> `);
+  const name = await prompter.text(t`Profile name [${cluster.name}], < to go back> `);
   if (name === '<') return;
   prompter.print(t`Saved ${cleanLine(await cluster.save(name || cluster.name))}`);
 }
@@ -83,7 +83,7 @@ const readAloud = async (
   });
 
 function printMembers(io: CommandIo, { members }: RunningCluster, heading: string): void {
-  io.out(t`${heading}: ${formatCount(members.length, 'member')}, read and not changed.`);
+  io.out(t`${heading}: ${formatCount(members.length, 'member')} inspected, nothing changed.`);
   for (const line of formatTable(
     members.map((each) => [`  ${each.name}`, each.address, `etcd ${each.version}`, each.service, each.dataDir]),
   ))

@@ -65,11 +65,11 @@ export function readRunningMember(report: HostReport, host: string): RunningMemb
   const { process } = member ?? {};
   const { argv: [argument = ''] = [] } = process ?? {};
   if (member === undefined || process === undefined)
-    throw new AdoptionError([t`No etcd runs on ${host}. Start it first, as it was.`]);
+    throw new AdoptionError([t`etcd is not running on ${host}. Start it with its existing setup first.`]);
   const more = others.filter((each) => each.process !== undefined);
   if (more.length > 0)
     throw new AdoptionError([
-      t`Several etcds run on ${host}: ${formatList([member, ...more].map(({ label }) => label))}.`,
+      t`Several etcd instances are running on ${host}: ${formatList([member, ...more].map(({ label }) => label))}.`,
     ]);
   const settings = Object.fromEntries(
     member.effective.settings
@@ -109,13 +109,13 @@ function* listProblems(etcd: EtcdInstance, settings: Record<string, string>, pro
     return;
   }
   if (container !== undefined)
-    yield t`etcd runs in a container. Members that systemd, OpenRC or the kubelet runs can be adopted, other containers cannot yet.`;
+    yield t`etcd runs in a container. Only members run by systemd, OpenRC or the kubelet can be adopted; other containers are not supported yet.`;
   else if (!isInitName(manager?.kind))
-    yield t`etcd was not started by a systemd unit or OpenRC service of its own. Start it by one, then adopt it.`;
-  if (process?.isEnvironmentHidden) yield t`its settings can be read by root only. Allow this login to use sudo.`;
+    yield t`etcd was not started by its own systemd unit or OpenRC service. Run it as a service, then adopt it.`;
+  if (process?.isEnvironmentHidden) yield t`only root can read its settings. Allow this user to run sudo.`;
   // The new unit hides home folders from etcd, and runs it as a user of its own.
   if (/^\/(root|home|run\/user|tmp|var\/tmp)\//.test(program))
-    yield t`its program is ${program}, which a service cannot run safely. Move it to /usr/local/bin, and restart it from there.`;
+    yield t`its binary is ${program}, which a service cannot run safely. Move it to /usr/local/bin and restart it from there.`;
 }
 
 const isStaticPod = ({ manager }: EtcdInstance): boolean => manager?.kind === 'static-pod';
@@ -133,7 +133,7 @@ function* listPodProblems(
     yield t`its manifest is not ${posix.join(MANIFESTS, 'etcd.yaml')}.`;
   for (const folder of [process?.dataDir ?? '', settings['wal-dir'] ?? ''])
     if (locate(folder).path !== folder && folder !== '')
-      yield t`its data lies in ${locate(folder).path}, but ${folder} in the container. Both have to be the same.`;
+      yield t`its data is in ${locate(folder).path} on the host but in ${folder} in the container. The paths must match.`;
   const elsewhere = ['cert-file', 'trusted-ca-file'].filter((flag) => !settings[flag]?.startsWith(KUBEADM_PKI));
-  if (elsewhere.length > 0) yield t`it has no certificates in ${KUBEADM_PKI.slice(0, -1)}, as kubeadm has them.`;
+  if (elsewhere.length > 0) yield t`it has no certificates in ${KUBEADM_PKI.slice(0, -1)}, where kubeadm keeps them.`;
 }

@@ -8,7 +8,7 @@ import type { NotifyOptions } from './run.ts';
 export function defineNotifyCommand(command: CliCommand): void {
   command
     .profileArgument()
-    .description('have the hosts watch each other, and write to you when the cluster needs help')
+    .description('set up alerts: the hosts monitor each other and notify you of problems')
     .examples(
       'etcd-wizard notify homelab --to ntfy:https://ntfy.sh/TOPIC',
       'etcd-wizard notify homelab --to mail:you@example.org --server smtps://smtp.example.org --login you@example.org',
@@ -18,12 +18,12 @@ export function defineNotifyCommand(command: CliCommand): void {
     )
     .option('--to <service>', 'ntfy:URL/TOPIC, mail:ADDRESS, matrix:URL/!ROOM, webhook, or command:/PATH on the hosts')
     .option('--server <url>', 'mail server, as smtps://HOST or smtp://HOST')
-    .option('--login <name>', 'name with which the mail server lets the hosts in')
+    .option('--login <name>', 'user name for the mail server')
     .option(
       '--secret-file <file>',
-      'file with the password, token or address of the webhook, - for standard input; default: it is asked for',
+      'file with the password, token or webhook URL; - reads standard input; default: prompt',
     )
-    .option('--off', 'end it')
+    .option('--off', 'turn off alerts')
     .dryRunOption()
     .accessOptions()
     .runs((io, profile: string, options: NotifyOptions & AccessOptions) => alertsOperation.run(io, profile, options));

@@ -24,7 +24,7 @@ export function createAlertsCheck(profile: Profile, connections: Connections): F
         member,
         field: 'notifyFailure',
         why,
-        text: t`its host could not write to you now. ${why}`,
+        text: t`its host cannot send alerts right now. ${why}`,
       })),
       successes:
         at === undefined
@@ -33,10 +33,10 @@ export function createAlertsCheck(profile: Profile, connections: Connections): F
               {
                 field: 'notify',
                 at,
-                text: t`The hosts last looked after each other at ${formatMoment(at)}.`,
+                text: t`The hosts last checked each other at ${formatMoment(at)}.`,
               },
             ],
-      unchecked: unknown && t`whether the hosts could write to you could not be checked: ${unknown}`,
+      unchecked: unknown && t`could not check whether the hosts can send alerts: ${unknown}`,
     };
   };
 }

@@ -32,33 +32,33 @@ export async function renderAlertFiles(
   return Object.fromEntries(facts.map((each) => [each.host, renderFiles(profile, notify, texts, each)]));
 }
 
-const noCopy = () => t`No snapshot of ${'%s'} has been copied elsewhere lately.`;
+const noCopy = () => t`${'%s'} has no recent off-site copy of a snapshot.`;
 
 /** `%s` is filled in on the host. `next_` has the command that helps. */
 const renderTexts = (cluster: string): Record<string, string> => ({
-  say_down: t`${'%s'} does not answer.`,
+  say_down: t`${'%s'} is not responding.`,
   say_isolated: t`${'%s'} has lost contact with the other members and cannot serve requests.`,
-  say_quorum: t`Nothing can be written to ${'%s'}: too few members work together.`,
-  say_space: t`The database of ${'%s'} is nearly full; then etcd takes no more writes.`,
+  say_quorum: t`${'%s'} has lost quorum and cannot accept writes.`,
+  say_space: t`The database of ${'%s'} is nearly full. Once it is full, etcd rejects writes.`,
   say_full: t`The database of ${'%s'} is full: etcd rejects writes.`,
   say_corrupt: t`etcd has detected corrupt data in ${'%s'} and rejects requests.`,
-  say_expiry: t`${'%s'} did not get a new certificate in time. The old one ends:`,
-  say_fault: t`etcd ${'%s'} can lose or damage data.`,
-  say_disk: t`The disk of ${'%s'} is nearly full.`,
-  say_frozen: t`The disk of ${'%s'} is read-only, and may be broken.`,
-  say_snapshot: t`${'%s'} has not saved a snapshot lately.`,
+  say_expiry: t`The certificate of ${'%s'} was not renewed in time. It expires:`,
+  say_fault: t`etcd ${'%s'} can lose or corrupt data.`,
+  say_disk: t`The disk on ${'%s'} is nearly full.`,
+  say_frozen: t`The disk on ${'%s'} is read-only and may be failing.`,
+  say_snapshot: t`${'%s'} has not taken a snapshot recently.`,
   say_copy: noCopy(),
   say_diskcopy: noCopy(),
   say_renewal: t`${'%s'} cannot renew its certificates.`,
   say_stopped: t`The etcd service is stopped.`,
   say_log: t`Log on ${'%s'}: ${'%s'}`,
-  say_works: t`The cluster works. These members answer: ${'%s'}`,
-  say_stands: t`The cluster takes no changes. These members answer: ${'%s'}`,
-  say_began: t`It began at ${'%s'}.`,
+  say_works: t`The cluster is up. Members responding: ${'%s'}`,
+  say_stands: t`The cluster is not accepting writes. Members responding: ${'%s'}`,
+  say_began: t`Started at ${'%s'}.`,
   say_next: t`What to do: ${'%s'}`,
-  say_over: t`It is over: ${'%s'}`,
-  say_test: t`${'%s'} can write to you.`,
-  say_more: t`The hosts watch each other, and write when the cluster needs help.`,
+  say_over: t`Resolved: ${'%s'}`,
+  say_test: t`${'%s'} can send you alerts.`,
+  say_more: t`The hosts monitor each other and alert you when the cluster needs attention.`,
   ...Object.fromEntries(
     Object.entries({
       down: 'doctor',

@@ -11,13 +11,13 @@ export const alerts: Feature = {
     {
       id: 'notify',
       position: 18,
-      title: t`Messages`,
-      detail: t`its hosts write to you when it needs help`,
+      title: t`Alerts`,
+      detail: t`get notified when it needs attention`,
       plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).notifyWithPrompts(tools, name) }),
     },
   ],
   operations: { notify: { start: alertsOperation.start } },
-  journal: { alerts: { describe: () => t`Changing the alert settings has not finished.`, isFinishedByReplay: true } },
+  journal: { alerts: { describe: () => t`The alert settings change has not finished.`, isFinishedByReplay: true } },
   loadJob: async () => (await import('./job.ts')).alertsJob,
   createHealthCheck: async ({ profile, connections }) =>
     profile.notify && (await import('./health.ts')).createAlertsCheck(profile, connections),

@@ -46,9 +46,9 @@ export async function setUpAlerts(context: ApplyContext, action: ActionOf<'host-
     folderMode: 0o755,
     secrets: [{ path: SECRET_FILE, content, mode: 0o600, ...ROOT }],
     script: 'watch.sh first',
-    step: t`messages by the host`,
-    what: t`it cannot write to you`,
-    next: t`The cluster is up. Correct the cause and run the same command again, or take "notify" out of the profile.`,
+    step: t`set up alerts`,
+    what: t`it cannot send alerts`,
+    next: t`The cluster is up. Fix the cause and run the same command again, or remove "notify" from the profile.`,
   });
 }
 
@@ -62,7 +62,7 @@ async function findNotifySecret(context: ApplyContext, host: string): Promise<st
       args: [SECRET_FILE],
       privileged: true,
       signal,
-      label: t`read the password or token that another host has`,
+      label: t`read the password or token from another host`,
     });
     // An editor may have added the line break.
     const secret = stdout.toString().replace(/\n$/, '');
@@ -72,6 +72,6 @@ async function findNotifySecret(context: ApplyContext, host: string): Promise<st
   const secret = found ?? (await context.state.notifySecret.read(profile));
   if (secret !== undefined && isValidSecret(notify, secret)) return secret;
   throw new WizardError('state', t`No host has a valid password or token for ${notify.to}.`, {
-    next: [t`To give it to them:`, `etcd-wizard notify ${profile.name}`],
+    next: [t`To provide it:`, `etcd-wizard notify ${profile.name}`],
   });
 }

@@ -6,12 +6,12 @@ import { alertsOperation } from './operations.ts';
 /** Runs `notify` with a service that is chosen. */
 export async function notifyWithPrompts({ io, services, prompter }: MenuTools, name: string): Promise<void> {
   const { notify } = (await services.loadProfile(name)).profile;
-  if (notify) prompter.print(t`The hosts write to ${notify.to}.`);
+  if (notify) prompter.print(t`Alerts are sent to ${notify.to}.`);
   const ways = listWays(name, notify);
   const choices = ways.map(({ service, title, detail }) => ({ value: service as string, label: title, detail }));
-  const end = { value: 'off', label: t`End it`, detail: t`nobody writes any more` };
+  const end = { value: 'off', label: t`Turn off`, detail: t`stop sending alerts` };
   const all = notify ? [...choices, end] : choices;
-  const chosen = await prompter.choose(t`By which service do the hosts write to you? < to go back`, all, 'ntfy');
+  const chosen = await prompter.choose(t`Which service should deliver the alerts? < to go back`, all, 'ntfy');
   if (chosen === '<') return;
   const way = ways.find(({ service }) => service === chosen);
   if (way?.about) prompter.printText(way.about);

@@ -38,7 +38,7 @@ export const WATCH_FILE = posix.join(NOTIFY.folder, 'watch.sh');
 export const SECRET_FILE = posix.join(NOTIFY.folder, 'secret');
 
 const planRemoval = (host: JobHost, why: string): Action[] =>
-  planTimerRemoval(NOTIFY, host, { id: 'host-notify-end', title: t`end the messages by the host itself`, why });
+  planTimerRemoval(NOTIFY, host, { id: 'host-notify-end', title: t`turn off alerts`, why });
 
 /** A new host gets the secret from another one. */
 const knowsSecret = ({ input: { profile, notifySecret }, hosts }: ClusterView): boolean =>
@@ -50,7 +50,7 @@ function planAlerts(cluster: ClusterView, view: HostView): Action[] {
   const { profile, alertFiles, notifySecret } = cluster.input;
   const { name, facts, layout } = view;
   if (layout.kind === 'embedded') return [];
-  if (profile.notify === undefined) return planRemoval(view, t`The profile does not ask for them (any more).`);
+  if (profile.notify === undefined) return planRemoval(view, t`The profile does not enable them.`);
   const wanted = alertFiles?.[name];
   if (wanted === undefined || !knowsSecret(cluster)) return [];
   const stale = wanted.files.filter(({ path, text }) => facts.files[path]?.content !== text);
@@ -59,11 +59,11 @@ function planAlerts(cluster: ClusterView, view: HostView): Action[] {
   const hasSecret = notifySecret === undefined ? secret !== undefined : secret === notifySecret;
   if (stale.length === 0 && isSetUp(last) && hasSecret && !isTimerOff(facts, NOTIFY)) return [];
   return planAction('host-notify', name, {
-    title: t`have the host watch the others, and write to ${profile.notify.to} when the cluster needs help`,
+    title: t`monitor the other hosts and alert ${profile.notify.to} when the cluster needs attention`,
     why:
       last?.state === 'unready'
         ? t`The last attempt failed. ${last.text}`
-        : (explainUpdate(stale, last) ?? t`The profile asks for it (notify).`),
+        : (explainUpdate(stale, last) ?? t`Enabled in the profile (notify).`),
     commands: [...(stale.length > 0 ? [`# ${formatList(stale.map(({ path }) => path))}`] : []), ...wanted.start],
     files: wanted.files,
     start: wanted.start,
@@ -77,8 +77,8 @@ const checkEncryption: Check = ({ input: { profile, notifySecret }, hosts }) => 
   if (!isUnencrypted(server) || sums.every((sum) => sum === undefined || sum === sha256(''))) return [];
   return warn('notify-token-unencrypted', hosts, {
     what: t`The hosts send the access token to ${server} unencrypted.`,
-    why: t`Others on the network can read it and use the account.`,
-    remedy: [t`Use an https:// address if the server has one.`],
+    why: t`Anyone on the network can read it and use the account.`,
+    remedy: [t`Use an https:// URL if the server supports it.`],
   });
 };
 
@@ -89,9 +89,9 @@ const checkAlerts: Check = (cluster) => {
   if (notify === undefined) return [];
   if (!knowsSecret(cluster))
     return warn('notify-secret-missing', hosts, {
-      what: t`The hosts cannot write to ${notify.to}: none of them has its password or token.`,
+      what: t`The hosts cannot send alerts to ${notify.to}: none of them has the password or token.`,
       why: t`It is not in the profile, and this computer has no copy.`,
-      remedy: [t`To give it to them:`, `etcd-wizard notify ${profileArg}`],
+      remedy: [t`To provide it:`, `etcd-wizard notify ${profileArg}`],
     });
   const failures = hosts.flatMap(({ name, facts }) => {
     const result = facts.files[NOTIFY.result]?.content;
@@ -99,10 +99,10 @@ const checkAlerts: Check = (cluster) => {
     const why = isSetUp(last) && findAlertFailure(result, input.now);
     if (!why) return [];
     return warn('host-notify-failed', [name], {
-      what: t`${name} could not write to you if the cluster needed help.`,
+      what: t`${name} cannot alert you if the cluster needs attention.`,
       why,
       remedy: [
-        t`It keeps trying. To try at once, on that host:`,
+        t`The host keeps retrying. To retry now, run on that host:`,
         `sudo ${WATCH_FILE} first`,
         ...(needsSecret(notify) === 'no'
           ? []

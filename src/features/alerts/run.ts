@@ -39,22 +39,22 @@ export async function buildRequest(
   options: NotifyOptions,
 ): Promise<OperationRequest> {
   if (options.to === undefined && !options.off && loaded.file.notify === undefined)
-    throw new WizardError('usage', t`Nobody is named to whom the hosts could write.`, {
+    throw new WizardError('usage', t`No alert destination is set.`, {
       next: [
-        t`Name a service, for example:`,
+        t`Specify a service, for example:`,
         ...EXAMPLES.map((each) => `etcd-wizard notify ${quote(reference)} ${each}`),
       ],
     });
   const apply = (file: ProfileFile) => withNotify(file, options);
   const file = apply(loaded.file);
-  const profile = parseChangedProfile(file, t`The hosts cannot write like this.`, (field) =>
+  const profile = parseChangedProfile(file, t`These alert settings are not valid.`, (field) =>
     field.replace(/^notify\./, '--'),
   );
   if (!loaded.stored && JSON.stringify(file.notify) !== JSON.stringify(loaded.file.notify))
     throw createOwnFileError(loaded, [
       ...(file.notify
-        ? [t`Write this line into it, then run the same command again:`, `notify: ${JSON.stringify(file.notify)}`]
-        : [t`Take "notify" out of it, and run the profile:`, `etcd-wizard replay ${quote(reference)}`]),
+        ? [t`Add this line to the file, then run the same command again:`, `notify: ${JSON.stringify(file.notify)}`]
+        : [t`Remove "notify" from the file, then apply the profile:`, `etcd-wizard replay ${quote(reference)}`]),
     ]);
   const request: OperationRequest = {
     profile: { ...loaded, profile },
@@ -85,7 +85,7 @@ export async function buildRequest(
         summary: [
           ...summary,
           ...(isSet
-            ? [t`The service has accepted a test message from each host. If one is missing, check your spam folder.`]
+            ? [t`The service accepted a test message from each host. If one is missing, check your spam folder.`]
             : []),
         ],
       };
@@ -116,10 +116,10 @@ function withNotify(file: ProfileFile, { to, server, login, off }: NotifyOptions
 }
 
 const PROMPTS: Partial<Record<NotifyService, string>> = {
-  ntfy: t`Access token of the topic; empty if everybody may write to it`,
+  ntfy: t`Access token for the topic; leave empty if anyone can publish to it`,
   matrix: t`Long-lived access token of the sending account (one copied from Element may expire)`,
   mail: t`Password for the mail server`,
-  webhook: t`Address of the webhook, beginning with https://`,
+  webhook: t`Webhook URL, starting with https://`,
 };
 
 async function askSecret(
@@ -142,7 +142,7 @@ async function askSecret(
 function checkSecret(notify: NotifySettings, secret: string): void {
   if (isValidSecret(notify, secret)) return;
   if (notify.to !== 'webhook') throw new WizardError('usage', t`The password or token contains a control character.`);
-  throw new WizardError('usage', t`This is no address of a webhook.`, {
-    why: t`It begins with https:// or http://, and has no blanks. It is not shown, since who knows it can write there.`,
+  throw new WizardError('usage', t`This is not a valid webhook URL.`, {
+    why: t`It must start with https:// or http:// and contain no spaces. It is hidden because anyone who knows it can post to it.`,
   });
 }

@@ -41,12 +41,9 @@ export async function saveReminder(
   const rows = known ?? (await readCertificateTable(io, profile)).rows;
   const isUnknown = rows.some(({ state, recorded }) => state === 'missing' && recorded);
   if (isUnknown && rows.some(({ notAfter }) => notAfter !== undefined))
-    throw new WizardError('state', t`Check the hosts first: some certificates are not known on this machine.`, {
+    throw new WizardError('state', t`Check the hosts first: this computer has no record of some certificates.`, {
       why: t`They may expire before the others.`,
-      next: [
-        t`This checks them and writes the file:`,
-        `etcd-wizard certs list ${quote(name)} --ics ${quotePath(file)}`,
-      ],
+      next: [t`To check them and write the file:`, `etcd-wizard certs list ${quote(name)} --ics ${quotePath(file)}`],
     });
   return writeReminder(io, { name, profile, rows, file, replace });
 }
@@ -60,6 +57,6 @@ async function formatRequestProgress(state: ClusterState): Promise<string | unde
   if (open.length === 0) return undefined;
   const missing = open.flatMap(([id, { certificatePem }]) => (certificatePem === undefined ? [id] : []));
   return missing.length === 0
-    ? t`All ${open.length} certificates from the external CA are here; a replay installs them`
+    ? t`All ${open.length} certificates from the external CA have arrived; a replay installs them`
     : formatMissing({ missing, total: open.length });
 }

@@ -101,8 +101,8 @@ export function formatIssuedClients(rows: readonly ClientRow[]): string[][] {
     client,
     formatDaysLeft(daysLeft),
     notAfter.slice(0, 10),
-    `${issuer}${isCurrentCa ? '' : t` (an earlier CA)`}`,
+    `${issuer}${isCurrentCa ? '' : t` (previous CA)`}`,
     formatState(row),
-    copies.map(({ to }) => to).join(', ') || t`no copy known`,
+    copies.map(({ to }) => to).join(', ') || t`no known copies`,
   ]);
 }

@@ -11,7 +11,7 @@ import type { ExportOptions, RenewOptions } from './run.ts';
 
 const TEXTFILE = [
   '--textfile <file>',
-  'also write the dates for the textfile collector of Prometheus’ node_exporter',
+  'also write expiry dates for the Prometheus node_exporter textfile collector',
 ] as const;
 
 export function defineCertsCommands(certs: CliCommand): void {
@@ -23,10 +23,10 @@ export function defineCertsCommands(certs: CliCommand): void {
     .command('list')
     .profileArgument()
     .description(
-      'show how long each certificate lasts (exit code 0: fine, 2: some are due, 1: expired or missing, 6: a host could not be read)',
+      'show when each certificate expires (exit code 0: fine, 2: renewal due, 1: expired or missing, 6: a host could not be read)',
     )
     .accessOptions()
-    .option('--ics <file>', 'also write a calendar file that reminds you a month before the first one expires')
+    .option('--ics <file>', 'also write a calendar reminder for one month before the first expiry')
     .option(...TEXTFILE)
     .examples('etcd-wizard certs list homelab', 'etcd-wizard certs list homelab --ics homelab.ics')
     .runs(async (io, profile: string, options: AccessOptions & { ics?: string; textfile?: string }) =>
@@ -35,13 +35,13 @@ export function defineCertsCommands(certs: CliCommand): void {
   certs
     .command('renew')
     .profileArgument()
-    .description('replace certificates past two thirds of their lifetime, one member at a time')
+    .description('renew certificates that are past two thirds of their lifetime, one member at a time')
     .accessOptions()
-    .option('--all', 'replace all of them, new ones too')
+    .option('--all', 'renew all certificates, even those that are not due')
     .dryRunOption()
-    .option('--due', 'for cron and timers: never prompts, and prints nothing if none is due')
-    .option('--timer', 'have this computer renew them by itself; shows what it sets up, and asks')
-    .option('--remove', 'with --timer: remove that again')
+    .option('--due', 'for cron and timers: never prompt, and print nothing if no renewal is due')
+    .option('--timer', 'schedule automatic renewal on this computer; asks for confirmation')
+    .option('--remove', 'with --timer: remove the schedule')
     .option(...TEXTFILE)
     .examples('etcd-wizard certs renew homelab', 'etcd-wizard certs renew homelab --timer')
     .runs(async (io, profile: string, options: RenewOptions) =>
@@ -65,12 +65,12 @@ export function defineCertsCommands(certs: CliCommand): void {
   certs
     .command('export')
     .profileArgument()
-    .description('write a client’s files: ca.pem, NAME.pem and NAME-key.pem')
+    .description('export a client’s files: ca.pem, NAME.pem and NAME-key.pem')
     .requiredOption('--client <name>', 'name of the client in the profile, such as root')
-    .requiredOption('--out <folder>', 'folder to write to')
-    .option('--p12', 'also NAME.p12, for browsers and Java')
+    .requiredOption('--out <folder>', 'output directory')
+    .option('--p12', 'also write NAME.p12, for browsers and Java')
     .option('--p12-password-file <file>', 'file with the password for the .p12')
-    .option('--force', 'overwrite files that are there and differ')
+    .option('--force', 'overwrite existing files')
     .examples(exportExample, `${exportExample} --p12`)
     .runs(async (io, profile: string, options: ExportOptions) =>
       (await import('./run.ts')).exportClient(io, profile, options),
@@ -79,12 +79,10 @@ export function defineCertsCommands(certs: CliCommand): void {
     .command('revoke')
     .profileArgument()
     .argument('<client>', 'name of the client, such as root')
-    .description(
-      'have all members refuse every certificate that a client has had, as after the loss of a laptop; the client gets a new one',
-    )
+    .description('revoke all certificates of a client, for example after losing a laptop, and issue a new one')
     .accessOptions()
-    .option('--certificate <file...>', 'also this certificate, which was not made on this computer')
-    .option('--remove', 'take the client out of the profile: no new certificate')
+    .option('--certificate <file...>', 'also revoke this certificate, issued on another computer')
+    .option('--remove', 'remove the client from the profile instead of issuing a new certificate')
     .dryRunOption()
     .examples('etcd-wizard certs revoke homelab root', 'etcd-wizard certs revoke homelab laptop --remove')
     .runs((io, profile: string, client: string, options: AccessOptions & RevokeOptions) =>
@@ -97,28 +95,26 @@ function addRotateCommand(certs: CliCommand): void {
   const command = certs
     .command('rotate-ca')
     .profileArgument()
-    .description(
-      'replace the CA in three phases while members and clients keep working; run it again for the next phase',
-    )
+    .description('rotate the CA in three phases without downtime; run it again for each phase')
     .addOption(
       certs
-        .createOption('--to <source>', 'where the new CA comes from; default: as the profile says')
+        .createOption('--to <source>', 'source of the new CA; default: from the profile')
         .choices(['self-signed', 'existing', 'vault']),
     )
-    .option('--all-phases', 'go to the end at once; clients in other hands are refused until they have new files')
-    .option('--stolen', 'someone else has the old CA’s key: replace it at once, with a pause of the whole cluster')
-    .option('--lost', 'no machine has the old CA and its client certificates any more: the same')
+    .option('--all-phases', 'run all remaining phases now; other clients are rejected until they get new files')
+    .option('--stolen', 'the old CA’s key is compromised: replace it immediately, with a brief outage')
+    .option('--lost', 'the old CA and its client certificates are lost: same procedure as --stolen')
     .option('--dry-run', 'show the plan of the next phase and stop')
     .examples(
       'etcd-wizard certs rotate-ca homelab',
       'etcd-wizard certs rotate-ca homelab --to existing --ca-file ~/ca/ca.crt --ca-key ~/ca/ca.key',
       'etcd-wizard certs rotate-ca homelab --to vault --vault-address https://vault.home:8200',
     )
-    .optionsGroup('The new CA, where --to names one; what is missing is asked for:');
+    .optionsGroup('The new CA, with --to (missing answers are prompted for):');
   const questions = CA_QUESTIONS.filter(({ id }) => id !== 'caSource');
   for (const question of questions) addAnswerOption(command, question);
   command
-    .optionsGroup('Access to the hosts:')
+    .optionsGroup('Host access:')
     .accessOptions()
     .runs(
       async (io, profile: string, { to, ...options }: RotateOptions & { to?: string } & Record<string, unknown>) => {

@@ -13,10 +13,10 @@ export const certs: Feature = {
       position: 4,
       key: 't',
       title: t`Certificates`,
-      detail: t`when each expires; renew, export, revoke`,
+      detail: t`check expiry; renew, export, revoke`,
       plain: (tools, name) => ({
         menu: {
-          title: t`Certificates of ${name}`,
+          title: t`Certificates for ${name}`,
           entries: async () => (await import('./menu.ts')).listCertificateEntries(tools, name),
         },
       }),
@@ -32,7 +32,7 @@ export const certs: Feature = {
         t`Revoking the certificates of ${decided.client} has not finished: some members may still accept them.`,
       isFinishedByReplay: true,
     },
-    renewal: { describe: () => t`Renewing the certificates has not finished.` },
+    renewal: { describe: () => t`Certificate renewal has not finished.` },
   },
   loadJob: async () => (await import('./host-renewal/job.ts')).renewalJob,
 };

@@ -43,9 +43,9 @@ export function createLaunchdScheduler(
       return true;
     },
     advise: (cluster) => [
-      t`See what it did:`,
+      t`Check the log:`,
       `  cat ${quote(getLog(cluster))}`,
-      t`If macOS asks whether "node" may find devices on your network, allow it.`,
+      t`If macOS asks to let "node" find devices on your network, allow it.`,
     ],
   };
 }

@@ -84,7 +84,7 @@ export async function listCertificates(
     });
   const reminder = ics === undefined ? undefined : await writeReminder(io, { name, profile, rows, file: ics });
   if (reminder && 'existing' in reminder)
-    throw new WizardError('bad-input', t`${reminder.existing} is there already, and is no reminder.`, {
+    throw new WizardError('bad-input', t`${reminder.existing} already exists and is not a reminder.`, {
       next: [t`Choose another file.`],
     });
   if (textfile !== undefined) await writeTextfile(textfile, profile.name, rows);
@@ -103,18 +103,20 @@ export async function listCertificates(
     for (const line of formatTable([HEAD, ...rows.map(formatRow)])) io.out(line);
     const elsewhere = formatIssuedClients(clients).map((row) => row.map(cleanLine));
     if (elsewhere.length > 0) {
-      io.out(t`\nClients in other hands; a replaced certificate stays valid until it expires or is revoked:`);
+      io.out(t`\nExported client certificates; a replaced certificate stays valid until it expires or is revoked:`);
       for (const line of formatTable([CLIENT_HEAD, ...elsewhere])) io.out(line);
     }
     for (const { host, error } of failed)
       io.err(cleanLine(t`${host} could not be checked; showing the recorded certificates: ${error.message}`));
     for (const { host, why } of renewalFailures)
-      io.err(cleanLine(t`${host} could not renew its certificates by itself. ${why}`));
+      io.err(cleanLine(t`${host} could not renew its certificates automatically. ${why}`));
     for (const each of unfinished) io.err(cleanLine(formatUnfinished(each)));
     for (const line of listNextSteps(rows, quote(name))) io.err(line);
     for (const line of rotation ? describeRotation(profile, rotation, quote(name)) : []) io.err(line);
     if (reminder)
-      io.err(cleanLine(t`A reminder for ${reminder.date} is in ${reminder.files[0]}. Open it with your calendar.`));
+      io.err(
+        cleanLine(t`Saved a reminder for ${reminder.date} to ${reminder.files[0]}. Open it in your calendar app.`),
+      );
   }
   return getExitCode(rows, failed.length) || (isRevoking ? EXIT.changes : EXIT.ok);
 }
@@ -139,7 +141,7 @@ export async function readCertificateTable(
       const found = await gatherFacts(transport, { files: questions.get(host)?.files ?? [] }, { signal: by?.signal });
       // Without root, protected files would seem to be missing.
       if (found.privilege === 'none')
-        throw new WizardError('privilege', t`${found.user} cannot become root there.`, { host });
+        throw new WizardError('privilege', t`${found.user} cannot become root on this host.`, { host });
       facts.push(found);
     } catch (thrown) {
       const error = asWizardError(thrown);
@@ -215,15 +217,15 @@ function listNextSteps(rows: readonly ExpiryRow[], profileArg: string): string[]
   const leaves = rows.filter((row) => !isCa(row));
   const old = ({ state }: ExpiryRow) => state === 'due' || state === 'expired';
   return [
-    ...(leaves.some(old) ? [t`To renew what is due:`, `etcd-wizard certs renew ${profileArg}`] : []),
+    ...(leaves.some(old) ? [t`To renew those that are due:`, `etcd-wizard certs renew ${profileArg}`] : []),
     ...(rows.filter(isCa).some(old)
       ? [
-          t`A CA is near its end; a new one takes a time in which both are trusted:`,
+          t`A CA expires soon. Replacing it requires a period in which both CAs are trusted:`,
           `etcd-wizard certs rotate-ca ${profileArg}`,
         ]
       : []),
     ...(leaves.some(({ state, recorded }) => state === 'missing' && recorded === undefined)
-      ? [t`To make what is missing:`, `etcd-wizard replay ${profileArg}`]
+      ? [t`To issue the missing certificates:`, `etcd-wizard replay ${profileArg}`]
       : []),
   ];
 }

@@ -12,20 +12,20 @@ export const listCertificateEntries = ({ io, services, prompter }: MenuTools, na
     run: async () => (await import('./list.ts')).listCertificates(io, name, {}),
   },
   {
-    label: t`Renew what is due`,
+    label: t`Renew due`,
     detail: t`certificates past two thirds of their lifetime; shows the plan first`,
     run: async () => (await import('./run.ts')).renewCertificates(io, name, {}),
   },
   {
     label: t`Renew all`,
-    detail: t`new ones, too; shows the plan first`,
+    detail: t`even if not due; shows the plan first`,
     run: async () => (await import('./run.ts')).renewCertificates(io, name, { all: true }),
   },
   {
     label: t`Export`,
-    detail: t`a client’s files to a folder: its certificate, its key, the CA`,
+    detail: t`save a client’s certificate, key and CA to a folder`,
     run: async () => {
-      const client = await chooseClient({ services, prompter }, name, t`Whose files?`);
+      const client = await chooseClient({ services, prompter }, name, t`Export which client?`);
       if (client === undefined) return;
       await saveWithPrompts(prompter, t`Folder`, `./${name}-${client}`, (folder, replace) =>
         services.exportClient(name, client, folder, replace),
@@ -39,7 +39,7 @@ export const listCertificateEntries = ({ io, services, prompter }: MenuTools, na
   },
   {
     label: t`Remind me`,
-    detail: t`a file for your calendar, with the day on which to renew`,
+    detail: t`save a calendar event for the renewal date`,
     run: () =>
       saveWithPrompts(prompter, t`File`, `./${name}.ics`, (file, replace) =>
         services.saveReminder(name, file, replace),
@@ -47,9 +47,9 @@ export const listCertificateEntries = ({ io, services, prompter }: MenuTools, na
   },
   {
     label: t`Revoke`,
-    detail: t`have members refuse all certificates that a client has had; shows the plan first`,
+    detail: t`make members reject all certificates ever issued to a client; shows the plan first`,
     run: async () => {
-      const client = await chooseClient({ services, prompter }, name, t`Whose certificates?`);
+      const client = await chooseClient({ services, prompter }, name, t`Revoke which client?`);
       if (client !== undefined) await revokeOperation.run(io, name, { client });
     },
   },

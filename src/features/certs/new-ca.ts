@@ -36,7 +36,7 @@ export async function askNewCa(
     if (!io.interactive || io.flags.yes || io.flags.json)
       throw new WizardError('no-terminal', question.title, {
         why: filled.open[0]?.why,
-        next: [t`Give it with --${toFlagName(question.id)}.`],
+        next: [t`Pass it with --${toFlagName(question.id)}.`],
       });
     asked = question.id;
     const prompter = createPrompter(io);
@@ -65,9 +65,9 @@ export function assertSameCa(
     return value === undefined || format({ ...answers, ...parse(value, answers) }) === format(answers);
   });
   if (isSame) return;
-  throw new WizardError('bad-input', t`The CA of ${profile.name} is being replaced already, by another one.`, {
-    why: t`The flags of this command describe a third one.`,
-    next: [t`Finish the present change first:`, `etcd-wizard certs rotate-ca ${profileArg}`],
+  throw new WizardError('bad-input', t`${profile.name} is already switching to a different CA.`, {
+    why: t`The flags of this command describe a third CA.`,
+    next: [t`Finish the current rotation first:`, `etcd-wizard certs rotate-ca ${profileArg}`],
   });
 }
 
@@ -76,5 +76,5 @@ const createFlagError = (problems: readonly { where: string; expected: string }[
     why: problems
       .map(({ where, expected }) => `--${toFlagName(where as QuestionId)}: ${cleanLine(expected)}`)
       .join('\n'),
-    next: [t`See the flags:`, 'etcd-wizard certs rotate-ca --help'],
+    next: [t`List the flags:`, 'etcd-wizard certs rotate-ca --help'],
   });

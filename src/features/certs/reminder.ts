@@ -38,7 +38,7 @@ export async function writeReminder(
   });
   if (reminder === undefined)
     throw new WizardError('state', t`${profile.name} has no certificates yet.`, {
-      next: [t`A replay makes them:`, `etcd-wizard replay ${quote(name)}`],
+      next: [t`Run a replay to issue them:`, `etcd-wizard replay ${quote(name)}`],
     });
   const path = resolve(file);
   const present = await readIfExists(path);

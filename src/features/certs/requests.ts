@@ -51,7 +51,7 @@ export async function importCertificates(io: CommandIo, name: string, paths: rea
   const { requests = {} } = await state.read();
   if (Object.keys(requests).length === 0) {
     throw new WizardError('bad-input', t`${cleanLine(name)} has no open certificate signing requests.`, {
-      why: t`Certificates are imported for requests that a replay has written.`,
+      why: t`Certificates can be imported only for CSRs created by a replay.`,
       next: [`etcd-wizard replay ${quote(name)}`],
     });
   }
@@ -66,10 +66,10 @@ export async function importCertificates(io: CommandIo, name: string, paths: rea
   if (withKey.length > 0) {
     throw new WizardError(
       'bad-input',
-      t`A private key is in ${withKey.map((each) => cleanLine(each.name)).join(', ')}.`,
+      t`Found a private key in ${withKey.map((each) => cleanLine(each.name)).join(', ')}.`,
       {
-        why: t`The keys of these requests never left their hosts, so this one belongs to something else. Nothing was taken.`,
-        next: [t`Give the certificates alone, in a file without the key.`],
+        why: t`The keys for these CSRs never left their hosts, so this key belongs to something else. Nothing was imported.`,
+        next: [t`Pass a file that contains only the certificates, without the key.`],
       },
     );
   }
@@ -132,13 +132,13 @@ function reportProgress(io: CommandIo, name: string, state: ClusterState, answer
   const words =
     missing.length === 0
       ? [
-          t`All ${total} certificates are here. Next:`,
+          t`All ${total} certificates have arrived. Next:`,
           `  ${getResumeCommand(Object.values(answered.requests), quote(name))}`,
         ]
       : [
           `${formatMissing({ missing, total })}: ${missing.join(', ')}.`,
-          t`Requests, and how to sign them (README.txt): ${folder}`,
-          t`Save the signed certificates in that folder, under any name, or import them:`,
+          t`CSRs and signing instructions (README.txt): ${folder}`,
+          t`Save the signed certificates in that folder under any name, or import them:`,
           `  etcd-wizard certs import ${quote(name)} FILE...`,
         ];
   for (const line of words) io.out(cleanLine(line));
@@ -148,6 +148,6 @@ async function readCertificateFile(path: string): Promise<Buffer> {
   try {
     return (await readRegularFile(path, MAX_RESPONSE_BYTES)).bytes;
   } catch (cause) {
-    throw new WizardError('bad-input', t`${cleanLine(path)} cannot be read.`, { why: (cause as Error).message, cause });
+    throw new WizardError('bad-input', t`Cannot read ${cleanLine(path)}.`, { why: (cause as Error).message, cause });
   }
 }

@@ -32,8 +32,8 @@ export type ExportResult = { files: string[]; testCommand: string; warning?: str
 export async function exportClient(io: CommandIo, name: string, options: ExportOptions): Promise<number> {
   const exported = await writeBundle(io, name, options);
   if ('existing' in exported)
-    throw new WizardError('bad-input', t`${exported.existing} is there already, with other content.`, {
-      next: [t`Choose another folder, or replace it with --force.`],
+    throw new WizardError('bad-input', t`${exported.existing} already exists with different content.`, {
+      next: [t`Choose another folder, or overwrite it with --force.`],
     });
   const { files, testCommand, warning } = exported;
   if (warning) io.err(warning);
@@ -51,15 +51,15 @@ export async function writeBundle(io: CommandIo, name: string, options: ExportOp
   const client = profile.certificates.clients.find(({ commonName }) => commonName === options.client);
   if (!client) {
     throw new WizardError('bad-input', t`${profile.name} has no client "${options.client}".`, {
-      why: t`Its clients are: ${profile.certificates.clients.map(({ commonName }) => commonName).join(', ') || t`none`}.`,
+      why: t`Its clients: ${profile.certificates.clients.map(({ commonName }) => commonName).join(', ') || t`none`}.`,
       next: [t`Add it under certificates.clients in the profile and run:`, `etcd-wizard replay ${quote(name)}`],
     });
   }
   const state = new ClusterState(io.paths.state, profile.name);
   const bundle = await state.clients.read(client.commonName);
   if (!bundle) {
-    throw new WizardError('state', t`The certificate of "${client.commonName}" is not on this machine.`, {
-      why: t`It is made by a replay, on the machine that runs it.`,
+    throw new WizardError('state', t`The certificate for "${client.commonName}" is not on this computer.`, {
+      why: t`A replay issues it on the computer where the replay runs.`,
       next: [`etcd-wizard replay ${quote(name)}`],
     });
   }
@@ -67,7 +67,7 @@ export async function writeBundle(io: CommandIo, name: string, options: ExportOp
   const { resolved, provedAt = 0 } = await state.read();
   const { serial } = inspectCertificate(certPem);
   if (resolved?.revoked?.some((each) => each.serial === serial))
-    throw new WizardError('state', t`The certificate of "${client.commonName}" is revoked.`, {
+    throw new WizardError('state', t`The certificate for "${client.commonName}" has been revoked.`, {
       next: [t`To issue a new one:`, `etcd-wizard replay ${quote(name)}`],
     });
   const pack = await readLastPack(state);
@@ -117,8 +117,8 @@ export async function renewCertificates(
   { all = false, due = false, timer = false, remove = false, ...options }: RenewOptions,
 ): Promise<number> {
   if ([all || options.dryRun === true, due, timer].filter(Boolean).length > 1 || (remove && !timer))
-    throw new WizardError('usage', t`--due and --timer stand alone; --remove belongs to --timer.`, {
-      next: [t`See how they are used:`, 'etcd-wizard certs renew --help'],
+    throw new WizardError('usage', t`--due and --timer must be used alone; --remove requires --timer.`, {
+      next: [t`Check the usage:`, 'etcd-wizard certs renew --help'],
     });
   if (timer) return (await import('./timer.ts')).setUpTimer(io, name, { ...options, remove });
   if (due) return (await import('./unattended.ts')).renewUnattended(io, name, options);
@@ -132,12 +132,12 @@ async function promptPassword(io: CommandIo): Promise<string> {
   const password = await (await createInteraction(io)).secret({
     id: 'p12',
     kind: 'p12-password',
-    prompt: t`A password for the .p12 file`,
+    prompt: t`Password for the .p12 file`,
     retry: false,
   });
   if (!password)
     throw new WizardError('no-terminal', t`The .p12 file needs a password.`, {
-      next: [t`Give it with --p12-password-file FILE.`],
+      next: [t`Pass it with --p12-password-file FILE.`],
     });
   return password;
 }

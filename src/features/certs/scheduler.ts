@@ -24,14 +24,14 @@ import { createTaskScheduler } from './task-scheduler.ts';
 /** @returns undefined on a computer with neither */
 export async function findScheduler(io: Pick<CommandIo, 'environment' | 'signal'>): Promise<Scheduler | undefined> {
   if (isWindows()) return createTaskScheduler();
-  const { exec } = createLocalTransport(t`this machine`);
+  const { exec } = createLocalTransport(t`this computer`);
   const run = async (script: string, input = '') => {
     const { code, stdout, stderr } = await exec(script, { input: Buffer.from(input), signal: io.signal });
     return { code, output: stdout.toString(), error: stderr.toString().trim() };
   };
   const must = async (script: string, input?: string) => {
     const { code, error } = await run(script, input);
-    if (code !== 0) throw new WizardError('install', t`This failed: ${script}`, { why: error });
+    if (code !== 0) throw new WizardError('install', t`Command failed: ${script}`, { why: error });
   };
   if (process.platform === 'darwin') {
     const agent = (await run('launchctl getenv SSH_AUTH_SOCK')).output.trim();
@@ -52,8 +52,8 @@ export async function findScheduler(io: Pick<CommandIo, 'environment' | 'signal'
     // Without a table crontab fails, too. After any other failure, writing would delete the user's jobs.
     const isKnown = code === 0 || /no crontab|no such file/i.test(error);
     if (isKnown && isUtf8(stdout)) return stdout.toString();
-    throw new WizardError('install', t`Your crontab cannot be read, so it was not changed.`, {
-      why: isKnown ? t`It is not in UTF-8.` : error,
+    throw new WizardError('install', t`Your crontab could not be read, so it was not changed.`, {
+      why: isKnown ? t`It is not valid UTF-8.` : error,
     });
   };
   return createCronScheduler(readTable, must);
@@ -84,12 +84,12 @@ function createSystemdScheduler(folder: string, user: string, run: Run): Schedul
       return true;
     },
     advise: (cluster) => [
-      t`See what it did:`,
+      t`Check the log:`,
       `  journalctl --user -u ${getUnitName(cluster)}`,
       ...(existsSync(`/var/lib/systemd/linger/${user}`)
         ? []
         : [
-            t`It runs while you are logged in. To have it run always, also after a restart:`,
+            t`The timer runs only while you are logged in. To keep it running, even after a reboot:`,
             '  loginctl enable-linger',
           ]),
     ],
@@ -107,7 +107,7 @@ const createCronScheduler = (read: () => Promise<string>, run: Run): Scheduler =
     await run('crontab -', after);
     return true;
   },
-  advise: () => [t`Cron mails you what it prints, if this computer can send mail.`],
+  advise: () => [t`Cron emails you the output if this computer can send mail.`],
 });
 
 const indent = (line: string): string => `  ${line}`;

@@ -13,13 +13,13 @@ import type { Scheduler } from './scheduler-types.ts';
 /** @returns why it failed */
 function run(...args: string[]): string | undefined {
   const { status, stderr, error } = spawnSync('schtasks', args, { encoding: 'utf8', timeout: 30_000 });
-  return status === 0 ? undefined : (error?.message ?? (stderr.trim() || t`It gives no reason.`));
+  return status === 0 ? undefined : (error?.message ?? (stderr.trim() || t`No reason was given.`));
 }
 
 export const createTaskScheduler = (): Scheduler => ({
   kind: 'task-scheduler',
   preview: (job) => [
-    t`A task of Windows’ Task Scheduler, ${getUnitName(job.cluster)}:`,
+    t`Windows Task Scheduler task ${getUnitName(job.cluster)}:`,
     ...renderTask(job)
       .trimEnd()
       .split('\n')
@@ -31,11 +31,11 @@ export const createTaskScheduler = (): Scheduler => ({
     await writeAtomic(file, Buffer.from(`\ufeff${renderTask(job)}`, 'utf16le'), 0o600);
     const why = run('/Create', '/F', '/TN', name, '/XML', file);
     await rm(file, { force: true });
-    if (why !== undefined) throw new WizardError('install', t`Windows did not take the task.`, { why });
+    if (why !== undefined) throw new WizardError('install', t`Windows rejected the task.`, { why });
   },
   remove: async (cluster) => run('/Delete', '/F', '/TN', getUnitName(cluster)) === undefined,
   advise: (cluster) => [
-    t`It runs while you are logged in, and opens a window for some seconds. See when it ran:`,
+    t`The task runs while you are logged in and opens a window for a few seconds. Check when it last ran:`,
     `  schtasks /Query /V /FO LIST /TN ${getUnitName(cluster)}`,
   ],
 });

@@ -38,10 +38,10 @@ export async function setUpTimer(
   const { scheduler, job, unreachable } = await prepareTimer(io, name, access);
   const { cluster } = job;
   const preview = [
-    t`This computer will check every few hours whether certificates of ${cluster} are due, and renew them.`,
+    t`This computer will check the certificates of ${cluster} every few hours and renew any that are due.`,
     ...scheduler.preview(job),
     ...(unreachable.length > 0
-      ? [t`${formatList(unreachable)} could not be reached now, so it is not known whether that works without prompts.`]
+      ? [t`Could not reach ${formatList(unreachable)} to verify that renewal works without prompts.`]
       : []),
   ];
   if (!io.flags.json) for (const line of preview) io.err(cleanLine(line));
@@ -60,20 +60,20 @@ export async function setUpChosenTimer(io: CommandIo, name: string, access: Acce
   try {
     const { scheduler, job } = await prepareTimer(io, name, access);
     await scheduler.install(job);
-    return [t`This computer renews the certificates from now on. To end that:`, `  ${job.removal}`];
+    return [t`This computer now renews the certificates automatically. To turn this off:`, `  ${job.removal}`];
   } catch (thrown) {
     const { message, next } = asWizardError(thrown);
     return [
-      t`This computer cannot renew the certificates by itself yet: ${message}`,
+      t`This computer cannot renew the certificates automatically yet: ${message}`,
       ...next.map((line) => `  ${line}`),
-      t`To set it up then:`,
+      t`To set it up later:`,
       `  etcd-wizard certs renew ${quote(name)} --timer`,
     ].map(cleanLine);
   }
 }
 
 export const describeRemoval = (isRemoved: boolean, cluster: string): string =>
-  isRemoved ? t`This computer no longer renews ${cluster}.` : t`There is no timer for ${cluster}.`;
+  isRemoved ? t`This computer no longer renews certificates for ${cluster}.` : t`There is no timer for ${cluster}.`;
 
 /** @returns false if there was none */
 export const removeTimer = async (io: Pick<CommandIo, 'environment' | 'signal'>, cluster: string): Promise<boolean> =>
@@ -82,8 +82,8 @@ export const removeTimer = async (io: Pick<CommandIo, 'environment' | 'signal'>,
 async function prepareTimer(io: CommandIo, name: string, access: TextfileOptions) {
   const scheduler = await findScheduler(io);
   if (scheduler === undefined)
-    throw new WizardError('unsupported', t`This computer has neither systemd for users nor cron.`, {
-      next: [t`Have another scheduler run this, several times a day:`, `etcd-wizard certs renew ${quote(name)} --due`],
+    throw new WizardError('unsupported', t`This computer has neither systemd user services nor cron.`, {
+      next: [t`Use another scheduler to run this several times a day:`, `etcd-wizard certs renew ${quote(name)} --due`],
     });
   const loaded = await openProfile(io, name);
   const unreachable = await checkUnattended(io, name, loaded, access, scheduler.sshAgent);
@@ -102,8 +102,8 @@ function assertWholePaths({ ca: { existing, vault }, hosts }: LoadedProfile['pro
   );
   if (relative.length > 0)
     throw new WizardError('bad-profile', t`The timer would not find ${formatList(relative)}.`, {
-      why: t`A relative path starts in the current folder, and the timer runs in another one.`,
-      next: [t`Write whole paths into the profile:`, ...relative.map((path) => `  ${resolve(path)}`)],
+      why: t`Relative paths depend on the current directory, and the timer runs in a different one.`,
+      next: [t`Use absolute paths in the profile:`, ...relative.map((path) => `  ${resolve(path)}`)],
     });
 }
 
@@ -158,9 +158,9 @@ async function checkUnattended(
     const { SSH_AUTH_SOCK: own } = io.environment;
     const needsAgent = own && own !== sshAgent && (await connect(own).catch(() => undefined));
     if (!needsAgent) throw error;
-    throw new WizardError('authentication', t`The timer could not log in to the hosts.`, {
-      why: t`Your key is in the SSH agent of this shell, which a timer cannot use.`,
-      next: [t`Give the hosts a key without a passphrase for this, and name it in the profile (ssh.identityFile).`],
+    throw new WizardError('authentication', t`The timer would not be able to log in to the hosts.`, {
+      why: t`Your key is in this shell’s SSH agent, which a timer cannot use.`,
+      next: [t`Authorize a key without a passphrase on the hosts and set it in the profile (ssh.identityFile).`],
     });
   });
   if (hasOwnAuthority(profile)) {

@@ -80,7 +80,7 @@ function assertCaLasts(rows: readonly ExpiryRow[], cluster: string, profileArg: 
     'pki',
     t`The ${certificate} of ${cluster} ${daysLeft < 0 ? t`has expired` : t`expires in ${formatCount(daysLeft, 'day')}`}.`,
     {
-      why: t`All its certificates end with it, and a renewal cannot change that.`,
+      why: t`All certificates it issued expire with it, and renewing them does not help.`,
       next: [t`Replace the CA:`, `etcd-wizard certs rotate-ca ${profileArg}`],
     },
   );

@@ -23,9 +23,9 @@ export async function readFreeBytes(transport: Transport, dataDir: string, signa
 }
 
 export const describeShortage = (member: MemberHealth, freeBytes: number) => ({
-  what: t`${member.name} has ${formatBytes(freeBytes)} of free disk space, and defragmenting it needs ${formatBytes(getNeededBytes(member))}.`,
-  why: t`etcd writes a new database beside the old one. If the disk fills up, the member can crash.`,
-  remedy: [t`Free up space on the disk that holds its data directory, or delete keys that are not needed.`],
+  what: t`${member.name} has ${formatBytes(freeBytes)} of free disk space, but defragmentation needs ${formatBytes(getNeededBytes(member))}.`,
+  why: t`etcd writes a new database next to the old one. If the disk fills up, the member can crash.`,
+  remedy: [t`Free up space on the disk that holds its data directory, or delete unneeded keys.`],
 });
 
 /**
@@ -44,12 +44,12 @@ export function checkDiskSpace(
       if (free === undefined || free >= getNeededBytes(member)) return undefined;
       const shortage = describeShortage(member, free);
       if (!mayShrink) return stop('disk-space', [member], shortage);
-      const why = t`It may need less after the compaction. The space is checked again then, and the run stops if it is still too little.`;
+      const why = t`It may need less after compaction. Free space is checked again then, and the run stops if there is still not enough.`;
       return warn('disk-space', [member], { ...shortage, why });
     }),
     unknown.length > 0 &&
       note('disk-space-unknown', unknown, {
-        what: t`Free disk space was not checked on ${formatList(unknown)}: that takes a profile and SSH access.`,
+        what: t`Free disk space was not checked on ${formatList(unknown)}: that requires a profile and SSH access.`,
         why: t`Make sure that up to ${formatBytes(Math.max(...unknown.map(getNeededBytes)))} is free in each data directory. If the disk fills up, the member can crash.`,
       }),
   ];

@@ -83,7 +83,7 @@ export async function readSpacePlan(
   } catch (thrown) {
     if (!(thrown instanceof EndpointError)) throw thrown;
     throw new WizardError('quorum', t`${target.cluster} has no quorum: ${health.quorum}.`, {
-      why: t`Only members that agree can free space. ${thrown.message}.`,
+      why: t`Reclaiming space requires quorum. ${thrown.message}.`,
       next: [target.commands.health],
       cause: thrown,
     });
@@ -91,7 +91,7 @@ export async function readSpacePlan(
 }
 
 export const describeNothing = ({ cluster }: SpaceTarget): string =>
-  t`No member of ${cluster} would get much space back.`;
+  t`No member of ${cluster} has much space to reclaim.`;
 
 /** @throws WizardError `preflight` if a finding stops the plan, `quorum`, `interrupted` */
 export async function freeSpace(target: SpaceTarget, run: SpaceRun): Promise<SpaceResult> {
@@ -113,9 +113,9 @@ export async function freeSpace(target: SpaceTarget, run: SpaceRun): Promise<Spa
     await work.carryOut(plan);
   } catch (thrown) {
     if (!signal.aborted) throw withResumeCommand(thrown, target.commands.again);
-    throw new WizardError('interrupted', t`Interrupted. What was done stays.`, {
-      why: t`A defragmentation that has begun goes on in its member, which answers again when that is over.`,
-      next: [t`To go on from there:`, target.commands.again],
+    throw new WizardError('interrupted', t`Interrupted. Completed steps remain in effect.`, {
+      why: t`A defragmentation in progress keeps running, and the member responds again when it finishes.`,
+      next: [t`To resume:`, target.commands.again],
       cause: thrown,
     });
   }
@@ -160,7 +160,7 @@ class SpaceWork {
       await this.#change(host, (client) => this.#compact(client));
       const health = await this.#awaitMembers(ELECTION_MS);
       const member = health.members.find(({ name }) => name === host);
-      if (member === undefined || !mayPay(health, member)) return t`too little would become free`;
+      if (member === undefined || !mayPay(health, member)) return t`too little space to reclaim`;
       await this.#assertDiskSpace(member, health);
       if (health.leader === host) await this.#handOver(member, health);
       await this.#awaitMembers(ELECTION_MS);
@@ -208,7 +208,7 @@ class SpaceWork {
     const rewrite = async (client: EndpointClient) => {
       if (sent > 0 && (await client.status()).dbBytes < before) return;
       // The defragmentation itself may be what ends the member, for lack of memory for example.
-      if (sent === 2) throw new EndpointError('etcd', 'etcd', t`the defragmentation was cut off twice`);
+      if (sent === 2) throw new EndpointError('etcd', 'etcd', t`defragmentation was interrupted twice`);
       sent += 1;
       await client.defragment();
     };
@@ -220,13 +220,13 @@ class SpaceWork {
   #createDiskError(member: MemberHealth, cause: unknown): WizardError {
     const { name, sample } = member;
     const mayCrash = findKnownFaults(sample.version ?? '').some(({ id }) => id === 'failed-defragmentation');
-    const restart = t`Restart etcd on ${name} now: this release crashes at the next write. The restart also deletes the temporary file (member/snap/db.tmp.*).`;
+    const restart = t`Restart etcd on ${name} now: this version crashes on the next write. The restart also deletes the temporary file (member/snap/db.tmp.*).`;
     return new WizardError('remote', t`${name} ran out of disk space while defragmenting. Its data is unchanged.`, {
       host: name,
       partial: true,
       next: [
         ...(mayCrash ? [restart] : []),
-        t`Make sure that ${formatBytes(getNeededBytes(member))} is free in its data directory, and only then run this again:`,
+        t`Make sure that ${formatBytes(getNeededBytes(member))} is free in its data directory before you run this again:`,
         this.#target.commands.again,
       ],
       cause,
@@ -257,13 +257,13 @@ class SpaceWork {
 
   #createFullError(host: string): WizardError {
     const { usage, again } = this.#target.commands;
-    return new WizardError('remote', t`The database of ${host} is still full: its keys alone fill it.`, {
+    return new WizardError('remote', t`The database of ${host} is still full: the current keys alone fill it.`, {
       partial: true,
-      why: t`Former values are deleted and unused space is given back.`,
+      why: t`Old revisions have been deleted and unused space reclaimed.`,
       next: [
-        t`See which keys take the space, and delete what is not needed:`,
+        t`Check which keys use the space, and delete those you do not need:`,
         usage,
-        t`Or let the database grow: raise quota-backend-bytes (8 GiB at most is advised) and restart the members. Then run this again:`,
+        t`Or let the database grow: raise quota-backend-bytes (recommended maximum: 8 GiB) and restart the members. Then run this again:`,
         again,
       ],
     });
@@ -293,11 +293,11 @@ class SpaceWork {
       const what =
         thrown instanceof UnknownOutcomeError
           ? t`${name} did not confirm the change: ${thrown.message}.`
-          : t`${name} did not do it: ${thrown.message}.`;
+          : t`The operation failed on ${name}: ${thrown.message}.`;
       throw new WizardError('remote', what, {
         host: name,
         partial: true,
-        next: [t`See how the cluster is, then run this again:`, commands.health, commands.again],
+        next: [t`Check the cluster’s health, then run this again:`, commands.health, commands.again],
         cause: thrown,
       });
     }
@@ -311,8 +311,8 @@ function describeGain(before: ClusterHealth, after: ClusterHealth): string[] {
       const { dbBytes: earlier = 0 } = before.members.find((each) => each.name === name)?.sample ?? {};
       return bytes < earlier
         ? t`${name}: ${formatBytes(earlier)} before, ${formatBytes(bytes)} now.`
-        : t`${name}: ${formatBytes(bytes)}, as before.`;
+        : t`${name}: ${formatBytes(bytes)}, unchanged.`;
     }),
-    ...(hasAlarm(before) && !hasAlarm(after) ? [t`etcd takes writes again.`] : []),
+    ...(hasAlarm(before) && !hasAlarm(after) ? [t`etcd is accepting writes again.`] : []),
   ];
 }

@@ -16,19 +16,17 @@ export const defrag: Feature = {
     defrag: (command) =>
       command
         .profileArgument('[profile]')
-        .description(
-          'bring a full or swollen database back: compact, defragment one member after another, clear the alarm',
-        )
+        .description('compact and defragment the database, one member at a time, and clear the NOSPACE alarm')
         .examples(
           'etcd-wizard defrag homelab',
           'etcd-wizard defrag homelab --dry-run',
           'etcd-wizard defrag homelab --usage',
           'etcd-wizard defrag --endpoints https://10.0.11.1:2379 --cacert ca.pem --cert root.pem --key root-key.pem',
         )
-        .option('--endpoints <urls>', 'addresses, separated by commas; or set ETCDCTL_ENDPOINTS')
+        .option('--endpoints <urls>', 'comma-separated endpoints; or set ETCDCTL_ENDPOINTS')
         .credentialOptions()
         .dryRunOption()
-        .option('--usage', 'show which keys fill the database, and change nothing')
+        .option('--usage', 'only show which keys use the most space')
         .runs(async (io, profile: string | undefined, options: DefragOptions) =>
           (await import('./run.ts')).runDefrag(io, profile, options),
         ),
@@ -38,8 +36,8 @@ export const defrag: Feature = {
       id: 'defrag',
       position: 14,
       key: 'f',
-      title: t`Free space`,
-      detail: t`bring a full or swollen database back`,
+      title: t`Reclaim space`,
+      detail: t`compact and defragment the database`,
       operation: { kind: 'defrag' },
       plain: ({ io }, name) => ({ run: async () => (await import('./run.ts')).runDefrag(io, name, {}) }),
     },

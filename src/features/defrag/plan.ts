@@ -88,26 +88,24 @@ export function planSpace(input: SpaceInput, isCompacted: boolean): Plan {
       ...(compacts
         ? planAction('mend', place, {
             id: 'compact',
-            title: isFull
-              ? t`delete all former values of keys`
-              : t`delete former values of keys, except those of the last ${KEPT_CHANGES} changes`,
-            why: t`What keys have now stays. Clients that read the past begin anew.`,
+            title: isFull ? t`delete all old revisions` : t`delete old revisions, keeping the last ${KEPT_CHANGES}`,
+            why: t`Current values are kept. Clients that read old revisions must start over.`,
             commands: [quoteAll(['etcdctl', 'compact', String(chosen), '--physical'])],
           })
         : []),
       ...swollen.flatMap(({ name, url, sample }) =>
         planAction('mend', name, {
           id: `defragment:${name}`,
-          title: t`defragment the database, if that frees enough`,
-          why: t`It has ${formatBytes(sample.dbBytes ?? 0)}. The member does not answer meanwhile: seconds for each GB, on an SD card a minute or more.`,
+          title: t`defragment the database if that frees enough space`,
+          why: t`Its size is ${formatBytes(sample.dbBytes ?? 0)}. The member does not respond during this step: seconds per GB, or a minute or more on an SD card.`,
           commands: [quoteAll(['etcdctl', '--endpoints', url, 'defrag'])],
         }),
       ),
       ...(isFull
         ? planAction('mend', place, {
             id: 'disarm',
-            title: t`clear the alarm NOSPACE`,
-            why: t`From then on etcd takes writes again.`,
+            title: t`clear the NOSPACE alarm`,
+            why: t`etcd then accepts writes again.`,
             commands: ['etcdctl alarm disarm'],
           })
         : []),
@@ -127,15 +125,15 @@ function findObstacles({ health, commands }: SpaceInput): Findings {
             missing.map(({ host }) => host),
             t`does`,
             t`do`,
-          )} not take part in the cluster now, so no other member is defragmented.`,
-          why: t`A member does not answer while it is defragmented. ${missing.map(({ host, reason }) => `${host}: ${reason}.`).join(' ')}`,
-          remedy: [t`Bring it back, or take it out of the cluster:`, commands.health],
+          )} not currently participate in the cluster, so no other member will be defragmented.`,
+          why: t`A member does not respond while it is being defragmented. ${missing.map(({ host, reason }) => `${host}: ${reason}.`).join(' ')}`,
+          remedy: [t`Bring it back up, or remove it from the cluster:`, commands.health],
         },
       ),
     health.members.some(({ sample }) => sample.alarms.includes('CORRUPT')) &&
       stop('data-differs', [], {
-        what: t`The alarm CORRUPT is raised: the members’ data differ.`,
-        why: t`First the member that is wrong has to be replaced; a defragmentation changes nothing about that.`,
+        what: t`The CORRUPT alarm is active: the members’ data is inconsistent.`,
+        why: t`Replace the corrupt member first; defragmentation does not fix corruption.`,
         remedy: [commands.health],
       }),
   ];
@@ -152,13 +150,13 @@ function warnOfFaults(members: readonly MemberHealth[]): Findings {
       if (id === 'defragmentation-damage')
         return stop(id, hosts, {
           what: harm,
-          why: t`${formatList(hosts, t`has`, t`have`)} etcd ${version}, where that happens.`,
-          remedy: [t`Upgrade etcd first. A higher quota-backend-bytes gives time until then.`],
+          why: t`${formatList(hosts, t`has`, t`have`)} etcd ${version}, which is affected.`,
+          remedy: [t`Upgrade etcd first. Raising quota-backend-bytes buys time until then.`],
         });
       if (!AFTER_KILL.includes(id)) return undefined;
       return warn(id, hosts, {
         what: harm,
-        why: t`${formatList(hosts, t`has`, t`have`)} etcd ${version}, where that happens. Upgrade first if you can, or see that no host loses power now.`,
+        why: t`${formatList(hosts, t`has`, t`have`)} etcd ${version}, which is affected. Upgrade first if you can, or make sure that no host loses power now.`,
       });
     });
   });
@@ -170,11 +168,11 @@ function warnOfOutage({ total }: ClusterHealth, members: readonly MemberHealth[]
     'defragmentation-outage',
     members.map(({ name }) => name),
     {
-      what: t`The cluster will be away during the defragmentation of ${formatList(members)}.`,
+      what: t`The cluster will be unavailable while defragmenting ${formatList(members)}.`,
       why:
         total === 1
-          ? t`It has no other member.`
-          : t`Of two members both are needed for a quorum; with three one could be away unnoticed.`,
+          ? t`It has only one member.`
+          : t`With two members, both are needed for quorum; with three, one can be down without an outage.`,
     },
   );
 }

@@ -24,7 +24,9 @@ export async function showUsage(io: CommandIo, target: SpaceTarget): Promise<num
     const [sample] = able;
     const link = links.find(({ endpoint }) => endpoint.name === sample?.endpoint.name);
     if (sample === undefined || link === undefined)
-      throw new WizardError('quorum', t`No member of ${target.cluster} answers.`, { next: [target.commands.health] });
+      throw new WizardError('quorum', t`No member of ${target.cluster} is responding.`, {
+        next: [target.commands.health],
+      });
     const usage = await readUsage(link.client, io.signal).catch((thrown: unknown) => {
       if (!(thrown instanceof EndpointError)) throw thrown;
       throw new WizardError('remote', t`The keys could not be read: ${thrown.message}.`, {
@@ -46,14 +48,13 @@ export async function showUsage(io: CommandIo, target: SpaceTarget): Promise<num
         formatBytes(bytes),
         String(writes),
       ]);
-    for (const line of formatTable([[t`keys that begin with`, t`keys`, t`size, about`, t`writes`], ...rows]))
-      io.out(line);
+    for (const line of formatTable([[t`key prefix`, t`keys`, t`approx. size`, t`writes`], ...rows])) io.out(line);
     const others = usage.prefixes.length - rows.length;
-    if (others > 0) io.out(t`${others} more are smaller; --json has them.`);
+    if (others > 0) io.out(t`${others} more (all smaller) not shown; use --json.`);
     const live = usage.prefixes.reduce((sum, { bytes }) => sum + bytes, 0);
     io.out('');
     io.out(
-      t`Of the ${formatBytes(dbBytes)} on ${sample.endpoint.name}, these keys take about ${formatBytes(live)}, their former values and etcd’s own records ${formatBytes(Math.max(0, dbInUseBytes - live))}; ${formatBytes(dbBytes - dbInUseBytes)} are unused.`,
+      t`Of the ${formatBytes(dbBytes)} on ${sample.endpoint.name}, these keys use about ${formatBytes(live)}, old revisions and etcd’s metadata use ${formatBytes(Math.max(0, dbInUseBytes - live))}, and ${formatBytes(dbBytes - dbInUseBytes)} is unused.`,
     );
     return EXIT.ok;
   });

@@ -17,9 +17,7 @@ export const drill: Feature = {
     drill: (command) =>
       command
         .profileArgument()
-        .description(
-          'prove that the cluster survives the loss of each member, that snapshots restore and certificates renew',
-        )
+        .description('test failover of each member, snapshot restore and certificate renewal')
         .examples('etcd-wizard drill homelab', 'etcd-wizard drill homelab --dry-run')
         .accessOptions()
         .dryRunOption()
@@ -30,7 +28,7 @@ export const drill: Feature = {
       id: 'drill',
       position: 19,
       title: t`Drill`,
-      detail: t`prove that it survives a bad day; shows the plan first`,
+      detail: t`test failover and restore; shows the plan first`,
       operation: { kind: 'drill' },
       plain: ({ io }, name) => ({ run: () => operation.run(io, name, {}) }),
     },

@@ -17,5 +17,5 @@ export const saveLastDrill = (state: ClusterState, at: number): Promise<void> =>
 export async function reportLastDrill(state: ClusterState): Promise<FeatureHealth> {
   const { at } = (await readJson(getPath(state), isRecord).catch(() => undefined)) ?? {};
   if (at === undefined) return {};
-  return { successes: [{ field: 'drill', at, text: t`It last passed a drill at ${formatMoment(at)}.` }] };
+  return { successes: [{ field: 'drill', at, text: t`Last successful drill: ${formatMoment(at)}.` }] };
 }

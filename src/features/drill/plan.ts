@@ -38,7 +38,7 @@ export const DRILL: OperationPlan = {
       ...[checkConnections, checkPrivileges, checkReadAccess, checkUnfinishedRestore, checkUnfinishedRemoval].map(
         (check) => check(cluster),
       ),
-      stopForAdopted(cluster, t`Their services may have other names until then.`),
+      stopForAdopted(cluster, t`Until then, their services may have different names.`),
       stopWithoutQuorum(cluster),
       describeOutage(cluster),
       noteControlPlane(cluster),
@@ -65,15 +65,15 @@ export const DRILL: OperationPlan = {
 function planRenewal({ hosts, input: { profile } }: ClusterView): Action[] {
   const own = planAction('drill-renewal', 'controller', {
     column: 'ca',
-    title: t`try out whether all certificates could be renewed`,
-    why: t`Without that the cluster ends with the first of them. Nothing is replaced.`,
+    title: t`test whether all certificates can be renewed`,
+    why: t`Without renewal, the cluster fails when the first one expires. Nothing is replaced.`,
   });
   if (!profile.ca.vault?.renewOnHosts) return own;
   return hosts.flatMap(({ name }) =>
     planAction('drill-renewal', name, {
       column: 'ca',
-      title: t`have the host log in to Vault, as for a renewal of its certificates`,
-      why: t`Without that they end. Nothing is replaced.`,
+      title: t`log in to Vault from the host, as a certificate renewal would`,
+      why: t`Without this login, its certificates expire. Nothing is replaced.`,
     }),
   );
 }
@@ -82,9 +82,9 @@ function planRestore({ name, facts, version = '' }: HostView): Action[] {
   const saved = readHostSnapshot(facts.files[SNAPSHOTS.result]?.content);
   return planAction('drill-restore', name, {
     title: saved
-      ? t`restore its snapshot of ${formatMoment(new Date(saved.at))} into a throw-away member`
-      : t`restore a snapshot of the present data into a throw-away member`,
-    why: t`It gets a folder of its own${saved ? t`, and ${formatBytes(saved.bytes)} of data` : ''}, listens on no network, and is removed again.`,
+      ? t`restore its snapshot from ${formatMoment(new Date(saved.at))} into a temporary member`
+      : t`restore a snapshot of the current data into a temporary member`,
+    why: t`It gets its own directory${saved ? t`, with ${formatBytes(saved.bytes)} of data` : ''}, does not listen on the network and is removed afterward.`,
     commands: [quoteAll(['etcdutl', 'snapshot', 'restore', saved?.path ?? 'SNAPSHOT', '--data-dir', 'TEMPORARY'])],
     ...(saved && { snapshot: saved }),
     version,
@@ -98,30 +98,30 @@ function planPause({ hosts, input: { observed } }: ClusterView, { name }: HostVi
     column: 'start',
     title:
       seconds === 0
-        ? t`restart etcd while a client writes`
+        ? t`restart etcd while a client is writing`
         : name === observed?.leader
-          ? t`stop etcd, the leader, for ${seconds} s while a client writes`
-          : t`stop etcd for ${seconds} s while a client writes`,
-    why: t`It shows how long clients wait, and that the member comes back. Its host starts it again by itself, whatever becomes of this computer.`,
+          ? t`stop etcd (the leader) for ${seconds} s while a client is writing`
+          : t`stop etcd for ${seconds} s while a client is writing`,
+    why: t`This measures how long clients wait and verifies that the member recovers. The host restarts it automatically, even if this computer goes offline.`,
     seconds,
   });
 }
 
 /** One that is off is started first; one that runs without taking part is a fault. */
 function stopWithoutQuorum({ hosts, state, input, profileArg }: ClusterView): Findings {
-  const remedy = [t`See what is wrong:`, `etcd-wizard doctor ${profileArg}`];
+  const remedy = [t`Diagnose the problem:`, `etcd-wizard doctor ${profileArg}`];
   if (state !== 'running')
     return stop('drill-quorum', [], {
-      what: t`${input.profile.name} takes no changes now, so no member can be stopped.`,
-      why: t`A drill is for a cluster that works.`,
+      what: t`${input.profile.name} is not accepting writes, so no member can be stopped.`,
+      why: t`A drill requires a working cluster.`,
       remedy,
     });
   const apart = hosts.filter((view) => isRunning(view) && !input.observed?.serving.includes(view.name));
   return (
     apart.length > 0 &&
     stop('drill-quorum', apart, {
-      what: t`${formatList(apart, t`does`, t`do`)} not take part in the cluster now.`,
-      why: t`A drill stops each member in turn, and begins with all of them.`,
+      what: t`${formatList(apart, t`does`, t`do`)} not currently participate in the cluster.`,
+      why: t`A drill stops each member in turn, so all of them must be up first.`,
       remedy,
     })
   );
@@ -130,18 +130,18 @@ function stopWithoutQuorum({ hosts, state, input, profileArg }: ClusterView): Fi
 function describeOutage({ hosts, input: { profile }, profileArg }: ClusterView): Findings {
   if (profile.hosts.length === 2)
     return stop('drill-outage', hosts, {
-      what: t`${profile.name} cannot bear to lose a member: of two both are needed.`,
-      why: t`A drill stops each member in turn, and the whole cluster would be away each time.`,
+      what: t`${profile.name} cannot tolerate a failure: both members are needed for quorum.`,
+      why: t`A drill stops each member in turn, which would take the whole cluster down each time.`,
       remedy: [
-        t`With a third member one could fail unnoticed:`,
+        t`Add a third member to tolerate one failure:`,
         `etcd-wizard member add ${profileArg} NAME --address IP`,
       ],
     });
   return (
     profile.hosts.length === 1 &&
     warn('drill-outage', hosts, {
-      what: t`The cluster will be away for some seconds: its one member is restarted.`,
-      why: t`What uses it meanwhile gets errors, or waits.`,
+      what: t`The cluster will be unavailable for a few seconds while its only member restarts.`,
+      why: t`Clients get errors or have to wait during that time.`,
     })
   );
 }
@@ -149,14 +149,14 @@ function describeOutage({ hosts, input: { profile }, profileArg }: ClusterView):
 const noteControlPlane = ({ hosts, input: { profile } }: ClusterView): Findings =>
   profile.topology === 'stacked' &&
   note('drill-control-plane', hosts, {
-    what: t`Kubernetes’ API server on each of these hosts is away while its etcd is stopped.`,
-    why: t`It asks only the member beside it. Pods go on, and the API servers of the other hosts answer.`,
+    what: t`The Kubernetes API server on each of these hosts is unavailable while its etcd is stopped.`,
+    why: t`It uses only the local member. Pods keep running, and the API servers on the other hosts stay available.`,
   });
 
 const noteMissingSnapshots = ({ hosts, input: { profile }, profileArg }: ClusterView): Findings =>
   profile.snapshots === undefined &&
   note('drill-no-snapshots', hosts, {
-    what: t`The hosts save no snapshots by themselves, so one of the present data is tried out.`,
-    why: t`It shows that etcd could restore one, but there is none for a bad day.`,
-    remedy: [t`To have the hosts save the data every day:`, `etcd-wizard snapshot schedule ${profileArg}`],
+    what: t`No backups are scheduled, so the drill tests a snapshot of the current data.`,
+    why: t`This shows that etcd can restore a snapshot, but you have no backup to recover from.`,
+    remedy: [t`To schedule daily backups:`, `etcd-wizard snapshot schedule ${profileArg}`],
   });

@@ -47,28 +47,28 @@ const formatSeconds = (ms: number): string => t`${(ms / 1000).toFixed(1)} s`;
 
 const COMPARISONS = {
   equal: t`Verified: its data matches the cluster’s at that revision.`,
-  different: t`Warning: its data differs from the cluster’s at that revision. This is expected only if the cluster was restored since.`,
+  different: t`Warning: its data differs from the cluster’s at that revision. This is expected only if the cluster has been restored since.`,
   unknown: t`Not compared with the cluster, which has no checksum for that revision. This is normal after a compaction.`,
 };
 
 export function formatReport({ renewal, restores, outages }: DrillReport): string[] {
   const writes = outages.reduce((sum, { count }) => sum + count, 0);
   return [
-    t`The drill has proved:`,
+    t`Drill results:`,
     renewal === 'by-hand'
-      ? `  ${t`Certificates: an external CA signs them, which cannot be tried out.`}`
+      ? `  ${t`Certificates: not tested, because an external CA signs them.`}`
       : `  ${t`All certificates can be renewed.`}`,
     ...restores.flatMap(({ host, revision, elapsedMs, at, comparison }) => [
       `  ${
         at === undefined
           ? t`${host} can restore the data: revision ${revision}, in ${formatSeconds(elapsedMs)}.`
-          : t`${host} can restore its snapshot of ${formatMoment(new Date(at))}: revision ${revision}, in ${formatSeconds(elapsedMs)}.`
+          : t`${host} can restore its snapshot from ${formatMoment(new Date(at))}: revision ${revision}, in ${formatSeconds(elapsedMs)}.`
       }`,
       `    ${COMPARISONS[comparison]}`,
     ]),
     ...outages.map(
-      ({ host, pauseMs }) => `  ${t`Without ${host} a client could not write for ${formatSeconds(pauseMs)}.`}`,
+      ({ host, pauseMs }) => `  ${t`With ${host} down, client writes paused for ${formatSeconds(pauseMs)}.`}`,
     ),
-    `  ${t`${formatCount(writes, 'key')} written meanwhile, none was lost.`}`,
+    `  ${t`${formatCount(writes, 'key')} written during the test, none lost.`}`,
   ];
 }

@@ -68,7 +68,7 @@ export async function tryRenewal(
         host,
         step: t`renewal`,
         why: splitLines(stderr).at(-1),
-        next: [t`See why:`, `etcd-wizard doctor ${profileArg}`],
+        next: [t`Find the cause:`, `etcd-wizard doctor ${profileArg}`],
       });
     report.renewal = 'works';
     return;
@@ -92,10 +92,12 @@ export async function tryRestore(
   const transport = getTransport(context, host);
   const { dataDir } = getLayout(profile, { name: host, init: transport.init });
   const place = { transport, folders: ['/var/tmp', posix.dirname(dataDir)], dataDir, privileged: true };
-  const seeDoctor = [t`See what is wrong:`, `etcd-wizard doctor ${profileArg}`];
-  const next = snapshot ? [t`It is of no use. Save another one on that host:`, `sudo ${SAVE_SCRIPT} now`] : seeDoctor;
+  const seeDoctor = [t`Diagnose the problem:`, `etcd-wizard doctor ${profileArg}`];
+  const next = snapshot
+    ? [t`The snapshot is unusable. Take a new one on that host:`, `sudo ${SAVE_SCRIPT} now`]
+    : seeDoctor;
   const saved = snapshot && parseSnapshotName(posix.basename(snapshot.path))?.revision;
-  emit({ type: 'waiting', host, reason: t`restores the copy into a throw-away member` });
+  emit({ type: 'waiting', host, reason: t`restoring the copy into a temporary member` });
   const target = await getHealthTarget(context);
   const members = target.members.filter(({ name }) => name === host);
   const { comparison, ...result } = await withLinks({ ...target, members }, async ([link]) => {
@@ -123,9 +125,9 @@ export async function tryRestore(
   });
   // An older snapshot may differ for a good reason: after a restore the cluster uses the same revisions again.
   if (comparison === 'different' && snapshot === undefined)
-    throw new WizardError('proof', t`The restored data differs from that of ${host}.`, {
+    throw new WizardError('proof', t`The restored data does not match the data on ${host}.`, {
       host,
-      why: t`Its disk or its database may be damaged.`,
+      why: t`Its disk or database may be damaged.`,
       next: seeDoctor,
     });
   report.restores.push({ ...result, comparison, ...(snapshot && { at: snapshot.at }) });
@@ -161,29 +163,29 @@ export async function pauseMember(
       args: [String(seconds), String(stop.args.length), stop.script, ...stop.args, start.script, ...start.args],
       timeoutMs: (seconds + 2 * START_SECONDS) * 1000,
       step: t`stop and start`,
-      what: t`its etcd could not be stopped and started again`,
+      what: t`etcd could not be stopped and restarted`,
       isProgress: (line) => line.startsWith('@'),
     }).then(
       () => undefined,
       (thrown: unknown) => thrown,
     );
     if (context.signal.aborted)
-      throw new WizardError('interrupted', t`Interrupted; ${host} starts its etcd again by itself.`, { host });
+      throw new WizardError('interrupted', t`Interrupted; ${host} will restart etcd automatically.`, { host });
     if (failure === undefined) return void (await waitForMembers(context));
     // Explains why it does not start.
     await startMember(context, { ...action, kind: 'start' });
     throw failure;
   }).catch((thrown: unknown) => {
     if (!(thrown instanceof EndpointError)) throw thrown;
-    throw new WizardError('quorum', t`Nothing can be written to ${context.profile.name}: ${thrown.message}.`, {
-      why: t`A drill is for a cluster that works.`,
-      next: [t`See what is wrong:`, `etcd-wizard health ${context.profileArg}`],
+    throw new WizardError('quorum', t`Cannot write to ${context.profile.name}: ${thrown.message}.`, {
+      why: t`A drill requires a working cluster.`,
+      next: [t`Diagnose the problem:`, `etcd-wizard health ${context.profileArg}`],
     });
   });
   if (writes.lost > 0)
-    throw new WizardError('proof', t`${writes.lost} of ${writes.count} keys were lost while ${host} was away.`, {
+    throw new WizardError('proof', t`${writes.lost} of ${writes.count} keys were lost while ${host} was down.`, {
       host,
-      why: t`The cluster had acknowledged them. Its disks may not keep what they are told to write.`,
+      why: t`The cluster had acknowledged these writes. Its disks may not be persisting data reliably.`,
       next: [`etcd-wizard doctor ${context.profileArg}`],
     });
   report.outages.push({ host, ...writes });

@@ -39,8 +39,8 @@ export async function exportAnsible(given: CommandIo, name: string, options: Ans
   for (const [path, text] of options.force ? [] : files) {
     const before = await readIfExists(join(folder, path));
     if (before !== undefined && before !== text.toString())
-      throw new WizardError('bad-input', t`${join(folder, path)} is there already, with other content.`, {
-        next: [t`Choose another folder, or replace it with --force.`],
+      throw new WizardError('bad-input', t`${join(folder, path)} already exists with different content.`, {
+        next: [t`Choose another folder, or overwrite it with --force.`],
       });
   }
   for (const [path, text] of files) await writeAtomic(join(folder, path), text, 0o644);
@@ -48,7 +48,7 @@ export async function exportAnsible(given: CommandIo, name: string, options: Ans
   if (io.flags.json) io.out(formatJsonLine({ cluster: profile.name, files: paths }));
   else {
     for (const path of paths) io.out(cleanLine(path));
-    io.err(t`See that it changes nothing:`);
+    io.err(t`Verify that it changes nothing:`);
     io.err(`cd ${quote(folder)} && ansible-playbook playbook.yml --check`);
   }
   return EXIT.ok;
@@ -58,8 +58,8 @@ export async function exportAnsible(given: CommandIo, name: string, options: Ans
 const UNSUPPORTED: Record<Layout['kind'], ((name: string) => string) | undefined> = {
   systemd: undefined,
   embedded: undefined,
-  openrc: (name) => t`On ${name} OpenRC runs etcd.`,
-  'static-pod': (name) => t`On ${name} the kubelet runs etcd.`,
+  openrc: (name) => t`etcd runs under OpenRC on ${name}.`,
+  'static-pod': (name) => t`etcd runs under the kubelet on ${name}.`,
 };
 
 /** @throws WizardError `unsupported` */
@@ -67,12 +67,12 @@ function assertSupported({ hosts }: ClusterView, profileArg: string): void {
   const reasons = hosts.flatMap(({ name, layout: { kind, versionedFolder, certificateRoot } }) => {
     const unsupported = UNSUPPORTED[kind];
     if (unsupported) return [unsupported(name)];
-    return versionedFolder ? [] : [t`${name} has its certificates in kubeadm’s layout, in ${certificateRoot}.`];
+    return versionedFolder ? [] : [t`${name} uses kubeadm’s certificate layout, in ${certificateRoot}.`];
   });
   if (reasons.length === 0) return;
-  throw new WizardError('unsupported', t`This cluster cannot be handed over to Ansible.`, {
-    why: [...reasons, t`The play is for systemd and the wizard’s own layout.`].join(' '),
-    next: [t`The wizard keeps this cluster:`, `etcd-wizard replay ${profileArg}`],
+  throw new WizardError('unsupported', t`This cluster cannot be handed off to Ansible.`, {
+    why: [...reasons, t`The playbook requires systemd and the wizard’s own layout.`].join(' '),
+    next: [t`Keep managing it with the wizard:`, `etcd-wizard replay ${profileArg}`],
   });
 }
 
@@ -100,8 +100,8 @@ async function readCluster(io: CommandIo, name: string, access: AccessOptions): 
   const isDone = plan?.actions.length === 0 && plan.waiting === undefined;
   if (cluster && isDone && cluster.hosts.length === profile.hosts.length && !cluster.input.state.rotation)
     return cluster;
-  throw new WizardError('state', t`${profile.name} is not yet as its profile says, so there is nothing to hand over.`, {
-    why: t`Ansible is given the cluster as it stands.`,
+  throw new WizardError('state', t`${profile.name} does not match its profile yet, so there is nothing to hand off.`, {
+    why: t`Ansible takes over the cluster in its current state.`,
     next: [`etcd-wizard plan ${quote(name)}`, `etcd-wizard replay ${quote(name)}`],
   });
 }

@@ -65,8 +65,8 @@ export async function findBundle(
   const known = listClientsByRights(profile).map(({ commonName }) => commonName);
   if (named !== undefined && !known.includes(named)) {
     throw new WizardError('bad-input', t`${profile.name} has no client "${named}".`, {
-      why: t`Its clients are: ${known.join(', ') || t`none`}.`,
-      next: [t`Add it under certificates.clients in the profile, replay it, and run this again.`],
+      why: t`Its clients: ${known.join(', ') || t`none`}.`,
+      next: [t`Add it under certificates.clients in the profile, run a replay, then run this again.`],
     });
   }
   // File names of `certs export`.
@@ -84,7 +84,7 @@ export async function findBundle(
     client,
     files,
     credentials: found === undefined ? undefined : await readFiles(profile, files),
-    why: t`the certificate of the client ${client} is not on this machine (${files.cert}).`,
+    why: t`the certificate for client ${client} is not on this computer (${files.cert}).`,
     next: [
       folder === undefined
         ? `etcd-wizard replay ${profileArg}`
@@ -141,7 +141,7 @@ export async function checkMembers(
     answered: samples.filter(({ error }) => error === undefined).length,
     problems: samples.flatMap(({ endpoint: { name }, error, healthy, complaint }) => {
       if (error !== undefined) return [{ name, error }];
-      return healthy ? [] : [{ name, error: complaint ?? t`it answers, but is not healthy` }];
+      return healthy ? [] : [{ name, error: complaint ?? t`it responds but is unhealthy` }];
     }),
     viaSsh: samples.flatMap(({ endpoint: { name }, viaSsh }) => (viaSsh ? [name] : [])),
     version: samples.flatMap(({ version }) => version ?? []).sort(compareVersions)[0],
@@ -160,7 +160,7 @@ export async function checkMetrics(profile: Profile, from?: (url: string) => Dia
         const { received } = await readFirstBytes(socket, request, TIMEOUTS.request);
         return /^HTTP\/1\.\d 200 /.test(received.toString('latin1'))
           ? []
-          : [{ name, error: t`there are no metrics at ${url}` }];
+          : [{ name, error: t`no metrics found at ${url}` }];
       } catch (error) {
         return [{ name, error: (error as EndpointError).message }];
       }
@@ -172,7 +172,7 @@ export async function checkMetrics(profile: Profile, from?: (url: string) => Dia
 
 /** @param place where it was checked from */
 export const formatMetricsCheck = (place: string, { answered, total, problems }: CheckResult): string[] => [
-  t`Checked from ${place}: ${answered} of ${total} members show their metrics.`,
+  t`Checked from ${place}: ${answered} of ${total} members serve metrics.`,
   ...problems.map(({ name, error }) => `  ${name}: ${error}`),
 ];
 

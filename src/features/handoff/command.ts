@@ -8,8 +8,8 @@ import type { HandoffOptions } from './check.ts';
 
 const KINDS: Record<HandoffKind, { description: string; install?: string; lines: string[] }> = {
   etcdctl: {
-    description: 'settings for etcdctl: for this shell, for every login, or as flags',
-    install: 'put /etc/profile.d/etcdctl.sh on the members',
+    description: 'etcdctl settings: for this shell, for every login, or as flags',
+    install: 'install /etc/profile.d/etcdctl.sh on the members',
     lines: [
       'etcd-wizard handoff etcdctl homelab',
       'eval "$(etcd-wizard handoff etcdctl homelab)"',
@@ -18,7 +18,7 @@ const KINDS: Record<HandoffKind, { description: string; install?: string; lines:
     ],
   },
   kubeadm: {
-    description: 'the part about etcd for kubeadm’s configuration, or flags for kube-apiserver',
+    description: 'the etcd section of a kubeadm configuration, or kube-apiserver flags',
     install: 'copy the three files to the hosts listed under "consumers" in the profile',
     lines: [
       'etcd-wizard handoff kubeadm homelab > kubeadm.yaml',
@@ -28,22 +28,22 @@ const KINDS: Record<HandoffKind, { description: string; install?: string; lines:
     ],
   },
   k3s: {
-    description: 'the datastore settings for K3s: config.yaml, environment or flags',
+    description: 'K3s datastore settings: config.yaml, environment or flags',
     install: 'copy the three files to the servers listed under "consumers" in the profile',
     lines: ['etcd-wizard handoff k3s homelab', 'etcd-wizard handoff k3s homelab --format env --install'],
   },
   patroni: {
-    description: 'the section etcd3 of Patroni’s configuration, for PostgreSQL',
+    description: 'the etcd3 section of a Patroni configuration',
     install: 'copy the three files to the hosts listed under "consumers" in the profile',
     lines: ['etcd-wizard handoff patroni homelab'],
   },
   prometheus: {
-    description: 'a scrape job, without a certificate if the members serve metrics to others',
-    install: 'copy what it needs, and targets or alert rules, to the hosts listed under "consumers" in the profile',
+    description: 'a Prometheus scrape job; needs no certificate if the members expose a metrics port',
+    install: 'copy certificates, and targets or alert rules, to the hosts listed under "consumers" in the profile',
     lines: ['etcd-wizard handoff prometheus homelab', 'etcd-wizard handoff prometheus homelab --format file-sd'],
   },
   dns: {
-    description: 'the members’ names as DNS records, or in /etc/hosts on the members',
+    description: 'DNS records for the members, or /etc/hosts entries on them',
     lines: [
       'etcd-wizard handoff dns homelab --format routeros',
       'etcd-wizard handoff dns homelab --install-hosts',
@@ -54,7 +54,7 @@ const KINDS: Record<HandoffKind, { description: string; install?: string; lines:
 
 export function defineHandoffCommands(handoff: CliCommand): void {
   handoff
-    .description('settings for etcdctl, kubeadm, K3s, Patroni, Prometheus, DNS and Ansible')
+    .description('generate settings for etcdctl, kubeadm, K3s, Patroni, Prometheus, DNS and Ansible')
     .examples(...Object.values(KINDS).map(({ lines }) => lines[0] ?? ''));
   for (const kind of HANDOFFS) {
     const { description, install, lines } = KINDS[kind];
@@ -64,34 +64,36 @@ export function defineHandoffCommands(handoff: CliCommand): void {
       .profileArgument()
       .description(description)
       .accessOptions()
-      .addOption(handoff.createOption('--format <format>', 'form of the output').choices(FORMATS[kind]).default(usual))
+      .addOption(handoff.createOption('--format <format>', 'output format').choices(FORMATS[kind]).default(usual))
       .examples(...lines)
       .runs(async (io, profile: string, options: HandoffOptions) =>
         (await import('./run.ts')).runHandoff(io, kind, profile, options),
       );
     if (kind === 'dns')
       command
-        .option('--ptr', 'also the reverse, from address to name')
-        .option('--install-hosts', 'write the names into /etc/hosts on the members; shown first')
-        .option('--remove', 'with --install-hosts: take them out again');
+        .option('--ptr', 'include reverse (PTR) records')
+        .option('--install-hosts', 'add the names to /etc/hosts on the members, after a preview')
+        .option('--remove', 'with --install-hosts: remove the entries');
     else
       command
-        .option('--client <name>', 'whose certificate; default: the client named after the program, else the first')
-        .option('--bundle <folder>', 'folder that "certs export" wrote; default: where etcd-wizard keeps the files')
+        .option(
+          '--client <name>',
+          'client whose certificate to use; default: the one named after the program, or the first',
+        )
+        .option('--bundle <folder>', 'directory written by "certs export"; default: the files stored by etcd-wizard')
         .option('--no-check', 'do not test the files against the members')
         .option('--install', `${install}; shown first`);
-    if (kind === 'kubeadm')
-      command.option('--member <name>', 'kubeadmcfg.yaml for this member, which runs as a static pod');
+    if (kind === 'kubeadm') command.option('--member <name>', 'print kubeadmcfg.yaml for this static pod member');
     if (kind === 'etcdctl')
-      command.option('--user <login>', 'with --install: also give this user on the members a certificate');
+      command.option('--user <login>', 'with --install: also install a certificate for this user on the members');
   }
   handoff
     .command('ansible')
     .profileArgument()
-    .description('a folder with which Ansible keeps the cluster: inventory, play and role')
+    .description('an Ansible project that maintains the cluster: inventory, playbook and role')
     .accessOptions()
-    .requiredOption('--out <folder>', 'folder to write to')
-    .option('--force', 'overwrite files that are there and differ')
+    .requiredOption('--out <folder>', 'output directory')
+    .option('--force', 'overwrite existing files')
     .examples('etcd-wizard handoff ansible homelab --out ./homelab-ansible')
     .runs(async (io, profile: string, options: AnsibleOptions) =>
       (await import('./ansible.ts')).exportAnsible(io, profile, options),

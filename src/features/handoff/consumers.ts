@@ -39,8 +39,8 @@ interface ConsumerFiles {
 export function locateConsumer(profile: Profile, kind: ConsumerKind): { hosts: ConnectHost[]; place: InstallPlace } {
   const hosts = listConsumerHosts(profile, kind).map((host) => ({ name: host.address, ...host }));
   if (hosts.length > 0) return { hosts, place: getInstallPlace(kind, profile.name) };
-  throw new WizardError('bad-input', t`The profile names no hosts of ${kind}.`, {
-    why: t`--install copies to the hosts under consumers.`,
+  throw new WizardError('bad-input', t`The profile lists no ${kind} hosts.`, {
+    why: t`--install copies files to the hosts listed under consumers.`,
     next: [
       t`Add them to the profile:`,
       `consumers: [{ kind: ${kind}, hosts: [{ address: 10.0.40.1, ssh: { user: pi } }] }]`,
@@ -72,7 +72,7 @@ export async function installFiles(
     hosts,
     prompts,
     access,
-    question: login ? t`Copy these files, and change the password of etcd’s user ${login.user}?` : t`Copy these files?`,
+    question: login ? t`Copy these files and change the password of etcd user ${login.user}?` : t`Copy these files?`,
     areMembers: false,
     plan: (transport) => planInstall(io, transport, { ...given, client }),
     async verify(transport) {
@@ -81,7 +81,7 @@ export async function installFiles(
       const { total, answered, problems } = checked;
       const lines = credentials
         ? [
-            t`Checked from ${transport.host}: ${answered} of ${total} endpoints answer with these files.`,
+            t`Checked from ${transport.host}: ${answered} of ${total} endpoints respond using these files.`,
             ...problems.map(({ name, error }) => `  ${name}: ${error}`),
           ]
         : formatMetricsCheck(transport.host, checked);
@@ -142,9 +142,9 @@ async function planInstall(
     before !== undefined &&
     !(await isOwnCa(new ClusterState(io.paths.state, profile.name), client.caPem, before))
   ) {
-    throw new WizardError('preflight', t`${files.ca} is another CA’s.`, {
+    throw new WizardError('preflight', t`${files.ca} belongs to a different CA.`, {
       host: transport.host,
-      why: t`Another program there uses it for another etcd, which would become unreachable.`,
+      why: t`Another application on that host uses it for a different etcd, which would become unreachable.`,
       next: [
         t`Check its subject, and move it aside if it is not needed:`,
         `sudo openssl x509 -in ${files.ca} -noout -subject -dates`,
@@ -203,9 +203,9 @@ async function assertAccount(io: CommandIo, transport: Transport, account: strin
     label: t`look up the account`,
   });
   if (code === 0) return;
-  throw new WizardError('preflight', t`There is no account ${account}.`, {
+  throw new WizardError('preflight', t`The account ${account} does not exist.`, {
     host: transport.host,
-    why: t`${account} reads the files as that user.`,
+    why: t`The client reads its certificate files as that user.`,
     next: [t`Install it first, or copy the files manually for the user that it runs as.`],
   });
 }

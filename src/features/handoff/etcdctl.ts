@@ -41,14 +41,17 @@ export async function installEtcdctl(
   { user, client, ...access }: HandoffOptions,
 ): Promise<number> {
   if (user !== undefined && (!LOGIN_NAME.test(user) || user === 'root')) {
-    throw new WizardError('usage', t`"${cleanLine(user)}" cannot be given to --user.`, {
-      why: user === 'root' ? t`root reads the host’s own certificates, without a bundle.` : t`It is no login name.`,
+    throw new WizardError('usage', t`"${cleanLine(user)}" is not a valid value for --user.`, {
+      why:
+        user === 'root'
+          ? t`root reads the host’s own certificates and needs no bundle.`
+          : t`It is not a valid username.`,
       next: [`etcd-wizard handoff etcdctl ${profileArg} --install --user pi`],
     });
   }
   if (client !== undefined && bundle.credentials === undefined)
-    throw new WizardError('state', t`The client ${client} cannot be sent.`, {
-      why: t`It is not here: ${bundle.why}`,
+    throw new WizardError('state', t`Client ${client} cannot be copied.`, {
+      why: t`It is not available: ${bundle.why}`,
       next: bundle.next,
     });
   // Without --client each host uses its own client, whose key never leaves the host.
@@ -72,7 +75,7 @@ export async function installEtcdctl(
   }
   if (io.flags.json) io.out(formatJsonLine({ changed, problems: problems.map(cleanLine) }));
   if (user !== undefined && client === undefined && changed.length > 0)
-    io.err(t`The bundle is a copy of each host’s own client certificate. After "certs renew" run this again.`);
+    io.err(t`The bundle is a copy of each host’s own client certificate. Run this again after "certs renew".`);
   return problems.length === 0 ? EXIT.ok : EXIT.failed;
 }
 
@@ -113,7 +116,7 @@ async function planInstall(
   const files = listBundleFiles(sent, transport, layout, facts, account, at);
   if (files.every(({ file: each, sha256 }) => isInstalled(facts, each, sha256))) return install;
   install.changes.push(
-    t`${folders.at(-1)}/: ${sent ? t`the client ${sent.client}` : t`a copy of the host’s own client certificate`}, readable by ${account.name} alone`,
+    t`${folders.at(-1)}/: ${sent ? t`the client ${sent.client}` : t`a copy of the host’s own client certificate`}, readable only by ${account.name}`,
   );
   install.folders = folders.map((path) => ({ path, mode: 0o755, ...root }));
   Object.assign(install.folders.at(-1) ?? {}, { mode: 0o750, group: account.group });
@@ -141,7 +144,7 @@ function listBundleFiles(
   const pair = layout.certificates.client;
   const [ca, cert, key] = [layout.trust.client, pair.cert, pair.key].map((path) => facts.files[path]);
   if (ca?.content === undefined || cert?.content === undefined || key?.sha256 === undefined) {
-    throw new WizardError('state', t`The host’s own client certificate is not there.`, {
+    throw new WizardError('state', t`The host’s own client certificate is missing.`, {
       host,
       why: t`Looked for ${layout.trust.client}, ${pair.cert} and ${pair.key}.`,
       next: [t`Bring the cluster up first:`, 'etcd-wizard replay --help'],
@@ -168,19 +171,25 @@ async function findAccount(io: CommandIo, transport: Transport, name: string): P
   });
   const group = stdout.toString().trim();
   if (code === 0 && group !== '') return { name, group };
-  throw new WizardError('bad-input', t`There is no user ${name} on ${transport.host}.`, {
+  throw new WizardError('bad-input', t`User ${name} does not exist on ${transport.host}.`, {
     host: transport.host,
-    next: [t`Give --user the name of an account that is on every member.`],
+    next: [t`Set --user to an account that exists on every member.`],
   });
 }
 
 /** Runs etcdctl as that user with the environment of a login shell. @returns the error, if any */
 async function testEtcdctl(io: CommandIo, transport: Transport, user?: string): Promise<string[]> {
   const who = user ?? 'root';
-  const options = { args: [user ?? ''], privileged: true, signal: io.signal, timeoutMs: 30_000, label: t`try etcdctl` };
+  const options = {
+    args: [user ?? ''],
+    privileged: true,
+    signal: io.signal,
+    timeoutMs: 30_000,
+    label: t`test etcdctl`,
+  };
   const { code, stdout } = await transport.exec(TEST_SCRIPT, options);
   if (code === 4) {
-    io.err(t`${transport.host}: not checked, there is no etcdctl (on Debian: apt install etcd-client).`);
+    io.err(t`${transport.host}: not checked, etcdctl is not installed (on Debian: apt install etcd-client).`);
     return [];
   }
   if (code === 71) {

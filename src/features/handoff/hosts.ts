@@ -18,7 +18,7 @@ import { diffHostsEdit, editHostsFiles, type HostsEdit, renderHostsBlock } from 
 /** Writes or removes the block after confirmation. @returns 0, or 1 if names then resolve to other addresses */
 export async function installHosts(io: CommandIo, profile: Profile, options: HandoffOptions): Promise<number> {
   if (!options.remove && renderHostsBlock(profile.name, profile.hosts) === '') {
-    io.err(t`Nothing is needed: no host of ${profile.name} has DNS names, members are reached by address.`);
+    io.err(t`Nothing to do: the hosts of ${profile.name} have no DNS names, so members are reached by IP address.`);
     if (io.flags.json) io.out(formatJsonLine({ changed: [], problems: [] }));
     return EXIT.ok;
   }
@@ -27,7 +27,7 @@ export async function installHosts(io: CommandIo, profile: Profile, options: Han
   const { changed, problems } = await installOnHosts(io, profile, {
     hosts: profile.hosts,
     access: options,
-    question: options.remove ? t`Take the block away?` : t`Write the block?`,
+    question: options.remove ? t`Remove the block?` : t`Write the block?`,
     areMembers: true,
     async plan({ host }, backup, all) {
       gathering ??= Promise.all(all.map((transport) => gatherFileFacts(io, transport, { files: [ETC_HOSTS] })));
@@ -41,7 +41,7 @@ export async function installHosts(io: CommandIo, profile: Profile, options: Han
   if (io.flags.json) io.out(formatJsonLine({ changed, problems }));
   else if (!options.remove) {
     for (const problem of problems) io.err(cleanLine(problem));
-    if (problems.length === 0) io.err(t`Checked: every name resolves to its member on all members.`);
+    if (problems.length === 0) io.err(t`Verified: every name resolves to the right member on all members.`);
   }
   return problems.length === 0 ? EXIT.ok : EXIT.failed;
 }
@@ -49,8 +49,8 @@ export async function installHosts(io: CommandIo, profile: Profile, options: Han
 const toInstall = (edits: readonly HostsEdit[], backup: string): Install => ({
   changes: edits.flatMap((edit) => [
     edit.path === ETC_HOSTS
-      ? t`${edit.path} (the old one is kept in ${backup}):`
-      : t`${edit.path}, from which cloud-init rewrites /etc/hosts at every boot:`,
+      ? t`${edit.path} (backup in ${backup}):`
+      : t`${edit.path}, which cloud-init uses to rewrite /etc/hosts on every boot:`,
     ...diffHostsEdit(edit),
   ]),
   files: edits.map(({ path, text, mode, owner, group }) => ({ path, content: Buffer.from(text), mode, owner, group })),
@@ -63,7 +63,7 @@ async function findWrongNames(io: CommandIo, { hosts }: Profile, transport: Tran
     dnsNames.flatMap((name) => {
       const found = resolves[name] ?? [];
       if (found.map(normalizeIp).includes(normalizeIp(address))) return [];
-      return [t`${transport.host}: ${name} resolves to ${found.join(', ') || t`nowhere`}, not to ${address}.`];
+      return [t`${transport.host}: ${name} resolves to ${found.join(', ') || t`no address`} instead of ${address}.`];
     }),
   );
 }

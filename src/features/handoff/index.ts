@@ -11,12 +11,11 @@ export const handoff: Feature = {
       id: 'handoffs',
       position: 5,
       key: 'p',
-      title: t`Connect a program`,
-      formerTitle: 'Hand-offs',
+      title: t`Connect a client`,
       detail: t`etcdctl, Kubernetes, K3s, Patroni, Prometheus, DNS`,
       plain: (tools, name) => ({
         menu: {
-          title: t`Settings for what uses ${name}`,
+          title: t`Client settings for ${name}`,
           entries: async () => (await import('./menu.ts')).listHandoffEntries(tools, name),
         },
       }),

@@ -26,26 +26,26 @@ export async function renderMemberFile(
   const host = profile.hosts.find(({ name }) => name === member);
   if (host === undefined) {
     throw new WizardError('usage', t`${profile.name} has no member "${cleanLine(member)}".`, {
-      why: t`Its members are: ${profile.hosts.map(({ name }) => name).join(', ')}.`,
+      why: t`Its members: ${profile.hosts.map(({ name }) => name).join(', ')}.`,
       next: [`etcd-wizard handoff kubeadm ${profileArg} --member ${profile.hosts[0]?.name}`],
     });
   }
   if (format === 'apiserver')
-    throw new WizardError('usage', t`--member has no form "apiserver".`, {
-      next: [t`Take --format v1beta4 or v1beta3.`],
+    throw new WizardError('usage', t`--member does not support the "apiserver" format.`, {
+      next: [t`Use --format v1beta4 or v1beta3.`],
     });
   if (!usesStaticPods(profile)) {
-    throw new WizardError('unsupported', t`The members of ${profile.name} are no static pods.`, {
-      why: t`kubeadm’s file for a member is about its static pod.`,
-      next: [t`kubeadm’s configuration for this etcd from outside:`, `etcd-wizard handoff kubeadm ${profileArg}`],
+    throw new WizardError('unsupported', t`The members of ${profile.name} are not static pods.`, {
+      why: t`kubeadm’s per-member file describes a static pod.`,
+      next: [t`To use this as kubeadm’s external etcd:`, `etcd-wizard handoff kubeadm ${profileArg}`],
     });
   }
   const { resolved } = await new ClusterState(io.paths.state, profile.name).read();
   const version = resolved?.versions?.[member] ?? profile.etcd.version;
   const token = resolved?.token ?? profile.etcd.token;
   if (version === undefined || token === undefined) {
-    throw new WizardError('state', t`The cluster’s token and version are not decided yet.`, {
-      why: t`The first replay decides them, and the file names them.`,
+    throw new WizardError('state', t`The cluster’s token and version are not set yet.`, {
+      why: t`The file needs both, and the first replay sets them.`,
       next: [`etcd-wizard replay ${profileArg}`],
     });
   }
@@ -59,7 +59,7 @@ export async function renderMemberFile(
       '  sudo kubeadm init phase etcd local --config kubeadmcfg.yaml',
       // Since kubernetes#135701 it writes --feature-gates for every version.
       ...(compareVersions(version, '3.6.0') < 0
-        ? [t`Only with a kubeadm before 1.36: newer ones write flags with which etcd ${version} does not start.`]
+        ? [t`Use only kubeadm older than 1.36: newer versions write flags that keep etcd ${version} from starting.`]
         : []),
       ...listRefusedNames(profile, member),
     ],
@@ -71,8 +71,8 @@ function listRefusedNames(profile: Profile, member: string): string[] {
   const { node, sans } = findRefusedNames(profile, member);
   return [
     ...(sans.length > 0
-      ? [t`kubeadm takes no certificate names such as ${sans.join(', ')} (RFC 1123): they are not in the file.`]
+      ? [t`kubeadm rejects SANs such as ${sans.join(', ')} (RFC 1123), so they are omitted from the file.`]
       : []),
-    ...(node ? [t`kubeadm will refuse ${member} as a node’s name (RFC 1123): change nodeRegistration.name.`] : []),
+    ...(node ? [t`kubeadm will reject ${member} as a node name (RFC 1123): change nodeRegistration.name.`] : []),
   ];
 }

@@ -25,7 +25,7 @@ export async function findOtherLogin(
     if (!(await askWithQuorum(target, (client) => hasOtherPassword(client, user, password)))) return undefined;
   } catch (thrown) {
     if (!(thrown instanceof EndpointError)) throw thrown;
-    io.err(cleanLine(t`Whether etcd’s user ${user} has this password is not known: ${thrown.message}`));
+    io.err(cleanLine(t`Could not verify the password of etcd user ${user}: ${thrown.message}`));
     return undefined;
   }
   return {

@@ -28,12 +28,12 @@ function buildFormatsMenu({ io, services, prompter }: MenuTools, name: string, k
     );
   };
   return {
-    title: t`In which form? (etcd-wizard handoff ${kind} ${name} --format …)`,
+    title: t`Which format? (etcd-wizard handoff ${kind} ${name} --format …)`,
     entries: () => {
       const format = printed;
       const forms = FORMATS[kind].map((each): PlainMenuEntry => ({ label: each, run: () => print(each) }));
       if (format === undefined) return forms;
-      return [...forms, { label: t`Save`, detail: t`writes "${format}" to a file`, run: () => save(format) }];
+      return [...forms, { label: t`Save`, detail: t`write "${format}" to a file`, run: () => save(format) }];
     },
   };
 }

@@ -79,14 +79,14 @@ function assertOptionsFit(kind: HandoffKind, options: HandoffOptions): void {
   const refuse = (what: string, next: string): never => {
     throw new WizardError('usage', what, { next: [next] });
   };
-  if (user !== undefined && !install) refuse(t`--user belongs to --install.`, t`Give both: --install --user pi`);
+  if (user !== undefined && !install) refuse(t`--user requires --install.`, t`Pass both: --install --user pi`);
   if (member !== undefined && install)
-    refuse(t`--member prints a file, --install copies others.`, t`Give one of them.`);
+    refuse(t`--member prints a file, while --install copies other files.`, t`Pass only one of them.`);
   if (kind === 'etcdctl' && install && client !== undefined && user === undefined)
-    refuse(t`--client with --install needs --user.`, t`Say who is to read it: --install --user pi --client root`);
-  if (remove && !installHosts) refuse(t`--remove belongs to --install-hosts.`, t`Give both: --install-hosts --remove`);
-  if (bundle === '') refuse(t`--bundle needs a folder.`, t`Name the folder that "certs export --out" wrote.`);
-  if (client === '') refuse(t`--client needs a name.`, t`Name a client of the profile.`);
+    refuse(t`--client with --install requires --user.`, t`Specify who can read it: --install --user pi --client root`);
+  if (remove && !installHosts) refuse(t`--remove requires --install-hosts.`, t`Pass both: --install-hosts --remove`);
+  if (bundle === '') refuse(t`--bundle requires a folder.`, t`Specify the folder created by "certs export --out".`);
+  if (client === '') refuse(t`--client requires a name.`, t`Specify a client from the profile.`);
 }
 
 interface Handoff extends Rendered {
@@ -107,7 +107,7 @@ function printHandoff(io: CommandIo, kind: HandoffKind, { format }: HandoffOptio
   if (content !== '') io.out(clean(content), 'as-is');
   // Not on a terminal, so a shell probably evaluates it, as the notes would advise.
   const isRead = kind === 'etcdctl' && format === 'env' && !io.stdout.isTTY;
-  const after = isRead ? [t`A shell that has read this can use it:`, '  etcdctl member list'] : notes;
+  const after = isRead ? [t`Once your shell has loaded this, try:`, '  etcdctl member list'] : notes;
   for (const line of [...(installed ? [] : checkNotes), ...after]) io.err(cleanLine(line));
   return EXIT.ok;
 }
@@ -164,14 +164,14 @@ function formatCheck({ client, why, next }: Bundle, profileArg: string, checked?
   if (checked === undefined) return [t`Not checked: ${why}`, ...next.map((line) => `  ${line}`)];
   const { answered, total, problems, viaSsh, unknownNames = [] } = checked;
   return [
-    t`Checked from here: ${answered} of ${total} ${total === 1 ? t`endpoint answers` : t`endpoints answer`} with these files (client ${client}).`,
+    t`Checked from this computer: ${answered} of ${total} ${total === 1 ? t`endpoint responds` : t`endpoints respond`} using these files (client ${client}).`,
     ...problems.map(({ name, error }) => `  ${name}: ${error}`),
     ...(viaSsh.length > 0
-      ? [t`  ${viaSsh.join(', ')}: through the host’s SSH connection; there is no direct way from this computer.`]
+      ? [t`  ${viaSsh.join(', ')}: reached through SSH; this computer has no direct connection.`]
       : []),
     ...(unknownNames.length > 0
       ? [
-          t`  But this computer does not know ${formatList(unknownNames)}: nothing here can use these endpoints yet. Add the names:`,
+          t`  This computer cannot resolve ${formatList(unknownNames)}, so local clients cannot use these endpoints yet. Add the names:`,
           `  etcd-wizard handoff dns ${profileArg} | sudo tee -a /etc/hosts`,
         ]
       : []),

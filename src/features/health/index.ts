@@ -8,13 +8,13 @@ export const health: Feature = {
       command
         .profileArgument('[profile]')
         .description(
-          'watch a cluster, or check once (exit code 0: healthy, 3: degraded, 1: no quorum, 6: could not check)',
+          'monitor a cluster, or check it once (exit code 0: healthy, 3: degraded, 1: no quorum, 6: could not check)',
         )
-        .option('--endpoints <urls>', 'addresses, separated by commas; or set ETCDCTL_ENDPOINTS')
+        .option('--endpoints <urls>', 'comma-separated endpoints; or set ETCDCTL_ENDPOINTS')
         .credentialOptions()
         .addOption(command.createOption('--watch', 'keep checking; the default in a terminal').conflicts('once'))
         .option('--once', 'check once')
-        .secondsOption('--interval <seconds>', 'seconds between two checks', 0.2, 2)
+        .secondsOption('--interval <seconds>', 'seconds between checks', 0.2, 2)
         .examples(
           'etcd-wizard health homelab',
           'etcd-wizard health homelab --once --json',

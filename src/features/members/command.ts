@@ -5,10 +5,10 @@ import { membersOperation } from './operations.ts';
 import type { MemberOptions } from './run.ts';
 
 const VERBS = {
-  add: 'let a host join the running cluster: first without a vote, then with one',
-  remove: 'take a member out of the cluster; refused if the others would lose their majority',
-  replace: 'put a new member in the place of one that is gone, broken or reinstalled',
-  update: 'give members the addresses or names of the profile, one after another; their data stays',
+  add: 'add a host to the running cluster as a learner, then promote it',
+  remove: 'remove a member; refused if the cluster would lose quorum',
+  replace: 'replace a member that is lost, broken or reinstalled',
+  update: 'move members to the addresses or names in the profile, one at a time; data is kept',
 } as const;
 
 const EXAMPLES = {
@@ -27,7 +27,7 @@ const EXAMPLES = {
 
 export function defineMemberCommands(member: CliCommand): void {
   member
-    .description('add, remove or replace a member of a running cluster; its data stays, no other member is restarted')
+    .description('add, remove or replace a member of a running cluster, without restarting the others')
     .examples(...Object.values(EXAMPLES).flat());
   for (const verb of ['add', 'remove', 'replace', 'update'] as const) {
     const command = member
@@ -43,19 +43,19 @@ export function defineMemberCommands(member: CliCommand): void {
       .dryRunOption();
     // Every verb takes both, as in 0.1.0.
     if (verb === 'update')
-      command.repeatableOption('--address <ip>', 'new address of its host, or NAME=IP; default: as in the profile');
+      command.repeatableOption('--address <ip>', 'new address of the host, or NAME=IP; default: from the profile');
     else
       command.option(
         '--address <ip>',
-        verb === 'remove' ? 'not needed' : 'address of its host, or user@ip:port; default: as in the profile',
+        verb === 'remove' ? 'not needed' : 'address of the host, or user@ip:port; default: from the profile',
       );
-    command.option('--name <new>', verb === 'replace' ? 'name of the new member; default: the same' : 'not needed');
+    command.option('--name <new>', verb === 'replace' ? 'name of the new member; default: the old name' : 'not needed');
     if (verb !== 'remove')
       command
-        .option('--dns-name <name>', 'DNS name of its host, for clusters that use names')
-        .repeatableOption('--take-over <host>', 'move aside another etcd, or its data, found on this host');
+        .option('--dns-name <name>', 'DNS name of the host, for clusters that use names')
+        .repeatableOption('--take-over <host>', 'stop any other etcd on this host and move its data aside');
     if (verb !== 'update')
-      command.option('--despite-faults', 'change members although this release of etcd has a known fault with it');
+      command.option('--despite-faults', 'change members even though this etcd version has a known membership bug');
     command.runs((io, profile: string, member: string | undefined, options: Omit<MemberOptions, 'verb'>) =>
       membersOperation.run(io, profile, { ...options, verb, member }),
     );

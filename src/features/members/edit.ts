@@ -46,7 +46,7 @@ export function editHosts(hosts: readonly FileHost[], change: Change, profileArg
       t`${name} has the address ${present.address} in the profile, not ${added.address}.`,
       {
         next: [
-          t`If it is a member already and gets another host:`,
+          t`To move an existing member to another host:`,
           `etcd-wizard member replace ${profileArg} ${quote(name)} --address ${quote(added.address)}`,
         ],
       },
@@ -60,7 +60,7 @@ export function editHosts(hosts: readonly FileHost[], change: Change, profileArg
 
 const createUnknownHostError = (hosts: readonly FileHost[], name: string): WizardError =>
   new WizardError('bad-input', t`The profile has no host ${name}.`, {
-    next: [t`Its hosts are: ${formatList(hosts.map((host) => host.name))}.`],
+    next: [t`Its hosts: ${formatList(hosts.map((host) => host.name))}.`],
   });
 
 /** @param former the host as the profile has it; of another machine only what is not bound to the old one stays */
@@ -72,9 +72,9 @@ function describeHost(
   profileArg: string,
 ): FileHost {
   if (address === undefined && former === undefined)
-    throw new WizardError('bad-input', t`The profile has no host ${name} yet: its address is needed.`, {
+    throw new WizardError('bad-input', t`${name} is not in the profile yet, so its address is required.`, {
       next: [
-        t`Give it, and a login name if it needs another one than the others:`,
+        t`Specify the address, plus a username if it differs from the other hosts:`,
         `etcd-wizard member add ${profileArg} ${quote(name)} --address IP`,
       ],
     });
@@ -112,12 +112,12 @@ function assertFree(others: readonly FileHost[], name: string, address: string, 
   throw new WizardError(
     'bad-input',
     sameName
-      ? t`The profile has another host ${name} already.`
-      : t`${address} is the address of ${taken?.name} already.`,
+      ? t`The profile already has a host named ${name}.`
+      : t`${address} is already the address of ${taken?.name}.`,
     {
-      why: t`Every member has a name and a host of its own.`,
+      why: t`Each member needs its own name and host.`,
       next: [
-        t`Choose another ${sameName ? t`name` : t`address`}, or take ${taken?.name} out first:`,
+        t`Choose another ${sameName ? t`name` : t`address`}, or remove ${taken?.name} first:`,
         `etcd-wizard member remove ${profileArg} ${quote(taken?.name ?? '')}`,
       ],
     },
@@ -129,7 +129,7 @@ function parseAddress(name: string, address: string): Pick<FileHost, 'ssh'> & { 
   const { hosts, failed } = parseHosts(`${name}=${address}`, []);
   const [host] = hosts;
   if (host !== undefined && failed.length === 0 && hosts.length === 1) return { address: host.address, ssh: host.ssh };
-  throw new WizardError('usage', t`--address is not an address such as 10.0.11.4 or pi@10.0.11.4.`, {
-    next: [t`A name goes beside it:`, '--address 10.0.11.4 --dns-name pi4.home'],
+  throw new WizardError('usage', t`--address must be an IP address such as 10.0.11.4 or pi@10.0.11.4.`, {
+    next: [t`Pass a DNS name separately:`, '--address 10.0.11.4 --dns-name pi4.home'],
   });
 }

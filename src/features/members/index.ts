@@ -14,7 +14,7 @@ export const members: Feature = {
       position: 6,
       key: 'm',
       title: t`Members`,
-      detail: t`see, add, remove or replace them`,
+      detail: t`view, add, remove or replace members`,
       plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).showMembers(tools, name) }),
     },
   ],
@@ -30,7 +30,7 @@ export const members: Feature = {
       findingId: 'members-unfinished',
     },
     addresses: {
-      describe: () => t`Changing the members’ addresses has not finished.`,
+      describe: () => t`The member address change has not finished.`,
       findingId: 'members-unfinished',
       isFinishedByReplay: true,
       isReportedByReplay: true,

@@ -3,7 +3,7 @@
  * it has no vote, so a slow or broken one cannot stop the cluster. Pure.
  */
 
-import { formatList } from '../../base/format.ts';
+import { formatList, formatTolerance } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
 import { findKnownFaults } from '../../etcd/known-faults.ts';
@@ -72,15 +72,15 @@ function arrange(cluster: ClusterView, change: MemberChange, actions: Action[]):
   const listed = findListed(observed?.members ?? [], member);
   const starts = ({ host, kind }: Action) => host === name && (kind === 'start' || kind === 'restart');
   const announcement = planAction('member-add', name, {
-    title: t`announce it to the cluster as a learner, at ${member.peerUrl}`,
-    why: t`A learner gets all data and has no vote yet.`,
+    title: t`add it to the cluster as a learner at ${member.peerUrl}`,
+    why: t`A learner receives all data but cannot vote yet.`,
     commands: [quoteAll(['etcdctl', 'member', 'add', name, `--peer-urls=${member.peerUrl}`, '--learner'])],
     peerUrl: member.peerUrl,
     round: 2,
   });
   const promotion = planAction('member-promote', name, {
-    title: t`give it its vote, as soon as it has all data`,
-    why: t`From then on it counts for the quorum.`,
+    title: t`promote it to a voting member once it has caught up`,
+    why: t`It then counts toward quorum.`,
     commands: ['etcdctl member list', 'etcdctl member promote ID'],
     peerUrl: member.peerUrl,
     round: 3,
@@ -99,8 +99,8 @@ const planRemoval = ({ leaving }: ClusterView): Action[] =>
   leaving === undefined
     ? []
     : planAction('member-remove', leaving.name || formatMemberId(leaving.id), {
-        title: t`take it out of the cluster`,
-        why: t`The others go on without it; its data stays on its host.`,
+        title: t`remove it from the cluster`,
+        why: t`The other members keep running; its data stays on its host.`,
         commands: [quoteAll(['etcdctl', 'member', 'remove', formatMemberId(leaving.id)])],
         memberId: leaving.id,
         ...(leaving.clientUrls[0] !== undefined && { clientUrl: leaving.clientUrls[0] }),
@@ -118,48 +118,47 @@ function describe({ input: { observed, retired }, leaving }: ClusterView, change
   const after = left + (joins === undefined ? 0 : 1);
   const [what, why] =
     joins === undefined
-      ? [t`${name || t`A member`} leaves; the others go on.`, t`Then ${describeQuorum(after)}.`]
+      ? [t`${name || t`A member`} leaves; the other members keep running.`, t`Afterward, ${describeQuorum(after)}.`]
       : leaving === undefined
         ? [
-            t`${joins} joins without a vote, and gets it when it has all data.`,
-            t`Until then ${describeQuorum(left)}, as now; afterwards ${describeQuorum(after)}.`,
+            t`${joins} joins as a learner and is promoted once it has caught up.`,
+            t`Until then, as now, ${describeQuorum(left)}; afterward, ${describeQuorum(after)}.`,
           ]
         : [
             t`${leaving.name || t`A member`} leaves, and ${joins} joins as a new member.`,
-            t`Meanwhile ${describeQuorum(left)}; afterwards ${describeQuorum(after)}.`,
+            t`During the change, ${describeQuorum(left)}; afterward, ${describeQuorum(after)}.`,
           ];
   return [
     note('member-change', [name], { what, why }),
     retires !== undefined &&
       retired === undefined &&
       warn('former-host-off', [retires], {
-        what: t`${retires.name} could not be reached or inspected, so its etcd is not taken down there.`,
-        why: t`If the host comes back, its etcd finds that it is no member any more, and serves nobody. Disable its service there.`,
+        what: t`${retires.name} could not be reached or inspected, so etcd will not be shut down on that host.`,
+        why: t`If the host comes back, its etcd will find that it is no longer a member and serve no requests. Disable the service on that host.`,
       }),
     skipped !== undefined &&
       warn('members-off', skipped, {
-        what: t`${formatList(skipped, t`does`, t`do`)} not answer, and ${skipped.length === 1 ? t`is left as it is` : t`are left as they are`}.`,
-        why: t`${leaving?.name || t`The member`} can leave all the same.`,
+        what: t`${formatList(skipped, t`does`, t`do`)} not respond and ${skipped.length === 1 ? t`is left unchanged` : t`are left unchanged`}.`,
+        why: t`${leaving?.name || t`The member`} can still be removed.`,
       }),
     leaving !== undefined &&
       joins !== undefined &&
       change.leavingServes &&
       warn('replaces-healthy', [name], {
-        what: t`${leaving.name} works, and is replaced all the same.`,
-        why: t`Its data is moved aside, and it gets everything anew from the others.`,
+        what: t`${leaving.name} is working but will be replaced anyway.`,
+        why: t`Its data is moved aside, and it resyncs from the other members.`,
       }),
   ];
 }
 
-/** "2 of 3 are needed, so 1 may fail" */
+/** "quorum is 2 of 3 (tolerates 1 failure)" */
 export function describeQuorum(members: number): string {
   const needed = getQuorum(members);
-  const spare = members - needed;
-  return t`${needed} of ${members} ${needed === 1 ? t`is` : t`are`} needed, so ${spare === 0 ? t`none` : spare} may fail`;
+  return t`quorum is ${needed} of ${members} (${formatTolerance(members - needed)})`;
 }
 
 /** Follows the name of a host whose successor has the same. */
-export const BEFORE = t` (before)`;
+export const BEFORE = t` (old)`;
 
 /** Nothing for a host that could not be reached, or has another cluster's configuration by now. */
 function planRetirement({ input }: ClusterView): Action[] {
@@ -179,8 +178,8 @@ function planRetirement({ input }: ClusterView): Action[] {
   const serviceName = adopted?.service ?? layout.serviceName;
   const hasConfiguration = !adopted || getRuntime(layout).hasAgent;
   return [
-    ...planMemberStop(name, { ...layout, serviceName }, facts.init, t`stop its etcd for good`),
-    ...planJobRemovals(input, { name, facts }, t`It is no member any more.`),
+    ...planMemberStop(name, { ...layout, serviceName }, facts.init, t`stop etcd permanently`),
+    ...planJobRemovals(input, { name, facts }, t`It is no longer a member.`),
     // The configuration last: by it the next run knows that the host was this cluster's.
     ...[...data, ...(hasConfiguration ? [layout.waitingFile ?? layout.confFile] : [])].flatMap((from) =>
       planMoveAside(name, layout, from, stamp),
@@ -195,19 +194,15 @@ function checkAdopted(cluster: ClusterView, { joins, leavingServes }: MemberChan
   if (joins === undefined || !isOpen)
     return noteKept(
       listAdopted(cluster),
-      t`Only the change of members is made now. The rest comes with the next replay.`,
+      t`Only the membership change is applied now. The rest is applied on the next replay.`,
     );
   // A replay inspects every host.
   const before = leaving &&
     !leavingServes && [
-      t`Take ${leaving.name} out first, then add the new member after a replay:`,
+      t`Remove ${leaving.name} first, run a replay, then add the new member:`,
       `etcd-wizard member remove ${profileArg} ${quote(leaving.name)}`,
     ];
-  return stopForAdopted(
-    cluster,
-    t`They talk to each other without TLS, which a new member cannot.`,
-    before || undefined,
-  );
+  return stopForAdopted(cluster, t`They communicate without TLS, which a new member cannot do.`, before || undefined);
 }
 
 /** kubeadm makes certificates, manifest and member when a node joins its control plane. */
@@ -215,11 +210,11 @@ export function checkControlPlane({ hosts, leaving, profileArg }: ClusterView): 
   const views = hosts.filter(({ isControlPlane }) => isControlPlane);
   if (views.length === 0) return [];
   return stop('control-plane-members', views, {
-    what: t`${formatList(views, t`belongs`, t`belong`)} to a Kubernetes control plane, whose members kubeadm adds.`,
-    why: t`A member that joins from here would have no Kubernetes beside it.`,
+    what: t`${formatList(views, t`belongs`, t`belong`)} to a Kubernetes control plane, where kubeadm adds the members.`,
+    why: t`A member added by the wizard would have no Kubernetes on its host.`,
     remedy: [
-      ...(leaving ? [t`Take the old one out:`, `etcd-wizard member remove ${profileArg} ${quote(leaving.name)}`] : []),
-      t`Let the new node join; this prints the command for it:`,
+      ...(leaving ? [t`Remove the old member:`, `etcd-wizard member remove ${profileArg} ${quote(leaving.name)}`] : []),
+      t`Join the new node; this prints the join command:`,
       'kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"',
       t`Then adopt the cluster again.`,
     ],
@@ -242,12 +237,12 @@ function checkRelease({ input, leaving, hosts, profileArg }: ClusterView, change
     hosts.filter((view) => getPresentVersion(view) === faulty),
     {
       what: `etcd ${faulty}: ${findFault(faulty)?.harm}`,
-      why: t`At first all is well. The members fail at their next start, one after another, until the majority is gone.`,
+      why: t`Everything works at first. Then each member fails on its next start, until quorum is lost.`,
       remedy: [
         ...(upgrade === undefined
-          ? [t`First bring every member to etcd ${better}, in the way that etcd came to these hosts.`]
+          ? [t`First upgrade every member to etcd ${better}, using the method that installed etcd on these hosts.`]
           : [t`Upgrade to ${better} first:`, upgrade]),
-        t`Or change the members all the same, and upgrade before any of them restarts:`,
+        t`Or change the members anyway, and upgrade before any of them restarts:`,
         `${change.command} --despite-faults`,
       ],
     },

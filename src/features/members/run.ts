@@ -35,8 +35,8 @@ function readAddresses(name: string | undefined, given: readonly string[]): Pick
   const pairs = given.map((each): [string, string] => {
     const [host = '', address] = each.split(/=(.*)/);
     if (address !== undefined) return [host, address];
-    throw new WizardError('usage', t`Whose address ${each} is cannot be told.`, {
-      next: [t`Name the member, too:`, `--address pi1=${each}`],
+    throw new WizardError('usage', t`Cannot determine which member has the address ${each}.`, {
+      next: [t`Specify the member as well:`, `--address pi1=${each}`],
     });
   });
   return { addresses: Object.fromEntries(pairs) };
@@ -63,14 +63,14 @@ export async function buildRequest(
   const former = loaded.profile.hosts.find((host) => host.name === name);
   if (file.hosts.length === 0)
     throw new WizardError('bad-input', t`${name} is the only member of ${loaded.profile.name}.`, {
-      why: t`Without it there is no cluster.`,
+      why: t`Removing it would destroy the cluster.`,
       next: [t`Add another member first:`, `etcd-wizard member add ${profileArg} NAME --address IP`],
     });
   const { profile } = readProfile(writeProfile(file), t`${loaded.profile.name} with this change`);
   assertSameAddressing(loaded.profile, profile, newName);
   if (!loaded.stored && !isDeepStrictEqual(file, loaded.file))
     throw createOwnFileError(loaded, [
-      t`Write these hosts into it, then run the same command again:`,
+      t`Add these hosts to the file, then run the same command again:`,
       ...file.hosts.map((host) => `  - ${JSON.stringify(host)}`),
     ]);
   const command = formatCommand(reference, change, takeOver);
@@ -112,9 +112,9 @@ function assertSameAddressing(before: Profile, after: Profile, name: string): vo
   if (before.addressing === after.addressing) return;
   throw new WizardError(
     'bad-input',
-    t`${name} needs a DNS name: the members of ${before.name} know each other by names.`,
+    t`${name} needs a DNS name: the members of ${before.name} connect to each other by name.`,
     {
-      next: [t`Give it with --dns-name NAME.`],
+      next: [t`Pass it with --dns-name NAME.`],
     },
   );
 }

@@ -74,17 +74,17 @@ const createUnknownMemberError = (
   { members }: ObservedCluster,
 ): WizardError =>
   new WizardError('bad-input', t`${profile.name} has no member ${leaves?.name ?? ''}.`, {
-    next: [t`Its members are: ${formatList(members.map(({ name, id }) => name || formatMemberId(id)))}.`],
+    next: [t`Its members: ${formatList(members.map(({ name, id }) => name || formatMemberId(id)))}.`],
   });
 
 function createQuorumError(
   { profile, profileName }: ConvergeOptions,
   observed: ObservedCluster | undefined,
 ): WizardError {
-  return new WizardError('quorum', t`The members of ${profile.name} cannot be changed now.`, {
+  return new WizardError('quorum', t`The members of ${profile.name} cannot be changed right now.`, {
     step: 'membership',
-    why: t`${observed === undefined ? t`No member answers.` : t`Members answer, but do not agree on a leader.`} Every change of members needs the agreement of more than half of them.`,
-    next: [t`Bring members up again, or see what is wrong:`, `etcd-wizard doctor ${quote(profileName)}`],
+    why: t`${observed === undefined ? t`No member is responding.` : t`Members are responding but do not agree on a leader.`} Every membership change requires quorum.`,
+    next: [t`Bring the members back up, or diagnose the problem:`, `etcd-wizard doctor ${quote(profileName)}`],
   });
 }
 
@@ -106,33 +106,33 @@ function assertQuorumStays(
     const name = learner.name || known || formatMemberId(learner.id);
     fail(
       t`${joins} cannot join now: ${name} has not finished joining.`,
-      t`One member joins at a time. Another run may be at it; if its host died, it can be taken out.`,
-      [t`Wait for that run, or take it out:`, `etcd-wizard member remove ${quote(profileName)} ${quote(name)}`],
+      t`Only one member can join at a time. Another run may be adding it; if its host has failed, you can remove it.`,
+      [t`Wait for that run, or remove the member:`, `etcd-wizard member remove ${quote(profileName)} ${quote(name)}`],
     );
   }
-  const bringUp = [t`Bring the other members up first:`, `etcd-wizard health ${quote(profileName)}`];
+  const bringUp = [t`Bring up the other members first:`, `etcd-wizard health ${quote(profileName)}`];
   if (leaving !== undefined && others.length === 0)
     fail(
       t`${leaving.name} is the only member of ${profile.name}.`,
-      joins === undefined ? t`Without it there is no cluster.` : t`Without it the data is gone.`,
+      joins === undefined ? t`Removing it would destroy the cluster.` : t`Removing it would lose the data.`,
       [
-        t`Add another member first, then take this one out:`,
+        t`Add another member first, then remove this one:`,
         `etcd-wizard member add ${quote(profileName)} NAME --address IP`,
       ],
     );
   if (leaving !== undefined && others.length - silent.length < getQuorum(others.length))
     fail(
-      t`Without ${leaving.name || t`this member`} ${profile.name} would lose its majority.`,
-      t`Then ${describeQuorum(others.length)}; but ${names} ${pluralize(silent.length, t`does`, t`do`)} not serve.`,
+      t`Without ${leaving.name || t`this member`}, ${profile.name} would lose quorum.`,
+      t`Afterward, ${describeQuorum(others.length)}, but ${names} ${pluralize(silent.length, t`does`, t`do`)} not serve requests.`,
       bringUp,
     );
   if (joins !== undefined && silent.length > 0)
     fail(
-      t`${joins} cannot join now: ${names} ${pluralize(silent.length, t`does`, t`do`)} not serve.`,
-      t`A new member joins only while all others serve. etcd itself refuses it otherwise before 3.5.30 and 3.6.11.`,
+      t`${joins} cannot join now: ${names} ${pluralize(silent.length, t`does`, t`do`)} not serve requests.`,
+      t`A new member can join only while all other members are serving. etcd itself enforces this before 3.5.30 and 3.6.11.`,
       [
         ...bringUp,
-        t`Or take out those that are gone for good:`,
+        t`Or remove the members that are permanently lost:`,
         `etcd-wizard member remove ${quote(profileName)} NAME`,
       ],
     );

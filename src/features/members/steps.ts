@@ -18,7 +18,7 @@ async function removeMember(context: ApplyContext, action: ActionOf<'member-remo
   await changeMembership(
     context,
     action,
-    t`${action.host} could not be taken out of the cluster.`,
+    t`${action.host} could not be removed from the cluster.`,
     async (client, members) => {
       if (members.some(({ id }) => id === action.memberId)) await client.removeMember(action.memberId);
     },
@@ -42,17 +42,12 @@ async function handLeadershipOver(
 }
 
 const addMember = (context: ApplyContext, action: ActionOf<'member-add'>): Promise<void> =>
-  changeMembership(
-    context,
-    action,
-    t`${action.host} could not be announced to the cluster.`,
-    async (client, members) => {
-      if (!members.some(({ peerUrls }) => peerUrls.includes(action.peerUrl))) await client.addLearner([action.peerUrl]);
-    },
-  );
+  changeMembership(context, action, t`${action.host} could not be added to the cluster.`, async (client, members) => {
+    if (!members.some(({ peerUrls }) => peerUrls.includes(action.peerUrl))) await client.addLearner([action.peerUrl]);
+  });
 
 const promoteMember = (context: ApplyContext, action: ActionOf<'member-promote'>): Promise<void> =>
-  changeMembership(context, action, t`${action.host} did not get its vote.`, async (client, members) => {
+  changeMembership(context, action, t`${action.host} could not be promoted.`, async (client, members) => {
     const learner = findListed(members, { name: action.host, peerUrl: action.peerUrl });
     if (learner?.isLearner) await client.promoteMember(learner.id);
   });
@@ -75,16 +70,16 @@ export async function setOldAddress(
   await runScript(context, host, SCRIPT, {
     args: [OLD_ADDRESSES_FILE, device, own, source, ...peers.map(({ before, now }) => `${before},${now}`)],
     step: t`old address`,
-    what: t`the old addresses cannot be used for the time of the change`,
+    what: t`the old addresses cannot be used during the change`,
     explain: (output) =>
       output.includes('@taken')
-        ? t`Another device answers at ${own}.`
+        ? t`Another device is responding at ${own}.`
         : output.includes('@apart')
-          ? t`A router is between the members, and it does not know their old addresses.`
-          : t`Even root may not change its addresses, as in some containers.`,
+          ? t`A router between the members has no route to their old addresses.`
+          : t`Even root cannot change this host’s addresses, as in some containers.`,
     next: [
-      t`Nothing is lost. Give the hosts their old addresses back, in the router’s DHCP settings or where their network is set up, and put`,
-      t`these into the profile again: then the cluster works as before. After that, move one host at a time.`,
+      t`No data is lost. Restore the hosts’ old addresses in the router’s DHCP settings or in their network configuration, and put`,
+      t`them back in the profile; the cluster will then work as before. After that, move one host at a time.`,
     ],
   }).catch((thrown: unknown) => {
     if (!isChanged) context.touched.delete(host);

@@ -47,7 +47,7 @@ const isStart = ({ kind }: Action): boolean => kind === 'start' || kind === 'res
 const planUpdate = ({ name, member }: HostView, before: readonly string[], id?: string): Action[] =>
   planAction('member-update', name, {
     title: t`change its peer URL in the cluster to ${member.peerUrl}`,
-    why: t`The others know it as ${before.join(', ')}. Its data stays.`,
+    why: t`The other members know it as ${before.join(', ')}. Its data is kept.`,
     commands: [
       ...(id === undefined ? ['etcdctl member list'] : []),
       quoteAll(['etcdctl', 'member', 'update', id ? formatMemberId(id) : 'ID', `--peer-urls=${member.peerUrl}`]),
@@ -79,7 +79,7 @@ function splitFiles(
       ...(action.whileStopped && versioned && { versioned }),
       id: `${action.id}:moved`,
       ...write(files.map(({ path }) => path).join(', ')),
-      ...(!isWhole && { why: t`It has the old peer URL.` }),
+      ...(!isWhole && { why: t`It still has the old peer URL.` }),
       files,
       leaves,
       folders: [],
@@ -133,8 +133,8 @@ function planReunion(cluster: ClusterView, view: HostView, actions: readonly Act
   });
   const routes = { device: device ?? '', peers };
   const lend = planAction('old-address', name, {
-    title: t`use the old addresses in addition`,
-    why: t`The members know each other by these. They are removed at the end, and by themselves after an hour.`,
+    title: t`temporarily add the old addresses`,
+    why: t`The members know each other by these addresses. They are removed at the end, or automatically after an hour.`,
     commands: [
       ...(own === undefined ? [] : [`ip address add ${own} dev ${device}`]),
       ...peers.map(({ before }) => `ip route add ${before} dev ${device} src ${own ?? host.address}`),
@@ -145,8 +145,8 @@ function planReunion(cluster: ClusterView, view: HostView, actions: readonly Act
   });
   const start = planAction('restart', name, {
     id: `restart:${name}:before`,
-    title: t`start the member as it was, together with the others`,
-    why: t`Addresses of members can only be changed while more than half of them work.`,
+    title: t`start the member with its old settings, along with the others`,
+    why: t`Changing member addresses requires quorum.`,
     commands: view.runtime.listStartCommands(layout, true),
     wasRunning: false,
   });
@@ -159,7 +159,7 @@ function planReunion(cluster: ClusterView, view: HostView, actions: readonly Act
       : planAction('old-address', name, {
           id: `old-address:${name}:change`,
           title: t`stop the member and remove its old address ${own}`,
-          why: t`From then on it is reached at its new one.`,
+          why: t`It is then reached at its new address.`,
           commands: [...view.runtime.listStopCommands(view.layout), `ip address del ${own} dev ${device}`],
           ...routes,
           stops: true,
@@ -170,7 +170,7 @@ function planReunion(cluster: ClusterView, view: HostView, actions: readonly Act
       ? []
       : planAction('restart', name, {
           title: t`restart the member`,
-          why: t`It listens at its new address from then on. The next member follows when all are well again.`,
+          why: t`It then listens on its new address. The next member follows once all members are healthy again.`,
           commands: view.runtime.listStartCommands(layout, true),
           wasRunning: true,
         })),
@@ -189,8 +189,8 @@ function planOldAddressRemoval(cluster: ClusterView): Action[] {
     usesOldAddresses || hasOldAddresses(view)
       ? planAction('old-address', view.name, {
           id: `old-address:${view.name}:end`,
-          title: t`remove what is left of the old addresses`,
-          why: t`All members have their new ones.`,
+          title: t`remove any remaining old addresses`,
+          why: t`All members have their new addresses.`,
           commands: [`while read -r line; do ip $line; done <${OLD_ADDRESSES_FILE}`],
           device: '',
           peers: [],
@@ -206,32 +206,32 @@ function checkReunion(cluster: ClusterView): Findings {
   if (!needsReunion(cluster) || former.size === 0) return [];
   const { hosts, input } = cluster;
   const changes = hosts.flatMap(({ name, host }) =>
-    former.has(name) ? [t`${name} had ${former.get(name)} and has ${host.address}`] : [],
+    former.has(name) ? [t`${name} moved from ${former.get(name)} to ${host.address}`] : [],
   );
   const taken = hosts.flatMap(({ name, host }) => {
     const before = [...former].find(([each, address]) => each !== name && address === normalizeIp(host.address))?.[0];
     return before === undefined ? [] : [{ name, before, address: host.address }];
   });
-  const what = t`The members of ${input.profile.name} have their data, but cannot find each other: ${formatList(changes)}.`;
+  const what = t`The members of ${input.profile.name} still have their data but cannot find each other: ${formatList(changes)}.`;
   if (taken.length > 0)
     return stop('addresses-exchanged', taken, {
       what,
-      why: t`${formatList(taken.map(({ name, before, address }) => t`${name} has ${address} now, which was that of ${before}`))}. So ${formatList([...new Set(taken.map(({ before }) => before))])} cannot have the old address back for the time of the change.`,
+      why: t`${formatList(taken.map(({ name, before, address }) => t`${name} now has ${address}, which belonged to ${before}`))}. As a result, ${formatList([...new Set(taken.map(({ before }) => before))])} cannot use the old address during the change.`,
       remedy: [
-        t`Nothing is lost. In the router’s DHCP settings reserve for each host the address that it had:`,
+        t`No data is lost. In the router’s DHCP settings, reserve each host’s previous address:`,
         ...[...former].map(([name, address]) => `${name}: ${address}`),
-        t`Restart the hosts and put these addresses into the profile again: then the cluster works as before.`,
+        t`Restart the hosts and put these addresses back in the profile; the cluster will then work as before.`,
       ],
     });
   return note('members-scattered', [...former.keys()], {
     what,
-    why: t`Each host gets its old address in addition for some minutes, if no other device has it by now. Then the members find each other, and get their new addresses one after another. All data stays.`,
+    why: t`Each host also gets its old address for a few minutes, unless another device has taken it. The members then reconnect and switch to their new addresses one at a time. All data is kept.`,
   });
 }
 
 export const MEMBER_UPDATE: OperationPlan = {
   check: (cluster) => [
-    stopForAdopted(cluster, t`Members move when all have this cluster’s configuration.`),
+    stopForAdopted(cluster, t`Members can be moved once they all use this cluster’s configuration.`),
     checkControlPlane(cluster),
     checkLearners(cluster),
     checkReunion(cluster),
@@ -251,12 +251,12 @@ function checkLearners(cluster: ClusterView): Findings {
   if (first === undefined) return [];
   const name = quote(first.name);
   return stop('learner-moves', waiting, {
-    what: t`${formatList(waiting, t`has`, t`have`)} no vote yet, and cannot get another address in this version of etcd.`,
-    why: t`etcd would never give it its vote. It does that right since ${formatAlternatives(['3.5.31', '3.6.12'])}.`,
+    what: t`${formatList(waiting, t`has`, t`have`)} not been promoted yet and cannot change address in this etcd version.`,
+    why: t`etcd would never promote it to a voting member. This is fixed in ${formatAlternatives(['3.5.31', '3.6.12'])}.`,
     remedy: [
-      t`Let it finish joining at the address that it had:`,
+      t`Let it finish joining at its previous address:`,
       `etcd-wizard member add ${cluster.profileArg} ${name}`,
-      t`If that address is gone, put a new member in its place:`,
+      t`If that address is no longer available, replace the member:`,
       `etcd-wizard member replace ${cluster.profileArg} ${name}`,
     ],
   });

@@ -6,7 +6,7 @@ import type { ExportOptions } from './run.ts';
 
 export function defineProfileCommands(profile: CliCommand): void {
   profile
-    .description('list, check, import and export saved profiles')
+    .description('list, validate, import and export saved profiles')
     .examples(
       'etcd-wizard profile list',
       'etcd-wizard profile validate ./three-pis.yaml',
@@ -22,25 +22,25 @@ export function defineProfileCommands(profile: CliCommand): void {
   add('show <profile>', 'print a profile', 'show homelab').runs(async (io, name: string) =>
     (await commands()).showProfile(io, name),
   );
-  add('edit <profile>', 'change it in your editor; an error in it is named before it is saved', 'edit homelab').runs(
+  add('edit <profile>', 'edit a profile in your editor; it is validated before saving', 'edit homelab').runs(
     async (io, name: string) => (await import('./edit.ts')).editProfile(io, name),
   );
-  add('validate <profile>', 'check a profile, and list every error in it', 'validate ./three-pis.yaml').runs(
+  add('validate <profile>', 'validate a profile and list all errors', 'validate ./three-pis.yaml').runs(
     async (io, name: string) => (await commands()).validateProfile(io, name),
   );
-  add('path <profile>', 'print where its file is', 'path homelab').runs(async (io, name: string) =>
+  add('path <profile>', 'print the path of a profile', 'path homelab').runs(async (io, name: string) =>
     (await commands()).showProfilePath(io, name),
   );
-  add('delete <profile>', 'delete the saved profile; hosts and certificates stay as they are', 'delete homelab').runs(
+  add('delete <profile>', 'delete a saved profile; hosts and certificates are not changed', 'delete homelab').runs(
     async (io, name: string) => (await commands()).deleteProfile(io, name),
   );
   add(
     'recover <user@host...>',
-    'read the profile back from a host, after the disk of this computer was lost; changes nothing there',
+    'recover a lost profile from one of its hosts, without changing the host',
     'recover pi@10.0.11.1',
     'recover pi@10.0.11.1 --ca-key ./backup/ca-key.pem',
   )
-    .option('--name <name>', 'name of the profile; default: the one that it had')
+    .option('--name <name>', 'profile name; default: its previous name')
     .repeatableOption('--ca-key <file>', 'a copy of the CA’s key')
     .accessOptions()
     .runs(async (io, hosts: string[], options: AdoptCommandOptions) =>
@@ -48,11 +48,11 @@ export function defineProfileCommands(profile: CliCommand): void {
     );
   add(
     'import <file>',
-    'save a profile from a file; first shows which hosts and addresses it would contact',
+    'import a profile from a file, after showing which hosts and addresses it contacts',
     'import ./three-pis.yaml',
   )
     .option('--name <name>', 'save it under another name')
-    .option('--passphrase-file <file>', 'passphrase of a file that "export --with-state" wrote')
+    .option('--passphrase-file <file>', 'passphrase for a file written by "export --with-state"')
     .runs(async (io, file: string, options: { name?: string; passphraseFile?: string }) =>
       (await commands()).importProfile(io, file, options),
     );
@@ -64,8 +64,8 @@ export function defineProfileCommands(profile: CliCommand): void {
     'export homelab ./homelab-answers.yaml --answers',
     'export homelab ./homelab.etcd-wizard --with-state',
   )
-    .option('--with-state', 'also the CA and the client certificates, for a second computer; under a passphrase')
-    .option('--passphrase-file <file>', 'that passphrase; default: it is asked for')
+    .option('--with-state', 'include the CA and client certificates, encrypted with a passphrase, for another computer')
+    .option('--passphrase-file <file>', 'file with that passphrase; default: prompt')
     .option('--answers', 'write answers for "new --answers" instead')
     .runs(async (io, name: string, file: string | undefined, options: ExportOptions) =>
       (await commands()).exportProfile(io, name, file, options),

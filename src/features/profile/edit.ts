@@ -27,7 +27,9 @@ export async function editProfile(io: CommandIo, reference: string): Promise<num
   const path = await realpath(store.resolve(reference).path);
   const { mode } = await stat(path);
   if (!io.interactive)
-    throw new WizardError('no-terminal', t`An editor needs a terminal.`, { next: [t`Edit the file itself:`, path] });
+    throw new WizardError('no-terminal', t`The editor requires a terminal.`, {
+      next: [t`Edit the file directly:`, path],
+    });
   // Beside the profile, so that it can replace it at once; the store lists no name with a dot.
   const copy = join(dirname(path), `.${basename(path).replace(/\.ya?ml$/i, '')}.edit.yaml`);
   await writeAtomic(copy, before, 0o600);
@@ -42,22 +44,25 @@ export async function editProfile(io: CommandIo, reference: string): Promise<num
       const error = findError(text, path, stored ? reference : undefined);
       if (error === undefined) break;
       for (const line of formatError(error)) io.err(line);
-      if (!(await prompter.confirm(t`Go on editing?`, true))) {
+      if (!(await prompter.confirm(t`Continue editing?`, true))) {
         report(io, t`Nothing was changed.`);
         return EXIT.badInput;
       }
     }
     if ((await store.text(reference)) !== before)
-      throw new WizardError('state', t`The profile was changed by something else meanwhile, and stays like that.`);
+      throw new WizardError(
+        'state',
+        t`Something else changed the profile while you were editing, so it was not overwritten.`,
+      );
     await writeAtomic(path, text, mode & 0o777);
     text = before;
-    return report(io, t`Saved. To see what it changes on the hosts:`, `  etcd-wizard plan ${quote(reference)}`);
+    return report(io, t`Saved. To preview the changes on the hosts:`, `  etcd-wizard plan ${quote(reference)}`);
   } finally {
     prompter.close();
     if (text === before) await rm(copy, { force: true });
     else {
       await rename(copy, `${path}.edited`);
-      report(io, t`Your text is kept in ${`${path}.edited`}`);
+      report(io, t`Your edits are saved in ${`${path}.edited`}`);
     }
   }
 }
@@ -72,8 +77,8 @@ function findError(text: string, path: string, name: string | undefined): Wizard
     const { file, profile } = readProfile(text, path);
     refuseSecrets(file);
     if (name !== undefined && profile.name !== name)
-      throw new WizardError('bad-profile', t`The name of a saved profile stays.`, {
-        why: t`name is "${cleanLine(profile.name)}"; the file’s name says "${name}".`,
+      throw new WizardError('bad-profile', t`A saved profile cannot be renamed.`, {
+        why: t`name is "${cleanLine(profile.name)}", but the file is named "${name}".`,
       });
     return undefined;
   } catch (thrown) {
@@ -98,12 +103,12 @@ async function runEditor(environment: CommandIo['environment'], file: string): P
   let end = await start(program);
   if (end === 'ENOENT' && !wanted) end = await start('vi');
   if (end === 'ENOENT')
-    throw new WizardError('usage', t`There is no editor ${cleanLine(program)}.`, {
-      next: [t`Name yours, then repeat this:`, 'export EDITOR=vim'],
+    throw new WizardError('usage', t`Editor ${cleanLine(program)} was not found.`, {
+      next: [t`Set your editor, then try again:`, 'export EDITOR=vim'],
     });
   if (end !== 0)
     throw new WizardError(
       'usage',
-      t`The editor ${cleanLine(program)} ended with an error (${end}). Nothing was changed.`,
+      t`The editor ${cleanLine(program)} exited with an error (${end}). Nothing was changed.`,
     );
 }

@@ -11,7 +11,7 @@ export const profile: Feature = {
       id: 'profile',
       position: 7,
       title: t`Profile`,
-      detail: t`the file with your answers; export`,
+      detail: t`view or export your saved answers`,
       plain: (tools, name) => ({
         menu: {
           title: t`Profile ${name}`,
@@ -24,8 +24,7 @@ export const profile: Feature = {
       position: 9,
       key: 'x',
       title: t`Forget`,
-      formerTitle: 'Delete',
-      detail: t`takes it out of this list; hosts are not touched`,
+      detail: t`remove from this list; hosts are not touched`,
       plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).removeProfile(tools, name) }),
     },
     {
@@ -33,7 +32,7 @@ export const profile: Feature = {
       position: 15,
       key: 'c',
       title: t`Settings`,
-      detail: t`every answer, to change; shows the plan first`,
+      detail: t`change any answer; shows the plan first`,
       plain: ({ io }, name) => ({ run: async () => (await import('./edit.ts')).editProfile(io, name) }),
     },
   ],

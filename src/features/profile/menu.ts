@@ -9,12 +9,12 @@ import { describeDeletion } from '../../wizard/profile-text.ts';
 export const listProfileEntries = ({ io, services, prompter }: MenuTools, name: string): PlainMenuEntry[] => [
   {
     label: t`Show`,
-    detail: t`print it as it is written`,
+    detail: t`print the file as is`,
     run: async () => (await import('./run.ts')).showProfile(io, name),
   },
   {
     label: t`Path`,
-    detail: t`where its file is`,
+    detail: t`show the file’s location`,
     run: async () => (await import('./run.ts')).showProfilePath(io, name),
   },
   {

@@ -40,17 +40,17 @@ export async function askPassphrase(io: PackIo, file: string | undefined, isNew:
   const check = isNew ? checkNewPassphrase : (given: string) => given;
   if (file !== undefined) return check(await readSecretFile(file));
   if (!io.interactive || io.flags.json)
-    throw new WizardError('no-terminal', t`A passphrase is needed.`, {
-      why: t`The file has the key of the CA.`,
-      next: [t`Give it with --passphrase-file FILE.`],
+    throw new WizardError('no-terminal', t`A passphrase is required.`, {
+      why: t`The file contains the CA key.`,
+      next: [t`Pass it with --passphrase-file FILE.`],
     });
   const prompter = createPrompter(io);
   try {
-    const passphrase = await prompter.secret(isNew ? t`New passphrase for the file:` : t`Passphrase of the file:`);
+    const passphrase = await prompter.secret(isNew ? t`New passphrase for the file:` : t`Passphrase for the file:`);
     if (passphrase === '') throw new WizardError('bad-input', t`The passphrase is empty. Nothing was written.`);
     check(passphrase);
-    if (isNew && (await prompter.secret(t`Once more:`)) !== passphrase)
-      throw new WizardError('bad-input', t`The two passphrases differ. Nothing was written.`);
+    if (isNew && (await prompter.secret(t`Confirm passphrase:`)) !== passphrase)
+      throw new WizardError('bad-input', t`The passphrases do not match. Nothing was written.`);
     return passphrase;
   } finally {
     prompter.close();
@@ -71,10 +71,12 @@ export async function writePacked(
   await recordPack(state, profile);
   // Earlier versions left it on the hosts only.
   if (profile.notify && needsSecret(profile.notify) !== 'no' && (await state.notifySecret.read(profile)) === undefined)
-    io.err(t`The pack lacks the alert service’s secret. To add it, run "etcd-wizard notify ${name}" and export again.`);
+    io.err(
+      t`The pack does not include the alert service’s secret. To add it, run "etcd-wizard notify ${name}" and export again.`,
+    );
   if (io.flags.json) return io.out(formatJsonLine({ path: target }));
   io.out(target);
-  io.err(t`It has the profile, the CA with its key, and the client certificates. On another computer:`);
+  io.err(t`It contains the profile, the CA and its key, and the client certificates. On another computer, run:`);
   io.err(`  etcd-wizard profile import ${quote(basename(target))}`);
 }
 
@@ -94,19 +96,19 @@ export async function openPacked(
   if (packed.name !== name)
     throw new WizardError(
       'bad-input',
-      t`${path} has the profile of ${name}, but the CA of ${cleanLine(packed.name)}.`,
+      t`${path} contains the profile for ${name} but the CA for ${cleanLine(packed.name)}.`,
       {
-        why: t`etcd-wizard writes no such file: someone has changed it. Nothing was saved.`,
+        why: t`etcd-wizard never writes such a file, so it has been modified. Nothing was saved.`,
       },
     );
   if (await store.has(name))
-    throw new WizardError('bad-input', t`There is already a saved profile named ${name}.`, {
-      why: t`What a profile records of its cluster cannot be had again. Nothing was changed.`,
+    throw new WizardError('bad-input', t`A saved profile named ${name} already exists.`, {
+      why: t`Overwriting a profile would permanently lose what it records about its cluster. Nothing was changed.`,
     });
   const { folder } = new ClusterState(io.paths.state, name);
   if ((await readIfExists(join(folder, 'ca.pem'))) !== undefined)
-    throw new WizardError('bad-input', t`There is already a cluster named ${name} on this computer.`, {
-      why: t`${folder} has its CA. Nothing was changed.`,
+    throw new WizardError('bad-input', t`A cluster named ${name} already exists on this computer.`, {
+      why: t`Its CA is in ${folder}. Nothing was changed.`,
     });
   return { name, profile, text: packed.profile, files: selectFiles(packed.files, name, path) };
 }

@@ -27,15 +27,17 @@ export function describeState({ profile, files }: OpenedCluster): { lines: strin
   const lines = [
     ...operations.flatMap(({ decided: { retires } }) => (retires ? formatHost(retires) : [])),
     ...(isOther
-      ? [t`The CA is being changed. Until all members trust the new one, the old one signs:`, ...listAuthority(ca)]
+      ? [t`A CA rotation is in progress. The old CA signs until all members trust the new one:`, ...listAuthority(ca)]
       : []),
     ...new Set(certificates),
     ...(Object.keys(files).some((path) => path.startsWith('copies/'))
-      ? [t`The file includes the password and login for snapshot copies. Whoever made it can read future copies, too.`]
+      ? [
+          t`The file includes the password and login for off-site copies. Whoever created it can also read future copies.`,
+        ]
       : []),
     // For a webhook this is the address, which the profile does not have.
     ...(NOTIFY_SECRET_FILE in files
-      ? [t`The file includes the login or webhook address for alerts. Whoever made it may receive them.`]
+      ? [t`The file includes the login or webhook URL for alerts. Whoever created it may receive them.`]
       : []),
   ];
   return { lines: lines.map(cleanLine), isOther };

@@ -15,7 +15,7 @@ export function listReach({ profile, path: source }: Pick<LoadedProfile, 'profil
   const names = unique([...hosts.flatMap(({ dnsNames }) => dnsNames), ...certificates.extraSans]);
   const folders = [...[etcd, ...hosts].flatMap(({ dataDir, walDir }) => [dataDir, walDir]), certificates.directory];
   return [
-    t`${source} would reach:`,
+    t`${source} would access:`,
     ...hosts.map(formatHost),
     ...consumers.flatMap((consumer) =>
       typeof consumer === 'string'
@@ -48,7 +48,7 @@ function listDestinations({ snapshots, notify }: Profile): string[] {
     ...(snapshots ? [t`  snapshots  all data is saved in ${snapshots.directory}`] : []),
     ...(snapshots?.copies ? [t`  copies     all data is copied to ${snapshots.copies.to}`] : []),
     ...(notify ? [t`  alerts     ${notify.to}${mailServer && ` (${mailServer})`}`] : []),
-    ...(notify?.to.startsWith('command:') ? [t`  command    every host runs that program as root`] : []),
+    ...(notify?.to.startsWith('command:') ? [t`  command    every host runs this program as root`] : []),
   ];
 }
 

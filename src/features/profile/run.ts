@@ -38,7 +38,7 @@ const openStore = (io: ProfileIo): ProfileStore => new ProfileStore(io.paths.con
 export async function listProfiles(io: ProfileIo): Promise<number> {
   const profiles = await openStore(io).list();
   if (io.flags.json) io.out(formatJsonLine({ profiles }));
-  else if (profiles.length === 0) io.err(t`No profile is saved yet. Make one: etcd-wizard new`);
+  else if (profiles.length === 0) io.err(t`No saved profiles yet. Create one: etcd-wizard new`);
   else
     for (const line of formatTable(
       profiles.map(({ name, hosts, topology, problem }) => [
@@ -151,13 +151,13 @@ async function importPackedFile(
   ]);
   const packed = await openPacked(io, store, { bytes, path, passphraseFile });
   if (name !== undefined && name !== packed.name)
-    throw new WizardError('usage', t`This cluster keeps its name, ${packed.name}.`, {
+    throw new WizardError('usage', t`This cluster must keep the name ${packed.name}.`, {
       why: t`Its hosts know it by that name. Nothing was saved.`,
-      next: [t`Leave out --name.`],
+      next: [t`Omit --name.`],
     });
   const { lines, isOther } = describeState(packed);
   for (const line of [...listReach({ profile: packed.profile, path }), ...lines]) io.err(line);
-  if (isOther && !(await confirmAction(io, t`Shall that CA sign until then?`))) return reportDeclined(io);
+  if (isOther && !(await confirmAction(io, t`Allow that CA to sign until then?`))) return reportDeclined(io);
   if (!(await confirmAction(io, t`Save it as ${packed.name}?`))) return reportDeclined(io);
   return reportSaved(io, packed.name, await savePacked(io, store, packed, path));
 }
@@ -167,7 +167,7 @@ export function reportSaved(io: Pick<CommandIo, 'out' | 'err' | 'flags'>, name: 
   if (io.flags.json) io.out(formatJsonLine({ name, path }));
   else {
     io.out(t`Saved ${path}`);
-    io.err(t`See what it would change: etcd-wizard plan ${name}`);
+    io.err(t`Preview the changes: etcd-wizard plan ${name}`);
   }
   return EXIT.ok;
 }
@@ -221,7 +221,6 @@ async function formatAnswers(io: ProfileIo, { file }: LoadedProfile): Promise<st
     import('../../wizard/answers-document.ts'),
   ]);
   const { answers, dropped } = buildAnswers(file);
-  if (dropped.length > 0)
-    io.err(t`No question asks for these, so they are not in it: ${dropped.map(cleanLine).join(', ')}`);
+  if (dropped.length > 0) io.err(t`Omitted because no question covers them: ${dropped.map(cleanLine).join(', ')}`);
   return `# Answers for etcd-wizard: etcd-wizard new --answers FILE\n${stringify(buildAnswersDocument(answers))}`;
 }

@@ -8,9 +8,9 @@ import type { ReplayOptions } from './run.ts';
 export function definePlanCommand(command: CliCommand): void {
   command
     .profileArgument()
-    .description('show what "replay" would do, and change nothing (exit code 0: nothing to do, 2: changes)')
+    .description('preview the changes that "replay" would make (exit code 0: none, 2: changes)')
     .accessOptions()
-    .option('--diff', 'show how each file changes, line by line')
+    .option('--diff', 'show a diff of each file')
     .examples('etcd-wizard plan homelab', 'etcd-wizard plan ./three-pis.yaml --diff')
     .runs((io, profile: string, options: AccessOptions & { diff?: boolean }) =>
       replayOperation.run(io, profile, { ...options, dryRun: true }),
@@ -20,11 +20,11 @@ export function definePlanCommand(command: CliCommand): void {
 export function defineReplayCommand(command: CliCommand): void {
   command
     .profileArgument()
-    .description('make the hosts match the profile; safe to run again, also after an interruption')
+    .description('apply a profile to its hosts; safe to run again, even after an interruption')
     .accessOptions()
     .dryRunOption()
-    .repeatableOption('--take-over <host>', 'move aside another etcd, or its data, found on this host')
-    .option('--encrypt-ca', 'protect the key of a new CA with a passphrase')
+    .repeatableOption('--take-over <host>', 'stop any other etcd on this host and move its data aside')
+    .option('--encrypt-ca', 'encrypt a new CA’s key with a passphrase')
     .examples('etcd-wizard replay homelab', 'etcd-wizard replay ./three-pis.yaml --yes --accept-new-host-keys')
     .runs((io, profile: string, options: ReplayOptions & { dryRun?: boolean }) =>
       replayOperation.run(io, profile, options),

@@ -20,17 +20,17 @@ export function listNextSteps(profile: Profile, name: string): string[] {
   const called = quote(name);
   const hasCaKey = profile.ca.source === 'self-signed' || profile.ca.existing?.intermediate === true;
   const steps: (readonly [command: string, why: string])[] = [
-    [`shell ${called}`, t`where etcdctl works`],
+    [`shell ${called}`, t`shell with etcdctl`],
     ...listConsumerKinds(profile).flatMap((kind) => {
       const why = CONSUMERS[kind];
       return why === undefined ? [] : [[`handoff ${kind} ${called}`, why] as const];
     }),
     profile.snapshots
-      ? [`snapshot list ${called}`, t`what its hosts have saved`]
+      ? [`snapshot list ${called}`, t`list the backups`]
       : [`snapshot schedule ${called}`, t`daily backups`],
     hasCaKey
-      ? [`profile export ${called} --with-state`, t`a copy of the CA’s key`]
-      : [`health ${called}`, t`every member, live`],
+      ? [`profile export ${called} --with-state`, t`back up the CA key`]
+      : [`health ${called}`, t`live member status`],
   ];
   // Not aligned, so that they fit into 80 columns.
   return ['', ...steps.map(([command, why]) => `  ${nameProgram(`etcd-wizard ${command}`)}  # ${why}`)];

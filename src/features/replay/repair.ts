@@ -70,16 +70,16 @@ function planObstaclesFirst(cluster: ClusterView, remediation: Remediation, find
       ? []
       : [
           note('clocks-first', listHosts(clocks), {
-            what: t`The clock of ${formatList(listHosts(clocks))} is set first.`,
-            why: t`With a wrong clock certificates are checked wrongly. All other steps are planned and shown afterwards.`,
+            what: t`The clock on ${formatList(listHosts(clocks))} will be set first.`,
+            why: t`Certificate validation depends on a correct clock. The remaining steps are planned and shown afterward.`,
           }),
         ]),
     ...(names.length === 0
       ? []
       : [
           note('names-first', listHosts(names), {
-            what: t`The members’ names are written on ${formatList(listHosts(names))} first.`,
-            why: t`Members dial each other by these names. All other steps are planned and shown afterwards.`,
+            what: t`The member names will be added on ${formatList(listHosts(names))} first.`,
+            why: t`Members connect to each other by these names. The remaining steps are planned and shown afterward.`,
           }),
         ]),
   ];
@@ -103,7 +103,7 @@ function planClockFixes(cluster: ClusterView, { clocks }: Remediation, view: Hos
   return planAction('mend', name, {
     id: `clock:${name}`,
     title: t`set the clock, which is ${Math.round(Math.abs(off) / 1000)} s ${off < 0 ? t`behind` : t`ahead`}: ${commands.join('; ')}`,
-    why: t`Members and clients check certificates by their own clocks.`,
+    why: t`Members and clients validate certificates against their own clocks.`,
     commands,
   });
 }
@@ -125,8 +125,8 @@ function planFolderFixes(remediation: Remediation, { name, layout }: HostView): 
     const command = quoteAll(['chmod', 'o+x', path]);
     return planAction('mend', name, {
       id: `passable:${name}:${path}`,
-      title: t`let users pass through ${path}: ${command}`,
-      why: t`The member’s user must pass it to reach its files; listing it stays as it is.`,
+      title: t`allow users to traverse ${path}: ${command}`,
+      why: t`The member’s user must traverse it to reach its files; permission to list it is unchanged.`,
       commands: [command],
     });
   });
@@ -149,8 +149,8 @@ function planNameFixes(cluster: ClusterView, { names = [] }: Remediation, view: 
   if (edits.length === 0) return [];
   return planAction('mend', view.name, {
     id: `names:${view.name}`,
-    title: t`write the members’ addresses into ${formatList(edits.map(({ path }) => path))}: ${listHostsLines(input.profile.hosts).join(', ')}`,
-    why: t`The host must find each member by name, also after a reboot. Conflicting entries are commented out.`,
+    title: t`add the members’ addresses to ${formatList(edits.map(({ path }) => path))}: ${listHostsLines(input.profile.hosts).join(', ')}`,
+    why: t`The host must resolve each member’s name, even after a reboot. Conflicting entries are commented out.`,
     commands: [`etcd-wizard handoff dns ${profileArg} --install-hosts`],
     writes: edits.map(({ before: _, ...file }) => file),
   });
@@ -204,7 +204,7 @@ function planMemberFixes(
     return planAction('move-aside', name, {
       id: `move-aside:${name}:${from}`,
       title: t`move ${from} aside`,
-      why: t`It overrides what this cluster’s files say; nothing is deleted.`,
+      why: t`It overrides this cluster’s configuration; nothing is deleted.`,
       commands: [quoteAll(['mv', from, to]), 'systemctl daemon-reload'],
       from,
       to,
@@ -213,7 +213,7 @@ function planMemberFixes(
   return {
     actions: [...planClockFixes(cluster, remediation, view), ...planFolderFixes(remediation, view), ...aside],
     restart: [
-      ...(dropIns.length > 0 ? [t`${formatList(dropIns)} had changed its settings`] : []),
+      ...(dropIns.length > 0 ? [t`${formatList(dropIns)} overrode its settings`] : []),
       ...remediation.restarts.filter(({ host }) => host === name).map(({ reason }) => reason),
     ],
   };

@@ -72,17 +72,17 @@ async function readNewPassphrase(
   { interaction }: RunContext,
 ): Promise<string> {
   if (secrets.caPassphrase !== undefined) return checkNewPassphrase(secrets.caPassphrase);
-  const passphrase = await askNewPassphrase(interaction, cluster, t`New passphrase for the CA’s key`);
+  const passphrase = await askNewPassphrase(interaction, cluster, t`New passphrase for the CA key`);
   if (passphrase !== undefined) return passphrase;
-  throw new WizardError('no-terminal', t`A passphrase for the CA’s key is needed.`, {
-    next: [t`Give it with --ca-passphrase-file FILE.`],
+  throw new WizardError('no-terminal', t`A passphrase for the CA key is required.`, {
+    next: [t`Pass it with --ca-passphrase-file FILE.`],
   });
 }
 
 function assertHostsKnown({ hosts, name }: Profile, takeOver: readonly string[]): void {
   const unknown = takeOver.filter((host) => !hosts.some((each) => each.name === host));
   if (unknown.length === 0) return;
-  throw new WizardError('usage', t`${name} has no host ${unknown.join(', ')}, which --take-over names.`, {
-    next: [t`The hosts are: ${hosts.map((each) => each.name).join(', ')}`],
+  throw new WizardError('usage', t`--take-over specifies ${unknown.join(', ')}, but ${name} has no such host.`, {
+    next: [t`Available hosts: ${hosts.map((each) => each.name).join(', ')}`],
   });
 }

@@ -21,7 +21,7 @@ export async function buildRequest(
 ): Promise<OperationRequest> {
   const parsed = parseProfile(apply(loaded.file));
   if (!parsed.ok)
-    throw new WizardError('bad-input', t`These settings do not go together.`, {
+    throw new WizardError('bad-input', t`These settings are incompatible.`, {
       why: parsed.problems.map(({ field, expected }) => t`${field}: expected ${expected}.`).join('\n'),
     });
   return { profile: { ...loaded, profile: parsed.profile }, profileName: reference, edit: { apply, when: 'planned' } };

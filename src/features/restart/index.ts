@@ -11,7 +11,7 @@ export const restart: Feature = {
     restart: (command) =>
       command
         .profileArgument()
-        .description('restart all members, one after another, the leader last; nothing else changes')
+        .description('restart the members one at a time, leader last')
         .examples('etcd-wizard restart homelab')
         .accessOptions()
         .dryRunOption()

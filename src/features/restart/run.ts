@@ -16,15 +16,15 @@ import type { OperationRequest } from '../../runner/run.ts';
 export const RESTART: OperationPlan = {
   replace(cluster) {
     const members = orderRestarts(cluster).filter(({ hasStarted }) => hasStarted);
-    const actions = members.flatMap((view) => planStart(cluster, view, { restart: [t`You asked for it`] }));
+    const actions = members.flatMap((view) => planStart(cluster, view, { restart: [t`You requested a restart`] }));
     const findings = flattenFindings([
       ...[checkConnections, checkPrivileges, checkReadAccess, checkUnfinishedRestore, checkUnfinishedRemoval].map(
         (check) => check(cluster),
       ),
-      stopForAdopted(cluster, t`Their services may have other names until then.`),
+      stopForAdopted(cluster, t`Until then, their services may have different names.`),
       members.length === 0 &&
         stop('no-members', [], {
-          what: t`No host has a member of ${cluster.input.profile.name} yet.`,
+          what: t`No host runs a member of ${cluster.input.profile.name} yet.`,
           why: t`Only members that have been started before can be restarted.`,
           remedy: [t`To build the cluster:`, `etcd-wizard replay ${cluster.profileArg}`],
         }),

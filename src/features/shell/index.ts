@@ -8,8 +8,8 @@ export const shell: Feature = {
     shell: (command) =>
       command
         .profileArgument()
-        .description('open a shell in which etcdctl works with a cluster; fetches etcdctl if it is not here')
-        .option('--client <name>', 'client of the profile whose certificate it uses')
+        .description('open a shell with etcdctl configured for a cluster; downloads etcdctl if needed')
+        .option('--client <name>', 'client whose certificate to use')
         .examples('etcd-wizard shell homelab')
         .runs(async (io, profile: string, options: { client?: string }) =>
           (await import('./run.ts')).openShell(io, profile, options),
@@ -21,7 +21,7 @@ export const shell: Feature = {
       position: 17,
       key: 'e',
       title: t`Open a shell`,
-      detail: t`in which etcdctl works with this cluster`,
+      detail: t`with etcdctl set up for this cluster`,
       plain: ({ io }, name) => ({ run: async () => (await import('./run.ts')).openShell(io, name, {}) }),
     },
   ],

@@ -25,7 +25,7 @@ export async function openShell(io: CommandIo, name: string, { client }: { clien
     signal: io.signal,
   }).catch((thrown: unknown) => {
     const { message, why } = asWizardError(thrown);
-    throw new WizardError('install', t`There is no etcdctl on this computer, and none could be downloaded.`, {
+    throw new WizardError('install', t`etcdctl is not installed on this computer and could not be downloaded.`, {
       why: [message, why].filter(Boolean).join(' '),
       next: [
         t`Install it, then run the same command again:`,
@@ -48,11 +48,11 @@ export async function openShell(io: CommandIo, name: string, { client }: { clien
   const api = (await speaksVersion2(environment)) ? { ETCDCTL_API: '3' } : {};
   if (io.interactive)
     for (const line of [
-      t`etcdctl works in this shell, with ${profile.name}:`,
+      t`etcdctl is set up for ${profile.name} in this shell:`,
       '  etcdctl member list -w table',
       '  etcdctl put greeting hello',
       '  etcdctl get greeting',
-      t`"exit" leaves it.`,
+      t`Type "exit" to leave.`,
     ])
       io.err(line);
   await runShell(io, { ...environment, ...api });

@@ -9,11 +9,11 @@ import type { PackOptions, SaveOptions } from './save.ts';
 import type { ScheduleOptions } from './schedule/run.ts';
 import type { ShowOptions } from './show.ts';
 
-const FROM = 'where the copies are now, as for --copy-to; default: where the hosts put them';
+const FROM = 'current location of the off-site copies, in --copy-to format; default: the configured one';
 
 export function defineSnapshotCommands(snapshot: CliCommand): void {
   snapshot
-    .description('save the data of a cluster into a file that is known to restore, and bring it back')
+    .description('back up and restore a cluster’s data')
     .examples(
       'etcd-wizard snapshot save homelab --to ~/backups',
       'etcd-wizard snapshot restore homelab ~/backups/FILE',
@@ -27,15 +27,15 @@ function addSavingCommands(snapshot: CliCommand): void {
   snapshot
     .command('save')
     .profileArgument()
-    .description('save the data of a running cluster into a file, and try out whether that can be restored')
+    .description('take a snapshot of a running cluster and verify that it can be restored')
     .examples(
       'etcd-wizard snapshot save homelab',
       'etcd-wizard snapshot save homelab --to ~/backups',
       'etcd-wizard snapshot save homelab --to ~/backups --with-state',
     )
-    .option('--to <dir>', 'folder for the file; default: the present one')
-    .option('--with-state', 'also pack the profile, the CA and the client certificates beside it; under a passphrase')
-    .option('--passphrase-file <file>', 'that passphrase; default: it is asked for')
+    .option('--to <dir>', 'output directory; default: the current directory')
+    .option('--with-state', 'also export the profile, CA and client certificates, encrypted with a passphrase')
+    .option('--passphrase-file <file>', 'file with that passphrase; default: prompt')
     .accessOptions()
     .runs(async (io, profile: string, options: SaveOptions & PackOptions) =>
       (await import('./save.ts')).saveToFile(io, profile, options),
@@ -43,7 +43,7 @@ function addSavingCommands(snapshot: CliCommand): void {
   snapshot
     .command('schedule')
     .profileArgument()
-    .description('have each host save the data by itself, from now on')
+    .description('schedule automatic backups on each host')
     .examples(
       'etcd-wizard snapshot schedule homelab',
       'etcd-wizard snapshot schedule homelab --every 6h --keep 20',
@@ -51,17 +51,20 @@ function addSavingCommands(snapshot: CliCommand): void {
       'etcd-wizard snapshot schedule homelab --copy-to s3:https://s3.example.org/BUCKET --copy-login-file FILE',
       'etcd-wizard snapshot schedule homelab --off',
     )
-    .option('--every <time>', 'hours or days, such as 6h; default: 1d')
-    .option('--keep <n>', 'how many each host keeps; default: 7')
-    .option('--directory <dir>', 'folder on the hosts, best on a disk of its own; default: /var/backups/etcd-snapshots')
+    .option('--every <time>', 'interval in hours or days, such as 6h; default: 1d')
+    .option('--keep <n>', 'number of snapshots to keep on each host; default: 7')
+    .option(
+      '--directory <dir>',
+      'directory on the hosts, ideally on a separate disk; default: /var/backups/etcd-snapshots',
+    )
     .option(
       '--copy-to <place>',
-      'also copy them, encrypted, to USER@HOST:/FOLDER, the folder of a mounted disk, or s3:https://SERVER/BUCKET; none ends it',
+      'also send encrypted copies to USER@HOST:/FOLDER, a directory on a mounted disk, or s3:https://SERVER/BUCKET; none turns this off',
     )
-    .option('--keep-copies <n>', 'how many copies are kept there; default: 30')
-    .option('--copy-login-file <file>', 'file with the access key for S3, its ID and its secret on a line each')
-    .option('--copy-password-file <file>', 'password of copies that are there already; default: a new one is made')
-    .option('--off', 'end it; what is saved stays')
+    .option('--keep-copies <n>', 'number of off-site copies to keep; default: 30')
+    .option('--copy-login-file <file>', 'file with the S3 access key ID and secret, one per line')
+    .option('--copy-password-file <file>', 'password of existing off-site copies; default: generate a new one')
+    .option('--off', 'turn off scheduled backups; existing snapshots are kept')
     .dryRunOption()
     .accessOptions()
     .runs((io, profile: string, options: ScheduleOptions) => scheduleOperation.run(io, profile, options));
@@ -71,7 +74,7 @@ function addReadingCommands(snapshot: CliCommand): void {
   snapshot
     .command('list')
     .profileArgument()
-    .description('show the newest snapshot that each host has saved by itself, and the copies elsewhere')
+    .description('list each host’s latest scheduled snapshot, and the off-site copies')
     .examples('etcd-wizard snapshot list homelab', 'etcd-wizard snapshot list homelab --from /media/usb')
     .option('--from <place>', FROM)
     .accessOptions()
@@ -81,14 +84,14 @@ function addReadingCommands(snapshot: CliCommand): void {
   snapshot
     .command('show')
     .argument('<file>', 'the snapshot')
-    .argument('[prefix]', 'how the keys begin, such as /registry/configmaps/; default: all')
-    .description('show the keys in a snapshot, like a folder, and what became of them since')
+    .argument('[prefix]', 'key prefix, such as /registry/configmaps/; default: all keys')
+    .description('browse the keys in a snapshot and see what has changed since')
     .examples(
       'etcd-wizard snapshot show FILE',
       'etcd-wizard snapshot show FILE /registry/configmaps/',
       'etcd-wizard snapshot show FILE --compare homelab',
     )
-    .option('--compare <profile>', 'also show which of them are deleted or changed in this cluster')
+    .option('--compare <profile>', 'also show which keys have been deleted or changed in this cluster')
     .runs(async (io, file: string, prefix: string | undefined, options: ShowOptions) =>
       (await import('./show.ts')).showSnapshot(io, file, prefix, options),
     );
@@ -96,8 +99,8 @@ function addReadingCommands(snapshot: CliCommand): void {
     .command('restore')
     .profileArgument()
     // Optional for the parser only: until 0.1.0 the command took none.
-    .argument('[file]', 'the snapshot, or the name of a copy elsewhere, which is fetched first')
-    .description('give all members the data of a snapshot; what they have now is moved aside')
+    .argument('[file]', 'snapshot file, or the name of an off-site copy to download')
+    .description('restore a snapshot on all members; their current data is moved aside')
     .examples(
       'etcd-wizard snapshot restore homelab homelab-20261220T143000Z-r1234-0a1b2c3d4e5f.db',
       'etcd-wizard snapshot restore homelab FILE --over homelab --yes',
@@ -105,9 +108,9 @@ function addReadingCommands(snapshot: CliCommand): void {
     .accessOptions()
     .option('--from <place>', FROM)
     .dryRunOption()
-    .option('--over <cluster>', 'name of the cluster, to replace its data while it works')
-    .option('--other-cluster', 'the snapshot may be one of another cluster')
-    .repeatableOption('--take-over <host>', 'move aside another etcd, or its data, found on this host')
+    .option('--over <cluster>', 'cluster name, to confirm replacing the data of a working cluster')
+    .option('--other-cluster', 'allow a snapshot from another cluster')
+    .repeatableOption('--take-over <host>', 'stop any other etcd on this host and move its data aside')
     .runs(async (io, profile: string, file: string | undefined, options: RestoreOptions) =>
       (await import('./restore/run.ts')).restoreFromFile(io, profile, file, options),
     );
@@ -115,15 +118,15 @@ function addReadingCommands(snapshot: CliCommand): void {
     .command('restore-keys')
     .profileArgument()
     .argument('<file>', 'the snapshot')
-    .description('bring chosen keys of a snapshot back into a running cluster; all others stay as they are')
+    .description('restore selected keys from a snapshot into a running cluster; other keys are not changed')
     .examples(
       'etcd-wizard snapshot restore-keys homelab FILE --key /registry/configmaps/default/settings',
       'etcd-wizard snapshot restore-keys homelab FILE --prefix /registry/configmaps/ --deleted',
     )
     .repeatableOption('--key <key>', 'this key')
-    .repeatableOption('--prefix <prefix>', 'all keys that begin so')
-    .option('--deleted', 'only those that the cluster no longer has; later values stay')
-    .option('--without-lease', 'also keys whose lease has ended; they stay until you delete them')
+    .repeatableOption('--prefix <prefix>', 'all keys with this prefix')
+    .option('--deleted', 'only restore deleted keys; keep newer values')
+    .option('--without-lease', 'include keys whose lease has expired; they are restored without a lease')
     .dryRunOption()
     .runs(async (io, profile: string, file: string, options: RestoreKeysOptions) =>
       (await import('./keys/run.ts')).runRestoreKeys(io, profile, file, options),

@@ -12,8 +12,8 @@ export const snapshots: Feature = {
       id: 'snapshot',
       position: 10,
       key: 's',
-      title: t`Save a snapshot`,
-      detail: t`all its data, into a file in this folder`,
+      title: t`Take a snapshot`,
+      detail: t`save all data to a file in this folder`,
       operation: { kind: 'save-snapshot' },
       isOnPage: true,
       plain: ({ io }, name) => ({ run: async () => (await import('./save.ts')).saveToFile(io, name, {}) }),
@@ -22,7 +22,7 @@ export const snapshots: Feature = {
       id: 'restore',
       position: 11,
       title: t`Restore a snapshot`,
-      detail: t`bring the data of such a file back`,
+      detail: t`recover the data from a snapshot file`,
       isOnPage: true,
       plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).restoreWithPrompts(tools, name) }),
     },
@@ -31,7 +31,7 @@ export const snapshots: Feature = {
       position: 16,
       key: 'b',
       title: t`Backups`,
-      detail: t`save its data now or every day, or bring it back`,
+      detail: t`back up now or daily, or restore`,
       plain: (tools, name) => ({
         menu: {
           title: t`Backups of ${name}`,

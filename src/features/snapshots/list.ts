@@ -43,8 +43,8 @@ export async function listSnapshots(given: CommandIo, reference: string, access:
     return EXIT.ok;
   }
   if (settings === undefined)
-    throw new WizardError('bad-input', t`The hosts of ${profile.name} save no snapshots by themselves.`, {
-      next: [t`To have each of them save one every day:`, `etcd-wizard snapshot schedule ${quote(reference)}`],
+    throw new WizardError('bad-input', t`${profile.name} has no scheduled backups.`, {
+      next: [t`To schedule a daily snapshot on each host:`, `etcd-wizard snapshot schedule ${quote(reference)}`],
     });
   const read = async ([host, transport]: [string, Transport | WizardError]): Promise<Row> => {
     if (transport instanceof WizardError) return { host, problem: transport.message, isUnread: true };
@@ -68,7 +68,7 @@ export async function listSnapshots(given: CommandIo, reference: string, access:
       newest ? formatMoment(new Date(newest.at)) : 'none',
       newest ? formatBytes(newest.bytes) : '-',
     ]);
-    for (const line of formatTable([['host', t`newest snapshot`, 'size'], ...table])) io.out(line);
+    for (const line of formatTable([['host', t`latest snapshot`, 'size'], ...table])) io.out(line);
     for (const { host, problem } of rows) if (problem !== undefined) io.err(cleanLine(`▲ ${host}: ${problem}`));
     for (const line of await describeCopy(profile, rows, connect)) io.err(line);
     if (copies && settings.copies) {
@@ -110,8 +110,8 @@ function formatCopies(names: readonly string[], to: string, reference: string, f
     '',
     t`Copies in ${to}:`,
     ...formatTable(rows),
-    ...(names.length > rows.length ? [t`${names.length - rows.length} more not shown; --json has them.`] : []),
-    t`To restore one, name it:`,
+    ...(names.length > rows.length ? [t`${names.length - rows.length} more not shown; use --json to list all.`] : []),
+    t`To restore one, specify its name:`,
     `  ${quoteAll(['etcd-wizard', 'snapshot', 'restore', reference, first, ...(from ? ['--from', from] : [])])}`,
   ];
 }
@@ -135,7 +135,7 @@ async function describeCopy(
   const { path } = latest.newest;
   const ssh = formatSshCommand(await resolveTarget(host.name, host.address, host.ssh, options)).replace(' -p 22 ', ' ');
   return [
-    t`To copy the latest one here, for "snapshot restore":`,
+    t`To download the latest one for "snapshot restore":`,
     `  ${ssh} sudo cat ${quote(path)} > ${quote(path.slice(path.lastIndexOf('/') + 1))}`,
   ];
 }

@@ -40,7 +40,7 @@ async function restoreKeysWithPrompts({ io, services, prompter }: MenuTools, nam
   for (;;) {
     const { prefix, rows, others } = listRows(snapshot, open.at(-1) ?? '');
     prompter.print('', prefix === '' ? t`All keys` : formatKey(prefix));
-    if (rows.length === 0) prompter.print(t`There are no keys in it.`);
+    if (rows.length === 0) prompter.print(t`It contains no keys.`);
     const choices = rows.map(({ title, detail, entry }) => ({
       value: entry === undefined ? ALL_DELETED : formatKey(entry.name),
       label: title,
@@ -48,7 +48,7 @@ async function restoreKeysWithPrompts({ io, services, prompter }: MenuTools, nam
     }));
     prompter.list(choices);
     if (others > 0) prompter.print(t`${others} more not shown.`);
-    const question = t`Which one comes back? Number, or how its name begins, < to go back`;
+    const question = t`Restore which one? Number or key prefix, < to go back`;
     const typed = await prompter.choose(question, choices, BACK, true);
     if (typed === BACK) {
       open.pop();
@@ -68,8 +68,8 @@ async function restoreKeysWithPrompts({ io, services, prompter }: MenuTools, nam
 /** Runs `snapshot schedule --copy-to` with a place that is typed. */
 async function copyWithPrompts({ io, services, prompter }: MenuTools, name: string): Promise<void> {
   const to = (await services.loadProfile(name)).profile.snapshots?.copies?.to;
-  if (to !== undefined) prompter.printText(t`The hosts copy their snapshots to ${to}. "none" ends it.`);
+  if (to !== undefined) prompter.printText(t`The hosts copy their snapshots to ${to}. Enter "none" to stop.`);
   const example = `${to === undefined ? '' : `[${to}], `}USER@HOST:/FOLDER, /mnt/usb, s3:https://SERVER/BUCKET`;
-  const typed = (await prompter.text(t`Where to? ${example}, < to go back: `)) || to || BACK;
+  const typed = (await prompter.text(t`Destination? ${example}, < to go back: `)) || to || BACK;
   if (typed !== BACK) await scheduleOperation.run(io, name, { copyTo: typed });
 }

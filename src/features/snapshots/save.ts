@@ -48,7 +48,7 @@ export async function saveToFile(
   if (
     passphrase === undefined &&
     canAsk(io) &&
-    (await confirmAction(io, t`Pack these into one file beside it, under a passphrase?`))
+    (await confirmAction(io, t`Pack these into one passphrase-protected file next to the snapshot?`))
   )
     passphrase = await ask();
   if (passphrase !== undefined) await writePacked(io, loaded, snapshot.replace(/\.db$/, '.etcd-wizard'), passphrase);
@@ -86,20 +86,18 @@ export async function saveInto(
 export function describeSaved(saved: SavedSnapshot, places: { profile: string; state: string }): string[] {
   const { file, bytes, revision, at, member, hasQuorum, check } = saved;
   return [
-    t`The data of ${member} at revision ${revision}, ${formatMoment(at)}, ${formatBytes(bytes)}:`,
+    t`Snapshot of ${member} at revision ${revision}, ${formatMoment(at)}, ${formatBytes(bytes)}:`,
     `  ${file}`,
     ...(hasQuorum
       ? []
-      : [t`${member} had no majority behind it: other members may have later changes that are not in this file.`]),
+      : [t`${member} did not have quorum: other members may have newer changes that are not in this file.`]),
     ...(Array.isArray(check)
-      ? [t`Its checksum is right. Whether it can be restored was not tried out:`, ...check.map((each) => `  ${each}`)]
+      ? [t`The checksum is valid. Restoring the snapshot was not tested:`, ...check.map((each) => `  ${each}`)]
       : check.result === 'equal'
-        ? [t`Verified: ${check.place} has restored it into a throw-away member, with the same data as the cluster.`]
-        : [
-            t`${check.place} has restored it into a throw-away member. Whether that has the same data as the cluster could not be checked.`,
-          ]),
-    t`The file has everything in the cluster, also passwords and tokens that Kubernetes keeps there. Store it where only you can read it.`,
-    t`Not in it are certificates, keys and the profile. Keep copies of these, too:`,
+        ? [t`Verified: ${check.place} restored it into a temporary member, and the data matches the cluster’s.`]
+        : [t`${check.place} restored it into a temporary member. The data could not be compared with the cluster’s.`]),
+    t`The file contains all cluster data, including any passwords and tokens stored by Kubernetes. Keep it where only you can read it.`,
+    t`It does not include the certificates, private keys or profile. Back those up too:`,
     `  ${places.profile}`,
     `  ${places.state}`,
   ];

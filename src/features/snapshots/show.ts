@@ -43,9 +43,9 @@ export async function showSnapshot(
     if (snapshot.table.size === 0 && prefix !== '')
       throw new WizardError(
         'bad-input',
-        t`No key in ${cleanLine(basename(path))} begins with "${formatKey(prefix)}".`,
+        t`No key in ${cleanLine(basename(path))} starts with "${formatKey(prefix)}".`,
         {
-          next: [t`See which ones there are:`, quoteAll(['etcd-wizard', 'snapshot', 'show', file])],
+          next: [t`List the available keys:`, quoteAll(['etcd-wizard', 'snapshot', 'show', file])],
         },
       );
     const compared = compare === undefined ? undefined : await compareWith(io, compare, snapshot, prefix);
@@ -93,7 +93,7 @@ function formatFolder({ prefix, entries }: Folder, isCompared: boolean): string[
       ...(isCompared ? [formatChanges(entry)] : []),
     ]);
   const head = [
-    prefix === '' ? t`name` : t`below ${abbreviateKey(prefix)}`,
+    prefix === '' ? t`name` : t`under ${abbreviateKey(prefix)}`,
     t`keys`,
     t`size`,
     ...(isCompared ? [t`since then`] : []),
@@ -101,7 +101,7 @@ function formatFolder({ prefix, entries }: Folder, isCompared: boolean): string[
   const others = entries.length - rows.length;
   return [
     ...formatTable([head, ...rows]),
-    ...(others > 0 ? [t`${others} more not shown; name a longer beginning, or use --json.`] : []),
+    ...(others > 0 ? [t`${others} more not shown; specify a longer prefix or use --json.`] : []),
   ];
 }
 
@@ -121,7 +121,7 @@ function formatComparison(
   const list = (title: string, some: readonly string[]): string[] => [
     ...(some.length > 0 ? [title] : []),
     ...some.slice(0, MOST_CHANGES).map((name) => `  ${abbreviateKey(name)}`),
-    ...(some.length > MOST_CHANGES ? [t`  and ${some.length - MOST_CHANGES} more; --json has them.`] : []),
+    ...(some.length > MOST_CHANGES ? [t`  and ${some.length - MOST_CHANGES} more; use --json to list all.`] : []),
   ];
   return [
     '',
@@ -130,7 +130,7 @@ function formatComparison(
     ...list(t`Changed:`, changed),
     ...(deleted.length > 0
       ? [
-          t`To bring back what was deleted:`,
+          t`To restore the deleted keys:`,
           `  ${quoteAll(['etcd-wizard', 'snapshot', 'restore-keys', profile, file, '--deleted', '--prefix', formatKey(prefix)])}`,
         ]
       : []),

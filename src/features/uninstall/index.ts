@@ -17,14 +17,12 @@ export const uninstall: Feature = {
     uninstall: (command) =>
       command
         .profileArgument()
-        .description(
-          'take a cluster down: etcd is stopped on all hosts, its data and certificates are moved aside there',
-        )
+        .description('stop etcd on all hosts and move its data and certificates aside')
         .examples('etcd-wizard uninstall homelab', 'etcd-wizard uninstall homelab --confirm homelab --yes')
         .accessOptions()
         .dryRunOption()
-        .option('--confirm <cluster>', 'name of the cluster, where nobody can be asked to type it')
-        .option('--remove-packages', 'also remove the packages or the release of etcd that etcd-wizard installed')
+        .option('--confirm <cluster>', 'cluster name, to confirm without a prompt')
+        .option('--remove-packages', 'also remove the etcd packages or binaries that etcd-wizard installed')
         .runs(operation.run),
   },
   menu: [
@@ -32,7 +30,7 @@ export const uninstall: Feature = {
       id: 'uninstall',
       position: 13,
       title: t`Uninstall`,
-      detail: t`take the cluster down; its data is moved aside`,
+      detail: t`remove the cluster; its data is moved aside`,
       operation: { kind: 'uninstall' },
       plain: ({ io }, name) => ({ run: () => operation.run(io, name, {}) }),
     },

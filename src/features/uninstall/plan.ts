@@ -63,9 +63,9 @@ function planHost({ input }: ClusterView, view: HostView): Action[] {
     paths.flatMap((path) => (path !== undefined && exists(path) ? planMoveAside(name, layout, path, stamp) : []));
   const serviceName = former?.service ?? layout.serviceName;
   const data = listDataFolders(layout).filter((path) => facts.dataDirs[path]?.exists && !facts.dataDirs[path].empty);
-  const title = t`stop its etcd for good`;
+  const title = t`stop etcd permanently`;
   const stopping = [
-    ...planMemberStop(name, { ...layout, serviceName }, facts.init, title, t`The cluster ends.`),
+    ...planMemberStop(name, { ...layout, serviceName }, facts.init, title, t`Part of the uninstall.`),
     ...data.flatMap((path) => planMoveAside(name, layout, path, stamp)),
   ];
   // What others wrote for an adopted member stays as it is.
@@ -78,14 +78,14 @@ function planHost({ input }: ClusterView, view: HostView): Action[] {
   ];
   return [
     ...stopping,
-    ...planJobRemovals(input, view, t`The cluster ends.`, { endsEverywhere: true }),
+    ...planJobRemovals(input, view, t`Part of the uninstall.`, { endsEverywhere: true }),
     ...removal.steps.flatMap((step) => planAction('mend', name, { ...step, id: `${step.id}:${name}` })),
     ...aside([...(versionedFolder ? [certificateRoot] : files), layout.revocations, ...removal.files]),
     ...(reload.length > 0
       ? planAction('mend', name, {
           id: `daemon-reload:${name}`,
-          title: t`have systemd forget its unit`,
-          why: t`Its file is gone.`,
+          title: t`unload its unit from systemd`,
+          why: t`The unit file no longer exists.`,
           commands: reload,
         })
       : []),
@@ -116,7 +116,7 @@ function planReleaseRemoval({ name, facts }: HostView): Action[] {
   const links = PROGRAMS.map(getProgramLink).filter((link) => facts.files[link]?.target?.startsWith(`${CURRENT}/`));
   return planAction('mend', name, {
     id: `remove-release:${name}`,
-    title: t`remove etcd’s own release`,
+    title: t`remove the upstream etcd release`,
     why: t`etcd-wizard installed it.`,
     commands: [`rm -rf ${quoteAll([...links, PROGRAM_FOLDER])}`],
   });
@@ -124,25 +124,25 @@ function planReleaseRemoval({ name, facts }: HostView): Action[] {
 
 const noteRelease = ({ profileArg }: ClusterView, views: readonly HostView[]): Findings =>
   note('release-stays', views, {
-    what: t`etcd’s own release stays on ${formatList(views)}, in ${PROGRAM_FOLDER}.`,
-    why: t`etcd-wizard installed it; other programs may use it by now.`,
-    remedy: [t`To remove it, too:`, `etcd-wizard uninstall ${profileArg} --remove-packages`],
+    what: t`The upstream etcd release stays on ${formatList(views)}, in ${PROGRAM_FOLDER}.`,
+    why: t`etcd-wizard installed it, but other programs may be using it now.`,
+    remedy: [t`To remove it as well:`, `etcd-wizard uninstall ${profileArg} --remove-packages`],
   });
 
 const notePackages = ({ profileArg }: ClusterView, views: readonly HostView[]): Findings =>
   note('packages-stay', views, {
-    what: t`The packages of etcd stay on ${formatList(views)}.`,
-    why: t`etcd-wizard installed them; other programs may use them by now.`,
-    remedy: [t`To remove them, too:`, `etcd-wizard uninstall ${profileArg} --remove-packages`],
+    what: t`The etcd packages stay on ${formatList(views)}.`,
+    why: t`etcd-wizard installed them, but other programs may be using them now.`,
+    remedy: [t`To remove them as well:`, `etcd-wizard uninstall ${profileArg} --remove-packages`],
   });
 
 function checkControlPlane(ours: readonly HostView[]): Findings {
   const views = ours.filter((view) => view.isControlPlane || view.runtime.isShared(view));
   if (views.length === 0) return [];
   return stop('control-plane', views, {
-    what: t`A Kubernetes on ${formatList(views)} keeps all that it knows in this etcd.`,
-    why: t`Without it no part of that Kubernetes works.`,
-    remedy: [t`If that Kubernetes is to go as well, take it down first, on each of these hosts:`, 'sudo kubeadm reset'],
+    what: t`Kubernetes on ${formatList(views)} stores all of its state in this etcd.`,
+    why: t`That Kubernetes cluster cannot work without it.`,
+    remedy: [t`To remove Kubernetes as well, first run this on each of these hosts:`, 'sudo kubeadm reset'],
   });
 }
 
@@ -150,7 +150,7 @@ function checkControlPlane(ours: readonly HostView[]): Findings {
 const warnOfUnreachable = ({ input: { unreachable }, profileArg, hosts }: ClusterView): Findings =>
   unreachable.map(({ host, reason }) =>
     (hosts.length === 0 ? stop : warn)('unreachable', [host], {
-      what: t`${host} could not be reached: what is there stays as it is.`,
+      what: t`${host} could not be reached and is left unchanged.`,
       why: reason,
       remedy: [t`Once it is back, run this again:`, `etcd-wizard uninstall ${profileArg}`],
     }),
@@ -160,10 +160,10 @@ function warnOfEnd({ input: { profile }, serves, profileArg }: ClusterView, ours
   const data = ours.filter(({ hasStarted }) => hasStarted);
   if (data.length === 0) return [];
   return warn('cluster-ends', data, {
-    what: t`${profile.name} ${serves ? t`works, and ` : ''}ends here: its clients lose what they keep in it.`,
-    why: t`Nothing is deleted; each host keeps its data in ${ours[0]?.layout.backupRoot ?? t`a folder of its own`}.`,
+    what: t`${profile.name} ${serves ? t`is working but ` : ''}will be uninstalled: its clients lose the data they store in it.`,
+    why: t`Nothing is deleted; each host keeps its data in ${ours[0]?.layout.backupRoot ?? t`a separate directory`}.`,
     remedy: serves
-      ? [t`To have the data in one file, before you agree:`, `etcd-wizard snapshot save ${profileArg}`]
+      ? [t`To save the data to a single file before you confirm:`, `etcd-wizard snapshot save ${profileArg}`]
       : [],
   });
 }
@@ -172,7 +172,7 @@ function noteOthers(hosts: readonly HostView[]): Findings {
   const others = hosts.filter(({ isOurs, configuredCluster }) => !isOurs && configuredCluster !== undefined);
   return others.map(({ name, configuredCluster = '' }) =>
     note('other-cluster', [name], {
-      what: t`${name} belongs to the cluster ${configuredCluster}, and is left alone.`,
+      what: t`${name} belongs to cluster ${configuredCluster} and is left unchanged.`,
       why: t`Its configuration was written for that cluster.`,
     }),
   );

@@ -38,19 +38,19 @@ export async function buildRequest(
   // The printed command that continues an uninstall must run without --confirm.
   const isAgreed = confirm !== undefined || (await before.read()).uninstall !== undefined;
   if (!dryRun && confirm !== undefined && confirm !== name)
-    throw new WizardError('usage', t`--confirm names ${confirm}, but the cluster is called ${name}.`, {
-      next: [t`If that is the one to take down: ${command} --confirm ${quote(name)}`],
+    throw new WizardError('usage', t`--confirm specifies ${confirm}, but the cluster is named ${name}.`, {
+      next: [t`To uninstall this cluster: ${command} --confirm ${quote(name)}`],
     });
   if (!dryRun && !isAgreed && !asks)
-    throw new WizardError('no-terminal', t`${name} is taken down only if its name is typed.`, {
-      why: t`Nobody can be asked for it here, or --yes forbids questions.`,
-      next: [t`To take it down without a question:`, `${command} --confirm ${quote(name)} --yes`],
+    throw new WizardError('no-terminal', t`To uninstall ${name}, you must type its name.`, {
+      why: t`This session is not interactive, or --yes disables prompts.`,
+      next: [t`To uninstall without a prompt:`, `${command} --confirm ${quote(name)} --yes`],
     });
   const request: OperationRequest = {
     profile: loaded,
     profileName: reference,
     async around(converge, run) {
-      const text = t`${name} is taken down on ${formatList(hosts)}. The plan comes next.`;
+      const text = t`${name} will be uninstalled from ${formatList(hosts)}. The plan is shown next.`;
       return isAgreed || (await run.interaction.typeName(name, text)) ? converge(request, run) : DECLINED;
     },
     operation: {
@@ -62,11 +62,14 @@ export async function buildRequest(
         // A host that was off still has its member, which must not meet the next cluster.
         const left = findings.flatMap(({ id, hosts }) => (id === 'unreachable' ? hosts : []));
         if (left.length > 0)
-          return [t`${name} is taken down, but not on ${formatList(left)}. Once that is back, go on:`, `  ${command}`];
+          return [
+            t`${name} was uninstalled, except on ${formatList(left)}. To finish once you can connect again:`,
+            `  ${command}`,
+          ];
         await state.forgetCluster();
         await forgetDecisions(io, loaded, (await state.read()).ca.client?.certificatePem);
         return [
-          t`${name} is taken down. Its hosts keep its data in ${`/var/backups/etcd-wizard/${name}`}.`,
+          t`${name} was uninstalled. Its data remains on the hosts in ${`/var/backups/etcd-wizard/${name}`}.`,
           ...(await adviseLogins(loaded.profile)),
           ...listNextSteps(loaded, reference, takenOver),
         ];
@@ -100,22 +103,20 @@ function listNextSteps(
   return [
     ...(former.length > 0
       ? [
-          t`Another etcd ran on ${formatList(former)} before. If its data was not moved aside, this starts it again there:`,
+          t`Another etcd previously ran on ${formatList(former)}. If its data was not moved aside, run this there to start it again:`,
           '  sudo systemctl enable --now etcd',
         ]
       : []),
-    ...(snapshots
-      ? [t`The snapshots that the hosts have saved stay there, in ${getSnapshotFolder(profile.name, snapshots)}.`]
-      : []),
+    ...(snapshots ? [t`Existing snapshots remain on the hosts in ${getSnapshotFolder(profile.name, snapshots)}.`] : []),
     ...(snapshots?.copies
       ? [
-          t`So do the copies in ${snapshots.copies.to}. This machine keeps their password, in its folder of the cluster.`,
+          t`The copies in ${snapshots.copies.to} also remain. Their password is in the cluster’s folder on this computer.`,
         ]
       : []),
     ...(!stored && file.etcd?.token !== undefined
-      ? [t`Take the line "token" under etcd out of ${path} before you build another cluster with it.`]
+      ? [t`Remove the "token" line under etcd from ${path} before you use it to build another cluster.`]
       : []),
-    t`The profile and the CA are kept on this machine. To build a new, empty cluster with them:`,
+    t`The profile and CA remain on this computer. To build a new, empty cluster with them:`,
     `  etcd-wizard replay ${quote(reference)}`,
     ...(stored ? [t`Or to delete the profile:`, `  etcd-wizard profile delete ${quote(reference)}`] : []),
   ];

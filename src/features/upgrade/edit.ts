@@ -20,8 +20,8 @@ export interface Release {
 /** @throws WizardError `bad-input` if the archives cannot be derived from the options and the profile */
 export function withRelease(file: ProfileFile, { to, archives: given }: Release): ProfileFile {
   if (to !== undefined && !/^\d+\.\d+\.\d+$/.test(to))
-    throw new WizardError('bad-input', t`"${to}" is no release of etcd.`, {
-      next: [t`Name it with all three numbers, such as 3.5.33.`],
+    throw new WizardError('bad-input', t`"${to}" is not a valid etcd version.`, {
+      next: [t`Specify the full version, such as 3.5.33.`],
     });
   const before = file.etcd?.install === 'archive' ? (file.etcd.archives ?? []) : [];
   if (given.length === 0 && before.length === 0) {
@@ -50,23 +50,23 @@ function rename(entry: Entry, to: string | undefined): Entry {
   const from = parseReleaseName(source)?.version;
   if (to === undefined || from === undefined)
     throw createUnknownError(
-      to === undefined ? undefined : t`The profile’s archive is called ${source}, which has no version in it.`,
+      to === undefined ? undefined : t`The name of the profile’s archive, ${source}, does not include a version.`,
     );
   const renamed = source.replaceAll(from, to);
   return { arch: entry.arch, ...(entry.url === undefined ? { path: renamed } : { url: renamed }) };
 }
 
 const createUnknownError = (why?: string): WizardError =>
-  new WizardError('bad-input', t`Which release of etcd the members are to get is not known.`, {
+  new WizardError('bad-input', t`The target etcd version is unknown.`, {
     why,
-    next: [t`Name the release with --to X.Y.Z, or its archive with --archive FILE.`],
+    next: [t`Specify the version with --to X.Y.Z or the archive with --archive FILE.`],
   });
 
 function toEntry(source: string): Entry {
   const { arch = '' } = parseReleaseName(source) ?? {};
   if (!isReleasedArch(arch))
-    throw new WizardError('bad-input', t`${source} does not say for which processors it is.`, {
-      next: [t`Keep the name that it has among etcd’s releases: etcd-vX.Y.Z-linux-ARCH.tar.gz`],
+    throw new WizardError('bad-input', t`The name ${source} does not include a CPU architecture.`, {
+      next: [t`Keep the original file name of the etcd release: etcd-vX.Y.Z-linux-ARCH.tar.gz`],
     });
   return { arch, ...(/^https?:\/\//i.test(source) ? { url: source } : { path: resolve(source) }) };
 }

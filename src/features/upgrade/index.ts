@@ -15,7 +15,7 @@ export const upgrade: Feature = {
       position: 12,
       key: 'u',
       title: t`Upgrade`,
-      detail: t`another release of etcd; saves a snapshot first`,
+      detail: t`change etcd version; takes a snapshot first`,
       plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).upgradeWithPrompts(tools, name) }),
     },
   ],

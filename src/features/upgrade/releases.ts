@@ -45,10 +45,10 @@ export async function listUpgrades(io: CommandIo, name: string): Promise<Upgrade
     present,
     // Of local archives there may be no better one.
     releases: (sound.length > 0 ? sound : next).map((value, index) => {
-      const step = getMinorVersion(value) === getMinorVersion(present) ? t`fixes only` : t`the next minor version`;
+      const step = getMinorVersion(value) === getMinorVersion(present) ? t`bug fixes only` : t`next minor version`;
       return {
         value,
-        text: `${value}   ${step}${sound.length === 0 ? t` (has known faults)` : index === 0 ? t` (recommended)` : ''}`,
+        text: `${value}   ${step}${sound.length === 0 ? t` (has known bugs)` : index === 0 ? t` (recommended)` : ''}`,
       };
     }),
     folder: places[0]?.folder,

@@ -66,24 +66,24 @@ function toRelease(
       },
     };
   if (etcd.install !== 'archive' && !isPackage)
-    throw new WizardError('bad-input', t`The hosts of ${name} have etcd from elsewhere than a release archive.`, {
+    throw new WizardError('bad-input', t`etcd on the hosts of ${name} was not installed from a release archive.`, {
       why: isPod
-        ? t`The image of their pods decides which release it is.`
-        : t`The profile says that it is there already (etcd.install: present).`,
+        ? t`The pod image determines the version.`
+        : t`The profile marks etcd as preinstalled (etcd.install: present).`,
       next: isPod
         ? [
-            t`Save the data, set etcd.version in the profile, and run it. Members change one after another:`,
+            t`Take a snapshot, set etcd.version in the profile and apply it. Members are upgraded one at a time:`,
             `etcd-wizard snapshot save ${quote(reference)}`,
             `etcd-wizard replay ${quote(reference)}`,
           ]
-        : [t`To have etcd’s own releases from now on, set etcd.install to archive in the profile, and etcd.version.`],
+        : [t`To switch to upstream etcd releases, set etcd.install to archive and set etcd.version in the profile.`],
     });
   const edit = (file: ProfileFile) => withRelease(file, { to, archives: archive });
   const file = edit(loaded.file);
-  const { profile } = readProfile(writeProfile(file), t`${name} with this release`);
+  const { profile } = readProfile(writeProfile(file), t`${name} with this version`);
   if (!loaded.stored)
     throw createOwnFileError(loaded, [
-      t`Write this into it, and run the profile:`,
+      t`Add this to the file, then apply the profile:`,
       ...(file.etcd?.archives === undefined
         ? [`etcd: { install: archive, version: "${file.etcd?.version}" }`]
         : [
@@ -104,7 +104,7 @@ function toRelease(
 export const getUpgradeFolder = (io: Pick<CommandIo, 'paths'>, cluster: string): string =>
   join(new ClusterState(io.paths.state, cluster).folder, 'snapshots');
 
-const NO_PACKAGE = t`Its hosts know no later package of etcd. There may be one after "sudo apt-get update" there, or after an upgrade of the distribution.`;
+const NO_PACKAGE = t`No newer etcd package is available on the hosts. Running "sudo apt-get update" on them or upgrading the distribution may provide one.`;
 
 async function upgradeWith(
   io: CommandIo,
@@ -126,17 +126,17 @@ async function upgradeWith(
     if (outcome === 'nothing-to-do' && isPackage) {
       const { better } = rateRelease(findOldest(plan.resolved.versions) ?? '');
       const offer = [
-        t`To have etcd’s own release instead:`,
+        t`To use an upstream etcd release instead:`,
         `  etcd-wizard upgrade ${quote(request.profileName)} --to ${better}`,
       ];
       return { outcome, summary: [...summary, NO_PACKAGE, ...(better === undefined ? [] : offer)] };
     }
-    return { outcome, summary: [...summary, ...(saved ? [t`The data as it was before:`, `  ${saved}`] : [])] };
+    return { outcome, summary: [...summary, ...(saved ? [t`Pre-upgrade snapshot:`, `  ${saved}`] : [])] };
   } catch (thrown) {
     const error = asWizardError(thrown);
     // Package managers have no way back to the older package.
     if (error.code !== 'partly-applied' || run.signal.aborted || isPackage) throw error;
-    run.emit({ type: 'note', text: t`${error.message} The etcd of before is put back.` });
+    run.emit({ type: 'note', text: t`${error.message} Rolling back to the previous etcd version.` });
     const before: ConvergeRequest = {
       profile: loaded,
       profileName: request.profileName,
@@ -150,8 +150,8 @@ async function upgradeWith(
     };
     const agreed = { ...run, interaction: { ...run.interaction, acceptPlan: async () => true } };
     const undone = await converge(before, agreed).then(
-      () => [t`All members have the etcd of before again.`],
-      (failure: unknown) => [t`The etcd of before could not be put back: ${asWizardError(failure).message}`],
+      () => [t`All members were rolled back to the previous etcd version.`],
+      (failure: unknown) => [t`Could not roll back to the previous etcd version: ${asWizardError(failure).message}`],
     );
     throw new WizardError(error.code, error.message, {
       host: error.host,
@@ -159,9 +159,9 @@ async function upgradeWith(
       why: [error.why, ...undone].filter(Boolean).join(' '),
       evidence: [...error.evidence],
       next: [
-        t`Mend what kept it from starting, then run this again:`,
+        t`Fix what kept it from starting, then run this again:`,
         ...(request.operation.command === undefined ? [] : [request.operation.command]),
-        ...(saved ? [t`The data as it was before is kept:`, saved] : []),
+        ...(saved ? [t`The pre-upgrade snapshot is kept:`, saved] : []),
       ],
       cause: error,
     });

@@ -23,14 +23,14 @@ export function defineVaultCommands(vault: CliCommand): void {
     .command('prepare')
     .profileArgument()
     .description('set up what the profile needs: mounts, a CA, roles, policies, and a login for each host')
-    .option('--dry-run', 'show it as commands, and stop (exit code 0: nothing to do, 2: changes)')
-    .option('--out <file>', 'file to write the new logins to; default: ./NAME-vault-credentials.env')
-    .option('--root-mount <name>', 'mount of the root CA; made if it is missing. Default: pki-root for the mount pki')
-    .option('--change-existing', 'also change what is there and differs')
-    .repeatableOption('--new-credentials <host>', 'make a new secret for this host, client or login')
+    .option('--dry-run', 'only print the equivalent commands (exit code 0: nothing to do, 2: changes)')
+    .option('--out <file>', 'output file for the new credentials; default: ./NAME-vault-credentials.env')
+    .option('--root-mount <name>', 'mount of the root CA, created if missing; default: pki-root for the mount pki')
+    .option('--change-existing', 'also update existing settings that differ')
+    .repeatableOption('--new-credentials <host>', 'generate a new secret for this host, client or login')
     .repeatableOption(
       '--new-host <name=address>',
-      'also for a host that is about to join, with its DNS names after blanks',
+      'include a host that is about to join; DNS names follow, separated by spaces',
     )
     .examples(`${prepare} --dry-run`, prepare, `${prepare} --new-credentials pi1 --out ./pi1.env`)
     .runs(async (io, profile: string, options: PrepareCommandOptions) =>

@@ -24,7 +24,7 @@ export function withNewHosts(
   const { hosts, failed } = parseHosts(lines.join('\n'), []);
   if (failed.length > 0)
     throw new WizardError('usage', `--new-host: ${describeFailures(failed)}`, {
-      next: [t`Such as:`, `--new-host 'pi4=10.0.11.4 pi4.home'`],
+      next: [t`For example:`, `--new-host 'pi4=10.0.11.4 pi4.home'`],
     });
   // One of them may take the place, and the address, of another host.
   const others = file.hosts.filter((host) =>

@@ -52,7 +52,7 @@ export async function prepareVault(io: CommandIo, name: string, options: Prepare
       const shown = steps.map((step) => ({ step }));
       if (io.flags.json) io.out(formatJsonLine(toJsonDocument(settings, shown)));
       else printSteps(io.out, settings, shown);
-      io.err(t`Vault was not checked, because there is no token. Set VAULT_TOKEN to leave out what exists already.`);
+      io.err(t`Vault was not checked because no token is set. Set VAULT_TOKEN to skip what already exists.`);
       return EXIT.changes;
     }
     // Checked before asking for a token. To other requests, an uninitialised Vault answers "sealed".
@@ -61,7 +61,7 @@ export async function prepareVault(io: CommandIo, name: string, options: Prepare
       origin: client.origin,
       caFile: settings.caFile,
       now: Date.now,
-      what: t`your token for Vault`,
+      what: t`your Vault token`,
       folder: new ClusterState(io.paths.state, profile.name).folder,
       environment: io.environment,
       interaction: await createInteraction(io),
@@ -85,8 +85,8 @@ function parseNewCredentials(profile: Profile, named: readonly string[]): Set<st
     named.map((each) => {
       const found = identities.find(({ name, principals }) => name === each || principals.includes(each));
       if (found !== undefined) return found.name;
-      throw new WizardError('usage', t`--new-credentials names no Vault login: ${cleanLine(each)}.`, {
-        next: [t`Possible are: ${identities.flatMap(({ principals }) => principals).join(', ')}`],
+      throw new WizardError('usage', t`Unknown Vault login in --new-credentials: ${cleanLine(each)}.`, {
+        next: [t`Valid values: ${identities.flatMap(({ principals }) => principals).join(', ')}`],
       });
     }),
   );
@@ -99,9 +99,9 @@ async function applySteps(io: CommandIo, prepared: PrepareRun, steps: readonly P
   printSteps(io.flags.json ? io.err : io.out, settings, looked);
   const stops = looked.filter(({ state }) => state.state === 'stop');
   if (stops.length > 0)
-    throw new WizardError('preflight', t`This Vault cannot be prepared for the profile as it is.`, {
+    throw new WizardError('preflight', t`This Vault cannot be prepared with the current profile.`, {
       why: stops.map(({ state }) => state.seen ?? '').join('\n'),
-      next: [t`Write other names into ca.vault of the profile, or name another mount with --root-mount.`],
+      next: [t`Choose different names under ca.vault in the profile, or specify another mount with --root-mount.`],
     });
   const tasks: Task[] = looked.flatMap((each): Task[] => {
     if (each.state.state === 'missing') return [{ inspected: each, work: 'make' }];
@@ -164,7 +164,7 @@ function addRetryCommand(error: WizardError, done: number, command: string): Wiz
   const { code, message, why, next, evidence } = error;
   return new WizardError(code, message, {
     ...(why !== undefined && { why }),
-    next: [...next, t`What was done stays. Go on by the same command:`, command],
+    next: [...next, t`Completed steps remain in effect. To resume, run the same command:`, command],
     evidence: [...evidence],
     partial: true,
     cause: error,
@@ -175,7 +175,7 @@ function formatQuestion(tasks: readonly Task[]): string {
   const renewed = tasks.filter(({ work }) => work === 'renew').length;
   const made = tasks.length - renewed;
   const parts = [
-    ...(made > 0 ? [t`Make the ${made} ${made === 1 ? t`thing` : t`things`} marked with +`] : []),
+    ...(made > 0 ? [t`Create the ${made} ${made === 1 ? t`resource` : t`resources`} marked with +`] : []),
     ...(renewed > 0
       ? [
           t`${made > 0 ? t`and give` : t`Give`} ${renewed} ${renewed === 1 ? t`login a new secret` : t`logins new secrets`} (the old ones stop working)`,
@@ -195,7 +195,7 @@ async function confirmChanges(
   if (io.flags.yes || !io.interactive) return false;
   return confirmAction(
     io,
-    t`Change the ${changes.length} marked with ~, too? What uses them now may rely on how they are.`,
+    t`Also change the ${changes.length} marked with ~? Anything that uses them may rely on their current settings.`,
   );
 }
 
@@ -209,7 +209,7 @@ async function prepareCredentials(
   );
   if (logins.length === 0) return;
   const comment = [
-    t`Credentials of the cluster ${profile.name} for Vault at ${settings.address}. Whoever has them can have certificates for it.`,
+    t`Credentials of cluster ${profile.name} for Vault at ${settings.address}. Anyone who has them can obtain certificates for this cluster.`,
     cleanLine(`etcd-wizard replay ${quote(name)} --vault-credentials ${quote(path)}`),
   ];
   const secrets = await writeCredentials({ path, comment, auth: settings.auth, logins });

@@ -45,9 +45,7 @@ export const formatTask = ({ inspected: { step }, work }: Task): string =>
   work === 'renew' ? t`new credentials for ${step.title}` : work === 'change' ? `changed: ${step.title}` : step.title;
 
 export function printSteps(say: (text: string) => void, settings: VaultProfile, steps: readonly StepReport[]): void {
-  const plain = settings.address.startsWith('http://')
-    ? [t`▲ http: the token can be read by anyone on that network.`]
-    : [];
+  const plain = settings.address.startsWith('http://') ? [t`▲ http: anyone on that network can read the token.`] : [];
   for (const line of [t`Vault at ${settings.address}`, ...plain, '', ...formatEnvironment(settings), ''])
     say(cleanLine(line));
   for (const step of steps) {
@@ -83,23 +81,23 @@ export function reportOutcome(
     io.out(formatJsonLine({ ...toJsonDocument(settings, looked), made, credentials }));
     return;
   }
-  if (all.length === 0 && skipped.length === 0) io.out(t`Nothing to do: everything is there.`);
+  if (all.length === 0 && skipped.length === 0) io.out(t`Nothing to do: everything already exists.`);
   if (skipped.length > 0) {
-    io.out(t`Left as they are, though different (--change-existing changes them):`);
+    io.out(t`Different but left unchanged (use --change-existing to update them):`);
     for (const { inspected } of skipped) io.out(`  ${cleanLine(inspected.step.title)}`);
   }
   if (variables.length > 0)
     io.out(
-      t`Credentials, ${variables.length} ${variables.length === 1 ? t`line` : t`lines`}, handed over this once: ${cleanLine(file)}`,
+      t`Credentials (${variables.length} ${variables.length === 1 ? t`line` : t`lines`}, provided only once): ${cleanLine(file)}`,
     );
-  if (missing !== undefined) io.out(t`Write into the profile, below ca.vault: ${missing}`);
+  if (missing !== undefined) io.out(t`Add under ca.vault in the profile: ${missing}`);
   // A new mount has no other roles. For an older one only the user knows.
   const isOwn = all.some(
     ({ inspected: { step } }) => step.kind === 'mount' && step.mount === fillMount(settings.mount),
   );
   if (isOwn && !prepared.loaded.profile.ca.dedicated)
     io.out(
-      t`This mount signs for this etcd alone. As long as it stays so, write into the profile, below ca: dedicated: true`,
+      t`This mount signs only for this etcd. As long as that is true, add under ca in the profile: dedicated: true`,
     );
   const elsewhere = looked.flatMap(({ step }) =>
     step.kind === 'identity' && inFile?.has(getLoginVariable(settings.auth, step.identity)) !== true
@@ -109,8 +107,8 @@ export function reportOutcome(
   if (elsewhere.length > 0)
     io.out(
       [
-        t`The ${elsewhere.length === 1 ? t`secret` : t`secrets`} of ${formatList(elsewhere)} ${elsewhere.length === 1 ? t`was` : t`were`} handed over by an earlier run${inFile === undefined ? '' : t`, in another file: put all lines into one`}.`,
-        t`A new one: etcd-wizard vault prepare ${quote(name)} --new-credentials HOST`,
+        t`The ${elsewhere.length === 1 ? t`secret` : t`secrets`} for ${formatList(elsewhere)} ${elsewhere.length === 1 ? t`was` : t`were`} provided by an earlier run${inFile === undefined ? '' : t`, in another file: merge all lines into one file`}.`,
+        t`To get a new secret, run: etcd-wizard vault prepare ${quote(name)} --new-credentials HOST`,
       ].join(' '),
     );
   const credentials = inFile === undefined || settings.auth === 'token' ? '' : ` --vault-credentials ${quote(file)}`;

@@ -113,7 +113,7 @@ async function renderUntilExit<T>(
     { capabilities, stdin, stdout, keepLastFrame },
   );
   await app.done;
-  if (outcome === undefined) throw new Error(t`the screen went away without a result`);
+  if (outcome === undefined) throw new Error(t`the screen closed without a result`);
   return outcome.result;
 }
 

@@ -11,7 +11,7 @@ import { createPrompter, type Prompter } from './prompter.ts';
 /** `d` prints every command and file change before the user decides. */
 async function confirmPlan(prompter: Prompter, question: string, plan: Plan): Promise<boolean> {
   for (;;) {
-    const typed = (await prompter.text(t`${question} d shows every change first. [y/N] `)).toLowerCase();
+    const typed = (await prompter.text(t`${question} Type d for details. [y/N] `)).toLowerCase();
     if (typed !== 'd') {
       const answer = typed === '' ? false : parseYesNo(typed);
       if (answer !== undefined) return answer;
@@ -37,7 +37,7 @@ export function createPlainInteraction(io: Parameters<typeof createPrompter>[0])
       enqueue(async () => {
         prompter.printText(text);
         for (;;) {
-          const typed = await prompter.text(t`Type the cluster’s name to go on, or nothing to stop: `);
+          const typed = await prompter.text(t`Type the cluster name to continue, or leave blank to cancel: `);
           if (typed === cluster || typed === '') return typed !== '';
         }
       }),
@@ -46,21 +46,21 @@ export function createPlainInteraction(io: Parameters<typeof createPrompter>[0])
         const keyFile = `/etc/ssh/ssh_host_${/ecdsa|rsa/.exec(type)?.[0] ?? 'ed25519'}_key.pub`;
         prompter.print(
           '',
-          t`${cleanLine(host)} (${cleanLine(address)}) is not known yet. It shows this ${cleanLine(type)} key:`,
+          t`${cleanLine(host)} (${cleanLine(address)}) is a new host. It presents this ${cleanLine(type)} key:`,
           cleanLine(fingerprint),
-          t`Compare it on the host: ssh-keygen -lf ${keyFile}`,
+          t`To compare, run on the host: ssh-keygen -lf ${keyFile}`,
         );
-        return prompter.confirm(t`Is it the right one?`, false);
+        return prompter.confirm(t`Does it match?`, false);
       }),
     sendCredentials: ({ address, what, caFile }) =>
       enqueue(() => {
-        prompter.printText(t`Only the profile names this address, and a profile may come from anywhere.`);
-        if (caFile !== undefined) prompter.printText(t`It is believed by the CA in ${cleanLine(caFile)}.`);
-        return prompter.confirm(t`May ${cleanLine(what)} be sent to ${cleanLine(address)}?`, false);
+        prompter.printText(t`Only the profile specifies this address, and profiles can come from anywhere.`);
+        if (caFile !== undefined) prompter.printText(t`It is verified with the CA in ${cleanLine(caFile)}.`);
+        return prompter.confirm(t`Send ${cleanLine(what)} to ${cleanLine(address)}?`, false);
       }),
     secret(question) {
       return enqueue(async () => {
-        if (question.retry) prompter.print(t`That was not accepted; once more.`);
+        if (question.retry) prompter.print(t`That was not accepted; try again.`);
         const typed = await prompter.secret(question.prompt.replace(/:?\s*$/, ':'));
         return typed === '' && !question.mayBeEmpty ? undefined : typed;
       });

@@ -200,11 +200,11 @@ function readSecret(input: LineStreams['input'], signal: AbortSignal): Promise<s
 const removePasteMarks = (line: string): string => line.replace(/\x1b?\[20[01]~/g, '');
 
 export const createPromptInterruptedError = (): WizardError => new WizardError('interrupted', t`Interrupted.`);
-const INPUT_ENDED = t`The input ended before every question was answered.`;
+const INPUT_ENDED = t`Input ended before all questions were answered.`;
 /** After Ctrl-D, or at the end of a pipe. */
 export const isInputEnded = (thrown: unknown): boolean =>
   thrown instanceof WizardError && thrown.message === INPUT_ENDED;
 const createInputEndedError = (): WizardError =>
   new WizardError('no-terminal', INPUT_ENDED, {
-    next: [t`Answer the questions in a terminal, or give every answer on standard input, one a line.`],
+    next: [t`Answer the questions in a terminal, or pass all answers on standard input, one per line.`],
   });

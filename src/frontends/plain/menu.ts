@@ -32,7 +32,7 @@ export interface Menu {
 }
 
 const BACK = '<';
-const HELP = t`Type the number or the name of a line, or Enter for the one in [ ]. < goes back, Ctrl-C leaves.`;
+const HELP = t`Type a number or name, or press Enter for the default in [ ]. < goes back, Ctrl-C quits.`;
 
 /**
  * @returns false if the input had ended before the first choice
@@ -75,7 +75,7 @@ async function walk(
     } else {
       if ((await openEntry(prompter, entry, first)) === 'ended') return 'ended';
       again = menu.isListedOnce === true;
-      if (again) prompter.print('', t`${menu.title} (? lists the lines again)`);
+      if (again) prompter.print('', t`${menu.title} (? shows the list again)`);
     }
   }
 }
@@ -115,7 +115,7 @@ export async function runHealthPrompt(
   out: (line: string) => void,
   diagnose?: Pick<PlainMenuEntry, 'run' | 'menu'>,
 ): Promise<void> {
-  const prompt = t`Enter updates, a name shows that member,${diagnose ? t` d diagnoses,` : ''} < goes back> `;
+  const prompt = t`Enter refreshes, a name shows that member,${diagnose ? t` d diagnoses,` : ''} < goes back> `;
   try {
     for (let health: ClusterHealth | undefined; ; ) {
       if (health === undefined) {
@@ -133,7 +133,7 @@ export async function runHealthPrompt(
         if ((await openEntry(prompter, diagnose)) === 'ended') return;
         health = undefined;
       } else if (typed === '') health = undefined;
-      else prompter.print(t`There is no member ${cleanLine(typed)}.`);
+      else prompter.print(t`No member named ${cleanLine(typed)}.`);
     }
   } finally {
     source.close();

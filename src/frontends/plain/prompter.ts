@@ -4,6 +4,7 @@
  */
 
 import { clean, cleanLine } from '../../base/clean.ts';
+import { findByFormerLabel } from '../../base/former-labels.ts';
 import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
 import { hideSecrets } from '../../base/secrets/hide.ts';
@@ -119,13 +120,14 @@ function openPrompter(streams: LineStreams): Prompter {
   };
 }
 
-/** Matches the number or the name, ignoring case. @returns the typed text if nothing matches */
+/** Matches the number, name or former label, ignoring case. @returns the typed text if nothing matches */
 export function matchChoice(choices: readonly PromptChoice[], typed: string, byDefault: string): string {
   if (typed === '') return byDefault;
   const name = typed.toLowerCase();
   const choice = /^\d+$/.test(typed)
     ? choices[Number(typed) - 1]
-    : choices.find(({ value, label }) => [value.toLowerCase(), label.toLowerCase()].includes(name));
+    : (choices.find(({ value, label }) => [value.toLowerCase(), label.toLowerCase()].includes(name)) ??
+      findByFormerLabel(choices, typed));
   return choice?.value ?? typed;
 }
 

@@ -15,7 +15,7 @@ import type { Prompter } from './prompter.ts';
 import { dropRepeated, goBack, handleShortcut, printError } from './wizard-answers.ts';
 import type { PlainWizardOptions } from './wizard-options.ts';
 
-const HOST_HELP = t`Type the next host, or Enter when all are there. e 1 edits host 1, x 1 removes it, u 1 moves it up, t 1 tests it again.`;
+const HOST_HELP = t`Type the next host, or press Enter when done. e 1 edits host 1, x 1 removes it, u 1 moves it up, t 1 retests it.`;
 const IMPORT_HELP = t`Type i to choose from the hosts in ~/.ssh/config and known_hosts.`;
 
 /** @param again the question was just printed, so the list is repeated only after a change */
@@ -95,7 +95,7 @@ async function askOtherUser(
   options: PlainWizardOptions,
 ): Promise<WizardState> {
   const names = formatList(refusing.map(({ name }) => cleanLine(name)));
-  const user = await prompter.text(t`Another user for ${names}, or Enter to go on> `);
+  const user = await prompter.text(t`Another user for ${names}, or Enter to skip> `);
   if (user === '') return state;
   let changed = state;
   const again: number[] = [];
@@ -125,12 +125,12 @@ async function askImports(prompter: Prompter, state: WizardState, options: Plain
     offered.map(({ host, from, model, through }) => ({
       value: host.address,
       label: cleanLine(host.name === '' ? host.address : formatHost(host)),
-      detail: cleanLine([from, model, through && t`through ${through}`].filter(Boolean).join(', ')),
+      detail: cleanLine([from, model, through && t`via ${through}`].filter(Boolean).join(', ')),
     })),
   );
   for (const warning of found.warnings) prompter.printText(`· ${cleanLine(warning)}`);
   if (offered.length === 0) {
-    if (found.hosts.length > 0) prompter.print(t`All of them are in your list already.`);
+    if (found.hosts.length > 0) prompter.print(t`They are all in your list already.`);
     return state;
   }
   const typed = await prompter.text(t`Numbers, such as 1 2; Enter for none> `);
@@ -205,9 +205,9 @@ export async function askSans(prompter: Prompter, state: WizardState): Promise<W
     prompter.printText(
       `${severity === 'warn' ? '▲' : '·'} ${cleanLine(hint)}${add === undefined ? '' : t` Type a ${open.indexOf(add) + 1} to add it.`}`,
     );
-  if (text !== '') prompter.printText(t`Added: ${cleanLine(text)} (- takes all of it back).`);
+  if (text !== '') prompter.printText(t`Added: ${cleanLine(text)} (type - to undo all).`);
   for (let rejected = ''; ; ) {
-    const typed = await prompter.text(t`Enter when it is right, or type more names and addresses> `, rejected);
+    const typed = await prompter.text(t`Enter to accept, or type more names and addresses> `, rejected);
     const jump = handleShortcut(prompter, state, typed, rejected);
     if (jump !== undefined) return jump;
     if (typed === '') return printError(prompter, reduce(state, { type: 'next', text }));
@@ -216,7 +216,7 @@ export async function askSans(prompter: Prompter, state: WizardState): Promise<W
     const more = typed === '-' ? '' : `${text} ${further}`.trim();
     const problem =
       further === undefined
-        ? t`There is nothing of that number to add.`
+        ? t`No suggestion has that number.`
         : getQuestion(state).validate(more, state.answers, state.context);
     if (problem === undefined) return reduce(state, { type: 'type', text: more });
     printError(prompter, { ...state, error: problem });

@@ -20,9 +20,9 @@ import { dropRepeated, getPreset, goBack, handleShortcut, printError } from './w
 import { askHosts, askNames, askSans } from './wizard-hosts.ts';
 import type { PlainWizardOptions } from './wizard-options.ts';
 
-const HELP = t`Enter takes the answer in [ ], ? explains a question, < goes back. Ctrl-C leaves; your answers are kept.`;
+const HELP = t`Enter accepts the default in [ ], ? explains a question, < goes back. Ctrl-C quits and saves your answers.`;
 
-const KEPT = t`Your answers are kept: etcd-wizard new continues with them.`;
+const KEPT = t`Your answers are saved. Run etcd-wizard new to resume.`;
 
 /**
  * @returns undefined if the user left. The draft is kept then
@@ -59,7 +59,7 @@ export async function askWizardQuestions(
       const hasEnded = isInputEnded(error);
       if ((hasEnded || error.code === 'interrupted') && toDraft(state) !== undefined) prompter.print(KEPT);
       if (!hasEnded) throw error;
-      const others = [t`A new cluster also takes its answers as flags, or from a file:`, 'etcd-wizard new --help'];
+      const others = [t`You can also pass the answers as flags or in a file:`, 'etcd-wizard new --help'];
       throw new WizardError(error.code, error.message, { next: [...error.next, ...others] });
     }
     // The caller deletes the draft after it has saved the profile.
@@ -73,8 +73,8 @@ export async function askWizardQuestions(
 async function startOrResume(prompter: Prompter, { context, draft, preset }: PlainWizardOptions): Promise<WizardState> {
   if (preset !== undefined) return startWizard(context, preset);
   if (draft === undefined) return startWizard(context);
-  prompter.print(t`A new cluster${formatDraftName(draft)} is not finished yet.`);
-  return (await prompter.confirm(t`Go on with it?`, true)) ? startWizard(context, draft) : startWizard(context);
+  prompter.print(t`You have an unfinished setup${formatDraftName(draft)}.`);
+  return (await prompter.confirm(t`Resume it?`, true)) ? startWizard(context, draft) : startWizard(context);
 }
 
 /** Quoted name with a leading space; '' without a name. */
@@ -178,12 +178,12 @@ async function askMany(prompter: Prompter, state: WizardState, again: boolean): 
   const always = choices.filter((each) => each.isRequired);
   if (!again) {
     prompter.list(open);
-    if (always.length > 0) prompter.printText(t`Always: ${always.map(({ label }) => label).join(', ')}.`);
+    if (always.length > 0) prompter.printText(t`Always on: ${always.map(({ label }) => label).join(', ')}.`);
   }
   const preset = getPreset(state);
   const chosen = listChosen(choices, preset);
   const present = open.flatMap((each, index) => (chosen.includes(each) ? [index + 1] : [])).join(' ');
-  const typed = await prompter.text(t`Numbers, such as 1 2; 0 for none of them [${present || '0'}]: `);
+  const typed = await prompter.text(t`Numbers, such as 1 2; 0 for none [${present || '0'}]: `);
   const text = typed === '' ? preset : parseNumbers(choices, typed);
   if (text === typed && /^[\d\s,;]+$/.test(typed))
     return printError(prompter, { ...state, error: t`Type numbers from the list, such as 1 2, or 0.` });
@@ -193,14 +193,14 @@ async function askMany(prompter: Prompter, state: WizardState, again: boolean): 
 async function askReview(prompter: Prompter, state: WizardState, again: boolean): Promise<WizardState> {
   const editable = listReviewRows(state).filter((row) => row.editable);
   if (!again) printReview(prompter, state, editable);
-  const typed = (await prompter.text(t`Enter when it is right, a number to change that, q to leave> `)).toLowerCase();
+  const typed = (await prompter.text(t`Enter to accept, a number to edit, q to quit> `)).toLowerCase();
   if (typed === '' || parseYesNo(typed) === true) return printError(prompter, reduce(state, { type: 'next' }));
   if (typed === 'q') return reduce(state, { type: 'cancel' });
   const row = /^\d+$/.test(typed) ? editable[Number(typed) - 1] : undefined;
   if (row !== undefined) return reduce(state, { type: 'edit', id: row.id });
   return (
     handleShortcut(prompter, state, typed) ??
-    printError(prompter, { ...state, error: t`Type a number from the list, Enter or q.` })
+    printError(prompter, { ...state, error: t`Type a number from the list or q, or press Enter.` })
   );
 }
 

@@ -21,10 +21,10 @@ export const checkAdopted: Check = (cluster) => {
   const running = former.filter(({ process }) => process !== undefined);
   if (isSilent(cluster))
     return stop('adopted-silent', former, {
-      what: t`${formatList(running, t`runs`, t`run`)} etcd, but no member answers this machine with a quorum.`,
-      why: t`Adopted members are changed one at a time beside a quorum. Without an answer nothing shows that there is one.`,
+      what: t`${formatList(running, t`runs`, t`run`)} etcd, but this computer cannot reach a member that has quorum.`,
+      why: t`Adopted members are changed one at a time while quorum holds. Without a response, quorum cannot be verified.`,
       remedy: [
-        t`Bring the cluster up as it was, then run the same command again. To see what is wrong:`,
+        t`Bring the cluster back up as it was, then run the same command again. To diagnose the problem:`,
         `etcd-wizard doctor ${profileArg}`,
       ],
     });
@@ -34,11 +34,14 @@ export const checkAdopted: Check = (cluster) => {
     const renamed = former.filter(({ layout, former: before }) => before?.service !== layout.serviceName);
     return renamed.length > 0
       ? stop('adopted-service', renamed, {
-          what: t`${formatList(renamed, t`runs`, t`run`)} etcd by a service of another name than ${renamed[0]?.layout.serviceName}.`,
-          why: t`Members are restarted one at a time by that name while the CA changes.`,
-          remedy: [t`Rename the unit on each host, and restart it.`],
+          what: t`${formatList(renamed, t`runs`, t`run`)} etcd under a service name other than ${renamed[0]?.layout.serviceName}.`,
+          why: t`During CA rotation, members are restarted one at a time using that name.`,
+          remedy: [t`Rename the unit on each host and restart it.`],
         })
-      : noteKept(former, t`Only their files of trusted CAs change now. The rest follows when all trust the new CA.`);
+      : noteKept(
+          former,
+          t`Only their trusted CA files change now. The rest follows once all members trust the new CA.`,
+        );
   }
   const changes = new Set(
     former.flatMap((view) => {
@@ -48,8 +51,8 @@ export const checkAdopted: Check = (cluster) => {
     }),
   );
   return note('adopted', former, {
-    what: t`${describeAdopted(former)}. ${pluralize(former.length, t`It gets`, t`They get`)} configuration, certificates and service of ${input.profile.name}, one member at a time.`,
-    why: [t`Data, names and membership stay.`, ...changes].join(' '),
+    what: t`${describeAdopted(former)}. ${pluralize(former.length, t`It gets`, t`They get`)} the configuration, certificates and service of ${input.profile.name}, one member at a time.`,
+    why: [t`Data, names and membership are kept.`, ...changes].join(' '),
   });
 };
 
@@ -63,17 +66,17 @@ export const listAdopted = (cluster: ClusterView): HostView[] =>
   isSilent(cluster) ? [] : cluster.hosts.filter(isAdopted);
 
 const describeAdopted = (former: readonly HostView[]): string =>
-  t`${formatList(former, t`still runs as it was`, t`still run as they were`)} built`;
+  t`${formatList(former, t`still uses its original`, t`still use their original`)} setup`;
 
 export const noteKept = (former: readonly HostView[], why: string): Findings =>
   former.length > 0 &&
   note('adopted-kept', former, {
-    what: t`${describeAdopted(former)}, and ${former.length === 1 ? t`is` : t`are`} left so.`,
+    what: t`${describeAdopted(former)} and ${former.length === 1 ? t`is` : t`are`} left unchanged.`,
     why,
   });
 
 /** @param before what comes before the replay by which they get this cluster's configuration */
-export function stopForAdopted(cluster: ClusterView, why: string, before = [t`Do that first:`]): Findings {
+export function stopForAdopted(cluster: ClusterView, why: string, before = [t`Do this first:`]): Findings {
   const former = listAdopted(cluster);
   if (former.length === 0) return [];
   return stop('adopted-first', former, {
@@ -87,25 +90,25 @@ export function stopForAdopted(cluster: ClusterView, why: string, before = [t`Do
 export const checkPlainClients: Check = ({ input, hosts, profileArg }) => {
   if (!input.profile.etcd.plainHttp || (input.allowed.postpones && hosts.some(({ former }) => former))) return [];
   const old = hosts.filter(({ version }) => version !== undefined && !canServeBoth(version));
-  const remove = t`take plainHttp: true out of the profile (below etcd)`;
+  const remove = t`remove plainHttp: true from the profile (under etcd)`;
   if (old.length > 0)
     return stop('plain-http-version', old, {
-      what: t`etcd ${old[0]?.version} on ${formatList(old)} cannot serve clients with and without TLS on one port.`,
-      why: t`It can since 3.4.25 and 3.5.8; before, it refuses clients without TLS as soon as it serves others with it.`,
+      what: t`etcd ${old[0]?.version} on ${formatList(old)} cannot serve TLS and non-TLS clients on the same port.`,
+      why: t`This is supported since 3.4.25 and 3.5.8; earlier versions reject non-TLS clients once TLS is enabled.`,
       remedy: [
-        t`Upgrade in the same run: in the profile set etcd.install: archive and etcd.archives with a later version, in place of etcd.program.`,
-        t`Or change all clients at the same time as the members: ${remove}, then:`,
+        t`Upgrade in the same run: in the profile, replace etcd.program with etcd.install: archive and a newer version in etcd.archives.`,
+        t`Or switch all clients at the same time as the members: ${remove}, then run:`,
         `etcd-wizard replay ${profileArg}`,
       ],
     });
   return warn('plain-http', [], {
-    what: t`Clients may still connect without TLS, on the same port: whoever reaches it can read and write everything.`,
-    why: t`The profile says so (etcd.plainHttp), to give clients time to change to https.`,
+    what: t`Clients can still connect without TLS on the same port: anyone who can reach it can read and write everything.`,
+    why: t`The profile allows this (etcd.plainHttp) to give clients time to switch to https.`,
     remedy: [
       // Before the first replay no member serves https, and there is no certificate.
       t`${hosts.some(({ former }) => former) ? t`After this run, give` : t`Give`} each client an https:// endpoint and a certificate:`,
       `etcd-wizard handoff etcdctl ${profileArg}`,
-      t`When all have changed: ${remove}, then:`,
+      t`Once all clients have switched, ${remove}, then run:`,
       `etcd-wizard replay ${profileArg}`,
     ],
   });
@@ -121,8 +124,8 @@ export const checkLearnerTls: Check = ({ input, hosts }) => {
   );
   if (open.length === 0) return [];
   return stop('learner-without-tls', open, {
-    what: t`${formatList(open, t`is a learner`, t`are learners`)} and cannot go to https in this version of etcd.`,
-    why: t`A change of its peer URL would make it a voting member at once, ready or not. etcd does that right since 3.5.31 and 3.6.12.`,
-    remedy: [t`Make it a voting member first, when it has caught up:`, 'etcdctl member promote ID'],
+    what: t`${formatList(open, t`is a learner`, t`are learners`)} and cannot switch to https in this etcd version.`,
+    why: t`Changing its peer URL would immediately make it a voting member, ready or not. This is fixed in etcd 3.5.31 and 3.6.12.`,
+    remedy: [t`Promote it first, once it has caught up:`, 'etcdctl member promote ID'],
   });
 };

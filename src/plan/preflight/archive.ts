@@ -34,7 +34,7 @@ function offerPackage({ state, hosts }: ClusterView, finding: PreflightFinding):
   const affected = hosts.filter(({ name }) => finding.hosts.includes(name));
   const isPossible = state === 'new' && affected.every(({ facts }) => findEtcdSource(facts).from === 'package');
   if (finding.severity !== 'stop' || !isPossible) return finding;
-  const offer = t`Or have the distribution’s package, in the wizard’s answers or in the profile:`;
+  const offer = t`Or choose the distribution’s package, in the wizard or in the profile:`;
   return { ...finding, remedy: [...finding.remedy, offer, 'etcd: { install: package }'] };
 }
 
@@ -45,19 +45,19 @@ function checkArchitecture({ input: { profile }, hosts }: ClusterView): Findings
     if (isReleasedArch(goArch))
       return stop('archive-missing', views, {
         what: t`${formatList(views, t`needs`, t`need`)} an archive for ${goArch}; the profile has none.`,
-        why: t`etcd.archives has one for ${formatList(present)}. A program for another processor does not start.`,
+        why: t`etcd.archives has an archive for ${formatList(present)}. A binary for another architecture will not run.`,
         remedy: [t`Add an entry with arch: ${goArch} to etcd.archives.`],
       });
     const narrowed = views.find(({ facts }) => facts.userlandBits === 32 && /64/.test(facts.kernelArch));
     const only = t`etcd is released for 64-bit systems only: amd64, arm64, ppc64le and s390x.`;
     return stop('archive-architecture', views, {
-      what: t`There is no release archive of etcd for ${formatList(views)} (${goArch}).`,
+      what: t`There is no etcd release archive for ${formatList(views)} (${goArch}).`,
       why: narrowed
-        ? t`${only} The kernel there is 64-bit (${narrowed.facts.kernelArch}), the installed system is not.`
+        ? t`${only} The host’s kernel is 64-bit (${narrowed.facts.kernelArch}), but its operating system is not.`
         : only,
       remedy: [
-        ...(narrowed ? [t`Install the 64-bit system (64-bit Raspberry Pi OS), or:`] : []),
-        t`Set etcd.install to package: Debian and Alpine build etcd for more processors.`,
+        ...(narrowed ? [t`Install a 64-bit operating system (64-bit Raspberry Pi OS), or:`] : []),
+        t`Set etcd.install to package: Debian and Alpine build etcd for more architectures.`,
       ],
     });
   });
@@ -74,15 +74,15 @@ function checkVersion({ input: { profile }, hosts }: ClusterView): Findings {
     if (views.length === 0) return [];
     if (called !== undefined && called.arch !== entry.arch)
       return stop('archive-arch', views, {
-        what: t`The profile’s archive for ${entry.arch} is one for ${called.arch}.`,
-        why: t`It is called ${source}.`,
-        remedy: [t`Correct arch, or name the archive for ${entry.arch}, in etcd.archives.`],
+        what: t`The profile’s archive for ${entry.arch} is built for ${called.arch}.`,
+        why: t`The archive is named ${source}.`,
+        remedy: [t`In etcd.archives, fix arch or specify the archive for ${entry.arch}.`],
       });
     if (wanted === undefined || version === undefined || version === wanted) return [];
     return stop('archive-version', views, {
-      what: t`The profile wants etcd ${wanted}; its archive for ${entry.arch} has etcd ${version}.`,
-      why: t`${source} was named.`,
-      remedy: [t`Make etcd.version and etcd.archives agree; without etcd.version the archives alone say it.`],
+      what: t`The profile specifies etcd ${wanted}, but its archive for ${entry.arch} contains etcd ${version}.`,
+      why: t`You specified ${source}.`,
+      remedy: [t`Make etcd.version and etcd.archives match; without etcd.version, the archives determine the version.`],
     });
   });
 }
@@ -90,17 +90,17 @@ function checkVersion({ input: { profile }, hosts }: ClusterView): Findings {
 function checkForeignPrograms({ profileArg }: ClusterView, { name, archive, takeOver }: HostView): Findings {
   const there = archive?.conflicting ?? [];
   if (there.length === 0) return [];
-  const what = t`On ${name} ${formatList(there, t`is`, t`are`)} there already, not from etcd-wizard.`;
+  const what = t`${formatList(there, t`is`, t`are`)} already on ${name} and did not come from etcd-wizard.`;
   return takeOver
     ? warn('programs-replaced', [name], {
         what,
-        why: t`You named this host with --take-over: what is there is copied to /var/backups/etcd-wizard and replaced.`,
+        why: t`You passed this host to --take-over: the existing files are copied to /var/backups/etcd-wizard and replaced.`,
       })
     : stop('programs-in-the-way', [name], {
         what,
-        why: t`Programs of a release archive are linked to in ${LINK_FOLDER}; foreign programs there are not replaced without your consent.`,
+        why: t`Release binaries are symlinked into ${LINK_FOLDER}; existing binaries there are not replaced unless you confirm.`,
         remedy: [
-          t`If it is the etcd that shall be used, set etcd.install to present. Else agree to replacing it; a copy is kept:`,
+          t`To use the existing etcd, set etcd.install to present. Otherwise, confirm replacing it; a copy is kept:`,
           `etcd-wizard replay ${profileArg} --take-over ${name}`,
         ],
       });
@@ -111,10 +111,10 @@ function checkSpace({ name, facts, archive }: HostView): Findings {
   const readOnly = mounts.find((mount) => mount.readOnly);
   if (readOnly !== undefined)
     return stop('programs-read-only', [name], {
-      what: t`On ${name} nothing can be written to ${readOnly.path}: its file system is read-only.`,
-      why: t`Programs of a release archive go to ${PROGRAM_FOLDER} and ${LINK_FOLDER}.`,
+      what: t`Cannot write to ${readOnly.path} on ${name}: its file system is read-only.`,
+      why: t`Release binaries are installed in ${PROGRAM_FOLDER} and ${LINK_FOLDER}.`,
       remedy: [
-        t`Put etcd there the way that this system has for it and set etcd.install to present, or make it writable:`,
+        t`Install etcd with this system’s own method and set etcd.install to present, or make the file system writable:`,
         ...toRootCommands(facts, ['mount -o remount,rw /usr']),
       ],
     });
@@ -123,8 +123,8 @@ function checkSpace({ name, facts, archive }: HostView): Findings {
   const needed = archive.fact.bytes + archive.fact.unpackedBytes + MARGIN;
   if (folder.availableBytes >= needed) return [];
   return stop('programs-no-space', [name], {
-    what: t`${name} has ${formatBytes(folder.availableBytes)} left where ${PROGRAM_FOLDER} is; ${formatBytes(needed)} are needed.`,
-    why: t`The archive and the programs in it lie there while it is unpacked.`,
+    what: t`${name} has ${formatBytes(folder.availableBytes)} free for ${PROGRAM_FOLDER} but needs ${formatBytes(needed)}.`,
+    why: t`During extraction, both the archive and its binaries are stored there.`,
     remedy: adviseOnFreeSpace(facts, PROGRAM_FOLDER),
   });
 }

@@ -22,7 +22,7 @@ import { formatCommand } from './identity.ts';
 
 /** Names several CAs with the same problem in one sentence. */
 const formatCas = ([only, ...more]: readonly Anchor[]): string =>
-  more.length > 0 ? t`CAs` : only === 'peer' ? t`peers’ CA` : t`CA`;
+  more.length > 0 ? t`CAs` : only === 'peer' ? t`CA for peers` : t`CA`;
 
 /** Saves a snapshot with the host's own client certificate. */
 const getSnapshotCommands = ({ member, facts, layout: { trust, certificates } }: HostView): string[] =>
@@ -96,10 +96,10 @@ const getCaField = ({ ca }: Profile): string => (ca.source === 'vault' ? 'ca.vau
 const getStateFolder = ({ name }: Profile): string => `~/.local/state/etcd-wizard/${name}`;
 
 function adviseOnRestore({ input: { profile } }: ClusterView): string[] {
-  if (!hasOwnAuthority(profile)) return [t`Put the CA that the cluster trusts back (${getCaField(profile)}).`];
+  if (!hasOwnAuthority(profile)) return [t`Restore the CA that the cluster trusts (${getCaField(profile)}).`];
   const folder = getStateFolder(profile);
   return [
-    t`Copy ${folder} from the machine that made the cluster, then run the same command again:`,
+    t`Copy ${folder} from the computer that created the cluster, then run the same command again:`,
     `mkdir -p ${posix.dirname(folder)} && scp -rp THAT-MACHINE:${folder.slice(2)} ${posix.dirname(folder)}/`,
   ];
 }
@@ -127,22 +127,22 @@ function checkAllCas(cluster: ClusterView): Findings {
     anchors.some((anchor) => state.ca[anchor]?.hasKey === false)
   )
     return stop('ca-key-missing', [], {
-      what: t`The key of a CA that ${profile.name} trusts was not found when it was adopted.`,
-      why: t`Without it no certificate can be issued.`,
+      what: t`The key of a CA that ${profile.name} trusts was not found during adoption.`,
+      why: t`Without the key, no certificates can be issued.`,
       remedy: [
-        t`If you have it, adopt the cluster again with it:`,
+        t`If you have the key, adopt the cluster again with it:`,
         `etcd-wizard profile delete ${profileArg}`,
         `etcd-wizard adopt HOST --name ${profile.name} --ca-key FILE`,
-        t`If it is lost, change to a new CA:`,
+        t`If the key is lost, rotate to a new CA:`,
         formatRotation(cluster),
       ],
     });
   if (anchors.some((anchor) => hasOtherSource(cluster, anchor)))
     return stop('ca-source-changed', [], {
-      what: t`The CA of ${profile.name} did not come from where the profile says (ca.source: ${source}${existing?.intermediate ? ', ca.existing.intermediate: true' : ''}).`,
-      why: t`Changing a CA needs a time in which both are trusted; a replay does not do that.`,
+      what: t`The CA of ${profile.name} did not come from the source in the profile (ca.source: ${source}${existing?.intermediate ? ', ca.existing.intermediate: true' : ''}).`,
+      why: t`Rotating a CA requires a period in which both CAs are trusted; a replay does not do that.`,
       remedy: [
-        t`Put the old settings below ca back into the profile, or change to the new CA on purpose:`,
+        t`Restore the old settings under ca in the profile, or explicitly rotate to the new CA:`,
         formatRotation(cluster),
       ],
     });
@@ -150,9 +150,9 @@ function checkAllCas(cluster: ClusterView): Findings {
   if (own && !state.rotation && expired.length > 0)
     return stop('ca-expired', [], {
       what: t`The ${formatCas(expired)} of ${profile.name} ${pluralize(expired.length, t`has`, t`have`)} expired.`,
-      why: t`Members and clients refuse each other, and would refuse new certificates, too.`,
+      why: t`Members and clients reject each other and would also reject new certificates.`,
       remedy: [
-        t`Make a new CA. The data stays, and every client in other hands needs new files:`,
+        t`Create a new CA. The data is kept, and every external client needs new files:`,
         formatRotation(cluster),
       ],
     });
@@ -165,9 +165,9 @@ function checkMissingCa(cluster: ClusterView, anchor: Anchor): Findings {
   const { fingerprint } = profile.ca;
   if (state.ca[anchor])
     return stop('ca-damaged', [], {
-      what: t`The certificate of ${profile.name}’s ${formatCas([anchor])} on this machine cannot be read.`,
-      why: t`Without it neither members nor certificates can be judged.`,
-      remedy: [t`Put it back into ${getStateFolder(profile)}. It is no secret and lies on every host, too.`],
+      what: t`The certificate of ${profile.name}’s ${formatCas([anchor])} cannot be read on this computer.`,
+      why: t`Without it, members and certificates cannot be checked.`,
+      remedy: [t`Restore it to ${getStateFolder(profile)}. It is not secret, and every host has a copy.`],
     });
   if (!hasOwnAuthority(profile)) return [];
   const holders = findCaHolders(cluster, anchor);
@@ -176,11 +176,11 @@ function checkMissingCa(cluster: ClusterView, anchor: Anchor): Findings {
     return (
       anchor === elsewhere[0] &&
       stop('ca-elsewhere', holders, {
-        what: t`${formatList(holders, t`carries`, t`carry`)} ${profile.name}’s ${formatCas(elsewhere)}, which this machine does not have.`,
-        why: t`The cluster was made from another machine. A second CA would lock the members out from each other.`,
+        what: t`${formatList(holders, t`holds`, t`hold`)} ${profile.name}’s ${formatCas(elsewhere)}, which this computer does not have.`,
+        why: t`The cluster was created from another computer. With a second CA, the members would reject each other.`,
         remedy: [
           ...adviseOnRestore(cluster),
-          t`Where no machine has it any more, save the data on a host and make a new CA; the cluster pauses meanwhile:`,
+          t`If no computer has the CA anymore, take a snapshot on a host and create a new CA; the cluster is unavailable in the meantime:`,
           ...holders.slice(0, 1).flatMap(({ view }) => getSnapshotCommands(view)),
           `${formatRotation(cluster)} --lost`,
         ],
@@ -190,9 +190,9 @@ function checkMissingCa(cluster: ClusterView, anchor: Anchor): Findings {
     anchor === 'client' &&
     fingerprint !== undefined &&
     stop('ca-missing', [], {
-      what: t`The profile names a CA (${fingerprint}) that this machine does not have.`,
-      why: t`It was made when the profile was applied first.`,
-      remedy: [...adviseOnRestore(cluster), t`For a new cluster take ca.fingerprint out of the profile.`],
+      what: t`The profile specifies a CA (${fingerprint}) that this computer does not have.`,
+      why: t`The CA was created when the profile was first applied.`,
+      remedy: [...adviseOnRestore(cluster), t`For a new cluster, remove ca.fingerprint from the profile.`],
     })
   );
 }
@@ -205,27 +205,27 @@ function checkFingerprint(cluster: ClusterView, anchor: Anchor, known: Certifica
   const isKnown = cluster.cas[anchor]?.some((each) => each.fingerprint === fingerprint);
   if (anchor === 'client' && fingerprint !== undefined && !isKnown && !state.rotation?.atOnce)
     return stop('ca-fingerprint', [], {
-      what: t`${state.ca[anchor] ? t`The CA on this machine` : (input.authority?.name ?? t`The CA`)} is not the one that the profile names.`,
-      why: t`It is ${known.fingerprint}; the profile says ${fingerprint}.`,
+      what: t`${state.ca[anchor] ? t`The CA on this computer` : (input.authority?.name ?? t`The CA`)} does not match the one in the profile.`,
+      why: t`Its fingerprint is ${known.fingerprint}; the profile specifies ${fingerprint}.`,
       remedy: [
         ...adviseOnRestore(cluster),
         // A profile given by path is never rewritten.
         ...(state.ca[anchor]
-          ? [t`If certs rotate-ca has made this one, put fingerprint: ${known.fingerprint} below ca into the profile.`]
+          ? [t`If certs rotate-ca created this CA, set fingerprint: ${known.fingerprint} under ca in the profile.`]
           : []),
-        t`To change to a new CA on purpose:`,
+        t`To explicitly rotate to a new CA:`,
         formatRotation(cluster),
       ],
     });
   const offered = hasOwnAuthority(profile) ? undefined : tryInspect(input, input.authority?.anchors[anchor] ?? '');
   if (offered && offered.fingerprint !== known.fingerprint)
     return stop('ca-replaced', [], {
-      what: t`${source === 'vault' ? t`${input.authority?.name} now signs with` : t`${getCaField(profile)} is now`} another CA than the one that ${profile.name} trusts.`,
-      why: t`Members trust ${known.fingerprint}; there is now ${offered.fingerprint}. What it signs they would refuse.`,
+      what: t`${source === 'vault' ? t`${input.authority?.name} now signs with` : t`${getCaField(profile)} is now`} a different CA than the one ${profile.name} trusts.`,
+      why: t`Members trust ${known.fingerprint}, but the CA is now ${offered.fingerprint}. They would reject any certificate it signs.`,
       remedy: [
         source === 'vault'
-          ? t`Make the old issuer the mount’s default again, or change to the new CA on purpose:`
-          : t`Put the old CA back, or change to the new one on purpose:`,
+          ? t`Make the old issuer the mount’s default again, or explicitly rotate to the new CA:`
+          : t`Restore the old CA, or explicitly rotate to the new one:`,
         formatRotation(cluster),
       ],
     });
@@ -244,23 +244,23 @@ function checkHostCas(cluster: ClusterView, anchor: Anchor): Findings {
       anchor === 'client' &&
       state.rotation.cas.client?.from.certificatePem !== '' &&
       warn('ca-of-other-machine', strangers, {
-        what: t`${formatList(strangers, t`trusts`, t`trust`)} a CA that this machine does not have.`,
-        why: t`If another machine has it, do not make a new one: clients could then keep their certificates.`,
+        what: t`${formatList(strangers, t`trusts`, t`trust`)} a CA that this computer does not have.`,
+        why: t`If another computer has the CA, do not create a new one: that way, clients can keep their certificates.`,
         remedy: adviseOnRestore(cluster),
       })
     );
   return stop('ca-mismatch', strangers, {
-    what: t`${formatList(strangers, t`trusts`, t`trust`)} another ${formatCas([anchor])} than ${state.ca[anchor] ? t`the one on this machine` : (input.authority?.name ?? t`the one of the profile`)}.`,
-    why: t`Two machines may each have made one under the same name, or the profile names another one. A replay does not change a CA.`,
+    what: t`${formatList(strangers, t`trusts`, t`trust`)} a different ${formatCas([anchor])} than ${state.ca[anchor] ? t`the one on this computer` : (input.authority?.name ?? t`the one in the profile`)}.`,
+    why: t`Two computers may each have created a CA with the same name, or the profile specifies a different CA. A replay does not change the CA.`,
     remedy: [
       ...adviseOnRestore(cluster),
       ...(strangers.length === profile.hosts.length
         ? [
-            t`Only where no machine has the members’ CA any more, make a new one. All restart together, and every client needs new files:`,
+            t`Create a new CA only if no computer has the members’ CA anymore. All members restart together, and every client needs new files:`,
             `${formatRotation(cluster)} --lost`,
           ]
         : [
-            t`If the other hosts are right, replace the ${pluralize(strangers.length, t`member`, t`members one by one`)}; what is there is moved aside:`,
+            t`If the other hosts are correct, replace the ${pluralize(strangers.length, t`member`, t`members one at a time`)}; existing files are moved aside:`,
             ...strangers.map(({ name, view }) =>
               formatCommand(
                 ...['member', 'replace', profileArg, quote(name)],
@@ -279,13 +279,13 @@ function checkCaKey(cluster: ClusterView, anchor: Anchor): Findings {
   return (
     anchor === keyless[0] &&
     (needsSignature(cluster) ? stop : warn)('ca-key-missing', [], {
-      what: t`The ${pluralize(keyless.length, t`key`, t`keys`)} of ${profile.name}’s ${formatCas(keyless)} ${pluralize(keyless.length, t`is`, t`are`)} not on this machine.`,
-      why: t`The certificate is here, but nothing can be signed without the key.`,
+      what: t`The ${pluralize(keyless.length, t`key`, t`keys`)} of ${profile.name}’s ${formatCas(keyless)} ${pluralize(keyless.length, t`is`, t`are`)} not on this computer.`,
+      why: t`The certificate is present, but nothing can be signed without the key.`,
       remedy: [
         ...(isRecovered(cluster)
-          ? [t`If you have a copy, read the profile back again with it:`, ...getRecoverCommands(cluster, keyless)]
+          ? [t`If you have a copy, use it to read the profile back again:`, ...getRecoverCommands(cluster, keyless)]
           : adviseOnRestore(cluster)),
-        t`Where no machine has it any more, make a new CA; members and clients keep working:`,
+        t`If no computer has the key anymore, create a new CA; members and clients keep working:`,
         formatRotation(cluster),
       ],
     })

@@ -55,10 +55,10 @@ export const checkJoiningHost: Check = (cluster) => {
   if (view === undefined || hasOwnToken(cluster, view) || takeOver.includes(view.name)) return [];
   if (anchors.every((anchor) => findHostsWithUnknownCa(cluster, anchor).every((each) => each.view !== view))) return [];
   return stop('ca-mismatch', [view], {
-    what: t`${view.name} has files of a cluster named ${profile.name}, with a CA that this machine does not know.`,
-    why: t`Another machine may have made a cluster of the same name there, or changed the CA of this one.`,
+    what: t`${view.name} has files from a cluster named ${profile.name}, with a CA that this computer does not recognize.`,
+    why: t`Another computer may have created a cluster with the same name on that host, or rotated this cluster’s CA.`,
     remedy: [
-      t`If nothing needs them any more, agree to replacing them; everything is kept in a copy or moved aside:`,
+      t`If the files are no longer needed, confirm replacing them; everything is backed up or moved aside:`,
       formatTakeOver(cluster, [view.name]),
     ],
   });

@@ -49,14 +49,14 @@ export const checkDataDirs: Check = ({ profileArg, hosts }) => {
     const [{ field, before, after, isUnset } = { field: 'dataDir' as const }] = members;
     const isOfAll = members.length === hosts.length && members.every(({ host }) => host[field] === undefined);
     const setting = isOfAll ? `etcd.${field}` : field;
-    const place = isOfAll ? '' : t` (below hosts, for ${formatList(members)})`;
+    const place = isOfAll ? '' : t` (under hosts, for ${formatList(members)})`;
     return stop('data-dir-changed', members, {
-      what: t`The profile puts the ${field === 'dataDir' ? t`data` : t`write-ahead log`} of ${formatList(members)} into ${after}; it lies in ${before}.`,
-      why: t`A member started on an empty folder would silently begin an empty cluster. A replay never moves data.`,
+      what: t`The profile puts the ${field === 'dataDir' ? t`data` : t`write-ahead log`} of ${formatList(members)} in ${after}, but it is currently in ${before}.`,
+      why: t`A member started with an empty directory would silently create an empty cluster. A replay never moves data.`,
       remedy: [
         isUnset
-          ? t`Take ${setting} out of the profile${place}, or replace the ${pluralize(members.length, t`member`, t`members one by one`)}:`
-          : t`Put ${setting}: ${before} back into the profile${place}, or replace the ${pluralize(members.length, t`member`, t`members one by one`)}:`,
+          ? t`Remove ${setting} from the profile${place}, or replace the ${pluralize(members.length, t`member`, t`members one at a time`)}:`
+          : t`Restore ${setting}: ${before} in the profile${place}, or replace the ${pluralize(members.length, t`member`, t`members one at a time`)}:`,
         ...members.map(({ name }) => formatCommand('member', 'replace', profileArg, name)),
       ],
     });
@@ -73,20 +73,20 @@ export const checkDataDisks: Check = ({ profileArg, hosts }) =>
     const missing = readDisks(started).filter((disk) => !disks.includes(disk));
     if (newcomer || missing.length === 0 || findPreviousDataFolder(view) !== undefined) return [];
     return stop(DISK_MISSING, [name], {
-      what: t`The disk of ${name}’s data is not mounted at ${formatList(missing)}.`,
-      why: t`etcd does not start without it: in an empty folder it would begin an empty cluster.`,
+      what: t`${name}’s data disk is not mounted at ${formatList(missing)}.`,
+      why: t`etcd does not start without the disk: in an empty directory it would create an empty cluster.`,
       remedy: [
-        t`See whether the disk is plugged in, and mount it; etcd then starts by itself:`,
+        t`Check that the disk is plugged in, then mount it; etcd starts automatically:`,
         ...toRootCommands(
           facts,
           missing.map((disk) => `mount ${disk}`),
         ),
-        t`If the disk is lost and other members work, put a new member in its place:`,
+        t`If the disk is lost and the other members are working, replace the member:`,
         formatCommand('member', 'replace', profileArg, name, '--address', host.address),
         ...(layout.unitFile === undefined
           ? []
           : [
-              t`If you have moved the data away from that disk, remove this file there, and replay the profile:`,
+              t`If you moved the data off that disk, remove this file from the host and replay the profile:`,
               layout.unitFile,
             ]),
       ],
@@ -115,12 +115,12 @@ export const checkLogs: Check = (cluster) => {
   const serves = isServing(input);
   if (!serves && lost.length === profile.hosts.length) {
     return stop('data-lost', lost, {
-      what: t`${profile.name} has been running, but none of its members has any data.`,
-      why: t`Starting now would make an empty cluster in its place.`,
+      what: t`${profile.name} has run before, but none of its members has any data.`,
+      why: t`Starting now would replace it with an empty cluster.`,
       remedy: [
         t`Restore a snapshot:`,
         formatCommand('snapshot', 'restore', profileArg, 'FILE'),
-        t`To start again without the old data, remove the cluster first:`,
+        t`To start over without the old data, remove the cluster first:`,
         formatCommand('uninstall', profileArg),
       ],
     });
@@ -134,10 +134,10 @@ export const checkLogs: Check = (cluster) => {
   const isMajorityLost = lost.length > 0 && total - lost.length < getQuorum(total);
   if (isMajorityLost && !serves)
     return stop('data-lost', lost, {
-      what: t`${formatList(lost, t`has`, t`have`)} no data any more, and ${profile.name} has lost its majority.`,
-      why: t`Without it the other members can neither write nor take in new ones.`,
+      what: t`${formatList(lost, t`has`, t`have`)} no data left, and ${profile.name} has lost quorum.`,
+      why: t`Without quorum, the other members cannot accept writes or add members.`,
       remedy: [
-        t`Save the data of a member that is left, and restore it on all hosts:`,
+        t`Take a snapshot from a remaining member and restore it on all hosts:`,
         formatCommand('snapshot', 'save', profileArg),
         formatCommand('snapshot', 'restore', profileArg, 'FILE'),
       ],
@@ -146,8 +146,8 @@ export const checkLogs: Check = (cluster) => {
   return [
     ...lost.map(({ name, host, layout }) =>
       stop('wal-lost', [name], {
-        what: t`${name} has been a member, but its data is gone (${layout.walDir ?? `${layout.dataDir}/member/wal`}).`,
-        why: t`Started empty under its old identity it could vote twice and lose what the cluster has confirmed. It has to come back as a new member.`,
+        what: t`${name} was a member, but its data is gone (${layout.walDir ?? `${layout.dataDir}/member/wal`}).`,
+        why: t`If started empty with its old identity, it could vote twice and lose committed writes. It must rejoin as a new member.`,
         remedy: [
           // A learner would be taken for the newcomer of an interrupted replacement.
           ...(isLearner(name) ? [formatCommand('member', 'remove', profileArg, name)] : []),
@@ -157,10 +157,10 @@ export const checkLogs: Check = (cluster) => {
     ),
     unsure.length > 0 &&
       stop('wal-unsure', unsure, {
-        what: t`Whether ${formatList(unsure, t`has`, t`have`)} ever been started cannot be told from here.`,
-        why: t`Other members have data and none of them answers; this machine did not make the cluster. A member that lost its data must not be started empty.`,
+        what: t`This computer cannot determine whether ${formatList(unsure, t`has`, t`have`)} ever been started.`,
+        why: t`Other members have data but none is responding, and this computer did not create the cluster. A member that lost its data must not be started empty.`,
         remedy: [
-          t`Go on from the machine that made the cluster, or start the other members first:`,
+          t`Continue from the computer that created the cluster, or start the other members first:`,
           ...hosts
             .filter(({ hasStarted }) => hasStarted)
             .slice(0, 1)

@@ -31,18 +31,18 @@ export const checkRestoreTools: Check = ({ input: { profile, allowed }, state, h
   if (first === undefined) return [];
   return (state === 'new' || restores ? stop : warn)('etcdutl-missing', lacking, {
     what: restores
-      ? t`No snapshot can be restored on ${formatList(lacking)}: etcdutl is missing.`
-      : t`${formatList(lacking)} could not save snapshots: etcdutl is missing.`,
-    why: t`Since etcd 3.6 only etcdutl can read and restore snapshots${first.facts.package.manager === 'apk' ? t`, and the package of etcd there does not have it` : ''}.`,
+      ? t`Snapshots cannot be restored on ${formatList(lacking)}: etcdutl is missing.`
+      : t`${formatList(lacking)} would be unable to take snapshots: etcdutl is missing.`,
+    why: t`Since etcd 3.6, only etcdutl can read and restore snapshots${first.facts.package.manager === 'apk' ? t`, and the host’s etcd package does not include it` : ''}.`,
     remedy: [
-      t`Have etcd from a release archive (in the profile etcd.install: archive, and etcd.archives), which brings it.`,
+      t`Install etcd from a release archive, which includes etcdutl (set etcd.install: archive and etcd.archives in the profile).`,
       ...(first.facts.package.manager === 'apk'
         ? [
-            t`Or install its package, which Alpine has from 3.25 on:`,
+            t`Or install the etcdutl package, available since Alpine 3.25:`,
             ...toRootCommands(first.facts, ['apk add etcd-utl']),
           ]
         : []),
-      t`Or copy etcdutl from etcd’s release to /usr/local/bin there.`,
+      t`Or copy etcdutl from an etcd release to /usr/local/bin on the host.`,
     ],
   });
 };

@@ -17,10 +17,13 @@ const SHORT_LIFE_DAYS = 45;
 
 function adviseOnDedicatedCa({ ca: { source, existing } }: Profile, called: string): string[] {
   if (source === 'vault')
-    return [t`A mount of its own in Vault, for etcd alone, closes this:`, `etcd-wizard vault prepare ${called}`];
+    return [t`To prevent this, use a dedicated Vault mount for etcd:`, `etcd-wizard vault prepare ${called}`];
   return existing?.keyFile === undefined
-    ? [t`A CA for etcd alone closes this: have one signed by it, and name that one in ca.existing.certFile.`]
-    : [t`An intermediate CA for etcd alone, as all that members trust, closes this:`, 'ca.existing.intermediate: true'];
+    ? [t`To prevent this, have that CA sign a dedicated CA for etcd and specify the new one in ca.existing.certFile.`]
+    : [
+        t`To prevent this, have members trust only a dedicated intermediate CA for etcd:`,
+        'ca.existing.intermediate: true',
+      ];
 }
 
 /** Every certificate of a shared CA gives full access to etcd: CIS Kubernetes Benchmark, 2.7. */
@@ -33,13 +36,13 @@ export const checkSharedAuthority: Check = ({ input, profileArg }) => {
   // Reported before the cluster is created and whenever something is signed, but not if there is nothing to do.
   if (proved && authority === undefined) return [];
   return (proved ? note : warn)('shared-ca', [], {
-    what: t`Every client with a certificate of ${authority?.name ?? (source === 'vault' ? t`that Vault mount` : t`that CA`)} can read and write everything in etcd.`,
-    why: t`etcd accepts every certificate of the CA that it trusts, on the client port and on the peer port. A CA that also signs for others opens etcd to all of them. The CIS Kubernetes Benchmark asks for a separate CA for etcd (item 2.7).`,
+    what: t`Any client with a certificate from ${authority?.name ?? (source === 'vault' ? t`that Vault mount` : t`that CA`)} can read and write everything in etcd.`,
+    why: t`etcd accepts any certificate from its trusted CA, on both the client and peer ports. If that CA also signs for other services, they all get access to etcd. The CIS Kubernetes Benchmark calls for a separate CA for etcd (item 2.7).`,
     remedy: [
       ...adviseOnDedicatedCa(input.profile, profileArg),
-      t`If it signs only for this etcd, set this in the profile, below ca:`,
+      t`If the CA signs only for this etcd, set this under ca in the profile:`,
       'dedicated: true',
-      t`Or accept only certificates with a name that is reserved for etcd, on both ports, also below ca:`,
+      t`Or accept only certificates with a name reserved for etcd on both ports (also under ca):`,
       `allowedNames: { client: clients.${profile.name}.etcd, peer: members.${profile.name}.etcd }`,
     ],
   });
@@ -59,15 +62,15 @@ export const checkSigning: Check = ({ input, profileArg, state }) => {
     capped.length > 0 &&
       !ends &&
       note('validity-capped', [], {
-        what: t`Certificates will live ${lives} days, not ${validityDays}.`,
-        why: t`${authority?.name ?? t`The CA`} signs for no longer than that.`,
+        what: t`Certificates will be valid for ${lives} days, not ${validityDays}.`,
+        why: t`${authority?.name ?? t`The CA`} does not allow a longer lifetime.`,
       }),
     (authority !== undefined || state === 'new') &&
       shortest < SHORT_LIFE_DAYS &&
       !ends &&
       note('renew-by-timer', [], {
-        what: t`Certificates that live ${formatCount(shortest, 'day')} should be renewed by a timer.`,
-        why: t`From two thirds of their life on certs renew renews them; before that it does nothing.`,
+        what: t`Certificates valid for ${formatCount(shortest, 'day')} should be renewed on a schedule.`,
+        why: t`After two-thirds of their lifetime, certs renew renews them; before that, it does nothing.`,
         remedy: getTimerLines(profile.ca, getCronSchedule(shortest), `etcd-wizard certs renew ${profileArg} --yes`),
       }),
   ];
@@ -77,11 +80,11 @@ export const checkSigning: Check = ({ input, profileArg, state }) => {
 function getTimerLines({ source, vault }: Profile['ca'], times: string, renew: string): string[] {
   if (source !== 'vault' || vault === undefined)
     return [
-      t`A line for crontab -e on this machine (with --ca-passphrase-file FILE where the CA’s key has one):`,
+      t`Add this line with crontab -e on this computer (include --ca-passphrase-file FILE if the CA key has a passphrase):`,
       `${times} ${renew}`,
     ];
   return [
-    t`A line for crontab -e on this machine; FILE is the whole path of the credentials that "vault prepare" wrote:`,
+    t`Add this line with crontab -e on this computer; FILE is the full path to the credentials that "vault prepare" wrote:`,
     `${times} ${formatVaultVariables(new URL(vault.address).origin, vault.caFile)} ${renew} --vault-credentials FILE`,
   ];
 }
@@ -94,8 +97,8 @@ const getCronSchedule = (days: number): string => (days >= 42 ? '23 4 * * 1' : d
  * InsecureSkipVerify, where Go passes no verified chain. Observed with 3.4.23, 3.5.16 and 3.6.14.
  */
 const GATEWAY_LOCKED_OUT = note('gateway-locked-out', [], {
-  what: t`With ca.allowedNames.client etcd’s JSON gateway (POST /v3/…, as with curl) refuses every request.`,
-  why: t`It dials its own member and refuses what it finds, in every version of etcd that has the flag. etcdctl, Kubernetes and this program speak gRPC and are not touched by it.`,
+  what: t`With ca.allowedNames.client, etcd’s JSON gateway (POST /v3/…, as used with curl) rejects every request.`,
+  why: t`In every etcd version that has the flag, the gateway connects to its own member and rejects its certificate. etcdctl, Kubernetes and this program use gRPC and are not affected.`,
 });
 
 export const checkAllowedNames: Check = (cluster) => {
@@ -108,9 +111,9 @@ export const checkAllowedNames: Check = (cluster) => {
     );
     if (without.length === 0) return [];
     return stop('unknown-flag', without, {
-      what: t`etcd ${without[0]?.version} cannot look for a name in certificates (ca.allowedNames.${port}).`,
-      why: t`--${flag} came with etcd 3.4. Without it etcd would accept every certificate of the CA.`,
-      remedy: [t`Take it out of the profile, or use a later etcd.`],
+      what: t`etcd ${without[0]?.version} cannot check for a name in certificates (ca.allowedNames.${port}).`,
+      why: t`--${flag} was added in etcd 3.4. Without it, etcd would accept any certificate from the CA.`,
+      remedy: [t`Remove the setting from the profile, or use a newer etcd.`],
     });
   });
   const waiting = listDelayedPorts(cluster);
@@ -120,12 +123,12 @@ export const checkAllowedNames: Check = (cluster) => {
     waiting.length > 0 &&
       warn('allowed-names-later', [], {
         what: t`This run does not restrict clients ${formatList(waiting.map((port) => t`on the ${formatCertificate(port)} port`))} yet.`,
-        why: t`First every certificate gets its name, or members would refuse each other. The next run turns the check on.`,
+        why: t`Every certificate needs the name first, or members would reject each other. The next run enables the check.`,
         remedy: [
           ...(waiting.includes('client')
-            ? [t`Give clients elsewhere their new certificate (certs export) before that.`]
+            ? [t`Before then, give remote clients their new certificates (certs export).`]
             : []),
-          t`When this run is done: etcd-wizard replay ${profileArg}`,
+          t`After this run: etcd-wizard replay ${profileArg}`,
         ],
       }),
   ];

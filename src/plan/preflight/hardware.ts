@@ -28,10 +28,10 @@ export const checkMachineSize: Check = ({ input, hosts }) => {
       t`${name} has ${formatCount(facts.cores, 'core')} and ${formatBytes(facts.memoryBytes)} of memory`,
   );
   return (controlPlane ? warn : note)('small-machine', small, {
-    what: t`${sizes.join('; ')}: that is little.`,
+    what: t`${sizes.join('; ')}: resources are low.`,
     why: controlPlane
-      ? t`kubeadm refuses to make a control-plane node of less than 2 cores and 1700 MB. etcd alone would run.`
-      : t`etcd’s guidance for a small cluster (under 100 clients, 200 requests a second, 100 MB of data) is 2 cores and 8 GB. For a home it does with less, as long as nothing else needs this machine: one that is short of memory or time sends its heartbeats late.`,
+      ? t`kubeadm refuses to create a control-plane node with less than 2 cores and 1700 MB. etcd alone would run.`
+      : t`etcd recommends 2 cores and 8 GB for a small cluster (under 100 clients, 200 requests per second, 100 MB of data). A home lab can run on less if nothing else needs the host: a host that is short on memory or CPU time sends heartbeats late.`,
   });
 };
 
@@ -41,11 +41,9 @@ export const checkSdCards: Check = ({ hosts }) => {
   );
   if (on.length === 0) return [];
   return warn('sd-card', on, {
-    what: t`On ${formatList(on)} etcd’s data would lie on an SD card.`,
-    why: t`etcd flushes every write to the disk before it continues. On an SD card that is slow, sometimes takes seconds, and wears the card out.`,
-    remedy: [
-      t`A USB SSD is best: start the system from it, or mount it at the data directory. How fast the disk is will be measured.`,
-    ],
+    what: t`etcd’s data would be on an SD card on ${formatList(on)}.`,
+    why: t`etcd flushes every write to disk before continuing. On an SD card this is slow, sometimes takes seconds and wears out the card.`,
+    remedy: [t`A USB SSD is best: boot from it, or mount it at the data directory. Disk speed will be measured.`],
   });
 };
 
@@ -57,13 +55,13 @@ export const checkMemoryCgroup: Check = ({ input, hosts, state }) => {
   if (pods.length === 0 && (off.length === 0 || !k3s)) return [];
   const [report, views] = pods.length > 0 ? [stop, pods] : [note, off];
   return report('memory-cgroup', views, {
-    what: t`The kernel on ${formatList(views)} has its memory cgroup switched off.`,
+    what: t`The memory cgroup is disabled in the kernel on ${formatList(views)}.`,
     why:
       pods.length > 0
         ? t`The kubelet does not start without it, so etcd would not either.`
-        : t`etcd does not mind, but K3s does not start where it is off: if K3s is to run on ${pluralize(off.length, t`this host`, t`these hosts`)}, it has to be on.`,
+        : t`etcd does not need it, but K3s does not start without it: enable it if you plan to run K3s on ${pluralize(off.length, t`this host`, t`these hosts`)}.`,
     remedy: [
-      t`On a Raspberry Pi add this to the one line of /boot/firmware/cmdline.txt (older: /boot/cmdline.txt), then restart it:`,
+      t`On a Raspberry Pi, append this to the single line in /boot/firmware/cmdline.txt (/boot/cmdline.txt on older systems), then reboot:`,
       'cgroup_memory=1 cgroup_enable=memory',
     ],
   });
@@ -77,7 +75,7 @@ export const checkTiming: Check = ({ input, hosts, state }) => {
   if (refused !== undefined)
     return stop('timing-refused', [], {
       what: refused,
-      why: t`etcd does not start otherwise; ten times is usual. Without a line of their own they are 100 and 1000.`,
+      why: t`Otherwise etcd does not start; ten times is typical. The defaults are 100 and 1000.`,
       remedy: [t`Change both under etcd.extraArgs in the profile.`],
     });
   const slowest = state === 'new' ? findSlowestRoute(input.dials) : undefined;
@@ -87,7 +85,7 @@ export const checkTiming: Check = ({ input, hosts, state }) => {
   const apart = hosts.filter(({ name }) => slowest.between.includes(name));
   return note('slow-network', apart, {
     what: t`${formatList(apart)} are ${slowest.roundTripMs.toFixed(0)} ms apart.`,
-    why: t`Members send a heartbeat every 100 ms and elect a new leader when none came for a second; both have to fit the longest way between two of them. Every write takes that long, too.`,
+    why: t`Members send a heartbeat every 100 ms and elect a new leader after a second without one; both values must allow for the slowest link between members. Every write also takes that long.`,
     remedy: lines,
   });
 };
@@ -104,7 +102,7 @@ export const checkEqualTiming: Check = ({ hosts, state }: ClusterView) => {
   });
   if (new Set(timings.map(({ text }) => text)).size < 2) return [];
   return note('timing-differs', timings, {
-    what: t`Members differ in heartbeat and election timeout: ${timings.map(({ name, text }) => `${name} ${text}`).join(', ')}.`,
-    why: t`The one with the shortest timeout starts needless elections. A replay gives all members the values of the profile.`,
+    what: t`Members have different heartbeat and election timeouts: ${timings.map(({ name, text }) => `${name} ${text}`).join(', ')}.`,
+    why: t`The member with the shortest timeout triggers unnecessary elections. A replay applies the profile’s values to all members.`,
   });
 };

@@ -12,13 +12,13 @@ export const checkConnections: Check = ({ input, state, profileArg }) => {
   const { profile, observed, unreachable } = input;
   const runs =
     observed && state === 'running'
-      ? t` The cluster itself runs (${observed.serving.length} of ${observed.members.length} members); a replay inspects every host before it changes one.`
+      ? t` The cluster itself is running (${observed.serving.length} of ${observed.members.length} members); a replay inspects every host before changing any.`
       : '';
   return unreachable.map(({ host, what, reason, next }) => {
     const address = profile.hosts.find(({ name }) => name === host)?.address ?? '';
     // Names the old address, since the new host may have the same.
     const replacement = [
-      t`If the host is gone for good, put another in its place:`,
+      t`If the host is permanently gone, replace it:`,
       `etcd-wizard member replace ${profileArg} ${host} --address ${address}`,
     ];
     return stop('unreachable', [host], {
@@ -34,10 +34,10 @@ export const checkPrivileges: Check = ({ hosts }) => {
   const [first] = without;
   if (first === undefined) return [];
   return stop('needs-sudo', without, {
-    what: t`On ${formatList(without)} you cannot become root.`,
-    why: t`Installing etcd writes below /etc. ${without.map(({ name, facts }) => t`On ${name} you are ${facts.user}, for whom neither sudo nor doas works.`).join(' ')}`,
+    what: t`You cannot become root on ${formatList(without)}.`,
+    why: t`Installing etcd writes to /etc. ${without.map(({ name, facts }) => t`On ${name}, you are logged in as ${facts.user}, who cannot use sudo or doas.`).join(' ')}`,
     remedy: [
-      t`Log in as a user who may become root (ssh.user in the profile), or allow it on the host, as root:`,
+      t`Log in as a user who can become root (ssh.user in the profile), or grant access on the host as root:`,
       getRootAccessCommand(first.facts.package.manager, first.facts.user),
     ],
   });
@@ -52,9 +52,9 @@ export const checkReadAccess: Check = ({ hosts }) =>
       .map(({ path }) => path);
     if (paths.length === 0) return [];
     return stop('unreadable', [name], {
-      what: t`On ${name} ${formatList(paths)} could not be read.`,
-      why: t`It needs sudo. What cannot be read is not replaced: it may be right.`,
-      remedy: [t`Log in as a user who may use sudo, then run the same command again.`],
+      what: t`Could not read ${formatList(paths)} on ${name}.`,
+      why: t`This requires sudo. Unreadable files are not replaced, because they may be correct.`,
+      remedy: [t`Log in as a user who can use sudo, then run the same command again.`],
     });
   });
 
@@ -68,12 +68,12 @@ export const checkInitSystem: Check = ({ input, hosts }) => {
     others.length > 0 &&
       stop('init', others, {
         what: t`${formatList(others, t`runs`, t`run`)} neither systemd nor OpenRC.`,
-        why: t`${formatList(others.map((view) => t`${view.name} runs ${formatSystem(view)} with another init system`))}; nothing there could keep etcd running.`,
+        why: t`${formatList(others.map((view) => t`${view.name} runs ${formatSystem(view)} with another init system`))}; nothing would keep etcd running.`,
         remedy: [t`Use hosts with systemd, such as Debian, Ubuntu or Raspberry Pi OS, or with OpenRC, such as Alpine.`],
       }),
     first &&
       stop('init', unlike, {
-        what: t`${formatList(unlike, t`does`, t`do`)} not run ${first.runtime.init.title}, as ${topology === 'stacked' ? 'topology: stacked' : `runtime: ${runtime}`} asks for.`,
+        what: t`${formatList(unlike, t`does`, t`do`)} not run ${first.runtime.init.title}, which ${topology === 'stacked' ? 'topology: stacked' : `runtime: ${runtime}`} requires.`,
         why: `${formatList(unlike.map((view) => t`${view.name} runs ${formatSystem(view)} with ${getInit(view.facts.init).title}`))}.`,
         remedy: [first.runtime.wrongInitRemedy],
       }),
@@ -84,9 +84,9 @@ export const checkUserland: Check = ({ hosts }) => {
   const narrow = hosts.filter(({ goArch }) => goArch === 'arm' || goArch === '386');
   if (narrow.length === 0) return [];
   return warn('32-bit', narrow, {
-    what: t`${formatList(narrow, t`runs`, t`run`)} 32-bit programs.`,
-    why: t`etcd’s authors test 64-bit only and know of problems on 32-bit; it starts with ETCD_UNSUPPORTED_ARCH, which is set for you. Under a 64-bit kernel only the installed system is 32-bit.`,
-    remedy: [t`For data that you care about install the 64-bit system.`],
+    what: t`${formatList(narrow, t`runs`, t`run`)} 32-bit binaries.`,
+    why: t`The etcd project tests only 64-bit, and 32-bit has known problems; etcd needs ETCD_UNSUPPORTED_ARCH to start, which is set for you. If the kernel is 64-bit, only the installed operating system is 32-bit.`,
+    remedy: [t`For important data, install a 64-bit operating system.`],
   });
 };
 
@@ -97,9 +97,9 @@ export const checkSelinux: Check = ({ hosts }) => {
   if (first === undefined) return [];
   return note('selinux', found, {
     what: t`SELinux is enforcing on ${formatList(found)}.`,
-    why: t`What is written there gets the labels of its policy (restorecon). Whether that policy lets etcd do all it has to is not known beforehand.`,
+    why: t`Files written to the host are labeled according to its policy (restorecon). Whether the policy allows everything etcd needs cannot be checked in advance.`,
     remedy: [
-      t`If etcd does not start there, list what was denied:`,
+      t`If etcd does not start, list the denials on the host:`,
       ...toRootCommands(first.facts, ['ausearch -m AVC -ts recent']),
     ],
   });

@@ -36,14 +36,14 @@ export const checkPeerTls: Check = ({ input, profileArg, hosts }) => {
   const isAllowed = canChangePeerUrls(input);
   if (open.length === 0 || (isAllowed && observed !== undefined)) return [];
   return stop('peers-without-tls', open, {
-    what: t`${formatList(open, t`is`, t`are`)} known to the others as ${formatList(open.flatMap(({ known }) => known))}: without TLS.`,
+    what: t`${formatList(open, t`is`, t`are`)} registered in the cluster as ${formatList(open.flatMap(({ known }) => known))}, without TLS.`,
     why: isAllowed
-      ? t`Peer addresses are kept in the cluster itself, and none of its members answers.`
-      : t`Peer addresses are kept in the cluster itself, and a replay never changes them.`,
+      ? t`Peer addresses are stored in the cluster itself, and none of its members is responding.`
+      : t`Peer addresses are stored in the cluster itself, and a replay never changes them.`,
     remedy: [
       isAllowed
-        ? t`Bring its members up as they were, with http in their own --listen-peer-urls, then again:`
-        : t`One member after another goes to https, and all data stays, by:`,
+        ? t`Bring the members back up as they were, with http in their --listen-peer-urls, then try again:`
+        : t`To switch members to https one at a time, keeping all data:`,
       canServeWithoutTls(state) ? formatCommand('replay', profileArg) : formatCommand('doctor', profileArg, '--fix'),
     ],
   });
@@ -69,10 +69,10 @@ export const checkRuntime: Check = ({ hosts, token }) => {
     found.length > 0 &&
     stop('runtime-changed', found, {
       what: found[0]?.runtime.hasAgent
-        ? t`A service runs etcd on ${formatList(found)}; the profile has static pods.`
-        : t`etcd runs in a static pod on ${formatList(found)}; the profile has a service.`,
-      why: t`A replay never changes what starts the members of a running cluster.`,
-      remedy: [t`Put the former topology or runtime back into the profile.`],
+        ? t`etcd runs as a service on ${formatList(found)}, but the profile specifies static pods.`
+        : t`etcd runs in a static pod on ${formatList(found)}, but the profile specifies a service.`,
+      why: t`A replay never changes how the members of a running cluster are started.`,
+      remedy: [t`Restore the previous topology or runtime in the profile.`],
     })
   );
 };
@@ -88,20 +88,20 @@ export const checkIdentity: Check = ({ input: { observed, allowed }, profileArg,
       hasStarted && [
         owner !== undefined &&
           stop('name-changed', [name], {
-            what: t`${host.address} is the address of ${before} now; the profile has it for ${name}.`,
-            why: t`Hosts have exchanged addresses, in the profile or on the network. The members’ data is all there.`,
+            what: t`${host.address} is now the address of ${before}, but the profile assigns it to ${name}.`,
+            why: t`Hosts have swapped addresses, in the profile or on the network. The members’ data is intact.`,
             remedy: [
-              t`Put each name beside its own address in the profile, if they are mixed up there. Otherwise give the hosts their addresses back (a router can reserve them in its DHCP settings), and restart them:`,
+              t`If the addresses are mixed up in the profile, match each name to its own address. Otherwise, restore the hosts’ addresses (you can reserve them in your router’s DHCP settings) and reboot the hosts:`,
               `${before}: ${owner.address}`,
             ],
           }),
         before !== name &&
           owner === undefined &&
           stop('name-changed', [name], {
-            what: t`The member on ${host.address} is called ${before}, not ${name}.`,
-            why: t`The other members know it by its name and its data carries it.`,
+            what: t`The member on ${host.address} is named ${before}, not ${name}.`,
+            why: t`The other members know it by that name, which is also stored in its data.`,
             remedy: [
-              t`Put name: ${before} back into the profile, or replace the member:`,
+              t`Restore name: ${before} in the profile, or replace the member:`,
               formatCommand('member', 'replace', profileArg, quote(before), '--address', host.address, '--name', name),
             ],
           }),
@@ -109,12 +109,12 @@ export const checkIdentity: Check = ({ input: { observed, allowed }, profileArg,
           !becomesHttps(known, member.peerUrl) &&
           allowed.peerUrls !== 'profile' &&
           stop('peer-address-changed', [name], {
-            what: t`${name} is known to the others as ${formatList(known)}; the profile says ${member.peerUrl}.`,
-            why: t`Peer addresses are kept in the cluster itself; changed in a configuration file alone they do nothing.`,
+            what: t`${name} is registered in the cluster as ${formatList(known)}, but the profile specifies ${member.peerUrl}.`,
+            why: t`Peer addresses are stored in the cluster itself; changing only a configuration file has no effect.`,
             remedy: [
-              t`If it is right in the profile, change it in the cluster, too; all data stays:`,
+              t`If the profile is correct, update the address in the cluster too; all data is kept:`,
               formatCommand('member', 'update', profileArg),
-              t`Otherwise put the old address (addressing, address, dnsNames or peerPort) back into the profile.`,
+              t`Otherwise, restore the old address (addressing, address, dnsNames or peerPort) in the profile.`,
             ],
           }),
       ]
@@ -129,8 +129,10 @@ export const checkToken: Check = ({ hosts, token }) => {
       old !== token &&
       stop('token-changed', members, {
         what: t`${formatList(members, t`belongs`, t`belong`)} to a cluster with the token ${old}, not ${token}.`,
-        why: t`The token is part of the cluster’s identity and is fixed when its members start for the first time. Another cluster of the same name may have been made from another machine.`,
-        remedy: [t`Put ${old} back as etcd.token in the profile, or go on from the machine that made this cluster.`],
+        why: t`The token is part of the cluster’s identity and is set permanently when the members first start. Another cluster with the same name may have been created from another computer.`,
+        remedy: [
+          t`Set etcd.token back to ${old} in the profile, or continue from the computer that created this cluster.`,
+        ],
       }),
   );
 };
@@ -147,10 +149,10 @@ export const checkTrust: Check = ({ input: { profile, state }, profileArg, hosts
   });
   if (changed.length === 0) return [];
   return stop('trust-changed', changed, {
-    what: t`${formatList(changed, t`has`, t`have`)} ${same ? t`a CA of their own for peers` : t`one CA for clients and peers`}; the profile says ca.peers: ${same ? 'same' : 'separate'}.`,
-    why: t`Changed host by host, each member would be locked out by the others until the last one is done: it needs a time in which both are trusted, and a replay does not do that.`,
+    what: t`${formatList(changed, t`has`, t`have`)} ${same ? t`a separate CA for peers` : t`one CA for clients and peers`}, but the profile specifies ca.peers: ${same ? 'same' : 'separate'}.`,
+    why: t`If hosts were changed one at a time, members would reject each other until the last one was done: this requires a period in which both CAs are trusted, and a replay does not do that.`,
     remedy: [
-      t`Put ca.peers: ${same ? 'separate' : 'same'} back into the profile, or change to new CAs on purpose:`,
+      t`Restore ca.peers: ${same ? 'separate' : 'same'} in the profile, or explicitly rotate to new CAs:`,
       formatCommand('certs', 'rotate-ca', profileArg),
     ],
   });
@@ -187,7 +189,7 @@ export const checkMembership: Check = ({ input: { profile, observed, allowed }, 
     ({ name }) => !allowed.off?.includes(name),
   );
   const surplus = unknown.map(({ name, peerUrls }) => name || formatList(peerUrls));
-  const why = t`A replay never changes who belongs to the cluster; that is done one member at a time, with a check of the quorum before each step.`;
+  const why = t`A replay never changes cluster membership; members are added or removed one at a time, with a quorum check before each step.`;
   return [
     missing.length > 0 &&
       stop('member-missing', missing, {
@@ -195,7 +197,7 @@ export const checkMembership: Check = ({ input: { profile, observed, allowed }, 
         why,
         remedy: [
           ...missing.map((name) => formatCommand('member', 'add', profileArg, quote(name))),
-          t`If it has left the cluster for good, take it out of the profile, too:`,
+          t`If it has left the cluster permanently, remove it from the profile too:`,
           ...missing.map((name) => formatCommand('member', 'remove', profileArg, quote(name))),
         ],
       }),
@@ -204,8 +206,8 @@ export const checkMembership: Check = ({ input: { profile, observed, allowed }, 
         what: t`${formatList(surplus, t`is`, t`are`)} in the cluster but not in the profile.`,
         why,
         remedy: [
-          ...(allowed.postpones ? [t`If another run has added it just now, run the same command again.`] : []),
-          t`Put it back into the profile, or take it out of the cluster:`,
+          ...(allowed.postpones ? [t`If another run just added it, run the same command again.`] : []),
+          t`Add it back to the profile, or remove it from the cluster:`,
           // A member that was never started has no name yet.
           ...unknown.map(({ name, id }) =>
             formatCommand('member', 'remove', profileArg, quote(name || formatMemberId(id))),

@@ -25,11 +25,11 @@ export const checkCaConflict: Check = ({ input: { profile }, hosts }) => {
     Object.values(view.layout.trust).includes(existing.certFile);
   if (!inTheWay) return [];
   return stop('ca-in-the-way', [view.name], {
-    what: t`${existing.certFile} on ${view.name} is where the members’ own CA goes, and is the CA above it.`,
-    why: t`With ca.existing.intermediate: true members trust an intermediate CA of etcd’s own; its certificate would take the place of yours.`,
+    what: t`${existing.certFile} on ${view.name} is the parent CA, but the members’ own CA needs that path.`,
+    why: t`With ca.existing.intermediate: true, members trust a dedicated intermediate CA for etcd; its certificate would overwrite yours.`,
     remedy: [
-      t`Move your CA’s files elsewhere, to this machine or another folder there, and name them in ca.existing;`,
-      t`or take ca.existing.intermediate: true out of the profile.`,
+      t`Move your CA’s files to this computer or to another directory on the host, and specify them in ca.existing;`,
+      t`or remove ca.existing.intermediate: true from the profile.`,
     ],
   });
 };
@@ -41,20 +41,22 @@ export const checkKubeadmLayout: Check = ({ input: { profile }, hosts }) => {
   const systemd = views.some(({ layout }) => layout.kind === 'systemd');
   const isOpen = profile.ca.peers === 'same' && profile.ca.allowedNames.peer === undefined;
   return note('kubeadm-layout', views, {
-    what: t`The certificates lie in kubeadm’s layout, in ${profile.certificates.directory}.`,
+    what: t`The certificates use kubeadm’s layout in ${profile.certificates.directory}.`,
     why: [
-      ...(isOpen ? [t`It has one CA for clients and peers: the peer port accepts client certificates, too.`] : []),
-      t`A pair cannot be switched by one rename there: members are stopped, one at a time, when theirs is replaced.`,
+      ...(isOpen
+        ? [t`This layout has one CA for clients and peers, so the peer port also accepts client certificates.`]
+        : []),
+      t`A certificate and key cannot be swapped atomically in this layout, so members are stopped one at a time to replace them.`,
       ...(systemd
         ? [
-            t`Keys belong to root, as kubeadm has them; etcd runs as the user etcd under systemd and reads them by the capability CAP_DAC_READ_SEARCH.`,
+            t`Keys are owned by root, as with kubeadm; etcd runs as the etcd user under systemd and reads them with the CAP_DAC_READ_SEARCH capability.`,
           ]
         : []),
     ].join(' '),
     // Only advice: a certificate that kubeadm renews lacks the name, and its member would be locked out.
     remedy: isOpen
       ? [
-          t`To let members alone in there, set this in the profile, below ca, unless kubeadm renews their certificates:`,
+          t`To allow only members on the peer port, set this under ca in the profile, unless kubeadm renews their certificates:`,
           `allowedNames: { peer: members.${profile.name}.etcd }`,
         ]
       : [],
@@ -76,12 +78,12 @@ export const checkKubeadmMinimum: Check = ({ input: { profile, allowed }, hosts 
     const get = views.every(({ needsPackage }) => needsPackage);
     const forNone = compareVersions(version, first) < 0;
     return warn('kubeadm-minimum', views, {
-      what: t`${get ? formatList(views, t`would get`, t`would get`) : formatList(views, t`has`, t`have`)} etcd ${version}, which ${forNone ? t`kubeadm of Kubernetes 1.31 and later refuses` : t`newer kubeadms than that of Kubernetes 1.31 refuse`}.`,
-      why: t`kubeadm takes an external etcd as of ${first} in Kubernetes 1.31.0, as of ${latest} in newer ones; a distribution’s revision (the "-4" of 3.5.16-4) does not count.`,
+      what: t`${get ? formatList(views, t`would get`, t`would get`) : formatList(views, t`has`, t`have`)} etcd ${version}, which ${forNone ? t`kubeadm rejects in Kubernetes 1.31 and later` : t`kubeadm rejects in Kubernetes versions after 1.31`}.`,
+      why: t`For an external etcd, kubeadm requires at least ${first} in Kubernetes 1.31.0 and ${latest} in newer versions; a distribution’s revision (the "-4" in 3.5.16-4) is ignored.`,
       remedy: [
         views.some(({ runtime }) => runtime.runsImage)
-          ? t`Set etcd.version (and etcd.image, if the profile names one) to ${latest} or later.`
-          : t`Take etcd ${latest} or later, from a release archive (etcd.install: archive) or a newer release of the distribution, or use a kubeadm that takes ${version}.`,
+          ? t`Set etcd.version (and etcd.image, if the profile has one) to ${latest} or later.`
+          : t`Install etcd ${latest} or later from a release archive (etcd.install: archive) or a newer distribution release, or use a kubeadm that accepts ${version}.`,
       ],
     });
   });
@@ -136,15 +138,15 @@ export const checkKubeadmEtcd: Check = (cluster) => {
   const files = ['ca.crt', 'healthcheck-client.crt', 'healthcheck-client.key'];
   const listsCertificates = hosts.some(({ layout }) => layout.naming === 'kubeadm');
   return stop('kubeadm-etcd', found, {
-    what: t`On ${formatList(found)} etcd runs already, as kubeadm sets it up: a static pod with certificates in ${KUBEADM_PKI.slice(0, -1)}.`,
-    why: t`A Kubernetes keeps all its state in it. Nothing is created over it, and none of its files is touched.`,
+    what: t`A kubeadm-style etcd is already running on ${formatList(found)}: a static pod with certificates in ${KUBEADM_PKI.slice(0, -1)}.`,
+    why: t`It holds the entire state of a Kubernetes cluster. Nothing is installed over it, and none of its files are touched.`,
     remedy: [
       ...(listsCertificates ? [t`To list its certificates:`, `etcd-wizard certs list ${profileArg}`] : []),
-      t`To see its health, copy ${formatList(files)} from ${KUBEADM_PKI.slice(0, -1)} of ${found[0]?.name} to this machine, then:`,
+      t`To check its health, copy ${formatList(files)} from ${KUBEADM_PKI.slice(0, -1)} on ${found[0]?.name} to this computer, then run:`,
       `etcd-wizard health --endpoints ${quote(endpoints.filter(Boolean).join(','))} --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key`,
       ...(input.profile.topology === 'stacked'
-        ? [t`For a new cluster choose hosts without a Kubernetes: its etcd comes before kubeadm.`]
-        : [t`For a cluster of its own choose other hosts.`]),
+        ? [t`For a new cluster, choose hosts without Kubernetes: etcd must be set up before kubeadm.`]
+        : [t`For a separate cluster, choose other hosts.`]),
     ],
   });
 };

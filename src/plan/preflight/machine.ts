@@ -32,10 +32,10 @@ export const checkClocks: Check = ({ hosts, state }) => {
     hosts.map((view) => checkSkew(view, right)),
     unattended.length > 0 &&
       note('clock-unattended', unattended, {
-        what: t`No time service runs on ${formatList(unattended)}.`,
-        why: t`After a power cut a host without a battery for its clock starts in the past, where certificates are not yet valid. A time service sets it right.`,
+        what: t`No time service is running on ${formatList(unattended)}.`,
+        why: t`After a power outage, a host without a battery-backed clock boots with a past date, so certificates are not yet valid. A time service corrects the clock.`,
         remedy: [
-          t`Install one or switch it on (a container needs none, its machine keeps the time):`,
+          t`Install or enable a time service (containers use their host’s clock and do not need one):`,
           ...groupCommands(unattended, getInstallCommands),
         ],
       }),
@@ -45,11 +45,11 @@ export const checkClocks: Check = ({ hosts, state }) => {
 function stopAtOwnClock(hosts: readonly HostView[], off: number): Findings {
   const kept = hosts.filter(({ facts }) => facts.clock.synchronised === true);
   const reason =
-    kept.length > 0 ? t`A time server keeps ${formatList(kept)} right` : t`The hosts agree with each other`;
+    kept.length > 0 ? t`A time server keeps ${formatList(kept)} in sync` : t`The hosts agree with each other`;
   return stop('clock-skew', hosts, {
-    what: t`This machine’s clock and the hosts’ are ${formatDuration(off)} apart.`,
-    why: t`${reason}, so it is probably this machine that is ${off < 0 ? t`behind` : t`ahead`}: certificates made here would look ${off < 0 ? t`shorter-lived than they are` : t`not yet valid`} there.`,
-    remedy: [t`Set this machine’s clock, then run the same command again:`, 'sudo timedatectl set-ntp true'],
+    what: t`This computer’s clock differs from the hosts’ clocks by ${formatDuration(off)}.`,
+    why: t`${reason}, so this computer is probably ${off < 0 ? t`behind` : t`ahead`}: certificates issued on it would appear ${off < 0 ? t`shorter-lived than they are` : t`not yet valid`} on the hosts.`,
+    remedy: [t`Set this computer’s clock, then run the same command again:`, 'sudo timedatectl set-ntp true'],
   });
 }
 
@@ -57,34 +57,34 @@ function checkSkew({ name, facts }: HostView, right: ClockReading): Findings {
   const { synchronised, service } = facts.clock;
   const off = getClockError(facts.clock, right);
   const remedy = [
-    t`Set the clock on the host and keep it set:`,
+    t`Set the host’s clock and keep it in sync:`,
     ...getClockCommands(facts),
     ...(synchronised === false
       ? [t`It has not reached a time server. Check it on the host:`, ...getTimeServiceChecks(facts)]
       : []),
   ];
-  const what = t`${name}’s clock is ${formatDuration(off)} ${off < 0 ? t`behind` : t`ahead of`} the others.`;
+  const what = t`${name}’s clock is ${formatDuration(off)} ${off < 0 ? t`behind` : t`ahead of`} the other clocks.`;
   if (getClockError(facts.clock, right, SKEW_STOP_MS) !== 0)
     return stop('clock-skew', [name], {
       what,
       why:
         off < 0
-          ? t`Certificates would look "not yet valid" there. A Raspberry Pi has no battery-backed clock: it needs a time server after every start.`
-          : t`Certificates would expire early there, and leases would be counted wrongly.`,
+          ? t`Certificates would appear "not yet valid" on that host. A Raspberry Pi has no battery-backed clock, so it needs a time server after every boot.`
+          : t`Certificates would expire early on that host, and lease times would be wrong.`,
       remedy,
     });
   if (off !== 0)
     return warn('clock-drift', [name], {
       what,
-      why: t`etcd works with it but warns of clock drift in its log.`,
+      why: t`etcd still works but logs clock drift warnings.`,
       remedy,
     });
   return (
     synchronised === false &&
     warn('clock-unsynchronised', [name], {
-      what: t`${name}’s clock is right now, but ${service ?? t`its time service`} has not reached a time server.`,
-      why: t`After a power cut a host without a battery-backed clock starts in the past, where certificates are not yet valid.`,
-      remedy: [t`Look at it on the host:`, ...getTimeServiceChecks(facts)],
+      what: t`${name}’s clock is currently correct, but ${service ?? t`its time service`} has not reached a time server.`,
+      why: t`After a power outage, a host without a battery-backed clock boots with a past date, so certificates are not yet valid.`,
+      remedy: [t`Check the service on the host:`, ...getTimeServiceChecks(facts)],
     })
   );
 }
@@ -97,21 +97,21 @@ export const checkFileSystems: Check = ({ input, hosts }) =>
     const data = typeOf(layout.dataDir);
     const root = typeOf('/');
     const remedy = [
-      t`Put etcd.dataDir on a real disk, or end the overlay (raspi-config, Performance, Overlay File System).`,
+      t`Put etcd.dataDir on a real disk, or disable the overlay (raspi-config, Performance, Overlay File System).`,
     ];
     const memory = data === 'tmpfs' || data === 'ramfs';
     if (volatileType(data))
       return (input.embedded ? note : memory ? stop : warn)('volatile-data', [name], {
-        what: t`On ${name} the data directory ${layout.dataDir} lies on ${data}.`,
+        what: t`The data directory ${layout.dataDir} on ${name} is on a file system of type ${data}.`,
         why: memory
-          ? t`It is in memory: after a restart the member’s data would be gone.`
-          : t`Unless its upper layer is a disk, the member’s data is gone after a restart.`,
+          ? t`It is held in memory: the member’s data would be lost on reboot.`
+          : t`Unless its upper layer is on a disk, the member’s data is lost on reboot.`,
         remedy,
       });
     if (input.embedded || !volatileType(root)) return [];
     return warn('volatile-root', [name], {
       what: t`${name}’s root file system is ${root}.`,
-      why: t`Unless its upper layer is a disk, configuration and certificates are gone after a restart.`,
+      why: t`Unless its upper layer is on a disk, configuration and certificates are lost on reboot.`,
       remedy,
     });
   });
@@ -126,10 +126,10 @@ export const checkWriteAccess: Check = ({ hosts }) =>
     // A running member without changes only needs to write its data.
     const report = hasStarted && !data.some((path) => paths.includes(path)) ? warn : stop;
     return report('read-only', [name], {
-      what: t`On ${name} nothing can be written to ${formatList(paths)}: ${pluralize(paths.length, t`its file system is`, t`their file systems are`)} read-only.`,
-      why: t`A system may be made so on purpose. Otherwise the kernel does it to a disk or SD card that fails, and says why in its log.`,
+      what: t`Cannot write to ${formatList(paths)} on ${name}: ${pluralize(paths.length, t`its file system is`, t`their file systems are`)} read-only.`,
+      why: t`This may be intentional. Otherwise, the kernel remounted a failing disk or SD card read-only and logged the reason.`,
       remedy: [
-        t`Look at the log on the host; then make it writable, or choose another host:`,
+        t`Check the host’s log, then make the file system writable or choose another host:`,
         ...toRootCommands(facts, ['dmesg | grep -i -e error -e read-only']),
       ],
     });
@@ -143,7 +143,7 @@ export const listUnwritable = (findings: readonly PreflightFinding[], actions: r
 
 /** @param path in the full file system; below /usr and / cleaning the package manager's cache is quickest */
 export const adviseOnFreeSpace = (facts: HostView['facts'], path: string): string[] => [
-  t`Make room on the host:`,
+  t`Free up space on the host:`,
   ...toRootCommands(facts, [
     facts.package.manager === 'apt' && /^\/($|usr\b)/.test(path) ? 'apt-get clean' : `du -xah ${path} | sort -h | tail`,
   ]),
@@ -155,7 +155,7 @@ export const checkDiskSpace: Check = ({ hosts }) =>
     const system = findMount(posix.dirname(layout.confFile)) ?? findMount('/');
     if (system && system.availableBytes < SYSTEM_DISK_STOP)
       return stop('disk-full', [name], {
-        what: t`${name} has ${formatBytes(system.availableBytes)} left on the file system of ${system.path}.`,
+        what: t`${name} has ${formatBytes(system.availableBytes)} free on the file system of ${system.path}.`,
         why: t`Configuration, certificates and backups would not fit.`,
         remedy: adviseOnFreeSpace(facts, system.path),
       });
@@ -164,8 +164,8 @@ export const checkDiskSpace: Check = ({ hosts }) =>
     // Stopping would not help a member that already runs.
     const report = data.availableBytes < DISK_STOP && !hasStarted ? stop : warn;
     return report('disk-space', [name], {
-      what: t`${name} has ${formatBytes(data.availableBytes)} left where ${layout.dataDir} is.`,
-      why: t`etcd’s database may grow to 2 GiB unless quota-backend-bytes says otherwise; without room it stops taking writes.`,
-      remedy: [t`Make room, or choose another etcd.dataDir before the cluster is made.`],
+      what: t`${name} has ${formatBytes(data.availableBytes)} free for ${layout.dataDir}.`,
+      why: t`etcd’s database can grow to 2 GiB unless quota-backend-bytes sets another limit; when space runs out, etcd stops accepting writes.`,
+      remedy: [t`Free up space, or choose another etcd.dataDir before creating the cluster.`],
     });
   });

@@ -30,7 +30,7 @@ export const adviseOnCloudInit = (views: readonly HostView[]): string[] =>
   );
 
 const offerInstall = (profileArg: string): string[] => [
-  t`Or let the wizard keep the names in /etc/hosts on all members:`,
+  t`Or let the wizard manage the names in /etc/hosts on all members:`,
   `etcd-wizard handoff dns ${profileArg} --install-hosts`,
 ];
 
@@ -49,13 +49,13 @@ export const checkNameResolution: Check = ({ input: { profile }, hosts, profileA
           report('name-unresolved', unknown, {
             what: t`${name} does not resolve on ${formatList(unknown)}.`,
             why: advertised
-              ? t`Members dial ${target.name} by this name.`
-              : t`${target.name}’s certificate will be valid for it, but clients cannot use it there.`,
+              ? t`Members use this name to connect to ${target.name}.`
+              : t`${target.name}’s certificate will be valid for this name, but clients on those hosts cannot use it.`,
             remedy: [
-              t`Add a record in your DNS, or a line in /etc/hosts on these hosts:`,
+              t`Add a DNS record, or a line to /etc/hosts on these hosts:`,
               record,
               ...adviseOnCloudInit(unknown),
-              t`Records for your DNS server, and lines that the wizard keeps in /etc/hosts of the members:`,
+              t`To get records for your DNS server, or have the wizard manage /etc/hosts on the members:`,
               `etcd-wizard handoff dns ${profileArg} --format routeros`,
               `etcd-wizard handoff dns ${profileArg} --install-hosts`,
             ],
@@ -65,22 +65,22 @@ export const checkNameResolution: Check = ({ input: { profile }, hosts, profileA
           if (found.length === 0 || leadsTo(target, found)) return [];
           if (view === target && found.some(isLoopback) && !isLoopback(wanted))
             return report('name-loopback', [target], {
-              what: t`On ${target.name} its own name ${name} means ${formatList(found)}.`,
-              why: t`Debian’s installer puts the host’s name on 127.0.1.1 in /etc/hosts; etcd does not listen there.`,
+              what: t`On ${target.name}, its own name ${name} resolves to ${formatList(found)}.`,
+              why: t`Debian’s installer maps the hostname to 127.0.1.1 in /etc/hosts; etcd does not listen on that address.`,
               remedy: [
-                t`Change that line of /etc/hosts on ${target.name} to:`,
+                t`Change that line in /etc/hosts on ${target.name} to:`,
                 record,
                 ...adviseOnCloudInit([view]),
                 ...offerInstall(profileArg),
               ],
             });
           return report('name-elsewhere', [view], {
-            what: t`On ${view.name} the name ${name} means ${formatList(found)}, not ${address}.`,
+            what: t`On ${view.name}, ${name} resolves to ${formatList(found)}, not ${address}.`,
             why: advertised
-              ? t`Members would dial the wrong host for ${target.name}; a peer that comes from another address than its name says is refused.`
-              : t`Clients would look for ${target.name} in the wrong place.`,
+              ? t`Members would connect to the wrong host for ${target.name}; a peer is rejected if its source address does not match its name.`
+              : t`Clients would use the wrong address for ${target.name}.`,
             remedy: [
-              t`Correct the record in your DNS or the line in /etc/hosts to:`,
+              t`Change the DNS record or the line in /etc/hosts to:`,
               record,
               ...adviseOnCloudInit([view]),
               ...offerInstall(profileArg),
@@ -111,7 +111,7 @@ export const checkNamesAfterBoot: Check = ({ input: { profile }, hosts, profileA
     what: t`After a reboot, ${formatList(views)} would no longer resolve ${formatList(unique(lost.map(({ name }) => name)))} correctly.`,
     why:
       advertised.length > 0
-        ? t`cloud-init rewrites /etc/hosts at every boot and discards manual changes. Members dial each other by these names.`
+        ? t`cloud-init rewrites /etc/hosts at every boot and discards manual changes. Members use these names to connect to each other.`
         : t`cloud-init rewrites /etc/hosts at every boot and discards manual changes.`,
     remedy: [
       t`Repeat your changes in ${formatList(listTemplates(views))}, or let the wizard write the names there:`,
@@ -128,8 +128,8 @@ export const checkMulticastNames: Check = ({ input: { profile }, hosts }) => {
       local.map(({ host }) => host.dnsNames[0] ?? ''),
       t`is a name`,
       t`are names`,
-    )} in .local.`,
-    why: t`Such names usually come by multicast DNS, which etcd’s own resolver does not ask: the host finds them, etcd does not.`,
+    )} in the .local domain.`,
+    why: t`These names usually rely on multicast DNS, which etcd’s resolver does not use: the host can resolve them, but etcd cannot.`,
     remedy: [t`Use names from a DNS server or from /etc/hosts, or set addressing: ip in the profile.`],
   });
 };

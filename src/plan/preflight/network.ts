@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net';
 import { formatCertificate } from '../../base/certificate-name.ts';
-import { formatList } from '../../base/format.ts';
+import { formatList, formatTolerance } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { getPort, getQuorum, listMembers } from '../../etcd/members.ts';
 import { isOpenMetricsUrl, listOpenMetrics } from '../../etcd/metrics.ts';
@@ -21,15 +21,15 @@ export const checkOwnAddress: Check = ({ hosts }) =>
         .map(({ address, interface: where }) => `${address} (${where})`);
       return stop('address-missing', [name], {
         what: t`${name} does not have the address ${host.address}.`,
-        why: t`etcd listens on it and could not start. The host has ${others.length > 0 ? formatList(others) : t`no address`}. An address that a router translates cannot be listened on.`,
-        remedy: [t`Give the host that address, or put one that it has into the profile.`],
+        why: t`etcd listens on this address and would fail to start. The host has ${others.length > 0 ? formatList(others) : t`no address`}. etcd cannot listen on an address that a router translates (NAT).`,
+        remedy: [t`Assign that address to the host, or use one of the host’s addresses in the profile.`],
       });
     }
     if (!entry?.dynamic) return [];
     return warn('address-leased', [name], {
-      what: t`${name} has ${host.address} from DHCP.`,
-      why: t`A member’s address is part of the cluster: when the lease changes, the member is lost to the others.`,
-      remedy: [t`Reserve the address in your router’s DHCP settings, or set it on the host.`],
+      what: t`${name} gets ${host.address} from DHCP.`,
+      why: t`A member’s address is stored in the cluster: if the lease changes, the other members can no longer reach it.`,
+      remedy: [t`Reserve the address in your router’s DHCP settings, or make it static on the host.`],
     });
   });
 
@@ -44,8 +44,8 @@ export const checkDuplicates: Check = ({ hosts }) =>
     if (neighbour)
       return stop('duplicate-address', [neighbour, view], {
         what: t`${neighbour.name} and ${name} have the same address ${host.address}.`,
-        why: t`They would be one host with one set of files.`,
-        remedy: [t`Correct hosts in the profile; to try a cluster on one machine:`, 'etcd-wizard try'],
+        why: t`They would be the same host and share one set of files.`,
+        remedy: [t`Fix hosts in the profile. To try a cluster on a single machine:`, 'etcd-wizard try'],
       });
     const twin = earlier.find((each) => facts.machineId !== undefined && each.facts.machineId === facts.machineId);
     if (twin === undefined) return [];
@@ -53,14 +53,14 @@ export const checkDuplicates: Check = ({ hosts }) =>
     if (twin.facts.hostname === facts.hostname && formatAddresses(twin) === formatAddresses(view))
       return stop('same-machine', [twin, view], {
         what: t`${twin.name} and ${name} are the same machine (${facts.hostname}).`,
-        why: t`Both SSH connections ended on a host with the same name and machine id.`,
-        remedy: [t`Correct address or ssh.host of one of them in the profile.`],
+        why: t`Both SSH connections reached a host with the same name and machine ID.`,
+        remedy: [t`Fix address or ssh.host for one of them in the profile.`],
       });
     return warn('duplicate-machine-id', [twin, view], {
-      what: t`${twin.name} and ${name} have the same machine id.`,
-      why: t`One was cloned from the other: they may get the same address by DHCP, and their logs look alike.`,
+      what: t`${twin.name} and ${name} have the same machine ID.`,
+      why: t`One was cloned from the other: they may get the same DHCP address, and their logs look alike.`,
       remedy: [
-        t`Give ${name} an id of its own and restart it:`,
+        t`Give ${name} a new machine ID and reboot it:`,
         ...toRootCommands(facts, ['rm /etc/machine-id', 'systemd-machine-id-setup', 'reboot']),
       ],
     });
@@ -88,14 +88,14 @@ export const checkPorts: Check = ({ input, hosts }) =>
       if (taken === undefined) return [];
       const { process = t`another program`, pid } = taken;
       return stop('port-in-use', [name], {
-        what: t`On ${name} port ${port} is taken by ${process}${pid === undefined ? '' : t` (process ${pid})`}.`,
-        why: t`etcd needs it and could not start.`,
+        what: t`Port ${port} on ${name} is in use by ${process}${pid === undefined ? '' : t` (process ${pid})`}.`,
+        why: t`etcd needs this port and would fail to start.`,
         remedy: [
           t`Stop that program, or choose another ${field} for ${name} in the profile.`,
           // busybox has no ss, and Debian no netstat.
           ...(taken.process === undefined
             ? [
-                t`To find out which one, run there:`,
+                t`To identify the program, run this on the host:`,
                 ...toRootCommands(facts, [
                   facts.package.manager === 'apk' ? `netstat -ltnp | grep :${port}` : `ss -ltnp 'sport = :${port}'`,
                 ]),
@@ -124,8 +124,8 @@ export const checkOpenMetrics: Check = ({ input: { profile }, hosts }) => {
   return (
     first !== undefined &&
     note('metrics-open', opened, {
-      what: t`Everyone who reaches the members can read their metrics, such as http://${first.target}/metrics.`,
-      why: t`Prometheus needs no certificate for them, which would also open the data. Metrics have names and addresses of members, sizes and counts, no keys or values.`,
+      what: t`Anyone who can reach the members can read their metrics, for example at http://${first.target}/metrics.`,
+      why: t`This way Prometheus needs no certificate, which would also give it access to the data. Metrics include member names and addresses, sizes and counts, but no keys or values.`,
     })
   );
 };
@@ -133,7 +133,7 @@ export const checkOpenMetrics: Check = ({ input: { profile }, hosts }) => {
 /** "Refused" counts as reachable: the packet arrived, and nothing listens yet. */
 export const checkRoutes: Check = ({ input: { dials, profile }, hosts }) => {
   const members = listMembers(profile);
-  const FAILED = { timeout: t`no answer at all`, unresolved: t`its name does not resolve`, unreachable: t`no route` };
+  const FAILED = { timeout: t`no response at all`, unresolved: t`its name does not resolve`, unreachable: t`no route` };
   const failed = dials.flatMap((dial) =>
     dial.outcome in FAILED ? [{ ...dial, outcome: dial.outcome as keyof typeof FAILED }] : [],
   );
@@ -147,23 +147,23 @@ export const checkRoutes: Check = ({ input: { dials, profile }, hosts }) => {
       // firewalld rejects packets with "no route to host", which then means the firewall, not the route.
       if (outcome !== 'unresolved' && facts?.firewall !== undefined)
         return stop('blocked', [from, to], {
-          what: t`${from} cannot reach ${to}’s ${formatCertificate(port)} port: firewalld turns it away.`,
-          why: t`firewalld runs on ${to} and accepts only permitted connections.`,
+          what: t`${from} cannot reach ${to}’s ${formatCertificate(port)} port: firewalld rejects the connection.`,
+          why: t`firewalld is running on ${to} and accepts only allowed connections.`,
           remedy: [
             t`Open etcd’s ports on ${to}:`,
             ...typed(
               `firewall-cmd --permanent --add-port=${clientPort}/tcp --add-port=${peerPort}/tcp`,
               'firewall-cmd --reload',
             ),
-            t`They are then open to every client that reaches that host. etcd itself still requires a certificate.`,
+            t`This opens them to any client that can reach the host. etcd itself still requires a certificate.`,
           ],
         });
       return stop('blocked', [from, to], {
         what: t`${from} cannot reach ${to}’s ${port} port: ${FAILED[outcome]}.`,
         why:
           outcome === 'timeout'
-            ? t`A port that nothing listens on answers "refused" at once; silence means that a firewall between them drops the packets.`
-            : (detail ?? t`The network between them does not carry it.`),
+            ? t`A closed port returns "refused" immediately; no response means that a firewall between the hosts is dropping packets.`
+            : (detail ?? t`The network between the hosts does not carry this traffic.`),
         remedy: [
           t`Allow TCP from ${from} to ${to}, on ${to} or on the router between them, for example:`,
           ...typed(
@@ -178,13 +178,13 @@ export const checkRoutes: Check = ({ input: { dials, profile }, hosts }) => {
     ...blocked,
     unchecked.length > 0 &&
       note('dial-unchecked', unchecked, {
-        what: t`Whether ${formatList(unchecked, t`reaches`, t`reach`)} the other members is not checked beforehand.`,
-        why: t`The SSH server there forbids forwarding (AllowTcpForwarding no), and no tool on the host can dial for us.`,
+        what: t`Whether ${formatList(unchecked, t`reaches`, t`reach`)} the other members is not checked in advance.`,
+        why: t`The SSH server does not allow forwarding (AllowTcpForwarding no), and the host has no tool that can test the connection.`,
       }),
     noRoute.length > 0 &&
       note('controller-no-route', noRoute, {
-        what: t`This machine has no way of its own to ${formatList(noRoute)}’s etcd ports.`,
-        why: t`Health checks and the final verification use the SSH connections instead. Clients on this machine cannot reach them either.`,
+        what: t`This computer has no direct route to ${formatList(noRoute)}’s etcd ports.`,
+        why: t`Health checks and the final verification use the SSH connections instead. Clients on this computer cannot reach those ports either.`,
       }),
   ];
 };
@@ -194,17 +194,17 @@ export const checkMemberCount: Check = ({ input: { profile } }) => {
   const spare = Math.floor((count - 1) / 2);
   if (count === 1)
     return note('one-member', [], {
-      what: t`One member: no other takes over when it is down.`,
-      why: t`With three members one may fail.`,
+      what: t`One member: there is no failover if it goes down.`,
+      why: t`Three members tolerate one failure.`,
     });
   if (count % 2 === 0)
     return note('even-members', [], {
-      what: t`${count} members: ${spare === 0 ? t`none` : spare} may fail, as with ${count - 1}.`,
-      why: t`A majority of ${count} is ${getQuorum(count)}; the ${count === 2 ? t`second` : t`last`} member adds work and something that can fail, but no safety. Odd numbers are better.`,
+      what: t`${count} members are no safer than ${count - 1} (${formatTolerance(spare)}).`,
+      why: t`Quorum for ${count} members is ${getQuorum(count)}; the ${count === 2 ? t`second` : t`last`} member adds load and a point of failure, but no fault tolerance. An odd number is better.`,
     });
   if (count <= 7) return [];
   return note('many-members', [], {
     what: t`${count} members: every write waits for ${getQuorum(count)} of them.`,
-    why: t`etcd’s authors advise at most seven; five already survive two failures.`,
+    why: t`The etcd project recommends at most seven; five already tolerate two failures.`,
   });
 };

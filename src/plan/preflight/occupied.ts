@@ -50,38 +50,38 @@ export const checkForeignEtcd: Check = (cluster) => {
       const other = findOtherCluster(cluster, view, process);
       const service = getServiceName(process);
       const { label } = getInit(view.facts.init);
-      const data = process.dataDir ?? t`an unknown folder`;
+      const data = process.dataDir ?? t`an unknown directory`;
       if (isPackageDefault(process))
         return note('package-default', [name], {
-          what: t`The package’s own etcd runs on ${name}, with nothing stored in it.`,
-          why: t`Debian starts one when etcd-server is installed. It is stopped to make room; its data is kept.`,
+          what: t`The package’s default etcd is running on ${name} and holds no data.`,
+          why: t`Debian starts it when etcd-server is installed. It will be stopped to make way for the member; its data is kept.`,
         });
       // The plan says what happens to the member that is replaced.
       if (view.returns && canStop(view, process)) return [];
       if (service === undefined)
         return stop('foreign-etcd', [name], {
-          what: t`Another etcd runs on ${name} (process ${process.pid}, user ${process.user}, data in ${data}).`,
-          why: t`It is not run by a service of its own, so it cannot be stopped from here: a container, the kubelet or a person started it.`,
+          what: t`Another etcd is running on ${name} (process ${process.pid}, user ${process.user}, data in ${data}).`,
+          why: t`It has no service of its own, so the wizard cannot stop it: it was started by a container, by the kubelet or manually.`,
           remedy: [t`Stop it where it was started, or choose another host.`],
         });
       if (canStop(view, process))
         return warn('take-over', [name], {
           what: t`The etcd${other === undefined ? '' : t` of the cluster ${other}`} on ${name} (${label(service)}, data in ${data}) will be stopped.`,
-          why: t`You named this host with --take-over. Its data is kept.`,
+          why: t`You passed this host to --take-over. Its data is kept.`,
         });
       // Another check reports all hosts of that cluster together.
       if (other !== undefined) return [];
       return stop('foreign-etcd', [name], {
-        what: t`Another etcd runs on ${name} (${label(service)}, data in ${data}).`,
+        what: t`Another etcd is running on ${name} (${label(service)}, data in ${data}).`,
         why:
           process.keyCount === undefined
-            ? t`Whether it has any data is unknown; it may still be in use.`
-            : t`It has ${formatCount(process.keyCount, 'key')}, and may still be in use.`,
+            ? t`It may hold data and may still be in use.`
+            : t`It holds ${formatCount(process.keyCount, 'key')} and may still be in use.`,
         remedy: [
-          t`If it belongs to a cluster that you use, read that one into a profile of its own; it goes on with all data:`,
+          t`If it belongs to a cluster that you use, adopt that cluster into its own profile; it keeps running with all its data:`,
           // One member is enough; the same command in all findings is shown once.
           `etcd-wizard adopt ${quote(formatLogin(adoptable ?? view))}`,
-          t`If it is no longer needed, agree to stopping it; its data is kept:`,
+          t`If it is no longer needed, confirm stopping it; its data is kept:`,
           formatTakeOver(cluster, listTakeOverHosts(hosts)),
         ],
       });
@@ -99,11 +99,11 @@ export const checkRunningClusters: Check = (cluster) => {
   return [...groupBy(found, ({ other }) => other)].map(([other, members]) =>
     stop('other-cluster-runs', members, {
       what: t`${formatList(members, t`runs a member`, t`run members`)} of another cluster, ${other}.`,
-      why: t`etcd-wizard set it up; a host holds one member. A replay never changes a cluster’s name.`,
+      why: t`etcd-wizard set it up, and a host can run only one member. A replay never renames a cluster.`,
       remedy: [
-        t`If it was only renamed in this profile, put name: ${other} back. If it is no longer needed, take it down first:`,
+        t`If you only renamed it in this profile, restore name: ${other}. If it is no longer needed, uninstall it first:`,
         `etcd-wizard uninstall ${other}`,
-        t`Or agree to stopping it; its data is kept:`,
+        t`Or confirm stopping it; its data is kept:`,
         formatTakeOver(cluster, listTakeOverHosts(hosts)),
       ],
     }),
@@ -116,14 +116,14 @@ export const checkOtherClusters: Check = (cluster) =>
     if (configuredCluster === undefined || configuredCluster === cluster.input.profile.name || foreign.length > 0)
       return [];
     return (named ? warn : stop)('other-cluster', [name], {
-      what: t`${name} carries the configuration of another cluster, ${configuredCluster} (${layout.confFile}).`,
-      why: t`etcd-wizard wrote it; a host holds one member.`,
+      what: t`${name} has the configuration of another cluster, ${configuredCluster} (${layout.confFile}).`,
+      why: t`etcd-wizard wrote it, and a host can run only one member.`,
       remedy: named
         ? []
         : [
-            t`If ${configuredCluster} has ended there, or was only renamed in this profile, check it first:`,
+            t`If ${configuredCluster} no longer runs on that host, or was only renamed in this profile, uninstall it first:`,
             `etcd-wizard uninstall ${configuredCluster}`,
-            t`Or agree to replace its configuration (a copy is kept) and to move conflicting data aside:`,
+            t`Or confirm replacing its configuration (a copy is kept) and moving conflicting data aside:`,
             formatTakeOver(cluster, [name]),
           ],
     });
@@ -135,20 +135,20 @@ export const checkLeftoverData: Check = (cluster) =>
     const started = facts.dataDirs[layout.dataDir]?.hasWal === true;
     if (!hasLeftoverData(view) || foreign.some(({ dataDir }) => dataDir !== undefined && isConflicting(view, dataDir)))
       return [];
-    const what = t`${layout.dataDir} on ${name} holds ${started ? t`an etcd’s data` : t`files`}, but no configuration of this cluster is there.`;
+    const what = t`${layout.dataDir} on ${name} contains ${started ? t`etcd data` : t`files`}, but the host has no configuration for this cluster.`;
     // An interrupted restore has put its data there already; it is made again.
     if (view.newcomer && (view.takeOver || cluster.input.state.restore?.exchanges)) return [];
     if (view.takeOver)
       return warn('left-over-data', [name], {
         what,
-        why: t`You named this host with --take-over: it is moved aside, not deleted.`,
+        why: t`You passed this host to --take-over: the directory is moved aside, not deleted.`,
       });
     return stop('left-over-data', [name], {
       what,
       why: started
-        ? t`A member started on it would come up with the old data and the old cluster’s identity.`
-        : t`What they are is not known here.`,
-      remedy: [t`Choose another etcd.dataDir, or agree to moving it aside:`, formatTakeOver(cluster, [name])],
+        ? t`A member started in this directory would come up with the old data and the old cluster’s identity.`
+        : t`The wizard does not recognize these files.`,
+      remedy: [t`Choose another etcd.dataDir, or confirm moving the directory aside:`, formatTakeOver(cluster, [name])],
     });
   });
 
@@ -185,16 +185,16 @@ export const checkConflictingFiles: Check = (cluster) => {
     );
     if (kubernetes.length > 0 && !named)
       return stop('kubernetes-files', [name], {
-        what: t`On ${name} ${pluralize(kubernetes.length, t`is`, t`are`)} already ${formatSome(kubernetes)}, not of this cluster.`,
-        why: t`kubeadm or a person put them there; the Kubernetes of that host may need them.`,
+        what: t`${formatSome(kubernetes)} ${pluralize(kubernetes.length, t`is`, t`are`)} already on ${name} and not part of this cluster.`,
+        why: t`They were created by kubeadm or manually; Kubernetes on that host may need them.`,
         remedy: [
-          t`If nothing needs them any more, agree to replacing them; they are copied first:`,
+          t`If they are no longer needed, confirm replacing them; they are backed up first:`,
           formatTakeOver(cluster, [name]),
         ],
       });
     return warn('files-replaced', [name], {
-      what: t`On ${name} ${formatSome(there)} will be replaced.`,
-      why: t`A user or a package put ${pluralize(there.length, t`it there. It is`, t`them there. They are`)} copied first, with owner and mode.`,
+      what: t`${formatSome(there)} on ${name} will be replaced.`,
+      why: t`A user or a package put ${pluralize(there.length, t`it there. It is`, t`them there. They are`)} backed up first, preserving owner and mode.`,
       remedy: [
         t`${pluralize(there.length, t`The copy`, t`The copies`)} will be in ${posix.join(layout.backupRoot ?? '', input.stamp)}.`,
       ],

@@ -16,7 +16,7 @@ export const checkPackageRelease: Check = ({ input, hosts, state, profileArg }) 
   if (input.allowed.renews !== undefined) return [];
   const { length: count } = input.profile.hosts;
   const remedy = [
-    t`For a better one set this in the profile. This computer downloads it, and the hosts need no internet:`,
+    t`For a better version, set this in the profile. This computer downloads it, so the hosts need no internet access:`,
     `etcd: { install: archive, version: "${NEW_CLUSTER_RELEASE}" }`,
   ];
   const getting = hosts.filter(({ needsPackage, version }) => needsPackage && version !== undefined);
@@ -26,9 +26,12 @@ export const checkPackageRelease: Check = ({ input, hosts, state, profileArg }) 
       const rating = rateForNewCluster(version, count);
       const what = t`${formatList(members, t`gets`, t`get`)} etcd ${version} from the distribution’s package.`;
       if (rating.isRecommended)
-        return note('package-release', members, { what, why: t`No fault of it is known that matters here.` });
+        return note('package-release', members, {
+          what,
+          why: t`This version has no known bugs that affect this cluster.`,
+        });
       const upgrade = rating.better && [
-        t`For a better one on all members, afterwards:`,
+        t`To upgrade all members to a better version afterward:`,
         `etcd-wizard upgrade ${profileArg} --to ${rating.better}`,
       ];
       return warn('package-release', members, {

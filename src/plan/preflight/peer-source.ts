@@ -39,16 +39,16 @@ export const checkPeerSources: Check = ({ input, hosts, state }) => {
     const name = own?.dnsNames[0];
     const report = state === 'new' ? stop : warn;
     return report('peer-source', [from, ...by], {
-      what: t`${from} would dial ${formatList(by)} from ${address}, which is not its address ${own?.address} in the profile.`,
-      why: t`A member checks where a connection comes from: the certificate of ${from} must have the address, or a name that resolves to it. ${formatList(by)} would refuse ${from} (${address} "does not match any of DNSNames"), since ${name === undefined ? t`its certificate has no names` : t`${pluralize(by.length, t`it finds`, t`they find`)} none of its names by that address`}.`,
+      what: t`${from} would connect to ${formatList(by)} from ${address} instead of its address in the profile, ${own?.address}.`,
+      why: t`Members check the source address of each connection: the certificate of ${from} must include that address or a name that resolves to it. ${formatList(by)} would reject ${from} (${address} "does not match any of DNSNames") because ${name === undefined ? t`its certificate has no names` : t`${pluralize(by.length, t`it finds`, t`they find`)} none of the certificate’s names for that address`}.`,
       remedy: [
-        t`Put ${address} into the profile as the address of ${from}, or let ${from} dial from ${own?.address}; which it uses says, on ${from}:`,
+        t`Set the address of ${from} to ${address} in the profile, or have ${from} connect from ${own?.address}. To check the source address, run this on ${from}:`,
         `ip route get ${profile.hosts.find((each) => each.name === by[0])?.address}`,
         ...(name === undefined
           ? []
           : [
               // A name with a line in the hosts file is not looked up in DNS, so the file needs both addresses.
-              t`Or give ${address} the name of ${from}: a record in the DNS that ${formatList(by, t`asks`, t`ask`)}, or these lines in /etc/hosts there:`,
+              t`Or map ${address} to the name of ${from}, with a record in the DNS server that ${formatList(by, t`queries`, t`query`)} or with these lines in /etc/hosts there:`,
               `${formatReverseName(address)}. IN PTR ${name}.`,
               `${own?.address} ${name}`,
               `${address} ${name}`,
@@ -56,7 +56,7 @@ export const checkPeerSources: Check = ({ input, hosts, state }) => {
             ]),
         ...(profile.addressing === 'ip' && isIP(own?.address ?? '') !== 0
           ? [
-              t`From etcd 3.6 on it can dial from its own address; in the profile, below etcd:`,
+              t`Since etcd 3.6, a member can connect from its own address; set this under etcd in the profile:`,
               `extraArgs: { feature-gates: ${FROM_OWN_ADDRESS}=true }`,
             ]
           : []),

@@ -29,8 +29,8 @@ export const checkRelease: Check = ({ input, hosts }) => {
       rating.better !== undefined &&
       warn('faulty-release', views, {
         what: text,
-        why: t`etcd ${rating.better} is better.`,
-        remedy: [t`Decline, and name an archive of that release instead, or its number with --to.`],
+        why: t`etcd ${rating.better} is a better choice.`,
+        remedy: [t`Decline, then specify an archive of that version instead, or pass its number with --to.`],
       })
     );
   });

@@ -30,10 +30,10 @@ export const checkInstallation: Check = ({ input: { profile }, hosts }) => {
   return [
     ...broken.map(({ name, goArch, facts }) =>
       stop('etcd-broken', [name], {
-        what: t`On ${name} ${facts.etcdBroken?.path} does not run.`,
-        why: t`Asked for its version it says "${cleanLine(facts.etcdBroken?.output ?? '')}"; ${name} needs an etcd for ${goArch}.`,
+        what: t`${facts.etcdBroken?.path} does not run on ${name}.`,
+        why: t`Its version check prints "${cleanLine(facts.etcdBroken?.output ?? '')}"; ${name} needs an etcd built for ${goArch}.`,
         remedy: [
-          t`Put the right one there, or remove it:`,
+          t`Install the correct binary, or remove this one:`,
           ...toRootCommands(facts, [`rm ${quote(facts.etcdBroken?.path ?? '')}`]),
         ],
       }),
@@ -41,8 +41,8 @@ export const checkInstallation: Check = ({ input: { profile }, hosts }) => {
     missing.length > 0 &&
       stop('etcd-missing', missing, {
         what: t`etcd is not installed on ${formatList(missing)}.`,
-        why: t`The profile says that it is already there (etcd.install: present).`,
-        remedy: [t`Install it there, or have its package installed: set etcd.install to package.`],
+        why: t`The profile says it is already installed (etcd.install: present).`,
+        remedy: [t`Install etcd yourself, or set etcd.install to package to install the package.`],
       }),
     ...hosts
       .filter(
@@ -52,12 +52,12 @@ export const checkInstallation: Check = ({ input: { profile }, hosts }) => {
     [...groupBy(others, ({ version, needsPackage }) => `${version} ${needsPackage}`).values()].map((views) => {
       const fromPackage = views[0]?.needsPackage;
       return stop('etcd-version', views, {
-        what: t`${fromPackage ? formatList(views, t`would get`, t`would get`) : formatList(views, t`has`, t`have`)} etcd ${views[0]?.version}, the profile wants ${wanted}.`,
+        what: t`${fromPackage ? formatList(views, t`would get`, t`would get`) : formatList(views, t`has`, t`have`)} etcd ${views[0]?.version}, but the profile specifies ${wanted}.`,
         why: fromPackage
-          ? t`The distribution’s package has no other version.`
-          : t`An installed etcd is not replaced by a replay.`,
+          ? t`The distribution offers no other version of the package.`
+          : t`A replay does not replace an installed etcd.`,
         remedy: [
-          t`Take etcd.version out of the profile, have it from a release archive (etcd.install: archive), or install that version on ${pluralize(views.length, t`the host`, t`these hosts`)}.`,
+          t`Remove etcd.version from the profile, use a release archive (etcd.install: archive) or install that version on ${pluralize(views.length, t`the host`, t`these hosts`)}.`,
         ],
       });
     }),
@@ -65,36 +65,40 @@ export const checkInstallation: Check = ({ input: { profile }, hosts }) => {
 };
 
 const WHERE: Readonly<Record<string, string>> = {
-  apt: t`Debian has one; Ubuntu has it in universe, which may be switched off.`,
-  apk: t`Alpine has one in community since 3.22; /etc/apk/repositories lists the active repositories.`,
-  dnf: t`Fedora has one; Red Hat Enterprise Linux and what is built from it have none.`,
+  apt: t`Debian has the package; Ubuntu has it in universe, which may be disabled.`,
+  apk: t`Alpine has had the package in community since 3.22; /etc/apk/repositories lists the active repositories.`,
+  dnf: t`Fedora has the package; Red Hat Enterprise Linux and its derivatives do not.`,
 };
 
 function reportNoPackage({ name, facts }: HostView): PreflightFinding {
   const { manager, none } = facts.package;
   const { refresh } = getEtcdPackages(manager) ?? {};
   const system = facts.os.name || facts.os.id || 'Linux';
-  const what = t`There is no package of etcd for ${name}, which runs ${system}.`;
-  const archive = t`Have etcd from a release archive (in the profile etcd.install: archive, and etcd.archives).`;
+  const what = t`There is no etcd package for ${name}, which runs ${system}.`;
+  const archive = t`Install etcd from a release archive (set etcd.install: archive and etcd.archives in the profile).`;
   if (refresh === undefined) {
     return stop('no-package', [name], {
       what: t`etcd cannot be installed as a package on ${name}.`,
-      why: t`Packages are installed with apt, apk and dnf only; ${name} runs ${system}.`,
-      remedy: [archive, t`Or install etcd there yourself; the next run finds it.`],
+      why: t`Only apt, apk and dnf are supported for packages; ${name} runs ${system}.`,
+      remedy: [archive, t`Or install etcd on the host yourself; the next run detects it.`],
     });
   }
   return none
     ? stop('no-package', [name], {
         what,
-        why: t`None of ${manager}’s repositories there has one. ${WHERE[manager] ?? ''}`.trim(),
-        remedy: [archive, t`Or, if that list is old, fetch it again on ${name}:`, ...toRootCommands(facts, [refresh])],
-      })
-    : stop('no-package', [name], {
-        what: t`Whether there is a package of etcd for ${name} is not known; it runs ${system}.`,
-        why: t`Its dnf has fetched no metadata of its repositories yet. Fedora has such a package; Red Hat Enterprise Linux and what is built from it have none of their own.`,
+        why: t`It is not in the host’s ${manager} repositories. ${WHERE[manager] ?? ''}`.trim(),
         remedy: [
           archive,
-          t`Or have the metadata fetched on ${name}, if a repository was added that has etcd:`,
+          t`Or, if the package list is outdated, refresh it on ${name}:`,
+          ...toRootCommands(facts, [refresh]),
+        ],
+      })
+    : stop('no-package', [name], {
+        what: t`Cannot determine whether there is an etcd package for ${name}, which runs ${system}.`,
+        why: t`dnf on the host has not fetched its repository metadata yet. Fedora has the package; Red Hat Enterprise Linux and its derivatives do not ship one.`,
+        remedy: [
+          archive,
+          t`Or, if you added a repository that has etcd, fetch the metadata on ${name}:`,
           ...toRootCommands(facts, [refresh]),
         ],
       });
@@ -106,17 +110,17 @@ export const checkVersions: Check = ({ hosts }) => {
   if (distance === 'equal') return [];
   const report = distance === 'too-far' ? stop : warn;
   return report('version-mix', known, {
-    what: t`The hosts have different versions of etcd: ${formatList(known.map(({ name, version }) => `${name} ${getMinorVersion(version)}`))}.`,
-    why: t`etcd allows members one minor version apart, and that only while a cluster is upgraded.`,
+    what: t`The hosts have different etcd versions: ${formatList(known.map(({ name, version }) => `${name} ${getMinorVersion(version)}`))}.`,
+    why: t`etcd allows members to be one minor version apart, and only during an upgrade.`,
     remedy: [
-      t`Have the same etcd on all of them: from a release archive (etcd.install: archive), or from the same release of one distribution.`,
+      t`Install the same etcd on all hosts, from a release archive (etcd.install: archive) or from the same release of one distribution.`,
     ],
   });
 };
 
 /** etcd ignores unknown variables and keys, but refuses unknown flags. */
-const IGNORED = t`etcd itself would go on without it.`;
-const REFUSED = t`etcd itself would not start with it.`;
+const IGNORED = t`etcd itself would ignore it.`;
+const REFUSED = t`etcd itself would fail to start with it.`;
 
 export const checkFlags: Check = ({ input: { profile }, hosts }) =>
   Object.entries(profile.etcd.extraArgs).flatMap(([flag, value]) => {
@@ -128,9 +132,9 @@ export const checkFlags: Check = ({ input: { profile }, hosts }) =>
     if (first === undefined) return [checkFlagValue(flag, String(value)), checkFlagAlias(flag, profile.etcd.extraArgs)];
     const isRefused = hosts.some(({ name, runtime }) => runtime.refusesUnknownSettings && name === first.name);
     return stop('unknown-flag', wrong, {
-      what: t`etcd ${first.version} does not know etcd.extraArgs.${flag}.`,
+      what: t`etcd ${first.version} does not recognize etcd.extraArgs.${flag}.`,
       why: `${first.problem[0]?.toUpperCase()}${first.problem.slice(1)}. ${isRefused ? REFUSED : IGNORED}`,
-      remedy: [t`Correct it in the profile.`],
+      remedy: [t`Fix it in the profile.`],
     });
   });
 
@@ -139,9 +143,9 @@ function checkFlagValue(flag: string, value: string) {
   return problem === undefined
     ? []
     : stop('flag-value', [], {
-        what: t`etcd cannot take etcd.extraArgs.${flag} as the profile sets it.`,
+        what: t`etcd does not accept etcd.extraArgs.${flag} as set in the profile.`,
         why: `${problem}. ${REFUSED}`,
-        remedy: [t`Correct it in the profile.`],
+        remedy: [t`Fix it in the profile.`],
       });
 }
 
@@ -150,8 +154,8 @@ function checkFlagAlias(flag: string, extraArgs: Readonly<Record<string, unknown
   return other === undefined
     ? []
     : stop('flag-twice', [], {
-        what: t`etcd.extraArgs has ${flag} and ${other}: both set the same.`,
+        what: t`etcd.extraArgs has both ${flag} and ${other}, which set the same option.`,
         why: t`etcd does not start with both.`,
-        remedy: [t`Take ${flag} out of the profile: ${other} is its newer name.`],
+        remedy: [t`Remove ${flag} from the profile: ${other} is its newer name.`],
       });
 }

@@ -24,9 +24,10 @@ function noteNewest(hosts: readonly HostView[]): Findings {
   const [first] = hosts;
   const { refresh } = first ? (getEtcdPackages(first.facts.package.manager) ?? {}) : {};
   return note('packages-newest', hosts, {
-    what: t`No host knows a later package of etcd than the one that it has.`,
-    why: t`Its list of packages may be old.`,
-    remedy: first && refresh ? [t`To fetch it again, on each host:`, ...toRootCommands(first.facts, [refresh])] : [],
+    what: t`No host has a newer etcd package available.`,
+    why: t`The package lists may be outdated.`,
+    remedy:
+      first && refresh ? [t`To refresh them, run this on each host:`, ...toRootCommands(first.facts, [refresh])] : [],
   });
 }
 
@@ -71,7 +72,7 @@ interface VersionChange {
 
 type Members = readonly { name: string }[];
 
-const SOURCES = { image: t`the profile`, package: t`the package there`, archive: t`the profile’s archive` };
+const SOURCES = { image: t`the profile`, package: t`the available package`, archive: t`the profile’s archive` };
 
 const describeChange = (members: Members, { from, to, source }: VersionChange): string =>
   t`${formatList(members, t`has`, t`have`)} etcd ${from}; ${SOURCES[source]} has ${to}`;
@@ -82,15 +83,15 @@ function refuseDowngrade({ profileArg }: ClusterView, members: Members, change: 
     what: t`${describeChange(members, change)}, which is older.`,
     why:
       getMinorVersion(from) === getMinorVersion(to)
-        ? t`A replay never goes back to an older etcd.`
-        : t`Once all members have ${getMinorVersion(from)}, etcd ${getMinorVersion(to)} refuses to start on their data.`,
+        ? t`A replay never downgrades etcd.`
+        : t`Once all members run ${getMinorVersion(from)}, etcd ${getMinorVersion(to)} refuses to start with their data.`,
     remedy: [
       source === 'image'
         ? t`Set etcd.version to ${from} in the profile.`
-        : t`Name an archive of etcd ${from} or later in the profile.`,
+        : t`Specify an archive of etcd ${from} or later in the profile.`,
       ...(canDowngrade(from) && compareMembers([from, to]) === 'upgrading'
         ? [
-            t`Or have etcd prepare the data for the older one, with an etcdctl of 3.6 or later. After some seconds run the same command again:`,
+            t`Or have etcd prepare the data for the older version, using etcdctl 3.6 or later. Wait a few seconds, then run the same command again:`,
             `eval "$(etcd-wizard handoff etcdctl ${profileArg})"`,
             `etcdctl downgrade enable ${getMinorVersion(to)}`,
           ]
@@ -106,26 +107,26 @@ function refuseSkippedVersion(
 ): Findings {
   const { to, source, problem: { first } = {} } = change;
   return stop('upgrade-step', members, {
-    what: t`${describeChange(members, change)}: too far for one step.`,
+    what: t`${describeChange(members, change)}: too far for a single upgrade.`,
     why:
       first?.split('.').length === 3
-        ? t`etcd’s upgrade guide wants ${first} or later on all members before ${getMinorVersion(to)}: from earlier ones a rolling upgrade can fail, or bring back members that were removed.`
-        : t`etcd is upgraded one minor version at a time; its authors test nothing else.`,
+        ? t`etcd’s upgrade guide requires ${first} or later on all members before ${getMinorVersion(to)}: from earlier versions, a rolling upgrade can fail or bring back removed members.`
+        : t`etcd must be upgraded one minor version at a time; the etcd project tests no other path.`,
     remedy:
       first === undefined
-        ? [t`Follow etcd’s own guide for this upgrade.`]
+        ? [t`Follow the official etcd guide for this upgrade.`]
         : source === 'package'
           ? [
               ...(allowed.packages === 'upgrade'
                 ? []
-                : [t`Until then do not restart these hosts: etcd ${to} would start.`]),
-              t`Have etcd ${first} from a release archive first (in the profile etcd.install: archive, and etcd.archives):`,
+                : [t`Until then, do not restart these hosts: etcd ${to} would start.`]),
+              t`First install etcd ${first} from a release archive (set etcd.install: archive and etcd.archives in the profile):`,
               `etcd-wizard replay ${profileArg}`,
-              t`From there upgrade by archives, one minor version at a time:`,
+              t`Then upgrade with archives, one minor version at a time:`,
               `etcd-wizard upgrade ${profileArg} --to X.Y.Z`,
             ]
           : [
-              t`Go to etcd ${first} first (${first.split('.').length === 3 ? t`or later` : t`its latest release`}), then run this profile again.`,
+              t`Upgrade to etcd ${first} first (${first.split('.').length === 3 ? t`or later` : t`its latest patch version`}), then run this profile again.`,
             ],
   });
 }
@@ -136,29 +137,31 @@ function checkAllowedChange(cluster: ClusterView, members: Members, { from, to }
   if (getMinorVersion(from) === getMinorVersion(to)) return [];
   if (compareVersions(to, from) < 0)
     return note('upgrade-undone', members, {
-      what: t`${formatList(members, t`goes`, t`go`)} back from etcd ${from} to ${to}, one member after the other.`,
-      why: t`The cluster still works as ${getMinorVersion(to)}, or does so again, and its data fit both.`,
+      what: t`${formatList(members, t`goes`, t`go`)} back from etcd ${from} to ${to}, one member at a time.`,
+      why: t`The cluster still runs at version ${getMinorVersion(to)}, or has returned to it, and its data is compatible with both versions.`,
     });
   if (getMinorVersion(from) === '3.4' && input.usesAuth && !pausesUsers(cluster))
     return stop('upgrade-auth', members, {
-      what: t`etcd’s own users and roles are on.`,
-      why: t`With them etcd has no way from 3.4 to 3.5 member by member: the two write them into their logs in different ways.`,
+      what: t`etcd authentication (users and roles) is enabled.`,
+      why: t`With it enabled, etcd has no rolling upgrade from 3.4 to 3.5: the two versions write users and roles to their logs differently.`,
       remedy: [
-        t`Switch them off for the time of the upgrade. Meanwhile every client with a certificate may read and write everything:`,
+        t`Disable authentication during the upgrade. In the meantime, any client with a certificate can read and write everything:`,
         'etcdctl auth disable',
         ...(hasLimitedClients(input.profile)
-          ? [t`Then run the upgrade, which switches them on again at its end.`]
-          : [t`After it:`, 'etcdctl auth enable']),
+          ? [t`Then run the upgrade, which re-enables authentication when it finishes.`]
+          : [t`After the upgrade:`, 'etcdctl auth enable']),
       ],
     });
   return note('upgrade', members, {
-    what: t`${formatList(members, t`goes`, t`go`)} from etcd ${from} to ${to}, one member after the other.`,
-    why: t`Once all members have the new minor version there is no way back but ${canDowngrade(to) ? t`etcd’s own downgrade, or ` : ''}a snapshot.${allowed.savesSnapshot ? t` One is saved before the first member changes.` : ''}`,
+    what: t`${formatList(members, t`goes`, t`go`)} from etcd ${from} to ${to}, one member at a time.`,
+    why: t`Once all members run the new minor version, the only way back is ${canDowngrade(to) ? t`etcd’s downgrade procedure or ` : ''}a snapshot.${allowed.savesSnapshot ? t` A snapshot is taken before the first member changes.` : ''}`,
     remedy: [
-      ...(allowed.savesSnapshot ? [] : [t`To have one, before you agree:`, `etcd-wizard snapshot save ${profileArg}`]),
+      ...(allowed.savesSnapshot
+        ? []
+        : [t`To take a snapshot before you confirm:`, `etcd-wizard snapshot save ${profileArg}`]),
       ...(getMinorVersion(from) === '3.4' && input.usesAuth === undefined
         ? [
-            t`Do not agree if etcd’s own users and roles are on (auth enable): etcd has no rolling upgrade from 3.4 then.`,
+            t`Do not confirm if etcd authentication is enabled (auth enable): in that case, etcd has no rolling upgrade from 3.4.`,
           ]
         : []),
     ],

@@ -13,9 +13,9 @@ export const checkKeyAccess: RuntimeCheck = (all) => {
     hosts.length > 0 && {
       id: 'openrc-layout',
       hosts,
-      what: t`On ${formatList(hosts)} etcd could not read keys in kubeadm’s layout.`,
-      why: t`There they belong to root alone; under OpenRC etcd runs as the user etcd, without a capability to read them.`,
-      remedy: [t`Set certificates.directory to another folder, such as /etc/etcd/ssl.`],
+      what: t`etcd on ${formatList(hosts)} would be unable to read keys in kubeadm’s layout.`,
+      why: t`In that layout only root can read them; under OpenRC, etcd runs as the etcd user without a capability to read them.`,
+      remedy: [t`Set certificates.directory to another directory, such as /etc/etcd/ssl.`],
     },
   ];
 };
@@ -40,9 +40,9 @@ export const checkYamlFlags: RuntimeCheck = (hosts, profile) => {
         problem !== undefined && {
           id: 'yaml-flag',
           hosts: [{ name }],
-          what: t`etcd ${version} on ${name} would not take ${field} from its configuration file.`,
-          why: t`${problem}. etcd itself would go on without it, or end.`,
-          remedy: [t`Correct it in the profile, or leave it out.`],
+          what: t`etcd ${version} on ${name} would not accept ${field} in its configuration file.`,
+          why: t`${problem}. etcd itself would ignore it or exit.`,
+          remedy: [t`Fix it in the profile, or remove it.`],
         }
       );
     }),

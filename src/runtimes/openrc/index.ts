@@ -51,5 +51,5 @@ export const OPENRC: HostRuntime = {
   listRestartReasons: ({ process }, { changedSettings, wanted }) =>
     process?.environment[START_CHECKSUM_VARIABLE] === computeStartChecksum(wanted.map(({ text }) => text))
       ? []
-      : [changedSettings ?? t`its files changed since it was started`],
+      : [changedSettings ?? t`its files have changed since it was started`],
 };

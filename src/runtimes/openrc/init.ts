@@ -20,7 +20,7 @@ export const OPENRC_INIT: Init = {
   reload: [],
   scripts: { stop: STOP, startAgain: START_AGAIN },
   packageHold: {
-    why: t`etcd is not installed there; the package’s default member is kept from starting.`,
+    why: t`etcd is not installed on the host; the package’s default member is prevented from starting.`,
     commands: [],
   },
 

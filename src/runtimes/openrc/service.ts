@@ -39,8 +39,8 @@ export function createOpenrcManager({
     show: { script: SHOW, args: service, label },
     logs: (count) => ({ script: LOGS, args: [openrc.logFile, count], label }),
     reasons: {
-      71: t`Its service script is gone.`,
-      72: t`OpenRC starts etcd, but it ends again at once.`,
+      71: t`Its service script is missing.`,
+      72: t`OpenRC starts etcd, but it exits immediately.`,
       73: t`OpenRC did not start it in time.`,
     },
     progress: /^OpenRC: /,

@@ -20,27 +20,27 @@ export const checkKubelet: RuntimeCheck = (hosts, profile) => {
     install !== 'present' && {
       id: 'static-pod-install',
       hosts: [],
-      what: t`etcd.install: ${install} does not go with runtime: static-pod.`,
-      why: t`The kubelet runs etcd from a container image, which it fetches by itself; nothing is installed on the host.`,
-      remedy: [t`Set etcd.install to present in the profile, and etcd.version to the version of the image.`],
+      what: t`etcd.install: ${install} cannot be used with runtime: static-pod.`,
+      why: t`The kubelet runs etcd from a container image that it pulls automatically; nothing is installed on the host.`,
+      remedy: [t`In the profile, set etcd.install to present and etcd.version to the image’s version.`],
     },
     unknown.length > 0 && {
       id: 'static-pod-version',
       hosts: unknown,
-      what: t`The profile does not say which etcd the static pods are to run.`,
-      why: t`etcd’s settings depend on the version, and the image’s name ends in it.`,
+      what: t`The profile does not specify an etcd version for the static pods.`,
+      why: t`etcd’s settings and the image tag depend on the version.`,
       remedy: [
-        t`Set etcd.version to the one that kubeadm would take; where kubeadm is installed it says so:`,
+        t`Set etcd.version to the version that kubeadm would use; to find it, run this where kubeadm is installed:`,
         'kubeadm config images list',
       ],
     },
     missing.length > 0 && {
       id: 'kubelet-missing',
       hosts: missing,
-      what: t`The kubelet is not installed on ${formatList(missing)}, or has no service there.`,
-      why: t`With ${stacked ? 'topology: stacked' : 'runtime: static-pod'} the kubelet starts etcd.`,
+      what: t`The kubelet is not installed on ${formatList(missing)}, or has no service.`,
+      why: t`With ${stacked ? 'topology: stacked' : 'runtime: static-pod'}, the kubelet starts etcd.`,
       remedy: [
-        t`Install the package kubelet from Kubernetes’ repository, or ${stacked ? t`have etcd run without it: set topology to external` : t`set runtime to systemd`} in the profile.`,
+        t`Install the kubelet package from the Kubernetes repository, or ${stacked ? t`run etcd without it: set topology to external` : t`set runtime to systemd`} in the profile.`,
       ],
     },
     checkContainerRuntime(able),
@@ -56,8 +56,8 @@ function checkContainerRuntime(hosts: readonly RuntimeHost[]): Blocker | false {
   return {
     id: 'runtime-missing',
     hosts: lacking,
-    what: t`No container runtime runs on ${formatList(lacking)}.`,
-    why: t`The kubelet starts etcd in a container. None of ${formatList(RUNTIME_SOCKETS)} is there.`,
+    what: t`No container runtime is running on ${formatList(lacking)}.`,
+    why: t`The kubelet starts etcd in a container. None of ${formatList(RUNTIME_SOCKETS)} exists.`,
     remedy: [
       t`Install and start one on the host, for example:`,
       ...toRootCommands(first.facts, [`${install} containerd`]),
@@ -75,9 +75,9 @@ function checkManifestFolder(host: RuntimeHost): Blocker | false {
     hosts: [host],
     what:
       folder === undefined
-        ? t`The kubelet on ${name} reads no static pods, also not from ${MANIFESTS}.`
+        ? t`The kubelet on ${name} does not read static pods from ${MANIFESTS} or anywhere else.`
         : t`The kubelet on ${name} reads static pods from ${folder}, not from ${MANIFESTS}.`,
-    why: t`${NODE_CONFIG} says so; it belongs to the Kubernetes of that host and is not changed.`,
-    remedy: [t`Set staticPodPath: ${MANIFESTS} in it and restart the kubelet, or choose another host.`],
+    why: t`This is set in ${NODE_CONFIG}, which belongs to Kubernetes on that host and is not changed.`,
+    remedy: [t`Set staticPodPath: ${MANIFESTS} in that file and restart the kubelet, or choose another host.`],
   };
 }

@@ -24,7 +24,7 @@ import { createKubeletManager } from './service.ts';
 
 export const STATIC_POD: HostRuntime = {
   init: SYSTEMD_INIT,
-  wrongInitRemedy: t`The kubelet is set up as a unit of systemd: use hosts with systemd.`,
+  wrongInitRemedy: t`The kubelet is set up as a systemd unit: use hosts with systemd.`,
   runsImage: true,
   hasAgent: true,
   followsKubeadm: true,
@@ -70,8 +70,8 @@ export const STATIC_POD: HostRuntime = {
     const isOurs = facts.files[kubelet?.dropIn ?? ''] !== undefined;
     const stop = {
       id: 'stop-kubelet',
-      title: t`stop the kubelet for good`,
-      why: t`It ran nothing but etcd.`,
+      title: t`stop the kubelet permanently`,
+      why: t`It was running only etcd.`,
       commands: ['systemctl disable --now kubelet'],
     };
     return { steps: isOurs ? [stop] : [], files: [kubelet?.dropIn, kubelet?.configFile] };

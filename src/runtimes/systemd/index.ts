@@ -35,7 +35,7 @@ export const SYSTEMD: HostRuntime = {
   listRestartReasons({ layout, process, service }, { changedSettings, written }) {
     // Our unit gives etcd no flags: they are from the former unit of an adopted member.
     const hasFlags = (process?.argv.length ?? 0) > 1;
-    const settings = changedSettings ?? (hasFlags ? t`it runs with the flags of its former unit` : undefined);
+    const settings = changedSettings ?? (hasFlags ? t`it is running with the flags of its previous unit` : undefined);
     const isUnitWritten = written.some(({ path, changesDisksOnly }) => path === layout.unitFile && !changesDisksOnly);
     return [...(settings ? [settings] : []), ...(isUnitWritten || service?.needsReload ? [t`the unit changed`] : [])];
   },

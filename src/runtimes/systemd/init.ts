@@ -25,7 +25,7 @@ export const SYSTEMD_INIT: Init = {
   reload: ['systemctl daemon-reload'],
   scripts: { stop: STOP, startAgain: START_AGAIN },
   packageHold: {
-    why: t`etcd is not installed there; its service is masked meanwhile, so that the package’s default member never starts.`,
+    why: t`etcd is not installed on the host; its service is masked during installation so that the package’s default member never starts.`,
     commands: ['systemctl mask --runtime etcd.service'],
   },
 

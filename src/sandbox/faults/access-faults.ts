@@ -16,32 +16,32 @@ const SERIAL = Buffer.from('4142434445464748', 'hex');
 
 export const ACCESS_FAULTS: FaultTable = {
   'auth-no-user': {
-    description: t`etcd’s own users are enabled, and the client’s certificate matches none of them.`,
+    description: t`etcd authentication is enabled, and the client certificate does not match any user.`,
     inject: enableAuthentication,
     client: { commonName: 'nobody' },
   },
   'auth-permission-denied': {
-    description: t`etcd’s own users are enabled, and the client’s user has no role.`,
+    description: t`etcd authentication is enabled, and the client’s user has no role.`,
     inject: enableAuthentication,
     client: { commonName: 'reader' },
   },
   'client-name-not-allowed': {
-    description: t`m3 accepts only clients whose certificate has the name ops.example.`,
+    description: t`m3 accepts only client certificates issued to ops.example.`,
     settings: { 'client-cert-allowed-hostname': 'ops.example' },
   },
   'client-name-not-allowed:peer': {
-    description: t`m3 accepts only peers whose certificate has the name ops.example.`,
+    description: t`m3 accepts only peer certificates issued to ops.example.`,
     settings: { 'peer-cert-allowed-hostname': 'ops.example' },
   },
   'certificate-revoked:peer': {
-    description: t`The peer certificate of m3 is in m1’s revocation list.`,
+    description: t`m3’s peer certificate is on m1’s revocation list.`,
     settleSeconds: 6,
     peer: { serial: SERIAL },
     files: ({ first, ca }) => ({ [`${first.folder}/revoked.crl`]: issueCrl(ca.peer, [SERIAL]) }),
     change: (cluster) => cluster.reconfigureFirst({ 'peer-crl-file': `${cluster.first.folder}/revoked.crl` }),
   },
   'certificate-revoked': {
-    description: t`The client’s certificate is in the revocation list.`,
+    description: t`The client certificate is on the revocation list.`,
     client: { serial: SERIAL },
     files: ({ target, ca }) => ({ [`${target.folder}/revoked.crl`]: issueCrl(ca.client, [SERIAL]) }),
     settings: ({ target }) => ({ 'client-crl-file': `${target.folder}/revoked.crl` }),

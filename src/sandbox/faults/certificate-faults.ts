@@ -77,77 +77,77 @@ export async function addIntermediate(
 
 export const CERTIFICATE_FAULTS: FaultTable = {
   'server-san-missing': {
-    description: t`The server certificate of m3 names an address that it does not have.`,
+    description: t`m3’s server certificate is for an address that m3 does not have.`,
     server: { ips: [ELSEWHERE] },
   },
   'server-san-missing:dns-only': {
-    description: t`The server certificate of m3 has only a DNS name, but clients dial m3 by address.`,
+    description: t`m3’s server certificate has only a DNS name, but clients connect by IP address.`,
     server: { dns: ['m3.example'], ips: [] },
   },
   'peer-san-missing': {
-    description: t`The peer certificate of m3 names an address that it does not have.`,
+    description: t`m3’s peer certificate is for an address that m3 does not have.`,
     peer: { ips: [ELSEWHERE] },
     settleSeconds: 6,
   },
   'server-san-missing:as-name': {
-    description: t`The server certificate of m3 has its address as a DNS name.`,
+    description: t`m3’s server certificate lists its IP address as a DNS name.`,
     server: { dns: ['127.0.0.1'], ips: [] },
   },
   'peer-source-not-in-san': {
-    description: t`The peer certificate of m3 is for 127.0.0.2, where the others dial it, but m3 dials them from 127.0.0.1.`,
+    description: t`m3’s peer certificate is for 127.0.0.2, where its peers reach it, but m3 connects to them from 127.0.0.1.`,
     findObstacle: requireLinux,
     peer: { dns: [], ips: ['127.0.0.2'] },
     peerUrl: ({ target }) => `https://127.0.0.2:${target.peerPort}`,
     settings: ({ target }) => ({ 'listen-peer-urls': `https://127.0.0.2:${target.peerPort}` }),
   },
   'certificate-without-san': {
-    description: t`The server certificate of m3 has its name as common name only.`,
+    description: t`m3’s server certificate has its name only in the common name.`,
     server: { commonName: '127.0.0.1', dns: [], ips: [] },
   },
   'san-trailing-dot': {
-    description: t`The server certificate of m3 has the name "localhost." with a dot at its end, and clients dial localhost.`,
+    description: t`m3’s server certificate is for "localhost." with a trailing dot, but clients connect to localhost.`,
     server: { dns: ['localhost.'], ips: ['127.0.0.1'] },
     dial: (cluster) => dialTargetAt(cluster, 'localhost', cluster.target.clientPort),
   },
 
   'ca-same-name-other-key': {
-    description: t`A CA of the same name with another key signed the server certificate of m3.`,
+    description: t`m3’s server certificate was signed by a CA with the same name but a different key.`,
     server: byOtherCa('client', true),
   },
   'ca-same-name-other-key:peer': {
-    description: t`A CA of the same name with another key signed the peer certificate of m3.`,
+    description: t`m3’s peer certificate was signed by a CA with the same name but a different key.`,
     peer: byOtherCa('peer', true),
   },
   'ca-same-name-other-key:client': {
-    description: t`A CA of the same name with another key signed the client’s certificate.`,
+    description: t`The client certificate was signed by a CA with the same name but a different key.`,
     client: byOtherCa('client', true, { commonName: 'root', dns: [], ips: [] }),
   },
   'wrong-ca': {
-    description: t`Another CA signed the server certificate of m3.`,
+    description: t`m3’s server certificate was signed by a different CA.`,
     server: byOtherCa('client', false),
   },
   'wrong-ca:peer': {
-    description: t`Another CA signed the peer certificate of m3.`,
+    description: t`m3’s peer certificate was signed by a different CA.`,
     peer: byOtherCa('peer', false),
   },
   'wrong-ca:client': {
-    description: t`Another CA signed the client’s certificate.`,
+    description: t`The client certificate was signed by a different CA.`,
     client: byOtherCa('client', false, { commonName: 'root', dns: [], ips: [] }),
   },
   'ca-not-a-ca': {
-    description: t`The client trusts a certificate that is no CA (CA:FALSE), and it signed the server certificate of m3.`,
+    description: t`m3’s server certificate was signed by a certificate that the client trusts but that is not a CA (CA:FALSE).`,
     server: byTrustedCa({ ca: false, commonName: 'No CA' }),
   },
   'intermediate-missing': {
-    description: t`All server certificates come from an intermediate CA, and m3 does not send it along.`,
+    description: t`All server certificates come from an intermediate CA, but m3 omits it from its chain.`,
     inject: (cluster) => addIntermediate(cluster, (name, role) => name === 'm3' && role === 'server'),
   },
   'intermediate-missing:client': {
-    description: t`All certificates come from an intermediate CA, and the client does not send it along.`,
+    description: t`All certificates come from an intermediate CA, but the client omits it from its chain.`,
     inject: (cluster) => addIntermediate(cluster, (_, role) => role === 'client'),
   },
   'intermediate-missing:another': {
-    description: t`The peer certificate of m3 comes from an intermediate CA, and m3 sends another intermediate along.`,
+    description: t`m3’s peer certificate comes from an intermediate CA, but m3 sends the wrong intermediate.`,
     settleSeconds: 6,
     peer: async ({ ca: { peer: issuer } }) =>
       withChain(
@@ -156,41 +156,41 @@ export const CERTIFICATE_FAULTS: FaultTable = {
       ),
   },
   'wrong-ca:exchanged': {
-    description: t`The CA files of m3 for clients and for peers are swapped.`,
+    description: t`m3’s client and peer CA files are swapped.`,
     settleSeconds: 6,
     files: ({ target: { trust }, ca }) => ({ [trust.client]: ca.peer.pem, [trust.peer]: ca.client.pem }),
   },
   'ca-not-a-ca:leaf': {
-    description: t`The CA file of m3 for clients holds its own server certificate.`,
+    description: t`m3’s client CA file contains its own server certificate.`,
     files: async ({ target }) => ({ [target.trust.client]: await readFile(target.certificates.server.cert) }),
   },
   'client-without-ca': {
-    description: t`The cluster is dialled without its CA.`,
+    description: t`The client connects without the cluster’s CA.`,
     dial: () => ({ cacert: undefined }),
   },
   'self-signed-server': {
-    description: t`The server certificate of m3 is self-signed.`,
+    description: t`m3’s server certificate is self-signed.`,
     server: () => issueCertificate(),
   },
   'weak-signature': {
-    description: t`The server certificate of m3 is signed with SHA-1.`,
+    description: t`m3’s server certificate is signed with SHA-1.`,
     server: byTrustedCa({ rsa: true }, { sha1: true }),
   },
 
   'certificate-expired': {
-    description: t`The server certificate of m3 has expired.`,
+    description: t`m3’s server certificate has expired.`,
     server: EXPIRED,
   },
   'certificate-expired:peer': {
-    description: t`The peer certificate of m3 has expired.`,
+    description: t`m3’s peer certificate has expired.`,
     peer: EXPIRED,
   },
   'certificate-expired:client': {
-    description: t`The client’s certificate has expired.`,
+    description: t`The client certificate has expired.`,
     client: EXPIRED,
   },
   'ca-expired': {
-    description: t`The CA of the cluster has expired.`,
+    description: t`The cluster’s CA has expired.`,
     settleSeconds: 6,
     async inject(cluster) {
       const issuer = await issueCa({ commonName: 'Expired CA', from: -400, until: -2 });
@@ -200,7 +200,7 @@ export const CERTIFICATE_FAULTS: FaultTable = {
     },
   },
   'ca-expired:old-copy': {
-    description: t`The peers’ CA was renewed with the same key, and m3 still has the expired certificate.`,
+    description: t`The peer CA was renewed with the same key, but m3 still has the expired certificate.`,
     settleSeconds: 6,
     files: async ({ target, ca: { peer } }) => {
       const old = await issueCertificate({ ca: true, subject: peer.subject, key: peer.key, from: -400, until: -2 });
@@ -208,40 +208,40 @@ export const CERTIFICATE_FAULTS: FaultTable = {
     },
   },
   'certificate-not-yet-valid': {
-    description: t`The server certificate of m3 becomes valid next month.`,
+    description: t`m3’s server certificate is not valid until next month.`,
     server: FUTURE,
   },
   'certificate-not-yet-valid:peer': {
-    description: t`The peer certificate of m3 becomes valid next month.`,
+    description: t`m3’s peer certificate is not valid until next month.`,
     peer: FUTURE,
   },
 
   'server-without-client-auth': {
-    description: t`The server certificate of m3 is for servers only, and etcd’s JSON gateway dials with it.`,
+    description: t`m3’s server certificate is for server use only, but etcd’s JSON gateway uses it as a client.`,
     server: { usages: ['serverAuth'] },
   },
   'peer-without-client-auth': {
-    description: t`The peer certificate of m3 is for servers only.`,
+    description: t`m3’s peer certificate is for server use only.`,
     peer: { usages: ['serverAuth'] },
   },
   'peer-without-server-auth': {
-    description: t`The peer certificate of m3 is for clients only.`,
+    description: t`m3’s peer certificate is for client use only.`,
     peer: { usages: ['clientAuth'] },
     settleSeconds: 6,
   },
   'client-without-client-auth': {
-    description: t`The client’s certificate is for servers only.`,
+    description: t`The client certificate is for server use only.`,
     client: { usages: ['serverAuth'] },
   },
   'path-length': {
-    description: t`The server certificate of m3 comes from an intermediate CA, but the CA above allows none (path length 0).`,
+    description: t`m3’s server certificate comes from an intermediate CA, but the parent CA allows no intermediates (path length 0).`,
     server: async ({ ca }) => {
       const issuer = await issueCa({ commonName: 'Intermediate', issuer: ca.client });
       return withChain(await issueCertificate({ issuer }), issuer);
     },
   },
   'name-constraint': {
-    description: t`The server certificate of m3 comes from a CA that is allowed to sign only names below home.example.`,
+    description: t`m3’s server certificate comes from a CA that may sign only names under home.example.`,
     server: byTrustedCa({ extensions: [buildNameConstraint('home.example')] }, { dns: ['m3.other'] }),
   },
 };

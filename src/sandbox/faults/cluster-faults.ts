@@ -30,22 +30,22 @@ export const CLUSTER_FAULTS: FaultTable = {
     },
   },
   'cluster-id-mismatch:token': {
-    description: t`m3 started the new cluster with another token.`,
+    description: t`m3 bootstrapped with a different cluster token.`,
     isNewCluster: true,
     settings: { 'initial-cluster-token': 'another' },
   },
   'cluster-id-mismatch:list': {
-    description: t`m3 started the new cluster with another port for m2 in its list.`,
+    description: t`m3 bootstrapped with a different port for m2 in its member list.`,
     isNewCluster: true,
     settings: ({ initialCluster }) => ({ 'initial-cluster': initialCluster.replace(/\d+(?=,m3=)/, '9') }),
   },
   'name-not-in-initial-cluster:blank': {
-    description: t`m3 started the new cluster with spaces after the commas of its list.`,
+    description: t`m3 bootstrapped with spaces after the commas in its member list.`,
     isNewCluster: true,
     settings: ({ initialCluster }) => ({ 'initial-cluster': initialCluster.replaceAll(',', ', ') }),
   },
   'no-existing-cluster:all': {
-    description: t`Every member of a new cluster should join an existing one.`,
+    description: t`Every member of a new cluster is set to join an existing one.`,
     isNewCluster: true,
     async change(cluster) {
       for (const member of cluster.members)
@@ -53,12 +53,12 @@ export const CLUSTER_FAULTS: FaultTable = {
     },
   },
   'cluster-split': {
-    description: t`m3 was started with --force-new-cluster and leads a cluster of its own.`,
+    description: t`m3 was started with --force-new-cluster and leads its own cluster.`,
     settleSeconds: 6,
     flags: () => ['--force-new-cluster'],
   },
   'peer-url-not-registered:moved': {
-    description: t`m3 moved to another peer port with its data.`,
+    description: t`m3 kept its data but moved to a different peer port.`,
     settleSeconds: 6,
     settings: async () => {
       const url = `https://127.0.0.1:${await findFreePorts(1)}`;
@@ -66,17 +66,17 @@ export const CLUSTER_FAULTS: FaultTable = {
     },
   },
   'name-not-in-initial-cluster': {
-    description: t`m3 started the new cluster with a name that is not in its list of members.`,
+    description: t`m3 bootstrapped with a name that is not in its member list.`,
     isNewCluster: true,
     settings: { name: 'm4' },
   },
   'initial-cluster-mismatch': {
-    description: t`m3 started the new cluster with another peer URL than its list of members has for it.`,
+    description: t`m3 bootstrapped with a peer URL that does not match its entry in the member list.`,
     isNewCluster: true,
     settings: ({ target }) => ({ 'initial-advertise-peer-urls': nextPort(target.peerUrl) }),
   },
   'initial-cluster-duplicate': {
-    description: t`m3 started the new cluster with a list in which two members have the same address.`,
+    description: t`m3 bootstrapped with a member list in which two members share an address.`,
     isNewCluster: true,
     settings: ({ initialCluster, target }) => ({ 'initial-cluster': `${initialCluster},m4=${target.peerUrl}` }),
   },
@@ -89,7 +89,7 @@ export const CLUSTER_FAULTS: FaultTable = {
     }),
   },
   'no-existing-cluster': {
-    description: t`m3 should join an existing cluster, but has addresses where no member listens.`,
+    description: t`m3 is set to join an existing cluster, but no member listens at the addresses it has.`,
     isDataLost: true,
     settings: ({ target }) => ({
       'initial-cluster-state': 'existing',
@@ -112,7 +112,7 @@ export const CLUSTER_FAULTS: FaultTable = {
     },
   },
   'peer-url-not-registered': {
-    description: t`m3 moved to another peer port, but the cluster still has the old one.`,
+    description: t`m3 moved to a different peer port, but the cluster still has the old one.`,
     isDataLost: true,
     settings: ({ initialCluster, target }) => ({
       'initial-cluster-state': 'existing',
@@ -124,11 +124,11 @@ export const CLUSTER_FAULTS: FaultTable = {
   },
 
   'data-dir-is-file': {
-    description: t`A file replaces the data directory of m3.`,
+    description: t`m3’s data directory was replaced with a file.`,
     files: ({ target }) => ({ [target.dataDir]: 'not a folder\n' }),
   },
   'data-dir-locked': {
-    description: t`m3 is started with the data directory of m2, which runs.`,
+    description: t`m3 starts with m2’s data directory while m2 is running.`,
     settings: ({ members }) => ({ 'data-dir': members[1]?.dataDir }),
   },
   'quota-exceeded': {
@@ -145,14 +145,14 @@ export const CLUSTER_FAULTS: FaultTable = {
     },
   },
   'data-inconsistent': {
-    description: t`An alarm reports that the data of m3 differs from that of the others.`,
+    description: t`An alarm reports that m3’s data differs from the other members’.`,
     inject: async (cluster) => {
       const alarm = { action: 'ACTIVATE', alarm: 'CORRUPT', memberID: await getTargetId(cluster) };
       await cluster.callGateway('/v3/maintenance/alarm', alarm);
     },
   },
   'wal-damaged': {
-    description: t`The write-ahead log of m3 is damaged in the middle.`,
+    description: t`m3’s write-ahead log is corrupt in the middle.`,
     async change({ target }) {
       const folder = join(target.dataDir, 'member/wal');
       const [first = ''] = (await readdir(folder)).filter((name) => name.endsWith('.wal')).sort();
@@ -163,7 +163,7 @@ export const CLUSTER_FAULTS: FaultTable = {
     },
   },
   'database-damaged': {
-    description: t`The database file of m3 is damaged.`,
+    description: t`m3’s database file is corrupt.`,
     async change({ target }) {
       const folder = join(target.dataDir, 'member/snap');
       await mkdir(folder, { recursive: true });

@@ -4,8 +4,7 @@ import { findFreePorts } from '../ports.ts';
 import { dialTargetAt, type FaultTable, requireLinux } from './fault.ts';
 import type { FaultInjector } from './fault-injector.ts';
 
-const since35 = (version: string) =>
-  version.startsWith('3.4.') ? t`etcd 3.4 has no setting for versions of TLS` : undefined;
+const since35 = (version: string) => (version.startsWith('3.4.') ? t`etcd 3.4 has no TLS version setting` : undefined);
 
 const withoutTls = (url: string): string => url.replace('https', 'http');
 
@@ -26,7 +25,7 @@ const NO_FILES = {
 
 export const DIALLING_FAULTS: FaultTable = {
   'client-without-certificate': {
-    description: t`The cluster is dialled without a client certificate.`,
+    description: t`The client connects without a certificate.`,
     dial: () => ({ cert: undefined, key: undefined }),
   },
   'advertised-client-url-wrong': {
@@ -35,7 +34,7 @@ export const DIALLING_FAULTS: FaultTable = {
   },
 
   'peer-http-https-mix': {
-    description: t`The cluster was started with an http:// peer URL for m3, and m3 listens there with https.`,
+    description: t`The cluster was started with an http:// peer URL for m3, but m3 listens with https.`,
     peerUrl: ({ target }) => withoutTls(target.peerUrl),
   },
   'tls-off-despite-files:peer': {
@@ -43,7 +42,7 @@ export const DIALLING_FAULTS: FaultTable = {
     settings: ({ target }) => ({ 'listen-peer-urls': withoutTls(target.peerUrl) }),
   },
   'http-to-tls-port': {
-    description: t`The cluster is dialled with http://.`,
+    description: t`The client connects with http://.`,
     dial: ({ dialOptions }) => ({ endpoints: dialOptions.endpoints.map(withoutTls) }),
   },
   'tls-off-despite-files': {
@@ -51,7 +50,7 @@ export const DIALLING_FAULTS: FaultTable = {
     settings: ({ target }) => ({ 'listen-client-urls': withoutTls(target.clientUrl) }),
   },
   'tls-to-http-port': {
-    description: t`m3 listens for clients with http and has no certificate for them.`,
+    description: t`m3 serves clients over http and has no server certificate.`,
     settings: ({ target }) => ({
       'listen-client-urls': withoutTls(target.clientUrl),
       'advertise-client-urls': withoutTls(target.clientUrl),
@@ -59,43 +58,43 @@ export const DIALLING_FAULTS: FaultTable = {
     }),
   },
   'https-without-files': {
-    description: t`m3 listens with https and has no certificate for it.`,
+    description: t`m3 listens with https but has no certificate.`,
     settings: NO_FILES,
   },
   'client-dials-peer-port': {
-    description: t`The client dials the peer ports of the cluster.`,
+    description: t`The client connects to the cluster’s peer ports.`,
     dial: ({ members }) => ({ endpoints: members.map(({ peerUrl }) => peerUrl) }),
   },
   'peer-dials-client-port': {
-    description: t`The cluster was started with the client port of m3 in its peer URL.`,
+    description: t`The cluster was started with m3’s client port in its peer URL.`,
     peerUrl: ({ target }) => target.clientUrl,
     settleSeconds: 6,
   },
   'peer-dials-client-port:exchanged': {
-    description: t`The client port and the peer port of m3 are swapped.`,
+    description: t`m3’s client and peer ports are swapped.`,
     settings: ({ target }) => ({ 'listen-client-urls': target.peerUrl, 'listen-peer-urls': target.clientUrl }),
     settleSeconds: 6,
   },
   'no-common-version': {
-    description: t`m3 requires TLS 1.3, and m1 supports at most TLS 1.2.`,
+    description: t`m3 requires TLS 1.3, but m1 supports only up to TLS 1.2.`,
     findObstacle: since35,
     settleSeconds: 6,
     settings: { 'tls-min-version': 'TLS1.3' },
     change: (cluster) => cluster.reconfigureFirst({ 'tls-max-version': 'TLS1.2' }),
   },
   'no-common-cipher': {
-    description: t`m3 uses TLS 1.2 with ciphers for RSA keys only, but its key is not an RSA key.`,
+    description: t`m3 uses TLS 1.2 with RSA-only ciphers, but its key is not an RSA key.`,
     findObstacle: since35,
     settleSeconds: 6,
     settings: { 'tls-max-version': 'TLS1.2', 'cipher-suites': 'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256' },
   },
   'cipher-suites-setting': {
-    description: t`m3 has a cipher suite that does not exist.`,
+    description: t`m3 is configured with a cipher suite that does not exist.`,
     settings: { 'cipher-suites': 'TLS_ECDHE_ECDSA_WITH_AES_512_GCM_SHA1024' },
   },
 
   'name-unknown': {
-    description: t`The client dials a name that does not exist.`,
+    description: t`The client connects to a host name that does not exist.`,
     dial: (cluster) => dialTargetAt(cluster, 'm3.invalid', cluster.target.clientPort),
   },
   'member-down': {
@@ -107,32 +106,32 @@ export const DIALLING_FAULTS: FaultTable = {
     inject: (cluster) => cluster.stop(...cluster.members.slice(1)),
   },
   'wrong-port': {
-    description: t`The client dials m3 at a port where no program listens.`,
+    description: t`The client connects to a port on m3 where nothing is listening.`,
     // The discard port: no program serves it on loopback.
     dial: (cluster) => dialTargetAt(cluster, '127.0.0.1', 9),
   },
   'listens-elsewhere': {
-    description: t`m3 listens for clients at 127.0.0.2 only.`,
+    description: t`m3 listens for clients only on 127.0.0.2.`,
     findObstacle: requireLinux,
     settings: ({ target }) => ({ 'listen-client-urls': `https://127.0.0.2:${target.clientPort}` }),
   },
   'listens-elsewhere:peer': {
-    description: t`m3 listens for peers at 127.0.0.2 only.`,
+    description: t`m3 listens for peers only on 127.0.0.2.`,
     findObstacle: requireLinux,
     settleSeconds: 6,
     settings: ({ target }) => ({ 'listen-peer-urls': `https://127.0.0.2:${target.peerPort}` }),
   },
   'silent-port': {
-    description: t`The process of m3 is paused: it accepts connections and never answers.`,
+    description: t`m3’s process is paused: it accepts connections but never responds.`,
     inject: (cluster) => cluster.pauseProcess(cluster.target),
     settleSeconds: 3,
   },
   'proxy-backend-dead': {
-    description: t`Another program took the client port of m3; it accepts connections and closes them.`,
+    description: t`Another process is using m3’s client port; it accepts connections and closes them.`,
     change: (cluster) => replaceListener(cluster, 'client', 'closing'),
   },
   'silent-port:peer': {
-    description: t`Another program took the peer port of m3; it accepts connections and never answers.`,
+    description: t`Another process is using m3’s peer port; it accepts connections but never responds.`,
     change: (cluster) => replaceListener(cluster, 'peer', 'silent'),
     settleSeconds: 6,
   },

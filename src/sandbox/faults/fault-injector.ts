@@ -60,7 +60,7 @@ export async function openFaultInjector(cluster: SandboxCluster): Promise<FaultI
   const open = async (anchor: Anchor) =>
     openSigner({ certificatePem: ca[anchor]?.certificatePem ?? '', keyPem: (await state.cas.key(anchor)) ?? '' });
   const credentials = await readClientCredentials(profile, state);
-  if (credentials === undefined) throw new Error(t`try made no client certificate`);
+  if (credentials === undefined) throw new Error(t`the sandbox has no client certificate`);
   const injector = new FaultInjector(cluster, { client: await open('client'), peer: await open('peer') }, credentials);
   await injector.writeClientFiles();
   return injector;

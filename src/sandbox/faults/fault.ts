@@ -110,8 +110,8 @@ export const dialTargetAt = ({ dialOptions }: FaultInjector, host: string, port:
 });
 
 export const requireLinux = (): string | undefined =>
-  process.platform === 'linux' ? undefined : t`only Linux has all of 127.0.0.0/8 on its loopback`;
+  process.platform === 'linux' ? undefined : t`only Linux has all of 127.0.0.0/8 on its loopback interface`;
 
 /** @param may what root may do, which makes the fault none */
 export const refuseRoot = (may: string) => (): string | undefined =>
-  process.getuid?.() === 0 ? t`root may ${may}: start it as another user` : undefined;
+  process.getuid?.() === 0 ? t`root can ${may}: run this as another user` : undefined;

@@ -11,40 +11,40 @@ const toDer = (pem: string): Buffer => Buffer.from(pem.replace(/-----[^-]+-----/
 
 export const FILE_FAULTS: FaultTable = {
   'key-mismatch': {
-    description: t`The key of m3’s server certificate belongs to another certificate.`,
+    description: t`m3’s server key belongs to a different certificate.`,
     server: async (cluster) => ({ keyPem: (await cluster.issue('client', {})).keyPem }),
   },
   'key-mismatch:running': {
-    description: t`The server certificate of the running m3 was renewed, but its key was not.`,
+    description: t`m3’s server certificate was renewed while m3 was running, but its key was not.`,
     inject: async (cluster) =>
       replaceFile(cluster.target.certificates.server.cert, (await cluster.issue('client', {})).pem),
   },
   'certificate-order': {
-    description: t`In the server certificate file of m3 the CA comes before the certificate.`,
+    description: t`In m3’s server certificate file, the CA comes before the certificate.`,
     server: ({ ca }, { pem }) => ({ pem: `${ca.client.pem}${pem}` }),
   },
   'key-not-parsable': {
-    description: t`The key of m3’s server certificate is encrypted.`,
+    description: t`m3’s server key is encrypted.`,
     server: (_, { keyPem }) => ({ keyPem: encryptKey(keyPem, 'a passphrase that etcd does not know') }),
   },
   'certificate-not-pem': {
-    description: t`The server certificate of m3 is in binary form (DER).`,
+    description: t`m3’s server certificate is in binary (DER) format.`,
     server: (_, { pem }) => ({ pem: toDer(pem) }),
   },
   'certificate-not-pem:empty': {
-    description: t`The server certificate file of m3 is empty.`,
+    description: t`m3’s server certificate file is empty.`,
     server: () => ({ pem: '' }),
   },
   'certificate-not-pem:cut-off': {
-    description: t`The server certificate file of m3 is cut off.`,
+    description: t`m3’s server certificate file is truncated.`,
     server: (_, { pem }) => ({ pem: pem.slice(0, 300) }),
   },
   'key-not-pem': {
-    description: t`The key of m3’s server certificate is in binary form (DER).`,
+    description: t`m3’s server key is in binary (DER) format.`,
     server: (_, { keyPem }) => ({ keyPem: toDer(keyPem) }),
   },
   'wrong-file-content': {
-    description: t`The server certificate file of m3 holds the signing request.`,
+    description: t`m3’s server certificate file contains the signing request.`,
     server: async () => {
       const names = { commonName: 'm3', dnsNames: ['localhost'], ipAddresses: ['127.0.0.1'] };
       const leaf = { id: 'm3/server', role: 'server', anchor: 'client', validityDays: 30 } as const;
@@ -52,44 +52,44 @@ export const FILE_FAULTS: FaultTable = {
     },
   },
   'wrong-file-content:swapped': {
-    description: t`Certificate and key of m3’s server certificate are swapped.`,
+    description: t`m3’s server certificate and key are swapped.`,
     server: (_, { pem, keyPem }) => ({ pem: keyPem, keyPem: pem }),
   },
   'certificate-malformed': {
-    description: t`The server certificate of m3 was encoded twice.`,
+    description: t`m3’s server certificate was encoded twice.`,
     server: (_, { pem }) => ({
       pem: `-----BEGIN CERTIFICATE-----\n${Buffer.from(pem).toString('base64')}\n-----END CERTIFICATE-----\n`,
     }),
   },
   'ca-file-empty': {
-    description: t`The CA file of m3 is empty.`,
+    description: t`m3’s CA file is empty.`,
     files: ({ target }) => ({ [target.trust.client]: '' }),
   },
   'ca-file-empty:glued': {
-    description: t`In the CA file of m3 the lines of two certificates run together.`,
+    description: t`In m3’s CA file, two certificates run together on one line.`,
     files: ({ target, ca }) => ({
       [target.trust.client]: ca.client.pem.replace('CERTIFICATE-----\n', 'CERTIFICATE----- '),
     }),
   },
   'ca-file-empty:mark': {
-    description: t`The CA file of m3 starts with a byte-order mark, as Windows writes it.`,
+    description: t`m3’s CA file starts with a Windows-style byte order mark.`,
     files: ({ target, ca }) => ({ [target.trust.client]: `\uFEFF${ca.client.pem}` }),
   },
   'file-missing:quotes': {
-    description: t`The path of m3’s CA file contains quotation marks.`,
+    description: t`The path to m3’s CA file contains quotation marks.`,
     settings: ({ target }) => ({ 'trusted-ca-file': `"${target.trust.client}"` }),
   },
   'file-missing': {
-    description: t`The server certificate of m3 is missing.`,
+    description: t`m3’s server certificate is missing.`,
     files: ({ target }) => ({ [target.certificates.server.cert]: undefined }),
   },
   'file-missing:ca': {
-    description: t`The CA file of m3 is missing.`,
+    description: t`m3’s CA file is missing.`,
     files: ({ target }) => ({ [target.trust.client]: undefined }),
   },
   'file-unreadable': {
-    description: t`No user can read the key of m3’s server certificate (mode 000).`,
-    findObstacle: refuseRoot(t`read every file`),
+    description: t`No user can read m3’s server key (mode 000).`,
+    findObstacle: refuseRoot(t`read any file`),
     change: async ({ target: { certificates } }) => {
       // Not a link, so that only this path has the mode.
       await replaceFile(certificates.server.key, await readFile(certificates.server.key));
@@ -97,22 +97,22 @@ export const FILE_FAULTS: FaultTable = {
     },
   },
   'file-is-directory': {
-    description: t`A folder replaces the server certificate of m3.`,
+    description: t`m3’s server certificate was replaced with a directory.`,
     change: async ({ target: { certificates } }) => {
       await rm(certificates.server.cert);
       await mkdir(certificates.server.cert, { mode: 0o700 });
     },
   },
   'key-pair-incomplete': {
-    description: t`m3 has no setting for the key of its server certificate.`,
+    description: t`m3 has no server key configured.`,
     settings: { 'key-file': undefined },
   },
   'key-kind-unsupported': {
-    description: t`The key of m3’s server certificate is on a curve that Go does not support (secp256k1).`,
+    description: t`m3’s server key uses a curve that Go does not support (secp256k1).`,
     server: { curve: 'secp256k1' },
   },
   'crl-not-readable': {
-    description: t`The revocation list in the settings of m3 does not exist.`,
+    description: t`m3 is configured with a revocation list that does not exist.`,
     settings: ({ target }) => ({ 'client-crl-file': `${target.folder}/revoked.crl` }),
   },
   'ca-as-certificate': {

@@ -61,7 +61,7 @@ export function findFault(id: string): Fault {
   const fault = FAULTS.find((each) => each.id === id);
   if (fault !== undefined) return fault;
   const near = FAULTS.filter((each) => each.id.includes(id) || id.includes(getCauseId(each)));
-  throw new WizardError('usage', t`There is no fault "${id}".`, {
+  throw new WizardError('usage', t`Unknown fault "${id}".`, {
     next: [...near.slice(0, 5).map((each) => `etcd-wizard try --fault ${each.id}`), 'etcd-wizard try --fault list'],
   });
 }

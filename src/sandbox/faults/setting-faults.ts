@@ -4,21 +4,21 @@ import { type FaultTable, refuseRoot } from './fault.ts';
 
 export const SETTING_FAULTS: FaultTable = {
   'port-in-use': {
-    description: t`Another program took the client port of m3 before it was started again.`,
+    description: t`Another process took m3’s client port before m3 restarted.`,
     change: (cluster) => cluster.startListener(cluster.target.clientPort, 'http'),
   },
   'address-not-local': {
-    description: t`m3 should listen on an address that this machine does not have.`,
+    description: t`m3 is set to listen on an address that this computer does not have.`,
     // Never in use here (RFC 5737).
     settings: ({ target }) => ({ 'listen-client-urls': `https://192.0.2.9:${target.clientPort}` }),
   },
   'port-privileged': {
-    description: t`m3 should listen for clients on port 443, which needs root.`,
-    findObstacle: refuseRoot(t`take such a port`),
+    description: t`m3 is set to listen for clients on port 443, which requires root.`,
+    findObstacle: refuseRoot(t`bind privileged ports`),
     settings: { 'listen-client-urls': 'https://127.0.0.1:443' },
   },
   'listen-url-with-name': {
-    description: t`m3 has a name instead of an address in its listen URL.`,
+    description: t`m3 has a host name instead of an IP address in its listen URL.`,
     settings: ({ target }) => ({ 'listen-client-urls': `https://m3.example:${target.clientPort}` }),
   },
   'ipv6-without-brackets': {
@@ -26,16 +26,16 @@ export const SETTING_FAULTS: FaultTable = {
     settings: ({ target }) => ({ 'listen-client-urls': `https://::1:${target.clientPort}` }),
   },
   'url-invalid': {
-    description: t`The listen URL of m3 for clients has no port.`,
+    description: t`m3’s client listen URL has no port.`,
     settings: { 'listen-client-urls': 'https://127.0.0.1' },
   },
 
   'unknown-flag': {
-    description: t`m3 starts with a flag that its etcd does not know.`,
+    description: t`m3 starts with a flag that its etcd does not recognize.`,
     flags: () => ['--enable-v4=true'],
   },
   'flag-value': {
-    description: t`m3 has a duration with a unit where a number of milliseconds belongs.`,
+    description: t`m3 has a duration with a unit where etcd expects a number of milliseconds.`,
     settings: { 'election-timeout': '1s' },
   },
   'advertise-client-urls-missing': {
@@ -43,31 +43,31 @@ export const SETTING_FAULTS: FaultTable = {
     settings: { 'advertise-client-urls': undefined },
   },
   'election-timeout': {
-    description: t`The election timeout of m3 is shorter than five heartbeats.`,
+    description: t`m3’s election timeout is shorter than five heartbeats.`,
     settings: { 'heartbeat-interval': '500', 'election-timeout': '1000' },
   },
   'election-timeout:differs': {
-    description: t`The election timeout of m3 is shorter than the heartbeat interval of the others.`,
+    description: t`m3’s election timeout is shorter than the other members’ heartbeat interval.`,
     settings: { 'heartbeat-interval': '10', 'election-timeout': '60' },
     settleSeconds: 6,
   },
   'setting-given-twice': {
-    description: t`The name of m3 is given both as a flag and in its environment file.`,
+    description: t`m3’s name is set both as a flag and in its environment file.`,
     flags: ({ target }) => ['--name', target.name],
   },
   'unknown-variable': {
-    description: t`One variable in the environment file of m3 is misspelt.`,
+    description: t`A variable in m3’s environment file is misspelled.`,
     settings: { 'client-cert-auht': 'true', 'client-cert-auth': undefined, 'trusted-ca-file': undefined },
   },
   'config-file-invalid': {
-    description: t`m3 starts with a configuration file that has a wrongly indented line.`,
+    description: t`m3’s configuration file has an incorrectly indented line.`,
     files: ({ target }) => ({
       [`${target.folder}/etcd.yaml`]: `name: ${target.name}\n  data-dir: ${target.dataDir}\n`,
     }),
     flags: ({ target }) => ['--config-file', `${target.folder}/etcd.yaml`],
   },
   'config-file-hides-flags': {
-    description: t`m3 starts with a configuration file without TLS for clients, so its environment file is ignored.`,
+    description: t`m3 starts with a configuration file that lacks client TLS, so its environment file is ignored.`,
     files: ({ target: { name, folder, dataDir, clientUrl, peerUrl, certificates, trust } }) => ({
       [`${folder}/etcd.yaml`]: `name: ${name}
 data-dir: ${dataDir}
@@ -91,7 +91,7 @@ peer-transport-security:
     settings: { 'peer-cert-allowed-cn': 'm1', 'peer-cert-allowed-hostname': 'm1' },
   },
   'auto-tls-drops-auth': {
-    description: t`m3 creates its own certificate for clients (auto-tls) and accepts every client.`,
+    description: t`m3 generates its own server certificate (auto-tls) and accepts any client.`,
     settings: { 'cert-file': undefined, 'key-file': undefined, 'auto-tls': 'true' },
   },
 };

@@ -29,7 +29,7 @@ export function parseCaResponse(name: string, bytes: Buffer): CaResponse {
     const opened = pkcs12Files.map(openContainer);
     const found = [...certificates.flatMap(unwrapPkcs7), ...opened.flatMap((each) => each?.certificates ?? [])];
     const privateKey = keys.length > 0 || opened.some((each) => each === undefined || each.keys.length > 0);
-    const request = others.includes(t`a certificate request`);
+    const request = others.includes(t`a certificate signing request`);
     const [other] = others;
     return {
       name,
@@ -39,9 +39,9 @@ export function parseCaResponse(name: string, bytes: Buffer): CaResponse {
       ...(found.length === 0 &&
         !privateKey &&
         !request &&
-        other !== undefined && { problem: t`It holds ${other} and no certificate.` }),
+        other !== undefined && { problem: t`It contains ${other} but no certificate.` }),
       ...(opened.includes(undefined) && {
-        problem: t`This is PKCS#12 under a password, which may hold a private key. Write the certificates alone: openssl pkcs12 -in FILE -nokeys -out FILE.pem`,
+        problem: t`This is a password-protected PKCS#12 file, which may contain a private key. Extract only the certificates: openssl pkcs12 -in FILE -nokeys -out FILE.pem`,
       }),
     };
   } catch (thrown) {

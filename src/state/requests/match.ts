@@ -66,7 +66,7 @@ export function matchResponses(input: MatchInput): MatchResult {
   const known = [...settled, ...requests.map(([, { publicKey }]) => publicKey)];
   for (const { file, info } of candidates)
     if (!info.isCa && !known.includes(info.publicKey))
-      refuse(file, t`${formatName(info)} belongs to none of the open requests: its key is another one.`);
+      refuse(file, t`${formatName(info)} does not match any open CSR: it has a different key.`);
   for (const [id, { spec, publicKey }] of requests) {
     // If several were returned, the one that expires last.
     const evaluated = uniqueCertificates(candidates.filter(({ info }) => info.publicKey === publicKey))
@@ -91,20 +91,20 @@ function parseCandidates(answer: CaResponse, refuse: (file: string, text: string
   if (privateKey && problem === undefined) {
     refuse(
       name,
-      t`A private key is in it, which belongs to none of these requests: their keys never left their hosts. Take it out of this folder; only the certificate is wanted.`,
+      t`It contains a private key, which cannot belong to these CSRs: their keys never left the hosts. Remove it from this folder; only the certificate is needed.`,
     );
     return [];
   }
   if (problem !== undefined) refuse(name, problem);
   else if (request && certificates.length === 0)
-    refuse(name, t`This is a request still: nobody has signed it. What comes back is a certificate.`);
-  else if (certificates.length === 0) refuse(name, t`No certificate is in it.`);
+    refuse(name, t`This is still an unsigned CSR. The CA should return a certificate.`);
+  else if (certificates.length === 0) refuse(name, t`It contains no certificate.`);
   return certificates.flatMap((der) => {
     const pem = toPem('CERTIFICATE', der);
     try {
       return parseCertificates(pem).map((certificate) => ({ file: name, pem, certificate, info: certificate.info }));
     } catch {
-      refuse(name, t`A certificate in it is damaged and cannot be read.`);
+      refuse(name, t`It contains a corrupt certificate that cannot be read.`);
       return [];
     }
   });
@@ -122,7 +122,7 @@ function evaluateCandidate(
 ): { problems: string[]; notes: string[]; pem: string } {
   const none = { notes: [], pem };
   const roots = anchors[spec.anchor];
-  if (roots === undefined) return { ...none, problems: [t`the CA that should have signed it is not known here`] };
+  if (roots === undefined) return { ...none, problems: [t`the CA that should have signed it is unknown`] };
   // Go only fails on unreadable certificates that are sent; other CAs in the file are ignored.
   const usable = authorities.filter(
     (each) => each.certificate.malformed === undefined || each.certificate.rawSubject.equals(certificate.rawIssuer),
@@ -157,6 +157,6 @@ function describeShortLifetime({ validityDays }: LeafSpec, { notAfter }: Certifi
   // Tolerates one day, for the CA's clock or rounding to the end of a day.
   if (days >= validityDays - 1) return [];
   return [
-    t`it is good for ${days} ${days === 1 ? t`day` : t`days`} instead of ${validityDays}, until ${formatDay(notAfter)}`,
+    t`it is valid for ${days} ${days === 1 ? t`day` : t`days`} instead of ${validityDays}, until ${formatDay(notAfter)}`,
   ];
 }

@@ -26,21 +26,21 @@ const USAGE_WORDS: Readonly<Record<string, string>> = {
 export function renderRequestsReadme(cluster: string, called: string, records: readonly RequestRecord[]): string {
   const days = Math.max(...records.map(({ spec }) => spec.validityDays));
   return `${[
-    `Certificate requests of the etcd cluster ${cluster}`,
+    `Certificate signing requests for the etcd cluster ${cluster}`,
     '',
-    `Each of the ${records.length} .csr files here asks for one certificate. The private keys are not here and are not needed:`,
-    'each waits on the machine that will use it.',
+    `Each of the ${records.length} .csr files here requests one certificate. The private keys are not included and are not needed:`,
+    'each stays on the machine that will use it.',
     '',
-    'What is asked for',
+    'Requests',
     '=================',
     ...records.flatMap(({ spec }) => ['', ...requestLines(spec)]),
     '',
-    'What must be in each certificate',
+    'Requirements for each certificate',
     '================================',
-    '  - the names and addresses of its request, as subject alternative names: etcd reads no others;',
+    '  - the names and addresses in its request, as subject alternative names: etcd ignores the Common Name;',
     '  - the extended key usages of its request. Servers and peers need BOTH, server and client authentication:',
-    '    members dial each other with the certificate that they serve with;',
-    `  - a validity of up to ${days} days. Shorter is taken, too; it is renewed the same way.`,
+    '    members use the same certificate to accept and to open connections;',
+    `  - a validity of up to ${days} days. Shorter is fine, too; renewal works the same way.`,
     '',
     'Three ways to sign',
     '==================',
@@ -51,10 +51,10 @@ export function renderRequestsReadme(cluster: string, called: string, records: r
     '',
     ...operator(days),
     '',
-    'What comes back',
+    'Returning the certificates',
     '===============',
-    '  Put it into this folder, under any name: PEM, DER, PKCS#7 or one bundle of all, with or without the chain. Each',
-    '  certificate is told apart by its key. Then run again:',
+    '  Put them in this folder, under any name: PEM, DER, PKCS#7 or a single bundle, with or without the chain. Each',
+    '  certificate is matched by its key. Then run again:',
     '',
     `    ${getResumeCommand(records, called)}`,
     '',
@@ -62,16 +62,16 @@ export function renderRequestsReadme(cluster: string, called: string, records: r
     '',
     `    etcd-wizard certs import ${called} FILE...`,
     '',
-    '  Never send a private key along: whoever made one made it for nothing.',
+    '  Never send a private key: none is needed.',
   ].join('\n')}\n`;
 }
 
 function requestLines(spec: LeafSpec): string[] {
   const { host, role, commonName, organization, anonymous, ipAddresses, dnsNames, keyAlgorithm } = spec;
   const words = {
-    server: `the clients' port of the member ${host}`,
-    peer: `the peers' port of the member ${host}`,
-    client: `the member ${host} as a client (etcdctl there)`,
+    server: `the client port of member ${host}`,
+    peer: `the peer port of member ${host}`,
+    client: `member ${host} as a client (for etcdctl on that host)`,
   }[role];
   return [
     getRequestFile(spec),
@@ -88,14 +88,14 @@ function requestLines(spec: LeafSpec): string[] {
 
 /** `-copy_extensions` came with OpenSSL 3.0; older versions need an extension file. */
 const openssl = (days: number): string[] => [
-  'With openssl 3, where certificate and key of the CA are (CA.pem, CA-KEY.pem):',
+  "With openssl 3, on the machine that has the CA's certificate and key (CA.pem, CA-KEY.pem):",
   '',
   '    for csr in *.csr; do',
   '      openssl x509 -req -in "$csr" -CA CA.pem -CAkey CA-KEY.pem -CAcreateserial \\',
   `        -days ${days} -copy_extensions copy -out "\${csr%.csr}.pem"`,
   '    done',
   '',
-  'With openssl 1.1, which copies nothing by itself: the extensions are read from the request.',
+  'With openssl 1.1, which does not copy extensions, so the script reads them from each request:',
   '',
   '    for csr in *.csr; do',
   '      text=$(openssl req -in "$csr" -noout -text -nameopt utf8)',
@@ -121,9 +121,9 @@ const step = (days: number): string[] => [
 ];
 
 const operator = (days: number): string[] => [
-  'By a desk (a corporate CA, Active Directory Certificate Services): send the .csr files and this text. The template must',
+  'With a corporate CA, such as Active Directory Certificate Services: send the .csr files and this text. The template must',
   `  - have both application policies, server authentication and client authentication, and ${days} days or less;`,
-  '  - take subject and alternative names from the request ("Supply in the request"), IP addresses among them.',
+  '  - take the subject and alternative names, including IP addresses, from the request ("Supply in the request").',
   'For AD CS, where the template is called ETCD:',
   '',
   '    certreq -submit -attrib "CertificateTemplate:ETCD" pi1-server.csr pi1-server.cer',

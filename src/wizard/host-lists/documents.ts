@@ -27,14 +27,14 @@ export const readDocument: ListReader = (text) => {
       if (document.errors.length > 0) return undefined;
       const endless = findEndlessAlias(document);
       if (endless !== undefined)
-        return { problem: t`The alias *${cleanLine(endless)} stands within what it repeats, and would never end.` };
+        return { problem: t`The alias *${cleanLine(endless)} refers to itself, which would loop forever.` };
       keepNumberTexts(document);
       const list = readValue(document.toJS({ maxAliasCount: MAX_ALIASES }));
       if (list !== undefined) return list;
     }
   } catch (error) {
     if (error instanceof ReferenceError)
-      return { problem: t`Its aliases (*name) repeat too much. Write the repeated parts out.` };
+      return { problem: t`The aliases (*name) expand too much. Write out the repeated parts.` };
   }
   return undefined;
 };
@@ -44,7 +44,7 @@ export function explainSyntaxError(text: string): string | undefined {
   if (isNestedTooDeeply(text)) return undefined;
   const [error] = parseDocument(text, { logLevel: 'silent' }).errors;
   if (error === undefined) return undefined;
-  const hint = error.code === 'TAB_AS_INDENT' ? t`: it begins with a tab; use spaces` : '';
+  const hint = error.code === 'TAB_AS_INDENT' ? t`: it starts with a tab; use spaces` : '';
   return t`Line ${error.linePos?.[0].line ?? 1} is not valid YAML${hint}.`;
 }
 

@@ -25,7 +25,7 @@ export function selectMembers<T>(
     if (others === 0) return { members };
     return {
       members,
-      note: t`Only the hosts of the group ${find(first, pattern)} are taken; ${formatCount(others, 'other host')} of the list ${pluralize(others, t`is`, t`are`)} left out.`,
+      note: t`Only the hosts in group ${find(first, pattern)} are used; ${formatCount(others, 'other host')} in the list ${pluralize(others, t`is`, t`are`)} skipped.`,
     };
   }
   return { members: hosts };

@@ -52,7 +52,7 @@ export function readLines(text: string): ListResult {
   return {
     entries: dropLabels(entries),
     ...(named.length > 0 && {
-      note: t`Line ${named[0]?.line} is left out: its address only works on that host itself. Add it with its address in your network.`,
+      note: t`Skipped line ${named[0]?.line}: its address works only on the host itself. Add the host with its network address.`,
     }),
   };
 }
@@ -67,7 +67,7 @@ function dropLabels(entries: ListEntry[]): ListEntry[] {
   return entries.map((each) => ({ ...each, host: { ...each.host, name: undefined } }));
 }
 
-const LIST_EXPECTED = t`This is no list of hosts. Write one a line, such as pi@10.0.11.1 or pi1=10.0.11.1, or paste a table with titles such as name;address;user, or an inventory.`;
+const LIST_EXPECTED = t`This is not a list of hosts. Type one per line, such as pi@10.0.11.1 or pi1=10.0.11.1, or paste an inventory or a table with headers such as name;address;user.`;
 
 /** Several lines, of which some are no hosts and most have no address. A single line can be corrected in its field. */
 function isProse(entries: readonly ListEntry[]): boolean {
@@ -153,7 +153,7 @@ function parseWords(first: string, rest: readonly string[]): Parsed {
   const dotted = [first, ...rest].filter((each) => each.includes('.'));
   if (!hasAddress && dotted.length !== 1)
     return {
-      problem: t`An address is missing. Type one, such as pi1=10.0.11.1, or put commas between names: pi1, pi2.`,
+      problem: t`An address is missing. Type one, such as pi1=10.0.11.1, or separate names with commas: pi1, pi2.`,
     };
   // `pi1 10.0.11.1`, `attic pi1.home`: the address may come second.
   const isSecond = hasAddress || dotted[0] === second;
@@ -190,7 +190,7 @@ function placeOthers(host: Parsed, isTable: boolean, others: readonly string[]):
   const zone = open.find(isZoneName);
   if (isTable && open.some((each) => each !== user && each !== zone))
     return {
-      problem: t`It is unclear what the last words mean: type a login as pi@10.0.11.1, and a zone as zone=az1.`,
+      problem: t`The last words were not recognized: type a login as pi@10.0.11.1 and a zone as zone=az1.`,
     };
   return {
     ...host,
@@ -218,11 +218,11 @@ function parseSshCommand(words: readonly string[]): Parsed {
     const word = words[at] ?? '';
     const option = SSH_OPTIONS[word.slice(0, 2)];
     if (option !== undefined) given = { ...given, ...option(word.length > 2 ? word.slice(2) : (words[++at] ?? '')) };
-    else if (word.startsWith('-')) return { problem: t`Type the host alone, such as pi@10.0.11.1.` };
+    else if (word.startsWith('-')) return { problem: t`Type only the host, such as pi@10.0.11.1.` };
     else {
       const host = buildHost(word, [], []);
       return 'problem' in host ? host : { ...host, ssh: { ...given, ...host.ssh } };
     }
   }
-  return { problem: t`Type the host alone, such as pi@10.0.11.1.` };
+  return { problem: t`Type only the host, such as pi@10.0.11.1.` };
 }

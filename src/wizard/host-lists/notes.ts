@@ -10,6 +10,4 @@ export function joinNotes(...notes: readonly (string | undefined)[]): string | u
 
 /** @param lines from 1 */
 export const describeOtherLines = (lines: readonly number[]): string | undefined =>
-  lines.length === 0
-    ? undefined
-    : t`Left out because they are unclear or no hosts: line ${formatSome(lines.map(String), 5)}.`;
+  lines.length === 0 ? undefined : t`Skipped as unclear or not a host: line ${formatSome(lines.map(String), 5)}.`;

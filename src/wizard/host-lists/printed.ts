@@ -140,8 +140,8 @@ export const readPrinted: ListReader = (text) => {
     })),
     note: joinNotes(
       side === undefined
-        ? t`Only the addresses were taken from this text.`
-        : t`Only the addresses and names were taken from this text.`,
+        ? t`Only the addresses in this text were used.`
+        : t`Only the addresses and names in this text were used.`,
       describeOtherLines(others),
     ),
   };

@@ -50,7 +50,7 @@ function applyReaders(text: string, readers: readonly ListReader[]): ListResult 
     const list = read(text);
     if (list === undefined) continue;
     const isEmpty = !('problem' in list) && list.entries.length === 0 && text.trim() !== '';
-    return isEmpty ? { problem: t`There are no hosts in this list.` } : list;
+    return isEmpty ? { problem: t`This list contains no hosts.` } : list;
   }
   return { entries: [] };
 }

@@ -79,7 +79,7 @@ function readTitled(rows: readonly Row[]): ListResult | undefined {
   const hosts = rows.slice(at + 1).filter(({ cells }) => titles?.length === 1 || cells.filter(Boolean).length > 1);
   if (titles === undefined) return undefined;
   if (hosts.length > 0) return readRecords(titles, hosts);
-  return isTitleLine(titles.join(' ')) ? { problem: t`This table has titles but no hosts.` } : undefined;
+  return isTitleLine(titles.join(' ')) ? { problem: t`This table has headers but no hosts.` } : undefined;
 }
 
 /** @param others lines that are no hosts */
@@ -236,6 +236,6 @@ function readUntitled(rows: readonly Row[], delimiter: string): ListResult | und
     rows.every(({ cells }) => cells.filter(Boolean).length > 1 && cells.some((each) => /^[^.@]+$/.test(each)));
   if ((isFlat && !isUnclear) || isHostsFile) return undefined;
   return isUnclear || titles.includes('unknown')
-    ? { problem: t`Put titles above the columns of this table, such as: name;address;user;zone.` }
+    ? { problem: t`Add a header row to this table, such as: name;address;user;zone.` }
     : readRecords(titles, rows);
 }

@@ -37,12 +37,10 @@ const REPLACEMENTS: readonly [RegExp, string][] = [
 /** @returns a problem if it is too long for a list of hosts */
 export function normalizeText(text: string): string | { problem: string } {
   if (text.length > MAX_CHARACTERS)
-    return { problem: t`This is too long for a list of hosts: at most ${MAX_CHARACTERS / 1024} kB are read.` };
+    return { problem: t`This host list is too long: the limit is ${MAX_CHARACTERS / 1024} kB.` };
   const normal = REPLACEMENTS.reduce((before, [from, to]) => before.replace(from, to), text);
   let lines = 1;
   // A break at the end begins no line.
   for (let at = normal.indexOf('\n'); at >= 0 && at < normal.length - 1; at = normal.indexOf('\n', at + 1)) lines++;
-  return lines > MAX_LINES
-    ? { problem: t`This is too long for a list of hosts: at most ${MAX_LINES} lines are read.` }
-    : normal;
+  return lines > MAX_LINES ? { problem: t`This host list is too long: the limit is ${MAX_LINES} lines.` } : normal;
 }

@@ -27,10 +27,10 @@ export const ALLOWED: readonly QuestionEntry[] = [
   {
     id: 'allowedClient',
     kind: 'text',
-    title: t`Which name must a client’s certificate contain?`,
-    label: t`Clients’ name`,
-    why: t`The wizard adds this name to the certificates it requests, and etcd accepts only certificates that contain it. It is just a label and needs no DNS record. Your CA must not sign this name for anyone else, and it must allow the name for etcd (in Vault, the role does). One thing stops working: etcd’s JSON gateway, for curl. etcdctl, Kubernetes and this program do not use it.`,
-    hint: () => t`an invented name, so that no other certificate contains it`,
+    title: t`Which name must client certificates contain?`,
+    label: t`Client name`,
+    why: t`The wizard adds this name to the certificates it requests, and etcd accepts only certificates that contain it. It is just a label and needs no DNS record. Your CA must allow this name for etcd (in Vault, through the role) and must not sign it for anyone else. This breaks one thing: etcd’s JSON gateway, used with curl. etcdctl, Kubernetes and this wizard do not use it.`,
+    hint: () => t`a made-up name that no other certificate contains`,
     when: isLimitedByName,
     default: defaultClientName,
     profileField: 'ca.allowedNames.client',
@@ -39,17 +39,17 @@ export const ALLOWED: readonly QuestionEntry[] = [
   {
     id: 'allowedPeer',
     kind: 'text',
-    title: t`Which name must a member’s certificate contain?`,
-    label: t`Members’ name`,
-    why: t`The same for the port between the members: only their own certificates contain this name. It must differ from the clients’ name, because every connection on this port has a member’s rights and can read and change everything, without even a user name.`,
-    hint: () => t`must differ from the clients’ name`,
+    title: t`Which name must peer certificates contain?`,
+    label: t`Peer name`,
+    why: t`The same applies to the peer port: only the members’ own certificates contain this name. It must differ from the client name, because any connection on this port has member privileges and can read and change everything, even without a user name.`,
+    hint: () => t`must differ from the client name`,
     when: isLimitedByName,
     default: defaultMemberName,
     profileField: 'ca.allowedNames.peer',
     validate: (text, answers) =>
       validateAllowedName(text, defaultMemberName(answers)) ??
       (text.trim().toLowerCase() === answers.allowedClient?.toLowerCase()
-        ? t`Choose a different name from the clients’: otherwise every client could connect as a member.`
+        ? t`This must differ from the client name, or any client could connect as a member.`
         : undefined),
   },
 ];

@@ -29,22 +29,22 @@ export const AUTHORITY: readonly QuestionEntry[] = [
     kind: 'choice',
     title: t`Which CA signs the certificates?`,
     label: 'CA',
-    why: t`Members and clients trust each other because one certificate authority (CA) signed all their certificates; its key controls all access. The wizard can create a CA just for this cluster. Its key stays on this computer, never on a host, and nothing else trusts it. You can also use a CA or a Vault that you already have. etcd might then accept other certificates that it signs, and the wizard shows how to prevent that.`,
+    why: t`Members and clients trust each other because one certificate authority (CA) signs all their certificates; its key controls all access. The wizard can create a CA just for this cluster. Its key stays on this computer, never on a host, and nothing else trusts it. You can also use an existing CA or Vault. etcd might then accept other certificates from that CA; the wizard shows how to prevent this.`,
     hint: (answers) =>
       listOfferedCas(answers).length > 0
-        ? t`self-signed is simplest; a CA made for etcd was found, which you can use instead`
-        : t`self-signed: needs nothing else`,
+        ? t`self-signed is simplest; you can also use the etcd CA that was found`
+        : t`self-signed: no setup needed`,
     default: () => 'self-signed',
     choices: (answers) => [
       {
         value: 'self-signed',
         label: t`self-signed`,
         detail: usesStaticPods(answers)
-          ? t`A new certificate authority (CA), for clients and peers alike.`
-          : t`A new certificate authority (CA), made just for this cluster.`,
+          ? t`A new certificate authority (CA) for both clients and peers.`
+          : t`A new certificate authority (CA) just for this cluster.`,
       },
-      { value: 'existing', label: t`existing`, detail: t`You have a CA as a file.` },
-      { value: 'vault', label: 'Vault', detail: t`HashiCorp Vault or OpenBao signs, and keeps the key.` },
+      { value: 'existing', label: t`existing`, detail: t`Use your own CA file.` },
+      { value: 'vault', label: 'Vault', detail: t`HashiCorp Vault or OpenBao signs and keeps the key.` },
       ...listFoundCaChoices(answers),
     ],
     parse: parseCaSource,
@@ -56,9 +56,9 @@ export const AUTHORITY: readonly QuestionEntry[] = [
   {
     id: 'caFile',
     kind: 'text',
-    title: t`Which file holds the CA’s certificate?`,
+    title: t`Where is the CA certificate?`,
     label: t`CA certificate`,
-    why: t`The certificate is the public half of the CA. Members and clients get a copy, so that they know whose signatures to trust. PEM, DER and PKCS#12 (.p12 or .pfx, which may also hold the key) can be read. The file is not changed. If you have no such file, go back and choose self-signed: the wizard then makes a CA.`,
+    why: t`The certificate is the public half of the CA. Members and clients get a copy so they know which signatures to trust. Supported formats are PEM, DER and PKCS#12 (.p12 or .pfx, which may also contain the key). The file is not modified. If you do not have one, go back and choose self-signed to have the wizard create a CA.`,
     hint: ({ caSeen }) =>
       caSeen === undefined ? t`the full path on this computer, such as ~/ca/ca.crt` : t`found: ${caSeen.name}`,
     when: isExisting,
@@ -71,7 +71,7 @@ export const AUTHORITY: readonly QuestionEntry[] = [
     kind: 'choice',
     title: t`Do you have this CA’s key?`,
     label: t`CA key`,
-    why: t`With the key the wizard signs by itself, now and at every renewal. Without it, the wizard writes a request (CSR) for each certificate into a folder, with instructions for the owner of the key. It continues once the signed certificates are in that folder. The members’ own keys never leave their hosts.`,
+    why: t`With the key, the wizard signs automatically, now and at every renewal. Without it, the wizard writes a certificate signing request (CSR) for each certificate to a folder, with instructions for the key’s owner. It continues once the signed certificates are in that folder. The members’ keys never leave their hosts.`,
     hint: () => t`with the key, everything is automatic`,
     when: (answers) => isExisting(answers) && !isCaBundle(answers),
     default: () => 'key',
@@ -79,12 +79,12 @@ export const AUTHORITY: readonly QuestionEntry[] = [
       {
         value: 'key',
         label: t`yes, as a file`,
-        detail: t`The wizard signs, and asks for a passphrase if there is one.`,
+        detail: t`The wizard signs, asking for a passphrase if needed.`,
       },
       {
         value: 'requests',
         label: t`no, an external CA signs`,
-        detail: t`The wizard writes requests and waits for the certificates.`,
+        detail: t`The wizard writes CSRs and waits for the certificates.`,
       },
     ],
     fromProfile: ({ ca }) => ({ caSigner: ca?.existing?.keyFile === undefined ? 'requests' : 'key' }),
@@ -92,21 +92,21 @@ export const AUTHORITY: readonly QuestionEntry[] = [
   {
     id: 'caKey',
     kind: 'text',
-    title: t`Which file holds the CA’s key?`,
+    title: t`Where is the CA key?`,
     label: t`CA key file`,
-    why: t`This key signs the certificates. It is read only when there is something to sign, used in memory, and never copied into the profile or onto a host. If it has a passphrase, you are asked for it then. All common formats can be read: PKCS#8, PKCS#1 and SEC1, encrypted or not.`,
+    why: t`This key signs the certificates. It is read only when needed, kept in memory and never copied to the profile or a host. If it has a passphrase, you are prompted at that point. All common formats are supported: PKCS#8, PKCS#1 and SEC1, encrypted or not.`,
     hint: ({ caFile, caSeen }) => {
       if (caSeen?.keyFile === undefined) return t`the full path on this computer`;
       return caSeen.keyFile === caFile
-        ? t`the certificate’s file holds the key, too`
-        : t`the file beside the certificate`;
+        ? t`the certificate file also contains the key`
+        : t`the file next to the certificate`;
     },
     when: (answers) => isExisting(answers) && !isCaBundle(answers) && answers.caSigner === 'key',
     default: ({ caFile = '', caSeen }) => caSeen?.keyFile ?? guessKeyFile(caFile),
     validate: (text, { caFile, caSeen }) =>
       validatePath(text, '~/ca/ca.key') ??
       (normalizePath(text) === caFile && caSeen?.keyFile !== caFile
-        ? t`That is the certificate; its key is usually in a file of its own.`
+        ? t`That is the certificate; the key is usually in a separate file.`
         : undefined),
     parse: (text) => ({ caKey: normalizePath(text) }),
     profileField: 'ca.existing.keyFile',
@@ -114,10 +114,10 @@ export const AUTHORITY: readonly QuestionEntry[] = [
   {
     id: 'caChain',
     kind: 'text',
-    title: t`Is there a file with the CAs above it?`,
+    title: t`Do you have a CA chain file?`,
     label: t`Chain`,
-    why: t`Another CA signed this one. Members trust exactly the CA that signs for them, so etcd itself needs nothing more. Some clients check the whole chain up to the root, though, and need the CAs above it as well. Leave this empty if your file already holds them, or if you only use etcd’s own tools.`,
-    hint: () => t`usually not needed: press Enter for none`,
+    why: t`This CA was signed by another one. Members trust only the CA that signs their certificates, so etcd itself needs nothing more. But some clients verify the full chain up to the root and also need the parent CAs. Leave this blank if your file already contains them or if you use only etcd’s own tools.`,
+    hint: () => t`usually not needed: press Enter to skip`,
     when: (answers) => isExisting(answers) && !isCaBundle(answers) && answers.caSeen?.selfSigned === false,
     validate: (text) => (text.trim() === '' ? undefined : validatePath(text, '~/ca/chain.pem')),
     parse: (text) => ({ caChain: normalizePath(text) }),
@@ -127,13 +127,13 @@ export const AUTHORITY: readonly QuestionEntry[] = [
     id: 'caUse',
     kind: 'choice',
     title: t`How should this CA be used?`,
-    label: t`CA is used`,
-    why: t`etcd accepts every certificate from the CA it trusts and checks nothing else. If your CA also signs for web servers, a VPN or colleagues, each of them could read and change everything in etcd. The best solution is a separate CA for etcd, signed by yours: members then trust only that one. Its key stays on this computer. If that is not possible, etcd can accept only certificates that contain a certain name.`,
+    label: t`CA usage`,
+    why: t`etcd accepts any certificate from the CA it trusts and checks nothing else. If your CA also signs for web servers, a VPN or colleagues, any of them could read and change everything in etcd. The best option is a separate CA for etcd, signed by yours, so members trust only that CA. Its key stays on this computer. If that is not possible, etcd can accept only certificates with a specific name.`,
     hint: (answers) =>
       canIssueIntermediate(answers)
-        ? t`a separate CA for etcd: other certificates from yours are refused`
+        ? t`a separate CA for etcd: your CA’s other certificates are rejected`
         : hasCaKey(answers)
-          ? t`this CA may not sign another CA (its path length is 0); certain names are the next best thing`
+          ? t`this CA cannot sign another CA (path length 0); requiring specific names is the next best option`
           : t`select "only for etcd" only if it signs nothing else`,
     when: isExisting,
     default: (answers) => (canIssueIntermediate(answers) ? 'intermediate' : hasCaKey(answers) ? 'named' : 'shared'),
@@ -142,21 +142,21 @@ export const AUTHORITY: readonly QuestionEntry[] = [
         ? [
             {
               value: 'intermediate',
-              label: t`it signs a separate CA for etcd`,
-              detail: t`Safest: other certificates from it are refused.`,
+              label: t`to sign a separate CA for etcd`,
+              detail: t`Safest: its other certificates are rejected.`,
             },
           ]
         : []),
-      { value: 'dedicated', label: t`directly: it is only for etcd`, detail: t`It signs for nothing but this etcd.` },
+      { value: 'dedicated', label: t`directly: it is only for etcd`, detail: t`It signs only for this etcd cluster.` },
       {
         value: 'named',
-        label: t`directly, but only for certain names`,
-        detail: t`It signs for others, too; etcd requires a certain name.`,
+        label: t`directly, for specific names only`,
+        detail: t`It is shared, so etcd requires a specific name.`,
       },
       {
         value: 'shared',
-        label: t`directly, though it signs for others, too`,
-        detail: t`etcd accepts every certificate from it.`,
+        label: t`directly, even though it is shared`,
+        detail: t`etcd accepts any certificate it signs.`,
       },
     ],
     toProfile: ({ caUse }) => ({

@@ -41,13 +41,13 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
   {
     id: 'certificates',
     kind: 'choice',
-    title: t`Use the usual certificates?`,
+    title: t`Use default certificates?`,
     label: t`Certificates`,
-    why: t`Every connection to and between members is encrypted, and both sides show a certificate. The usual settings are right for nearly everybody: P-256 keys (with Vault, what its role asks for), valid for 5 years, a client certificate named root for you, and one for each program that will use etcd. The health pane shows how many days are left.`,
+    why: t`All connections to and between members are encrypted, and both sides present a certificate. The defaults suit almost everyone: P-256 keys (with Vault, whatever its role requires), valid for 5 years, a client certificate named root for you and one for each application that will use etcd. The health view shows how many days are left.`,
     hint: (answers) =>
       hasVaultRole(answers)
-        ? t`right for nearly everybody: Vault’s role decides most of it anyway`
-        : t`right for nearly everybody: fast on a Pi, and understood everywhere`,
+        ? t`fine for most setups: the Vault role decides most of it anyway`
+        : t`fine for most setups: fast on a Pi and supported everywhere`,
     default: () => 'usual',
     choices: (answers) => {
       const isVault = hasVaultRole(answers);
@@ -55,22 +55,20 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
       return [
         {
           value: 'usual',
-          label: t`yes, the usual`,
-          detail: isVault
-            ? t`5 years or what the role allows; ${clients}.`
-            : t`P-256 keys, valid for 5 years, ${clients}.`,
+          label: t`yes, defaults`,
+          detail: isVault ? t`5 years or the role’s limit; ${clients}.` : t`P-256 keys, valid for 5 years, ${clients}.`,
         },
         {
           value: 'own',
-          label: t`no, my own settings`,
+          label: t`no, customize`,
           detail: isVault
-            ? t`Validity, clients and other names; Vault decides on keys.`
+            ? t`Validity, clients and other names; Vault sets the key type.`
             : t`Key type, validity, clients and other names.`,
         },
         {
           value: 'renewed',
-          label: t`yes, and renew them automatically`,
-          detail: t`The usual; a timer of your user on this computer renews them in time.`,
+          label: t`yes, and renew automatically`,
+          detail: t`Defaults, plus a user timer on this computer that renews them.`,
         },
       ];
     },
@@ -88,18 +86,18 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
   {
     id: 'keyAlgorithm',
     kind: 'choice',
-    title: t`Which kind of keys?`,
+    title: t`Which key type?`,
     label: t`Keys`,
-    why: t`All of these are safe today. P-256 is by far the fastest on small computers and works with everything that speaks TLS 1.2. RSA is for old clients, or for a policy that requires it. The choice applies to every certificate and to each CA that the wizard makes; a CA that you already have keeps its key.`,
-    hint: () => t`ECDSA P-256: fast on a Pi, and understood everywhere`,
+    why: t`All of these are secure today. P-256 is by far the fastest on small computers and works with anything that supports TLS 1.2. Use RSA for old clients or if a policy requires it. This applies to every certificate and every CA the wizard creates; an existing CA keeps its key.`,
+    hint: () => t`ECDSA P-256: fast on a Pi and supported everywhere`,
     when: (answers) => hasOwnCertificates(answers) && !hasVaultRole(answers),
     default: () => 'ecdsa-p256',
     choices: () => [
       { value: 'ecdsa-p256', label: 'ECDSA P-256', detail: t`Fast and small; the usual choice.` },
-      { value: 'ecdsa-p384', label: 'ECDSA P-384', detail: t`If a policy requires it; a little slower.` },
+      { value: 'ecdsa-p384', label: 'ECDSA P-384', detail: t`If required by policy; slightly slower.` },
       { value: 'rsa-2048', label: 'RSA 2048', detail: t`For old clients.` },
-      { value: 'rsa-3072', label: 'RSA 3072', detail: t`If a policy requires it.` },
-      { value: 'rsa-4096', label: 'RSA 4096', detail: t`If a policy requires it; slow on a Pi.` },
+      { value: 'rsa-3072', label: 'RSA 3072', detail: t`If required by policy.` },
+      { value: 'rsa-4096', label: 'RSA 4096', detail: t`If required by policy; slow on a Pi.` },
     ],
     profileField: 'certificates.keyAlgorithm',
   },
@@ -108,8 +106,8 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     kind: 'number',
     title: t`How long should certificates be valid?`,
     label: t`Days valid`,
-    why: t`Once its certificate has expired, a member can no longer be reached. A long time means renewing less often; a short time limits the damage if a key is stolen. Renewing needs no downtime: etcd reads its certificates again for every connection.`,
-    hint: () => t`a number of days, or a time such as 5 years or 18 months`,
+    why: t`A member becomes unreachable when its certificate expires. A long lifetime means fewer renewals; a short one limits the damage if a key is stolen. Renewal needs no downtime: etcd reloads its certificates for every connection.`,
+    hint: () => t`days, or a duration such as 5 years or 18 months`,
     echo: describeValidity,
     when: hasOwnCertificates,
     default: () => '1825',
@@ -117,7 +115,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
       const days = parseDays(text);
       return days >= 1 && days <= MAX_DAYS
         ? undefined
-        : t`Type a number of days from 1 to 36500, or a time such as 5 years.`;
+        : t`Type a number of days from 1 to 36500, or a duration such as 5 years.`;
     },
     parse: (text) => ({ validityDays: parseDays(text) }),
     profileField: 'certificates.validityDays',
@@ -127,14 +125,14 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     kind: 'list',
     title: t`Which clients need a certificate?`,
     label: t`Clients`,
-    why: t`Every client needs a certificate to read or write. One for yourself is enough to start with; give each program its own, so that you can replace one without touching the others. If you turn on etcd’s own user management, this name is the user.`,
+    why: t`Every client needs a certificate to read or write. One for yourself is enough to start. Give each application its own, so you can replace one without affecting the rest. If you enable etcd authentication, this name is the user name.`,
     hint: (answers) =>
-      t`names separated by spaces; root is for you${listDefaultClients(answers).length > 1 ? t`, the others are for the programs that will use etcd` : ''}`,
+      t`names separated by spaces; root is for you${listDefaultClients(answers).length > 1 ? t`, the rest are for applications that will use etcd` : ''}`,
     when: hasOwnCertificates,
     default: (answers) => listDefaultClients(answers).join(' '),
     validate: (text) => {
       if (splitWords(text).length === 0)
-        return t`Name at least one client, such as root: without one the cluster cannot be used.`;
+        return t`Add at least one client, such as root: the cluster is unusable without one.`;
       if (new Set(splitWords(text)).size < splitWords(text).length) return t`Type each name only once.`;
       return validateList(
         text,
@@ -151,8 +149,8 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     kind: 'list',
     title: t`Which other names or addresses will clients use?`,
     label: t`Other names`,
-    why: t`A client refuses a server whose certificate does not cover the name it connected to. Add the name of a load balancer, a virtual IP, or a name that resolves to all members. Each host’s own address and names are covered anyway.`,
-    hint: () => t`usually none; separate them with spaces, *.home is allowed`,
+    why: t`A client rejects a server whose certificate does not cover the name it connected to. Add any load balancer name, virtual IP or name that resolves to all members. Each host’s own address and names are always included.`,
+    hint: () => t`usually none; separate with spaces, *.home is allowed`,
     when: hasOwnCertificates,
     validate: validateNames,
     parse: (text) => ({ extraSans: splitNames(text) }),
@@ -163,8 +161,8 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     id: 'sanTable',
     kind: 'sans',
     title: t`What each certificate will cover`,
-    label: t`Also covers`,
-    why: t`A certificate lists the names and addresses at which its host can be reached (its SANs). Connecting to any other one fails with "certificate is valid for …, not …", the most common TLS error. So make sure that every name and address you will use is in the table. Server certificates are for clients, peer certificates for the other members. What you add goes into every server certificate.`,
+    label: t`Extra names`,
+    why: t`A certificate lists the names and addresses its host can be reached at (its SANs). Using any other fails with "certificate is valid for …, not …", the most common TLS error. Make sure the table has every name and address you will use. Server certificates are presented to clients, peer certificates to other members. Anything you add goes into every server certificate.`,
     hint: () => t`nothing is issued yet; the members’ own addresses and names are covered`,
     validate: validateNames,
     parse: (text) => ({ sanTable: splitNames(text) }),

@@ -10,10 +10,10 @@ export const CHECK: readonly QuestionEntry[] = [
   {
     id: 'caCheck',
     kind: 'check',
-    title: t`Will it sign?`,
+    title: t`Can the CA sign?`,
     label: t`Check`,
-    why: t`The wizard checks the CA or Vault just as the plan will: can it be reached, may it sign, would it refuse a certificate for one of your hosts? Nothing is changed and nothing is signed. If a passphrase, a password or a token is needed, you are asked for it; it stays in memory. You can go on whatever the result: the plan checks again before anything is done.`,
-    hint: () => t`this changes nothing, and you can go on whatever it finds`,
+    why: t`The wizard checks the CA or Vault the same way the plan will: is it reachable, is it allowed to sign, and would it reject any of your hosts? Nothing is changed or signed. You are prompted for a passphrase, password or token if one is needed; it stays in memory. You can continue regardless of the result: the plan checks again before making changes.`,
+    hint: () => t`changes nothing; you can continue whatever the result`,
     when: canBeChecked,
     parse: () => ({}),
   },
@@ -25,10 +25,10 @@ export const REVIEW: readonly QuestionEntry[] = [
     kind: 'review',
     title: t`Is this right?`,
     label: t`Review`,
-    why: t`Nothing has been done yet, and no host has been changed. If you agree, your answers are saved as a profile, the hosts are checked, and you see a plan of every change. Nothing is done until you agree to that plan, too.`,
+    why: t`No host has been changed yet. If you continue, the wizard saves your answers as a profile, checks the hosts and shows a plan of every change. Nothing is applied until you confirm that plan.`,
     hint: ({ caSource, vaultReady }) =>
       caSource === 'vault' && vaultReady === 'prepare'
-        ? t`saves a profile, sets up Vault, then shows the plan before anything changes on a host`
+        ? t`saves a profile, sets up Vault, then shows the plan before changing any host`
         : t`checks the hosts, then shows the plan before anything changes`,
     parse: () => ({}),
   },

@@ -31,18 +31,18 @@ export const CLUSTER: readonly QuestionEntry[] = [
     kind: 'text',
     title: t`What should the cluster be called?`,
     label: t`Name`,
-    why: t`The name tells your clusters apart: it is on the saved profile, on the certificate authority and on the data directory of each host. etcd itself does not use it. It cannot be changed later without rebuilding the cluster.`,
-    hint: () => t`lower-case letters, digits and "-"`,
+    why: t`The name identifies this cluster. It is used for the saved profile, the certificate authority and the data directory on each host. etcd itself does not use it. You cannot change it later without rebuilding the cluster.`,
+    hint: () => t`lowercase letters, digits and "-"`,
     default: (_answers, { takenNames }) => pickFreeClusterName(takenNames),
     validate: (text, _answers, context) => {
       if (!PROFILE_NAME.test(text)) {
         const similar = /[a-z0-9][a-z0-9-]{0,61}/
           .exec(text.toLowerCase().replace(/[^a-z0-9]+/g, '-'))?.[0]
           .replace(/-$/, '');
-        return similar === undefined ? NAME_RULE : t`Use lower-case letters, digits and "-", such as ${similar}.`;
+        return similar === undefined ? NAME_RULE : t`Use lowercase letters, digits and "-", such as ${similar}.`;
       }
       return context.takenNames.includes(text)
-        ? t`There is already a saved cluster named ${text}; choose another name.`
+        ? t`A saved cluster named ${text} already exists; choose another name.`
         : undefined;
     },
     profileField: 'name',
@@ -50,24 +50,24 @@ export const CLUSTER: readonly QuestionEntry[] = [
   {
     id: 'topology',
     kind: 'choice',
-    title: t`Should etcd run on its own, or inside Kubernetes?`,
+    title: t`Should etcd run on its own or inside Kubernetes?`,
     label: t`Topology`,
-    why: t`External: etcd is a service of its own. Whatever uses it (Kubernetes, K3s, your own programs) can run on the same hosts or elsewhere. Stacked: etcd runs on the control-plane hosts of a Kubernetes that kubeadm sets up. That takes fewer machines, but a host that fails is missing in both. For stacked, start with hosts that have no Kubernetes yet: etcd comes first, kubeadm afterwards.`,
+    why: t`External: etcd runs as a separate service. Its clients (Kubernetes, K3s, your own apps) can run on the same hosts or elsewhere. Stacked: etcd runs on the control plane hosts of a kubeadm cluster. This needs fewer machines, but a host failure affects both. For stacked, start with hosts that do not have Kubernetes yet: set up etcd first, then kubeadm.`,
     hint: () => t`external: works with everything`,
     default: () => 'external',
     choices: () => [
       {
         value: 'external',
         label: t`external`,
-        detail: t`Runs on its own: if Kubernetes fails, etcd keeps going.`,
+        detail: t`Runs on its own: if Kubernetes fails, etcd stays up.`,
         picture: [
-          t`  Kubernetes, K3s, your programs`,
+          t`  Kubernetes, K3s, your apps`,
           '    │          │          │',
           '┌─ pi1 ─┐  ┌─ pi2 ─┐  ┌─ pi3 ─┐',
           '│ etcd  │──│ etcd  │──│ etcd  │',
           '└───────┘  └───────┘  └───────┘',
         ],
-        failure: t`Losing a host costs one member and nothing else. One of three may fail.`,
+        failure: t`Losing a host costs only one member. Three hosts tolerate one failure.`,
       },
       {
         value: 'stacked',
@@ -79,7 +79,7 @@ export const CLUSTER: readonly QuestionEntry[] = [
           '│ etcd       │──│ etcd       │──│ etcd       │',
           '└────────────┘  └────────────┘  └────────────┘',
         ],
-        failure: t`Losing a host costs an API server and a member. One of three may fail; a second one stops both.`,
+        failure: t`Losing a host costs an API server and a member. One failure in three is fine; two stop both.`,
       },
     ],
     toProfile: ({ topology = 'external' }) => ({ topology, ...(topology === 'stacked' && { runtime: 'static-pod' }) }),
@@ -90,8 +90,8 @@ export const CLUSTER: readonly QuestionEntry[] = [
     kind: 'choice',
     title: t`What starts etcd on the hosts?`,
     label: t`Started by`,
-    why: t`Something has to start etcd at boot, and again if it stops. Every Linux has a service manager for that: systemd on Debian and Raspberry Pi OS, OpenRC on Alpine. The wizard finds out which; hosts may differ. The Kubernetes documentation describes another way, meant for kubeadm: the kubelet runs etcd in a container, as a "static pod". That needs a kubelet and a container runtime on every host, and keeps certificates in /etc/kubernetes/pki.`,
-    hint: () => t`the host’s service manager: nothing else is needed`,
+    why: t`etcd must start at boot and restart if it stops. Every Linux system has a service manager for this: systemd on Debian and Raspberry Pi OS, OpenRC on Alpine. The wizard detects it on each host. The Kubernetes docs describe another option, meant for kubeadm: the kubelet runs etcd in a container as a "static pod". This requires a kubelet and a container runtime on every host, and keeps certificates in /etc/kubernetes/pki.`,
+    hint: () => t`the host’s service manager: nothing else needed`,
     when: ({ topology }) => topology !== 'stacked',
     default: () => 'auto',
     choices: () => [
@@ -105,7 +105,7 @@ export const CLUSTER: readonly QuestionEntry[] = [
           '│   └─ etcd          │',
           '└────────────────────┘',
         ],
-        failure: t`If etcd stops, it is started again within seconds; it also starts at boot. Nothing else has to work.`,
+        failure: t`etcd starts at boot and restarts within seconds if it stops. It has no other dependencies.`,
       },
       {
         value: 'static-pod',
@@ -118,7 +118,7 @@ export const CLUSTER: readonly QuestionEntry[] = [
           '│        └─ container with etcd  │',
           '└────────────────────────────────┘',
         ],
-        failure: t`If etcd stops, the kubelet starts it again. If the kubelet or the container runtime does not come up, neither does etcd.`,
+        failure: t`The kubelet restarts etcd if it stops. If the kubelet or container runtime does not start, neither does etcd.`,
       },
     ],
     profileField: 'runtime',
@@ -128,11 +128,11 @@ export const CLUSTER: readonly QuestionEntry[] = [
     kind: 'many',
     title: t`What will use this etcd?`,
     label: t`Used by`,
-    why: t`Everything that connects to etcd shows a certificate. You get one named root, for etcdctl and for this program; each program selected here gets its own, which can be replaced separately. Once etcd is up, you see the command that prints the configuration for each and copies its files. kubeadm refuses an old etcd, so the plan checks the version. You can add more at any time.`,
+    why: t`Every etcd client presents a certificate. You get one named root, for etcdctl and this wizard. Each client you select gets its own, which can be replaced separately. Once etcd is up, the wizard shows the command that prints each client’s configuration and copies its files. kubeadm rejects old etcd versions, so the plan checks the version. You can add more at any time.`,
     hint: (answers) =>
       usesStaticPods(answers) && answers.topology !== 'stacked'
-        ? t`with the kubelet this is usually kubeadm; select any number`
-        : t`only etcdctl is fine: you can add more later`,
+        ? t`usually kubeadm with the kubelet; select all that apply`
+        : t`just etcdctl is fine: you can add more later`,
     default: (answers) => listDefaultConsumers(answers).join(' '),
     choices: listConsumerChoices,
     // The stacked topology implies kubeadm. It must not stay selected after a change to external.

@@ -1,5 +1,6 @@
 /** Defaults for the fields that questions omit, and shared checks. */
 
+import { findByFormerLabel } from '../../base/former-labels.ts';
 import { t } from '../../base/language.ts';
 import { normalizeName } from '../../base/nearest.ts';
 import { parseYesNo } from '../../base/yes-no.ts';
@@ -44,6 +45,7 @@ export function normalizeAnswer(
     const yesOrNo = parseYesNo(name);
     const found =
       offered.find(({ value, label }) => [value, label].some((each) => normalizeName(each) === name)) ??
+      findByFormerLabel(offered, word) ??
       offered.find(({ label }) => yesOrNo !== undefined && parseYesNo(/^\p{L}*/u.exec(label)?.[0] ?? '') === yesOrNo);
     return found?.value ?? word;
   };
@@ -55,7 +57,7 @@ function findUnofferedChoice({ kind, choices }: QuestionEntry, text: string, ans
   const offered = choices(answers).map(({ value }) => value);
   if (kind === 'choice') return offered.includes(text) ? undefined : t`Choose one of ${offered.join(', ')}.`;
   const other = splitWords(text).find((word) => !offered.includes(word));
-  return other === undefined ? undefined : t`"${abbreviate(other)}" is none of ${offered.join(', ')}.`;
+  return other === undefined ? undefined : t`"${abbreviate(other)}" is not one of ${offered.join(', ')}.`;
 }
 
 export const validateList = (

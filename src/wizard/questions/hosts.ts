@@ -16,11 +16,11 @@ export const HOSTS: readonly QuestionEntry[] = [
     kind: 'hosts',
     title: t`Which hosts will run etcd?`,
     label: t`Hosts`,
-    why: t`Each host runs one member, and every member keeps a full copy of the data. A write counts once more than half of the members have it, so three members survive the loss of any one, and five the loss of any two. An even number costs one more host and survives no more. Use addresses that never change: reserve them in your router. Hosts that could fail together (one switch, one room) form a zone: type zone=az1 after the address, and the wizard tells you which zone you can lose.`,
+    why: t`Each host runs one member, and every member keeps a full copy of the data. A write commits once more than half of the members have it, so three members tolerate one failure and five tolerate two. An even number adds a host but no fault tolerance. Use static addresses: reserve them in your router. Hosts that could fail together (same switch, same room) form a zone: type zone=az1 after the address to see which zones you can afford to lose.`,
     hint: ({ hosts }) =>
       hosts?.length
         ? describeFaultTolerance(hosts)
-        : t`one per line, such as pi@10.0.11.1, or paste any list that you have`,
+        : t`one per line, such as pi@10.0.11.1, or paste a list in any format`,
     validate: (text, { hosts = [] }) => {
       const problem = describeFailures(parseHosts(text, hosts).failed);
       if (problem !== undefined) return problem;

@@ -34,13 +34,13 @@ export const INSTALL: readonly QuestionEntry[] = [
     id: 'install',
     kind: 'choice',
     title: t`Where should etcd come from?`,
-    label: t`etcd comes from`,
-    why: t`If a host already has etcd, it can be used as it is. Otherwise the distribution’s package is easiest: it fits the host’s processor and gets security updates. The default member that comes with the package is not started.`,
+    label: t`etcd source`,
+    why: t`If a host already has etcd, it can be used as is. Otherwise, the distribution’s package is easiest: it matches the host’s architecture and gets security updates. The package’s default member is not started.`,
     hint: (answers) => {
       const release = findBetterRelease(answers);
       return release === undefined
-        ? t`use what is installed, otherwise the distribution’s package`
-        : t`etcd ${release}: better than what the hosts’ package has`;
+        ? t`use the installed etcd, or else the distribution’s package`
+        : t`etcd ${release}: better than the hosts’ packaged version`;
     },
     when: (answers) => !usesStaticPods(answers),
     default: () => 'auto',
@@ -59,9 +59,9 @@ export const INSTALL: readonly QuestionEntry[] = [
       {
         value: 'archive',
         label: t`an official release`,
-        detail: t`One that you name, or an archive that you have, sent from here: hosts need no internet.`,
+        detail: t`A version you pick or your own archive, sent from here: hosts need no internet.`,
       },
-      { value: 'present', label: t`what is installed`, detail: t`Install nothing; stop if a host has no etcd.` },
+      { value: 'present', label: t`already installed`, detail: t`Install nothing; stop if a host has no etcd.` },
     ],
     // The CA check may need a profile before the archives are named.
     toProfile: (answers) => {
@@ -75,9 +75,9 @@ export const INSTALL: readonly QuestionEntry[] = [
   {
     id: 'archives',
     kind: 'list',
-    title: t`Which release of etcd should the hosts get?`,
+    title: t`Which etcd version should the hosts get?`,
     label: t`Release`,
-    why: t`Type a version, and this computer downloads etcd’s own release of it for each kind of processor that your hosts have. Or name archives that you have, by path or URL, one for each kind. If the file’s name does not say which processor it is for, write that first: arm64=~/etcd.tar.gz. Every archive is checked against the SHA256SUMS file beside it, here and on the host.`,
+    why: t`Type a version, and this computer downloads the official release for each architecture your hosts use. Or specify your own archives by path or URL, one per architecture. If a file name does not include the architecture, add it as a prefix: arm64=~/etcd.tar.gz. Every archive is verified against the SHA256SUMS file next to it, both on this computer and on the host.`,
     hint: describeNeededArchives,
     when: (answers) => !usesStaticPods(answers) && answers.install === 'archive',
     validate: validateArchives,
@@ -102,10 +102,10 @@ export const INSTALL: readonly QuestionEntry[] = [
   {
     id: 'etcdVersion',
     kind: 'text',
-    title: t`Which version of etcd should the kubelet run?`,
+    title: t`Which etcd version should the kubelet run?`,
     label: t`etcd version`,
-    why: t`The kubelet runs Kubernetes’ own build of etcd, a container image: registry.k8s.io/etcd, with the version in its name. Nothing is installed on the hosts, but they must reach that registry or have the image already. Where kubeadm is installed, "kubeadm config images list" shows the version that goes with it; kubeadm also accepts others that are new enough. Not every version of etcd has such an image.`,
-    hint: () => t`${STATIC_POD_VERSION}: it has an image, and every kubeadm accepts it`,
+    why: t`The kubelet runs the Kubernetes build of etcd, the container image registry.k8s.io/etcd, tagged with the version. Nothing is installed on the hosts, but they must be able to reach that registry or already have the image. If kubeadm is installed, "kubeadm config images list" shows the matching version; kubeadm also accepts others that are new enough. Not every etcd version has an image.`,
+    hint: () => t`${STATIC_POD_VERSION}: has an image and works with every kubeadm`,
     when: usesStaticPods,
     default: () => STATIC_POD_VERSION,
     validate: validateEtcdVersion,

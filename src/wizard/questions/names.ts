@@ -17,9 +17,9 @@ export const NAMES: readonly QuestionEntry[] = [
     id: 'addressing',
     kind: 'choice',
     title: t`How should members find each other?`,
-    label: t`Members use`,
-    why: t`Every member announces a URL to its clients and to the other members, and its certificates are made for exactly that. IP addresses need nothing else to work. With DNS names you can change an address later without new certificates, but etcd then needs your DNS server whenever it starts. Names ending in .local do not work, because etcd does not use mDNS.`,
-    hint: () => t`by IP address: etcd can start without anything else`,
+    label: t`Addressing`,
+    why: t`Every member advertises a URL to clients and other members, and its certificates are issued for that URL. IP addresses have no dependencies. DNS names let you change an address later without new certificates, but etcd then needs your DNS server every time it starts. Names ending in .local do not work because etcd does not use mDNS.`,
+    hint: () => t`by IP address: etcd starts with no dependencies`,
     default: ({ hosts = [] }) => guessAddressing(hosts),
     choices: () => [
       { value: 'ip', label: t`by IP address`, detail: t`No DNS needed; the addresses must never change.` },
@@ -33,8 +33,8 @@ export const NAMES: readonly QuestionEntry[] = [
     kind: 'names',
     title: t`What is the DNS name of each host?`,
     label: t`DNS names`,
-    why: t`The first name of a host goes into the URL that its member announces; all of them go into its certificates. Every host must get the right address for every name. This is checked before anything is changed.`,
-    hint: () => t`one or more per host, separated by spaces; the first one is announced`,
+    why: t`A host’s first name is used in the URL its member advertises; all names go into its certificates. Every name must resolve correctly on every host. This is checked before anything is changed.`,
+    hint: () => t`one or more per host, separated by spaces; the first is advertised`,
     when: ({ addressing }) => addressing === 'dns',
     validate: (_text, { hosts = [] }) => {
       const without = hosts.filter((each) => each.dnsNames.length === 0).map((each) => each.name);
@@ -43,7 +43,7 @@ export const NAMES: readonly QuestionEntry[] = [
       for (const [index, { name, dnsNames }] of hosts.entries()) {
         const twin = hosts.slice(index + 1).find((other) => getAnnouncedName(other) === getAnnouncedName({ dnsNames }));
         if (twin !== undefined)
-          return t`Each member announces its first name, so it must be its own: ${dnsNames[0]} is that of ${name} and of ${twin.name}.`;
+          return t`Each member advertises its first name, so it must be unique: ${name} and ${twin.name} both use ${dnsNames[0]}.`;
       }
       return undefined;
     },

@@ -12,6 +12,6 @@ test.each(['abcdefg', 'abcabcabc', 'abcdefg ', '        '])('refuses %j and does
 });
 
 test('a passphrase that is too short is refused with the limits', () => {
-  const next = ['Take at least 8 characters, 4 of them different; several words are best.'];
+  const next = ['Use at least 8 characters, 4 of them distinct. Several words work best.'];
   expect(() => checkNewPassphrase('short')).toThrow(expect.objectContaining({ next }));
 });

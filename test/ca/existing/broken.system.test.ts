@@ -37,8 +37,8 @@ describe('the inspection of a CA', () => {
   it('fails for an encrypted key without a terminal and names the option', async () => {
     await expect(examined({ existing: { ...fine, keyFile: path('locked.key') } })).rejects.toMatchObject({
       code: 'no-terminal',
-      message: expect.stringMatching(/locked\.key needs a passphrase, and there is no terminal/),
-      next: ['Give it with --ca-passphrase-file FILE.'],
+      message: expect.stringMatching(/locked\.key needs a passphrase, but there is no terminal/),
+      next: ['Pass it with --ca-passphrase-file FILE.'],
     });
   });
 

@@ -114,10 +114,10 @@ it('a certificate of version 1 is refused as a CA, and one on a member is inspec
   const [first] = evaluateCa({ ...input, ca: { ...ca, version: 1 } });
   expect(first).toEqual({
     ...{ id: 'ca-version', severity: 'stop', hosts: ['pi1'] },
-    what: '"old" is a certificate of version 1, which cannot say that it is a CA.',
-    why: 'Only version 3 has basic constraints. Some programs accept an older CA, others refuse it.',
+    what: '"old" is a version 1 certificate, so it cannot be marked as a CA.',
+    why: 'Only version 3 supports basic constraints. Some clients accept older CA certificates and others reject them.',
     remedy: [
-      'Make a new certificate with the same key:',
+      'Create a new certificate with the same key:',
       'openssl req -x509 -new -key KEY -subj SUBJECT -days 3650 -out CERTIFICATE',
     ],
   });

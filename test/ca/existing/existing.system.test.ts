@@ -86,7 +86,7 @@ describe('an intermediate with its chain', () => {
   ])('is the only trusted CA, and certificates include its chain: %s', async (_, existing, answers) => {
     const { facts, source, profile } = await examined({ existing, answers });
     expect(severe(facts.findings)).toEqual([]);
-    expect(facts.checks.join(' ')).toContain('Above it: "middle CA" and "Homelab Root CA".');
+    expect(facts.checks.join(' ')).toContain('Chain: "middle CA" and "Homelab Root CA".');
     expect(inspectCertificate(facts.anchors.client ?? '').subject).toBe('CN=issuing CA');
     expect(inspectCertificates(facts.chainPem ?? '').map(({ commonName }) => commonName)).toEqual([
       'middle CA',

@@ -70,7 +70,7 @@ describe('an existing CA', () => {
   it('without its key only writes requests', async () => {
     const { facts, source } = await examined({ existing: { certFile: HOME.certFile } });
     expect(facts).toMatchObject({ findings: [], signs: 'requests' });
-    expect(facts.checks.join()).not.toContain('trial');
+    expect(facts.checks.join()).not.toContain('test certificates');
     await expect(source.open()).rejects.toMatchObject({ code: 'pki', message: expect.stringContaining('external CA') });
   });
 
@@ -120,7 +120,7 @@ describe('an encrypted key', () => {
     await source.open();
     expect(severe(facts.findings)).toEqual([]);
     expect(asked.map(({ retry }) => retry)).toEqual([false, true, true]);
-    expect(asked[0]?.prompt).toBe(`Passphrase of ${locked.keyFile}`);
+    expect(asked[0]?.prompt).toBe(`Passphrase for ${locked.keyFile}`);
   });
 
   it('is refused after three wrong ones, none of which is in the finding', async () => {

@@ -64,7 +64,7 @@ describe('the Vault client', () => {
     const page = await listening(createServer((_request, response) => response.end('<html>Welcome to nginx</html>')));
     await expect(health(client({ address: `http://127.0.0.1:${page}` }))).rejects.toMatchObject({
       kind: 'not-vault',
-      why: expect.stringContaining('not JSON'),
+      why: expect.stringContaining('non-JSON'),
     });
     const ssh = await listening(createTcp((socket) => socket.end('SSH-2.0-OpenSSH_9.2\r\n')));
     await expect(health(client({ address: `http://127.0.0.1:${ssh}` }))).rejects.toMatchObject({ kind: 'not-vault' });
@@ -76,7 +76,7 @@ describe('the Vault client', () => {
     );
     await expect(health(client({ address: `http://127.0.0.1:${endless}` }))).rejects.toMatchObject({
       kind: 'not-vault',
-      why: expect.stringContaining('without end'),
+      why: expect.stringContaining('endless response'),
     });
     const cut = await listening(createTcp((socket) => socket.once('data', () => socket.destroy())));
     await expect(health(client({ address: `http://127.0.0.1:${cut}` }))).rejects.toMatchObject({ kind: 'closed' });
@@ -112,7 +112,7 @@ describe('the Vault client', () => {
     const secure = await listening(createSecureServer(tls, redirectTo(await unvisited())));
     await expect(lookup(client({ address: `https://127.0.0.1:${secure}`, caFile: homeCaFile }))).rejects.toMatchObject({
       kind: 'redirect',
-      why: expect.stringContaining('leave TLS'),
+      why: expect.stringContaining('does not use TLS'),
     });
   });
 
@@ -165,7 +165,7 @@ describeVault('the Vault client', () => {
     const asked = lookup(client(vault, { signal: controller.signal, report }));
     await expect(asked).rejects.toMatchObject({ code: 'interrupted' });
     expect(reports).toEqual([
-      expect.stringMatching(/^Vault at http\S+ is overloaded .*try again later.*; trying again\.$/),
+      expect.stringMatching(/^Vault at http\S+ is overloaded .*try again later.*; retrying\.$/),
     ]);
     expect(statuses()).toHaveLength(4);
   });

@@ -79,7 +79,7 @@ it('failures of a connection are explained as in client.txt', async () => {
     const error = await get();
     texts.push(`=== ${title}\n${error}\nrequests: ${requests.length}\n`);
   }
-  await expect(texts.join('\n').replace(/port \d+/, 'port PORT')).toMatchFileSnapshot('client.txt');
+  await expect(texts.join('\n').replace(/port (?!8200\b)\d+/, 'port PORT')).toMatchFileSnapshot('client.txt');
 });
 
 it('a Vault that limits requests is asked again, and the fourth wait is reported', async () => {
@@ -104,7 +104,7 @@ it('a Vault that limits requests is asked again, and the fourth wait is reported
   onTestFinished(() => spy.mockRestore());
   expect(await get()).toEqual({ a: 1 });
   expect(reportsBefore).toEqual([0, 0, 0, 0, 1, 1]);
-  expect(report.mock.calls).toEqual([[`Vault at ${client.origin} limits requests; trying again.`]]);
+  expect(report.mock.calls).toEqual([[`Vault at ${client.origin} is rate limiting requests; retrying.`]]);
   expect(pauses).toEqual([1000, 1000, 1000, 3000, 1000]);
 });
 

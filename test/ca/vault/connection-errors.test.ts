@@ -68,7 +68,7 @@ it.runIf(process.platform === 'linux')('each error is explained as in the file',
   const text = texts
     .join('\n')
     .replace(/127\.0\.0\.1:\d+/g, '127.0.0.1:PORT')
-    .replace(/clock says [\d: -]+ UTC/g, 'clock says NOW')
+    .replace(/this computer is [\d: -]+ UTC/g, 'this computer is NOW')
     .replace(/SHA256:[\dA-F:]+/g, 'SHA256:…');
   await expect(text).toMatchFileSnapshot('connection-errors.txt');
 });

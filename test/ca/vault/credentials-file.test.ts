@@ -51,8 +51,8 @@ describe('readCredentialsFile', () => {
   });
 
   it.each([
-    ['other users may read', () => file('VAULT_TOKEN=x\n', 0o640), /Other users of this machine may read it/],
-    ['does not exist', () => join(folder, 'none'), /It is not there/],
+    ['other users may read', () => file('VAULT_TOKEN=x\n', 0o640), /Other users on this computer can read it/],
+    ['does not exist', () => join(folder, 'none'), /It does not exist/],
   ])('refuses a file that %s', async (_what, path, why) => {
     await expect(readCredentialsFile(path())).rejects.toMatchObject({
       code: 'bad-input',
@@ -63,7 +63,7 @@ describe('readCredentialsFile', () => {
 
 it('the values of a file are hidden in all output, and an error names the file', () => {
   expect(() => parseCredentials('VAULT_TOKEN="s.Birke-4"\nmoo', 'my.env')).toThrow(
-    'Line 2 of my.env is not a credential for Vault.',
+    'Line 2 of my.env is not a Vault credential.',
   );
   expect(hideKnown('is s.Birke-4', '*')).toBe('is *');
 });

@@ -26,7 +26,7 @@ describe('promptCredential', () => {
 
   it('asks for the secret of a login by its name, and trims it', async () => {
     expect(await prompt('userpass', ' word\n')).toEqual({
-      asked: ['vault-password true: Password of etcd-pi1 for Vault at https://vault.home'],
+      asked: ['vault-password true: Password for etcd-pi1 (Vault at https://vault.home)'],
       credential: { value: 'word' },
     });
     expect((await prompt('token', 'word')).asked).toEqual(['vault-token true: Token for Vault at https://vault.home']);
@@ -49,7 +49,7 @@ describe('promptCredential', () => {
   it('names the variable where there is no terminal', async () => {
     await expect(prompt('approle', undefined)).rejects.toMatchObject({
       code: 'no-terminal',
-      next: ['Give it in the environment:', 'ETCD_WIZARD_VAULT_PI1_SECRET_ID'],
+      next: ['Set this environment variable:', 'ETCD_WIZARD_VAULT_PI1_SECRET_ID'],
     });
   });
 });
@@ -68,7 +68,7 @@ describe('variables of secrets', () => {
     const both = ['pi-1', 'pi.1'];
     expect(identities('userpass', both)).toHaveLength(2);
     expect(() => identities('userpass', both, { ETCD_WIZARD_VAULT_PI_1_PASSWORD: 'x' })).toThrow(
-      'ETCD_WIZARD_VAULT_PI_1_PASSWORD would be the secret of both pi-1 and pi.1.',
+      'ETCD_WIZARD_VAULT_PI_1_PASSWORD would hold the secret for both pi-1 and pi.1.',
     );
   });
 });

@@ -61,14 +61,14 @@ describeVault('signing with a faulty Vault', () => {
       'a web page as response',
       { intercept: () => ({ status: 200, body: '<html>Welcome to nginx</html>' }) },
       'not-vault',
-      /not JSON/,
+      /non-JSON/,
     ],
     ['an expired certificate', { aheadMs: -31 * DAY }, 'wrong-certificate', /expired/],
     [
       'a certificate without a requested name',
       { intercept: signInstead('sign/by-request', (body) => ({ ...body, alt_names: 'etcd.az1.home' })) },
       'wrong-certificate',
-      / localhost is not in it\./,
+      / it does not include localhost\./,
     ],
     ['a CA certificate', { intercept: signInstead('root/sign-intermediate') }, 'wrong-certificate', /CA certificate/],
   ])('reports %s', async (_what, fault, kind, words) => {
@@ -87,7 +87,7 @@ describeVault('signing with a faulty Vault', () => {
     const { csrPem: csr } = await createCsr(leaf());
     expect(await issue({ intercept: signInstead('sign/pi1', (body) => ({ ...body, csr })) })).toMatchObject({
       kind: 'wrong-certificate',
-      message: 'Vault returned a certificate for pi1/server with another key than the requested one.',
+      message: 'Vault returned a certificate for pi1/server that does not match the requested key.',
     });
   });
 

@@ -30,14 +30,16 @@ describe('inspectLogin', () => {
     },
   };
   it.each([
-    [{}, 'Its policies are default and pi1; none of them allows that.'],
-    [{ [LOOKUP]: DENIED }, 'None of its policies allows that.'],
-    [{ 'pki/issuer/default/json': { data: {} } }, 'Its policies are default and pi1; none of them allows that.'],
+    [{}, 'None of its policies (default and pi1) allow this.'],
+    [{ [LOOKUP]: DENIED }, 'None of its policies allow this.'],
+    [{ 'pki/issuer/default/json': { data: {} } }, 'None of its policies (default and pi1) allow this.'],
   ])('names only the paths that are forbidden, after %j', async (replies, why) => {
     const { findings, roles } = await inspect({ ...ONE_FORBIDDEN, ...replies });
-    expect(findings).toMatchObject([{ hosts: ['pi1'], what: 'Your token may not sign at pki/sign/more.', why }]);
+    expect(findings).toMatchObject([
+      { hosts: ['pi1'], what: 'Your token is not allowed to sign at pki/sign/more.', why },
+    ]);
     expect(roles[1]).toEqual({
-      checks: ['The role pki/roles/more is not readable: refusals appear only when it signs.'],
+      checks: ['Cannot read role pki/roles/more: any problems will show up only when it signs.'],
     });
   });
 

@@ -56,7 +56,7 @@ describeVault('a token', () => {
       byVariable: { ETCD_WIZARD_VAULT_PI1_TOKEN: token },
     });
     expect([stopsOf(facts), asked]).toEqual([[], []]);
-    expect(facts.checks.join()).toContain('The token of pi1 (ETCD_WIZARD_VAULT_PI1_TOKEN) is logged in');
+    expect(facts.checks.join()).toContain('The token for pi1 (ETCD_WIZARD_VAULT_PI1_TOKEN) is logged in');
   });
 
   it('from the environment is not revoked', async () => {
@@ -126,7 +126,7 @@ describeVault('users and AppRoles', () => {
     const { source, asked, targets } = await start(profile, { secrets: { etcd: 'all' } });
     expect(stopsOf(await source.inspect(listLeafSpecs(profile)))).toEqual([]);
     expect([logins().length, asked.length]).toEqual([1, 1]);
-    expect(targets).toMatchObject([{ what: 'the password of etcd' }]);
+    expect(targets).toMatchObject([{ what: 'the password for etcd' }]);
   });
 
   it('use secrets of the environment: one for each host, or a shared one', async () => {
@@ -154,7 +154,7 @@ describeVault('users and AppRoles', () => {
     const { facts, asked } = await examine(at.perHost(), { secrets: { pi1: ['a', 'b', 'c', 'd', 'e'] } });
     expect([stopsOf(facts), asked.length, logins().length]).toEqual([['vault-login'], 3, 3]);
     expect(facts.findings.at(-1)).toMatchObject({
-      what: 'Vault did not accept etcd-pi1 (userpass): wrong user name or password.',
+      what: 'Vault rejected etcd-pi1 (userpass): incorrect username or password.',
     });
   });
 
@@ -175,7 +175,7 @@ describeVault('users and AppRoles', () => {
     const facts = await source.inspect(listLeafSpecs(profile).filter(({ host }) => host === 'pi2'));
     expect(facts.findings.at(-1)).toMatchObject({
       severity: 'stop',
-      why: expect.stringContaining('locked for 15 minutes'),
+      why: expect.stringContaining('locked out for 15 minutes'),
     });
     expect(
       stopsOf((await examine(at.perHost({ authMount: 'elsewhere' }), { secrets: VAULT_PASSWORDS })).facts),

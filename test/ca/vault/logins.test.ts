@@ -52,7 +52,7 @@ describe('Logins', () => {
     vault.reset({ [LOGIN1]: [WRONG, WRONG, WRONG, token('s.of-pi1')] });
     const { logins, asked, first } = create();
     await expect(logins.open(first)).rejects.toMatchObject({
-      message: 'Vault did not accept etcd-pi1 (userpass): wrong user name or password.',
+      message: 'Vault rejected etcd-pi1 (userpass): incorrect username or password.',
       why: 'Vault reports: invalid username or password.',
       next: [
         'Check that the user exists, or set a new password:',
@@ -84,7 +84,10 @@ describe('Logins', () => {
   it('shows no second prompt after an unanswered one', async () => {
     const { logins, asked, first, second } = create(async () => undefined);
     const results = await Promise.allSettled([logins.open(first), logins.open(second)]);
-    const reason = { code: 'no-terminal', message: 'Password for Vault is needed, and there is no terminal.' };
+    const reason = {
+      code: 'no-terminal',
+      message: 'Password for Vault is required, but there is no terminal to prompt for it.',
+    };
     expect(results).toMatchObject([{ reason }, { reason }]);
     expect(asked).toEqual([ID]);
   });
@@ -106,10 +109,10 @@ describe('a source for two hosts', () => {
   it('reads and signs each role with the login of its host', async () => {
     const { inspect, issue, targets } = await open();
     expect((await inspect()).findings).toMatchObject([
-      { id: 'vault-plain-http', what: `The connection to Vault at ${vault.address} has no TLS.` },
+      { id: 'vault-plain-http', what: `The connection to Vault at ${vault.address} does not use TLS.` },
     ]);
     await issue();
-    expect(targets).toEqual([{ address: vault.address, what: 'the passwords of etcd-pi1 and etcd-pi2' }]);
+    expect(targets).toEqual([{ address: vault.address, what: 'the passwords for etcd-pi1 and etcd-pi2' }]);
     expect(listSeen('pki/')).toEqual([
       'GET pki/issuer/default/json: 200',
       ...['GET pki/roles/pi1 by s.of-pi1: 200', 'GET pki/roles/pi2 by s.of-pi2: 200'],
@@ -166,7 +169,7 @@ it.each<[string, Settings, Record<string, string>, string[]]>([
     'a token of its own for one host',
     { auth: 'token' },
     { ETCD_WIZARD_VAULT_B_TOKEN: 'x', ETCD_WIZARD_VAULT_TOKEN: 'y' },
-    ['The token: a,c', 'The token of b: b'],
+    ['The token: a,c', 'The token for b: b'],
   ],
   [
     'one user with two passwords',

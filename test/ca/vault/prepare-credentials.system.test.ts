@@ -24,7 +24,7 @@ describeVault('vault prepare for credentials', () => {
     const other = join(home, 'new.env');
     const { out } = await run({ newCredentials: ['pi1'], out: other });
     expect(Object.keys(credentials(other))).toHaveLength(1);
-    expect(out).toMatch(/The secret of \S+root was handed over .* in another file: put all lines into one\./);
+    expect(out).toMatch(/The secret for \S+root was provided .* in another file: merge all lines into one file\./);
     expect(await logIn('pi1')).toBeUndefined();
     expect(await logIn('pi1', other)).toBeDefined();
     expect(await logIn('root')).toBeDefined();
@@ -61,8 +61,8 @@ describeVault('vault prepare for credentials', () => {
   });
 
   it.each([
-    ['a file of another kind', 'export PATH=/bin\n', 0o600, /other content than credentials/],
-    ['a file that others may read', '# mine\n', 0o644, /Other users of this machine may read it/],
+    ['a file of another kind', 'export PATH=/bin\n', 0o600, /something other than credentials/],
+    ['a file that others may read', '# mine\n', 0o644, /Other users on this computer can read it/],
   ])('does not overwrite %s', async (_what, text, mode, words) => {
     write();
     writeFileSync(file(), text, { mode });
@@ -76,7 +76,7 @@ describeVault('vault prepare for credentials', () => {
     const variable = 'ETCD_WIZARD_VAULT_PI1_TOKEN=known-to-another\n';
     writeFileSync(file(), variable, { mode: 0o600 });
     chownSync(file(), 65534, 65534);
-    await expect(run()).rejects.toMatchObject({ why: 'It belongs to another user of this machine.' });
+    await expect(run()).rejects.toMatchObject({ why: 'It belongs to another user on this computer.' });
     expect(changes()).toEqual([]);
   });
 
@@ -84,13 +84,13 @@ describeVault('vault prepare for credentials', () => {
     write();
     await expect(run({ newCredentials: ['pi9'] })).rejects.toMatchObject({
       code: 'usage',
-      next: ['Possible are: pi1, root'],
+      next: ['Valid values: pi1, root'],
     });
   });
 
   it('records a generated role id in a stored profile, and prints it for a file', async () => {
     write({ auth: 'approle', username: undefined });
-    expect((await run()).out).toContain(`Write into the profile, below ca.vault: roleId: "${name}-{host}"`);
+    expect((await run()).out).toContain(`Add under ca.vault in the profile: roleId: "${name}-{host}"`);
     const folder = join(home, '.config/etcd-wizard/profiles');
     mkdirSync(folder, { recursive: true });
     write({ auth: 'approle', username: undefined }, {}, join(folder, `${name}.yaml`));

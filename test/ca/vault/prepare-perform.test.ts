@@ -68,7 +68,7 @@ describe('inspectSteps', () => {
 
 describe('etcd’s own CA', () => {
   const [SIGN, SET] = ['pki-root/root/sign-intermediate', 'pki/intermediate/set-signed'];
-  const PURPOSE = 'create etcd’s own CA in pki, signed by the one in pki-root';
+  const PURPOSE = 'create the etcd CA in pki, signed by the CA in pki-root';
   async function create(replies: Replies, all: InspectedStep[] = []) {
     vault.reset({
       'pki/keys': NONE,
@@ -84,7 +84,7 @@ describe('etcd’s own CA', () => {
 
   it.each([
     [{ [SIGN]: {} }, `Vault returned no certificate when asked to ${PURPOSE}.`],
-    [{ [SET]: DENIED }, `Your token may not ${PURPOSE}.`],
+    [{ [SET]: DENIED }, `Your token is not allowed to ${PURPOSE}.`],
   ])('fails after the answers %j', async (replies, message) => {
     await expect(create(replies)).rejects.toThrow(message);
   });

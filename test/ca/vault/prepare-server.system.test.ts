@@ -47,14 +47,14 @@ describeVault('vault prepare', () => {
 
       proxy.passed.length = 0;
       const second = await run();
-      expect(second.out).toContain('Nothing to do: everything is there.');
+      expect(second.out).toContain('Nothing to do: everything already exists.');
       expect(changes()).toEqual([]);
       expect(readFileSync(file(), 'utf8')).toBe(written);
       // The first run may have been cut off before it could say where they are.
       expect(second.out).toMatch(new RegExp(`etcd-wizard replay .* --vault-credentials ${file()}`));
       rmSync(file());
       const third = await run();
-      expect(third.out).toMatch(/The secrets of .* were handed over by an earlier run\. .*--new-credentials HOST/);
+      expect(third.out).toMatch(/The secrets for .* were provided by an earlier run\. .*--new-credentials HOST/);
     },
   );
 
@@ -188,9 +188,9 @@ describeVault('an existing object in Vault', () => {
   it('is compared field by field and not changed, even with --yes', async () => {
     await withForeignRole();
     const { out } = await run();
-    expect(out).toContain('allowed_domains: is web.home, would be pi1, etcd.az1.home');
+    expect(out).toContain('allowed_domains: currently web.home, would be pi1, etcd.az1.home');
     expect(out).toMatch(/vault patch \S+\/roles\/pi1 .*allowed_domains=pi1,etcd\.az1\.home/);
-    expect(out).toContain('Left as they are, though different');
+    expect(out).toContain('Different but left unchanged');
     const { body } = await root({ method: 'GET', path: `${name}/roles/pi1` });
     expect(body.data).toMatchObject({ allowed_domains: ['web.home'], allow_any_name: true });
   });
@@ -225,7 +225,7 @@ describeVault('an existing object in Vault', () => {
     await root(post(`sys/mounts/${name}`, { type: 'pki', config: { max_lease_ttl: '175200h' } }));
     await root(post(`${name}/root/generate/internal`, { common_name: 'Only Root', ttl: '90000h', key_type: 'ec' }));
     const { out } = await run();
-    expect(out).toContain('exists already, "Only Root", a root');
+    expect(out).toContain('already exists, "Only Root", a root CA');
     expect(changes().filter((path) => path.includes(`${name}-root/`) || path === `sys/mounts/${name}-root`)).toEqual(
       [],
     );

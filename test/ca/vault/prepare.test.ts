@@ -116,9 +116,9 @@ it.each([
   expect(() => listLogins(profileOf(vault))).toThrow(
     expect.objectContaining({
       code: 'bad-input',
-      message: '"pi1-" is not a valid login name for Vault.',
-      why: 'Allowed are letters, digits, "_", "." and "-", with a letter or digit first and last.',
-      next: [`Correct ca.vault.${field}, or give pi1 another name.`],
+      message: '"pi1-" is not a valid Vault login name.',
+      why: 'Use only letters, digits, "_", "." and "-", and start and end with a letter or digit.',
+      next: [`Correct ca.vault.${field}, or rename pi1.`],
     }),
   );
 });
@@ -162,17 +162,17 @@ describe('logins to Vault', () => {
 describe('planSteps with an invalid profile or mount', () => {
   it.each([
     ['a mount for each host', () => planSteps(profileOf({ mount: 'pki-{host}' })), /separate mount for each host/],
-    ['the same mount for the root CA and etcd’s CA', () => planSteps(profileOf(), 'pki/'), /cannot use the mount pki/],
+    ['the same mount for the root CA and etcd’s CA', () => planSteps(profileOf(), 'pki/'), /cannot share mount pki/],
     ['a mount path with ".."', () => planSteps(profileOf(), '../sys'), /is not a valid mount path/],
     [
       'a client name that is no valid role name',
       () => planSteps(profileOf({ username: 'etcd' }, { certificates: { clients: [{ commonName: 'ops:backup' }] } })),
-      /"ops:backup" is not a valid role name/,
+      /"ops:backup" is not a valid Vault role name/,
     ],
     [
       'a profile without Vault',
       () => planSteps({ ...profileOf(), ca: { ...profileOf().ca, source: 'self-signed' } }),
-      /not from Vault/,
+      /does not get its certificates from Vault/,
     ],
   ])('refuses %s', (_what, plan, words) => {
     expect(plan).toThrow(words);

@@ -26,7 +26,7 @@ describeVault('the inspection reports', () => {
       {
         id: 'vault-permission',
         hosts: ['pi1'],
-        what: `etcd-pi1 (userpass) may not sign at ${at.mount}/sign/pi2.`,
+        what: `etcd-pi1 (userpass) is not allowed to sign at ${at.mount}/sign/pi2.`,
         remedy: [expect.any(String), `path "${at.mount}/sign/pi2" { capabilities = ["update"] }`],
       },
     ]);
@@ -42,7 +42,7 @@ describeVault('the inspection reports', () => {
     await at.vault.steps([policyStep('etcd-pi1', at.mount, ['pi1'])]);
     expect(stopsOf(facts)).toEqual([]);
     expect(facts.checks).toContainEqual(
-      expect.stringMatching(/^The role .*\/roles\/pi1 is not readable: refusals appear only when it signs/),
+      expect.stringMatching(/^Cannot read role .*\/roles\/pi1: any problems will show up only when it signs/),
     );
   });
 
@@ -62,7 +62,7 @@ describeVault('the inspection reports', () => {
     const { source } = await at.start(profile, { token: at.vault.token });
     const facts = await source.inspect(listLeafSpecs(profile).filter(({ host }) => host === undefined));
     expect(facts.findings.filter(({ severity }) => severity === 'stop')).toMatchObject([
-      { id: 'vault-unknown-role', what: 'Vault cannot have a role named admin@home.' },
+      { id: 'vault-unknown-role', what: 'admin@home is not a valid Vault role name.' },
     ]);
   });
 
@@ -89,7 +89,7 @@ describeVault('the inspection reports', () => {
     expect(findings.filter(({ severity }) => severity === 'stop')).toMatchObject([
       {
         id: 'vault-login-mount',
-        what: ['pi1', 'pi2', 'root'].map((host) => `Vault refused the login of etcd-${host} (userpass).`).join(' '),
+        what: ['pi1', 'pi2', 'root'].map((host) => `Vault denied the login for etcd-${host} (userpass).`).join(' '),
       },
     ]);
   });
@@ -167,7 +167,7 @@ describeVault('signing with Vault', () => {
     [
       'a certificate without client usage',
       { allow_any_name: true, key_type: 'any', client_flag: false },
-      { kind: 'wrong-certificate', why: expect.stringContaining('may not be used for clientAuth') },
+      { kind: 'wrong-certificate', why: expect.stringContaining('cannot be used for clientAuth') },
     ],
   ])('reports %s', async (_what, role, error) => {
     if (role !== undefined) await at.vault.steps([post(`${at.mount}/roles/refusing`, role)]);
@@ -183,7 +183,7 @@ describeVault('signing with Vault', () => {
     await expect(issue(profile, PASSWORDS)).rejects.toMatchObject({
       kind: 'permission',
       code: 'privilege',
-      message: 'etcd-pi1 (userpass) may not sign pi1/server by the role pi2.',
+      message: 'etcd-pi1 (userpass) is not allowed to sign pi1/server with role pi2.',
       next: expect.arrayContaining([`path "${at.mount}/sign/pi2" { capabilities = ["update"] }`]),
     });
   });

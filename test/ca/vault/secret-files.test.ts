@@ -25,10 +25,10 @@ const folder = () => mkdirSync(path);
 const nothing = () => undefined;
 const explain = ({ code, message, why, next }: WizardError) =>
   [`${code}: ${message}`, why, ...next].map((line) => line?.replaceAll(path, 'PATH'));
-const OPEN = ['Other users of this machine may read it.', 'chmod 600 PATH'];
+const OPEN = ['Other users on this computer can read it.', 'chmod 600 PATH'];
 
 describe('the token of "vault login"', () => {
-  const REFUSED = 'bad-input: The token file PATH cannot be used.';
+  const REFUSED = 'bad-input: Cannot use the token file PATH.';
   it.each([
     ['is read without its line break', file('s.Quitte\n'), { value: 's.Quitte', from: path }],
     ['may be missing', nothing, undefined],
@@ -50,8 +50,8 @@ describe('a file for new credentials', () => {
     }));
     return writeCredentials({ path, comment: [], auth: 'userpass', logins }).catch(explain);
   };
-  const REFUSED = 'bad-input: PATH exists already and cannot be used.';
-  const OTHER = 'Name another file with --out FILE.';
+  const REFUSED = 'bad-input: PATH already exists and cannot be used.';
+  const OTHER = 'Specify a different file with --out FILE.';
   const ofAnotherUser = () => {
     file('')();
     const uid = (process.getuid?.() ?? 0) + 1;
@@ -62,8 +62,12 @@ describe('a file for new credentials', () => {
   it.each([
     ['a folder', folder, ['It is a folder, not a file.', OTHER]],
     ['open to others', file('', 0o604), OPEN],
-    ['of another user', ofAnotherUser, ['It belongs to another user of this machine.', OTHER]],
-    ['a note', file('buy milk\n'), ['It has other content than credentials, and is not overwritten.', OTHER]],
+    ['of another user', ofAnotherUser, ['It belongs to another user on this computer.', OTHER]],
+    [
+      'a note',
+      file('buy milk\n'),
+      ['It contains something other than credentials, so it will not be overwritten.', OTHER],
+    ],
   ])('is refused if it is %s', async (_title, prepare, expected) => {
     prepare();
     expect([await write('pi1'), await listCredentialVariables(path)]).toEqual([[REFUSED, ...expected], undefined]);
@@ -96,9 +100,9 @@ describe('a file for new credentials', () => {
   it('stays as it is if two logins would have one variable', async () => {
     file('# mine\n')();
     expect(await write('pi-1', 'pi.1')).toEqual([
-      'bad-input: ETCD_WIZARD_VAULT_PI_1_PASSWORD would be the secret of both etcd-pi-1 and etcd-pi.1.',
-      'Variable names consist of letters, digits and "_", so both names give the same variable.',
-      'Give one of them another name in the profile.',
+      'bad-input: ETCD_WIZARD_VAULT_PI_1_PASSWORD would hold the secret for both etcd-pi-1 and etcd-pi.1.',
+      'Variable names can contain only letters, digits and "_", so both names map to the same variable.',
+      'Rename one of them in the profile.',
     ]);
     expect(readFileSync(path, 'utf8')).toBe('# mine\n');
   });
@@ -108,15 +112,15 @@ describe('ca.vault.caFile', async () => {
   const { pem: valid } = await makeCertificate({ name: 'valid' });
   const { pem: old } = await makeCertificate({ name: 'old', notBefore: NOW - 9 * DAY, notAfter: NOW - DAY });
   const refused = (...lines: string[]) => [
-    'bad-input: ca.vault.caFile cannot be used: PATH',
+    'bad-input: Cannot use ca.vault.caFile: PATH',
     ...lines,
     'It must be the PEM certificate of the CA that signed Vault’s own certificate.',
   ];
   it.each([
     ['gives its certificate', file(valid), [valid.trim()]],
     ['may hold an expired CA among others', file(old + valid), [old.trim(), valid.trim()]],
-    ['is refused if its only CA has expired', file(old), refused('The certificate in it expired on 2026-11-20.')],
-    ['is refused if it is missing', nothing, refused('It is not there.')],
+    ['is refused if its only CA has expired', file(old), refused('Its certificate expired on 2026-11-20.')],
+    ['is refused if it is missing', nothing, refused('It does not exist.')],
   ])('%s', async (_title, prepare, expected) => {
     prepare();
     expect(await readTrustedCas(path, NOW).catch(explain)).toEqual(expected);

@@ -26,12 +26,12 @@ describeVault('signing with Vault', () => {
       cappedDays: { 'pi1/server': 30, 'client/root': 30 },
     });
     expect(facts.checks.join('\n')).toMatch(
-      /pi1 .*logged in[\s\S]*The role pi1 signs server, peer and client certificates for etcd\.az1\.home, localhost, 10\.0\.11\.1.*; certificates will be valid for 30 days, not 90\./,
+      /pi1 .*logged in[\s\S]*Role pi1 signs server, peer and client certificates for etcd\.az1\.home, localhost, 10\.0\.11\.1.*; certificates will be valid for 30 days, not 90\./,
     );
     expect(targets).toEqual([
       {
         address: new URL(at.vault.address).origin,
-        what: 'the passwords of etcd-pi1, etcd-pi2 and etcd-root',
+        what: 'the passwords for etcd-pi1, etcd-pi2 and etcd-root',
       },
     ]);
     expect(asked.map(({ kind, retry }) => [kind, retry])).toEqual(Array(3).fill(['vault-password', false]));
@@ -68,7 +68,7 @@ describeVault('signing with Vault', () => {
       'pi1/peer': 'ecdsa-p384',
       'pi1/client': 'ecdsa-p384',
     });
-    expect(facts.checks.join('\n')).toMatch(/The role rsa signs server .*; it requires rsa-3072 keys\./);
+    expect(facts.checks.join('\n')).toMatch(/Role rsa signs server .*; it requires rsa-3072 keys\./);
     const specs = listLeafSpecs(profile, facts.keyAlgorithms).filter(({ host }) => host === 'pi1');
     const leaves = await (await source.open()).issue(specs);
     expect(leaves.map(({ certificatePem }) => inspectCertificates(certificatePem)[0]?.publicKeyAlgorithm)).toEqual([
@@ -114,7 +114,7 @@ describeVault('signing with Vault', () => {
     });
     await expect((await source.open()).issue(due)).rejects.toMatchObject({
       kind: 'wrong-certificate',
-      why: expect.stringContaining('another CA signed it'),
+      why: expect.stringContaining('it was signed by a different CA'),
     });
   });
 

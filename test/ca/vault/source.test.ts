@@ -24,8 +24,8 @@ async function open(settings: Parameters<typeof profileFor>[1] = USERPASS, optio
 }
 
 it.each([
-  [USERPASS, { password: SECRET }, 'the password of etcd-pi1', LOGIN],
-  [APPROLE, { role_id: 'id-of-pi1', secret_id: SECRET }, 'the secret id of id-of-pi1', 'auth/approle/login'],
+  [USERPASS, { password: SECRET }, 'the password for etcd-pi1', LOGIN],
+  [APPROLE, { role_id: 'id-of-pi1', secret_id: SECRET }, 'the secret ID for id-of-pi1', 'auth/approle/login'],
 ])('a host gets its login of %j after Vault has accepted it', async (settings, body, what, path) => {
   const { source, targets } = await open(settings);
   expect(await source.getHostLogin?.('pi1')).toBe(JSON.stringify(body));

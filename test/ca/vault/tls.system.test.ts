@@ -80,7 +80,7 @@ describeVault('TLS to Vault', () => {
       'named',
       {
         kind: 'tls-name',
-        message: expect.stringContaining('is not for 127.0.0.1'),
+        message: expect.stringContaining('is not valid for 127.0.0.1'),
         why: expect.stringContaining('vault.example.org'),
       },
     ],
@@ -102,7 +102,7 @@ describeVault('TLS to Vault', () => {
 describe('ca.vault.caFile', () => {
   const at = async (path: string) => health(client({ address: 'https://127.0.0.1:1', caFile: path }));
   it.each<[string, () => Promise<string>, RegExp]>([
-    ['is a device', async () => '/dev/zero', /no ordinary file/],
+    ['is a device', async () => '/dev/zero', /not a regular file/],
     [
       'is a key',
       () => file('key.pem', homeCa.key.export({ type: 'pkcs8', format: 'pem' })),

@@ -31,18 +31,18 @@ const outline = ({ title, findings, commands }: DoctorReport) =>
 it('offers the commands of possible causes only if no cause is surer', async () => {
   expect(outline(await open().explain(REFUSED))).toMatchInlineSnapshot(`
     "Pasted text: member-down (possible), listens-elsewhere (possible), service-restarts (possible)
-    If this is the cause: A member is not running, so no program listens on its port (read-only)
+    If this is the cause: A member is not running, so nothing is listening on its port (read-only)
       sudo ss -ltnp | grep -E ":(2379|2380)"
-    If this is the cause: etcd listens on another address or port than the one that is dialled (read-only)
+    If this is the cause: Connections go to an address or port that etcd does not listen on (read-only)
       sudo ss -ltnp | grep etcd
     Next step (read-only)
       etcd-wizard doctor --endpoints https://10.0.11.1:2379 --ssh 10.0.11.1"
   `);
   expect(outline(await open().explain(`${REFUSED}\n${FULL}`))).toMatchInlineSnapshot(`
     "Pasted text: quota-exceeded (proved), member-down (possible), listens-elsewhere (possible), service-restarts (possible)
-    The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (read-only)
+    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (read-only)
       etcdctl endpoint status -w json
-    The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (makes changes)
+    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (makes changes)
       etcdctl --command-timeout=60s defrag --cluster
       etcdctl alarm disarm
     Next step (read-only)
@@ -84,9 +84,9 @@ it('names typed endpoints in the title, and has no run that fixes them', async (
   expect([report.fix, report.opens, report.inspection?.evidence.source]).toEqual([undefined, undefined, 'endpoints']);
   expect(outline(report).replaceAll(/--endpoints=.* --key=\S+/g, 'FLAGS')).toMatchInlineSnapshot(`
     "10.0.11.1:2379, 10.0.11.2:2379: quota-exceeded (proved)
-    The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (read-only)
+    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (read-only)
       etcdctl FLAGS endpoint status -w json
-    The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (makes changes)
+    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (makes changes)
       etcdctl FLAGS --command-timeout=60s defrag --cluster
       etcdctl FLAGS alarm disarm"
   `);
@@ -95,7 +95,7 @@ it('names typed endpoints in the title, and has no run that fixes them', async (
 it('inspects the practice cluster while it runs, without commands for a profile', async () => {
   const diagnose = (tried?: AppCluster, before?: DoctorReport) =>
     open({}, tried).diagnose({ embedded: 'try' }, CAUTIOUS, () => {}, signal, before);
-  await expect(diagnose()).rejects.toThrow('nothing of try runs any more');
+  await expect(diagnose()).rejects.toThrow('the sandbox is no longer running');
   const inspection = explainText(FULL, { now: 0 });
   const given: unknown[] = [];
   const fakeCluster = {
@@ -113,9 +113,9 @@ it('inspects the practice cluster while it runs, without commands for a profile'
   expect(report.opens).toEqual([]);
   expect(outline(report)).toMatchInlineSnapshot(`
     "try: quota-exceeded (proved)
-    The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (read-only)
+    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (read-only)
       etcdctl endpoint status -w json
-    The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (makes changes)
+    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (makes changes)
       etcdctl --command-timeout=60s defrag --cluster
       etcdctl alarm disarm"
   `);

@@ -17,9 +17,9 @@ it.skipIf(!hasTerminal)(
     const { code } = await play(
       home.path,
       home.line('', { TERM: 'xterm-256color', EDITOR: 'sed -i s/extrenal/inward/' }),
-      [/have an error; c mends it/, ['c']],
-      [/topology[\s\S]*Go on editing/, ['n', 'Enter']],
-      [/Your text is kept in/, ['q']],
+      [/are invalid; c to fix/, ['c']],
+      [/topology[\s\S]*Continue editing/, ['n', 'Enter']],
+      [/Your edits are saved in/, ['q']],
     );
     expect(code).toBe('0');
   },

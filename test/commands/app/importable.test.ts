@@ -50,7 +50,7 @@ describe('hosts from ~/.ssh/config', () => {
       hosts: [
         { from: '~/.ssh/config', host: { name: '', address: '10.0.11.1', dnsNames: [], ssh: { host: '10.0.11.1' } } },
       ],
-      warnings: ['"pi+1" of ~/.ssh/config cannot be a host’s name here.'],
+      warnings: ['"pi+1" in ~/.ssh/config cannot be used as a host name.'],
     });
   });
 
@@ -70,9 +70,9 @@ describe('hosts from ~/.ssh/config', () => {
     const { hosts, warnings } = await listHosts();
     expect(hosts).toEqual([]);
     expect(warnings).toEqual([
-      expect.stringMatching(/^a: a\.invalid resolves to no address/),
-      expect.stringMatching(/^b: localhost resolves to no address/),
-      expect.stringMatching(/^c is reached by a ProxyCommand/),
+      expect.stringMatching(/^a: a\.invalid does not resolve to an address/),
+      expect.stringMatching(/^b: localhost does not resolve to an address/),
+      expect.stringMatching(/^c is reached through a ProxyCommand/),
     ]);
   });
 });
@@ -96,8 +96,8 @@ describe('hosts from known_hosts', () => {
       { name: '', address: '10.0.21.1', dnsNames: [], ssh: { port: 2222 } },
     ]);
     expect(warnings).toEqual([
-      '1 entry of known_hosts is hashed, so its host name cannot be read.',
-      'Named in known_hosts without an address: nas.lan. Type a name to resolve it.',
+      '1 entry in known_hosts is hashed, so its host name cannot be read.',
+      'Listed in known_hosts without an address: nas.lan. Type a name to resolve it.',
     ]);
   });
 
@@ -107,7 +107,7 @@ describe('hosts from known_hosts', () => {
   ])('names five of %i hosts without an address', async (count, names) => {
     write('known_hosts', ...[...'abcdef'].slice(0, count).map((name) => `${name} ${KEY}`));
     expect((await listHosts()).warnings).toEqual([
-      `Named in known_hosts without an address: ${names}. Type a name to resolve it.`,
+      `Listed in known_hosts without an address: ${names}. Type a name to resolve it.`,
     ]);
   });
 
@@ -115,7 +115,7 @@ describe('hosts from known_hosts', () => {
     write('known_hosts', `pi1,pi1.home,10.0.11.1 ${KEY}`, `|1|c2FsdA==|aGFzaA== ${KEY}`, `|1|c2FsdB==|aGFzaA== ${KEY}`);
     expect(await listHosts()).toEqual({
       hosts: [{ from: 'known_hosts', host: { name: 'pi1', address: '10.0.11.1', dnsNames: ['pi1.home'], ssh: {} } }],
-      warnings: ['2 entries of known_hosts are hashed, so their host names cannot be read.'],
+      warnings: ['2 entries in known_hosts are hashed, so their host names cannot be read.'],
     });
   });
 
@@ -125,6 +125,6 @@ describe('hosts from known_hosts', () => {
   });
 
   it('says so when no host is known', async () => {
-    expect(await listHosts()).toEqual({ hosts: [], warnings: ['This computer knows no other host yet.'] });
+    expect(await listHosts()).toEqual({ hosts: [], warnings: ['No other known hosts on this computer.'] });
   });
 });

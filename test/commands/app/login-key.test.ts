@@ -17,10 +17,10 @@ const install = async (): Promise<string> => {
 };
 
 it('says which hosts the key opens from now on, and that it is new', async () => {
-  expect(await install()).toBe('From now on your SSH key opens these hosts. It is new: ~/.ssh/id_ed25519.');
-  expect(await install()).toBe('From now on your SSH key opens these hosts.');
+  expect(await install()).toBe('You can now log in to these hosts with your SSH key. New key: ~/.ssh/id_ed25519.');
+  expect(await install()).toBe('You can now log in to these hosts with your SSH key.');
   pi1.answer = () => ({ code: 1, stderr: 'No space left on device' });
-  expect(await install()).toBe('Your SSH key could not be put on pi1. A password is still needed there.');
+  expect(await install()).toBe('Could not install your SSH key on pi1, so a password is still required.');
   pi2.refusesLogins = true;
-  expect(await install()).toBe('Your SSH key could not be put on pi1 and pi2. A password is still needed there.');
+  expect(await install()).toBe('Could not install your SSH key on pi1 and pi2, so a password is still required.');
 });

@@ -23,12 +23,12 @@ describe.skipIf(!hasTerminal)('etcd-wizard in a terminal with TERM=dumb', () => 
     const { log, code } = await play(
       '',
       [/Number \[1\]: /, ['Enter']],
-      [/Go on with it/, ['n', 'Enter']],
+      [/Resume it/, ['n', 'Enter']],
       [/\[homelab\]> /, ['attic', 'Enter']],
       [/Number \[1\]: /, ['C-c']],
     );
     expect(code).toBe('130');
-    expect(log).toContain('Your answers are kept');
+    expect(log).toContain('Your answers are saved');
     expect(log).not.toContain('\x1b');
     expect(JSON.parse(await draft()).answers).toMatchObject({ name: 'attic' });
   });
@@ -40,11 +40,11 @@ describe.skipIf(!hasTerminal)('etcd-wizard in a terminal with TERM=dumb', () => 
     await writeFile(join(home.path, 'locked.json'), JSON.stringify(answers));
     const { log, code } = await play(
       'new --answers locked.json',
-      [/Passphrase of ~\/ca\.key:/, ['geheim1', 'Enter']],
-      [/once more\.\s+Passphrase/, ['geheim2', 'Enter']],
-      [/once more\.\s+Passphrase/, ['geheim3', 'Enter']],
-      [/The passphrase of ~\/ca\.key is wrong[\s\S]*Enter to continue/, ['Enter']],
-      [/Enter when it is right/, ['C-c']],
+      [/Passphrase for ~\/ca\.key:/, ['geheim1', 'Enter']],
+      [/try again\.\s+Passphrase/, ['geheim2', 'Enter']],
+      [/try again\.\s+Passphrase/, ['geheim3', 'Enter']],
+      [/Incorrect passphrase for ~\/ca\.key[\s\S]*Enter to continue/, ['Enter']],
+      [/Enter to accept/, ['C-c']],
     );
     expect(code).toBe('130');
     expect(log).not.toContain('geheim');
@@ -60,7 +60,7 @@ it.skipIf(!hasTerminal)('etcd-wizard prints only ASCII in a vt100 terminal', asy
   expect(log).toMatch(/^[\r\n\x20-\x7e]+$/);
   expect((await home.run(['new', '--name', 'serial', '--hosts', '10.0.11.1', '--save-only'])).code).toBe(0);
   const questions = await playIn(home, 'vt100', '--plain', [/New cluster - .*[\s\S]*Number \[1\]: /, ['q', 'Enter']]);
-  expect(questions.log).toContain('Checking the saved clusters...');
+  expect(questions.log).toContain('Checking saved clusters...');
   expect(questions.log.replaceAll(/\x1b[[(]?[\d;?]*[a-zA-Z]?/g, '')).toMatch(/^[\r\n\x20-\x7e]+$/);
 });
 
@@ -81,8 +81,8 @@ it.skipIf(binaries === undefined)(
     const input = 'try it here\nm2\n\n<\nq\n';
     const { code, stdout, stderr } = await home.run(['--plain'], { env, input, timeoutMs: 60_000 });
     expect(code, stderr).toBe(0);
-    expect(stdout.match(/^● healthy {3}3 of 3 up, 1 may fail/gm)).toHaveLength(2);
-    expect(stdout).toMatch(/^m2$[\s\S]*TLS +verified both ways[\s\S]*Server certificate[\s\S]*SHA-256 +[0-9A-F:]{60}/m);
+    expect(stdout.match(/^● healthy {3}3 of 3 up, tolerates 1 failure/gm)).toHaveLength(2);
+    expect(stdout).toMatch(/^m2$[\s\S]*TLS +mutually verified[\s\S]*Server certificate[\s\S]*SHA-256 +[0-9A-F:]{60}/m);
     expect(stderr).toMatch(/Stopped and cleaned up\.[\s\S]*What next\?/);
   },
   60_000,

@@ -46,7 +46,7 @@ describe('etcd-wizard --plain with piped input', () => {
     expect(stdout).toContain('10.0.11.1 etcd1.home');
     expect(stdout).toMatch(/controller +CA +missing/);
     expect(stderr).toContain('homelab: new, not set up yet - 1 host, external');
-    expect(stderr).toContain('✗ No client certificate of homelab is on this machine.');
+    expect(stderr).toContain('✗ This computer has no client certificate for homelab.');
     expect(stderr).not.toContain('\x1b');
   });
 
@@ -57,16 +57,16 @@ describe('etcd-wizard --plain with piped input', () => {
       ...['certificates', 'requests', 'export', '<', 'export', '', '<', '<', 'q'],
     );
     expect(code, stderr).toBe(0);
-    expect(stdout).toMatch(/^member +address +role +DNS names +clients dial$/m);
-    expect(stdout).toMatch(/10\.0\.11\.1 +not known +etcd1\.home +https:\/\/etcd1\.home:2379/);
-    expect(stdout).toContain('No client certificate of homelab is on this machine.');
+    expect(stdout).toMatch(/^member +address +role +DNS names +client URL$/m);
+    expect(stdout).toMatch(/10\.0\.11\.1 +unknown +etcd1\.home +https:\/\/etcd1\.home:2379/);
+    expect(stdout).toContain('This computer has no client certificate for homelab.');
     expect(stdout).toContain('name: homelab');
     expect(await readFile(join(home.path, 'copies/homelab.yaml'), 'utf8')).toContain('name: homelab');
     expect(await readFile(join(home.path, 'copies/hosts'), 'utf8')).toContain('10.0.11.1 etcd1.home');
-    expect(stderr).toMatch(/copies\/hosts is there already and differs\. Replace it\? \[y\/N\] n/);
+    expect(stderr).toMatch(/copies\/hosts already exists with different content\. Replace it\? \[y\/N\] n/);
     expect(stdout).toContain('No open certificate signing requests.');
     expect(stderr).toContain('Folder [./homelab-root], < to go back>');
-    expect(stderr).toContain('✗ The certificate of "root" is not on this machine.');
+    expect(stderr).toContain('✗ The certificate for "root" is not on this computer.');
   });
 
   it('prints the third form of the fifth hand-off, and saves it as the entry after the forms', async () => {
@@ -91,8 +91,8 @@ describe('etcd-wizard --plain with piped input', () => {
     const menus = [...new Set(titles)].flatMap((each) => each?.replace(/(?<=Open a shell, ).*(?=back)/, '…, ') ?? []);
     expect(menus).toEqual([
       'New cluster, homelab: new, not set up yet, Try it here, Troubleshoot, Adopt a cluster, quit',
-      'Health, Apply settings, Troubleshoot, Certificates, Connect a program, Members, Profile, Clone, Forget, Save a snapshot, Restore a snapshot, Upgrade, Uninstall, Free space, Settings, Backups, Open a shell, …, back',
-      'List, Renew what is due, Renew all, Export, Requests, Remind me, Revoke, back',
+      'Health, Apply settings, Troubleshoot, Certificates, Connect a client, Members, Profile, Clone, Forget, Take a snapshot, Restore a snapshot, Upgrade, Uninstall, Reclaim space, Settings, Backups, Open a shell, …, back',
+      'List, Renew due, Renew all, Export, Requests, Remind me, Revoke, back',
       'Show, Path, Export, back',
       'etcdctl, kubeadm, k3s, prometheus, dns, patroni, back',
       'env, profile, flags, powershell, back',
@@ -109,15 +109,15 @@ describe('etcd-wizard --plain with piped input', () => {
     const { code, stderr } = await menu('homelab', 'replay', 'hand-offs', '<', '<', 'q');
     expect(code).toBe(0);
     expect(stderr).toContain('127.0.0.9');
-    expect(stderr).toContain('Settings for what uses homelab');
+    expect(stderr).toContain('Client settings for homelab');
   });
 
   it('exits with 0 when the input ends at a menu; with 64 and a kept draft when it ends in the wizard', async () => {
     expect((await menu('homelab')).code).toBe(0);
     const { code, stderr } = await menu('new cluster', 'garage');
     expect(code).toBe(64);
-    expect(stderr).toContain('Your answers are kept: etcd-wizard new continues with them.');
-    expect(stderr).toContain('The input ended before every question was answered.');
+    expect(stderr).toContain('Your answers are saved. Run etcd-wizard new to resume.');
+    expect(stderr).toContain('Input ended before all questions were answered.');
     expect(JSON.parse(await draft()).answers).toEqual({ name: 'garage' });
   });
 
@@ -125,8 +125,8 @@ describe('etcd-wizard --plain with piped input', () => {
     await menu('new cluster', 'garage');
     const { code, stderr } = await menu('new cluster', 'y', '<', '<', 'q');
     expect(code).toBe(0);
-    expect(stderr).toContain('goes on with the one "garage" that is not finished');
-    expect(stderr).toContain('A new cluster "garage" is not finished yet.');
+    expect(stderr).toContain('resume the unfinished setup "garage"');
+    expect(stderr).toContain('You have an unfinished setup "garage".');
     expect(stderr.match(/What next\?/g)).toHaveLength(2);
     expect(JSON.parse(await draft()).answers).toMatchObject({ name: 'garage' });
   });
@@ -163,10 +163,10 @@ describe('the menu of a profile', () => {
     expect(stdout).toBe('hosts (line 3) is []: expected at least one host\n');
     // Above the menu, each time it is shown.
     expect(stderr.match(/has\sa\sproblem\./g)).toHaveLength(3);
-    expect(stderr).toContain(`lab: its settings have an error
-  1. Check - lists every error in it
-  2. Forget - takes it out of this list; hosts are not touched
-  3. Settings - every answer, to change; shows the plan first
+    expect(stderr).toContain(`lab: its settings are invalid
+  1. Check - lists all errors
+  2. Forget - remove from this list; hosts are not touched
+  3. Settings - change any answer; shows the plan first
   4. back
 Number [1]: settings
 Nothing was changed.`);
@@ -175,6 +175,6 @@ Nothing was changed.`);
   it('with settings that no question asks for a clone names them', async () => {
     const fields = 'hosts: [{ name: pi1, address: 10.0.11.1 }]\netcd: { extraArgs: { snapshot-count: "7" } }';
     const { stderr } = await menu(fields, 'clone');
-    expect(stderr).toContain('No question asks for these; add them to the new profile: etcd.extraArgs\n');
+    expect(stderr).toContain('The wizard does not ask about these; add them to the new profile:\netcd.extraArgs\n');
   });
 });

@@ -40,9 +40,9 @@ describe.skipIf(MISSING !== undefined)('probeHost against a real sshd', () => {
 
   it.skipIf(hasTimeService).each([
     ['120 sec ago', 'Not synchronised', /^its clock is .* behind: certificates would look "not yet valid"/],
-    ['120 sec', 'Not synchronised', /^its clock is .* ahead: certificates would look expired too soon/],
-    ['120 sec ago', 'Normal', /^its clock is set by a time server, and this computer’s is .* ahead/],
-    ['120 sec', 'Normal', /^its clock is set by a time server, and this computer’s is .* behind/],
+    ['120 sec', 'Not synchronised', /^its clock is .* ahead: certificates would seem to expire early/],
+    ['120 sec ago', 'Normal', /^its clock is synced to a time server, but this computer is .* ahead/],
+    ['120 sec', 'Normal', /^its clock is synced to a time server, but this computer is .* behind/],
   ])('names the wrong clock if the host shows the time of %s, and chrony says "%s"', async (shift, status, warning) => {
     const programs = mkdtempSync(join(world.folder, 'programs-'));
     copyFileSync('/bin/sleep', join(programs, 'chronyd'));

@@ -87,8 +87,8 @@ it('tells the app of a watched host that is unplugged', async () => {
   });
   expect(await lost).toEqual({
     state: 'failed',
-    what: 'it was there, and is gone now',
-    why: 'The connection ended: the host is unplugged or switched off, or the network is down. You can carry on meanwhile.',
+    what: 'connection lost',
+    why: 'The host is unplugged or powered off, or the network is down. You can continue in the meantime.',
     next: [],
   });
 });

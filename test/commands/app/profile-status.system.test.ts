@@ -91,7 +91,7 @@ describe('readProfileStatus without running members', () => {
     const away = profileOf(({ name }) => ({ dnsNames: [`${name}.invalid`] }));
     expect(await readStatus(await saveAppliedState(away))).toMatchObject({
       state: 'unknown',
-      text: 'no way there from here',
+      text: 'unreachable from here',
       remark: expect.stringMatching(/^m1: /),
     });
   });
@@ -106,7 +106,7 @@ describe('readProfileStatus without running members', () => {
     const left = new AbortController();
     const ended = readStatus(profile, left.signal);
     left.abort(new Error('left'));
-    expect(await ended).toMatchObject({ state: 'unknown', remark: 'stopped before the check ended' });
+    expect(await ended).toMatchObject({ state: 'unknown', remark: 'stopped before the check finished' });
     expect(await readStatus(profile)).toMatchObject({ members: { up: 0, of: 3 } });
     for (const socket of sockets) socket.destroy();
     silent.close();
@@ -126,7 +126,7 @@ describe.skipIf(binary === undefined)('readProfileStatus with running members', 
     const profile = await saveAppliedState(profileOf());
     expect(await readStatus(profile)).toEqual({
       state: 'healthy',
-      text: '3 of 3 up, 1 may fail',
+      text: '3 of 3 up, tolerates 1 failure',
       members: { up: 3, of: 3, mayFail: 1 },
       expiry: { daysLeft: 79, whose: 'm3: peer certificate' },
       release: expect.stringMatching(/^etcd 3\.\d+\.\d+: /),
@@ -137,9 +137,9 @@ describe.skipIf(binary === undefined)('readProfileStatus with running members', 
       async () =>
         expect(await readStatus(profile)).toMatchObject({
           state: 'degraded',
-          text: '2 of 3 up, none may fail',
+          text: '2 of 3 up, no fault tolerance',
           members: { up: 2, of: 3, mayFail: 0 },
-          remark: expect.stringMatching(/^m2: .*(refused|listens)/),
+          remark: expect.stringMatching(/^m2: .*(refused|listening)/),
         }),
       { timeout: 15_000, interval: 200 },
     );

@@ -85,7 +85,7 @@ describe('with Vault', () => {
       lines: [
         {
           state: 'warn',
-          text: 'Check canceled, because a secret was not entered. You can check again or continue.',
+          text: 'Check canceled because a secret was not entered. You can check again or continue.',
           next: [],
         },
       ],

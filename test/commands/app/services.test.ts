@@ -39,7 +39,7 @@ describe('files of this computer', () => {
     await writeFile(at('hosts.txt'), Buffer.from('\ufeffpi@10.0.11.1', 'utf16le'));
     expect(await open().readHostFile('~/hosts.txt')).toEqual({ text: 'pi@10.0.11.1' });
     expect(named(await open().readHostFile('~/none.txt'))).toEqual({
-      problem: 'This file of hosts cannot be read. It is not there.',
+      problem: 'The host list file cannot be read. It does not exist.',
     });
   });
 
@@ -85,7 +85,7 @@ describe('the timer of a cluster', () => {
   });
 
   it('is removed once', async () => {
-    expect(await open().removeTimer('lab')).toEqual(['This computer no longer renews lab.']);
+    expect(await open().removeTimer('lab')).toEqual(['This computer no longer renews certificates for lab.']);
     expect(await open().removeTimer('lab')).toEqual(['There is no timer for lab.']);
   });
 });
@@ -99,8 +99,8 @@ describe('the state on the home screen', () => {
     expect([...found, await check()]).toEqual(
       [
         'There is no saved profile named none.',
-        'stopped before the check ended',
-        '~/.local/state/etcd-wizard/lab/cluster.json is damaged.',
+        'stopped before the check finished',
+        '~/.local/state/etcd-wizard/lab/cluster.json is corrupt.',
       ].map((remark) => ({ state: 'unknown', text: 'not checked', remark })),
     );
   });
@@ -127,11 +127,11 @@ describe('the state on the home screen', () => {
     await record({});
     expect([...found, await read()]).toMatchInlineSnapshot(`
       [
-        "new | set-up not finished | ",
-        "new | set-up not finished | ",
+        "new | setup incomplete | ",
+        "new | setup incomplete | ",
         "new | taken down | ",
-        "no-quorum | 0 of 2 up, quorum lost: 2 needed | certificate of client root",
-        "unknown | no client certificate here | the CA",
+        "no-quorum | 0 of 2 up, quorum lost: 2 needed | certificate for client root",
+        "unknown | no local client certificate | the CA",
         "new | not set up yet | the CA",
       ]
     `);
@@ -145,8 +145,8 @@ describe('the test of a host', () => {
     cluster.clear();
     const unknown = await open().probeHost(pi1(), { ...CAUTIOUS, acceptHostKey: async () => false }, signal);
     expect(named([refused, unknown])).toMatchObject([
-      { state: 'failed', refusesLogin: true, what: 'pi1 (10.0.11.1:SSH) does not let USER in.' },
-      { state: 'failed', refusesLogin: false, what: 'The host key of pi1 (10.0.11.1:SSH) is unknown.' },
+      { state: 'failed', refusesLogin: true, what: 'pi1 (10.0.11.1:SSH) denied the login for USER.' },
+      { state: 'failed', refusesLogin: false, what: 'The host key for pi1 (10.0.11.1:SSH) is unknown.' },
     ]);
   });
 });
@@ -181,11 +181,11 @@ describe('the check of a CA', () => {
     const { lines } = await services.probeAuthority(profile(), person, signal);
     expect(named(lines.map(({ state, text }) => `${state}: ${text}`))).toMatchInlineSnapshot(`
       [
-        "ok: Vault at http://VAULT answers and is unsealed (version 1.20.0).",
+        "ok: Vault at http://VAULT is reachable and unsealed (version 1.20.0).",
         "ok: The token is logged in as token (policy root).",
-        "failed: The mount pki has no role etcd. It should sign server certificates (ca.vault.roles.server).",
-        "failed: Vault has nothing at pki/issuer/default/json. It answered 404.",
-        "warn: The connection to Vault at http://VAULT has no TLS. Anyone on the network can read the token or password and have certificates signed with it, or return certificates of another CA. Private keys are never sent.",
+        "failed: Mount pki has no role named etcd. It is needed to sign server certificates (ca.vault.roles.server).",
+        "failed: Path pki/issuer/default/json does not exist in Vault. It returned status 404.",
+        "warn: The connection to Vault at http://VAULT does not use TLS. Anyone on the network can read the token or password and use it to get certificates signed, or return certificates from a different CA. Private keys are never sent.",
       ]
     `);
     await services.probeAuthority(profile(), person, signal);
@@ -194,7 +194,7 @@ describe('the check of a CA', () => {
 
   it('shows an error as its result', async () => {
     expect(await open().probeAuthority({ ...profile(), hosts: [] }, CAUTIOUS, signal)).toMatchObject({
-      lines: [{ state: 'failed', text: 'These answers do not make a profile yet. hosts: at least one host' }],
+      lines: [{ state: 'failed', text: 'These answers do not form a valid profile yet. hosts: at least one host' }],
     });
   });
 });
@@ -227,7 +227,7 @@ describe('a run', () => {
       await failing(new WizardError('interrupted', 'Stopped.')),
       await failing(new WizardError('waiting', 'Not signed yet.')),
     ]).toEqual([
-      { outcome: 'nothing-to-do', summary: ['No member of lab would get much space back.'] },
+      { outcome: 'nothing-to-do', summary: ['No member of lab has much space to reclaim.'] },
       { outcome: 'failed', summary: ['✗ It broke.', '  It was old.', '  Next:', '    mend it'] },
       { outcome: 'interrupted', summary: ['✗ Stopped.'] },
       { outcome: 'waiting', summary: ['✗ Not signed yet.'] },
@@ -236,7 +236,10 @@ describe('a run', () => {
 
   it('fails for the practice cluster if none runs', async () => {
     const { outcome, summary } = await run((context) => open().fixEmbedded({ kind: 'replay' }, context));
-    expect([outcome, summary.join('\n')]).toEqual(['failed', expect.stringContaining('nothing of try runs any more')]);
+    expect([outcome, summary.join('\n')]).toEqual([
+      'failed',
+      expect.stringContaining('the sandbox is no longer running'),
+    ]);
   });
 
   it('is refused beforehand for what cannot work', async () => {
@@ -255,5 +258,5 @@ it('the page of certificates names hosts that could not be checked, and when it 
   const before = Date.now();
   const { failed, inspectedAt } = await open().listCertificates('lab', { interaction: CAUTIOUS, signal });
   expect(inspectedAt).toBeGreaterThanOrEqual(before);
-  expect(named(failed)).toEqual([{ host: 'pi2', what: 'pi2 (10.0.11.2:SSH) does not let USER in.' }]);
+  expect(named(failed)).toEqual([{ host: 'pi2', what: 'pi2 (10.0.11.2:SSH) denied the login for USER.' }]);
 });

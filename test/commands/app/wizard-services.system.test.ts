@@ -55,7 +55,7 @@ describe('inspectCaFile', () => {
     ['~/keystore.jks', { name: 'etcd-ca', selfSigned: true, mayHaveBelow: true, keyFile: '~/keystore.jks' }],
     [
       '~/locked.pem',
-      { name: 'a PKCS#12 file with a password', selfSigned: true, mayHaveBelow: true, keyFile: '~/locked.pem' },
+      { name: 'a password-protected PKCS#12 file', selfSigned: true, mayHaveBelow: true, keyFile: '~/locked.pem' },
     ],
     ['~/text', undefined],
     ['~/none', undefined],
@@ -81,7 +81,7 @@ describe('inspectCaFile', () => {
     const io = { environment: { HOME: home }, secrets: { caPassphrase: 'secret' } };
     expect(await inspectCaFile(io, '~/int.p12')).toMatchObject({ name: 'Issuing', mayHaveBelow: false });
     expect(await inspectCaFile({ ...io, secrets: { caPassphrase: 'wrong' } }, '~/int.p12')).toMatchObject({
-      name: 'a PKCS#12 file with a password',
+      name: 'a password-protected PKCS#12 file',
     });
   });
 });

@@ -16,7 +16,7 @@ const LINE = 'rejected connection from 10.0.11.1: password=hunter2 remote error:
 it('doctor --bundle writes a tar archive (0600) without secrets, and still prints the diagnosis', async () => {
   const result = await home.run(['doctor', '--explain', LINE, '--bundle', 'b.tgz']);
   expect(result.code, result.stderr).toBe(5);
-  expect(result.stderr).toContain('Written to b.tgz');
+  expect(result.stderr).toContain('Saved to b.tgz');
   expect((await stat(at('b.tgz'))).mode & 0o777).toBe(0o600);
   const names = (await must('tar', ['-tzf', at('b.tgz')])).trim().split('\n');
   expect(names).toEqual(
@@ -35,7 +35,7 @@ it('doctor --bundle refuses to replace a file, before it diagnoses anything', as
   const result = await home.run(['doctor', '--explain', LINE, '--bundle', 'mine']);
   expect(result.code).toBe(65);
   expect(result.stdout).toBe('');
-  expect(result.stderr).toContain('is there already');
+  expect(result.stderr).toContain('already exists');
   expect(await readFile(at('mine'), 'utf8')).toBe('mine');
 });
 
@@ -48,5 +48,5 @@ it('doctor --bundle reports a path that cannot be written', async () => {
 it('doctor --bundle refuses --fix, before it diagnoses anything', async () => {
   const result = await home.run(['doctor', 'homelab', '--fix', '--bundle', 'b2.tgz']);
   expect(result.code).toBe(64);
-  expect(result.stderr).toContain('Either --fix or --bundle');
+  expect(result.stderr).toContain('Use either --fix or --bundle');
 });

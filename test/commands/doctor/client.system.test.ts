@@ -105,7 +105,7 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
       });
       const { code, client } = await run(JSON.stringify({ store: { url: cluster.member('m1').clientUrl, files } }));
       expect(code).toBe(0);
-      expect(client?.assumptions).toContain('Assumed that 2.pem (line 1) is the CA file.');
+      expect(client?.assumptions).toContain('Assuming 2.pem (line 1) is the CA file.');
     });
 
     it('puts a fault of the client before a member that is down', async () => {
@@ -165,8 +165,8 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
   });
 
   it.each([
-    ['a missing file', 'nowhere.yml', '', /no such file/],
-    ['a folder', '.', '', /folder/],
+    ['a missing file', 'nowhere.yml', '', /does not exist/],
+    ['a folder', '.', '', /is a directory/],
     ['a log', '-', 'Error: context deadline exceeded\n', /No etcd endpoint/],
     ['broken YAML', '-', 'scope: shop\netcd3:\n  hosts: [a:2379\n  protocol: https\n', /Line \d/],
   ])('refuses %s with exit code 65', async (_what, file, input, reason) => {

@@ -23,9 +23,9 @@ it('name the saved cluster, or leave out what needs one', () => {
 it.each([
   [
     'error in extension:../crypto/x509/v3_conf.c:48:section=v3_req, name=subjectAltName, value=@names',
-    'Add the section [names] to the file',
+    'Add a [names] section to the -config or -extfile file',
   ],
-  ['flag provided but not defined: -data-dir', 'Every release since 2.0 has --data-dir.'],
+  ['flag provided but not defined: -data-dir', 'Every version since 2.0 has --data-dir.'],
 ])('%s: %s', (text, step) => {
   const { findings } = explainText(text).diagnosis;
   expect(findings.flatMap(({ fix }) => fix.words).join('\n')).toContain(step);

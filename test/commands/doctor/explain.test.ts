@@ -38,7 +38,7 @@ describe('doctor --explain with a conclusive log line', () => {
   it('prints cause, evidence, explanation and fix with --verbose, and exits with 5', async () => {
     const result = await home.pin(['doctor', '--verbose', '--explain', PROBER('10.0.20.31', '10.0.31.1')]);
     expect(result.code, result.stderr).toBe(5);
-    expect(result.stdout).toMatch(/^✗ A peer’s certificate does not name the address .*\(proved\)$/m);
+    expect(result.stdout).toMatch(/^✗ A peer certificate is not valid for the address .*\(proved\)$/m);
   });
 
   it('prints the documented JSON fields', async () => {
@@ -95,21 +95,21 @@ describe('the plain-text menu', () => {
     const input = `1\n${PROBER('10.0.20.31', '10.0.31.1')}\nanother line\n\n<\n`;
     const { stdout, stderr, code } = await home.run(['--plain', 'doctor'], { input });
     expect(code, stderr).toBe(0);
-    expect(stdout).toMatch(/^✗ A peer’s certificate does not name /m);
+    expect(stdout).toMatch(/^✗ A peer certificate is not valid for /m);
     expect(stderr.match(/Diagnose endpoints/g)?.length).toBeGreaterThan(1);
   });
 
   it('offers the check that decides, filled in from the pasted text', async () => {
     const input = '1\nhttp://10.7.0.5:2379 is unhealthy: context deadline exceeded\n\n\n';
     const { stderr } = await home.run(['--plain', 'doctor'], { input });
-    expect(stderr).toMatch(/Next step[\s\S]*Check it[\s\S]*Endpoints \[http:\/\/10\.7\.0\.5:2379]/);
+    expect(stderr).toMatch(/Next step[\s\S]*Run checks[\s\S]*Endpoints \[http:\/\/10\.7\.0\.5:2379]/);
   });
 
   it('lists the possible causes of a symptom chosen by its number', async () => {
     const { stdout, stderr, code } = await home.run(['--plain'], { input: 'Troubleshoot\n2\n1\n<\n<\n<\n' });
     expect(code).toBe(0);
     // The line that etcd prints, and what it says in words.
-    expect(stderr).toContain('remote error: tls: bad certificate - A client of');
+    expect(stderr).toMatch(/remote error: tls: bad certificate - A client\s+rejected this member/);
     expect(stdout).toMatch(/^ {2}1\. /m);
   });
 });
@@ -120,7 +120,7 @@ describe('doctor --explain without a finding', () => {
       '{"level":"info","ts":"2026-01-01T14:01:07.120Z","caller":"embed/serve.go:210","msg":"serving client traffic securely","address":"10.0.11.1:2379"}\n';
     const result = await home.run(['doctor', '--explain', '-'], { input: log.repeat(3) });
     expect(result.code).toBe(0);
-    expect(result.stdout).toContain('No fault found in these 3 lines');
+    expect(result.stdout).toContain('No problems found in these 3 lines');
   });
 
   it('returns unknown lines and the evidence to gather', async () => {
@@ -134,14 +134,14 @@ describe('doctor --explain without a finding', () => {
 describe('doctor with invalid arguments', () => {
   it.each<[args: string[], code: number, words: RegExp]>([
     [[], 64, /Nothing to diagnose/],
-    [['--explain'], 64, /--explain needs a value/],
-    [['--explain', ' '], 64, /No line was given/],
+    [['--explain'], 64, /--explain requires a value/],
+    [['--explain', ' '], 64, /No log line was provided/],
     [['--explain', 'x', '--explain-file', 'y'], 64, /not both/],
-    [['homelab', '--explain', 'x'], 64, /reads only the given log lines/],
-    [['--explain', 'x', '--ssh', 'pi@10.0.11.1'], 64, /reads only the given log lines/],
+    [['homelab', '--explain', 'x'], 64, /reads only the log lines you provide/],
+    [['--explain', 'x', '--ssh', 'pi@10.0.11.1'], 64, /reads only the log lines you provide/],
     [['--timeout', '0', '--explain', 'x'], 64, /between 1 and 3600/],
-    [['--explain-file', './nowhere.log'], 65, /There is no such file/],
-    [['--explain-file', './folder'], 65, /It is a folder/],
+    [['--explain-file', './nowhere.log'], 65, /The file does not exist/],
+    [['--explain-file', './folder'], 65, /It is a directory/],
   ])('refuses %j with exit code %d', async (args, code, words) => {
     const result = await home.run(['doctor', ...args]);
     expect(result.code, result.stderr).toBe(code);

@@ -51,7 +51,7 @@ async function fix(
     },
   };
   const code = await fixAndReport(io as unknown as CommandIo, patient, (diagnosis) => diagnosis);
-  const begin = out.indexOf('Before, and now:');
+  const begin = out.indexOf('Before and after:');
   return { code, steps, out, compared: begin < 0 ? [] : out.slice(begin + 1, out.indexOf('', begin)) };
 }
 
@@ -81,7 +81,7 @@ describe('doctor --fix', () => {
     expect(await fix(having(...findings))).toMatchObject({
       code: 0,
       steps: [run, 'inspect'],
-      compared: fixed.map((each) => `  ✓ fixed    ${each}`),
+      compared: fixed.map((each) => `  ✓ fixed      ${each}`),
     });
   });
 
@@ -99,7 +99,7 @@ describe('doctor --fix', () => {
     expect(await fix(having(LIMIT), { run: async () => ({ outcome: 'declined' }) })).toMatchObject({
       code: 5,
       steps: ['remediation'],
-      compared: ['  ✗ remains  pi1, pi2: fd-limit'],
+      compared: ['  ✗ not fixed  pi1, pi2: fd-limit'],
     });
   });
 

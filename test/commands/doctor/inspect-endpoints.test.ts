@@ -61,8 +61,8 @@ it('endpoints are named after embedded members; the only one left over belongs t
     await writeFile(join(paths.cache, 'try/run', name, 'etcd.conf'), `${text}\n`);
   }
   const [m1, m2] = [
-    { name: 'm1', host: 'this machine', clientUrl: first },
-    { name: 'm2', host: 'this machine', peerUrl },
+    { name: 'm1', host: 'this computer', clientUrl: first },
+    { name: 'm2', host: 'this computer', peerUrl },
   ];
   expect(await inspect([first])).toEqual([m1, m2]);
   expect(await inspect([astray, first])).toEqual([{ ...m2, clientUrl: astray }, m1]);
@@ -77,12 +77,12 @@ it.each([
   [
     'a b',
     {
-      message: '"a b" is not a host for SSH.',
+      message: '"a b" is not a valid SSH host.',
       why: 'Expected user@host, host, or user@host:port.',
       next: ['etcd-wizard doctor --endpoints https://10.0.11.1:2379 --ssh pi@10.0.11.1'],
     },
   ],
-  ['pi:password@pi1', { message: 'This cannot be a login name.' }],
+  ['pi:password@pi1', { message: 'This is not a valid login name.' }],
 ])('refuses %j for --ssh', async (text, error) => {
   await expect(async () => parseSshHost(text)).rejects.toMatchObject({ code: 'usage', ...error });
 });

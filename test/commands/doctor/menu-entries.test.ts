@@ -84,13 +84,15 @@ it.each([
   const { choose, calls, shown } = await open([FAULTY, EMPTY], { outcome });
   await choose('lab', label);
   expect(calls).toEqual([DIAGNOSE, ...expected]);
-  expect(shown.filter((line) => line !== '')).toEqual(outcome === 'healthy' ? [' ✓ gone: pi1: It has expired'] : []);
+  expect(shown.filter((line) => line !== '')).toEqual(
+    outcome === 'healthy' ? [' ✓ resolved: pi1: It has expired'] : [],
+  );
 });
 
 it('tests a client by its file, checks it again, and offers the watch once its settings work', async () => {
   const { choose, calls } = await open([FAULTY, FAULTY, EMPTY], { typed: ['/etc/app.yml', 'etcdctl member list'] });
-  expect(await choose('Test a client', 'Another program', 'Check again')).toEqual([]);
-  expect(await choose('Test a client', 'Another program')).toEqual(['It still fails', 'Check again', 'All evidence']);
+  expect(await choose('Test a client', 'Another client', 'Check again')).toEqual([]);
+  expect(await choose('Test a client', 'Another client')).toEqual(['Still failing', 'Check again', 'All evidence']);
   const file = ['test', { file: '/etc/app.yml', profile: 'lab' }];
   expect(calls).toEqual([file, file, ['test', { text: 'etcdctl member list', profile: 'lab' }]]);
 });
@@ -99,7 +101,7 @@ it('asks for each field of endpoints; Enter keeps what is known', async () => {
   const { choose, calls, shown } = await open([EMPTY], { typed: ['', 'ca.crt'] });
   await choose('Diagnose endpoints');
   expect(calls).toEqual([['diagnose', { ...ENDPOINTS, cacert: 'ca.crt' }]]);
-  expect(shown.slice(0, 2)).toEqual(['Endpoints [known:2379]: ', 'CA file [none; such as ca.pem]: ']);
+  expect(shown.slice(0, 2)).toEqual(['Endpoints [known:2379]: ', 'CA file [none; e.g. ca.pem]: ']);
 });
 
 it.each<[DoctorReport['inspectable'], 'possible' | 'likely', object[]]>([
@@ -110,13 +112,16 @@ it.each<[DoctorReport['inspectable'], 'possible' | 'likely', object[]]>([
 ])('checks %j after a pasted log whose cause is %s', async (inspectable, certainty, targets) => {
   const pasted = { ...EMPTY, inspectable, findings: [{ ...finding, certainty }] };
   const { choose, calls } = await open([pasted, EMPTY], { typed: ['', 'first', 'second', '', 'typed:2379'] });
-  await choose('Paste an error', 'Check it');
+  await choose('Paste an error', 'Run checks');
   expect(calls).toEqual([['explain', 'first\nsecond'], ...targets.map((target) => ['diagnose', target])]);
 });
 
 it('explains no paste of blanks, and then no longer offers to check the log before it', async () => {
   const pasted = { ...EMPTY, inspectable: { profile: 'lab' } };
   const { choose, calls } = await open([pasted], { typed: ['line', '', ' ', ''] });
-  expect([await choose('Paste an error'), await choose('Paste an error')]).toEqual([['Check it', 'Test a client'], []]);
+  expect([await choose('Paste an error'), await choose('Paste an error')]).toEqual([
+    ['Run checks', 'Test a client'],
+    [],
+  ]);
   expect(calls).toEqual([['explain', 'line']]);
 });

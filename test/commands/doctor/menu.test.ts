@@ -18,7 +18,7 @@ beforeAll(async () => {
 it('the doctor menu diagnoses a saved cluster, names unreachable hosts, and shows all evidence', async () => {
   const { code, stdout, stderr } = await doctor('homelab', 'all evidence', '<', 'q');
   expect(code, stderr).toBe(0);
-  expect(stderr).toMatch(/homelab - saved cluster: dials it, reads files and logs/);
+  expect(stderr).toMatch(/homelab - saved cluster: connects, reads files and logs/);
   expect(stderr).toContain('Next step');
   expect(stdout).toMatch(/no SSH connection/);
   expect(stdout.match(/^ {2}why /gm)).toHaveLength(1);

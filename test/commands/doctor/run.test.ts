@@ -23,7 +23,7 @@ describe('for a profile', () => {
     const { code, stdout } = await run('doctor lab');
     expect([code, stdout.split('\n')[0]]).toEqual([
       0,
-      '✓ No fault found: 18 connections succeeded, and certificates and names match.',
+      '✓ No problems found: 18 connections succeeded, and certificates and names match.',
     ]);
     expect(Object.keys((await state.lastHealthy.read())?.members ?? {})).toEqual(['pi1', 'pi2', 'pi3']);
     await forgetHealthy();
@@ -53,18 +53,18 @@ describe('for a profile', () => {
     const logins = cluster.nameWords(stderr).match(/^. pi\d {2}SSH.*/gm);
     expect(logins?.sort()).toEqual(['✓ pi1  SSH', '✓ pi2  SSH', expect.stringMatching(/^✗ pi3 {2}SSH: \S/)]);
     expect(stdout.replaceAll(/\s+/g, ' ')).toContain(
-      'no client certificate of lab is on this computer: its members were dialled without one',
+      'no client certificate for lab on this computer: connected to its members without one',
     );
     expect(stdout.split('\n').filter((line) => line.length > 79 && !/^ {14}/.test(line))).toEqual([]);
   });
 
   it('starts a member with --fix, and compares', async () => {
     await stop();
-    expect((await run('doctor lab')).stdout).toContain('let the wizard do it: etcd-wizard doctor lab --fix\n');
+    expect((await run('doctor lab')).stdout).toContain('let the wizard fix it: etcd-wizard doctor lab --fix\n');
     const { code, stdout } = await run('doctor lab --fix --yes');
     expect([code, cluster.etcd.isRunning('pi2')]).toEqual([0, true]);
     expect(stdout).toContain(
-      '\n\nBefore, and now:\n  ✓ fixed    pi2: A member is not running, so no program listens on its port\n\n✓ No fault',
+      '\n\nBefore and after:\n  ✓ fixed      pi2: A member is not running, so nothing is listening on its port\n\n✓ No problems',
     );
   });
 });
@@ -96,7 +96,7 @@ describe('for endpoints', () => {
     const { findings, next } = JSON.parse(stdout) as { findings: Finding[]; next: string[] };
     expect([code, findings[0]?.id, next]).toEqual([5, 'member-down', [`etcd-wizard adopt ${getLogin()}`]]);
     expect(findings.flatMap(({ fix }) => fix.commands).join()).not.toContain('PROFILE');
-    expect(stderr).toContain('Written to found.tgz');
+    expect(stderr).toContain('Saved to found.tgz');
   });
 });
 

@@ -25,7 +25,7 @@ describe.skipIf(!hasTerminal)('new with preset answers in a terminal', () => {
       'new --answers open.yaml',
       [/host 1> /, ['10.0.31.1', 'Enter']],
       [/host 2> /, ['Enter']],
-      [/Enter when it is right/, ['q', 'Enter']],
+      [/Enter to accept/, ['q', 'Enter']],
     );
     expect(code).toBe('0');
     expect(log).not.toContain('What should the cluster be called?');
@@ -42,7 +42,7 @@ describe.skipIf(!hasTerminal)('new with preset answers in a terminal', () => {
       [/❯ Show the plan/, ['C-c']],
     );
     expect(code).toBe('130');
-    expect(log).toContain('replace the unfinished wizard');
+    expect(log).toContain('replace your unfinished setup');
     expect(log).not.toContain('What should the cluster be called?');
     expect(await draft()).toMatchObject({ answers: { name: 'barn', install: 'package' }, current: 'review' });
   });

@@ -72,7 +72,7 @@ describe('new --save-only', () => {
     expect(JSON.parse(made.stdout)).toEqual({ name: 'jason', path: saved('jason') });
     const again = await home.run(args, { input });
     expect(again.code).toBe(65);
-    expect(JSON.parse(again.stdout).error.why).toContain('already a saved cluster named jason');
+    expect(JSON.parse(again.stdout).error.why).toContain('A saved cluster named jason already exists');
   });
 
   it('saves a profile from flags alone, and prints the wizard’s warnings', async () => {
@@ -91,7 +91,7 @@ describe('new --save-only', () => {
       'c',
     ]);
     expect(made.code).toBe(0);
-    expect(made.stderr).toContain('2 members survive less than 1');
+    expect(made.stderr).toContain('2 members are less reliable than 1');
     expect(await readFile(saved('two'), 'utf8')).toMatch(/commonName: a\n.*commonName: b\n.*commonName: c\n/);
   });
 });
@@ -113,9 +113,9 @@ describe('new with invalid answers', () => {
     expect(result.code).toBe(65);
     for (const words of [
       'wrong.yaml: 4 answers are not valid.',
-      'instal: There is no such question; did you mean install?',
-      'name is "Home Lab": Use lower-case letters',
-      'hosts[0]: This is not an IPv4 address',
+      'instal: Unknown question; did you mean install?',
+      'name is "Home Lab": Use lowercase letters',
+      'hosts[0]: Invalid IPv4 address',
       'caSource is "valt": Choose one of self-signed, existing, vault.',
     ])
       expect(result.stderr).toContain(words);
@@ -123,9 +123,9 @@ describe('new with invalid answers', () => {
   });
 
   it.each<[args: string[], code: number, words: string]>([
-    [['--answers', 'none.yaml'], 65, 'It is not there.'],
+    [['--answers', 'none.yaml'], 65, 'It does not exist.'],
     [['--answers', 'folder'], 65, 'It is a folder'],
-    [['--answers', 'list.yaml'], 65, 'holds no answers'],
+    [['--answers', 'list.yaml'], 65, 'contains no answers'],
     [['--answers', 'cut.yaml'], 65, 'is not valid YAML'],
     [['--answers', 'comments.yaml', '--yes'], 64, 'hosts: not answered. Add at least one host'],
     [['--name', 'x', '--yes'], 64, 'hosts: not answered.'],
@@ -135,12 +135,12 @@ describe('new with invalid answers', () => {
     [
       ['--vault-address', 'https://me:geheim@v:8200', '--ca-source', 'vault', ...HOSTS, '--yes'],
       65,
-      'No user or password in the address',
+      'Remove the user name and password from the address',
     ],
     [
       ['--ca-source', 'vault', '--vault-address', 'http://v:8200', ...HOSTS, '--yes'],
       64,
-      'A question is open.\n  vaultPlainHttp: not answered.',
+      'A question is unanswered.\n  vaultPlainHttp: not answered.',
     ],
   ])('refuses %j with exit code %d', async (args, code, words) => {
     const result = await home.run(['new', ...args]);
@@ -178,7 +178,7 @@ it('new reads no more of its input than answers need', async () => {
   const refused = await home.run(['new', '--answers', '-', '--save-only'], { input: '# long\n'.repeat(1_000_000) });
   expect(refused).toMatchObject({
     code: 65,
-    stderr: expect.stringMatching(/^✗ Standard input is too large for answers\.\n {2}At most \d+ kB are read\.$/m),
+    stderr: expect.stringMatching(/^✗ The answers on standard input are too large\.\n {2}The limit is \d+ kB\.$/m),
   });
 });
 

@@ -55,8 +55,8 @@ it.each<[string, string[] | undefined, boolean]>([
 ])('starts the cluster with %s certificates, typed: %j, timer: %s', async (certificates, typed, hasTimer) => {
   const { shown, ...end } = await create(certificates, typed);
   expect(end, shown).toEqual({ code: 0, isRunning: true, hasTimer });
-  expect(shown.includes('This computer renews the certificates from now on.')).toBe(hasTimer);
-  expect(shown).not.toContain('To go on at any time');
+  expect(shown.includes('This computer now renews the certificates automatically.')).toBe(hasTimer);
+  expect(shown).not.toContain('To continue at any time');
 });
 
 it('sets no timer up after a declined plan, which can be repeated in capitals, too', async () => {
@@ -71,7 +71,7 @@ it('lets no answer be changed once a host was changed', async () => {
   expect([code, shown.slice(shown.lastIndexOf('lab is saved'))]).toEqual([
     4,
     expect.stringMatching(
-      /^lab is saved\. To go on at any time:\n {2}etcd-wizard replay lab\nr to retry, Enter to quit> e?\n?$/,
+      /^lab is saved\. To continue at any time:\n {2}etcd-wizard replay lab\nr to retry, Enter to quit> e?\n?$/,
     ),
   ]);
 });

@@ -35,13 +35,13 @@ const create = (options: string, lines: string[], code: number, ...parts: string
 
 it('lets the user leave, repeat a run that failed, and change an answer', async () => {
   await answer({});
-  await create('', ['q'], 0, 'Step 7 of 7: Review', 'Your answers are kept: etcd-wizard new continues with them.');
+  await create('', ['q'], 0, 'Step 7 of 7: Review', 'Your answers are saved. Run etcd-wizard new to resume.');
   await create(
     '',
     ['', 'r', 'e', '1', 'attic', '', ''],
     1,
-    'These answers replace the unfinished wizard.',
-    'garage is saved. To go on at any time: etcd-wizard replay garage r to retry, e to change an answer, Enter to quit> r',
+    'These answers replace your unfinished setup.',
+    'garage is saved. To continue at any time: etcd-wizard replay garage r to retry, e to change an answer, Enter to quit> r',
     'attic is saved.',
   );
   await home.expectRun('profile list', 0, 'attic 1 host, external garage 1 host, external');
@@ -52,14 +52,14 @@ it('sets Vault up before the first run, or says how to do it later', async () =>
   await create('', ['', 'n'], 0, 'Set up Vault now?', 'When you are ready: etcd-wizard vault prepare garage');
   home.clear('.config');
   vault.rights.set('', ['read']);
-  await create('', ['', 'y'], 1, 'Your token (VAULT_TOKEN) lacks rights in Vault.');
+  await create('', ['', 'y'], 1, 'Your token (VAULT_TOKEN) lacks the required Vault permissions.');
   home.clear('.config');
   vault.rights.clear();
   await create('', ['', 'y', 'y', 'n'], 0, '✓ AppRole garage-root for root', 'Check the hosts and show the plan now?');
   home.clear('.config');
   // The run gets as far as the login, so it has kept --accept-new-host-keys.
-  await create('', ['', 'y', 'y'], 1, 'Nothing to do: everything is there.', 'does not let USER in.');
-  await create('--name attic --yes', [], 64, 'attic is saved; its Vault has to be set up before the first run.');
+  await create('', ['', 'y', 'y'], 1, 'Nothing to do: everything already exists.', 'denied the login for USER.');
+  await create('--name attic --yes', [], 64, 'attic is saved; Vault must be set up before the first run.');
 });
 
 it('tests each host as soon as it is typed, and asks for another user only at a terminal', async () => {
@@ -70,7 +70,7 @@ it('tests each host as soon as it is typed, and asks for another user only at a 
   });
   await answer({});
   // This accepts the key of the host.
-  await create('--yes', [], 1, 'does not let USER in.');
+  await create('--yes', [], 1, 'denied the login for USER.');
   const edit = async (isTyped: boolean, ...lines: string[]) => {
     home.clear('.config/etcd-wizard/profiles');
     const state = { version: 1, answered: ['name'], typed: {}, current: 'hosts' };

@@ -22,7 +22,7 @@ async function run(start: (io: CommandIo) => Promise<number>, flags = {}, input?
   let running: string[] = [];
   const err = (line: string) => {
     messages.push(home.nameWords(line));
-    if (!line.startsWith('Ctrl-C')) return;
+    if (!line.startsWith('Press Ctrl-C')) return;
     setImmediate(() => {
       running = ['m1', 'm2', 'm3'].filter(home.etcd.isRunning);
       if (input === undefined) stop.abort();
@@ -67,10 +67,10 @@ describe('try --fault', () => {
   const fault = 'client-without-certificate';
   const practise = (options: Partial<TryFaultOptions>, flags = {}, input?: string) =>
     run((io) => tryFault(io, { fault, members: 3, ...options }), flags, input);
-  const BEGIN = ['Starting 3 members of etcd on this machine…', 'Healthy. Injecting the fault…'];
+  const BEGIN = ['Starting 3 etcd members on this computer…', 'Healthy. Injecting the fault…'];
   const END = 'Stopped and cleaned up.';
   // The doctor finds no processes of fake members, so the comparison itself says nothing here.
-  const STARTED = '  m1 m2 m3  start the member, together with the others';
+  const STARTED = '  m1 m2 m3  start the member together with the others';
 
   it('names the doctor’s command, keeps running, and reveals the fault at the end', async () => {
     const endpoints = Array.from({ length: 3 }, () => 'https://127.0.0.1:PORT').join();
@@ -79,8 +79,8 @@ describe('try --fault', () => {
       messages: [
         ...[...BEGIN, 'Practice: one fault was injected. Find its cause.', 'In another terminal:'],
         `etcd-wizard doctor --endpoints ${endpoints} --cacert ~/.cache/etcd-wizard/try/RUN/client/ca.pem`,
-        'Ctrl-C stops and cleans up.',
-        'The injected fault was: The cluster is dialled without a client certificate.',
+        'Press Ctrl-C to stop and clean up.',
+        'The injected fault was: The client connects without a certificate.',
         END,
       ],
     });
@@ -94,14 +94,14 @@ describe('try --fault', () => {
 
   it('fixes it with --fix, and shows the start with --verbose', async () => {
     const { output, messages } = await practise({ fault: DOWN, fix: true }, { yes: true, verbose: true });
-    expect(output).toEqual(expect.arrayContaining([STARTED, 'Before, and now:']));
+    expect(output).toEqual(expect.arrayContaining([STARTED, 'Before and after:']));
     expect([messages[1], messages.at(-1)]).toEqual(['etcd 3.9.1 from ~/bin/etcd', END]);
     expect(messages).not.toContain('In another terminal:');
   });
 
   it('reveals it at once with --tell, and fixes it after Enter', async () => {
     const { output, messages } = await practise({ fault: DOWN, tell: true }, { yes: true }, '\n');
-    expect(output).toEqual(expect.arrayContaining([STARTED, 'Before, and now:']));
+    expect(output).toEqual(expect.arrayContaining([STARTED, 'Before and after:']));
     expect(messages.slice(0, 4)).toEqual([...BEGIN, findFault(DOWN).description, 'In another terminal:']);
     expect(messages.join()).not.toContain('The injected fault was');
   });
@@ -122,7 +122,7 @@ describe('the practice cluster of the app', () => {
     const diagnose = () => services.doctor.diagnose({ embedded: 'try' }, CAUTIOUS, () => {}, signal);
     const { fix, inspection } = await diagnose();
     expect(fix).toEqual({ profile: 'try' });
-    expect(inspection?.evidence.members).toMatchObject([{ name: 'm1', host: 'this machine' }]);
+    expect(inspection?.evidence.members).toMatchObject([{ name: 'm1', host: 'this computer' }]);
     const interaction = { ...CAUTIOUS, acceptPlan: async () => true };
     const { outcome } = await services.fixEmbedded({ kind: 'replay' }, { interaction, emit, signal });
     expect([outcome, (await source.sample()).state]).toEqual(['healthy', 'healthy']);
@@ -131,13 +131,13 @@ describe('the practice cluster of the app', () => {
     expect(services.isStopping()).toBe(true);
     await services.waitForCleanup();
     expect([services.isStopping(), await home.listLeftovers()]).toEqual([false, []]);
-    await expect(diagnose()).rejects.toThrow('nothing of try runs any more');
+    await expect(diagnose()).rejects.toThrow('the sandbox is no longer running');
   });
 
   it('is stopped if its fault cannot be made', async () => {
     const services = createAppServices(fakeIo(home.path));
     const started = services.startEmbedded(1, emit, signal, { id: 'none', isRevealed: false });
-    await expect(started).rejects.toThrow('There is no fault "none".');
+    await expect(started).rejects.toThrow('Unknown fault "none".');
     expect(await home.listLeftovers()).toEqual([]);
   });
 });

@@ -43,7 +43,7 @@ it('injects a fault only if the version of etcd allows it', async () => {
   };
   await expect(inject('3.4.1')).rejects.toMatchObject({
     code: 'usage',
-    message: '"new-tls" cannot be made here.',
+    message: '"new-tls" cannot be injected on this computer.',
     why: 'etcd 3.4 is too old.',
     next: ['etcd-wizard try --fault list'],
   });

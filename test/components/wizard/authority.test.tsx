@@ -20,9 +20,9 @@ const at = (current: QuestionId, answers: Answers, options: Partial<FakeOptions>
   wizardAt(current, { ...LAB, ...answers }, undefined, options);
 
 const LINES: AuthorityProbe['lines'] = [
-  { state: 'ok', text: 'Vault at https://vault.home:8200 answers and is unsealed.', next: [] },
+  { state: 'ok', text: 'Vault at https://vault.home:8200 is reachable and unsealed.', next: [] },
   { state: 'note', text: 'The token ends in 20 minutes.', next: [] },
-  { state: 'warn', text: 'etcd accepts every certificate from it.', next: [] },
+  { state: 'warn', text: 'etcd accepts any certificate it signs.', next: [] },
   {
     state: 'failed',
     text: 'The role etcd-pi1 does not allow 10.0.11.1. \x1b[31mVault says: not allowed',
@@ -41,11 +41,11 @@ describe('an existing CA in the wizard', () => {
     const { shows, press, text } = screen;
     await answerQuestions(screen, { caSource: 'existing' }, 'caFile');
     await press(KEY.enter);
-    await shows('✗ Type the path of a file');
+    await shows('✗ Type the path to a file');
     await answerQuestions(screen, { caFile: '/ca/ca.crt' }, 'caKey');
     await shows('/ca/secret.key');
     await answerQuestions(screen, {}, 'caUse');
-    await shows('❯ it signs a separate CA for etcd');
+    await shows('❯ to sign a separate CA for etcd');
     await answerQuestions(screen, {}, 'caCheck');
     await shows('No problems found.');
     expect(text()).toContain('✓ Vault at');
@@ -131,8 +131,8 @@ describe('the CA check', () => {
   });
 
   test.each([
-    ['vault-token', 'A token is needed for Vault'],
-    ['ca-passphrase', 'A passphrase is needed for the certificate authority’s key'],
+    ['vault-token', 'Vault token required'],
+    ['ca-passphrase', 'CA key passphrase required'],
   ] as const)('asks for a masked secret (%s) and lets the user continue without it', async (asks, words) => {
     const { tree, services, onSaved } = at('caCheck', VAULT, { authority: { ...lines, asks } });
     const screen = draw(tree);
@@ -161,18 +161,18 @@ describe('the wizard with Vault', () => {
     await press('vault.home/');
     await shows('read as https://vault.home');
     await press(KEY.clear, 'vault home');
-    await shows('✗ Begin with https://, such as https://vault.home:8200.');
+    await shows('✗ Start with https://, such as https://vault.home:8200.');
     await answerQuestions(screen, { vaultAddress: 'http://10.0.0.5:8200' }, 'vaultPlainHttp');
     await shows('❯ no');
     await press(KEY.enter);
-    await shows('✗ Give an address that begins with https://');
+    await shows('✗ Type an address that starts with https://');
     await shows('❯ http://10.0.0.5:8200');
     await answerQuestions(screen, { vaultPlainHttp: 'yes' }, 'vaultNamespace');
   });
 
   test.each([
-    ['10 000 characters', `\x1b[200~https://${'a'.repeat(10_000)}\x1b[201~`, 'at most 1024 characters'],
-    ['control characters', '\x1b[200~https://v\x1b[31m\x07.home\x1b[201~', 'were left out'],
+    ['10 000 characters', `\x1b[200~https://${'a'.repeat(10_000)}\x1b[201~`, 'the limit is 1024 characters'],
+    ['control characters', '\x1b[200~https://v\x1b[31m\x07.home\x1b[201~', 'were removed'],
     ['several lines', '\x1b[200~https://v\nhttps://w\x1b[201~', '✗'],
   ])('reports %s in the Vault address', async (_case, typed, words) => {
     const drawing = draw(at('vaultAddress', VAULT).tree, { columns: 60, rows: 20 });

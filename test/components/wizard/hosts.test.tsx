@@ -50,7 +50,7 @@ describe('the list of hosts', () => {
     const { shows, press, text, state } = drawWithHosts('hosts', []);
     await shows('Which hosts');
     await press('10.0.11.300', KEY.enter);
-    await shows('not an IPv4 address');
+    await shows('Invalid IPv4 address');
     expect(text()).toContain('+ 10.0.11.300');
     await press(KEY.clear, '10.0.11.9', KEY.enter);
     await shows('connection refused');
@@ -73,7 +73,7 @@ describe('the list of hosts', () => {
     await shows('● Raspberry Pi OS');
     const probe = vi.spyOn(services, 'probeHost');
     await press(KEY.up, 'e', KEY.clear, 'P', 'i', ' ', '2');
-    await matchesSnapshot('cannot be a member name');
+    await matchesSnapshot('Invalid member name');
     expect(state().answers.hosts?.[0]?.name).toBe('pi1');
     await press(KEY.down, KEY.down, KEY.clear, 'pat@', '10.', '0.11', '.1');
     expect(probe).not.toHaveBeenCalled();
@@ -104,7 +104,7 @@ describe('the list of hosts', () => {
     await shows('pi@10.0.11.1');
     expect(state().answers.hosts).toMatchObject([{ name: 'pi1', dnsNames: ['pi1.home'], zone: 'az1' }]);
     await press('nowhere.home', KEY.enter);
-    await shows('has no address');
+    await shows('does not resolve');
     await shows('+ nowhere.home');
   });
 
@@ -115,17 +115,17 @@ describe('the list of hosts', () => {
     await waitFor(() => expect(unplug.size).toBe(3));
     await press('10.0.4');
     unplug.get('10.0.21.2')?.();
-    await shows('it was there, and is gone now');
+    await shows('connection lost');
     await press('1.1', KEY.enter);
     await shows('10.0.41.1');
-    await shows('an odd number is better');
+    await shows('use an odd number');
   });
 
   test('adds the valid lines of a paste, and keeps invalid ones with an explanation', async () => {
     const { press, shows, state } = drawWithHosts('hosts', []);
     await shows('Which hosts');
     await press('\x1b[200~10.0.0.1\n10.0.0.1\n10.0.0.\x07\n10.0.0.2\n\x1b[201~');
-    await shows('1 more waits');
+    await shows('1 more remains');
     expect(state().answers.hosts?.map(({ address }) => address)).toEqual(['10.0.0.1', '10.0.0.2']);
     await press(KEY.clear, `\x1b[200~${'x'.repeat(10_000)}\x1b[201~`);
     await shows('is too long for a host');
@@ -136,7 +136,7 @@ describe('the list of hosts', () => {
     const { shows, press } = drawWithHosts('hosts', []);
     await shows('Which hosts');
     await press(paste('pi1=10.0\x1b[31m.11.1\u202e'));
-    await shows('were left out');
+    await shows('were removed');
   });
 
   test('shows only the names of a pasted inventory, which may contain a password', async () => {
@@ -189,7 +189,7 @@ describe('hosts that this computer knows', () => {
     const importable = { ...IMPORTABLE, hosts: [...IMPORTABLE.hosts, pi] };
     const { press, shows, state, text } = drawWithHosts('hosts', [], { importable });
     // Of 10.0.51.1 nothing is known but the address: it may be the router.
-    await shows('This computer knows pi1, attic, 10.0.61.1 (Raspberry Pi)');
+    await shows('Known hosts: pi1, attic, 10.0.61.1 (Raspberry Pi)');
     await press('me@10.0.5');
     await shows('tab add 10.0.51.1');
     await press(KEY.tab);
@@ -197,20 +197,20 @@ describe('hosts that this computer knows', () => {
     expect(state().answers.hosts).toMatchObject([{ address: '10.0.51.1', ssh: { user: 'me' } }]);
     await press('10.0.77');
     await shows('❯ + 10.0.77');
-    expect(text()).not.toContain('This computer knows');
+    expect(text()).not.toContain('Known hosts:');
   });
 
   test('are shown with their source if there is room', async () => {
     const { shows, resize } = drawWithHosts('hosts', [], { importable: IMPORTABLE });
     await shows('Which hosts');
     await resize({ columns: 120, rows: 40 });
-    await shows('This computer knows pi1 (~/.ssh/config), attic (~/.ssh/config)');
+    await shows('Known hosts: pi1 (~/.ssh/config), attic (~/.ssh/config)');
   });
 
   test('may be none', async () => {
     const { shows, press } = drawWithHosts('hosts', []);
     await shows('Which hosts');
     await press(KEY.tab);
-    await shows('No others were found.');
+    await shows('No other hosts found.');
   });
 });

@@ -10,9 +10,9 @@ import { drawWithHosts, HOSTS } from '../wizard-at.tsx';
 describe('logging in', () => {
   test('accepts the keys of all new hosts on one page, then asks the next question by itself', async () => {
     const screen = drawWithHosts('hosts', HOSTS, { asks: true });
-    await screen.shows('new to this computer: press Enter');
+    await screen.shows('unknown host key: press Enter');
     await screen.press(KEY.enter);
-    await screen.shows('3 hosts are new to this computer');
+    await screen.shows('First connection to 3 hosts');
     await screen.matchesSnapshot('y they match');
     await screen.press('y');
     expect(await waitForQuestion(screen, 'hosts')).toMatchObject({ id: 'topology' });
@@ -20,7 +20,7 @@ describe('logging in', () => {
 
   test('stays on the hosts if one of them fails', async () => {
     const screen = drawWithHosts('hosts', [...HOSTS, host('pi4', '10.0.41.9')], { asks: true });
-    await screen.shows('new to this computer: press Enter');
+    await screen.shows('unknown host key: press Enter');
     await screen.press(KEY.enter);
     await screen.shows('y they match');
     await screen.press('y');
@@ -33,9 +33,9 @@ describe('logging in', () => {
 
   test('removing a host also removes its host key prompt', async () => {
     const screen = drawWithHosts('hosts', HOSTS.slice(0, 1), { asks: true });
-    await screen.shows('new to this computer: press Enter');
+    await screen.shows('unknown host key: press Enter');
     await screen.press(KEY.up, 'x');
-    await waitFor(() => expect(screen.text()).not.toContain('new to this computer'));
+    await waitFor(() => expect(screen.text()).not.toMatch(/unknown host key|First connection to/));
     await screen.press(KEY.enter);
     expect(await waitForQuestion(screen)).toMatchObject({ id: 'hosts' });
   });
@@ -44,7 +44,7 @@ describe('logging in', () => {
   function withPasswords() {
     const tried: string[] = [];
     let turn = Promise.resolve(true);
-    const installLoginKey = vi.fn(async () => 'Your SSH key opens these hosts from now on.');
+    const installLoginKey = vi.fn(async () => 'You can now log in to these hosts with your SSH key.');
     const probeHost: AppServices['probeHost'] = async ({ name }, interaction) => {
       turn = turn.then(async () => {
         const secret = { id: name, kind: 'ssh-password' as const, prompt: `Password of pi on ${name}`, retry: false };
@@ -63,7 +63,7 @@ describe('logging in', () => {
     const screen = drawWithHosts('hosts', HOSTS, options);
     await screen.shows('needs a password: press Enter');
     await screen.press(KEY.enter);
-    await screen.shows('[x] try it on the other hosts, too');
+    await screen.shows('[x] also try it on the other hosts');
     await screen.press('hunter22', KEY.enter);
     expect(await waitForQuestion(screen, 'hosts')).toMatchObject({ id: 'topology' });
     // Empty: the password that the first host took.
@@ -73,7 +73,7 @@ describe('logging in', () => {
       HOSTS.map(({ name }) => expect.objectContaining({ name })),
       expect.anything(),
     );
-    await screen.shows('Your SSH key opens these hosts from now on.');
+    await screen.shows('You can now log in to these hosts with your SSH key.');
     expect(JSON.stringify(screen.services.drafts)).not.toContain('hunter22');
   });
 
@@ -96,13 +96,13 @@ describe('logging in', () => {
     const screen = drawWithHosts('hosts', hosts, options);
     await screen.shows('needs a password: press Enter');
     await screen.press(KEY.enter);
-    await screen.shows('^N other user');
+    await screen.shows('^N switch user');
     await screen.press('\x0e');
-    await screen.shows('Who logs in to the hosts?');
+    await screen.shows('Log in as which user?');
     await screen.press('pi pi', KEY.enter);
-    await screen.matchesSnapshot('This cannot be a login name.');
+    await screen.matchesSnapshot('This is not a valid login name.');
     await screen.press(KEY.clear, 'pi', KEY.enter);
-    await screen.shows('A password is needed to log in');
+    await screen.shows('Login password required');
     await screen.press('raspberry', KEY.enter);
     expect(await waitForQuestion(screen, 'hosts')).toMatchObject({ id: 'topology' });
     expect(screen.state().answers.hosts?.map(({ ssh }) => ssh.user)).toEqual(HOSTS.map(() => 'pi'));
@@ -172,7 +172,7 @@ describe('a connection test', () => {
   test('does not lead to the next question after the user has gone back to the list', async () => {
     const { calls, press, shows, text, matchesSnapshot } = await connect();
     await press(KEY.enter);
-    await matchesSnapshot('If a host needs anything else');
+    await matchesSnapshot('Any prompts from the hosts');
     await press(KEY.escape);
     for (const { resolve } of calls) resolve(OK);
     await shows(/pi3.*● Debian/);
@@ -185,7 +185,7 @@ describe('a connection test', () => {
     await press(KEY.enter);
     calls[0]?.resolve(OK);
     void calls[1]?.args[1].secret({ id: 'pi2', kind: 'ssh-password', prompt: 'Password of pi', retry: false });
-    await shows('^N other user');
+    await shows('^N switch user');
     await press('\x0e', KEY.clear, 'admin', KEY.enter);
     expect(calls.slice(3).map(({ args: [{ name, ssh }] }) => `${ssh?.user}@${name}`)).toEqual([
       'admin@pi2',

@@ -23,7 +23,7 @@ test.each(FRAMES)('the question %s fits every window', async (id, title, answers
 
 test.each<[string, QuestionId, essential: string, Answers?]>([
   ['a choice', 'caSource', '❯ self-signed'],
-  ['a choice with diagrams', 'topology', 'costs one member and nothing else'],
+  ['a choice with diagrams', 'topology', 'costs only one member'],
   ['a multi-select', 'consumers', '❯ [ ] kubeadm'],
   ['a text field', 'validityDays', '❯ ', { ...LAB, certificates: 'own' }],
   ['a field for each host', 'names', 'pi3', { ...LAB, addressing: 'dns' }],
@@ -84,7 +84,7 @@ test('a multi-select toggles on space, continues on Enter and keeps its choices 
   expect(text()).toContain('  [x] etcdctl');
   await press(' ');
   await shows('❯ [x] kubeadm');
-  expect(text()).toContain('space leave out');
+  expect(text()).toContain('space deselect');
   await press(KEY.down, ' ', KEY.up, ' ');
   await shows('❯ [ ] kubeadm');
   expect(text()).toContain('[x] K3s');

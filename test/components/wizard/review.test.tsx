@@ -67,13 +67,13 @@ describe('the settings', () => {
     const screen = draw(tree, { columns: 80, rows: 40 });
     const { shows, press, text } = screen;
     await answerQuestions(screen, { install: 'an official release' }, 'archives');
-    await shows('arm64 (pi1, pi2, pi3)');
+    await shows(/arm64\s+\(pi1, pi2, pi3\)/);
     await press(KEY.clear, '/dl/etcd.tar.gz');
-    await shows('for which processor it is');
+    await shows('does not include an architecture');
     await answerQuestions(screen, { archives: '/dl/etcd-v3.5.33-linux-amd64.tar.gz' });
-    await waitFor(() => expect(text()).toContain('an archive for arm64 is needed'));
+    await waitFor(() => expect(text()).toContain('an archive for arm64 is required'));
     await answerQuestions(screen, { archives: '/dl/etcd-v3.5.33-linux-arm64.tar.gz' });
-    expect(text()).not.toContain('is needed');
+    expect(text()).not.toContain('is required');
     await press(KEY.enter);
     await waitFor(() => expect(onSaved).toHaveBeenCalled());
     const archives = [{ arch: 'arm64', path: '/dl/etcd-v3.5.33-linux-arm64.tar.gz' }];
@@ -128,7 +128,7 @@ describe('the wizard', () => {
   test('shows a draft that cannot be saved', async () => {
     const { shows, text } = open('topology', LAB, { saveDraft: () => Promise.reject(new Error('The disk is full.')) });
     await shows('The disk is full.');
-    expect(text()).not.toMatch(/leave|start over/);
+    expect(text()).not.toMatch(/exit|start over/);
   });
 
   test('keeps the answers on ^X, and none after ^R', async () => {
@@ -138,7 +138,7 @@ describe('the wizard', () => {
     await shows('Which hosts');
     expect(text()).not.toContain('start over');
     await press(KEY.escape);
-    const kept = 'Your answers are kept: New cluster continues where you left off.';
+    const kept = 'Your answers are saved. Choose New cluster to resume.';
     await waitFor(() => expect(onCancel.mock.calls).toEqual([[kept], [undefined]]));
     expect([onDraft.mock.calls[0], onDraft.mock.lastCall]).toEqual([[true], [false]]);
   });

@@ -62,14 +62,18 @@ const editFile =
 describe('between two inspections the doctor lists', () => {
   it.each<[string, Alter, string[]]>([
     ['nothing that is as it was', () => undefined, []],
-    ['a changed file', editFile(CONF, { sha256: 'f'.repeat(64) }), [`pi2: ${CONF} was changed`]],
-    ['another mode', editFile(CONF, { mode: 0o600 }), [`pi2: ${CONF} has 600 root:root instead of 644 root:root`]],
-    ['a missing file', ({ files }) => void delete files[CONF], [`pi2: ${CONF} is gone`]],
+    ['a changed file', editFile(CONF, { sha256: 'f'.repeat(64) }), [`pi2: ${CONF} was modified`]],
+    [
+      'another mode',
+      editFile(CONF, { mode: 0o600 }),
+      [`pi2: permissions on ${CONF} changed from 644 root:root to 600 root:root`],
+    ],
+    ['a missing file', ({ files }) => void delete files[CONF], [`pi2: ${CONF} was removed`]],
     [
       'a new drop-in',
       ({ services: { etcd } }) =>
         void Object.assign(etcd ?? {}, { fragment: '/etc/systemd/system/etcd.service.d/a.conf' }),
-      ['pi2: /etc/systemd/system/etcd.service.d/a.conf is new'],
+      ['pi2: /etc/systemd/system/etcd.service.d/a.conf was added'],
     ],
     [
       'a setting that is in the file only',
@@ -77,25 +81,25 @@ describe('between two inspections the doctor lists', () => {
         const setting = member.settings.find(({ flag }) => flag === 'client-cert-auth');
         if (setting) setting.onDisk = { value: 'false', from: CONF };
       },
-      ['pi2: client-cert-auth=false instead of true'],
+      ['pi2: client-cert-auth changed from true to false'],
     ],
-    ['a new setting', (_, member) => set(member, 'snapshot-count', '5'), ['pi2: snapshot-count=5 is new']],
+    ['a new setting', (_, member) => set(member, 'snapshot-count', '5'), ['pi2: snapshot-count=5 was added']],
     [
       'an upgrade',
       (facts) => void Object.assign(facts, { openssl: '3.0.17-1' }),
-      ['pi2: OpenSSL 3.0.17-1 instead of 3.0.15-1'],
+      ['pi2: OpenSSL version changed from 3.0.15-1 to 3.0.17-1'],
     ],
     [
       'another address',
       ({ addresses }) => void Object.assign(addresses[1] ?? {}, { address: '10.0.20.57' }),
-      [expect.stringMatching(/^pi2: address 10\.0\.20\.57 instead of 10\./) as string],
+      [expect.stringMatching(/^pi2: address changed from 10\.\S+ to 10\.0\.20\.57$/) as string],
     ],
     [
       'a name that leads elsewhere',
       (facts) => void Object.assign(facts, { resolves: { 'etcd.home': [] } }),
-      ['pi2: etcd.home leads to no address instead of 10.0.20.11'],
+      ['pi2: etcd.home now resolves to no address, previously 10.0.20.11'],
     ],
-    ['a restart of the host', (facts) => void Object.assign(facts, { bootedAt: NOW }), ['pi2: the host was restarted']],
+    ['a restart of the host', (facts) => void Object.assign(facts, { bootedAt: NOW }), ['pi2: the host was rebooted']],
     [
       'a member that left',
       (_facts, _member, { members }) => {
@@ -190,8 +194,8 @@ describe('a member that does not start', () => {
     expect(first?.fix).toMatchObject({
       by: 'replay',
       words: [
-        'Undo the change, if it was not intended.',
-        'A replay restores the files and settings of the cluster. It shows first what it would change.',
+        'Undo the change if it was unintended.',
+        'A replay restores the cluster’s files and settings. It previews the changes first.',
       ],
       commands: expect.arrayContaining(['etcd-wizard replay PROFILE', 'systemctl status etcd']),
     });

@@ -140,8 +140,13 @@ describe('reading a client’s settings', () => {
 
   it.each([
     ['broken YAML', 'scope: shop\netcd3:\n    hosts: kv1:2379\n  cacert: /pki/ca.pem\n', 4, 'not valid YAML'],
-    ['a TCP pass-through in HAProxy', 'backend etcd\n  mode tcp\n  server a kv1:2379 check\n', 3, 'passes TCP through'],
-    ['a TCP pass-through in nginx', 'server {\n  listen 2379;\n  proxy_pass kv1:2379;\n}\n', 3, 'passes TCP through'],
+    [
+      'a TCP pass-through in HAProxy',
+      'backend etcd\n  mode tcp\n  server a kv1:2379 check\n',
+      3,
+      'uses TCP passthrough',
+    ],
+    ['a TCP pass-through in nginx', 'server {\n  listen 2379;\n  proxy_pass kv1:2379;\n}\n', 3, 'uses TCP passthrough'],
     [
       'service discovery',
       'scrape_configs:\n- job_name: etcd\n  file_sd_configs: [{files: [a.yml]}]\n',

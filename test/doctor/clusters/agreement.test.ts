@@ -82,7 +82,7 @@ describe('health, plan and doctor agree on', () => {
 
   it('the right clocks of the hosts if this computer’s is wrong', async () => {
     const { plan, doctor } = await judge({ skews: [40_000, 40_000, 40_000] });
-    expect(plan.map(({ what }) => what)).toEqual(['This machine’s clock and the hosts’ are 40 s apart.']);
+    expect(plan.map(({ what }) => what)).toEqual(['This computer’s clock differs from the hosts’ clocks by 40 s.']);
     expect(doctor).toEqual([]);
   });
 
@@ -107,14 +107,14 @@ describe('health, plan and doctor agree on', () => {
     [
       'a member that is not in the list',
       (list) => list.filter(({ name }) => name !== 'pi3'),
-      /^not a member of the cluster, or never started: pi3$/,
+      /^not a cluster member, or never started: pi3$/,
       ['member-missing pi3'],
       ['member-removed pi3'],
     ],
     [
       'a member that was added but not started yet',
       (list) => list.map((each) => (each.name === 'pi3' ? { ...each, name: '', clientUrls: [] } : each)),
-      /^not a member of the cluster, or never started: pi3$/,
+      /^not a cluster member, or never started: pi3$/,
       [],
       [],
     ],
@@ -124,7 +124,7 @@ describe('health, plan and doctor agree on', () => {
         ...list,
         { id: '4a', name: 'pi4', peerUrls: ['https://10.0.20.14:2380'], clientUrls: [], isLearner: true },
       ],
-      /^the cluster has 1 member that the profile does not name: pi4$/,
+      /^the cluster has 1 member not listed in the profile: pi4$/,
       ['member-surplus pi4'],
       [],
     ],

@@ -31,14 +31,14 @@ it('a refused port is not said to be elsewhere if etcd listens at one of the nam
     },
     { name: 'names', addresses: 'names' },
   );
-  expect(findingsOf(evidence).flat().join('\n')).not.toContain('listens only at');
+  expect(findingsOf(evidence).flat().join('\n')).not.toContain('listens only on');
 });
 
 it('members that list each other are not called clusters of their own, whatever their IDs', async () => {
   const evidence = await broken(({ pi3 }) => void Object.assign(pi3.sample ?? {}, { clusterId: '48879' }));
   const [[id, ...why] = []] = findingsOf(evidence);
   expect(id).toBe('cluster-id-mismatch');
-  expect(why.join('\n')).not.toContain('healthy by itself');
+  expect(why.join('\n')).not.toContain('healthy on its own');
 });
 
 it('an unknown name is reported once for each host, although a dial and a lookup both fail', async () => {
@@ -53,7 +53,5 @@ it('an unknown name is reported once for each host, although a dial and a lookup
     { name: 'self-made', addresses: 'names' },
   );
   const found = diagnose(evidence, CATALOGUE).findings.find(({ id }) => id === 'name-unknown');
-  expect(found?.evidence.filter((each) => each.startsWith('On pi3 the name pi2.lan cannot be resolved'))).toHaveLength(
-    1,
-  );
+  expect(found?.evidence.filter((each) => each.startsWith('On pi3, pi2.lan cannot be resolved'))).toHaveLength(1);
 });

@@ -51,7 +51,7 @@ export const FILE: ClusterCase[] = [
     'a path that is misspelt',
     ({ pi2 }) => void Object.assign(pi2.files['peer-key'] ?? {}, { ...GONE, path: '/etc/etcd/peer.key' }),
   ],
-  ['proved file-missing', 'a folder as key', stopsWith('peer-key', '', { damage: 'it is a folder' })],
+  ['proved file-missing', 'a folder as key', stopsWith('peer-key', '', { damage: 'it is a directory' })],
   [
     'proved file-unreadable',
     'a key that belongs to root',
@@ -103,7 +103,7 @@ export const FILE: ClusterCase[] = [
     },
   ],
   ['proved crl-not-readable', 'a revocation list that etcd may not read', hasCrl('', DENIED)],
-  ['proved crl-not-readable', 'a folder as revocation list', hasCrl('', { damage: 'it is a folder' })],
+  ['proved crl-not-readable', 'a folder as revocation list', hasCrl('', { damage: 'it is a directory' })],
   ['proved crl-not-readable', 'a web page as revocation list', hasCrl('<html>')],
   ['proved crl-not-readable', 'a damaged revocation list in DER', hasCrl('', { form: 'der' })],
   [

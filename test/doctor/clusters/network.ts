@@ -56,7 +56,7 @@ export const NETWORK: ClusterCase[] = [
     'the DNS server of one host does not answer',
     ({ evidence }) => {
       for (const lookup of evidence.lookups)
-        if (lookup.from === 'pi3') Object.assign(lookup, { addresses: [], failed: 'no answer' });
+        if (lookup.from === 'pi3') Object.assign(lookup, { addresses: [], failed: 'no response' });
     },
     NAMES,
   ],

@@ -12,7 +12,7 @@ import { addMembers, type Break, broken, down, failDials } from './break.ts';
 import { MEMBERS, NOW } from './healthy.ts';
 
 const LOST =
-  /(?:majority|quorum) (?:is )?lost|lost (?:its|their|the) (?:majority|quorum)|half of the members|no leader/i;
+  /(?:majority|quorum) (?:is )?lost|lost (?:its |their |the )?(?:majority|quorum)|half of the members|no leader/i;
 const HARMFUL = /restor|force-new-cluster|etcdctl member remove/i;
 
 /** As raft and the server log a change of leaders, some of it again and again. */
@@ -81,7 +81,7 @@ describe('the doctor speaks of no lost majority and no restore while', () => {
       logElections(bench.evidence);
     });
     const text = report(evidence);
-    expect(text).toMatch(/A member is not running|A host cannot be reached/);
+    expect(text).toMatch(/A member is not running|A host is unreachable/);
     expect(text).not.toMatch(LOST);
     expect(text).not.toMatch(HARMFUL);
   });
@@ -96,7 +96,7 @@ describe('the doctor says that more than half of the members must run', () => {
 
   it('and how to restore the data, once two of three are stopped', async () => {
     const text = report(await broken(stopTwo));
-    expect(text).toContain('More than half of the members must run');
+    expect(text).toContain('More than half of the members must be running');
     expect(text).toContain('etcd-wizard snapshot restore homelab');
   });
 
@@ -107,8 +107,8 @@ describe('the doctor says that more than half of the members must run', () => {
         for (const member of [bench.pi2, bench.pi3]) unplug(bench.evidence, member);
       }),
     );
-    expect(text).toContain('More than half of the members must run');
-    expect(text).toContain('find out which members work');
+    expect(text).toContain('More than half of the members must be running');
+    expect(text).toContain('check which members are healthy');
     expect(text).not.toContain('snapshot restore');
   });
 });

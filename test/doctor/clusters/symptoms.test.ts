@@ -92,7 +92,7 @@ describe('symptoms of dials', () => {
     });
     const [first, ...rest] = diagnose(evidence, CATALOGUE).findings;
     expect(first).toMatchObject({ id: 'member-down', certainty: 'proved', hosts: ['pi2', 'pi3'] });
-    expect(first?.evidence.join('\n')).toContain('1 of 3 members answer; 2 are required');
+    expect(first?.evidence.join('\n')).toContain('1 of 3 members responding; quorum requires 2');
     expect(rest).toEqual([]);
   });
 });

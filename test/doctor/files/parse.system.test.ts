@@ -59,7 +59,7 @@ const CASES: Case[] = [
     content: `${body}\n`,
     reads: 0,
     form: 'none',
-    damage: /without the lines BEGIN and END/,
+    damage: /without BEGIN and END lines/,
   },
   {
     what: 'base64 of the PEM',
@@ -76,27 +76,27 @@ const CASES: Case[] = [
     what: 'without its END',
     content: cert.replace(/-----END.*/, ''),
     reads: 0,
-    damage: /begins on line 1 is missing: the file is cut off/,
+    damage: /starts on line 1 has no END line: the file is truncated/,
   },
   {
     what: 'the first of two without its END',
     content: two.replace(/-----END CERTIFICATE-----\n/, ''),
     reads: 1,
-    damage: /begins on line 1 is missing/,
+    damage: /starts on line 1 has no END line/,
   },
   {
     what: 'two glued together',
     content: two.replace('-----END CERTIFICATE-----\n', '-----END CERTIFICATE-----'),
     reads: 0,
-    damage: /glued/,
+    damage: /without a line break between them/,
   },
   {
     what: 'characters missing',
     content: leaf.replace(/(\n.{20}).{7}/, '$1'),
     reads: 0,
-    damage: /cut off: characters are missing/,
+    damage: /truncated: characters are missing/,
   },
-  { what: 'characters changed', content: leaf.replace(/(\n.{20}).{3}/, '$1…'), reads: 0, damage: /not base64/ },
+  { what: 'characters changed', content: leaf.replace(/(\n.{20}).{3}/, '$1…'), reads: 0, damage: /not valid base64/ },
   {
     what: 'another END',
     content: cert.replace('-----END CERTIFICATE', '-----END EC PRIVATE KEY'),
@@ -138,7 +138,7 @@ describe('certificates in a file', () => {
     const twice = `-----BEGIN CERTIFICATE-----\n${Buffer.from(body).toString('base64')}\n-----END CERTIFICATE-----\n`;
     expect(judge(twice)).toMatchObject({
       malformed: ['x509: malformed certificate'],
-      damage: 'base64 was applied twice',
+      damage: 'it was base64-encoded twice',
     });
     expect(judge(leaf.replace(/\n.{8}/, '\nAAAAAAAA'))).toMatchObject({
       malformed: [expect.stringMatching(/^x509: /)],
@@ -226,7 +226,7 @@ it('reads issuer, dates and serials of a CRL, as PEM and DER', () => {
 
 it('limits the work on hostile files', () => {
   const many = '-----BEGIN CERTIFICATE-----\n'.repeat(30_000);
-  expect(judge(many)).toMatchObject({ certificates: [], damage: expect.stringContaining('is missing') });
+  expect(judge(many)).toMatchObject({ certificates: [], damage: expect.stringContaining('has no END line') });
   expect(judge(`-----BEGIN A-----\n${'x: '.repeat(200_000)}`).certificates).toEqual([]);
   for (const label of ['OTHER', 'CERTIFICATE'])
     expect(judge(`${many}\n-----END ${label}-----\n`).certificates).toEqual([]);

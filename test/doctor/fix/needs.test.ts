@@ -28,16 +28,23 @@ const REMOVAL = new RegExp(
   [
     'member (?:remove|replace)\\b',
     'remove (?:this|the|that) (?:member|one|learner)\\b',
-    'remove it from their cluster|never start, remove it',
-    'replace the member|put a new member',
-    'delete (?:this|its) node|volume claim',
-    'mv /var/lib/etcd|director(?:y|ies) away|server/db away|(?<!no )data away|^move it away',
+    'never start, remove it',
+    'replace the (?:corrupt )?member|replace \\S+ with a new member',
+    'delete (?:this|its) (?:Kubernetes )?node|volume claim',
+    'mv /var/lib/etcd|(?<!sub)director(?:y|ies) (?:away|aside)|server/db (?:away|aside)|(?<!no )data (?:away|aside)|^move it aside',
   ].join('|'),
   'i',
 );
 /** Gives a cluster older data, or makes another one of what is left. */
-const RESTORE = /snapshot restore|\brestore (?:it|the|a)\b|cluster-reset|once with --force-new-cluster/i;
-const CHECK = /find out which members work/;
+const RESTORE = new RegExp(
+  [
+    'snapshot restore|cluster-reset|(?:once|first) with --force-new-cluster',
+    // Not a warning against it, nor what is only put back as it was.
+    '(?<!(?:remove anything|move data) or )\\brestore (?:it|the|a)\\b(?! (?:member’s )?(?:old (?:address|host name|name|one|value)|original data)| (?:files’ )?default labels| list\\.)',
+  ].join('|'),
+  'i',
+);
+const CHECK = /check which members are healthy and start/;
 
 /** Whether it runs and answers, but sees no leader. */
 function loseLeader({ sample }: MemberEvidence): void {
@@ -120,7 +127,7 @@ it.each(Object.entries(CLUSTERS))('proposes steps, and no harmful one, if %s', a
 
 it('asks for the release before anything is removed or restored, if a fault of etcd has the same message', () => {
   const [first] = explainText('walpb: crc mismatch').diagnosis.findings;
-  expect(first?.fix.words).toEqual([expect.stringMatching(/^First see which release/), expect.stringMatching(CHECK)]);
+  expect(first?.fix.words).toEqual([expect.stringMatching(/^Check the version first/), expect.stringMatching(CHECK)]);
 });
 
 it('the patterns above find the steps in clusters that need them', async () => {

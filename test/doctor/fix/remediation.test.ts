@@ -91,7 +91,7 @@ it.each<[string, Finding[], object, boolean]>([
   ['only another member has a finding', [finding('fd-limit', { hosts: ['pi1'] })], STALE, false],
 ])('buildRemediation restarts a member at most once if %s', (_, findings, more, isRestarted) => {
   expect(buildRemediation(evidence(member(more)), { findings }).restarts).toEqual(
-    isRestarted ? [{ host: 'pi2', reason: 'its files changed after its start' }] : [],
+    isRestarted ? [{ host: 'pi2', reason: 'its files have changed since it started' }] : [],
   );
 });
 

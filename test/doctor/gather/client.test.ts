@@ -58,7 +58,7 @@ describe('readClientFiles', () => {
     expect(told.ca).toMatchObject({ exists: false, certificates: [] });
     expect(told.ca).not.toHaveProperty('unreadable');
     expect(told.certificate).toMatchObject({ exists: true, unreadable: 'It is a folder, not a file.' });
-    expect(told.key).toMatchObject({ exists: true, unreadable: 'It is no ordinary file.' });
+    expect(told.key).toMatchObject({ exists: true, unreadable: 'It is not a regular file.' });
     const { credentials } = await readLocalClientFiles({ cert: '/nowhere' }, {});
     expect(credentials).toEqual({ certPem: '', keyPem: '' });
   });
@@ -103,5 +103,5 @@ it('dials with the CA of the variable and with a PEM text', async () => {
 
 it('only a folder is reported as one', async () => {
   const { evidence } = await readLocalClientFiles({ cacert: dirname(files.cacert), cert: `${files.cert}.gone` }, {});
-  expect([evidence.ca?.damage, evidence.certificate?.damage]).toEqual(['it is a folder', undefined]);
+  expect([evidence.ca?.damage, evidence.certificate?.damage]).toEqual(['it is a directory', undefined]);
 });

@@ -150,7 +150,7 @@ describe.each(['3.4', '3.5'] as const)('inspectPort with etcd %s', async (versio
     expect(ours).toMatchObject({
       stage: 'tls',
       code: 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
-      said: expect.stringContaining('not signed by the CA'),
+      said: expect.stringContaining('not signed by the trusted CA'),
       answered: true,
       httpStatus: 200,
       serverDate: expect.any(Number),

@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { inspectPort } from '../../../src/doctor/gather/dial.ts';
 
 const HTTP = 'HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n';
-const SILENT = 'accepts connections but does not answer';
+const SILENT = 'accepts connections but does not respond';
 
 /** An answer for each connection, which closes then; null: it stays silent. */
 it.each<[string, string, (string | null)[], object, string]>([
@@ -20,7 +20,7 @@ it.each<[string, string, (string | null)[], object, string]>([
     'https',
     [null, null],
     { stage: 'tls', code: 'ETIMEDOUT', plain: 'silent' },
-    `${SILENT}: etcd may be waiting for its peers (no quorum yet), or something else listens there`,
+    `${SILENT}: etcd may be waiting for its peers (no quorum yet), or something else is listening`,
   ],
   ['silence', 'http', [null, null], { stage: 'plain', code: 'ETIMEDOUT', plain: 'silent' }, SILENT],
   [
@@ -28,7 +28,7 @@ it.each<[string, string, (string | null)[], object, string]>([
     'http',
     [HTTP, HTTP],
     { stage: 'http', code: 'ERR_CUT_OFF', plain: 'http' },
-    'did not finish its answer',
+    'sent an incomplete response',
   ],
 ])('reports %s at an %s URL, and closes every connection', async (_, scheme, answers, expected, said) => {
   const opened: Duplex[] = [];

@@ -166,7 +166,7 @@ describe.each(shells())('the doctor’s file script under $name', ({ use }) => {
       ['both.pem', { blocks: ['CERTIFICATE', 'PRIVATE KEY'], key: whole }],
       ['encrypted.pem', { form: 'pem', key: { encrypted: true } }],
       ['cut.pem', { blocks: ['CERTIFICATE'], damage: 'the END line is missing' }],
-      ['indented.pem', { blocks: [], damage: expect.stringMatching(/BEGIN line/) }],
+      ['indented.pem', { blocks: [], damage: expect.stringMatching(/BEGIN marker/) }],
       ['key.der', { form: 'der' }],
       ['both.p12', { form: 'pkcs12' }],
       ['cert.pem', { form: 'pem', blocks: ['CERTIFICATE'] }],

@@ -71,7 +71,7 @@ describe('gatherHost', () => {
     const { gaps } = await gather([process({ pid: 7, user: 'root', argv: ['--name=a'], environment: null })]);
     expect(gaps).toContainEqual({
       host: 'a',
-      what: 'reading the environment of the etcd process requires root access',
+      what: 'reading the etcd process’s environment requires root access',
     });
   });
 

@@ -143,7 +143,7 @@ const HOSTS = {
     records: [process({ pid: 7, argv: ['gateway', 'start', '--endpoints=10.0.0.1:2379', '--listen-addr=:23790'] })],
     about: { clientUrl: 'http://10.0.0.2:23790' },
   },
-  'other members': {
+  'peer traffic': {
     records: [4000, 5000].map((port) =>
       process({ pid: port, argv: [`--name=b${port}`, `--listen-client-urls=http://10.0.0.1:${port}`] }),
     ),
@@ -201,29 +201,29 @@ const EXPECTED: Record<keyof typeof HOSTS, object> = {
     asked: including('key /tls/key', 'key /tls/peer-key', 'public /tls/trusted-ca', 'public /tls/peer-crl'),
     dataDir: { hasWal: false, readOnly: true, alien: { path: '/a.etcd/member/snap', owner: 'root' } },
     files: {
-      '/tls/cert': { unreadable: 'searching its folder requires root access' },
+      '/tls/cert': { unreadable: 'searching its directory requires root access' },
       '/tls/key': { unreadable: 'reading it requires root access' },
-      '/tls/trusted-ca': { exists: false, target: '../gone.pem', damage: 'its link leads nowhere' },
+      '/tls/trusted-ca': { exists: false, target: '../gone.pem', damage: 'it is a broken link' },
       '/tls/peer-cert': { damage: 'it is a PKCS#12 container (.p12, .pfx); etcd reads PEM' },
       '/tls/peer-key': { denied: '/tls (mode 0700, root:root, unlabeled_t)', damage: 'the END line is missing' },
-      '/tls/peer-trusted-ca': { denied: '/tls/peer-trusted-ca (mode not known)', damage: 'it is a folder' },
-      '/tls/client-crl': { damage: 'it is no regular file' },
+      '/tls/peer-trusted-ca': { denied: '/tls/peer-trusted-ca (mode unknown)', damage: 'it is a directory' },
+      '/tls/client-crl': { damage: 'it is not a regular file' },
       '/tls/peer-crl': { exists: false },
     },
-    gaps: ['could not check whether etcd’s user can read its files', 'the log etcd.service could not be unpacked'],
+    gaps: ['could not check whether the etcd user can read its files', 'could not decompress the log etcd.service'],
   },
   'keys of every kind': {
     files: {
       '/tls/one': { key: { encrypted: true } },
       '/tls/two': { damage: 'openssl finds no key in it' },
-      '/tls/three': { damage: expect.stringMatching(/^a private key is in it/) },
+      '/tls/three': { damage: expect.stringMatching(/^it contains a private key/) },
       '/tls/four': { damage: 'it is in binary form (DER); etcd reads PEM' },
     },
-    gaps: ['etcd’s data was not checked: /a.etcd is unreadable', 'etcd’s user "etcd" does not exist'],
+    gaps: ['etcd’s data was not checked: /a.etcd is unreadable', 'the etcd user "etcd" does not exist'],
   },
   'keys without their marks, without openssl, and none': {
     files: {
-      '/tls/one': { damage: 'the BEGIN line does not stand alone at the beginning of its line' },
+      '/tls/one': { damage: 'the BEGIN marker must start its own line' },
       '/tls/two': { key: { unread: true } },
       '/tls/three': { form: 'empty' },
       '/tls/four': { form: 'binary' },
@@ -238,14 +238,14 @@ const EXPECTED: Record<keyof typeof HOSTS, object> = {
   },
   'a masked service': { asked: [], notRunning: { manager: 'systemd: etcd.service', said: 'masked' } },
   'the gateway of etcd': { asked: [], proxy: { pid: 7, endpoints: '10.0.0.1:2379' } },
-  'other members': {
+  'peer traffic': {
     others: [{ name: 'b4000' }, { name: 'b5000' }],
-    gaps: ['no etcd with this name or address was found here, only b4000 (by hand), b5000 (by hand)'],
+    gaps: ['no etcd with this name or address was found on this host, only b4000 (by hand), b5000 (by hand)'],
   },
-  'no etcd': { gaps: ['no etcd runs here, and no service was found that starts one'] },
+  'no etcd': { gaps: ['etcd is not running on this host, and no service that starts it was found'] },
   'a host of Kubernetes without etcd': {
     asked: including('journal kubelet.service words:etcd'),
-    gaps: ['no etcd runs here, and no static pod manifest starts one'],
+    gaps: ['etcd is not running on this host, and no static pod manifest starts it'],
   },
   'a host that breaks off': { gaps: ['The host inspection ended early: killed'] },
 };

@@ -164,7 +164,7 @@ describe('gatherEvidence', () => {
 });
 
 describe('a host that forbids forwarding', () => {
-  const NO_TLS = 'TLS was not checked from there because the SSH server forbids forwarding';
+  const NO_TLS = 'TLS was not checked from that host because its SSH server does not allow forwarding';
   const UNCHECKED = { stage: 'tcp', code: 'prohibited', said: expect.not.stringContaining(NO_TLS) };
 
   it.each([
@@ -231,7 +231,7 @@ describe('an inspection', () => {
       emit: ({ host, check, state, detail = '' }) => void events.push(`${host}: ${check} ${state} ${detail}`.trim()),
     });
     expect(events.filter((each) => each.includes('connections'))).toEqual(
-      ['running', 'running 1 made', 'done'].map((each) => `${THIS_COMPUTER}: connections ${each}`),
+      ['running', 'running 1 tried', 'done'].map((each) => `${THIS_COMPUTER}: connections ${each}`),
     );
   });
 

@@ -68,7 +68,7 @@ describe('gatherEvidence', () => {
       ]),
     });
     const { gaps, dials } = await evidence;
-    expect(gaps).toContainEqual({ host: 'pi2', what: 'did not answer within 1 s: settings, files and log' });
+    expect(gaps).toContainEqual({ host: 'pi2', what: 'did not respond within 1 s: settings, files and log' });
     expect(gaps.filter(({ host }) => host === 'pi1').map(({ what }) => what)).toEqual(['The connection to pi ended.']);
     expect(new Set(dials.filter(({ from }) => from === 'controller').map(({ to }) => to))).toEqual(
       new Set(['pi1', 'pi2']),
@@ -76,7 +76,7 @@ describe('gatherEvidence', () => {
     const checks = told.filter(({ host }) => host === 'pi2').map(({ state, detail }) => [state, detail]);
     expect(checks).toEqual([
       ['running', undefined],
-      ['failed', 'no answer within 1 s'],
+      ['failed', 'no response within 1 s'],
     ]);
   });
 
@@ -100,7 +100,7 @@ describe('gatherEvidence', () => {
       limitMs: 1500,
     });
     const { gaps, dials } = await evidence;
-    expect(gaps.map(({ what }) => what)).toContain('connections: not finished within 2 s');
+    expect(gaps.map(({ what }) => what)).toContain('connections: did not finish within 2 s');
     expect(new Set(dials.map(({ to, code }) => `${to} ${code}`))).toEqual(new Set(['pi2 ECONNREFUSED']));
   });
 });

@@ -12,7 +12,7 @@ describe('gatherLookups', () => {
         from: 'controller',
         name: 'no-such-name.invalid',
         addresses: [],
-        failed: expect.stringMatching(/^(NXDOMAIN|no answer)$/),
+        failed: expect.stringMatching(/^(NXDOMAIN|no response)$/),
       },
     ]);
   });

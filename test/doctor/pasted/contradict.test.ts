@@ -51,5 +51,7 @@ it('the report says what takes each fault back', async () => {
 
 it('the report keeps one sentence about it', () => {
   const [{ log, printed } = { log: '', printed: '' }] = ROWS;
-  expect(show(`${log}\n${printed}`)).toMatch(/No fault found[\s\S]*No longer so\n.*\/etc\/etcd\/peer\.pem exists/);
+  expect(show(`${log}\n${printed}`)).toMatch(
+    /No problems found[\s\S]*No longer applies\n.*\/etc\/etcd\/peer\.pem exists/,
+  );
 });

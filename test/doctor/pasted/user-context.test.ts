@@ -72,7 +72,7 @@ describe('a sentence around a log', () => {
     const text = ['I renewed the certificates of all nodes yesterday.', '', line].join('\n');
     expect(answer(line).possible.indexOf('wrong-ca')).toBeGreaterThan(0);
     expect(answer(text).possible[0]).toBe('wrong-ca');
-    expect(show(text)).toContain('You write: "I renewed the certificates of all nodes yesterday."');
+    expect(show(text)).toContain('You wrote: "I renewed the certificates of all nodes yesterday."');
   });
 });
 

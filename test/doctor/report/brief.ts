@@ -1,7 +1,7 @@
 /** A full report as rows, without what is the same for each fault with its cause. */
 import type { ReportSection } from '../../../src/doctor/report/sections.ts';
 
-const COMMON = new Set(['why', 'or else', 'search']);
+const COMMON = new Set(['why', 'rule out', 'search']);
 const STEPS = new Set(['fix', 'inspect', 'change']);
 
 /** The steps of consequences and of numbered candidates are those of the catalogue. */

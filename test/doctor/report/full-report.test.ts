@@ -9,8 +9,8 @@ describe('the screen says first what to do', () => {
 
   it('cause, fix, evidence, explanation', () => {
     const text = show('health check for peer 4d8f could not connect: dial tcp 10.7.0.61:2380: i/o timeout');
-    expect(text).toMatch(/^✗ A host cannot be reached/);
-    expect(listLabels(text)).toEqual(['where', 'fix', 'inspect', 'evidence', 'why', 'or else']);
+    expect(text).toMatch(/^✗ A host is unreachable/);
+    expect(listLabels(text)).toEqual(['where', 'fix', 'inspect', 'evidence', 'why', 'rule out']);
   });
 
   it('commands have no word in capitals to replace', () => {
@@ -40,6 +40,6 @@ it('a request with a password is explained without it', () => {
   const error = 'Error: rpc error: code = PermissionDenied desc = etcdserver: permission denied';
   const [finding] = explainText(`${command}\n${error}`).diagnosis.findings;
   expect(finding).toMatchObject({ id: 'auth-permission-denied', certainty: 'likely' });
-  expect(finding?.title).toContain('This request is only for users with the role root');
+  expect(finding?.title).toContain('This request requires the root role');
   expect(JSON.stringify(finding)).not.toContain('x1y2');
 });

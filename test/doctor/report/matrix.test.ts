@@ -50,9 +50,9 @@ const wordOf = (dials: DialEvidence[], findings: Finding[] = []): string | undef
 describe('the text in a cell', () => {
   it.each<[what: string, dial: Partial<DialEvidence>, word: string]>([
     ['a successful connection', {}, 'ok'],
-    ['an unknown host name', { stage: 'dns', chain: [] }, 'no such name'],
+    ['an unknown host name', { stage: 'dns', chain: [] }, 'no such host'],
     ['a refused connection', { stage: 'tcp', code: 'ECONNREFUSED', chain: [] }, 'refused'],
-    ['a timeout', { stage: 'tcp', code: 'ETIMEDOUT', chain: [] }, 'no answer'],
+    ['a timeout', { stage: 'tcp', code: 'ETIMEDOUT', chain: [] }, 'no response'],
     ['a missing route', { stage: 'tcp', code: 'EHOSTUNREACH', chain: [] }, 'no route'],
     ['an https URL for a plain http port', { stage: 'plain', plain: 'http', code: 'NOT_TLS', chain: [] }, 'plain http'],
     ['a missing client certificate with TLS 1.3', { stage: 'after-handshake', alert: 116 }, 'certificate'],
@@ -64,7 +64,7 @@ describe('the text in a cell', () => {
     ['a forwarding that SSH forbids', { stage: 'tcp', code: 'administratively prohibited' }, 'not allowed'],
     ['a failed handshake with a port that answers http', { stage: 'tls', plain: 'http' }, 'plain http'],
     ['a port of another protocol', { stage: 'plain', plain: 'other' }, 'no TLS'],
-    ['an http URL for a TLS port', { stage: 'http', plain: 'tls', url: 'http://10.0.0.1:2379' }, 'TLS there'],
+    ['an http URL for a TLS port', { stage: 'http', plain: 'tls', url: 'http://10.0.0.1:2379' }, 'uses TLS'],
     ['a certificate for another name', { stage: 'tls', plain: 'tls', code: 'ERR_TLS_CERT_ALTNAME_INVALID' }, 'name'],
     ['a version that is too old', { stage: 'tls', code: 'ERR_SSL_UNSUPPORTED_PROTOCOL' }, 'protocol'],
     ['a port that says nothing', { stage: 'tls', plain: 'silent' }, 'silent'],

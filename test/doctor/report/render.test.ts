@@ -36,8 +36,8 @@ const listTexts = (label: string, ...given: Parameters<typeof build>): string[] 
 describe('without a finding', () => {
   it.each<[DialEvidence['stage'][], string]>([
     [['tcp'], 'No cause found, and no connection succeeded. (unknown)'],
-    [['ok', 'tls'], 'No fault found: 1 connection succeeded, and certificates and names match. (ok)'],
-    [['ok', 'ok'], 'No fault found: 2 connections succeeded, and certificates and names match. (ok)'],
+    [['ok', 'tls'], 'No problems found: 1 connection succeeded, and certificates and names match. (ok)'],
+    [['ok', 'ok'], 'No problems found: 2 connections succeeded, and certificates and names match. (ok)'],
   ])('counts the connections that succeeded: %j', (stages, heading) => {
     const dials = stages.map((stage) => ({ stage }) as DialEvidence);
     expect(render({}, { evidence: { ...EVIDENCE, dials } })).toEqual([heading]);
@@ -49,7 +49,7 @@ describe('without a finding', () => {
 });
 
 describe('changes since the cluster last worked', () => {
-  const HEADING = 'Worked at 2026-03-01T10:00:00Z; changed since then (note)';
+  const HEADING = 'Changes since the cluster last worked at 2026-03-01T10:00:00Z (note)';
   const since = (count: number) => ({
     at: Date.UTC(2026, 2, 1, 10),
     changes: Array.from({ length: count }, (_, index) => ({ host: 'pi1', what: `change ${index}` })),
@@ -84,7 +84,7 @@ it('harmless messages have one heading, and are explained', () => {
 it('the command that adopts a cluster has a heading of its own', () => {
   expect(render({ findings: [FINDING] }, { next: ['etcd-wizard adopt pi@pi1'] })).toEqual([
     'Title (proved)',
-    'To read this cluster into a profile, so that etcd-wizard can fix and change it (changes nothing on its hosts) (note)',
+    'To import this cluster into a profile so that etcd-wizard can fix and manage it (changes nothing on its hosts) (note)',
     '  -: etcd-wizard adopt pi@pi1',
   ]);
 });
@@ -102,16 +102,16 @@ describe('possible causes', () => {
   it('begin with the next step, once', () => {
     expect(render({ findings: ONE }, { next: ['etcd-wizard doctor lab'] })).toEqual([
       'A (possible)',
-      '  find out: Next, inspect the cluster (read-only):',
-      '  find out: etcd-wizard doctor lab',
+      '  diagnose: Next, inspect the cluster (read-only):',
+      '  diagnose: etcd-wizard doctor lab',
     ]);
   });
 
   it.each<[Finding[], string[] | undefined, string[]]>([
-    [ONE, undefined, ['A (possible)', 'Unknown line (unknown)']],
-    [ONE, ['a'], ['Not known here, but it says itself what to do (unknown)', 'A (possible)']],
-    [[possible('A', { id: 'cause-not-shown' })], undefined, ['Unknown line (unknown)', 'A (unknown)']],
-    [[FINDING], ['a'], ['Title (proved)', 'Not known here, but it says itself what to do (unknown)']],
+    [ONE, undefined, ['A (possible)', 'Unrecognized line (unknown)']],
+    [ONE, ['a'], ['Unrecognized error, but the message itself suggests a fix (unknown)', 'A (possible)']],
+    [[possible('A', { id: 'cause-not-shown' })], undefined, ['Unrecognized line (unknown)', 'A (unknown)']],
+    [[FINDING], ['a'], ['Title (proved)', 'Unrecognized error, but the message itself suggests a fix (unknown)']],
   ])('stand before or after unknown lines: %#', (findings, advice, expected) => {
     expect(headings(render({ findings, unknown: { lines: ['a'], gather: [], ...(advice && { advice }) } }))).toEqual(
       expected,
@@ -131,22 +131,22 @@ describe('possible causes', () => {
       [{ certainty: 'likely' }, ALL],
       [{}, []],
     ])('are for %j', (more, expected) => {
-      expect(listTexts('or else', { findings: [{ ...FINDING, ...more }] }, { catalogue })).toEqual(expected);
+      expect(listTexts('rule out', { findings: [{ ...FINDING, ...more }] }, { catalogue })).toEqual(expected);
     });
   });
 });
 
 it('unknown lines come with links and what to gather', () => {
   const found = { findings: [FINDING], unknown: { lines: ['a', 'b'], gather: ['All.'], search: ['https://a'] } };
-  expect(render(found)).toContain('Unknown lines (unknown)');
-  expect(['search', 'gather'].flatMap((label) => listTexts(label, found).slice(-1))).toEqual(['https://a', 'All.']);
+  expect(render(found)).toContain('Unrecognized lines (unknown)');
+  expect(['search', 'collect'].flatMap((label) => listTexts(label, found).slice(-1))).toEqual(['https://a', 'All.']);
 });
 
 it('labels commands that only look apart from those that change something, in their order', () => {
   const commands = ['etcdctl endpoint status', 'etcdctl compact REVISION', 'etcdctl defrag', 'etcdctl alarm list'];
   expect(render({ findings: [{ ...FINDING, fix: { words: [], commands } }] }).slice(1)).toEqual([
     '  inspect: etcdctl endpoint status',
-    '  change: With your own values: etcdctl compact <revision>',
+    '  change: Fill in your own values: etcdctl compact <revision>',
     '  change: etcdctl defrag',
     '  inspect: etcdctl alarm list',
   ]);
@@ -155,31 +155,31 @@ it('labels commands that only look apart from those that change something, in th
 describe('a log without a finding', () => {
   const [WELL, APART] = ['pi1:2379 is healthy', ', apart from harmless messages'];
   const [SIGNS, NO_SIGNS] = [
-    ', but signs that etcd works. They show no more than that.',
-    '. They do not show that etcd works, either.',
+    '. The log shows only that etcd appears to work.',
+    '. Nothing shows that etcd works, either.',
   ];
 
   it.each<[string, Partial<Diagnosis>, boolean, string[]]>([
-    [WELL, {}, false, ['No fault found in this line. (ok)']],
-    ['a', {}, false, [`No known fault in this line${NO_SIGNS} (unknown)`]],
-    ['a', { past: ['Over.'] }, false, ['No fault found in this line. (ok)', 'No longer so (ok)']],
+    [WELL, {}, false, ['No problems found in this line. (ok)']],
+    ['a', {}, false, [`No known problems in this line${NO_SIGNS} (unknown)`]],
+    ['a', { past: ['Over.'] }, false, ['No problems found in this line. (ok)', 'No longer applies (ok)']],
     [
       'a',
       { harmless: [FINDING] },
       false,
-      [`No fault found in this line${APART}. (ok)`, 'Harmless: nothing to fix (ok)'],
+      [`No problems found in this line${APART}. (ok)`, 'Harmless: nothing to fix (ok)'],
     ],
     [
       'a',
       { harmless: [FINDING] },
       true,
-      [`No known fault in this line${APART}${NO_SIGNS} (unknown)`, 'Usually harmless (note)'],
+      [`No known problems in this line${APART}${NO_SIGNS} (unknown)`, 'Usually harmless (note)'],
     ],
     [
       WELL,
       { harmless: [FINDING] },
       true,
-      [`No known fault in this line${APART}${SIGNS} (unknown)`, 'Usually harmless (note)'],
+      [`No known problems in this line${APART}${SIGNS} (unknown)`, 'Usually harmless (note)'],
     ],
   ])('is called healthy only for a sign of it, and without a user’s words: %#', (text, found, isTold, expected) => {
     const evidence = {

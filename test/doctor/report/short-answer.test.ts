@@ -36,7 +36,7 @@ describe('the answer for a client', () => {
     certainty: 'proved',
     hosts: [''],
     source: { host: 'db1', file: '/etc/patroni/config.yml', line: 14, text: 'cacert: /etc/ssl/old-ca.pem' },
-    evidence: ['That file holds "Old CA", but etcd’s certificate was signed by "Lab CA".'],
+    evidence: ['That file contains "Old CA", but etcd’s certificate was signed by "Lab CA".'],
     explanation: 'A client accepts only certificates that its CA has signed.',
     fix: {
       words: ['Use the CA that signed etcd’s certificate.'],
@@ -59,13 +59,13 @@ describe('the answer for a client', () => {
       },
       full,
     );
-  const ASSUMED = ['Assumed that tls_ca (line 4) is the CA file.'];
+  const ASSUMED = ['Assuming tls_ca (line 4) is the CA file.'];
 
   it('has the setting, the fact, the edit and the restart', () => {
     expect(show([finding], [])).toMatchInlineSnapshot(`
       "✗ Patroni trusts the wrong CA
         db1:/etc/patroni/config.yml, line 14:  cacert: /etc/ssl/old-ca.pem
-        That file holds "Old CA", but etcd’s certificate was signed by "Lab CA".
+        That file contains "Old CA", but etcd’s certificate was signed by "Lab CA".
         Fix: Use the CA that signed etcd’s certificate.
         Change line 14 to:
         cacert: /etc/etcd/ca.pem
@@ -79,7 +79,7 @@ describe('the answer for a client', () => {
       "✓ Patroni’s settings work: 1 check passed.
         Tested https://10.0.11.1:2379 from db1.
         Skipped: A request succeeds.
-        Assumed that tls_ca (line 4) is the CA file.
+        Assuming tls_ca (line 4) is the CA file.
 
         Details: --verbose"
     `);
@@ -103,7 +103,7 @@ describe('the answer for a client', () => {
         change    Change line 14 to:
         cacert: /etc/etcd/ca.pem
                   Then: sudo systemctl restart patroni
-        evidence  That file holds "Old CA", but etcd’s certificate was signed by
+        evidence  That file contains "Old CA", but etcd’s certificate was signed by
                   "Lab CA".
         why       A client accepts only certificates that its CA has signed.
 

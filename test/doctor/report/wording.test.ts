@@ -33,9 +33,9 @@ it('one certain cause stands alone', async () => {
       }),
     ),
   ).toMatchInlineSnapshot(`
-    "✗ Another program uses 10.7.0.11:2380
-      On the member that printed this another program uses the port 10.7.0.11:2380.
-      Fix: Find out which program uses 10.7.0.11:2380. If it is the etcd of Kubernetes or of another cluster that is needed, leave it alone, and give this one other ports or another host. Otherwise stop it and keep it from starting again, then start the member.
+    "✗ Another program is using 10.7.0.11:2380
+      Another program on the member that logged this is using port 10.7.0.11:2380.
+      Fix: Find out which program is using 10.7.0.11:2380. If it is an etcd that Kubernetes or another cluster needs, leave it alone and move this member to other ports or another host. Otherwise, stop and disable that program, then start the member.
       Details: --verbose
     "
   `);
@@ -43,11 +43,10 @@ it('one certain cause stands alone', async () => {
 
 it('a vague refusal has its candidates, and the step that decides', async () => {
   expect(await explain(rejected('10.7.0.30', 'remote error: tls: bad certificate'))).toMatchInlineSnapshot(`
-    "? Several causes are possible, most likely:
-      1. The server’s certificate does not name the address that is dialled
+    "? Several causes are possible. Most likely:
+      1. The server certificate is not valid for the address the client connects to
       2. The certificate was signed by a CA that the other side does not trust
-      3. Two CAs have the same name, and the other one signed the certificate
-
+      3. The certificate was signed by a different CA with the same name
       To find the cause, test the client’s config file (if remote: --ssh HOST):
         etcd-wizard doctor --client FILE
       All 7 causes and their fixes: --verbose
@@ -65,9 +64,9 @@ it('a likely cause has the step that confirms it', async () => {
     'a line that no rule knows: error 4711',
   ];
   expect(await explain(...rows)).toMatchInlineSnapshot(`
-    "✗ 10.7.0.13: A host cannot be reached: a firewall drops the packets, or it is off  (likely)
+    "✗ 10.7.0.13: A host is unreachable: it is down, or a firewall is dropping packets  (likely)
       18:25:01 prober detected unhealthy status: dial tcp 10.7.0.13:2380: i/o timeout
-      Fix: Check whether the host is on and has that address. Open 2379 and 2380 for TCP between the members, and 2379 to the clients; check the firewall of both hosts and of the cloud.
+      Fix: Check that the host is up and has that address. Open TCP ports 2379 and 2380 between the members, and 2379 to clients; check the firewalls on both hosts and in the cloud.
       Details: --verbose
     "
   `);
@@ -79,9 +78,9 @@ it('a log without a fault says how much was read', async () => {
     zap('embed/serve.go:1', 'serving client traffic securely', { level: 'info' }),
   ];
   expect(await explain(...rows)).toMatchInlineSnapshot(`
-    "✓ No fault found in these 2 lines.
+    "✓ No problems found in these 2 lines.
 
-      If the problem remains, inspect the cluster (read-only):
+      If the problem persists, inspect the cluster (read-only):
         etcd-wizard doctor
       Details: --verbose
     "
@@ -91,7 +90,7 @@ it('a log without a fault says how much was read', async () => {
 it('a healthy cluster points to the test of a client', async () => {
   expect(await measured(() => {})).toMatchInlineSnapshot(
     `
-    "✓ No fault found: 3 connections succeeded, and certificates and names match.
+    "✓ No problems found: 3 connections succeeded, and certificates and names match.
 
       If a client fails, test its config file (add --ssh HOST if it is remote):
         etcd-wizard doctor --client FILE
@@ -106,9 +105,10 @@ it('a wrong certificate is explained without what merely follows from it', async
       replaceCertificate(evidence, pi2, 'peer', await issue({ name: 'pi2', dns: ['pi2.lan'], ips: ['10.0.20.99'] }));
     }),
   ).toMatchInlineSnapshot(`
-    "✗ pi2: A peer’s certificate does not name the address that the other members dial
-      /etc/etcd/tls/current/peer.pem on pi2 names pi2.lan, 10.0.20.99; pi1 dials 10.0.20.12.
-      Fix: Issue the peer certificate of that member again with 10.0.20.12 among its SANs. If the peer URL is wrong instead, correct it with "etcdctl member update".
+    "✗ pi2: A peer certificate is not valid for the address the other members connect to
+      /etc/etcd/tls/current/peer.pem on pi2 is valid for pi2.lan, 10.0.20.99; pi1 connects to 10.0.20.12.
+
+      Fix: Reissue that member’s peer certificate with 10.0.20.12 in its SANs. If the peer URL is wrong instead, correct it with "etcdctl member update".
       All steps: --verbose"
   `);
 });
@@ -120,10 +120,10 @@ it('a member that does not start has the cause without its consequences', async 
       put(pi2, 'server-key', '');
     }),
   ).toMatchInlineSnapshot(`
-    "✗ pi2: A certificate or key file holds nothing that Go can read
+    "✗ pi2: A certificate or key file contains nothing that Go can parse
       /etc/etcd/tls/current/server-key.pem on pi2 is empty.
 
-      Fix: Check the file, and copy it again from its source; issue the certificate again if it breaks a rule.
+      Fix: Check the file and copy it again from its source; reissue the certificate if it breaks a rule.
       All steps: --verbose"
   `);
 });

@@ -37,7 +37,7 @@ it('tells the progress in steps of a tenth, and logs everything else', async () 
   expect(await send([...got, '@got what?', 'unpacking'])).toEqual({
     end: undefined,
     said: [
-      ...[2, 4, 20].map((mib) => `${mib} of 20 MiB of etcd 3.6.1 have arrived`),
+      ...[2, 4, 20].map((mib) => `${mib} of 20 MiB of etcd 3.6.1 transferred`),
       'log: @got what?',
       'log: unpacking',
     ],
@@ -45,14 +45,14 @@ it('tells the progress in steps of a tenth, and logs everything else', async () 
 });
 
 it.each([
-  ['the reason of the script', ['@! the checksum is wrong'], 'The checksum is wrong. The active'],
-  ['a full disk', ['@! tar failed', 'tar: No space left on device'], 'Tar failed: its disk is full. The active'],
+  ['the reason of the script', ['@! the checksum is wrong'], 'The checksum is wrong. The host’s active'],
+  ['a full disk', ['@! tar failed', 'tar: No space left on device'], 'Tar failed: its disk is full. The host’s active'],
   [
     'a file system that cannot be written',
     ['@! mkdir failed', 'mkdir: Read-only file system'],
-    'Mkdir failed: its file system is read-only. The active',
+    'Mkdir failed: its file system is read-only. The host’s active',
   ],
-  ['an interruption', ['Killed'], 'The script was interrupted. The active'],
+  ['an interruption', ['Killed'], 'The script was interrupted. The host’s active'],
 ])('fails with %s', async (_, lines, why) => {
   const { end } = await send(lines, 1);
   expect(end).toMatchObject({ code: 'install', host: 'pi1', why: expect.stringContaining(why) });

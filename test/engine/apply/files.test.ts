@@ -110,7 +110,7 @@ describe('the step that writes files', () => {
 
   it('fails if a mode cannot be corrected', async () => {
     const { end } = await send({ files: [{ ...conf, change: 'mode' }] }, {}, 1);
-    expect(end).toMatchObject({ error: { what: 'pi1: modes and owners could not be corrected.' } });
+    expect(end).toMatchObject({ error: { what: 'pi1: permissions and ownership could not be fixed.' } });
   });
 
   it.each([

@@ -36,7 +36,7 @@ it('a static pod that does not stop is reported with the reason', async () => {
 it('data for which there is no room is reported with both sizes', async () => {
   const { context } = prepare({ code: 1, stdout: '@! 10 250\n' });
   await expect(moveAside(context, { host: 'pi1', from: '/data', to: '/old/data' } as never)).rejects.toMatchObject({
-    why: 'It is 250 KiB large, and 10 KiB are free there. It stays where it is.',
+    why: 'It needs 250 KiB, but the destination has 10 KiB free. It was not moved.',
     next: expect.arrayContaining(['df -h /data /old']),
   });
 });

@@ -34,7 +34,7 @@ it('copies to a disk fail only if every host reports that it has none', async ()
   const absent = { ...password, [COPIES.result]: 'copies: absent 1700000000 There is no disk.' };
   const copied = { [COPIES.result]: 'copies: ok 1700000000 Copied.' };
   await expect(setUp(setUpHostSnapshots, { pi1: absent, pi2: absent, pi3: absent })).rejects.toMatchObject({
-    message: 'No host has a disk of its own at /mnt/usb, so nothing is copied.',
+    message: 'No host has a separate disk mounted at /mnt/usb, so nothing is copied.',
     next: [expect.any(String), `sudo ${COPY_FILE} begin`],
   });
   await setUp(setUpHostSnapshots, { pi1: absent, pi2: absent, pi3: copied });

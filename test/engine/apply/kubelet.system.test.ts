@@ -143,8 +143,8 @@ describe.runIf(existsSync('/proc/self/comm'))('a static pod', { concurrent: true
 
   it.for<[Behaviour, boolean, number, string]>([
     ['absent', true, 2000, 'did not start it in time'],
-    ['ends', true, 20_000, 'ends again at once'],
-    ['runs', false, 5000, 'manifest is gone'],
+    ['ends', true, 20_000, 'exits immediately'],
+    ['runs', false, 5000, 'manifest is missing'],
   ])('causes an error: fake pod %s, manifest %s', async ([behaviour, manifest, timeoutMs, why], test) => {
     const pi = host(test, behaviour);
     if (manifest) writeFileSync(pi.waiting, 'new');

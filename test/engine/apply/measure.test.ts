@@ -45,10 +45,10 @@ it('slow disks cause one note, with the same timing values for all members', asy
   const [text = '', ...more] = await notesOf({ pi1: 140, pi2: 2, pi3: 30 });
   expect(more).toEqual([]);
   expect(text.split('\n')).toEqual([
-    'Slow disks: making one write safe takes pi1 140 ms, pi3 30 ms (99th percentile); etcd wants under 10 ms.',
-    'Every write of etcd waits for it. An SSD helps more than any setting.',
-    'So that a slow write is not taken for a leader that is gone:',
-    'Put this into the profile, the same for all members:',
+    'Slow disks: syncing one write takes pi1 140 ms, pi3 30 ms (99th percentile); etcd needs under 10 ms.',
+    'Every etcd write waits for the disk. An SSD helps more than any setting.',
+    'To keep a slow write from being mistaken for a failed leader:',
+    'Add this to the profile, with the same values for all members:',
     'etcd:',
     '  extraArgs:',
     '    heartbeat-interval: 150',

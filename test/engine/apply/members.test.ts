@@ -87,7 +87,7 @@ describe('a change of membership', () => {
 it.each<[host: string, memberId: string | undefined, version: string, result: string]>([
   ['renamed', '1', '3.5.30', 'MemberUpdate 1 https://new:2380'],
   ['pi2', undefined, '3.5.31', 'MemberUpdate 2 https://new:2380'],
-  ['pi2', '2', '3.5.30', 'it has no vote yet, and this release of etcd would never give it one.'],
+  ['pi2', '2', '3.5.30', 'it is still a learner, and this etcd version would never promote it.'],
   ['pi9', '9', '3.5.31', 'the cluster has no member pi9.'],
 ])('another peer URL for %s with id %s in etcd %s: %s', async (host, memberId, version, result) => {
   const { ports, changes, close } = await serveMembers(['pi1', 'pi2 learner'], version);
@@ -101,7 +101,7 @@ it.each<[host: string, memberId: string | undefined, version: string, result: st
   } as unknown as ApplyContext;
   const action = { kind: 'member-update', host, memberId, peerUrls: ['https://new:2380'], commands: [] };
   const updating = updateMember(context, action as never);
-  const message = `The peer URL of ${host} could not be changed in the cluster.`;
+  const message = `The peer URL of ${host} could not be updated in the cluster.`;
   if (result.startsWith('MemberUpdate')) expect(await updating.then(() => changes)).toEqual([result]);
   else await expect(updating).rejects.toMatchObject({ code: 'quorum', message, why: result });
 });

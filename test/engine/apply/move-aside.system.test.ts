@@ -107,7 +107,7 @@ describe.runIf(process.getuid?.() === 0).each(shells())('moveAside under $name',
       fill();
       writeFileSync(join(from(), 'member/db'), Buffer.alloc(200_000));
       await expect(move()).rejects.toMatchObject({
-        why: expect.stringMatching(/^It is \d+ KiB large, and \d+ KiB are free/),
+        why: expect.stringMatching(/^It needs \d+ KiB, but the destination has \d+ KiB free/),
       });
       expect(readdirSync(from()).sort()).toEqual(['.hidden file', 'member']);
       expect(existsSync(to())).toBe(false);

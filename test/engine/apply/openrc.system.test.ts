@@ -97,7 +97,7 @@ describe.runIf(existsSync('/proc/self/comm')).each(tried)('OpenRC under $name', 
     writeFileSync(pi.at('log'), 'first\n{"level":"fatal","msg":"no such option"}\n');
     expect(await failureOf(pi.start())).toMatchObject({
       code: 'start',
-      why: 'OpenRC starts etcd, but it ends again at once.',
+      why: 'OpenRC starts etcd, but it exits immediately.',
       evidence: ['first', '{"level":"fatal","msg":"no such option"}'],
     });
   });
@@ -105,6 +105,6 @@ describe.runIf(existsSync('/proc/self/comm')).each(tried)('OpenRC under $name', 
   it('reports a missing service script', async (test) => {
     const pi = makeHost(test, path);
     rmSync(pi.at('init'));
-    expect(await failureOf(pi.start())).toMatchObject({ why: 'Its service script is gone.', evidence: [] });
+    expect(await failureOf(pi.start())).toMatchObject({ why: 'Its service script is missing.', evidence: [] });
   });
 });

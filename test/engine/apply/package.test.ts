@@ -52,47 +52,47 @@ async function install(
 const NOTHING = 'ERROR: unable to select packages:\n  etcd (no such package):\n    required by: world[etcd]\n';
 
 it.each<[Install['manager'], string, RegExp]>([
-  ['apk', NOTHING, /None of apk’s repositories/],
+  ['apk', NOTHING, /not in the host’s apk repositories/],
   [
     'apk',
     `WARNING: updating and opening http://10.0.0.1/x86_64/APKINDEX.tar.gz: Connection refused\n${NOTHING}`,
-    /could not fetch http:\/\/10\.0\.0\.1\/x86_64\/APKINDEX\.tar\.gz: /,
+    /could not fetch http:\/\/10\.0\.0\.1\/x86_64\/APKINDEX\.tar\.gz because /,
   ],
   [
     'apk',
     `WARNING: updating and opening http://10.0.0.1: could not connect to server (check repositories file)\n${NOTHING}`,
-    /could not fetch http:\/\/10\.0\.0\.1: /,
+    /could not fetch http:\/\/10\.0\.0\.1 because /,
   ],
   [
     'apk',
     `WARNING: updating and opening http://10.0.0.1/x86_64/APKINDEX.tar.gz: UNTRUSTED signature\n${NOTHING}`,
     /does not trust the signature/,
   ],
-  ['apk', 'ERROR: Unable to lock database: Interrupted system call\n', /held apk’s lock/],
+  ['apk', 'ERROR: Unable to lock database: Interrupted system call\n', /held the apk lock/],
   ['dnf', 'No match for argument: etcd\nError: Unable to find a match: etcd\n', /release archive/],
   [
     'dnf',
     "Errors during downloading metadata for repository 'lab':\n  - Curl error (7): Couldn't connect to server\nError: Failed to download metadata for repo 'lab': Cannot download repomd.xml\n",
-    /could not fetch what its repository lab has/,
+    /could not fetch the metadata of repository lab /,
   ],
   // dnf 5's, by its source.
   [
     'dnf',
     '>>> Failed to download metadata (metalink: "https://example.org/m") for repository "fedora": Usable URL not found\nNo match for argument: etcd\n',
-    /could not fetch what its repository fedora has/,
+    /could not fetch the metadata of repository fedora /,
   ],
   [
     'dnf',
     'Once more, with fresh metadata.\nFailed to obtain rpm transaction lock. Another transaction is in progress.\n',
-    /held dnf’s lock/,
+    /held the dnf lock/,
   ],
   ['dnf', 'Package etcd-3.5.16-1.fc42.x86_64.rpm is not signed\nError: GPG check FAILED\n', /does not trust/],
   [
     undefined,
     "E: Failed to fetch http://deb.debian.org/debian/dists/trixie/InRelease  Clearsigned file isn't valid, got 'NOSPLIT' (does the network require authentication?)\nE: The repository 'http://deb.debian.org/debian trixie InRelease' is not signed.\n",
-    /could not fetch http:\/\/deb\.debian\.org\/debian\/dists\/trixie\/InRelease: /,
+    /could not fetch http:\/\/deb\.debian\.org\/debian\/dists\/trixie\/InRelease because /,
   ],
-  [undefined, 'E: Unable to locate package etcd-server\n', /None of apt’s sources/],
+  [undefined, 'E: Unable to locate package etcd-server\n', /not in the host’s apt sources/],
 ])('a failed installation by %s has the reason for the output %j', async (manager, output, why) => {
   expect((await install(manager, output)).error.why).toMatch(why);
 });

@@ -52,9 +52,9 @@ it.each(['gone', 'another one'])('nothing is recorded if the pending key is %s',
   const pendingKey = kind === 'gone' ? undefined : ca.caKeyPem;
   const error = {
     code: 'state',
-    what: 'The key of the client app is no longer on this machine.',
-    why: 'It was here when the plan was computed.',
-    next: ['Run the same command again. It creates a new key and a new request.'],
+    what: 'The key of client app is no longer on this computer.',
+    why: 'It existed when the plan was created.',
+    next: ['Run the same command again to generate a new key and CSR.'],
     evidence: [],
   };
   const unchanged = { issued: {}, clients: [], open: ['client/app'], pendingKey, touched: [] };

@@ -69,7 +69,7 @@ describe('a member under systemd', () => {
       code: 'start',
       message: 'pi1: etcd did not start.',
       host: 'pi1',
-      why: 'systemd says: failed (failed), result exit-code, 5 restarts.',
+      why: 'systemd reports: failed (failed), result exit-code, 5 restarts.',
       evidence: ['Job failed.', 'first', 'last'],
     });
   });
@@ -120,8 +120,8 @@ describe('a member under OpenRC', () => {
   });
 
   it.each([
-    [71, 'Its service script is gone.'],
-    [72, 'OpenRC starts etcd, but it ends again at once.'],
+    [71, 'Its service script is missing.'],
+    [72, 'OpenRC starts etcd, but it exits immediately.'],
     [73, 'OpenRC did not start it in time.'],
   ])('that does not start has the reason of the exit status %i', async (code, why) => {
     const { control, transport } = world(openrc, { 'rc-service etcd start': { code } });

@@ -78,7 +78,7 @@ describe('members that start together', () => {
         ...LOG.slice(-8).map((line) => `m3: ${line}`),
       ],
     });
-    const abandoned = 'not waited for any longer: another member failed';
+    const abandoned = 'stopped waiting: another member failed';
     expect(ends).toMatchObject({ m1: abandoned, m2: abandoned });
     expect(started.sort()).toEqual(['m1', 'm2', 'm3']);
     expect([...context.touched].sort()).toEqual(['m1', 'm2', 'm3']);
@@ -87,7 +87,7 @@ describe('members that start together', () => {
   it('are not blamed after an interruption', async () => {
     const { context } = await prepare([{}], { fails: ['m1'] });
     const run = startTogether({ ...context, signal: AbortSignal.abort() }, [start('m1')], (_, _action, work) => work());
-    const message = 'Interrupted while the members started.';
+    const message = 'Interrupted while the members were starting.';
     await expect(run).rejects.toMatchObject({ code: 'interrupted', message, step: 'start', evidence: [] });
   });
 
@@ -105,10 +105,10 @@ it('a member has to answer with its new certificates before the next one gets th
     'The remaining members were not changed. Its previous files are in /var/backups/etcd-wizard on that host.';
   await expect(assertMemberServes(context, 'm9')).rejects.toMatchObject({
     code: 'proof',
-    message: 'm9 does not answer with its new certificates.',
+    message: 'm9 is not responding with its new certificates.',
     host: 'm9',
     step: 'renew',
-    why: `It gave no reason. ${REST}`,
+    why: `No reason was reported. ${REST}`,
     next: ['etcd-wizard health lab'],
   });
 });

@@ -49,7 +49,7 @@ describe.runIf(process.getuid?.() === 0).each(shells())('takeOverHosts under $na
       expect(existsSync(at('pi1'))).toBe(false);
     };
     await expect(takeOverHosts(context(), [action('pi1'), action('pi2')], run)).rejects.toMatchObject({
-      why: expect.stringContaining('The etcd on pi1 and pi2 runs again as before.'),
+      why: expect.stringContaining('etcd on pi1 and pi2 is running again as before.'),
     });
     expect(readFileSync(at('pi1/member/db'), 'utf8')).toContain('pi1');
     expect(readFileSync(at('pi2/member/db'), 'utf8')).toContain('pi2');

@@ -15,8 +15,8 @@ const ACTIONS = [
 it.each<[string, failing: RegExp]>([
   ['stops nothing if data cannot be moved', /pi2 check \/data/],
   ['starts each etcd again, and enables those that were', /pi1 check|move-aside/],
-  ['starts no etcd whose data could not be moved back', /move-aside|pi2 put back \/data/],
-  ['claims no success if none comes back', /stop-foreign:pi1|put back/],
+  ['starts no etcd whose data could not be moved back', /move-aside|pi2 roll back \/data/],
+  ['claims no success if none comes back', /stop-foreign:pi1|roll back/],
 ])('a take-over %s', async (_, failing) => {
   const calls: string[] = [];
   const fails = (call: string) => calls.push(call) > 0 && failing.test(call);

@@ -3,8 +3,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { download, fetchText } from '../../../src/engine/archive/download.ts';
 
 const URL = 'https://mirror.example/v3.5.36/SHA256SUMS';
-const NO_INTERNET = 'this computer may have no internet.';
-const OPEN = 'an address without https, where an attacker on the route could change it.';
+const NO_INTERNET = 'this computer may be offline.';
+const OPEN = 'https, so an attacker on the network could tamper with the download.';
 const { signal } = new AbortController();
 const fake = vi.fn<typeof fetch>();
 beforeEach(() => void vi.stubGlobal('fetch', fake.mockReset()));
@@ -24,17 +24,17 @@ const hang = () =>
 
 describe('a text', () => {
   it.each<[why: string, prepare: () => unknown, url?: string]>([
-    [`It is ${OPEN}`, () => answer('sums'), 'http://mirror.example/SHA256SUMS'],
-    [`The server redirects to ${OPEN}`, () => answer('sums', {}, 'http://mirror.example/')],
-    ['The server answers 404.', () => answer('', { status: 404 })],
-    ['It ended early.', () => answer('sums', { headers: { 'content-length': '5' } })],
-    ['It is far too large.', () => answer('x'.repeat(2 ** 20 + 1))],
+    [`The URL does not use ${OPEN}`, () => answer('sums'), 'http://mirror.example/SHA256SUMS'],
+    [`The server redirects to a URL without ${OPEN}`, () => answer('sums', {}, 'http://mirror.example/')],
+    ['The server returned 404.', () => answer('', { status: 404 })],
+    ['The download was cut short.', () => answer('sums', { headers: { 'content-length': '5' } })],
+    ['The download is far too large.', () => answer('x'.repeat(2 ** 20 + 1))],
     [
-      `mirror.example has no address here: ${NO_INTERNET}`,
+      `mirror.example could not be resolved: ${NO_INTERNET}`,
       () => fail({ code: 'ENOTFOUND', hostname: 'mirror.example' }),
     ],
-    [`The server has no address here: ${NO_INTERNET}`, () => fail({ code: 'EAI_AGAIN' })],
-    [`The server does not answer: ${NO_INTERNET}`, () => fail({ code: 'UND_ERR_CONNECT_TIMEOUT' })],
+    [`The server could not be resolved: ${NO_INTERNET}`, () => fail({ code: 'EAI_AGAIN' })],
+    [`The server is not responding: ${NO_INTERNET}`, () => fail({ code: 'UND_ERR_CONNECT_TIMEOUT' })],
     ['It broke.', () => fail({})],
   ])('is refused: %s', async (why, prepare, url = URL) => {
     prepare();
@@ -49,7 +49,7 @@ describe('a download', () => {
     hang();
     const failing = download(URL, { signal });
     vi.advanceTimersByTime(60_000);
-    await expect(failing).rejects.toMatchObject({ code: 'install', why: 'Nothing came for 60 s.' });
+    await expect(failing).rejects.toMatchObject({ code: 'install', why: 'No data received for 60 s.' });
   });
 
   it('can be interrupted', async () => {
@@ -59,7 +59,7 @@ describe('a download', () => {
     controller.abort();
     await expect(failing).rejects.toMatchObject({
       code: 'interrupted',
-      message: `Interrupted while ${URL} was fetched.`,
+      message: `Interrupted while downloading ${URL}.`,
     });
   });
 });

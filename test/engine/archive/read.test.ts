@@ -41,53 +41,61 @@ describe('a release archive', () => {
   const plus = (entry: Entry): Entry[] => [...usual(), entry];
   const without = (program: string): Entry[] => usual().filter(({ name }) => name !== `${TOP}/${program}`);
   const REFUSED: [what: string, entries: Entry[], why: RegExp][] = [
-    ['a path that climbs out', plus({ name: `${TOP}/../../etc/cron.d/x`, content: 'x' }), /leads out of the folder/],
-    ['an absolute path', plus({ name: '/etc/cron.d/x', content: 'x' }), /"\/etc\/cron.d\/x", a path that leads out/],
+    [
+      'a path that climbs out',
+      plus({ name: `${TOP}/../../etc/cron.d/x`, content: 'x' }),
+      /outside the extraction directory/,
+    ],
+    ['an absolute path', plus({ name: '/etc/cron.d/x', content: 'x' }), /"\/etc\/cron.d\/x", a path outside/],
     [
       'a program that is a link',
       [...without('etcd'), { name: `${TOP}/etcd`, type: 'symlink', linkname: '/bin/sh' }],
-      /holds a symlink/,
+      /contains a symlink/,
     ],
     [
       'a hard link that overwrites a program',
       plus({ name: `${TOP}/./etcd`, type: 'link', linkname: '/etc/shadow' }),
-      /holds a link \("etcd-v.*\/etcd"\)/,
+      /contains a link \("etcd-v.*\/etcd"\)/,
     ],
     [
       'a device below a program’s name',
       plus({ name: `${TOP}/etcd/x`, type: 'character-device' }),
-      /holds a character-device/,
+      /contains a character-device/,
     ],
-    ['no etcd', without('etcd'), /holds no etcd in its first folder/],
-    ['a folder for etcd', [...without('etcd'), { name: `${TOP}/etcd/`, type: 'directory' }], /holds no etcd/],
-    ['a file in etcd', [...without('etcd'), { name: `${TOP}/etcd/x`, content: elf('amd64') }], /holds no etcd/],
-    ['no etcdctl', without('etcdctl'), /holds no etcdctl/],
-    ['no files', [], /holds no etcd or etcdctl/],
-    ['etcd deeper down', [...without('etcd'), { name: `${TOP}/bin/etcd`, content: elf('amd64') }], /holds no etcd/],
-    ['etcd twice', plus({ name: `${TOP}/etcd`, content: elf('amd64') }), /holds etcd twice/],
+    ['no etcd', without('etcd'), /top-level directory does not contain etcd\./],
+    ['a folder for etcd', [...without('etcd'), { name: `${TOP}/etcd/`, type: 'directory' }], /does not contain etcd/],
+    ['a file in etcd', [...without('etcd'), { name: `${TOP}/etcd/x`, content: elf('amd64') }], /does not contain etcd/],
+    ['no etcdctl', without('etcdctl'), /does not contain etcdctl/],
+    ['no files', [], /does not contain etcd or etcdctl/],
+    [
+      'etcd deeper down',
+      [...without('etcd'), { name: `${TOP}/bin/etcd`, content: elf('amd64') }],
+      /does not contain etcd/,
+    ],
+    ['etcd twice', plus({ name: `${TOP}/etcd`, content: elf('amd64') }), /contains etcd twice/],
     [
       'programs in two folders',
       [...without('etcd'), { name: 'other/etcd', content: elf('amd64') }],
-      /do not lie in one folder/,
+      /are not in a single directory/,
     ],
     [
       'a script for etcd',
       [...without('etcd'), { name: `${TOP}/etcd`, content: '#!/bin/sh\n' }],
-      /Its etcd is no Linux program/,
+      /Its etcd is not a Linux binary/,
     ],
-    ['programs for arm64', usual(TOP, elf('arm64')), /Its etcd is for arm64, the profile says amd64/],
-    ['programs for 32-bit ARM', usual(TOP, elf('arm')), /is for arm, the profile says amd64/],
+    ['programs for arm64', usual(TOP, elf('arm64')), /Its etcd is built for arm64, but the profile specifies amd64/],
+    ['programs for 32-bit ARM', usual(TOP, elf('arm')), /is built for arm, but the profile specifies amd64/],
     [
       'one program for another processor',
       [...without('etcdutl'), { name: `${TOP}/etcdutl`, content: elf('s390x') }],
-      /Its etcdutl is for s390x/,
+      /Its etcdutl is built for s390x/,
     ],
     [
       'names that begin with ./',
       usual(`./${TOP}`),
-      /^It names its files "\.\/etcd-v3.*\/etcd", not as an etcd release does\.$/,
+      /^Its file names \("\.\/etcd-v3.*\/etcd"\) do not match an etcd release\.$/,
     ],
-    ['a folder’s name that is an option', usual('-rf'), /do not lie in one folder/],
+    ['a folder’s name that is an option', usual('-rf'), /are not in a single directory/],
   ];
   it.each(REFUSED)('is refused with %s', async (_, entries, why) => {
     await expect(read(await archive(entries))).rejects.toMatchObject({
@@ -97,10 +105,10 @@ describe('a release archive', () => {
   });
 
   it.each<[string, (whole: Buffer) => Buffer, RegExp]>([
-    ['cut off', (whole) => whole.subarray(0, whole.length / 2), /cut off/],
-    ['cut off inside the tar', () => gzipSync(Buffer.alloc(300, 'x')), /cut off|cannot be read/],
-    ['a web page', () => Buffer.from('<!DOCTYPE html><p>Not found'), /no gzipped archive/],
-    ['empty', () => Buffer.alloc(0), /cut off|holds no etcd/],
+    ['cut off', (whole) => whole.subarray(0, whole.length / 2), /truncated/],
+    ['cut off inside the tar', () => gzipSync(Buffer.alloc(300, 'x')), /truncated|cannot be read/],
+    ['a web page', () => Buffer.from('<!DOCTYPE html><p>Not found'), /not a gzip archive/],
+    ['empty', () => Buffer.alloc(0), /truncated|does not contain etcd/],
   ])('is refused when it is %s', async (_, spoil, why) => {
     const whole = await archive(usual(TOP, Buffer.concat([elf('amd64'), Buffer.from('a program '.repeat(2000))])));
     await expect(read(spoil(whole))).rejects.toMatchObject({ code: 'bad-input', why: expect.stringMatching(why) });
@@ -108,7 +116,7 @@ describe('a release archive', () => {
 });
 
 describe('an archive that holds too much', () => {
-  const why = 'It holds far more than an etcd release does.';
+  const why = 'It is far larger than an etcd release.';
 
   it('is refused by the size that an entry announces, before it is unpacked', async () => {
     const header = gunzipSync(await archive([{ name: 'huge' }])).subarray(0, 512);
@@ -119,14 +127,16 @@ describe('an archive that holds too much', () => {
       return read(gzipSync(header));
     };
     await expect(announce(2 ** 30 + 1)).rejects.toMatchObject({ why });
-    await expect(announce(2 ** 30)).rejects.toMatchObject({ why: 'It is cut off: it ends in the middle.' });
+    await expect(announce(2 ** 30)).rejects.toMatchObject({ why: 'It is truncated.' });
   });
 
   it('is refused from 10,001 entries on', async () => {
     const header = gunzipSync(await archive([{ name: 'empty' }])).subarray(0, 512);
     const repeat = (count: number) => read(gzipSync(Buffer.alloc(count * 512, header)));
     await expect(repeat(10_001)).rejects.toMatchObject({ why });
-    await expect(repeat(10_000)).rejects.toMatchObject({ why: 'It holds no etcd or etcdctl in its first folder.' });
+    await expect(repeat(10_000)).rejects.toMatchObject({
+      why: 'Its top-level directory does not contain etcd or etcdctl.',
+    });
   });
 });
 

@@ -79,7 +79,7 @@ async function refusal(...parts: Parameters<typeof examine>): Promise<string> {
 }
 
 describe('an archive by URL', () => {
-  it('is downloaded once, checked by the SHA256SUMS beside it, and cached by its checksum', async () => {
+  it('is downloaded once, checked by the SHA256SUMS next to it, and cached by its checksum', async () => {
     const source = sourceOf({ url: `${base}/v/${NAME}` });
     const { found, findings } = await source.examine(needed, undefined);
     expect(findings).toEqual([]);
@@ -87,7 +87,7 @@ describe('an archive by URL', () => {
     expect(await source.bytes('amd64')).toEqual(good);
     expect(await readdir(join(cacheDir, 'archives'))).toEqual([`${sum}.tar.gz`]);
     expect((await stat(join(cacheDir, 'archives', `${sum}.tar.gz`))).mode & 0o777).toBe(0o600);
-    expect(events).toEqual([{ type: 'note', text: `Fetching ${NAME} to this machine.` }]);
+    expect(events).toEqual([{ type: 'note', text: `Downloading ${NAME} to this computer.` }]);
     await source.examine(needed, undefined);
     // Another run has the sum from what was recorded, and needs no server at all.
     const recorded = { amd64: { source: `${base}/v/${NAME}`, sha256: sum, version: '3.5.33' } };
@@ -112,7 +112,7 @@ describe('an archive by URL', () => {
       'https://m/?a=hunter2',
     ]) {
       const said = await refusal({ url }, undefined, {}, { ETCD_WIZARD_RELEASES: mirror });
-      expect(said).toMatch(/^ETCD_WIZARD_RELEASES is no address of a mirror/);
+      expect(said).toMatch(/^ETCD_WIZARD_RELEASES is not a valid mirror URL/);
       expect(said).not.toContain('hunter2');
     }
   });
@@ -151,28 +151,38 @@ describe('an archive by URL', () => {
   const SUMS = '/v/SHA256SUMS';
   const serve = (path: string, bytes: Buffer | string) => files.set(path, Buffer.from(bytes));
   const REFUSED: [what: string, sha256: boolean, spoil: () => unknown, why: RegExp, at?: string][] = [
-    ['that is not there', true, () => files.delete(`/v/${NAME}`), /not be downloaded.*answers 404.*curl -fLO/],
+    ['that is not there', true, () => files.delete(`/v/${NAME}`), /not be downloaded.*returned 404.*curl -fLO/],
     ['without SHA256SUMS', false, () => files.delete(SUMS), /SHA256SUMS could not be downloaded/],
     [
       'without a line in SHA256SUMS',
       false,
       () => serve(SUMS, `${'1'.repeat(64)}  ${NAME}.asc\n`),
-      /SHA256SUMS has no line for etcd-v3\.5\.33-linux-amd64\.tar\.gz\. Without a checksum the archive/,
+      /SHA256SUMS has no entry for etcd-v3\.5\.33-linux-amd64\.tar\.gz\. Without a checksum, the archive/,
     ],
-    ['with a huge SHA256SUMS', false, () => serve(SUMS, Buffer.alloc((1 << 20) + 1, '\n')), /It is far too large/],
-    ['with a web page for SHA256SUMS', false, () => serve(SUMS, page), /has no line.*It is a web page/],
-    ['that is a web page', true, () => serve(`/v/${NAME}`, page), /not have the SHA-256.*web page, not an archive/],
+    [
+      'with a huge SHA256SUMS',
+      false,
+      () => serve(SUMS, Buffer.alloc((1 << 20) + 1, '\n')),
+      /The download is far too large/,
+    ],
+    ['with a web page for SHA256SUMS', false, () => serve(SUMS, page), /has no entry.*It is a web page/],
+    [
+      'that is a web page',
+      true,
+      () => serve(`/v/${NAME}`, page),
+      /not match the expected SHA-256.*web page, not an archive/,
+    ],
     [
       'with another sum',
       false,
       () => serve(`/v/${NAME}`, Buffer.concat([good, Buffer.from('!')])),
-      /does not have the SHA-256 that it should have\..*It has [0-9a-f]{64}; SHA256SUMS says/,
+      /does not match the expected SHA-256 checksum\..*Its checksum is [0-9a-f]{64}; SHA256SUMS lists/,
     ],
     [
       'that is cut off',
       true,
       () => serve(`/v/${NAME}`, good.subarray(0, good.length / 2)),
-      /does not have the SHA-256.*It is cut off.*the profile says/,
+      /does not match the expected SHA-256.*It is truncated.*the profile specifies/,
     ],
     ['whose server dies in the middle', true, () => undefined, /could not be downloaded/, '/short/'],
     ['whose server is gone', true, () => server.close(), /could not be downloaded.*ECONNREFUSED/],
@@ -186,7 +196,7 @@ describe('an archive by URL', () => {
   it('is refused if an earlier run recorded another checksum', async () => {
     const url = `${base}/v/${NAME}`;
     const recorded = { amd64: { source: url, sha256: 'f'.repeat(64), version: '3.5.33' } };
-    expect(await refusal({ url }, recorded)).toMatch(/It has [0-9a-f]{64}; an earlier run recorded f{64}/);
+    expect(await refusal({ url }, recorded)).toMatch(/Its checksum is [0-9a-f]{64}; an earlier run recorded f{64}/);
     // Of another address nothing was recorded.
     expect((await examine({ url }, { amd64: { ...recorded.amd64, source: `${url}?2` } })).findings).toEqual([]);
   });
@@ -199,7 +209,7 @@ describe('an archive by URL', () => {
       {},
       { HTTPS_PROXY: 'http://p:3128' },
     );
-    expect(said).toContain('The proxy that the environment names is not used.');
+    expect(said).toContain('The proxy set in the environment is not used.');
     expect(said).toContain('set path: instead of url:');
   });
 });
@@ -218,13 +228,17 @@ describe('an archive on this machine', () => {
   });
 
   it.each<[string, () => Promise<unknown>, RegExp]>([
-    ['missing', () => rm(join(folder, NAME)), /cannot be read\. It is not there/],
-    ['a folder', () => rm(join(folder, NAME)).then(() => mkdir(join(folder, NAME))), /cannot be read\. It is a folder/],
-    ['without a checksum', () => rm(join(folder, 'SHA256SUMS')), /There is no SHA256SUMS beside .*Without a checksum/],
+    ['missing', () => rm(join(folder, NAME)), /Cannot read \S+\. It does not exist/],
+    [
+      'a folder',
+      () => rm(join(folder, NAME)).then(() => mkdir(join(folder, NAME))),
+      /Cannot read \S+\. It is a folder/,
+    ],
+    ['without a checksum', () => rm(join(folder, 'SHA256SUMS')), /There is no SHA256SUMS next to .*Without a checksum/],
     [
       'not the one in SHA256SUMS',
       () => writeFile(join(folder, NAME), 'x'.repeat(99)),
-      /does not have the SHA-256.*no gzipped archive.*SHA256SUMS says/,
+      /does not match the expected SHA-256.*not a gzip archive.*SHA256SUMS lists/,
     ],
   ])('is refused when it is %s', async (_, spoil, why) => {
     await spoil();
@@ -235,12 +249,12 @@ describe('an archive on this machine', () => {
     const wrong = await archive(usual(TOP, elf('arm64')));
     await writeFile(join(folder, NAME), wrong);
     expect(await refusal({ path: join(folder, NAME), sha256: sumOf(wrong) })).toMatch(
-      /is not etcd’s release archive for amd64\. Its etcd is for arm64/,
+      /is not an etcd release archive for amd64\. Its etcd is built for arm64/,
     );
     const own = await archive(usual('my-etcd'));
     await writeFile(join(folder, NAME), own);
     const entry = { path: join(folder, NAME), sha256: sumOf(own) };
-    expect(await refusal(entry)).toMatch(/does not say which version.*Set etcd\.version/);
+    expect(await refusal(entry)).toMatch(/etcd version in .* cannot be determined.*Set etcd\.version/);
     expect((await examine(entry, undefined, { version: '3.5.9' })).found.amd64).toMatchObject({ version: '3.5.9' });
   });
 });
@@ -271,5 +285,5 @@ it('a slow download reports its progress, and its end', async () => {
   onTestFinished(() => clock.mockRestore());
   await examine({ url: `${base}/v/${NAME}`, sha256: sum });
   const reasons = events.flatMap((event) => (event.type === 'waiting' ? event.reason : []));
-  expect([...new Set(reasons)]).toEqual([`${NAME}: 0 MiB`, `${NAME} is here`]);
+  expect([...new Set(reasons)]).toEqual([`${NAME}: 0 MiB`, `${NAME} downloaded`]);
 });

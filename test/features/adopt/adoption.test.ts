@@ -34,7 +34,7 @@ it('can be repeated after an interruption between two writes', async () => {
   };
   await expect(save(interrupted)).rejects.toThrow('interrupted');
   expect(await save({ client: CERTIFICATE })).toBe(join(folder, 'profiles', 'homelab.yaml'));
-  await expect(save({ client: CERTIFICATE })).rejects.toThrow('There is already a cluster named homelab');
+  await expect(save({ client: CERTIFICATE })).rejects.toThrow('A cluster named homelab already exists');
 });
 
 it('keeps what opens the copies of snapshots elsewhere, for this user alone', async () => {
@@ -55,7 +55,7 @@ it('explains which names a profile can have', async () => {
   await expect(save({ client: CERTIFICATE }, 'my home/lab')).rejects.toMatchObject({
     code: 'usage',
     message:
-      '"my home/lab" cannot be the name of a profile. Use lower-case letters, digits and "-" (not first or last), at most 63.',
+      '"my home/lab" is not a valid profile name. Use up to 63 lowercase letters, digits and "-" (not first or last).',
   });
 });
 

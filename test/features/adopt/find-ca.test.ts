@@ -93,7 +93,7 @@ it('explains a missing key file without a profile, since none names it yet', asy
   await expect(search).rejects.toMatchObject({
     code: 'bad-input',
     message: '/no such folder/ca.key is missing.',
-    why: 'It should hold the CA’s private key.',
+    why: 'It should contain the CA’s private key.',
   });
 });
 
@@ -180,11 +180,11 @@ it('refuses the key of another CA, and a file without a key', async () => {
   await expect(findWithKey(texts, peers.keyPem)).rejects.toMatchObject({
     code: 'bad-input',
     message: `${join(home, 'own.key')} is not the key of a CA that the members trust.`,
-    next: ['Name the file with that key:', 'etcd-wizard adopt … --ca-key FILE'],
+    next: ['Specify the correct key file:', 'etcd-wizard adopt … --ca-key FILE'],
   });
   await expect(findWithKey(texts, clients.certificatePem)).rejects.toMatchObject({
     code: 'bad-input',
-    message: expect.stringMatching(/own\.key.*holds no private key/),
+    message: expect.stringMatching(/own\.key.*contains no private key/),
   });
 });
 
@@ -197,7 +197,7 @@ it.each<Record<string, string>>([
   const { running, hosts } = member({});
   await expect(find({ running: { ...running, settings }, hosts })).rejects.toMatchObject({
     problems: [
-      'The members use TLS, but name no CA that they trust (--trusted-ca-file). Give them one first, so that etcd can check its clients.',
+      'The members use TLS but have no trusted CA (--trusted-ca-file). Set one first so that etcd can verify its clients.',
     ],
   });
 });

@@ -197,7 +197,7 @@ describe('a running member becomes part of a profile', () => {
     const one = found(read(...guide002('a', '10.0.0.1', '--heartbeat-interval=200')), '10.0.0.1');
     const { file, dropped } = build([one, found(read(...guide002('b', '10.0.0.2')), '10.0.0.2')]);
     expect(file.etcd?.extraArgs).toBeUndefined();
-    expect(dropped).toEqual([expect.stringContaining('--heartbeat-interval differs between the members')]);
+    expect(dropped).toEqual([expect.stringContaining('--heartbeat-interval is omitted: it differs between members')]);
   });
 
   it('keeps a write-ahead log that lies apart from the data', () => {
@@ -223,16 +223,16 @@ describe('a running member becomes part of a profile', () => {
 
 describe('a cluster that cannot be adopted', () => {
   it.each<[string, () => unknown, RegExp]>([
-    ['no etcd runs', () => read(), /No etcd runs on 10\.0\.1\.204/],
-    ['two run', () => read(process({ pid: 1 }), process({ pid: 2 })), /Several etcds run/],
+    ['no etcd runs', () => read(), /etcd is not running on 10\.0\.1\.204/],
+    ['two run', () => read(process({ pid: 1 }), process({ pid: 2 })), /Several etcd instances are running/],
     [
       'a person started it in a shell',
       () => read(process({ pid: 1 })),
-      /not started by a systemd unit or OpenRC service/,
+      /not started by its own systemd unit or OpenRC service/,
     ],
     ['it runs in a container', () => read(process({ pid: 1, container: 'f00' })), /runs in a container/],
     ['its pod has certificates elsewhere', () => read(...guide001('/etc/etcd')), /no certificates in/],
-    ['its pod has data elsewhere', () => read(...guide001(PKI, '/srv')), /data lies in \/srv/],
+    ['its pod has data elsewhere', () => read(...guide001(PKI, '/srv')), /data is in \/srv/],
     [
       'two members have one name',
       () => {
@@ -267,7 +267,7 @@ describe('a member is refused with everything that is wrong', () => {
 
   it.each(['/root', '/home/pi', '/run/user/1000', '/tmp', '/var/tmp'])('its program lies in %s', (folder) => {
     expect(problemsOf(() => read(startedAs(`${folder}/etcd`)))).toEqual([
-      `10.0.1.204: its program is ${folder}/etcd, which a service cannot run safely. Move it to /usr/local/bin, and restart it from there.`,
+      `10.0.1.204: its binary is ${folder}/etcd, which a service cannot run safely. Move it to /usr/local/bin and restart it from there.`,
     ]);
   });
 
@@ -277,7 +277,7 @@ describe('a member is refused with everything that is wrong', () => {
 
   it('its environment is hidden', () => {
     expect(problemsOf(() => read(...started({ environment: null })))).toEqual([
-      '10.0.1.204: its settings can be read by root only. Allow this login to use sudo.',
+      '10.0.1.204: only root can read its settings. Allow this user to run sudo.',
     ]);
   });
 
@@ -300,15 +300,15 @@ describe('members that differ', () => {
   it.each<[FoundMember[], string]>([
     [
       [member('a', { name: 'a b' })],
-      'The member name "a b" has other characters than letters, digits, "-", "_" and ".".',
+      'The member name "a b" contains characters other than letters, digits, "-", "_" and ".".',
     ],
     [
       [member('a'), member('b', { peerUrls: ['http://b.lan:2380'] })],
-      'Some members are known by name (b.lan), others by address. A profile has one of both.',
+      'Some members use DNS names (b.lan) and others use IP addresses. A profile cannot mix the two.',
     ],
     [
       [member('a'), member('b', { program: '/opt/etcd' })],
-      'The members run different programs: /usr/bin/etcd and /opt/etcd. A profile has one path for all; link them to the same one.',
+      'The members run different binaries: /usr/bin/etcd and /opt/etcd. A profile uses one path for all members, so link them to the same path.',
     ],
     [[member('a'), member('b', { image: 'etcd:3.5.1' })], 'The members run different images: none and etcd:3.5.1.'],
   ])('are refused, case %$', (members, problem) => {

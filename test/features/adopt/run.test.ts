@@ -34,7 +34,7 @@ describe('a cluster without TLS', () => {
     await start('pi2', '--heartbeat-interval=300', '--auto-compaction-retention=8');
     const shown = await cluster.show(ADOPT);
     await expect(`${shown}\n${cluster.nameWords(await readProfile('etcd'))}`).toMatchFileSnapshot('run.txt');
-    await adopt('--name etcd', 65, 'There is already a cluster named etcd on this computer.');
+    await adopt('--name etcd', 65, 'A cluster named etcd already exists on this computer.');
     await adopt('--name other --json', 0, '"members":[{"name":"pi1","address":"10.0.11.1","version":"3.5.16"');
   });
 
@@ -46,7 +46,7 @@ describe('a cluster without TLS', () => {
     Object.assign(cluster.etcd.members[0] ?? {}, { peerUrl: `http://${ADDRESSES.pi1}:${PORTS.peer}` });
     runByUnit(cluster, 'pi1', [`--listen-client-urls=http://${all}:${PORTS.client}`]);
     pi1.routes.set(`${own}:${PORTS.client}`, port);
-    await adopt('', 0, '1 member, read and not changed.');
+    await adopt('', 0, '1 member inspected, nothing changed.');
   });
 
   it('keeps the place of a member that does not serve', async () => {
@@ -54,7 +54,7 @@ describe('a cluster without TLS', () => {
     await cluster.serve('pi2');
     await cluster.etcd.halt('pi2');
     pi2.records = [];
-    await adopt('', 0, 'pi2 does not serve.', 'etcd-wizard member replace etcd pi2');
+    await adopt('', 0, 'pi2 does not serve requests.', 'etcd-wizard member replace etcd pi2');
     expect((await parseProfile()).hosts[1]).toMatchObject({ name: 'pi2', address: '10.0.11.2' });
     pi2.refusesLogins = true;
     await adopt('--name refused --json', 0, '"failed":[');
@@ -77,26 +77,22 @@ describe('a cluster without TLS', () => {
     await start('pi1');
     await cluster.serve('pi2');
     pi2.records = [];
-    await adopt('', 1, 'No etcd runs on 10.0.11.2. Start it first, as it was.');
+    await adopt('', 1, 'etcd is not running on 10.0.11.2. Start it with its existing setup first.');
     pi2.refusesLogins = true;
-    await adopt('', 1, 'does not let USER in.', 'If the login differs between the members, name each of them:');
+    await adopt('', 1, 'denied the login for USER.', 'If the members use different logins, specify each one:');
   });
 
   it('is refused without an answer, with a host of another cluster, and with members that are elsewhere', async () => {
     for (const name of ['pi1', 'pi2'] as const) runByUnit(cluster, name);
-    await adopt('', 1, 'No member tells who belongs to the cluster.');
+    await adopt('', 1, 'No member returned the member list.');
     await cluster.serve('pi1');
-    await adopt(loginOf('pi2'), 1, 'The etcd on 10.0.11.2 belongs to another cluster than the one on 10.0.11.1.');
+    await adopt(loginOf('pi2'), 1, 'etcd on 10.0.11.2 belongs to a different cluster than etcd on 10.0.11.1.');
     await cluster.serve('pi2');
     Object.assign(cluster.etcd.members[1] ?? {}, { name: '' });
-    await adopt(
-      '',
-      1,
-      'The cluster lists a member without a name at http://10.0.11.2:2380, but it does not run there.',
-    );
+    await adopt('', 1, 'The cluster lists an unnamed member at http://10.0.11.2:2380, but it is not running there.');
     cluster.etcd.members.pop();
     pi1.records = pi1.records.filter(({ key }) => key !== 'ip');
-    await adopt('', 1, 'The others reach pi1 at 10.0.11.1, which is no address of its host');
+    await adopt('', 1, 'The other members reach pi1 at 10.0.11.1, which is not an address of its host');
   });
 
   it('gets back its name, its timers and the password of its copies if etcd-wizard built it', async () => {
@@ -123,8 +119,8 @@ describe('a cluster without TLS', () => {
     await start('pi1');
     const menu = (part: string, ...lines: string[]) =>
       cluster.expectRun('--plain', 0, part, typing('adopt a cluster', ...lines, 'q'));
-    await menu('One of its hosts, such as pi@10.0.11.1', '<');
-    expect(await menu('Found: 1 member, read and not changed.', loginOf('pi1'), 'y', '<')).not.toContain('Saved');
+    await menu('Any cluster host, such as pi@10.0.11.1', '<');
+    expect(await menu('Found: 1 member inspected, nothing changed.', loginOf('pi1'), 'y', '<')).not.toContain('Saved');
     await menu('Saved ~/.config/etcd-wizard/profiles/etcd.yaml', loginOf('pi1'), '');
   });
 
@@ -143,8 +139,8 @@ describe('a cluster without TLS', () => {
 });
 
 it.each([
-  ['root:secret@pi1.invalid', 'A password does not belong there: it is asked for.'],
-  ["'a b'", '"a b" is not a host for SSH.'],
+  ['root:secret@pi1.invalid', 'Do not include a password; you will be prompted for it.'],
+  ["'a b'", '"a b" is not a valid SSH host.'],
 ])('refuses the host %s', async (host, message) => {
   expect(await cluster.expectRun(`adopt ${host}`, 64, message)).not.toContain('secret');
 });
@@ -184,14 +180,14 @@ describe('a cluster with TLS', () => {
 
   it('needs the key of its CA, or at least a client’s certificate', async () => {
     await startWithTls('pi1', '--client-cert-auth');
-    await adopt('', 1, 'The key of the CA "old CA" is on none of the members, and no certificate for clients either');
+    await adopt('', 1, 'No member has the key of the CA "old CA" or a client certificate');
     await leaveClient();
-    await adopt('--name keyless', 0, 'without it no certificate can be issued');
+    await adopt('--name keyless', 0, 'so no certificates can be issued');
     expect((await parseProfile('keyless')).ca.existing).toEqual({
       certFile: '~/.local/state/etcd-wizard/keyless/ca.pem',
     });
     write('pi1', 'ca-key.pem', authority.caKeyPem);
-    await adopt('', 0, '1 member, read and not changed.');
+    await adopt('', 0, '1 member inspected, nothing changed.');
     expect((await parseProfile()).ca.existing).toEqual({
       certFile: `${SSL}/ca.pem`,
       keyFile: `${SSL}/ca-key.pem`,
@@ -204,7 +200,7 @@ describe('a cluster with TLS', () => {
     for (const name of ['pi1', 'pi2'] as const)
       await startWithTls(name, '--client-cert-auth', `--initial-cluster=${initial}`);
     write('pi2', 'ca-key.pem', authority.caKeyPem);
-    await adopt('', 0, '2 members, read and not changed.');
+    await adopt('', 0, '2 members inspected, nothing changed.');
     expect((await parseProfile()).ca.existing.host).toBe('pi2');
     pi2.refusesLogins = true;
     await adopt('--name gone', 1, 'The key may be on 10.0.11.2, which could not be read');
@@ -222,7 +218,7 @@ describe('a cluster with TLS', () => {
       [LOGIN_FILE]: 'role-pi1\n',
     }))
       pi1.files.set(path, { text });
-    await adopt('', 0, 'Clients need a certificate of the cluster’s CA; until now any client was let in.');
+    await adopt('', 0, 'Clients need a certificate from the cluster’s CA; until now, any client was accepted.');
     expect(await parseProfile()).toMatchObject({
       ca: {
         vault: {
@@ -264,7 +260,7 @@ describe('a cluster with TLS', () => {
       await adopt(
         '',
         0,
-        'kubeadm goes on deciding its settings',
+        'kubeadm still manages its settings',
         'New server certificates are not valid for only.example.',
       );
       expect(await parseProfile()).toMatchObject({
@@ -276,7 +272,7 @@ describe('a cluster with TLS', () => {
     it.each([
       [{ image: OLDER }, `The members run different images: registry.k8s.io/etcd:3.5.24-0 and ${OLDER}.`],
       [{ isControlPlane: true }, 'Only pi2 belongs to a Kubernetes control plane'],
-      [{ data: '/srv/etcd' }, 'its data lies in /srv/etcd, but /var/lib/etcd in the container.'],
+      [{ data: '/srv/etcd' }, 'its data is in /srv/etcd on the host but in /var/lib/etcd in the container.'],
     ])('is refused if one member has %j', async (difference, message) => {
       runInPod(cluster, 'pi1');
       runInPod(cluster, 'pi2', difference);

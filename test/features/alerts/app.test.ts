@@ -6,12 +6,12 @@ const cluster = new FakeCluster('built', { members: ['pi1'] });
 
 it('the app plans the watch of the hosts', async () => {
   expect((await operateInApp(cluster, { kind: 'notify', to: 'command:/usr/local/bin/tell' })).steps).toContainEqual(
-    expect.stringContaining('write to command:/usr/local/bin/tell when the cluster needs help'),
+    expect.stringContaining('alert command:/usr/local/bin/tell when the cluster needs attention'),
   );
 });
 
 it('the menu asks for the parts of an address, and checks it as the command does', async () => {
-  const lines = ['messages', 'mail', '', '', '', 'messages', 'ntfy.sh/topic'];
+  const lines = ['alerts', 'mail', '', '', '', 'alerts', 'ntfy.sh/topic'];
   await expectMenu(
     cluster,
     lines,
@@ -19,20 +19,16 @@ it('the menu asks for the parts of an address, and checks it as the command does
     '--server: expected',
     '--to: expected ntfy:',
   );
-  await expectMenu(
-    cluster,
-    ['messages', 'mail', 'me@home.lan', 'smtp://mail.lan', '', 'n'],
-    'write to mail:me@home.lan',
-  );
+  await expectMenu(cluster, ['alerts', 'mail', 'me@home.lan', 'smtp://mail.lan', '', 'n'], 'alert mail:me@home.lan');
 });
 
 it('the menu names the present address, and can turn alerts off', async () => {
   await cluster.configure('notify: { to: "ntfy:https://ntfy.example/lab" }');
   await expectMenu(
     cluster,
-    ['messages', '<', 'messages', 'off'],
-    '18. Messages',
-    'The hosts write to ntfy:https://ntfy.example/lab.',
+    ['alerts', '<', 'alerts', 'off'],
+    '18. Alerts',
+    'Alerts are sent to ntfy:https://ntfy.example/lab.',
     'nothing to do',
   );
 });
@@ -40,5 +36,5 @@ it('the menu names the present address, and can turn alerts off', async () => {
 it('health reports a host that could not send an alert', async () => {
   await cluster.configure('notify: { to: "ntfy:https://ntfy.example/lab" }');
   cluster.hosts.pi1.answer = () => ({ stdout: `failed ${Math.floor(Date.now() / 1000)} The disk is full.\n` });
-  await cluster.expectRun('health lab', 0, 'pi1: its host could not write to you now. The disk is full.');
+  await cluster.expectRun('health lab', 0, 'pi1: its host cannot send alerts right now. The disk is full.');
 });

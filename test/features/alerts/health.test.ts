@@ -13,19 +13,19 @@ it('health reports hosts that cannot send alerts, and when the job last ran', as
         member: 'pi2',
         field: 'notifyFailure',
         why: 'No such host.',
-        text: 'its host could not write to you now. No such host.',
+        text: 'its host cannot send alerts right now. No such host.',
       },
     ],
     successes: [
       {
         field: 'notify',
         at: now * 1000,
-        text: expect.stringMatching(/^The hosts last looked after each other at .* UTC\.$/),
+        text: expect.stringMatching(/^The hosts last checked each other at .* UTC\.$/),
       },
     ],
   });
 });
 
 it('health says why no host could be asked about alerts', async () => {
-  expect((await check({})).unchecked).toMatch(/^whether the hosts could write to you could not be checked: .*no route/);
+  expect((await check({})).unchecked).toMatch(/^could not check whether the hosts can send alerts: .*no route/);
 });

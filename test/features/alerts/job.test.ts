@@ -34,9 +34,9 @@ it('a host whose test message fails names the last line of the script’s output
   await expect(
     setUp(setUpAlerts, {}, { notifySecret: '', transports: new Map([['pi1', host]]) }),
   ).rejects.toMatchObject({
-    message: expect.stringContaining('it cannot write to you'),
+    message: expect.stringContaining('it cannot send alerts'),
     why: expect.stringContaining('It is refused.'),
-    next: expect.arrayContaining([expect.stringContaining('take "notify" out of the profile')]),
+    next: expect.arrayContaining([expect.stringContaining('remove "notify" from the profile')]),
   });
 });
 

@@ -22,18 +22,18 @@ describe('the alerts page', () => {
   });
 
   test.each([
-    ['E-mail', ['me@home.lan', 'mail lan', ''], 'smtps://smtp.example.org'],
+    ['Email', ['me@home.lan', 'mail lan', ''], 'smtps://smtp.example.org'],
 
     ['Matrix', ['https://matrix.lan', '#room:lan'], '!ROOM:example.org'],
 
-    ['Program of your own', ['tell'], '/usr/local/bin/tell'],
+    ['Custom program', ['tell'], '/usr/local/bin/tell'],
   ])('shows an example for %s after the invalid input %j', async (title, values, example) => {
     const screen = await openCluster({}, ...toEntry('notify'));
     await screen.shows('❯ Phone');
     while (!screen.text().includes(`❯ ${title}`)) await screen.press(KEY.down);
     await screen.press(KEY.enter);
     for (const value of values) await screen.press(...(value === '' ? [] : [value]), KEY.enter);
-    await screen.shows(`It should look like this: ${example}`);
+    await screen.shows(`Expected format: ${example}`);
     expect(screen.operations()).toEqual([]);
   });
 
@@ -45,7 +45,7 @@ describe('the alerts page', () => {
       return { ...loaded, profile: { ...loaded.profile, notify } };
     };
     const screen = await openCluster({ services: { loadProfile } }, ...toEntry('notify'));
-    await screen.shows('The hosts write to mail:me@home.lan.');
+    await screen.shows('Alerts are sent to mail:me@home.lan.');
     await screen.press(KEY.down, KEY.enter);
     await screen.shows('smtps://mail.lan');
     await screen.press(KEY.escape);

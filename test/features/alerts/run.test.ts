@@ -21,9 +21,9 @@ describe('notify', () => {
   it.each<[args: string[], code: number, text: string | RegExp]>([
     [[], 64, 'etcd-wizard notify homelab --to ntfy:https://ntfy.sh/TOPIC'],
     [['--to', 'ntfy:topic'], 64, /--to: expected ntfy:https:/],
-    [['--to', 'mail:me@home.lan'], 64, '--server: expected a mail server with mail:ADDRESS'],
+    [['--to', 'mail:me@home.lan'], 64, '--server: expected a mail server if, and only if, you use mail:ADDRESS'],
     [['--to', 'matrix:https://home.lan/!a:lan'], 64, '--secret-file FILE'],
-    [['--to', 'webhook', '--secret-file', 'secret'], 64, 'This is no address of a webhook.'],
+    [['--to', 'webhook', '--secret-file', 'secret'], 64, 'This is not a valid webhook URL.'],
   ])('%j names what is missing', async (args, code, text) => {
     const result = await home.run(['notify', 'homelab', ...args, '--yes']);
     expect(result.code, result.stderr).toBe(code);
@@ -34,7 +34,7 @@ describe('notify', () => {
   it('takes the address of a webhook from standard input, and shows it nowhere', async () => {
     const args = ['notify', 'homelab', '--to', 'webhook', '--secret-file', '-', '--yes'];
     const result = await home.run(args, { input: `${SECRET}\n` });
-    expect(result).toMatchObject({ code: 64, stderr: expect.stringContaining('This is no address of a webhook.') });
+    expect(result).toMatchObject({ code: 64, stderr: expect.stringContaining('This is not a valid webhook URL.') });
     expect(result.stderr).not.toContain('verysecret');
   });
 

@@ -10,7 +10,7 @@ const cluster = new FakeCluster('built', { members: ['pi1'] });
 it.each([
   [{ kind: 'replay', renew: 'all' }, 'controller: issue the client certificate root'],
   [{ kind: 'revoke', client: 'root' }, 'pi1: write /etc/etcd/revoked.crl, /etc/etcd/etcd.conf'],
-  [{ kind: 'rotate-ca' }, 'controller: begin to trust the new CA beside the old one'],
+  [{ kind: 'rotate-ca' }, 'controller: trust the new CA alongside the old one'],
 ] as const)('the app plans %j', async (operation, step) => {
   expect(await operateInApp(cluster, operation)).toMatchObject({
     outcome: 'declined',
@@ -19,7 +19,7 @@ it.each([
 });
 
 it.each([
-  ['renew what is due', 'certs renew lab'],
+  ['renew due', 'certs renew lab'],
   ['renew all', 'certs renew lab --all'],
   ['revoke', 'certs revoke lab root'],
 ])('the menu entry "%s" shows what "%s" shows', (entry, line) =>
@@ -32,8 +32,8 @@ it('the menu asks whose files are meant, and goes back from that choice', async 
   await expectMenu(
     cluster,
     lines,
-    'Whose files? [1]: <',
-    'Whose certificates? [1]: <',
+    'Export which client? [1]: <',
+    'Revoke which client? [1]: <',
     'Written: ~/out/ca.pem ~/out/root.pem',
   );
 });
@@ -41,7 +41,7 @@ it('the menu asks whose files are meant, and goes back from that choice', async 
 it('the menu replaces another file only after confirmation', async () => {
   await mkdir(join(cluster.path, 'other'));
   await writeFile(join(cluster.path, 'other/root.pem'), 'another');
-  const question = '~/other/root.pem is there already and differs. Replace it?';
+  const question = '~/other/root.pem already exists with different content. Replace it?';
   await expectMenu(cluster, ['certificates', 'export', 'other', 'n', '<'], question);
   expect(await readFile(join(cluster.path, 'other/root.pem'), 'utf8')).toBe('another');
   await expectMenu(cluster, ['certificates', 'export', 'other', 'y', '<'], 'Written: ~/other/ca.pem');
@@ -59,7 +59,7 @@ it('revokes the certificate of a file, also if a host has it', async () => {
   const revoke = 'certs revoke lab root --dry-run --certificate one.pem';
   await cluster.expectRun(revoke, 2, [
     'client certificate: it is revoked',
-    'pi1 refuses the revoked certificates of root.',
+    'pi1 rejects the revoked certificates of root.',
   ]);
-  await cluster.expectRun(`${revoke} text.pem`, 65, 'This is not a certificate or key in PEM form.');
+  await cluster.expectRun(`${revoke} text.pem`, 65, 'This is not a certificate or key in PEM format.');
 });

@@ -29,9 +29,9 @@ it('certificates in other hands are listed by client and age, until they expire'
   await state.saveResolved({ revoked: [{ serial }, { serial: '01', fingerprint }] } as Partial<Resolved> as Resolved);
   await state.saveIssued({ 'pi1/client': { certificatePem: 'damaged', keySha256: '' } });
   expect(formatIssuedClients(await listIssuedClients(state, NOW)).map((row) => row.join(' | '))).toEqual([
-    'laptop | 10 days left | 2026-12-01 | Home CA | revoked | no copy known',
-    'laptop | 20 days left | 2026-12-11 | Home CA | revoked | no copy known',
-    'root | 0 days left | 2026-11-22 | Old CA (an earlier CA) | replaced | no copy known',
+    'laptop | 10 days left | 2026-12-01 | Home CA | revoked | no known copies',
+    'laptop | 20 days left | 2026-12-11 | Home CA | revoked | no known copies',
+    'root | 0 days left | 2026-11-22 | Old CA (previous CA) | replaced | no known copies',
     'root | 30 days left | 2026-12-21 | Home CA | current | ./root, k3s',
   ]);
 });

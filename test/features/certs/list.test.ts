@@ -48,7 +48,7 @@ it('exits with 0 while all is fine, and with 1 for what is missing, unreadable o
 
 it('replaces no other file by a reminder', async () => {
   await writeFile(join(cluster.path, 'notes.txt'), 'mine');
-  await cluster.expectRun(`${LIST} --ics notes.txt`, 65, '~/notes.txt is there already, and is no reminder.');
+  await cluster.expectRun(`${LIST} --ics notes.txt`, 65, '~/notes.txt already exists and is not a reminder.');
   expect(await readFile(join(cluster.path, 'notes.txt'), 'utf8')).toBe('mine');
 });
 
@@ -57,7 +57,7 @@ it('writes no reminder for a cluster without certificates', async () => {
   const { code, stderr } = await cluster.run([...LIST.split(' '), '--ics', 'etcd.ics']);
   expect([code, stderr]).toEqual([
     1,
-    '✗ lab has no certificates yet.\n  Next:\n    A replay makes them:\n    etcd-wizard replay ./lab.yaml\n',
+    '✗ lab has no certificates yet.\n  Next:\n    Run a replay to issue them:\n    etcd-wizard replay ./lab.yaml\n',
   ]);
 });
 
@@ -68,7 +68,7 @@ it('reports a change of the CA that is under way, also in JSON', async () => {
   const { stdout } = await cluster.run([...LIST.split(' '), '--json']);
   expect(JSON.parse(stdout).rotation).toEqual(rotation);
   expect(await cluster.show(LIST)).toMatch(
-    /\nThe CA is being replaced: phase 1 of 3,.* certs rotate-ca \.\/lab\.yaml\n/s,
+    /\nCA rotation is in progress: phase 1 of 3,.* certs rotate-ca \.\/lab\.yaml\n/s,
   );
 });
 
@@ -80,7 +80,11 @@ it('exits with 6 for a host that cannot be read, and names it and the reminder i
   const { certificates, notLookedAt, reminder, ...rest } = JSON.parse(stdout);
   expect([code, rest]).toEqual([6, { clients: expect.any(Array) }]);
   expect(notLookedAt).toEqual([
-    { host: 'pi2', what: expect.stringContaining('does not let'), why: expect.stringContaining('There was no key') },
+    {
+      host: 'pi2',
+      what: expect.stringContaining('denied the login'),
+      why: expect.stringContaining('No key, agent or password'),
+    },
   ]);
   expect(certificates).toContainEqual(expect.objectContaining({ host: 'pi1', notAfter: expect.stringMatching(/Z$/) }));
   expect(reminder).toEqual({ file: join(cluster.path, 'etcd.ics'), date: expect.stringMatching(/^\d{4}-\d\d-\d\d$/) });

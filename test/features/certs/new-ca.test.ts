@@ -21,7 +21,7 @@ it.each<['accepts' | 'refuses', string, object, Record<string, string>]>([
   const text = JSON.stringify({ schemaVersion: 1, name: 'homelab', hosts: [{ name: 'pi1', address: '10.0.0.1' }], ca });
   const check = () => assertSameCa(readProfile(text, 'homelab'), 'homelab', given);
   if (verdict === 'accepts') expect(check).not.toThrow();
-  else expect(check).toThrow(/being replaced already/);
+  else expect(check).toThrow(/already switching to a different CA/);
 });
 
 it('asks for the new CA until each answer is valid', async () => {

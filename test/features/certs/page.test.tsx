@@ -41,11 +41,11 @@ describe('the certificate table', () => {
     ['due', row('pi1', 'server', 1), '▲ 1 day, due'],
     ['expired', row('pi1', 'server', -1), '✗ expired 1 day ago'],
     ['missing', { host: 'pi1', certificate: 'server', state: 'missing', names: [] }, '✗ missing'],
-    ['unreadable', { host: 'pi1', certificate: 'server', state: 'unreadable', names: [] }, '✗ cannot be read'],
+    ['unreadable', { host: 'pi1', certificate: 'server', state: 'unreadable', names: [] }, '✗ unreadable'],
     [
       'not recorded',
       { host: 'pi1', certificate: 'server', state: 'missing', recorded: true, names: [] },
-      '· not known here',
+      '· no local record',
     ],
   ])('describes the certificate state: %s', (_case, each, expected) => {
     const [, text = ''] = renderCertificateTable('homelab', [each], 0, 80).map(toText);
@@ -57,8 +57,8 @@ describe('the certificate table', () => {
     const at = (cells: number) =>
       toText(renderCertificateTable('homelab', [row('pi1', 'peer', 800)], 0, cells)[1] ?? { spans: [] });
     expect(at(60)).toMatch(/pi1 +peer +✓ 800 days +peer CA/);
-    expect(at(80)).toMatch(/peer CA +other members/);
-    expect(at(120)).toMatch(/peer CA +other members +2028-07-\d\d/);
+    expect(at(80)).toMatch(/peer CA +peer traffic/);
+    expect(at(120)).toMatch(/peer CA +peer traffic +2028-07-\d\d/);
   });
 
   test('escapes control characters from certificates', () => {
@@ -72,18 +72,22 @@ describe('the certificate table', () => {
     toTexts(renderWarnings('homelab', { rows: ROWS, failed: [], ...facts }, 80)).join('\n');
 
   test('suggests to renew, to replay or to import signed certificates', () => {
-    expect(warnings({})).toContain('✗ 1 expired, 1 due: r renews');
+    expect(warnings({})).toContain('✗ 1 expired, 1 due: press r to renew');
     expect(warnings({ rows: [row('pi1', 'server', 800)] })).toBe('');
     expect(warnings({ rows: [row('controller', 'CA', 20)] })).toContain('A CA expires soon');
     expect(warnings({ rows: [row('controller', 'CA', -1)] })).toContain('A CA has expired');
-    const rotation = 'The CA is being replaced: phase 1 of 3, since 2026-11-21.';
-    expect(warnings({ rows: [row('pi1', 'server', 800)], rotation })).toContain(`${rotation} n goes on.`);
+    const rotation = 'CA rotation is in progress: phase 1 of 3, since 2026-11-21.';
+    expect(warnings({ rows: [row('pi1', 'server', 800)], rotation }).replaceAll(/\s+/g, ' ')).toContain(
+      `${rotation} Press n to continue.`,
+    );
     const missing = { certificate: 'peer', state: 'missing' as const, names: [] };
-    expect(warnings({ rows: [...ROWS, { host: 'pi4', ...missing }] })).toContain('replace what is missing');
-    expect(warnings({ rows: [{ host: 'pi1', ...missing }] })).toContain('Nothing has been installed from this machine');
+    expect(warnings({ rows: [...ROWS, { host: 'pi4', ...missing }] })).toContain('replace missing or unreadable');
+    expect(warnings({ rows: [{ host: 'pi1', ...missing }] })).toContain(
+      'Nothing has been installed from this computer',
+    );
     expect(warnings({ rows: [row('pi2', 'peer', 800), { host: 'pi1', ...missing, recorded: true }] })).toBe('');
     expect(warnings({ failed: [{ host: 'pi2', what: 'pi2 does not answer.' }] })).toContain(
-      'pi2 could not be checked, so the table shows what was last installed there.',
+      'pi2 could not be checked, so the table shows what was last installed.',
     );
     expect(warnings({ pendingRequests: '2 of 9 certificates are still missing' })).toMatch(
       /^ {3}etcd-wizard certs requests homelab\n {3}etcd-wizard certs import homelab FILE\.\.\.$/m,
@@ -92,7 +96,7 @@ describe('the certificate table', () => {
 
   test('leads from an expired CA to the key that replaces it', () => {
     const facts = { rows: [row('controller', 'CA', -1)], failed: [] };
-    expect(toTexts(renderWarnings('lab', facts, 80))).toEqual([expect.stringMatching(/: n replaces it\.$/)]);
+    expect(toTexts(renderWarnings('lab', facts, 80))).toEqual([expect.stringMatching(/\. Press n to replace it\.$/)]);
   });
 
   test.each([60, 80, 120])('has details with the whole fingerprint in %i columns', (cells) => {
@@ -102,8 +106,8 @@ describe('the certificate table', () => {
 
   test.each([
     [{ state: 'missing' }, 'missing'],
-    [{ state: 'missing', recorded: true }, 'not known here'],
-    [{ state: 'unreadable' }, 'cannot be read'],
+    [{ state: 'missing', recorded: true }, 'no local record'],
+    [{ state: 'unreadable' }, '✗ unreadable'],
   ] as const)('has details of a certificate that is %j', (more, expected) => {
     const absent = { host: 'pi1', certificate: 'server', names: [], ...more };
     expect(joinRows(renderCertificateDetail(absent, 80, NOW))).toContain(expected);
@@ -123,7 +127,7 @@ describe('the certificate page', () => {
   test('contacts hosts only after the user presses l', async () => {
     const listCertificates = vi.fn(fakeCluster().listCertificates);
     const screen = await openCluster({ cluster: { listCertificates } }, 't');
-    await screen.shows('as installed from this machine; press l to check the hosts');
+    await screen.shows('as installed from this computer; press l to check the hosts');
     expect(listCertificates.mock.calls).toEqual([['homelab']]);
     await screen.press('l');
     await screen.shows('as found on the hosts at 12:00 UTC');
@@ -170,16 +174,16 @@ describe('the certificate page', () => {
     const screen = await openCluster({ cluster: { listCertificates }, services: { operate } }, 't');
     await screen.shows('expired 3 days ago');
     await screen.press(key);
-    await screen.shows('not carried out yet');
+    await screen.shows('not applied yet');
     expect(operate.mock.calls[0]?.[1]).toEqual({ kind: 'replay', renew });
-    await screen.shows('y do it');
+    await screen.shows('y apply');
     await screen.press('y');
     await screen.shows('continue');
     await screen.press(KEY.enter);
-    await screen.shows('as installed from this machine');
+    await screen.shows('as installed from this computer');
     expect(listCertificates).toHaveBeenCalledTimes(2);
     await screen.press(key);
-    await screen.shows('not carried out yet');
+    await screen.shows('not applied yet');
     await screen.press(KEY.escape);
     await screen.shows('Nothing was changed.');
     await screen.shows('expired 3 days ago');
@@ -203,14 +207,14 @@ describe('the certificate page', () => {
     let pendingRequests = '2 of 9 certificates are still missing';
     const listCertificates = async () => ({ rows: ROWS, failed: [], pendingRequests });
     const importCertificates = vi.fn(async (_name: string, files: string) => {
-      if (files === 'x') throw new WizardError('bad-input', 'x cannot be read.');
-      pendingRequests = 'All 9 certificates are here';
+      if (files === 'x') throw new WizardError('bad-input', 'Cannot read x.');
+      pendingRequests = 'All 9 certificates have arrived';
     });
     const screen = await openCluster({ cluster: { listCertificates, importCertificates }, rows: 40 }, 't', 'g');
     await screen.press('x', KEY.enter);
-    await screen.shows('x cannot be read.');
+    await screen.shows('Cannot read x.');
     await screen.press('.cer, y.cer', KEY.enter);
-    await screen.shows('All 9 certificates are here');
+    await screen.shows('All 9 certificates have arrived');
     expect(importCertificates.mock.calls.at(-1)).toEqual(['homelab', 'x.cer, y.cer']);
   });
 
@@ -223,7 +227,7 @@ describe('the certificate page', () => {
       return hang();
     };
     const screen = await openCluster({ cluster: { listCertificates } }, 't', 'l');
-    await screen.shows('A password is needed');
+    await screen.shows('Login password required');
     screen.close();
     expect(await secret).toBeUndefined();
     expect(signal?.aborted).toBe(true);
@@ -233,7 +237,7 @@ describe('the certificate page', () => {
     const screen = await openCluster({}, ...toEntry('certificates'));
     await screen.shows('new CA');
     await screen.press('n');
-    await screen.shows('not carried out yet');
+    await screen.shows('not applied yet');
     await screen.press(KEY.escape);
     await screen.shows('Nothing was changed.');
   });
@@ -252,7 +256,7 @@ describe('the certificate page', () => {
       typeof CLUSTER
     >;
     const screen = await openCluster({ cluster: { setUpTimer, removeTimer }, services: { operate }, files }, 't', 'o');
-    await screen.matchesSnapshot('By the hosts');
+    await screen.matchesSnapshot('On the hosts');
     await screen.press(KEY.enter);
     await screen.shows('This computer renews them.');
     await screen.press(KEY.down, KEY.enter);
@@ -263,7 +267,7 @@ describe('the certificate page', () => {
     const change = operation?.kind === 'settings' ? operation.apply : undefined;
     expect(change?.(files.homelab as never).ca?.vault).toEqual({ ...vault, renewOnHosts: true });
     const other = await openCluster({}, 't', 'o', KEY.end, KEY.enter);
-    await other.shows('A reminder for homelab');
+    await other.shows('Reminder for homelab');
   });
 });
 
@@ -294,13 +298,13 @@ describe('the client certificate export', () => {
     await screen.shows('The disk is full.');
     expect(screen.text()).toContain('Folder: ./homelab-rootx');
     await screen.press(KEY.backspace, KEY.enter);
-    await screen.shows('/a/ca.pem already exists and is different.');
+    await screen.shows('/a/ca.pem already exists with different contents.');
     await screen.press('n');
     await screen.shows('Folder: ./homelab-root');
     await screen.press(KEY.enter);
     await screen.matchesSnapshot('y yes');
     await screen.press('y');
-    await screen.shows('✓ Written.');
+    await screen.shows('✓ Saved.');
     expect(exportClient.mock.calls.map(([, , , replace]) => replace)).toEqual([false, false, false, true]);
   });
 });

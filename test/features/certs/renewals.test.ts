@@ -66,12 +66,12 @@ describe('certs rotate-ca', () => {
   const readCa = async () => (await state.read()).ca.client?.certificatePem;
 
   it.each([
-    ['', 'begin to trust the new CA beside the old one'],
-    [' --stolen', 'trust the old CA no more'],
-    [' --lost', 'trust the old CA no more'],
+    ['', 'trust the new CA alongside the old one'],
+    [' --stolen', 'stop trusting the old CA'],
+    [' --lost', 'stop trusting the old CA'],
   ])('--dry-run%s plans to %s, and begins nothing', async (option, step) => {
     const { code, stdout } = await run(`certs rotate-ca lab --dry-run${option}`);
-    expect([code, stdout.split('\n')[1], await readPhase()]).toEqual([2, `  this machine  ${step}`, undefined]);
+    expect([code, stdout.split('\n')[1], await readPhase()]).toEqual([2, `  this computer  ${step}`, undefined]);
   });
 
   it('goes through all phases on request', async () => {
@@ -93,9 +93,9 @@ describe('certs rotate-ca', () => {
     const { stdout } = await run('certs rotate-ca lab --dry-run --to vault --json');
     expect(JSON.parse(stdout).error).toMatchObject({
       code: 'bad-input',
-      what: 'The CA of lab is being replaced already, by another one.',
-      why: 'The flags of this command describe a third one.',
-      next: ['Finish the present change first:', 'etcd-wizard certs rotate-ca lab'],
+      what: 'lab is already switching to a different CA.',
+      why: 'The flags of this command describe a third CA.',
+      next: ['Finish the current rotation first:', 'etcd-wizard certs rotate-ca lab'],
     });
   });
 });

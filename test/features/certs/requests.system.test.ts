@@ -32,15 +32,19 @@ describe('certs import', () => {
     [
       'a file with a private key',
       () => desk.sign(csr('pi1-server.csr'), ca) + readFileSync(ca.key, 'utf8'),
-      /A private key is in .*\n.*never left their hosts/,
+      /Found a private key in .*\n.*never left the hosts/,
     ],
-    ['an unsigned request', () => csr('pi1-server.csr'), /One certificate cannot be used\.\n.*This is a request still/],
+    [
+      'an unsigned request',
+      () => csr('pi1-server.csr'),
+      /One certificate cannot be used\.\n.*This is still an unsigned CSR/,
+    ],
     [
       'a certificate of another CA',
       () => desk.sign(csr('pi1-server.csr'), desk.ca('Other')),
       /pi1\/server cannot be used: .*signed by "Other"/,
     ],
-    ['a file without a certificate', () => 'hello\n', /no line "-----BEGIN/],
+    ['a file without a certificate', () => 'hello\n', /no "-----BEGIN …-----" line/],
   ];
   it.each(refusals)('refuses %s with exit code 65, and stores nothing', async (_, make, message) => {
     const before = readdirSync(folder());
@@ -56,7 +60,7 @@ describe('certs import', () => {
     const before = readdirSync(folder());
     const { code, stderr } = await home.run(['certs', 'import', './lab.yaml', join(folder(), 'pi1-server.csr')]);
     expect(code).toBe(65);
-    expect(stderr).toContain('This is a request still: nobody has signed it.');
+    expect(stderr).toContain('This is still an unsigned CSR.');
     expect(readdirSync(folder())).toEqual(before);
   });
 
@@ -65,11 +69,11 @@ describe('certs import', () => {
     const one = await home.run(['certs', 'import', './lab.yaml', 'one.pem']);
     expect(one.code, one.stderr).toBe(0);
     expect(one.stdout).toContain('1 of 2 certificates is still missing: pi1/peer.');
-    expect(one.stderr).toMatch(/^pi1\/server: it is good for \d+ days instead of 365/);
+    expect(one.stderr).toMatch(/^pi1\/server: it is valid for \d+ days instead of 365/);
     writeFileSync(at('two.der'), desk.pkcs7([desk.sign(csr('pi1-peer.csr'), ca)], 'DER'));
     const two = await home.run(['certs', 'import', './lab.yaml', 'one.pem', 'two.der']);
     expect(two.code, two.stderr).toBe(0);
-    expect(two.stdout).toContain('All 2 certificates are here. Next:\n  etcd-wizard replay ./lab.yaml\n');
+    expect(two.stdout).toContain('All 2 certificates have arrived. Next:\n  etcd-wizard replay ./lab.yaml\n');
     expect(readdirSync(folder()).filter((name) => /one|two/.test(name))).toEqual(['one.pem', 'two.der']);
   });
 });

@@ -49,19 +49,24 @@ it('counts what is missing, takes what can be used, and names the rest', async (
   // Somebody saved it there.
   await write('.local/state/etcd-wizard/lab/requests/mail.txt', 'hello');
   await expect(await home.show('certs requests ./lab.yaml')).toMatchFileSnapshot('requests.txt');
-  await certs('import none.pem', 65, 'none.pem cannot be read. It is not there.');
-  await certs('import server.pem key.pem', 65, 'A private key is in key.pem.', 'Nothing was taken.');
+  await certs('import none.pem', 65, 'Cannot read none.pem. It does not exist.');
+  await certs('import server.pem key.pem', 65, 'Found a private key in key.pem.', 'Nothing was imported.');
   await certs('import other.pem', 65, 'One certificate cannot be used.', 'was signed by "Other CA"');
   await certs(
     'import server.pem other.pem notes.txt',
     65,
     '2 certificates cannot be used.',
-    'it is good for 89 days instead of 365',
+    'it is valid for 89 days instead of 365',
   );
   await certs('requests', 0, 'pi1/server here', '2 of 3 certificates are still missing: client/root, pi1/peer.');
   await certs('requests --json', 0, '"requests":[{"id":"client/root","file":"client@root.csr"');
   await certs('import peer.pem --json', 0, '{"folder":"~/.local/state/etcd-wizard/lab/requests"');
-  await certs('import root.pem', 0, 'All 3 certificates are here.', 'client/root: it may be used for serverAuth too.');
+  await certs(
+    'import root.pem',
+    0,
+    'All 3 certificates have arrived.',
+    'client/root: it can also be used for serverAuth.',
+  );
   await certs('requests', 0, 'client/root here');
   // What cannot be used would be reported by every later run.
   expect((await readdir(state.requests.folder)).filter((name) => /\.(?:pem|txt)$/.test(name))).toEqual([
@@ -83,6 +88,6 @@ it('tells the app how many are missing, and takes the files that are typed there
   await services.importCertificates(at('lab.yaml'), '~/my server.pem, ');
   expect(await readProgress()).toBe('1 of 2 certificates is still missing');
   await services.importCertificates(at('lab.yaml'), '~/my peer.pem');
-  expect(await readProgress()).toBe('All 2 certificates from the external CA are here; a replay installs them');
+  expect(await readProgress()).toBe('All 2 certificates from the external CA have arrived; a replay installs them');
   expect(printed).toEqual([]);
 });

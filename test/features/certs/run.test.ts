@@ -12,7 +12,7 @@ const EXPORT = 'certs export ./lab.yaml --client root --out root';
 
 it('writes nothing without the password of a .p12 file', async () => {
   await cluster.expectRun(`${EXPORT} --p12`, 64, [
-    'A password for the .p12 file is needed.',
+    'A password for the .p12 file is required.',
     '--p12-password-file FILE',
   ]);
   await expect(readdir(at('root'))).rejects.toMatchObject({ code: 'ENOENT' });
@@ -21,15 +21,15 @@ it('writes nothing without the password of a .p12 file', async () => {
 it('names the files and a command that uses them, and replaces other content only with --force', async () => {
   await cluster.expectRun(EXPORT, 0, '--cacert ~/root/ca.pem --cert ~/root/root.pem --key ~/root/root-key.pem');
   for (const name of ['root-key.pem', 'root.p12']) await writeFile(at(`root/${name}`), 'mine');
-  await cluster.expectRun(EXPORT, 65, '~/root/root-key.pem is there already, with other content.');
+  await cluster.expectRun(EXPORT, 65, '~/root/root-key.pem already exists with different content.');
   await cluster.expectRun(`${EXPORT} --force --json`, 0, '{"client":"root","files":["~/root/ca.pem",');
-  await cluster.expectRun(`${EXPORT} --p12`, 65, '~/root/root.p12 is there already, with other content.');
+  await cluster.expectRun(`${EXPORT} --p12`, 65, '~/root/root.p12 already exists with different content.');
 });
 
 it('refuses a client that the profile or this machine does not have', async () => {
   await cluster.configure('certificates: { clients: [{ commonName: app }, { commonName: backup }] }');
-  await cluster.expectRun(EXPORT, 65, 'lab has no client "root". Its clients are: app, backup.');
-  await cluster.expectRun(EXPORT.replace('root', 'app'), 1, 'The certificate of "app" is not on this machine.');
+  await cluster.expectRun(EXPORT, 65, 'lab has no client "root". Its clients: app, backup.');
+  await cluster.expectRun(EXPORT.replace('root', 'app'), 1, 'The certificate for "app" is not on this computer.');
 });
 
 it('writes a .p12 file with the password of a file, and keeps keys from other users', async () => {
@@ -50,6 +50,6 @@ it.each(['--all --due', '--dry-run --due', '--due --timer', '--remove'])('renew 
   await cluster.expectRun(
     `certs renew ./lab.yaml ${options}`,
     64,
-    '--due and --timer stand alone; --remove belongs to --timer.',
+    '--due and --timer must be used alone; --remove requires --timer.',
   );
 });

@@ -56,7 +56,9 @@ it('sets a timer of systemd up once all hosts let it in, and takes it away again
   expect(await timer('--yes', 0, 'loginctl enable-linger')).toContain(
     '--user enable --now etcd-wizard-renew-lab.timer',
   );
-  expect(await timer('--remove', 0, 'This computer no longer renews lab.')).toContain('--user disable --now');
+  expect(await timer('--remove', 0, 'This computer no longer renews certificates for lab.')).toContain(
+    '--user disable --now',
+  );
   await timer('--remove', 0, 'There is no timer for lab.');
   await timer('--remove --json', 0, '{"timer":"absent"}');
 });
@@ -83,12 +85,14 @@ it('takes cron without a systemd of the user, and keeps other lines of the cront
 it('uses the Task Scheduler on Windows', async () => {
   await program('schtasks', `echo "schtasks $*" >>${at('log')}`);
   pretendPlatform('win32');
-  expect(await timer('--yes', 0, 'A task of Windows’ Task Scheduler')).toContain(
+  expect(await timer('--yes', 0, 'Windows Task Scheduler task')).toContain(
     '/Create /F /TN etcd-wizard-renew-lab /XML ',
   );
-  expect(await timer('--remove', 0, 'no longer renews lab')).toContain('/Delete /F /TN etcd-wizard-renew-lab');
+  expect(await timer('--remove', 0, 'no longer renews certificates for lab')).toContain(
+    '/Delete /F /TN etcd-wizard-renew-lab',
+  );
   await program('schtasks', 'echo "ERROR: Access is denied." >&2; exit 1');
-  await timer('--yes', 1, 'Windows did not take the task. ERROR: Access is denied.');
+  await timer('--yes', 1, 'Windows rejected the task. ERROR: Access is denied.');
   await timer('--remove', 0, 'There is no timer for lab.');
 });
 
@@ -96,20 +100,20 @@ it('uses launchd on macOS', async () => {
   pretendPlatform('darwin');
   const plist = '~/Library/LaunchAgents/etcd-wizard-renew-lab.plist';
   expect(await timer('--yes', 0, [plist, '<string>--due</string>'])).toMatch(/launchctl bootstrap gui\/\d+ ~\/Library/);
-  expect(await timer('--remove', 0, 'no longer renews lab')).toContain('launchctl bootout');
+  expect(await timer('--remove', 0, 'no longer renews certificates for lab')).toContain('launchctl bootout');
   await timer('--remove', 0, 'There is no timer for lab.');
 });
 
 it('changes nothing if the scheduler or the CA cannot be used', async () => {
   await program('systemctl', `case $* in *enable*) echo "Unit is masked." >&2; exit 1;; esac`);
-  await timer('--yes', 1, 'This failed: systemctl --user enable --now etcd-wizard-renew-lab.timer Unit is masked.');
+  await timer('--yes', 1, 'Command failed: systemctl --user enable --now etcd-wizard-renew-lab.timer Unit is masked.');
   await program('systemctl', 'exit 1');
   for (const [script, why] of [
     ['echo "You are not allowed." >&2; exit 1', 'You are not allowed.'],
-    ["printf '# caf\\351\\n'", 'It is not in UTF-8.'],
+    ["printf '# caf\\351\\n'", 'It is not valid UTF-8.'],
   ]) {
     await program('crontab', `[ "$1" != -l ] || { ${script}; exit; }; cat >>${at('log')}`);
-    expect(await timer('--yes', 1, `Your crontab cannot be read, so it was not changed. ${why}`)).toBe('');
+    expect(await timer('--yes', 1, `Your crontab could not be read, so it was not changed. ${why}`)).toBe('');
   }
   await cluster.configure('ca: { source: existing, existing: { certFile: ca.crt, keyFile: ca.key } }');
   expect(await timer('--yes', 1, 'ca.crt is missing.')).toBe('');
@@ -144,7 +148,7 @@ it('names the command for another scheduler on a computer without systemd and cr
   await timer(
     '--yes',
     1,
-    ['This computer has neither systemd for users nor cron.', 'etcd-wizard certs renew ./lab.yaml --due'],
+    ['This computer has neither systemd user services nor cron.', 'etcd-wizard certs renew ./lab.yaml --due'],
     { PATH: at('bin') },
   );
   await timer('--remove', 0, 'There is no timer for lab.', { PATH: at('bin') });
@@ -157,17 +161,17 @@ it('reports a timer that was chosen in the wizard in lines of the summary, also 
   const io = fakeIo(cluster.path, { PATH: process.env.PATH ?? '' });
   const choose = async () => (await setUpChosenTimer(io, at('lab.yaml'))).map((line) => cluster.nameWords(line));
   expect(await choose()).toEqual([
-    'This computer renews the certificates from now on. To end that:',
+    'This computer now renews the certificates automatically. To turn this off:',
     '  etcd-wizard certs renew ~/lab.yaml --timer --remove',
   ]);
   expect(await readFile(at('log'), 'utf8')).toContain('systemctl --user enable --now');
   await rm(at('lab.yaml'));
   expect(await choose()).toEqual([
-    'This computer cannot renew the certificates by itself yet: There is no file ~/lab.yaml.',
-    '  See what is saved, or make one:',
+    'This computer cannot renew the certificates automatically yet: ~/lab.yaml does not exist.',
+    '  List saved profiles, or create one:',
     '  etcd-wizard profile list',
     '  etcd-wizard new',
-    'To set it up then:',
+    'To set it up later:',
     '  etcd-wizard certs renew ~/lab.yaml --timer',
   ]);
 });

@@ -84,7 +84,7 @@ describe('certs renew --timer', () => {
 
     const set = await timer('--yes', '--textfile', 'dates.prom');
     expect(set, set.stderr).toMatchObject({ code: 0 });
-    expect(set.stderr).toContain('pi1 could not be reached now');
+    expect(set.stderr).toContain('Could not reach pi1 to verify');
     expect((await readdir(units)).sort()).toEqual(['etcd-wizard-renew-fresh.service', 'etcd-wizard-renew-fresh.timer']);
     expect(await readFile(join(units, 'etcd-wizard-renew-fresh.service'), 'utf8')).toContain(
       ` certs renew ${at('fresh.yaml')} --due --textfile ${at('dates.prom')}\n`,
@@ -105,7 +105,7 @@ describe('certs renew --timer', () => {
 
   it.each([
     ['cannot be read', `echo "authentication token expired" >&2; exit 1`, 'token expired'],
-    ['has other characters', String.raw`printf '# f\374r mich\n'`, 'not in UTF-8'],
+    ['has other characters', String.raw`printf '# f\374r mich\n'`, 'not valid UTF-8'],
   ])('leaves a crontab alone that %s', async (_, list, reason) => {
     await fake('systemctl', 'exit 1');
     await fake('crontab', `if [ "$1" = -l ]; then ${list}; else cat >${at('table')}; fi`);
@@ -137,7 +137,7 @@ it('certs list --ics writes a reminder, which replaces an older one and no other
   for (const _ of [1, 2]) {
     const { code, stderr } = await list('fresh.ics');
     expect(code).toBe(6);
-    expect(stderr).toContain(`is in ${at('fresh.ics')}. Open it with your calendar.`);
+    expect(stderr).toContain(`to ${at('fresh.ics')}. Open it in your calendar app.`);
   }
   expect(await readFile(at('fresh.ics'), 'utf8')).toContain('etcd-wizard certs renew ./fresh.yaml');
   await writeFile(at('mine.ics'), 'BEGIN:VCALENDAR\r\n');

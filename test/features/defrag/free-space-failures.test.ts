@@ -22,10 +22,10 @@ async function free(replies: Replies, signal = new AbortController().signal) {
 it.each(['compact', 'defragment', 'alarm', 'leaseGrant'])('names the member that refuses %s', async (method) => {
   await expect(free({ [method]: 'permission denied' })).rejects.toMatchObject({
     code: 'remote',
-    message: 'm1 did not do it: etcd says: permission denied.',
+    message: 'The operation failed on m1: etcd reports: permission denied.',
     host: 'm1',
     partial: true,
-    next: ['See how the cluster is, then run this again:', 'HEALTH', 'AGAIN'],
+    next: ['Check the cluster’s health, then run this again:', 'HEALTH', 'AGAIN'],
   });
 });
 
@@ -55,7 +55,7 @@ it('reports a cluster that loses its quorum while the plan is made', async () =>
   await expect(free({ range: (request) => (request.number(9) === 1 ? 'no leader' : {}) })).rejects.toMatchObject({
     code: 'quorum',
     message: expect.stringMatching(/^homelab has no quorum: .+\.$/),
-    why: 'Only members that agree can free space. etcd says: no leader.',
+    why: 'Reclaiming space requires quorum. etcd reports: no leader.',
     next: ['HEALTH'],
   });
 });
@@ -67,14 +67,14 @@ it('says how to go on after an interruption of the work', async () => {
     return {};
   };
   await expect(free({ defragment }, controller.signal)).rejects.toMatchObject({
-    ...{ code: 'interrupted', message: 'Interrupted. What was done stays.' },
-    next: ['To go on from there:', 'AGAIN'],
+    ...{ code: 'interrupted', message: 'Interrupted. Completed steps remain in effect.' },
+    next: ['To resume:', 'AGAIN'],
   });
 });
 
 it('ends at an interruption before the plan', async () => {
   await expect(free({}, AbortSignal.abort())).rejects.toMatchObject({
     code: 'interrupted',
-    message: 'Interrupted while waiting for the quorum.',
+    message: 'Interrupted while waiting for quorum.',
   });
 });

@@ -62,7 +62,7 @@ describe.each(versions)('a full cluster of etcd %s', { timeout: 120_000 }, (vers
       await cluster.stop('m3');
       const { result, events } = await run();
       expect(result).toMatchObject({ code: 'preflight', next: expect.arrayContaining(['HEALTH', 'AGAIN']) });
-      expect(result.message).toMatch(/^m3 does not take part/);
+      expect(result.message).toMatch(/^m3 does not currently participate/);
       expect(events.filter(({ type }) => type !== 'waiting').map(({ type }) => type)).toEqual(['plan']);
       cluster.start('m3');
       const signal = AbortSignal.timeout(30_000);
@@ -71,7 +71,7 @@ describe.each(versions)('a full cluster of etcd %s', { timeout: 120_000 }, (vers
 
     it('is not defragmented where the disk has too little space', async () => {
       const { result, events } = await run(target({ readFreeBytes: async () => 60 * 2 ** 20 }));
-      expect(result.message).toMatch(/^m\d has 60 MiB of free disk space, and defragmenting it needs 6[4-6] MiB/);
+      expect(result.message).toMatch(/^m\d has 60 MiB of free disk space, but defragmentation needs 6[4-6] MiB/);
       expect(events.filter(({ type }) => type === 'defragmented')).toEqual([]);
     });
 
@@ -83,7 +83,7 @@ describe.each(versions)('a full cluster of etcd %s', { timeout: 120_000 }, (vers
       const before = writer.written;
       const { result, events } = await run();
       expect(result).toMatchObject({ outcome: 'healthy' });
-      expect(result.summary.at(-1)).toBe('etcd takes writes again.');
+      expect(result.summary.at(-1)).toBe('etcd is accepting writes again.');
       const order = events.flatMap((event) => (event.type === 'defragmented' ? event.host : []));
       expect(order.at(-1)).toBe(leader);
       await expect.poll(() => writer.written, { timeout: 20_000 }).toBeGreaterThan(before + 5);

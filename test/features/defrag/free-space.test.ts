@@ -63,7 +63,7 @@ describe('freeSpace', () => {
     ]);
     expect(result).toEqual({
       outcome: 'healthy',
-      summary: [...['m1', 'm2'].map((name) => `${name}: 1.0 GiB before, 128 MiB now.`), 'new: 1.0 GiB, as before.'],
+      summary: [...['m1', 'm2'].map((name) => `${name}: 1.0 GiB before, 128 MiB now.`), 'new: 1.0 GiB, unchanged.'],
     });
     expect(events.filter(({ type }) => type === 'defragmented')).toEqual(
       ['m1', 'm2'].map((host) => ({ type: 'defragmented', host, before: GIB, after: GIB / 8 })),
@@ -73,14 +73,10 @@ describe('freeSpace', () => {
   it('leaves a member alone that has little to give after the compaction', async () => {
     Object.assign(etcd.members[0] ?? {}, { size: GIB / 2, used: 7 * (GIB / 16) });
     const { states, result } = await run();
-    expect(states).toEqual([
-      'compact done',
-      'defragment:m1 skipped too little would become free',
-      'defragment:m2 done',
-    ]);
+    expect(states).toEqual(['compact done', 'defragment:m1 skipped too little space to reclaim', 'defragment:m2 done']);
     expect(calls).not.toContain('m1 defragment');
     expect(result).toMatchObject({
-      summary: ['m1: 512 MiB, as before.', 'm2: 1.0 GiB before, 128 MiB now.', 'new: 1.0 GiB, as before.'],
+      summary: ['m1: 512 MiB, unchanged.', 'm2: 1.0 GiB before, 128 MiB now.', 'new: 1.0 GiB, unchanged.'],
     });
   });
 
@@ -89,7 +85,7 @@ describe('freeSpace', () => {
     const { result } = await run();
     expect(calls.at(0)).toBe(`m2 compact ${etcd.revision}`);
     expect(calls.at(-1)).toBe('m2 clear the alarm');
-    expect(result).toMatchObject({ summary: expect.arrayContaining(['etcd takes writes again.']) });
+    expect(result).toMatchObject({ summary: expect.arrayContaining(['etcd is accepting writes again.']) });
   });
 
   it('changes nothing where a defragmentation would damage the data, and names what comes next', async () => {

@@ -17,7 +17,7 @@ function swell(): void {
 }
 
 it('plans nothing for a small database', async () => {
-  await cluster.expectRun('defrag ./lab.yaml --dry-run', 0, 'No member of lab would get much space back.');
+  await cluster.expectRun('defrag ./lab.yaml --dry-run', 0, 'No member of lab has much space to reclaim.');
   await cluster.expectRun('defrag ./lab.yaml --dry-run --json', 0, '"actions":[]');
 });
 
@@ -30,10 +30,10 @@ it('shrinks a swollen database, the leader last, but not in a dry run', async ()
 
 it('clears the alarm of a full database, unless the keys alone fill it', async () => {
   etcd.isFull = true;
-  await cluster.expectRun(DEFRAG, 0, ['clear the alarm NOSPACE', 'etcd takes writes again.']);
+  await cluster.expectRun(DEFRAG, 0, ['clear the NOSPACE alarm', 'etcd is accepting writes again.']);
   Object.assign(etcd, { isFull: true, isCrammed: true });
   await cluster.expectRun(DEFRAG, 1, [
-    'The database of pi1 is still full: its keys alone fill it.',
+    'The database of pi1 is still full: the current keys alone fill it.',
     'quota-backend-bytes',
   ]);
 });
@@ -53,11 +53,13 @@ it('can be interrupted, which health mentions until the next run has finished', 
   swell();
   const stop = new AbortController();
   etcd.onChange = (_, call) => call === 'defragment' && stop.abort();
-  const next = 'To go on from there: etcd-wizard defrag ./lab.yaml';
-  await cluster.expectRun(DEFRAG, 130, ['Interrupted. What was done stays.', next], { signal: stop.signal });
+  const next = 'To resume: etcd-wizard defrag ./lab.yaml';
+  await cluster.expectRun(DEFRAG, 130, ['Interrupted. Completed steps remain in effect.', next], {
+    signal: stop.signal,
+  });
   const readHealth = () => cluster.show('health ./lab.yaml --once');
   expect(await readHealth()).toContain('Defragmentation has not finished. To continue: etcd-wizard defrag ./lab.yaml');
-  await cluster.expectRun(DEFRAG, 0, 'pi1: 1.0 GiB before, 128 MiB now. pi2: 128 MiB, as before.');
+  await cluster.expectRun(DEFRAG, 0, 'pi1: 1.0 GiB before, 128 MiB now. pi2: 128 MiB, unchanged.');
   expect(await readHealth()).not.toContain('has not finished');
 });
 
@@ -65,9 +67,7 @@ it('names the command that continues it when a member goes down in the middle', 
   etcd.isFull = true;
   hurryDeadlines(200);
   etcd.onChange = () => Object.assign(etcd.members[1] ?? {}, { isDown: true });
-  expect(await cluster.show(DEFRAG)).toMatch(
-    /did not come together.*Then run this again:\s+etcd-wizard defrag \.\/lab\.yaml/s,
-  );
+  expect(await cluster.show(DEFRAG)).toMatch(/did not form.*Then run this again:\s+etcd-wizard defrag \.\/lab\.yaml/s);
 });
 
 it('finds all members from one endpoint, and repeats the flags in the commands that it names', async () => {
@@ -82,5 +82,5 @@ it('finds all members from one endpoint, and repeats the flags in the commands t
 
 it('is offered by the plain menu', async () => {
   await cluster.show('profile import ./lab.yaml --yes');
-  await expectMenu(cluster, ['free space'], 'No member of lab would get much space back.');
+  await expectMenu(cluster, ['free space'], 'No member of lab has much space to reclaim.');
 });

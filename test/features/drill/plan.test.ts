@@ -31,8 +31,8 @@ describe('a drill', () => {
     );
     const titles = plan(world).actions.flatMap(({ kind, title }) => (kind === 'drill-restore' ? [title] : []));
     expect(titles).toEqual([
-      expect.stringMatching(/^restore its snapshot of 2025-12-17/),
-      ...Array(2).fill('restore a snapshot of the present data into a throw-away member'),
+      expect.stringMatching(/^restore its snapshot from 2025-12-17/),
+      ...Array(2).fill('restore a snapshot of the current data into a temporary member'),
     ]);
   });
 
@@ -59,8 +59,8 @@ describe('a drill', () => {
   });
 
   it.each([
-    [1, '', 'The cluster will be away for some seconds'],
-    [2, 'drill-outage pi1,pi2', 'cannot bear to lose a member'],
+    [1, '', 'The cluster will be unavailable for a few seconds'],
+    [2, 'drill-outage pi1,pi2', 'cannot tolerate a failure'],
   ])('says what it would interrupt with %i members', (count, stops, text) => {
     const hosts = [1, 2].slice(0, count).map((end) => ({ name: `pi${end}`, address: `10.0.11.${end}` }));
     const drill = plan(healthyWorld({ hosts }));
@@ -77,7 +77,7 @@ describe('the plan of a drill', () => {
   it('names a member that does not take part', () => {
     const world = healthyWorld();
     world.input.observed?.serving.pop();
-    expect(plan(world).findings[0]?.what).toBe('pi3 does not take part in the cluster now.');
+    expect(plan(world).findings[0]?.what).toBe('pi3 does not currently participate in the cluster.');
   });
 
   it.each(['stacked', 'external'] as const)('mentions API servers only beside stacked members: %s', (topology) => {
@@ -91,7 +91,7 @@ it.each<[string, () => Plan, string]>([
   [
     'refuses a cluster without a quorum',
     () => plan(changed(healthyWorld(), stopAll)),
-    'STOP: homelab takes no changes now, so no member can be stopped.',
+    'STOP: homelab is not accepting writes, so no member can be stopped.',
   ],
   [
     'refuses while a host does not answer',
@@ -101,6 +101,6 @@ it.each<[string, () => Plan, string]>([
   [
     'advises daily snapshots',
     () => plan(healthyWorld()),
-    'The hosts save no snapshots by themselves, so one of the present data is tried out.',
+    'No backups are scheduled, so the drill tests a snapshot of the current data.',
   ],
 ])('the plan %s', (_, make, text) => expect(readPlan(make())).toContain(text));

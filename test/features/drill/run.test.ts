@@ -15,10 +15,10 @@ it('a drill reports what its steps have found, and health shows when it passed',
   const run = { profile: profile.profile, state: home.state, source, now: () => at } as never;
   await operation?.steps?.['drill-renewal']?.(run, { host: 'controller' } as never);
   expect(await operation?.conclude?.(run, {} as never)).toContain(
-    '  Certificates: an external CA signs them, which cannot be tried out.',
+    '  Certificates: not tested, because an external CA signs them.',
   );
   expect(await reportLastDrill(home.state)).toEqual({
-    successes: [{ field: 'drill', at, text: 'It last passed a drill at 2026-12-20 03:00 UTC.' }],
+    successes: [{ field: 'drill', at, text: 'Last successful drill: 2026-12-20 03:00 UTC.' }],
   });
 });
 
@@ -36,12 +36,12 @@ it('a drill reports what it has shown, with the shortest of breaks', () => {
   const outage = { host: 'pi2', count: 1, lost: 0, pauseMs: 49 };
   const restored = { host: 'pi2', revision: 7, elapsedMs: 1250, comparison: 'unknown' as const };
   expect(formatReport({ renewal: 'by-hand', restores: [restored], outages: [outage] })).toEqual([
-    'The drill has proved:',
-    '  Certificates: an external CA signs them, which cannot be tried out.',
+    'Drill results:',
+    '  Certificates: not tested, because an external CA signs them.',
     '  pi2 can restore the data: revision 7, in 1.3 s.',
     '    Not compared with the cluster, which has no checksum for that revision. This is normal after a compaction.',
-    '  Without pi2 a client could not write for 0.0 s.',
-    '  1 key written meanwhile, none was lost.',
+    '  With pi2 down, client writes paused for 0.0 s.',
+    '  1 key written during the test, none lost.',
   ]);
   const saved = { ...restored, at: Date.UTC(2026, 0, 2) };
   const [, renewal, snapshot, ...more] = formatReport({
@@ -50,6 +50,6 @@ it('a drill reports what it has shown, with the shortest of breaks', () => {
     outages: [outage, outage],
   });
   expect(renewal).toBe('  All certificates can be renewed.');
-  expect(snapshot).toMatch(/^ {2}pi2 can restore its snapshot of .*2026.*: revision 7, in 1\.3 s\.$/);
-  expect(more.at(-1)).toBe('  2 keys written meanwhile, none was lost.');
+  expect(snapshot).toMatch(/^ {2}pi2 can restore its snapshot from .*2026.*: revision 7, in 1\.3 s\.$/);
+  expect(more.at(-1)).toBe('  2 keys written during the test, none lost.');
 });

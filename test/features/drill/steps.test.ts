@@ -116,7 +116,7 @@ describe('the restore', () => {
   });
 
   it.each([
-    ['fails for the present data', undefined, 'The restored data differs from that of pi2.'],
+    ['fails for the present data', undefined, 'The restored data does not match the data on pi2.'],
     ['is reported for a snapshot, which may predate a restore', 9, 'comparison: different'],
   ])('with another checksum than the member’s %s', async (_, revision, expected) => {
     const answer: Answer = (script) => ({
@@ -173,14 +173,12 @@ describe('the pause', () => {
   });
 
   it('starts the member if its script fails', async () => {
-    expect(await pause(() => () => ({ code: 1 }))).toMatch(
-      /\n {2}- start\n.*its etcd could not be stopped and started again/s,
-    );
+    expect(await pause(() => () => ({ code: 1 }))).toMatch(/\n {2}- start\n.*etcd could not be stopped and restarted/s);
   });
 
   it('leaves the start to the host after an interruption', async () => {
     const shown = await pause(() => () => ({}), { signal: AbortSignal.abort() });
-    expect(shown).toContain('Interrupted; pi2 starts its etcd again by itself.');
+    expect(shown).toContain('Interrupted; pi2 will restart etcd automatically.');
     expect(shown).not.toContain('- start\n');
   });
 
@@ -189,12 +187,12 @@ describe('the pause', () => {
       etcd.keys.delete([...etcd.keys.keys()][0] ?? '');
       return {};
     };
-    expect(await pause(lose)).toMatch(/1 of \d+ keys were lost while pi2 was away\./);
+    expect(await pause(lose)).toMatch(/1 of \d+ keys were lost while pi2 was down\./);
   });
 
   it('stops no member if nothing can be written', async () => {
     const shown = await pause(() => () => ({}), { isCrammed: true });
-    expect(shown).toContain('Nothing can be written to homelab: etcd says: mvcc: database space exceeded.');
+    expect(shown).toContain('Cannot write to homelab: etcd reports: mvcc: database space exceeded.');
     expect(shown).not.toContain('calls:');
   });
 });

@@ -18,11 +18,11 @@ it('writes a folder with the settings and CAs of the cluster, and replaces a cha
     join(cluster.state.folder, 'peer-ca-key.pem'),
   );
   await writeFile(at('playbook.yml'), 'mine');
-  await cluster.expectRun(ANSIBLE, 65, '~/ansible/playbook.yml is there already, with other content.');
+  await cluster.expectRun(ANSIBLE, 65, '~/ansible/playbook.yml already exists with different content.');
   await cluster.expectRun(`${ANSIBLE} --force --json`, 0, '{"cluster":"lab","files":["~/ansible/README.md"');
 });
 
 it('refuses a cluster that is not as its profile says', async () => {
   cluster.hosts.pi1.files.delete('/etc/etcd/etcd.conf');
-  await cluster.expectRun(ANSIBLE, 1, 'lab is not yet as its profile says, so there is nothing to hand over.');
+  await cluster.expectRun(ANSIBLE, 1, 'lab does not match its profile yet, so there is nothing to hand off.');
 });

@@ -20,7 +20,9 @@ certificates: { clients: [{ commonName: root }, { commonName: patroni, anonymous
 it('installs on no host while one refuses the login', async () => {
   cluster.hosts.pi2.refusesLogins = true;
   const shown = await cluster.show('handoff etcdctl ./lab.yaml --install --accept-new-host-keys --yes');
-  expect(shown).toMatch(/\n✗ pi2, logging in: pi2 \(10\.0\.11\.2:SSH\) does not let USER in\.\n.*\n--- exit 1\n$/s);
+  expect(shown).toMatch(
+    /\n✗ pi2, logging in: pi2 \(10\.0\.11\.2:SSH\) denied the login for USER\.\n.*\n--- exit 1\n$/s,
+  );
   expect(shown).not.toContain('--- on the hosts');
 });
 
@@ -38,8 +40,8 @@ it('names what kubeadm would refuse of a member’s names', async () => {
   expect(lines.filter((line) => /RFC 1123|\.lan$/.test(line)).map((line) => line.trim())).toEqual([
     '- pi.lan',
     '- pi.lan',
-    'kubeadm takes no certificate names such as a_b.lan, c_d.lan (RFC 1123): they are not in the file.',
-    'kubeadm will refuse my_pi as a node’s name (RFC 1123): change nodeRegistration.name.',
+    'kubeadm rejects SANs such as a_b.lan, c_d.lan (RFC 1123), so they are omitted from the file.',
+    'kubeadm will reject my_pi as a node name (RFC 1123): change nodeRegistration.name.',
   ]);
 });
 
@@ -74,7 +76,7 @@ it('checks the files of an exported folder, and reports the oldest version and a
   Object.assign(pi1 ?? {}, { version: '3.5.16' });
   const at = (name: string) => join(cluster.path, 'out', name);
   expect(files).toEqual({ ca: at('ca.pem'), cert: at('root.pem'), key: at('root-key.pem') });
-  const problems = ['pi1', 'pi2'].map((name) => ({ name, error: expect.stringMatching(/NOSPACE|not healthy/) }));
+  const problems = ['pi1', 'pi2'].map((name) => ({ name, error: expect.stringMatching(/NOSPACE|is unhealthy/) }));
   expect(checked).toEqual({ total: 2, answered: 2, problems, viaSsh: [], version: '3.5.16' });
 });
 
@@ -85,6 +87,6 @@ it('gives the app its check before the instructions, and only on request', async
   expect(content).toContain(`--endpoints ${cluster.etcd.members[0]?.clientUrl}`);
   expect(await render(true)).toEqual({
     content,
-    notes: ['Checked from here: 2 of 2 endpoints answer with these files (client root).', ...notes],
+    notes: ['Checked from this computer: 2 of 2 endpoints respond using these files (client root).', ...notes],
   });
 });

@@ -25,12 +25,12 @@ it('copies a client’s files after confirmation, and again only if they differ'
 });
 
 it('refuses a profile without such hosts, a client without files, and a host with another etcd’s CA', async () => {
-  await cluster.expectRun(`${K3S} --yes`, 65, 'The profile names no hosts of k3s.');
+  await cluster.expectRun(`${K3S} --yes`, 65, 'The profile lists no k3s hosts.');
   await cluster.configure(consumer('k3s'));
   await cluster.expectRun(`${K3S} --yes --client nobody`, 65, 'lab has no client "nobody".');
   await cluster.expectRun(`${K3S} --bundle ./none`, 1, 'There is nothing to copy.');
   other.files.set('/etc/rancher/k3s/etcd/ca.pem', { text: 'no certificate' });
-  await cluster.expectRun(`${K3S} --yes`, 1, '/etc/rancher/k3s/etcd/ca.pem is another CA’s.');
+  await cluster.expectRun(`${K3S} --yes`, 1, '/etc/rancher/k3s/etcd/ca.pem belongs to a different CA.');
   expect(cluster.lastChanges).toBe('');
 });
 
@@ -44,7 +44,7 @@ certificates: { clients: [{ commonName: root }, { commonName: patroni, anonymous
   ]);
   expect(shown).not.toContain(await cluster.state.clients.readPassword('patroni'));
   other.answer = ({ args }) => ({ code: args[0] === 'postgres' ? 1 : 0 });
-  await cluster.expectRun(command, 1, 'There is no account postgres.');
+  await cluster.expectRun(command, 1, 'The account postgres does not exist.');
   const settings = other.files.get('/etc/patroni/etcd-lab/etcd3.yml')?.text ?? '';
   expect(settings).toContain(`password: ${await cluster.state.clients.readPassword('patroni')}`);
 });
@@ -64,10 +64,10 @@ it('writes Prometheus’ targets, without a certificate where metrics need none'
   }
   await cluster.configure(`${consumer('prometheus')}\netcd: { metricsUrl: "http://0.0.0.0:${PORTS.spare}" }`);
   await cluster.expectRun(`${command} --format targets`, 1, [
-    'Checked from 10.0.11.3: 1 of 2 members show their metrics. pi2: there are no metrics at http://10.0.11.2:2390',
+    'Checked from 10.0.11.3: 1 of 2 members serve metrics. pi2: no metrics found at http://10.0.11.2:2390',
     'sudo rm -r /etc/prometheus/etcd-lab',
   ]);
-  await cluster.expectRun('handoff prometheus ./lab.yaml', 0, 'Checked from here: 1 of 2 members show their metrics.');
+  await cluster.expectRun('handoff prometheus ./lab.yaml', 0, 'Checked from here: 1 of 2 members serve metrics.');
 });
 
 it('records where the copy went, and replaces a CA that signed a client of this cluster before', async () => {
@@ -103,7 +103,7 @@ it('exits with 1 if the host does not reach a member with its files, and names t
   await cluster.configure(consumer('k3s'));
   other.network = [ADDRESSES.pi1];
   expect(await cluster.show(`${K3S} --yes`)).toMatch(
-    /\nChecked from 10\.0\.11\.3: 1 of 2 endpoints answer with these files\.\n {2}pi2: \S.*--- exit 1\n$/s,
+    /\nChecked from 10\.0\.11\.3: 1 of 2 endpoints respond using these files\.\n {2}pi2: \S.*--- exit 1\n$/s,
   );
 });
 

@@ -34,7 +34,7 @@ it('keeps a copy of another’s script, and reports what etcdctl says', async ()
   pi2.answer = () => ({ code: 1, stdout: 'Error: context deadline exceeded\n' });
   await cluster.expectRun(`${COMMAND} --yes`, 1, [
     'replaces a file not written by etcd-wizard; backup in /var/backups/etcd-wizard/lab/TIME',
-    'pi1: not checked, there is no etcdctl',
+    'pi1: not checked, etcdctl is not installed',
     'pi2: "etcdctl endpoint health" fails as root: Error: context deadline exceeded',
   ]);
   await cluster.expectRun(
@@ -46,29 +46,29 @@ it('keeps a copy of another’s script, and reports what etcdctl says', async ()
 
 it('gives a user a private copy of the host’s own certificate, or another client’s', async () => {
   await cluster.expectRun(`${COMMAND} --yes --user pi`, 0, [
-    'a copy of the host’s own client certificate, readable by pi alone',
+    'a copy of the host’s own client certificate, readable only by pi',
     '/etc/etcd-wizard/lab/pi/ 0750 root:users',
     '/etc/etcd-wizard/lab/pi/client-key.pem 0600 pi:users',
   ]);
   await cluster.expectRun(`${COMMAND} --yes --user pi`, 0, 'pi1, pi2: nothing to do');
-  await cluster.expectRun(`${COMMAND} --yes --user pi --client root`, 0, 'the client root, readable by pi alone');
+  await cluster.expectRun(`${COMMAND} --yes --user pi --client root`, 0, 'the client root, readable only by pi');
 });
 
 it.each([
-  ['--user root', 64, 'root reads the host’s own certificates, without a bundle.'],
-  ["--user 'p i'", 64, 'It is no login name.'],
-  ['--client root', 64, '--client with --install needs --user.'],
-  ['--user pi --client root --bundle none', 1, 'The client root cannot be sent.'],
+  ['--user root', 64, 'root reads the host’s own certificates and needs no bundle.'],
+  ["--user 'p i'", 64, 'It is not a valid username.'],
+  ['--client root', 64, '--client with --install requires --user.'],
+  ['--user pi --client root --bundle none', 1, 'Client root cannot be copied.'],
 ])('refuses %s', async (options, code, message) => {
   await cluster.expectRun(`${COMMAND} --yes ${options}`, code, message);
 });
 
 it('writes nothing if one member lacks the user or its own certificate', async () => {
   pi2.answer = () => ({ code: 1 });
-  await cluster.expectRun(`${COMMAND} --yes --user pat`, 65, 'There is no user pat on pi2.');
+  await cluster.expectRun(`${COMMAND} --yes --user pat`, 65, 'User pat does not exist on pi2.');
   pi2.answer = pi1.answer;
   pi1.files.delete('/etc/etcd/ssl/client-key.pem');
-  await cluster.expectRun(`${COMMAND} --yes --user pi`, 1, 'pi1: The host’s own client certificate is not there.');
+  await cluster.expectRun(`${COMMAND} --yes --user pi`, 1, 'pi1: The host’s own client certificate is missing.');
   expect([pi1.files.has(SCRIPT), pi2.files.has(SCRIPT)]).toEqual([false, false]);
 });
 

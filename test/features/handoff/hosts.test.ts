@@ -32,9 +32,9 @@ it('is written beside other lines, takes its names out of those that conflict, a
   expect(read()).toBe(before);
   pi1.names.set('two.home', '10.0.11.9');
   await cluster.expectRun(`${COMMAND} --yes`, 1, [
-    'the old one is kept in /var/backups/etcd-wizard/lab/TIME',
-    'pi1: etcd2.home resolves to nowhere, not to 10.0.11.2.',
-    'pi1: two.home resolves to 10.0.11.9, not to 10.0.11.2.',
+    'backup in /var/backups/etcd-wizard/lab/TIME',
+    'pi1: etcd2.home resolves to no address instead of 10.0.11.2.',
+    'pi1: two.home resolves to 10.0.11.9 instead of 10.0.11.2.',
   ]);
   expect(read()).toBe(`127.0.0.1 localhost
 # etcd-wizard lab replaced: 10.0.11.9 Etcd1.home # old
@@ -44,7 +44,7 @@ it('is written beside other lines, takes its names out of those that conflict, a
 # END etcd-wizard lab
 `);
   resolveNames();
-  await cluster.expectRun(`${COMMAND} --yes`, 0, 'Checked: every name resolves to its member on all members.');
+  await cluster.expectRun(`${COMMAND} --yes`, 0, 'Verified: every name resolves to the right member on all members.');
   await cluster.expectRun(`${COMMAND} --remove --yes --json`, 0, '{"changed":["pi1","pi2"],"problems":[]}');
   expect(read()).toBe(before);
 });
@@ -53,10 +53,10 @@ it.each<[MemoryFile, number, string]>([
   [
     { text: '# BEGIN etcd-wizard lab\n127.0.0.1 localhost\n' },
     65,
-    'The marks of etcd-wizard in /etc/hosts do not belong together.',
+    'The etcd-wizard markers in /etc/hosts do not match.',
   ],
-  [{ text: '', target: '/run/hosts' }, 1, 'It is a link to /run/hosts: another program makes it.'],
-  [{ text: '', kind: 'directory' }, 1, 'It could not be read as an ordinary file.'],
+  [{ text: '', target: '/run/hosts' }, 1, 'It is a symlink to /run/hosts, so another program generates it.'],
+  [{ text: '', kind: 'directory' }, 1, 'It could not be read as a regular file.'],
 ])('is written nowhere if one host has %j', async (file, code, message) => {
   setHosts('');
   pi2.files.set('/etc/hosts', file);
@@ -68,6 +68,6 @@ it('creates a file that is missing, and needs none without DNS names', async () 
   resolveNames();
   await cluster.expectRun(`${COMMAND} --yes`, 0, '/etc/hosts 0644 root:root');
   await cluster.configure();
-  await cluster.expectRun(COMMAND, 0, 'Nothing is needed: no host of lab has DNS names');
+  await cluster.expectRun(COMMAND, 0, 'Nothing to do: the hosts of lab have no DNS names');
   await cluster.expectRun(`${COMMAND} --json`, 0, '{"changed":[],"problems":[]}');
 });

@@ -37,7 +37,7 @@ afterEach(() => void vi.restoreAllMocks());
 it('changes another password to that of this computer, only after confirmation', async () => {
   const changes = fakeUsers(false);
   const declined = await cluster.show(INSTALL, { isTyped: true, input: 'n\n' });
-  expect(declined).toContain('Copy these files, and change the password of etcd’s user patroni? [y/N]');
+  expect(declined).toContain('Copy these files and change the password of etcd user patroni? [y/N]');
   expect(changes).toEqual([]);
   await cluster.show(`${INSTALL} --yes`);
   expect(changes).toEqual([`patroni ${await cluster.state.clients.readPassword('patroni')}`]);

@@ -37,7 +37,7 @@ describe('the hand-off page', () => {
 
   test('starts text in the first column and scrolls long lines sideways', async () => {
     const screen = await openCluster({ columns: 60, rows: 20 }, 'p', KEY.enter);
-    await screen.shows('Checked from here: 3 of 3');
+    await screen.shows('Checked from this computer: 3 of 3');
     expect(screen.lines().some((line) => line.startsWith('export ETCDCTL_ENDPOINTS=https://etcd.az1'))).toBe(true);
     await screen.press(KEY.right, 'l');
     await screen.shows('1.home:2379,https://etcd.az2.home:2379');
@@ -55,7 +55,7 @@ describe('the hand-off page', () => {
     );
     const screen = await openCluster({ cluster: { renderHandoff, saveText } }, 'p', KEY.enter);
     await screen.shows('endpoints');
-    await screen.shows('trying its files on every member');
+    await screen.shows('testing its files against every member');
     await screen.press('s');
     await screen.shows('File: ./homelab-etcdctl.env');
     await screen.press(KEY.enter);
@@ -79,7 +79,7 @@ test('the list of programs and the text for etcdctl fit every window', async () 
   const screen = await openCluster({}, 'p');
   await screen.matchesSnapshot('Hosts file');
   await screen.press(KEY.enter);
-  await screen.shows('Checked from here');
+  await screen.shows('Checked from this computer');
   await screen.matchesSnapshot('export ETCDCTL_ENDPOINTS=');
 });
 

@@ -26,7 +26,7 @@ describe.skipIf(binaries === undefined)('handoff of a running cluster', () => {
   it('prints shell lines with which etcdctl reaches all members, before any export', async () => {
     const { code, stdout, stderr } = await handoff('etcdctl', './lab.yaml');
     expect(code, stderr).toBe(0);
-    expect(stderr).toContain('Checked from here: 3 of 3 endpoints answer with these files (client root).');
+    expect(stderr).toContain('Checked from this computer: 3 of 3 endpoints respond using these files (client root).');
     const line = `eval "$1"; etcdctl endpoint health`;
     const health = await run('sh', ['-c', line, 'sh', stdout], {
       env: { PATH: `${dirname(binaries?.etcdctl ?? '')}:${process.env.PATH}` },
@@ -38,7 +38,7 @@ describe.skipIf(binaries === undefined)('handoff of a running cluster', () => {
     expect((await home.run(['certs', 'export', './lab.yaml', '--client', 'root', '--out', 'a b'])).code).toBe(0);
     const good = await handoff('etcdctl', './lab.yaml', '--bundle', 'a b', '--format', 'flags');
     expect(good.stdout).toContain(`'${at('a b/root-key.pem')}'`);
-    expect(good.stderr).toContain('Checked from here: 3 of 3');
+    expect(good.stderr).toContain('Checked from this computer: 3 of 3');
     const shell = `etcdctl() { ETCDCTL_API=3 command etcdctl "$@"; }; ${good.stdout.trim()} endpoint health 2>&1`;
     const env = { PATH: `${dirname(binaries?.etcdctl ?? '')}:${process.env.PATH}` };
     const health = await run('sh', ['-c', shell], { env });
@@ -51,7 +51,7 @@ describe.skipIf(binaries === undefined)('handoff of a running cluster', () => {
     await copyFile(at('other/k3s-key.pem'), at('mixed/root-key.pem'));
     const mixed = await handoff('etcdctl', './lab.yaml', '--bundle', 'mixed');
     expect(mixed.code).toBe(65);
-    expect(mixed.stderr).toContain('does not belong to the certificate');
+    expect(mixed.stderr).toContain('does not match the certificate');
     const empty = await handoff('etcdctl', './lab.yaml', '--bundle', 'nowhere');
     expect(empty).toMatchObject({ code: 0 });
     expect(empty.stderr).toContain('Not checked');
@@ -61,7 +61,7 @@ describe.skipIf(binaries === undefined)('handoff of a running cluster', () => {
   it('prints only kubeadm’s configuration to standard output, and warns about an old etcd version', async () => {
     const { stdout, stderr } = await handoff('kubeadm', './lab.yaml');
     expect(parse(stdout).etcd.external.endpoints).toEqual(cluster.members.map(({ clientUrl }) => clientUrl));
-    expect(stderr).toMatch(/below its minimum: 3\.5\.11 .* 3\.5\.\d+ runs here/);
+    expect(stderr).toMatch(/minimum version for an external etcd: 3\.5\.11 .* This cluster runs 3\.5\.\d+/);
     expect(stderr).toContain('etcd-wizard certs export ./lab.yaml --client root --out ./lab-kubeadm');
     expect(parse((await handoff('kubeadm', './lab.yaml', '--format', 'v1beta3')).stdout).apiVersion).toBe(
       'kubeadm.k8s.io/v1beta3',
@@ -91,7 +91,7 @@ describe.skipIf(binaries === undefined)('handoff of a running cluster', () => {
     const { code, stdout, stderr } = await handoff('prometheus', './lab.yaml');
     expect(code).toBe(0);
     expect(parse(stdout).scrape_configs[0].static_configs).toHaveLength(3);
-    expect(stderr).toContain('Checked from here: 2 of 3 endpoints answer with these files');
+    expect(stderr).toContain('Checked from this computer: 2 of 3 endpoints respond using these files');
     expect(stderr).toMatch(/ {2}m3: .*refused/);
     expect((await handoff('prometheus', './lab.yaml', '--no-check')).stderr).not.toContain('hecked');
   });
@@ -108,14 +108,14 @@ describe('handoff before the cluster exists', () => {
   });
 
   it.each([
-    [['k3s', './named.yaml', '--install', '--yes'], 65, 'names no hosts of k3s'],
+    [['k3s', './named.yaml', '--install', '--yes'], 65, 'lists no k3s hosts'],
     [['etcdctl', './named.yaml', '--user', 'pi'], 64, '--install'],
-    [['etcdctl', './named.yaml', '--install', '--user', '-rf'], 64, 'login name'],
-    [['etcdctl', './named.yaml', '--install', '--user', 'root'], 64, 'without a bundle'],
+    [['etcdctl', './named.yaml', '--install', '--user', '-rf'], 64, 'valid username'],
+    [['etcdctl', './named.yaml', '--install', '--user', 'root'], 64, 'needs no bundle'],
     [['etcdctl', './named.yaml', '--client', 'nobody'], 65, 'has no client "nobody"'],
-    [['kubeadm', './named.yaml', '--member', 'pi1'], 1, 'no static pods'],
-    [['kubeadm', './pods.yaml', '--member', 'pi9'], 64, 'Its members are: pi1'],
-    [['kubeadm', './pods.yaml', '--member', 'pi1', '--install'], 64, 'Give one of them'],
+    [['kubeadm', './named.yaml', '--member', 'pi1'], 1, 'not static pods'],
+    [['kubeadm', './pods.yaml', '--member', 'pi9'], 64, 'Its members: pi1'],
+    [['kubeadm', './pods.yaml', '--member', 'pi1', '--install'], 64, 'Pass only one of them'],
     [['dns', './named.yaml', '--remove'], 64, '--install-hosts'],
     [['dns', './named.yaml', '--format', 'djbdns'], 64, '--format is "djbdns": expected one of hosts'],
     [['caddy', './named.yaml'], 64, 'caddy'],

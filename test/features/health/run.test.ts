@@ -24,11 +24,7 @@ it('checks the endpoints of flags or of etcdctl’s variables', async () => {
   await cluster.show('certs export ./lab.yaml --client root --out root');
   const url = etcd.members[0]?.clientUrl ?? '';
   const files = '--cacert root/ca.pem --cert root/root.pem --key root/root-key.pem';
-  await cluster.expectRun(
-    `health --endpoints ${url} ${files}`,
-    0,
-    '1 of 2 up, 1 not looked at; the cluster has a quorum',
-  );
+  await cluster.expectRun(`health --endpoints ${url} ${files}`, 0, '1 of 2 up, 1 not checked; the cluster has quorum');
   const env = { ETCDCTL_ENDPOINTS: url, ETCDCTL_CACERT: 'root/none.pem' };
   await cluster.expectRun('health', 65, 'root/none.pem cannot be used.', { env });
 });
@@ -40,9 +36,9 @@ it('checks the only saved cluster, and refuses to guess among several', async ()
   await cluster.expectRun(
     'health',
     64,
-    'Which cluster? 2 are saved. Next: etcd-wizard health attic etcd-wizard health lab',
+    'Specify a cluster: 2 are saved. Next: etcd-wizard health attic etcd-wizard health lab',
   );
-  await cluster.expectRun('health attic', 6, 'No client certificate of attic is on this machine.');
+  await cluster.expectRun('health attic', 6, 'This computer has no client certificate for attic.');
   await cluster.expectRun('health attic --json', 6, '{"state":"unknown","members":[],"error":{"code":"not-looked"');
 });
 
@@ -52,7 +48,7 @@ it('reports what the hosts do by themselves', async () => {
   const now = Math.floor(Date.now() / 1000);
   hosts.pi1.answer = () => ({ stdout: `ok ${now} Saved revision 7.\n` });
   hosts.pi2.answer = () => ({ stdout: `failed ${now} The disk is full.\n` });
-  await cluster.expectRun(HEALTH, 0, ['pi2: its host saves no snapshots now. The disk is full.']);
+  await cluster.expectRun(HEALTH, 0, ['pi2: its host is not taking snapshots. The disk is full.']);
 });
 
 it('goes on until it is interrupted', async () => {
@@ -71,7 +67,7 @@ it('goes on until it is interrupted', async () => {
 
 it('does not take damaged records for a lost quorum', async () => {
   await writeFile(join(cluster.state.folder, 'issued.json'), '{');
-  await cluster.expectRun(HEALTH, 6, 'issued.json is damaged.');
+  await cluster.expectRun(HEALTH, 6, 'issued.json is corrupt.');
   await cluster.expectRun(`${HEALTH} --json`, 6, '{"state":"unknown"');
 });
 

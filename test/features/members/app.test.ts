@@ -14,7 +14,7 @@ it('the menu lists the members with their roles', () =>
 
 it('the app plans a removal, and refuses a name that a profile cannot have', async () => {
   expect((await operateInApp(cluster, { kind: 'members', edit: { verb: 'remove', name: 'pi3' } })).steps).toContain(
-    'pi3: take it out of the cluster',
+    'pi3: remove it from the cluster',
   );
   expect(
     await operateInApp(cluster, { kind: 'members', edit: { verb: 'replace', name: 'pi3', newName: 'x y' } }),

@@ -58,7 +58,7 @@ it('knows an IPv6 address however it is written', () => {
     editHosts(hosts, { verb, name, address: 'FD00:0:0:0::1' }, 'homelab');
   expect(change('replace', 'pi1')).toEqual(hosts);
   expect(change('add', 'pi1')).toEqual(hosts);
-  expect(() => change('add', 'pi3')).toThrow('is the address of pi1 already.');
+  expect(() => change('add', 'pi3')).toThrow('is already the address of pi1.');
 });
 
 it('says what is wrong with a change, and how to go on', () => {
@@ -82,38 +82,38 @@ it('says what is wrong with a change, and how to go on', () => {
   });
   expect(refusals.join('\n')).toMatchInlineSnapshot(`
     "add pi4 : bad-input
-      The profile has no host pi4 yet: its address is needed.
+      pi4 is not in the profile yet, so its address is required.
       
-      Give it, and a login name if it needs another one than the others:
+      Specify the address, plus a username if it differs from the other hosts:
       etcd-wizard member add homelab pi4 --address IP
     add pi4 10.0.11.3: bad-input
-      10.0.11.3 is the address of pi3 already.
-      Every member has a name and a host of its own.
-      Choose another address, or take pi3 out first:
+      10.0.11.3 is already the address of pi3.
+      Each member needs its own name and host.
+      Choose another address, or remove pi3 first:
       etcd-wizard member remove homelab pi3
     add pi4 pi4.home: usage
-      --address is not an address such as 10.0.11.4 or pi@10.0.11.4.
+      --address must be an IP address such as 10.0.11.4 or pi@10.0.11.4.
       
-      A name goes beside it:
+      Pass a DNS name separately:
       --address 10.0.11.4 --dns-name pi4.home
     add pi3 10.0.11.4: bad-input
       pi3 has the address 10.0.11.3 in the profile, not 10.0.11.4.
       
-      If it is a member already and gets another host:
+      To move an existing member to another host:
       etcd-wizard member replace homelab pi3 --address 10.0.11.4
     replace pi4 : bad-input
       The profile has no host pi4.
       
-      Its hosts are: pi1, pi2 and pi3.
+      Its hosts: pi1, pi2 and pi3.
     replace pi2 pi3: bad-input
-      The profile has another host pi3 already.
-      Every member has a name and a host of its own.
-      Choose another name, or take pi3 out first:
+      The profile already has a host named pi3.
+      Each member needs its own name and host.
+      Choose another name, or remove pi3 first:
       etcd-wizard member remove homelab pi3
     update pi2 10.0.11.1: bad-input
-      10.0.11.1 is the address of pi1 already.
-      Every member has a name and a host of its own.
-      Choose another address, or take pi1 out first:
+      10.0.11.1 is already the address of pi1.
+      Each member needs its own name and host.
+      Choose another address, or remove pi1 first:
       etcd-wizard member remove homelab pi1"
   `);
 });

@@ -19,22 +19,22 @@ describe('the members page', () => {
     const screen = await openCluster({ services: { openHealth } }, 'm');
     await screen.matchesSnapshot('connection refused');
     await screen.press('a');
-    await screen.matchesSnapshot('Where is its host?');
+    await screen.matchesSnapshot('Which host will it run on?');
   });
 
   test('shows members from the profile while their roles are loading', async () => {
     const screen = await openCluster({ services: { openHealth: () => new Promise(() => {}) } }, 'm');
-    await screen.shows('asking the members for their roles');
-    expect(screen.text()).toMatch(/pi2 +10\.0\.21\.1 +az2 +· asking +etcd\.az2\.home/);
+    await screen.shows('checking member roles');
+    expect(screen.text()).toMatch(/pi2 +10\.0\.21\.1 +az2 +· querying +etcd\.az2\.home/);
   });
 
   test('explains why the member roles are unknown', async () => {
     const openHealth = async () => {
-      throw new WizardError('not-looked', 'No client certificate of homelab is on this machine.');
+      throw new WizardError('not-looked', 'This computer has no client certificate for homelab.');
     };
     const screen = await openCluster({ services: { openHealth } }, 'm');
-    await screen.shows('No client certificate of homelab is on this machine.');
-    expect(screen.text()).toMatch(/pi2 +10\.0\.21\.1 +az2 +not known/);
+    await screen.shows('This computer has no client certificate for homelab.');
+    expect(screen.text()).toMatch(/pi2 +10\.0\.21\.1 +az2 +unknown/);
   });
 
   test('adds, replaces and removes members, with the plan first', async () => {
@@ -42,19 +42,19 @@ describe('the members page', () => {
     const screen = await openCluster({ services: { operate } }, 'm');
     await screen.shows('● leader');
     await screen.press('a');
-    await screen.shows('Where is its host?');
+    await screen.shows('Which host will it run on?');
     await screen.press('10.0.21.1', KEY.enter);
-    await screen.shows('10.0.21.1 is already the address of pi2.');
+    await screen.shows('10.0.21.1 is already used by pi2.');
     await screen.press(KEY.clear, 'pi@10.0.41.1', KEY.enter);
     await screen.shows('Nothing was changed.');
     await screen.press(KEY.down, 'r');
-    await screen.matchesSnapshot('On which host does it come back?');
+    await screen.matchesSnapshot('Which host will replace it?');
     await screen.press(KEY.enter);
     await screen.shows('Nothing was changed.');
     await screen.press('x');
     await screen.shows('Nothing was changed.');
     await screen.press(KEY.down, 'c');
-    await screen.matchesSnapshot('new address of pi2');
+    await screen.matchesSnapshot('new address for pi2');
     await screen.press(KEY.clear, 'pi@10.0.22.1', KEY.enter);
     await screen.shows('Nothing was changed.');
     expect(operate.mock.calls.map(([, operation]) => 'edit' in operation && operation.edit)).toMatchObject([
@@ -72,7 +72,7 @@ describe('the members page', () => {
     await screen.shows('● leader');
     await screen.press(KEY.down, KEY.enter);
     await screen.shows('2 of 3');
-    expect(screen.text()).toContain('leader: every write goes through it');
+    expect(screen.text()).toContain('leader: handles all writes');
   });
 
   test('closes its connections after a sample that fails', async () => {
@@ -103,7 +103,7 @@ test.each<[string, Partial<MemberFormProps>, Record<string, unknown>]>([
       'pi@10.0.41.1': { verb: 'add', name: 'pi4', address: 'pi@10.0.41.1' },
       'attic=10.0.41.1': { verb: 'add', name: 'attic', address: '10.0.41.1' },
       '10.0.41.1 10.0.51.1': '▲ Type one host, such as pi@10.0.11.4.',
-      '10.0.11.1': '▲ 10.0.11.1 is already the address of pi1.',
+      '10.0.11.1': '▲ 10.0.11.1 is already used by pi1.',
       ' ': 'no key for the plan',
     },
   ],
@@ -114,7 +114,7 @@ test.each<[string, Partial<MemberFormProps>, Record<string, unknown>]>([
       '': { verb: 'replace', name: 'pi2', newName: 'pi2', address: '10.0.21.1' },
       'pi2=pi@10.0.22.1': { verb: 'replace', name: 'pi2', newName: 'pi2', address: 'pi@10.0.22.1' },
       'attic=10.0.22.1': { verb: 'replace', name: 'pi2', newName: 'attic', address: '10.0.22.1' },
-      '10.0.31.1': '▲ 10.0.31.1 is already the address of pi3.',
+      '10.0.31.1': '▲ 10.0.31.1 is already used by pi3.',
     },
   ],
   [

@@ -63,10 +63,10 @@ describe('a member that is replaced', () => {
 });
 
 it.each([
-  [1, '1 of 1 is needed, so none may fail'],
-  [2, '2 of 2 are needed, so none may fail'],
-  [4, '3 of 4 are needed, so 1 may fail'],
-  [5, '3 of 5 are needed, so 2 may fail'],
+  [1, 'quorum is 1 of 1 (no fault tolerance)'],
+  [2, 'quorum is 2 of 2 (no fault tolerance)'],
+  [4, 'quorum is 3 of 4 (tolerates 1 failure)'],
+  [5, 'quorum is 3 of 5 (tolerates 2 failures)'],
 ])('says how many of %i members may fail', (members, words) => {
   expect(describeQuorum(members)).toBe(words);
 });
@@ -155,7 +155,7 @@ describe('the steps of a change of members', () => {
     world.input.profile.hosts.splice(2);
     world.input.facts.splice(2);
     expect(planMembers(world, { leavingId: 'pi3' }).findings.map(({ why }) => why)).toContain(
-      'Then 1 of 1 is needed, so none may fail.',
+      'Afterward, quorum is 1 of 1 (no fault tolerance).',
     );
   });
 
@@ -165,7 +165,7 @@ describe('the steps of a change of members', () => {
     const planned = planMembers(world, { joins: 'pi3' });
     expect(steps(planned).at(-1)).toBe('3 member-promote pi3');
     expect(planned.findings.map(({ why }) => why)).toContain(
-      'Until then 2 of 2 are needed, so none may fail, as now; afterwards 2 of 3 are needed, so 1 may fail.',
+      'Until then, as now, quorum is 2 of 2 (no fault tolerance); afterward, quorum is 2 of 3 (tolerates 1 failure).',
     );
   });
 
@@ -199,12 +199,12 @@ it.each<[string, () => Plan, string]>([
   [
     'names the quorum meanwhile',
     () => join(healthyWorld(), 'pi3'),
-    'Meanwhile 2 of 2 are needed, so none may fail; afterwards 2 of 3 are needed, so 1 may fail.',
+    'During the change, quorum is 2 of 2 (no fault tolerance); afterward, quorum is 2 of 3 (tolerates 1 failure).',
   ],
   [
     'continues with a member that was announced',
     () => join(changed(healthyWorld(), announced('', true))),
-    'pi4 start the member It is not running. pi4 give it its vote',
+    'pi4 start the member It is not running. pi4 promote it to a voting member',
   ],
   [
     'continues with a member that has its vote',

@@ -88,13 +88,13 @@ it.each<[string, string[], string[], Partial<MemberChange>, object]>([
 });
 
 it.each<[string, string[], Partial<MemberChange>]>([
-  ['Without pi3 homelab would lose its majority.', ['pi1', 'pi2 off', 'pi3'], { leaves }],
+  ['Without pi3, homelab would lose quorum.', ['pi1', 'pi2 off', 'pi3'], { leaves }],
   ['pi3 is the only member of homelab.', ['pi3'], { leaves }],
   ['pi1 is the only member of homelab.', ['pi1'], { leaves: { name: 'pi1' }, joins: 'pi9' }],
   ['homelab has no member pi3.', ['pi1', 'pi2'], { leaves }],
-  ['pi9 cannot join now: pi2 does not serve.', ['pi1', 'pi2 off', 'pi3'], { joins: 'pi9' }],
+  ['pi9 cannot join now: pi2 does not serve requests.', ['pi1', 'pi2 off', 'pi3'], { joins: 'pi9' }],
   ['pi9 cannot join now: pi2 has not finished joining.', ['pi1', 'pi2 learner'], { joins: 'pi9' }],
-  ['The members of homelab cannot be changed now.', ['pi1 off', 'pi2 off'], { joins: 'pi9' }],
+  ['The members of homelab cannot be changed right now.', ['pi1 off', 'pi2 off'], { joins: 'pi9' }],
 ])('refuses with "%s" where the members are %j', async (message, list, change) => {
   const error = await settle(list, ['pi9'], change).catch((thrown: unknown) => thrown);
   expect(error).toMatchObject({ message });

@@ -32,7 +32,7 @@ it.each<[MemberOptions, words: string, saved: string, retired?: string]>([
     { verb: 'replace', member: 'pi2', address: NEW },
     `replace lab pi2 --address ${NEW}`,
     `pi1=10.0.11.1 pi2=${NEW} when signed`,
-    'pi2 (before)',
+    'pi2 (old)',
   ],
   [
     { verb: 'replace', member: 'pi2', address: NEW, name: 'pi3' },
@@ -55,10 +55,16 @@ it.each<[MemberOptions, words: string, saved: string, retired?: string]>([
 });
 
 it.each<[MemberOptions, string]>([
-  [{ verb: 'add', member: 'pi3', address: NEW }, 'pi3 needs a DNS name: the members of lab know each other by names.'],
+  [
+    { verb: 'add', member: 'pi3', address: NEW },
+    'pi3 needs a DNS name: the members of lab connect to each other by name.',
+  ],
   [{ verb: 'remove', member: 'pi1' }, 'pi1 is the only member of lab.'],
-  [{ verb: 'update', member: undefined, address: NEW }, `Whose address ${NEW} is cannot be told.`],
-  [{ verb: 'update', member: 'pi1', address: ['pi1=10.0.12.1', NEW] }, `Whose address ${NEW} is cannot be told.`],
+  [{ verb: 'update', member: undefined, address: NEW }, `Cannot determine which member has the address ${NEW}.`],
+  [
+    { verb: 'update', member: 'pi1', address: ['pi1=10.0.12.1', NEW] },
+    `Cannot determine which member has the address ${NEW}.`,
+  ],
 ])('refuses %j', (options, message) => expect(build(options, NAMED)).rejects.toThrow(message));
 
 it.each<[MemberOptions, string[]]>([

@@ -61,7 +61,7 @@ it('one member of a cluster that works moves without old addresses, its certific
 it('members that are only down are not taken for ones that moved', () => {
   const world = move(build(2), {});
   expect(planMemberUpdate(world).scattered).toBeUndefined();
-  expect(steps(world).join()).not.toMatch(/before|member-update|old-address/);
+  expect(steps(world).join()).not.toMatch(/before|\(old\)|member-update|old-address/);
 });
 
 it('old addresses are removed only where some are left', () => {

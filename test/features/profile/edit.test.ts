@@ -91,24 +91,24 @@ describe('profile edit', () => {
 
   it.each([
     ['an invalid address', INVALID, 'address'],
-    ['another name', TEXT.replace('name: lab', 'name: attic'), 'The name of a saved profile stays.'],
+    ['another name', TEXT.replace('name: lab', 'name: attic'), 'A saved profile cannot be renamed.'],
     ['no YAML', 'hosts: [', 'lab.yaml'],
   ])('keeps the profile if the user gives up: %s', async (_error, text, reason) => {
     const { code, said } = await edit([text, VALID], 'n\n');
     expect({ code, text: saved() }).toEqual({ code: 65, text: TEXT });
     expect(said).toContain(reason);
     expect(said).toContain('Nothing was changed.');
-    expect(said).toContain(`Your text is kept in ${folder()}/lab.yaml.edited`);
+    expect(said).toContain(`Your edits are saved in ${folder()}/lab.yaml.edited`);
     expect(readFileSync(join(folder(), 'lab.yaml.edited'), 'utf8')).toBe(text);
     expect(readdirSync(folder())).toEqual(['lab.yaml', 'lab.yaml.edited']);
   });
 
   it.each([
-    ['the editor fails', 'exit 3', 'ended with an error (3)', TEXT],
+    ['the editor fails', 'exit 3', 'exited with an error (3)', TEXT],
     [
       'the profile changes meanwhile',
       'echo "# other" >>"$(dirname "$2")/lab.yaml"',
-      'stays like that',
+      'so it was not overwritten',
       `${TEXT}# other\n`,
     ],
   ])('keeps profile and text if %s', async (_case, then, reason, present) => {
@@ -133,7 +133,9 @@ describe('profile edit', () => {
   });
 
   it('says which editor is missing, and keeps the profile', async () => {
-    await expect(edit([VALID], '', { VISUAL: 'no-such-editor' })).rejects.toThrow('There is no editor no-such-editor.');
+    await expect(edit([VALID], '', { VISUAL: 'no-such-editor' })).rejects.toThrow(
+      'Editor no-such-editor was not found.',
+    );
     expect(saved()).toBe(TEXT);
     expect(readdirSync(folder())).toEqual(['lab.yaml']);
   });
@@ -142,8 +144,8 @@ describe('profile edit', () => {
 it('profile edit names the file where there is no terminal', async () => {
   await expect(edit([VALID], '', { TERM: '' })).rejects.toMatchObject({
     code: 'no-terminal',
-    message: 'An editor needs a terminal.',
-    next: ['Edit the file itself:', realpathSync(join(folder(), 'lab.yaml'))],
+    message: 'The editor requires a terminal.',
+    next: ['Edit the file directly:', realpathSync(join(folder(), 'lab.yaml'))],
   });
   expect([saved(), readdirSync(folder())]).toEqual([TEXT, ['lab.yaml']]);
 });
@@ -159,7 +161,9 @@ it.each([
 });
 
 it('profile edit reports an editor that was killed', async () => {
-  await expect(edit([], '', {}, 'kill $$')).rejects.toThrow(/ended with an error \(SIGTERM\)\. Nothing was changed\.$/);
+  await expect(edit([], '', {}, 'kill $$')).rejects.toThrow(
+    /exited with an error \(SIGTERM\)\. Nothing was changed\.$/,
+  );
 });
 
 it('profile edit gives the editor a hidden copy that only this user can read', async () => {
@@ -169,7 +173,7 @@ it('profile edit gives the editor a hidden copy that only this user can read', a
 
 it('profile edit lets a file of the user’s own have another name, but no saved profile', async () => {
   const renamed = TEXT.replace('name: lab', 'name: attic');
-  expect((await edit([renamed], 'n\n')).said).toContain('name is "attic"; the file’s name says "lab".');
+  expect((await edit([renamed], 'n\n')).said).toContain('name is "attic", but the file is named "lab".');
   rmSync(join(root, 'prepared'), { recursive: true });
   writeFileSync(join(root, 'own.yaml'), TEXT);
   expect((await edit([renamed], '', {}, '', join(root, 'own.yaml'))).code).toBe(0);

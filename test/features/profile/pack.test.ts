@@ -45,18 +45,21 @@ it('export --with-state and import move a cluster to another computer', async ()
   const other = newHome('correct horse');
   writeFileSync(join(other.path, 'all'), bytes);
   const renamed = await other.run(['profile', 'import', 'all', '--name', 'other', '--yes', ...WITH]);
-  expect(renamed).toMatchObject({ code: 64, stderr: expect.stringContaining('keeps its name, homelab') });
+  expect(renamed).toMatchObject({ code: 64, stderr: expect.stringContaining('must keep the name homelab') });
   expect(existsSync(join(other.path, state))).toBe(false);
   const imported = await other.run(['profile', 'import', 'all', '--yes', ...WITH]);
   expect(imported, imported.stderr).toMatchObject({ code: 0 });
-  expect(imported.stderr).toContain('would reach:');
-  expect(imported.stderr).toContain('Whoever made it can read future copies');
+  expect(imported.stderr).toContain('would access:');
+  expect(imported.stderr).toContain('Whoever created it can also read future copies');
   expect(readFileSync(join(other.path, state, 'ca-key.pem'), 'utf8')).toBe(key);
   expect(statSync(join(other.path, state, 'ca-key.pem')).mode & 0o777).toBe(0o600);
   expect((await other.run(['profile', 'validate', 'homelab'])).code).toBe(0);
   // Nothing is replaced.
   const again = await other.run(['profile', 'import', 'all', ...WITH]);
-  expect(again).toMatchObject({ code: 65, stderr: expect.stringContaining('already a saved profile named homelab') });
+  expect(again).toMatchObject({
+    code: 65,
+    stderr: expect.stringContaining('A saved profile named homelab already exists'),
+  });
 });
 
 it('import refuses a wrong passphrase and a damaged file, and writes nothing', async () => {
@@ -116,7 +119,7 @@ it('export --with-state says that nothing is recorded of a cluster yet', async (
   const home = newHome('correct horse', true);
   rmSync(join(home.path, state), { recursive: true });
   const exported = await home.run(['profile', 'export', 'homelab', 'all', '--with-state', ...WITH]);
-  expect(exported).toMatchObject({ code: 65, stderr: expect.stringContaining('neither a CA nor records of homelab') });
+  expect(exported).toMatchObject({ code: 65, stderr: expect.stringContaining('no CA or records for homelab') });
   expect(existsSync(join(home.path, 'all'))).toBe(false);
 });
 
@@ -125,7 +128,7 @@ it('import refuses a pipe at once', async () => {
   execFileSync('mkfifo', [join(home.path, 'pipe')]);
   expect(await home.run(['profile', 'import', 'pipe'])).toMatchObject({
     code: 65,
-    stderr: expect.stringContaining('no ordinary file'),
+    stderr: expect.stringContaining('not a regular file'),
   });
 });
 
@@ -150,7 +153,7 @@ it('import refuses the CA of a cluster with the profile of another one, and writ
   const { home, result } = await importChanged({ name: 'other' });
   expect(result).toMatchObject({
     code: 65,
-    stderr: expect.stringContaining('all has the profile of homelab, but the CA of other'),
+    stderr: expect.stringContaining('all contains the profile for homelab but the CA for other'),
   });
   for (const path of ['.local', '.config']) expect(existsSync(join(home.path, path)), path).toBe(false);
 });
@@ -160,8 +163,11 @@ it('import leaves a CA alone whose profile is gone', async () => {
   rmSync(join(home.path, '.config'), { recursive: true });
   const key = readFileSync(join(home.path, state, 'ca-key.pem'), 'utf8');
   const refused = await home.run(['profile', 'import', 'all', '--yes', ...WITH]);
-  expect(refused).toMatchObject({ code: 65, stderr: expect.stringContaining(`${join(home.path, state)} has its CA.`) });
-  expect(refused.stderr).toContain('There is already a cluster named homelab on this computer.');
+  expect(refused).toMatchObject({
+    code: 65,
+    stderr: expect.stringContaining(`Its CA is in ${join(home.path, state)}.`),
+  });
+  expect(refused.stderr).toContain('A cluster named homelab already exists on this computer.');
   expect(readFileSync(join(home.path, state, 'ca-key.pem'), 'utf8')).toBe(key);
 });
 
@@ -177,7 +183,10 @@ it('import shows the CA that signs until a change of CAs is over, and asks for i
   const consent = { origin: 'https://vault.example:8200' };
   const files = { 'rotation.json': rotation, 'vault.json': consent };
   const asked = await importChanged({}, files, []);
-  expect(asked.result).toMatchObject({ code: 64, stderr: expect.stringContaining('Shall that CA sign until then?') });
+  expect(asked.result).toMatchObject({
+    code: 64,
+    stderr: expect.stringContaining('Allow that CA to sign until then?'),
+  });
   expect(asked.result.stderr).toContain('Vault      https://vault.example:8200');
   expect(existsSync(join(asked.home.path, state))).toBe(false);
   const { home } = await importChanged({}, files);
@@ -207,10 +216,10 @@ it('import shows the CA of a packed cluster', async () => {
   expect(result.stderr).toMatch(/^ {2}CA {9}CN=.* {2}SHA256:8B:07:.*$/m);
 });
 
-const CHANGED = 'An editor or a mail program changed it on the way. Copy it as a binary file.';
+const CHANGED = 'An editor or email client modified it in transit. Copy it as a binary file.';
 const packed = (mark: string) => Buffer.concat([Buffer.from(`etcd-wizard ${mark}`), Buffer.alloc(99, 0xfe)]);
 it.each<[how: string, bytes: Buffer, why: string]>([
-  ['has a later format', packed('cluster 2\n'), 'A newer etcd-wizard made it'],
+  ['has a later format', packed('cluster 2\n'), 'A newer etcd-wizard created it'],
   ['has Windows’ line ends', packed('cluster 1\r\n'), CHANGED],
   ['has line ends of CR', packed('cluster 1\r'), CHANGED],
   ['has a byte-order mark', Buffer.concat([Buffer.from('\ufeff'), packed('cluster 1\n')]), CHANGED],
@@ -236,7 +245,7 @@ it('export --with-state asks before it replaces a file, and takes no empty passp
   expect((await type('\n', '--yes')).code).not.toBe(0);
   const mistyped = { isTyped: true, input: 'correct horse\ncorrect house\n' };
   const { stderr } = await mine.run(['profile', 'export', 'homelab', 'all', '--with-state', '--yes'], mistyped);
-  expect(stderr).toMatch(/Once more: .*✗ The two passphrases differ\. Nothing was written\.\n$/s);
+  expect(stderr).toMatch(/Confirm passphrase: .*✗ The passphrases do not match\. Nothing was written\.\n$/s);
   expect(readFileSync(join(mine.path, 'all'), 'utf8')).toBe('mine');
   await type('', '--yes', '--json', ...WITH);
   expect(isPacked(readFileSync(join(mine.path, 'all')))).toBe(true);

@@ -14,7 +14,7 @@ describe('the profile page', () => {
     const screen = await openCluster({ cluster: { saveText } }, ...toEntry('profile'), 's');
     await screen.shows('File: ./homelab.yaml');
     await screen.press(' ', KEY.enter);
-    await screen.shows('✓ Written.');
+    await screen.shows('✓ Saved.');
     expect(saveText.mock.calls[0]?.[0]).toBe('./homelab.yaml');
     expect(saveText.mock.calls[0]?.[1]).toContain('# the one in the cupboard');
   });
@@ -39,7 +39,7 @@ test('the settings of a saved cluster lead to a plan that changes only what was 
   const services = watch();
   const screen = await openCluster({ services }, 'c');
   await screen.shows('❯ Show the plan');
-  await answerQuestions(screen, { install: 'what is installed' });
+  await answerQuestions(screen, { install: 'already installed' });
   await screen.shows('❯ Show the plan');
   await screen.press(KEY.enter);
   await screen.shows('Plan for homelab');

@@ -89,7 +89,7 @@ consumers: [etcdctl, { kind: k3s, hosts: [{ address: 10.0.40.1, ssh: { user: pi,
       expect.arrayContaining([
         '  copies     all data is copied to ssh://eve@example.org/srv',
         '  alerts     command:/opt/run',
-        '  command    every host runs that program as root',
+        '  command    every host runs this program as root',
       ]),
     );
   });
@@ -229,7 +229,7 @@ describe('commands for saved profiles', () => {
   it('list suggests "etcd-wizard new" when no profile is saved', async () => {
     const { io, out, err } = surroundings();
     expect(await profile.listProfiles(io)).toBe(0);
-    expect([out, err]).toEqual([[], ['No profile is saved yet. Make one: etcd-wizard new']]);
+    expect([out, err]).toEqual([[], ['No saved profiles yet. Create one: etcd-wizard new']]);
   });
 
   it('export asks before it replaces another file', async () => {
@@ -246,7 +246,7 @@ describe('commands for saved profiles', () => {
     const declined = surroundings({}, '\n');
     expect(await profile.deleteProfile(declined.io, 'lab')).toBe(0);
     expect(existsSync(saved())).toBe(true);
-    expect(declined.err.join('\n')).toContain('certificates stay');
+    expect(declined.err.join('\n')).toContain('certificates are not affected');
     await expect(profile.deleteProfile(surroundings().io, 'lab')).rejects.toMatchObject({ exitCode: 64 });
     expect(await profile.deleteProfile(surroundings({ yes: true }).io, 'lab')).toBe(0);
     expect(existsSync(saved())).toBe(false);
@@ -288,13 +288,13 @@ describe('commands for saved profiles', () => {
       undefined,
       { answers: true },
     );
-    expect(err).toEqual(['No question asks for these, so they are not in it: etcd.extraArgs']);
+    expect(err).toEqual(['Omitted because no question covers them: etcd.extraArgs']);
   });
 
   it('validate refuses a saved profile whose file has another name in it', async () => {
     await imported();
     writeFileSync(saved(), TEXT.replace('name: lab', 'name: other'));
-    await expect(profile.validateProfile(surroundings().io, 'lab')).rejects.toThrow('other');
+    await expect(profile.validateProfile(surroundings().io, 'lab')).rejects.toThrow('a profile with a different name');
   });
 
   it('show escapes control characters', async () => {

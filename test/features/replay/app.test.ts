@@ -23,5 +23,5 @@ it('plans changed settings, and saves none that the user declines', async () => 
 
 it('refuses settings that do not go together', async () => {
   const apply = (file: ProfileFile) => ({ ...file, etcd: { clientPort: 0, peerPort: 0 } });
-  expect((await operateInApp(cluster, { kind: 'settings', apply })).error).toBe('These settings do not go together.');
+  expect((await operateInApp(cluster, { kind: 'settings', apply })).error).toBe('These settings are incompatible.');
 });

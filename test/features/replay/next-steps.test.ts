@@ -6,13 +6,13 @@ import { run } from '../../setup/process.ts';
 import { profileWith } from '../handoff/render/profile.ts';
 
 const nextSteps = (more: Partial<ProfileFile> = {}, name = 'homelab') => listNextSteps(profileWith(more), name);
-const COPY = '  etcd-wizard profile export homelab --with-state  # a copy of the CA’s key';
+const COPY = '  etcd-wizard profile export homelab --with-state  # back up the CA key';
 
 describe('the next steps after the first run', () => {
   it('are a shell and the two things that are worth doing', () => {
     expect(nextSteps({ consumers: ['etcdctl'] })).toEqual([
       '',
-      '  etcd-wizard shell homelab  # where etcdctl works',
+      '  etcd-wizard shell homelab  # shell with etcdctl',
       '  etcd-wizard snapshot schedule homelab  # daily backups',
       COPY,
     ]);
@@ -51,7 +51,7 @@ describe('the next steps after the first run', () => {
     [
       'an existing CA',
       { source: 'existing', dedicated: true, existing: { certFile: '/ca.pem', keyFile: '/ca.key' } },
-      '  etcd-wizard health homelab  # every member, live',
+      '  etcd-wizard health homelab  # live member status',
     ],
   ])('advise a copy of the CA’s key only if it lies on this computer alone: %s', (_what, ca, last) => {
     expect(nextSteps({ ca }).at(-1)).toBe(last);

@@ -59,7 +59,7 @@ describe('of two drop-ins', () => {
   it('the one that is moved is named as the reason of the restart', () => {
     expect(plan(world, report('pi2', A)).actions).toMatchObject([
       { title: `move ${A} aside` },
-      { kind: 'restart', why: `${A} had changed its settings.` },
+      { kind: 'restart', why: `${A} overrode its settings.` },
     ]);
   });
 });

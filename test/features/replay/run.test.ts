@@ -31,8 +31,8 @@ it('--take-over takes hosts of the profile only', async () => {
   expect((await build({ takeOver: ['pi2'] })).takeOver).toEqual(['pi2']);
   await expect(build({ takeOver: ['pi8', 'pi2', 'pi9'] })).rejects.toMatchObject({
     code: 'usage',
-    message: 'lab has no host pi8, pi9, which --take-over names.',
-    next: ['The hosts are: pi1, pi2'],
+    message: '--take-over specifies pi8, pi9, but lab has no such host.',
+    next: ['Available hosts: pi1, pi2'],
   });
 });
 

@@ -30,7 +30,7 @@ describe('a restart', () => {
     expect(plan(world).actions).toEqual([]);
     expect(stopsOf(plan(newWorld()))).toBe('no-members');
     expect(plan(newWorld()).findings.find(({ id }) => id === 'no-members')).toMatchObject({
-      what: 'No host has a member of homelab yet.',
+      what: 'No host runs a member of homelab yet.',
       remedy: ['To build the cluster:', 'etcd-wizard replay homelab'],
     });
   });
@@ -40,7 +40,7 @@ it.each<[string, () => Plan, string]>([
   [
     'warns of the outage of a single member',
     () => plan(healthyWorld(firstHosts(1))),
-    'The cluster will be away for some seconds while pi1 restarts.',
+    'The cluster will be unavailable for a few seconds while pi1 restarts.',
   ],
   [
     'refuses while a host does not answer',

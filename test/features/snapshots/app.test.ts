@@ -25,22 +25,22 @@ it('the app saves a snapshot into the current folder, and asks before it restore
 });
 
 it('the app plans daily snapshots and their copies', async () => {
-  const daily = 'pi1: have the host save the data by itself, every day, into /var/backups/etcd-snapshots/lab';
+  const daily = 'pi1: take a snapshot every day, saved in /var/backups/etcd-snapshots/lab';
   expect((await operateInApp(cluster, { kind: 'save-daily' })).steps).toContain(daily);
   expect((await operateInApp(cluster, { kind: 'copies', to: '/mnt/disk' })).steps).toContain(
-    `${daily}, and copy it to /mnt/disk`,
+    `${daily}, with a copy in /mnt/disk`,
   );
 });
 
 it('the menu entry "save daily" shows what its command shows', () =>
-  expectMenuShowsCommand(cluster, ['backups', 'save daily'], 'snapshot schedule lab'));
+  expectMenuShowsCommand(cluster, ['backups', 'back up daily'], 'snapshot schedule lab'));
 
 it('the menu offers the present place of the copies, and checks what is typed', async () => {
   await cluster.configure('snapshots: { every: 1d, keep: 3, copies: { to: /mnt/disk, keep: 4 } }');
   await expectMenu(
     cluster,
-    ['backups', 'copy elsewhere', '<', 'copy elsewhere', 'nowhere', 'restore', '<', 'restore', 'none.db', '<'],
-    'The hosts copy their snapshots to /mnt/disk. "none" ends it. Where to? [/mnt/disk]',
+    ['backups', 'copy off-site', '<', 'copy off-site', 'nowhere', 'restore', '<', 'restore', 'none.db', '<'],
+    'The hosts copy their snapshots to /mnt/disk. Enter "none" to stop. Destination? [/mnt/disk]',
     '--copy-to: expected ssh://USER@HOST/FOLDER',
     '~/none.db cannot be restored.',
   );
@@ -53,10 +53,10 @@ it('the menu opens the folders of a snapshot until a key, or all that was delete
   keys.delete('app/a');
   keys.set('other', 'now');
   const restore = (lines: string[], part: string) =>
-    expectMenu(cluster, ['backups', 'restore single keys', ...lines, '<'], part);
-  await restore(['1', 'app', 'app/deep', '<', 'none', '<', '<', '<'], 'none There are no keys in it.');
-  await restore(['', 'other', 'n'], '1 over later values: other.');
-  await restore([`./${FILE}`, '1', 'n'], '1 that the cluster no longer has: app/a.');
+    expectMenu(cluster, ['backups', 'restore selected keys', ...lines, '<'], part);
+  await restore(['1', 'app', 'app/deep', '<', 'none', '<', '<', '<'], 'none It contains no keys.');
+  await restore(['', 'other', 'n'], '1 overwriting newer values: other.');
+  await restore([`./${FILE}`, '1', 'n'], '1 no longer in the cluster: app/a.');
   await restore(['<'], 'Which snapshot? Number or path');
 });
 
@@ -65,8 +65,8 @@ it('the menu opens a snapshot without a client certificate, and says why it cann
   cluster.clear('.local');
   await expectMenu(
     cluster,
-    ['backups', 'restore single keys', '1', '<', '<'],
+    ['backups', 'restore selected keys', '1', '<', '<'],
     'client certificate',
-    'All keys There are no keys in it.',
+    'All keys It contains no keys.',
   );
 });

@@ -46,6 +46,6 @@ describe.skipIf(restic === undefined)('a disk with copies, carried to this compu
     expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining('cannot be read') });
     await expect(stat(join(home.path, `${other}.part`))).rejects.toThrow('ENOENT');
     const wrong = await home.run(['snapshot', 'list', 'homelab', '--from', 'usb']);
-    expect(wrong).toMatchObject({ code: 64, stderr: expect.stringContaining('is no place of copies') });
+    expect(wrong).toMatchObject({ code: 64, stderr: expect.stringContaining('is not a valid location for copies') });
   });
 });

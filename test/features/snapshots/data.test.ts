@@ -53,16 +53,16 @@ it('saves what a follower has, and says that it could not be tried out', async (
 
 it('tries the snapshot out where etcd’s tools are, and deletes one whose data differs', async () => {
   pi1.answer = restoreTo(77);
-  await save('', 0, 'Verified: pi1 has restored it into a throw-away member, with the same data as the cluster.');
+  await save('', 0, 'Verified: pi1 restored it into a temporary member, and the data matches the cluster’s.');
   pi1.answer = restoreTo(78);
-  await save('--to different', 1, 'The restored data differs from that of pi2, so the snapshot was deleted.');
+  await save('--to different', 1, 'The restored data does not match the data on pi2, so the snapshot was deleted.');
   expect(await readdir(join(cluster.path, 'different'))).toEqual([]);
 });
 
 it('fails while no member answers', async () => {
   pi2.refusesLogins = true;
   for (const member of etcd.members) member.isDown = true;
-  await save('', 1, 'No member of lab answers, so there is nothing to take a snapshot from.');
+  await save('', 1, 'Cannot take a snapshot: no member of lab is responding.');
 });
 
 it('packs what else a restore needs, under a passphrase that is typed or in a file', async () => {
@@ -72,10 +72,10 @@ it('packs what else a restore needs, under a passphrase that is typed or in a fi
   await save(
     '',
     0,
-    ['Pack these into one file beside it, under a passphrase?', next],
+    ['Pack these into one passphrase-protected file next to the snapshot?', next],
     typing('y', passphrase, passphrase),
   );
-  await save('--with-state', 64, 'A passphrase is needed.');
+  await save('--with-state', 64, 'A passphrase is required.');
   await save('--with-state --passphrase-file passphrase', 0, next);
 });
 
@@ -85,15 +85,15 @@ it('brings back the keys that are wanted, and can undo that', async () => {
   etcd.keys.set('app/b', 'now').set('app/new', '');
   const restore = (options: string, code: number, ...parts: string[]) =>
     cluster.expectRun(`snapshot restore-keys ./lab.yaml ./before.db ${options}`, code, parts);
-  await restore('', 64, 'Which keys are to be restored?');
+  await restore('', 64, 'Which keys do you want to restore?');
   await restore('--key app/none', 65, 'The snapshot has no key "app/none".');
-  await restore('--prefix other --dry-run', 0, 'lab has these keys as they were.');
-  await restore('--prefix app/ --dry-run', 2, '1 that the cluster no longer has: app/a. 1 over later values: app/b.');
+  await restore('--prefix other --dry-run', 0, 'These keys in lab already match the snapshot.');
+  await restore('--prefix app/ --dry-run', 2, '1 no longer in the cluster: app/a. 1 overwriting newer values: app/b.');
   await restore('--prefix app/ --dry-run --json', 2, '{"type":"plan"');
-  await restore('--prefix app/ --deleted --without-lease --yes', 0, '1 key of 1 is back.');
+  await restore('--prefix app/ --deleted --without-lease --yes', 0, 'Restored 1 key of 1.');
   expect(cluster.lastChanges).toBe('pi1: put app/a\n');
   const undo = "snapshot restore-keys ./lab.yaml ~/.local/state/etcd-wizard/lab/replaced-keys/TIME.json --prefix ''";
-  await restore('--key app/b --yes', 0, `To bring that back: etcd-wizard ${undo}`);
+  await restore('--key app/b --yes', 0, `To restore those: etcd-wizard ${undo}`);
   expect(etcd.keys.get('app/b')).toBe('app/b before');
   const folder = join(cluster.state.folder, 'replaced-keys');
   const [file = ''] = await readdir(folder);
@@ -109,7 +109,7 @@ it('brings back the keys that are wanted, and can undo that', async () => {
 
 it('packs nothing if the user declines, or gives only a passphrase', async () => {
   await writeFile(join(cluster.path, 'passphrase'), 'correct horse battery\n', { mode: 0o600 });
-  const question = 'Pack these into one file';
+  const question = 'Pack these into one passphrase-protected file';
   await save('--to ~/saved', 0, question, typing('n'));
   const unasked = await save('--to ~/saved --yes --passphrase-file passphrase', 0, '--with-state', { isTyped: true });
   expect(unasked).not.toContain(question);

@@ -19,7 +19,7 @@ beforeEach(() => {
 });
 
 it('shows the newest snapshot of each host, and how to copy the latest', async () => {
-  await cluster.expectRun(LIST, 65, 'The hosts of lab save no snapshots by themselves.');
+  await cluster.expectRun(LIST, 65, 'lab has no scheduled backups.');
   await cluster.configure('snapshots: { every: 1d, keep: 3 }');
   await cluster.expectRun(LIST, 0, [
     'UTC 2.1 MB pi2',
@@ -35,11 +35,8 @@ it('says why a host has no snapshot, and exits with 6 if one cannot be asked', a
   await cluster.expectRun(LIST, 0, ['▲ pi1: The disk is full.', '▲ pi2: Its timer has not run since']);
   pi1.answer = () => ({});
   pi2.refusesLogins = true;
-  await cluster.expectRun(LIST, 6, [
-    '▲ pi1: It is not set up there yet',
-    '▲ pi2: pi2 (10.0.11.2:SSH) does not let USER in.',
-  ]);
-  await cluster.expectRun(`${LIST} --json`, 6, '{"host":"pi1","problem":"It is not set up there yet');
+  await cluster.expectRun(LIST, 6, ['▲ pi1: Not set up yet', '▲ pi2: pi2 (10.0.11.2:SSH) denied the login for USER.']);
+  await cluster.expectRun(`${LIST} --json`, 6, '{"host":"pi1","problem":"Not set up yet');
 });
 
 it('shows the copies elsewhere, as many as fit, through the first host that reads them', async () => {

@@ -15,7 +15,7 @@ const FILE = './homelab-20261220T143000Z-r1234-0a1b2c3d4e5f.db';
 
 test('the backups page starts the daily snapshots', async () => {
   const screen = await openCluster({}, 'b');
-  await screen.matchesSnapshot('❯ Save daily');
+  await screen.matchesSnapshot('❯ Back up daily');
   await screen.press(KEY.enter);
   await screen.shows('Plan for homelab');
   expect(screen.operations()).toEqual([{ kind: 'save-daily' }]);
@@ -32,7 +32,7 @@ describe('the restore of a snapshot', () => {
     await screen.press(KEY.up);
     await screen.shows('File: ./homelab-20261219');
     await screen.press(KEY.enter);
-    await screen.shows('type the cluster’s name');
+    await screen.shows('type the cluster name');
     await screen.press('homelab', KEY.enter);
     await screen.shows('Plan for homelab');
     await screen.press(KEY.escape);
@@ -64,8 +64,8 @@ describe('the restore of a snapshot', () => {
       KEY.down,
       KEY.enter,
     );
-    await screen.shows('There is no snapshot of homelab in this folder.');
-    expect(screen.text()).not.toContain('see the plan');
+    await screen.shows('No snapshots of homelab in this folder.');
+    expect(screen.text()).not.toContain('show plan');
   });
 });
 
@@ -74,7 +74,7 @@ describe('single keys of a snapshot', () => {
     const screen = await openCluster({}, 'b', ...TO_RESTORE);
     await screen.shows('❯ 2026-12-20');
     await screen.press(KEY.tab);
-    await screen.matchesSnapshot('❯ all that was deleted here   1 key');
+    await screen.matchesSnapshot('❯ everything deleted here   1 key');
     await screen.press(KEY.enter);
     await screen.shows('Plan for homelab');
     expect(screen.operations()[0]).toEqual({
@@ -88,10 +88,10 @@ describe('single keys of a snapshot', () => {
 
   test('come back if they or their folder are marked', async () => {
     const screen = await openCluster({}, 'b', KEY.down, ...TO_RESTORE);
-    await screen.shows('restore single keys');
+    await screen.shows('restore selected keys');
     await screen.shows('❯ 2026-12-20');
     await screen.press(KEY.enter);
-    await screen.shows('all that was deleted');
+    await screen.shows('everything deleted');
     await screen.press(KEY.down, KEY.down, ' ');
     await screen.shows('[x] pods/');
     await screen.press(KEY.up, KEY.enter);
@@ -115,7 +115,7 @@ describe('single keys of a snapshot', () => {
     const screen = await openCluster({ services: { openSnapshot } }, 'b', ...TO_RESTORE);
     await screen.shows('❯ 2026-12-20');
     await screen.press(KEY.tab);
-    await screen.shows('There are no keys in it.');
+    await screen.shows('It contains no keys.');
     expect(screen.text()).toContain('The keys of homelab cannot be read now.');
   });
 
@@ -168,7 +168,7 @@ describe('copies of snapshots', () => {
       if (operation.kind === 'copies' && operation.to === '/mnt/usb') throw new WizardError('usage', 'No such place.');
     };
     const screen = await openCluster({ services: { loadProfile, checkOperation } }, ...toCopies);
-    await screen.shows('none   ends it');
+    await screen.shows('none   turns this off');
     await screen.press(KEY.enter);
     await screen.shows('No such place.');
     await screen.press(KEY.down, KEY.enter);

@@ -84,7 +84,7 @@ describe.each(versions)('with etcd %s', { timeout: 120_000 }, (version) => {
     it('come back where the cluster has none, and leave later values alone', async () => {
       const { code, text } = await restore('--prefix', '', '--deleted');
       expect(code, text).toBe(0);
-      expect(text).toContain('3 keys of 3 are back.');
+      expect(text).toContain('Restored 3 keys of 3.');
       expect(await read('app/deleted')).toBe('back again');
       expect(await read('app/changed')).toBe('second');
       expect(await read('app/vanished')).toBeUndefined();
@@ -101,7 +101,7 @@ describe.each(versions)('with etcd %s', { timeout: 120_000 }, (version) => {
       expect((await stat(join(folder, name))).mode & 0o777).toBe(0o600);
       const undo = /snapshot restore-keys (\S+) (\S+) --prefix ''/.exec(text);
       expect(undo?.[2]).toBe(join(folder, name));
-      expect((await home.run(['snapshot', 'show', join(folder, name)])).stdout).toContain('below app/');
+      expect((await home.run(['snapshot', 'show', join(folder, name)])).stdout).toContain('under app/');
       const undone = await home.run([
         'snapshot',
         'restore-keys',
@@ -137,7 +137,7 @@ describe.each(versions)('with etcd %s', { timeout: 120_000 }, (version) => {
       for (const n of numbers.slice(0, 18)) await client.put(`many/b/${n}`, 'x'.repeat(1_000_000));
       const { code, text } = await restoreFrom('./many.db', '--prefix', 'many/');
       expect(code, text).toBe(0);
-      for (const line of ['2000 of 3000 keys compared', '2999 of 2999 keys written', 'present values of 18 keys'])
+      for (const line of ['2000 of 3000 keys compared', '2999 of 2999 keys written', 'current values of 18 keys'])
         expect(text).toContain(line);
       expect([await client.count('many/'), await read('many/b/7'), await read('many/a/7-x')]).toEqual([
         5000,
@@ -175,7 +175,7 @@ describe.each(versions)('with etcd %s', { timeout: 120_000 }, (version) => {
       const { code, text } = await restore('--key', 'app/vanished', '--without-lease');
       expect(code, text).toBe(0);
       expect(await read('app/vanished')).toBe('x');
-      expect((await restore('--key', 'app/vanished')).text).toContain('lab has these keys as they were.');
+      expect((await restore('--key', 'app/vanished')).text).toContain('These keys in lab already match the snapshot.');
     });
   });
 });

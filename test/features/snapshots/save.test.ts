@@ -9,7 +9,7 @@ it('warns of a snapshot without a quorum, whose restored data could not be compa
   );
   expect(lines.slice(1, 4)).toEqual([
     '  a.db',
-    'pi1 had no majority behind it: other members may have later changes that are not in this file.',
-    'pi2 has restored it into a throw-away member. Whether that has the same data as the cluster could not be checked.',
+    'pi1 did not have quorum: other members may have newer changes that are not in this file.',
+    'pi2 restored it into a temporary member. The data could not be compared with the cluster’s.',
   ]);
 });

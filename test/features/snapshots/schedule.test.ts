@@ -6,7 +6,7 @@ import type { ScheduleOptions } from '../../../src/features/snapshots/schedule/r
 import { RequestHome, runAround } from '../request-home.ts';
 
 const home = new RequestHome();
-const NEXT = ['To see what the hosts have saved:', '  etcd-wizard snapshot list lab'];
+const NEXT = ['To list the snapshots on the hosts:', '  etcd-wizard snapshot list lab'];
 
 it.each<[ScheduleOptions, 'healthy' | 'declined', string[]]>([
   [{ every: '12h' }, 'healthy', NEXT],
@@ -40,7 +40,7 @@ it('refuses root and the hosts’ login as a new account for the copies', async 
   for (const user of ['root', profile.hosts[0]?.ssh.user ?? userInfo().username])
     await expect(schedule(user)).rejects.toMatchObject({
       code: 'usage',
-      message: `The copies need an account of their own on nas.example, not ${user}.`,
+      message: `Off-site copies need a dedicated account on nas.example, not ${user}.`,
     });
   await schedule('backup');
   await home.load('snapshots: { copies: { to: "ssh://root@nas.example/srv" } }');
@@ -57,15 +57,15 @@ it.each([
   ['--keep 3', SAVED, 'snapshots: {"every":"12h","keep":3,"copies":{"to":"/mnt/usb","keep":5}}'],
   ['--keep-copies 8', SAVED, '"copies":{"to":"/mnt/usb","keep":8}'],
   ['--copy-to none', SAVED, 'snapshots: {"every":"12h","keep":9}'],
-  ['--off', SAVED, 'Take "snapshots" out of it'],
+  ['--off', SAVED, 'Remove "snapshots" from the file'],
 ])('names the line for a file of the user’s own with %s', (options, more, line) =>
   home.expectAdvice(`snapshot schedule ./lab.yaml ${options}`, more, line),
 );
 
 it.each([
-  ['--keep-copies 8', '--keep-copies needs --copy-to: the hosts copy nothing yet.'],
-  ['--every 5x --keep 0', 'such as 6h or 1d. --keep: expected how many snapshots each host keeps'],
-  ['--copy-to /mnt/disk --keep-copies 0', '--keep-copies: expected how many copies are kept'],
+  ['--keep-copies 8', '--keep-copies requires --copy-to: off-site copies are not set up yet.'],
+  ['--every 5x --keep 0', 'such as 6h or 1d. --keep: expected the number of snapshots each host keeps'],
+  ['--copy-to /mnt/disk --keep-copies 0', '--keep-copies: expected the number of copies to keep'],
   ['--copy-to nowhere', '--copy-to: expected ssh://USER@HOST/FOLDER'],
 ])('refuses %s', async (options, message) => {
   await home.load();

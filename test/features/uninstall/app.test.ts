@@ -9,6 +9,6 @@ it('the app takes nothing down unless the name is typed', async () => {
 });
 
 it('the menu asks for the name first', async () => {
-  await expectMenu(cluster, ['uninstall', ''], 'lab is taken down on pi1. The plan comes next.');
+  await expectMenu(cluster, ['uninstall', ''], 'lab will be uninstalled from pi1. The plan is shown next.');
   expect(cluster.lastChanges).toBe('');
 });

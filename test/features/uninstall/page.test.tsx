@@ -9,7 +9,7 @@ describe('an uninstall', () => {
     const screen = await openCluster({}, ...toEntry('uninstall'));
     await screen.shows('homelab works.');
     await screen.press('y', KEY.enter);
-    await screen.shows('That is not its name. It is called homelab.');
+    await screen.shows('That does not match. The cluster name is homelab.');
     await screen.press(KEY.backspace, 'homelab', KEY.enter);
     await screen.shows('Plan for homelab');
   });

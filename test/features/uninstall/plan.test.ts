@@ -48,7 +48,7 @@ describe('uninstall', () => {
   it('takes down the others while a host is off, and says what stays there', () => {
     const world = healthyWorld();
     world.input.facts = world.input.facts.filter(({ host }) => host !== 'pi3');
-    world.input.unreachable = [{ host: 'pi3', reason: 'It did not answer within 10 s.', next: [] }];
+    world.input.unreachable = [{ host: 'pi3', reason: 'It did not respond within 10 s.', next: [] }];
     const planned = plan(world);
     expect(stopsOf(planned)).toBe('');
     expect(ids(planned)).toContain('unreachable pi3');
@@ -144,23 +144,23 @@ it.each<[string, () => Plan, string]>([
   [
     'warns of a cluster that is down, too',
     () => plan(changed(healthyWorld(), stopAll)),
-    'homelab ends here: its clients lose what they keep in it.',
+    'homelab will be uninstalled: its clients lose the data they store in it.',
   ],
   [
     'keeps the snapshots that hosts have saved',
     () => plan(changed(healthyWorld(), withTimer)),
-    'The snapshots stay in /srv/saved.',
+    'Existing snapshots stay in /srv/saved.',
   ],
   [
     'refuses the etcd of a Kubernetes',
     () => plan(changed(runningPod(), everyHost(joinKubernetes))),
-    'STOP: A Kubernetes on pi1 keeps all that it knows in this etcd.',
+    'STOP: Kubernetes on pi1 stores all of its state in this etcd.',
   ],
   ['moves the data of adopted members aside', () => plan(adoptedWorld({ service: 'etcd3' })), 'move /data/etcd aside'],
   [
     'needs root rights',
     () => plan(changed(healthyWorld(), on('pi1', { privilege: 'none' }))),
-    'STOP: On pi1 you cannot become root.',
+    'STOP: You cannot become root on pi1.',
   ],
-  ['says that nothing is left', () => plan(newWorld()), 'homelab: no host has anything of it.'],
+  ['says that nothing is left', () => plan(newWorld()), 'homelab: nothing of it is installed on any host.'],
 ])('the plan %s', (_, make, text) => expect(readPlan(make())).toContain(text));

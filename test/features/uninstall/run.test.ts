@@ -13,8 +13,8 @@ const build = async (options: UninstallOptions, more = '', isOwn = false) =>
 
 describe('before the run', () => {
   it.each<[UninstallOptions, string]>([
-    [{ confirm: 'attic' }, '--confirm names attic, but the cluster is called lab.'],
-    [{ removePackages: true }, 'lab is taken down only if its name is typed.'],
+    [{ confirm: 'attic' }, '--confirm specifies attic, but the cluster is named lab.'],
+    [{ removePackages: true }, 'To uninstall lab, you must type its name.'],
   ])('refuses %j, except in a dry run', async (options, message) => {
     await expect(build(options)).rejects.toThrow(message);
     await build({ ...options, dryRun: true });
@@ -28,7 +28,9 @@ describe('before the run', () => {
     const asked: string[] = [];
     const typeName = async (...words: string[]) => asked.push(...words) > 0 && typed === true;
     expect((await runAround(await build(options), ['removed'], { typeName })).end.outcome).toBe(outcome);
-    expect(asked).toEqual(typed === undefined ? [] : ['lab', 'lab is taken down on pi1 and pi2. The plan comes next.']);
+    expect(asked).toEqual(
+      typed === undefined ? [] : ['lab', 'lab will be uninstalled from pi1 and pi2. The plan is shown next.'],
+    );
   });
 
   it('asks nothing once an earlier run has begun', async () => {
@@ -54,16 +56,21 @@ describe('after the run', () => {
   }
 
   it.each<[string, string, Parameters<typeof conclude>[1], string]>([
-    ['how to build it again', TOKEN, {}, 'The profile and the CA are kept on this machine.'],
-    ['how to go on while a host is off', TOKEN, { findings: OFF }, 'lab is taken down, but not on pi2.'],
-    ['the token in the user’s own file', TOKEN, { isOwn: true }, 'Take the line "token" under etcd out of'],
+    ['how to build it again', TOKEN, {}, 'The profile and CA remain on this computer.'],
+    ['how to go on while a host is off', TOKEN, { findings: OFF }, 'lab was uninstalled, except on pi2.'],
+    ['the token in the user’s own file', TOKEN, { isOwn: true }, 'Remove the "token" line under etcd from'],
     [
       'the snapshots that stay',
       'snapshots: { every: 1d }',
       { isOwn: true },
-      'stay there, in /var/backups/etcd-snapshots/lab.',
+      'remain on the hosts in /var/backups/etcd-snapshots/lab.',
     ],
-    ['the copies that stay', 'snapshots: { every: 1d, copies: { to: /mnt/usb } }', {}, 'So do the copies in /mnt/usb.'],
+    [
+      'the copies that stay',
+      'snapshots: { every: 1d, copies: { to: /mnt/usb } }',
+      {},
+      'The copies in /mnt/usb also remain.',
+    ],
     [
       'logins of Vault',
       `ca: { source: vault, vault: { ${VAULT}, auth: approle, roleId: etcd } }`,
@@ -86,7 +93,7 @@ describe('after the run', () => {
   it('names the hosts whose etcd was stopped for it', async () => {
     await state.journal({ action: 'stop-foreign:pi2:etcd', state: 'done' });
     expect((await conclude('')).summary?.slice(1, 3)).toEqual([
-      'Another etcd ran on pi2 before. If its data was not moved aside, this starts it again there:',
+      'Another etcd previously ran on pi2. If its data was not moved aside, run this there to start it again:',
       '  sudo systemctl enable --now etcd',
     ]);
   });

@@ -6,7 +6,7 @@ const cluster = new FakeCluster('built', { members: ['pi1'] });
 
 it('the app says that the hosts have no later package', async () => {
   expect((await operateInApp(cluster, { kind: 'upgrade' })).summary).toContain(
-    'Its hosts know no later package of etcd.',
+    'No newer etcd package is available on the hosts.',
   );
 });
 

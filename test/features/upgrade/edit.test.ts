@@ -44,7 +44,7 @@ describe('withRelease', () => {
   });
 
   it('names the archive that has no version', () => {
-    const why = 'The profile’s archive is called /srv/etcd.tgz, which has no version in it.';
+    const why = 'The name of the profile’s archive, /srv/etcd.tgz, does not include a version.';
     const before = file([{ arch: 'amd64', path: '/srv/etcd.tgz' }]);
     expect(() => withRelease(before, { to: '3.5.33', archives: [] })).toThrow(expect.objectContaining({ why }));
   });
@@ -61,18 +61,18 @@ describe('withRelease', () => {
       version: '3.5.36',
       token: 't',
     });
-    expect(() => withRelease(before, { archives: [] })).toThrow(/is not known/);
+    expect(() => withRelease(before, { archives: [] })).toThrow(/is unknown/);
   });
 
   it.each([
-    ['no version', undefined, [], /is not known/],
-    ['a version that is none', 'latest', [], /"latest" is no release/],
-    ['a source without a version', '3.5.33', [], /is not known/],
+    ['no version', undefined, [], /is unknown/],
+    ['a version that is none', 'latest', [], /"latest" is not a valid etcd version/],
+    ['a source without a version', '3.5.33', [], /is unknown/],
     [
       'an archive of unknown processors',
       undefined,
       ['./etcd.tar.gz'],
-      /^\.\/etcd\.tar\.gz does not say for which processors/,
+      /^The name \.\/etcd\.tar\.gz does not include a CPU architecture/,
     ],
   ])('refuses %s', (_, to, archives, words) => {
     const before = file([{ arch: 'amd64', url: 'https://example.net/etcd.tar.gz' }]);

@@ -59,9 +59,9 @@ describe('an upgrade of packages', () => {
       const stop = findings.find(({ severity }) => severity === 'stop');
       expect(stop).toMatchObject({
         id: 'upgrade-step',
-        what: expect.stringMatching(/etcd 3\.5\.24; the package there has 3\.6\.10/),
+        what: expect.stringMatching(/etcd 3\.5\.24; the available package has 3\.6\.10/),
       });
-      expect(stop?.remedy.join('\n')).toMatch(/Have etcd 3\.5\.32 from a release archive first/);
+      expect(stop?.remedy.join('\n')).toMatch(/First install etcd 3\.5\.32 from a release archive/);
     });
   });
 

@@ -41,7 +41,7 @@ it('offers only local archives that are there for each kind of processor', async
   expect(await offer('local', archives('~', '3.5.16'))).toEqual({
     present: '3.5.16',
     folder: home.path,
-    releases: ['3.5.33   fixes only (recommended)'],
+    releases: ['3.5.33   bug fixes only (recommended)'],
   });
 });
 
@@ -55,14 +55,14 @@ it('says which of etcd’s own releases bring the next minor version', async () 
   expect(await offer('remote', { install: 'archive', archives: [{ arch: 'arm64', url }] })).toEqual({
     present: '3.5.33',
     folder: undefined,
-    releases: ['3.5.36   fixes only (recommended)', '3.6.17   the next minor version'],
+    releases: ['3.5.36   bug fixes only (recommended)', '3.6.17   next minor version'],
   });
 });
 
 it('offers patch releases that were published after this version of the wizard', async () => {
   Object.assign(environment, await startMirror(['3.5.37', '3.6.18', '3.6.19', '3.7.5']));
   expect(await offer('official', { install: 'archive', version: '3.5.36' })).toMatchObject({
-    releases: ['3.5.37   fixes only (recommended)', '3.6.19   the next minor version'],
+    releases: ['3.5.37   bug fixes only (recommended)', '3.6.19   next minor version'],
   });
 });
 
@@ -74,13 +74,13 @@ it('offers a release with known faults only if there is no better one', async ()
   expect(await offer('faulty', { install: 'archive', archives: [{ arch: 'amd64', path }] })).toEqual({
     present: '3.5.16',
     folder,
-    releases: ['3.5.18   fixes only (has known faults)', '3.5.17   fixes only (has known faults)'],
+    releases: ['3.5.18   bug fixes only (has known bugs)', '3.5.17   bug fixes only (has known bugs)'],
   });
 });
 
 it('rejects what an upgrade would refuse, before it asks for a release', async () => {
   await expect(offer('elsewhere', { install: 'present' })).rejects.toMatchObject({
     code: 'bad-input',
-    message: 'The hosts of elsewhere have etcd from elsewhere than a release archive.',
+    message: 'etcd on the hosts of elsewhere was not installed from a release archive.',
   });
 });

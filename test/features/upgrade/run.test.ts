@@ -19,9 +19,9 @@ const fail =
   };
 
 it.each([
-  ['runtime: static-pod', 'The image of their pods decides which release it is.'],
-  ['topology: stacked', 'The image of their pods decides which release it is.'],
-  ['etcd: { install: present }', 'The profile says that it is there already (etcd.install: present).'],
+  ['runtime: static-pod', 'The pod image determines the version.'],
+  ['topology: stacked', 'The pod image determines the version.'],
+  ['etcd: { install: present }', 'The profile marks etcd as preinstalled (etcd.install: present).'],
 ])('refuses %s', (more, why) => expect(build(more, {})).rejects.toMatchObject({ code: 'bad-input', why }));
 
 describe('an upgrade', () => {
@@ -31,7 +31,7 @@ describe('an upgrade', () => {
   const putBack: FakeEnd = async (_, { interaction }) =>
     expect(await interaction.acceptPlan({} as never, false)).toBe(true);
 
-  const NONE_LATER = expect.stringContaining('Its hosts know no later package of etcd.');
+  const NONE_LATER = expect.stringContaining('No newer etcd package is available on the hosts.');
 
   it.each<[string, string, UpgradeOptions, FakeEnd, unknown[]]>([
     ['of packages that succeeds', '', {}, 'healthy', ['(its summary)']],
@@ -42,13 +42,13 @@ describe('an upgrade', () => {
       '',
       {},
       findNothing('3.5.1'),
-      [NONE_LATER, 'To have etcd’s own release instead:', '  etcd-wizard upgrade lab --to 3.5.36'],
+      [NONE_LATER, 'To use an upstream etcd release instead:', '  etcd-wizard upgrade lab --to 3.5.36'],
     ],
   ])('%s ends with its summary', async (_, more, options, result, summary) => {
     expect((await runAround(await build(more, options), [result])).end).toMatchObject({ summary });
   });
 
-  const UNDONE = 'It ended. All members have the etcd of before again.';
+  const UNDONE = 'It ended. All members were rolled back to the previous etcd version.';
 
   it.each<[string, string, UpgradeOptions, FakeEnd[], why: string, savedVersions: (string | undefined)[]]>([
     ['of packages that fails is not undone', '', {}, [fail('partly-applied')], 'It ended.', [undefined]],
@@ -67,7 +67,7 @@ describe('an upgrade', () => {
       ARCHIVE,
       TO,
       [fail('partly-applied'), fail('start')],
-      'It ended. The etcd of before could not be put back: pi2 does not start.',
+      'It ended. Could not roll back to the previous etcd version: pi2 does not start.',
       ['3.5.36', '3.5.33'],
     ],
   ])('%s', async (_, more, options, ends, why, savedVersions) => {
@@ -93,7 +93,7 @@ describe('an upgrade', () => {
     };
     const { end, notes } = await runAround(request, [beginTwice]);
     const [name] = await readdir(`${home.path}/kept`);
-    expect(end).toMatchObject({ summary: ['The data as it was before:', `  ${home.path}/kept/${name}`] });
+    expect(end).toMatchObject({ summary: ['Pre-upgrade snapshot:', `  ${home.path}/kept/${name}`] });
     expect(notes.filter((note) => note === '(snapshot)')).toHaveLength(1);
   });
 
@@ -101,7 +101,7 @@ describe('an upgrade', () => {
     const failure: FakeEnd = () => Promise.reject(new WizardError('partly-applied', 'It ended.'));
     const { requests, end } = await runAround(await build(ARCHIVE, TO), [failure, 'healthy']);
     expect(requests.map(({ profileName }) => profileName)).toEqual(['lab', 'lab']);
-    expect(end).toMatchObject({ error: { why: 'All members have the etcd of before again.' } });
+    expect(end).toMatchObject({ error: { why: 'All members were rolled back to the previous etcd version.' } });
   });
 
   it('is not undone after an interruption', async () => {

@@ -38,7 +38,7 @@ describeVault('vault commands', () => {
     expect(dry).toMatchObject({ code: 2 });
     expect(dry.stdout).toContain(`export VAULT_ADDR=${vault.address}\n`);
     expect(dry.stdout).toContain("vault policy write etcd-homelab-pi1 - <<'EOF'\n# etcd cluster homelab");
-    expect(dry.stderr).toContain('Vault was not checked, because there is no token.');
+    expect(dry.stderr).toContain('Vault was not checked because no token is set.');
     expect(vault.proxy.passed).toEqual([]);
   });
 
@@ -75,13 +75,13 @@ describeVault('vault commands', () => {
     const bao = { VAULT_ADDR: 'https://another.home', BAO_ADDR: vault.address, BAO_TOKEN: vault.token };
     const prepare = await home.run(['vault', 'prepare', './homelab.yaml', '--yes'], { env: bao });
     expect(prepare, prepare.stderr).toMatchObject({ code: 0 });
-    expect(prepare.stdout).toContain('Nothing to do: everything is there.');
+    expect(prepare.stdout).toContain('Nothing to do: everything already exists.');
   });
 
   it('check exits with 0 and lists the passed checks', async () => {
     const check = await home.run(['vault', 'check', './homelab.yaml', ...given], { env });
     expect(check, check.stdout + check.stderr).toMatchObject({ code: 0 });
-    expect(check.stdout).toMatch(/✓ The role pi1 signs .*etcd\.az1\.home/);
+    expect(check.stdout).toMatch(/✓ Role pi1 signs .*etcd\.az1\.home/);
     const { ok, checks } = JSON.parse(
       (await home.run(['vault', 'check', './homelab.yaml', '--json', ...given], { env })).stdout,
     ) as { ok: boolean; checks: { state: string }[] };
@@ -102,15 +102,15 @@ describeVault('vault commands', () => {
     const prepare = await home.run(['vault', 'prepare', './new.yaml', '--yes'], { env });
     server.child.kill();
     expect(prepare).toMatchObject({ code: 1 });
-    expect(prepare.stderr).toMatch(/✗ Vault at .* has never been initialised\./);
+    expect(prepare.stderr).toMatch(/✗ Vault at .* is not initialized\./);
     expect(prepare.stderr).toContain('vault operator init');
   });
 
   it.each([
-    [['vault', 'check', './plain.yaml'], 65, 'not from Vault'],
-    [['vault', 'prepare', './plain.yaml'], 65, 'not from Vault'],
+    [['vault', 'check', './plain.yaml'], 65, 'does not get its certificates from Vault'],
+    [['vault', 'prepare', './plain.yaml'], 65, 'does not get its certificates from Vault'],
     [['vault', 'check', './homelab.yaml', '--vault-credentials', 'plain.yaml'], 65, 'plain.yaml'],
-    [['vault', 'prepare', './homelab.yaml', '--root-mount', 'pki'], 65, 'cannot use the mount pki'],
+    [['vault', 'prepare', './homelab.yaml', '--root-mount', 'pki'], 65, 'cannot share mount pki'],
     [['vault', 'check'], 64, 'profile'],
   ])('refuse %j with exit code %i', async (args, code, words) => {
     const result = await home.run(args, { env });

@@ -23,11 +23,11 @@ const readCredentials = () => readFileSync(home.credentials, 'utf8');
 
 it('shows each step with its reason and its command, and sends Vault the same requests', async () => {
   home.write({ auth: 'approle', roles: PER_HOST }, { hosts: HOSTS.slice(0, 1) });
-  const plan = await prepare('--dry-run', 2, '+ mount a PKI at pki');
+  const plan = await prepare('--dry-run', 2, '+ mount a PKI engine at pki');
   await prepare('--yes', 0, [
-    'Credentials, 2 lines, handed over this once: ~/lab-vault-credentials.env',
-    'Write into the profile, below ca.vault: roleId: "lab-{host}"',
-    'write into the profile, below ca: dedicated: true',
+    'Credentials (2 lines, provided only once): ~/lab-vault-credentials.env',
+    'Add under ca.vault in the profile: roleId: "lab-{host}"',
+    'add under ca in the profile: dedicated: true',
     'etcd-wizard replay ./lab.yaml --vault-credentials ~/lab-vault-credentials.env',
   ]);
   await expect(`${plan}\n${home.lastChanges}`).toMatchFileSnapshot('prepare.txt');
@@ -35,17 +35,17 @@ it('shows each step with its reason and its command, and sends Vault the same re
 
 it('changes Vault only after confirmation, and only once', async () => {
   configure({ auth: 'approle', roles: PER_HOST });
-  await prepare('', 0, 'Make the 14 things marked with +? [y/N] Nothing was changed.', typing('n'));
+  await prepare('', 0, 'Create the 14 resources marked with +? [y/N] Nothing was changed.', typing('n'));
   expect(home.lastChanges).toBe('');
   await prepare('', 0, '✓ AppRole lab-root for root', typing('y'));
-  await prepare('', 0, ['= mount a PKI at pki: exists already', 'Nothing to do: everything is there.']);
+  await prepare('', 0, ['= mount a PKI engine at pki: already exists', 'Nothing to do: everything already exists.']);
   expect(home.lastChanges).toBe('');
-  await prepare('--dry-run', 0, '= role pi1 for the certificates of pi1: exists already');
+  await prepare('--dry-run', 0, '= role pi1 for pi1: already exists');
 });
 
 it('gives AppRoles new secrets, destroys the old ones, and says where the others are', async () => {
   configure({ auth: 'approle', roles: PER_HOST }, { dedicated: true });
-  await prepare('--yes', 0, 'Credentials, 3 lines');
+  await prepare('--yes', 0, 'Credentials (3 lines');
   const before = readCredentials();
   await prepare(
     '--new-credentials pi2 --new-credentials lab-root',
@@ -59,15 +59,11 @@ it('gives AppRoles new secrets, destroys the old ones, and says where the others
   const lines = readCredentials().split('\n');
   expect(lines.filter((line) => before.includes(`${line}\n`))).toHaveLength(4);
   await prepare('--new-credentials pi1 --out one.env --yes', 0, [
-    'Credentials, 1 line, handed over this once: ~/one.env',
-    'The secrets of lab-pi2 and lab-root were handed over by an earlier run, in another file',
+    'Credentials (1 line, provided only once): ~/one.env',
+    'The secrets for lab-pi2 and lab-root were provided by an earlier run, in another file',
   ]);
-  await prepare(
-    '--out none.env',
-    0,
-    'The secrets of lab-pi1, lab-pi2 and lab-root were handed over by an earlier run.',
-  );
-  await prepare('--new-credentials pi3', 64, '--new-credentials names no Vault login: pi3.');
+  await prepare('--out none.env', 0, 'The secrets for lab-pi1, lab-pi2 and lab-root were provided by an earlier run.');
+  await prepare('--new-credentials pi3', 64, 'Unknown Vault login in --new-credentials: pi3.');
 });
 
 it('gives a user a new password, and prints neither', async () => {
@@ -91,26 +87,26 @@ it('shows what differs in Vault, and changes it only on request', async () => {
   change('sys/policies/acl/etcd-lab-pi1', { policy: '# mine\n' });
   change('auth/userpass/users/etcd-pi1', { token_policies: ['admin'], token_ttl: 0 });
   await prepare('--yes', 0, [
-    '~ mount a PKI at pki: exists already, but differs max_lease_ttl: is 1h, would be 87600h',
+    '~ mount a PKI engine at pki: already exists but differs max_lease_ttl: currently 1h, would be 87600h',
     'vault patch pki/roles/pi1 allowed_domains=pi1 key_type=ec max_ttl=43800h',
     'changed lines: - # mine + # etcd cluster lab: certificates of pi1.',
-    'token_policies: is admin, would be etcd-lab-pi1',
-    'Left as they are, though different (--change-existing changes them):',
+    'token_policies: currently admin, would be etcd-lab-pi1',
+    'Different but left unchanged (use --change-existing to update them):',
   ]);
   expect(home.lastChanges).toBe('');
-  await prepare('', 0, 'Change the 4 marked with ~, too?', typing('n'));
+  await prepare('', 0, 'Also change the 4 marked with ~?', typing('n'));
   expect(home.lastChanges).toBe('');
   await prepare('', 0, 'POST sys/mounts/pki/tune {"max_lease_ttl":"87600h"}', typing('y'));
   change('pki/roles/pi1', { max_ttl: 90 });
   await prepare('--change-existing', 0, '✓ changed: role pi1');
-  await prepare('--dry-run', 0, '= role pi1 for the certificates of pi1: exists already');
+  await prepare('--dry-run', 0, '= role pi1 for pi1: already exists');
 });
 
 it('needs no logins where the user brings tokens, and plans without a token', async () => {
   configure({ auth: 'token', namespace: 'home' });
   const env = { VAULT_ADDR: vault.address };
   await prepare('--dry-run --json', 2, '"state":"unknown"', { env });
-  await prepare('--dry-run', 2, ['export VAULT_NAMESPACE=home', 'Vault was not checked, because there is no token.'], {
+  await prepare('--dry-run', 2, ['export VAULT_NAMESPACE=home', 'Vault was not checked because no token is set.'], {
     env,
   });
   await prepare('', 0, 'vault token create -orphan -policy=etcd-lab -ttl=24h', { env, ...typing('root', 'y') });
@@ -140,31 +136,37 @@ it('provides for hosts that are about to join, and names the commands by which t
     'etcd-wizard member replace ./lab.yaml pi1 --address 10.0.11.9 --vault-credentials',
   ]);
   await prepare('--new-host pi1=10.0.11.1 --yes', 0, 'Nothing to do');
-  await prepare('--new-host pi6 --yes', 64, '--new-host: This is a name, and etcd needs an address');
+  await prepare('--new-host pi6 --yes', 64, '--new-host: etcd needs an IP address, such as 10.0.11.1, not a name');
 });
 
 it('changes nothing with a token that lacks rights, or beside mounts of another type', async () => {
   configure({ auth: 'userpass', username: 'etcd' });
   vault.rights.set('', ['read']);
   await prepare('--yes', 1, [
-    'Your token (VAULT_TOKEN) lacks rights in Vault.',
+    'Your token (VAULT_TOKEN) lacks the required Vault permissions.',
     'path "sys/auth/userpass" { capabilities = ["update", "sudo"] }',
   ]);
   expect(home.lastChanges).toBe('');
   vault.rights.clear();
   vault.objects.set('sys/mounts/pki', { type: 'kv' }).set('sys/auth/userpass', { type: 'ldap' });
-  await prepare('--yes', 1, ['pki is a mount of another type: kv.', 'auth/userpass is another auth method: ldap.']);
+  await prepare('--yes', 1, [
+    'pki is a different type of mount: kv.',
+    'auth/userpass is a different auth method: ldap.',
+  ]);
   expect(home.lastChanges).toBe('');
 });
 
 it('names the command that continues after a failure', async () => {
   configure({ auth: 'userpass', username: 'etcd' });
   vault.failsAt = 'sys/mounts/root';
-  await prepare('--root-mount root --yes', 1, 'Vault failed to mount a PKI at root. Vault reports: disk full.');
+  await prepare('--root-mount root --yes', 1, 'Vault failed to mount a PKI engine at root. Vault reports: disk full.');
   vault.failsAt = 'pki/roles/etcd';
   const all = "--new-credentials pi1 --new-host pi3=10.0.11.3 --out 'my file.env' --root-mount root --change-existing";
-  await prepare(`${all} --yes`, 1, `Go on by the same command: etcd-wizard vault prepare ./lab.yaml ${all}`);
-  await prepare(`${all} --yes`, 0, ['= mount a PKI at pki: exists already', '✓ user etcd for pi1, pi2, pi3 and root']);
+  await prepare(`${all} --yes`, 1, `To resume, run the same command: etcd-wizard vault prepare ./lab.yaml ${all}`);
+  await prepare(`${all} --yes`, 0, [
+    '= mount a PKI engine at pki: already exists',
+    '✓ user etcd for pi1, pi2, pi3 and root',
+  ]);
 });
 
 it('reuses the key of a failed run, and ends its CA with the root', async () => {
@@ -173,7 +175,7 @@ it('reuses the key of a failed run, and ends its CA with the root', async () => 
   await vault.createRoot('company', 'Company', 100);
   vault.keys.set('pki', ['of another cluster']);
   vault.failsAt = 'company/root/sign-intermediate';
-  await prepare('--yes --root-mount company', 1, 'Vault failed to create etcd’s own CA in pki');
+  await prepare('--yes --root-mount company', 1, 'Vault failed to create the etcd CA in pki');
   await prepare('--yes --root-mount company', 0, [
     'generate/existing {"common_name":"lab etcd CA","key_ref":"etcd-lab"}',
     '"ttl":"2398h"',

@@ -80,7 +80,7 @@ describe('certificate request files', () => {
     writeFileSync(pathOf('index.json'), '{"pi1/peer": {}}');
     await expect(state.read()).rejects.toMatchObject({
       code: 'state',
-      message: expect.stringContaining('index.json is damaged'),
+      message: expect.stringContaining('index.json is corrupt'),
     });
   });
 });
@@ -114,7 +114,7 @@ describe('returned files', () => {
     ]);
     const problem = (wanted: string) => answers.find(({ name }) => name === wanted)?.problem;
     expect(problem('giant')).toContain('too large');
-    expect([problem('endless'), problem('pipe')]).toEqual(Array(2).fill(expect.stringContaining('no ordinary file')));
+    expect([problem('endless'), problem('pipe')]).toEqual(Array(2).fill(expect.stringContaining('not a regular file')));
     expect(problem('loop')).toContain('cannot be read');
   });
 });

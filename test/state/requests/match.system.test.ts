@@ -54,7 +54,7 @@ it('matchResponses ignores a CA certificate that Go cannot read unless the chain
   const below = desk.ca('Below', root, ['basicConstraints=critical,CA:TRUE', 'subjectKeyIdentifier=critical,hash']);
   const { certificates, refused } = match({ 'leaf.pem': desk.sign(csr(), below), 'bundle.pem': below.pem });
   expect(certificates).toEqual({});
-  expect(refused[0]?.text).toContain('Go refuses to read');
+  expect(refused[0]?.text).toContain('Go cannot parse it');
 });
 
 describe('matchResponses', () => {
@@ -107,9 +107,9 @@ describe('matchResponses', () => {
     [
       'what openssl shows of it',
       (leaf) => run(['x509', '-noout', '-text'], leaf),
-      'The certificate itself is not in it',
+      'It does not include the certificate itself',
     ],
-    ['a mail of Outlook', () => Buffer.from('d0cf11e0a1b11ae100', 'hex'), 'This is a mail as Outlook saves it'],
+    ['a mail of Outlook', () => Buffer.from('d0cf11e0a1b11ae100', 'hex'), 'This is an Outlook message'],
     ['a PDF document', () => Buffer.from('%PDF-1.7\n'), 'This is a PDF document'],
     ['a RAR archive', () => Buffer.from('Rar!\x1a\x07'), 'This is a RAR archive'],
     [
@@ -118,12 +118,16 @@ describe('matchResponses', () => {
       'This is a tar archive',
     ],
     [
-      'an encrypted mail',
+      'an encrypted email',
       (leaf) => run(['cms', '-encrypt', '-aes128', '-outform', 'DER', root.cert], leaf),
-      'It holds an encrypted mail and no certificate.',
+      'It contains an encrypted email but no certificate.',
     ],
-    ['a public key', (leaf) => run(['x509', '-noout', '-pubkey'], leaf), 'It holds a public key and no certificate.'],
-    ['PKCS#12 under a password', (leaf) => desk.pkcs12(leaf, 'word'), 'This is PKCS#12 under a password'],
+    [
+      'a public key',
+      (leaf) => run(['x509', '-noout', '-pubkey'], leaf),
+      'It contains a public key but no certificate.',
+    ],
+    ['PKCS#12 under a password', (leaf) => desk.pkcs12(leaf, 'word'), 'This is a password-protected PKCS#12 file'],
   ])('names %s', (_label, make, why) => {
     expect(match({ x: make(desk.sign(csr(), root)) }).refused).toEqual([
       { file: 'x', text: expect.stringContaining(why) },
@@ -141,24 +145,24 @@ const signed =
     desk.sign(csr(), root, { extensions });
 const without = NAMES.replace('IP:10.0.11.1,', '');
 const refusals: [name: string, make: () => string | Buffer | Promise<string>, text: RegExp][] = [
-  ['a certificate without one of the IP addresses', signed(without, BOTH), /: 10\.0\.11\.1 is not in it\.$/],
-  ['a certificate without names', signed(BOTH), /: 10\.0\.11\.1 is not in it; .*pi1\.home is not in it/],
+  ['a certificate without one of the IP addresses', signed(without, BOTH), /: it does not include 10\.0\.11\.1\.$/],
+  ['a certificate without names', signed(BOTH), /: it does not include 10\.0\.11\.1; .*it does not include pi1\.home/],
   [
     'a wildcard instead of the host name',
     signed(NAMES.replace('pi1.home', '*.home'), BOTH),
-    /: pi1\.home is not in it\.$/,
+    /: it does not include pi1\.home\.$/,
   ],
-  ['a certificate for server authentication only', signed(NAMES, SERVER), /: it may not be used for clientAuth\.$/],
+  ['a certificate for server authentication only', signed(NAMES, SERVER), /: it cannot be used for clientAuth\.$/],
   [
     'a certificate without extended key usage',
     signed(NAMES),
-    /: it may not be used for serverAuth; it may not be used for clientAuth\.$/,
+    /: it cannot be used for serverAuth; it cannot be used for clientAuth\.$/,
   ],
   ['a CA certificate', signed(NAMES, BOTH, 'basicConstraints=CA:TRUE'), /: it is a CA certificate/],
-  ['the unsigned request in DER', () => run(['req', '-outform', 'DER'], csr()), /This is a request still/],
-  ['a truncated certificate', () => desk.sign(csr(), root).slice(0, 300), /has no end/],
-  ['a damaged certificate', () => desk.sign(csr(), root).replace(/\n(M.{20})/, '\nM!$1'), /damaged/],
-  ['a PKCS#7 file without a certificate', () => run(['crl2pkcs7', '-nocrl']), /No certificate is in it/],
+  ['the unsigned request in DER', () => run(['req', '-outform', 'DER'], csr()), /This is still an unsigned CSR/],
+  ['a truncated certificate', () => desk.sign(csr(), root).slice(0, 300), /has no END line/],
+  ['a damaged certificate', () => desk.sign(csr(), root).replace(/\n(M.{20})/, '\nM!$1'), /corrupt/],
+  ['a PKCS#7 file without a certificate', () => run(['crl2pkcs7', '-nocrl']), /It contains no certificate/],
 ];
 
 describe('matchResponses with unusable files', () => {
@@ -185,7 +189,7 @@ describe('matchResponses with unusable files', () => {
       'extendedKeyUsage=serverAuth',
     ]);
     expect(match({ x: desk.sign(csr(), limited) + limited.pem }).refused[0]?.text).toMatch(
-      /"Web CA" may not be used by a client/,
+      /"Web CA" cannot be used by a client/,
     );
   });
 
@@ -197,7 +201,7 @@ describe('matchResponses with unusable files', () => {
       const { certificates, refused } = match({ 'x.pem': file });
       expect(certificates).toEqual({});
       expect(refused).toEqual([
-        { file: 'x.pem', text: expect.stringMatching(/^A private key is in it|may hold a private key/) },
+        { file: 'x.pem', text: expect.stringMatching(/^It contains a private key|may contain a private key/) },
       ]);
       expect(JSON.stringify(refused)).not.toContain(key.split('\n')[1]);
     }
@@ -214,14 +218,14 @@ describe('matchResponses with certificates that differ from the request', () => 
     [
       'a shorter validity',
       () => desk.sign(csr(), root, { days: 90 }),
-      [expect.stringMatching(/^it is good for (89|90) days instead of 365, until 20/) as string],
+      [expect.stringMatching(/^it is valid for (89|90) days instead of 365, until 20/) as string],
     ],
-    ['an additional DNS name', signed(`${NAMES},DNS:pi1.corp`, BOTH), ['it is also good for pi1.corp']],
-    ['an additional usage', signed(NAMES, `${BOTH},emailProtection`), ['it may be used for 1.3.6.1.5.5.7.3.4 too']],
+    ['an additional DNS name', signed(`${NAMES},DNS:pi1.corp`, BOTH), ['it is also valid for pi1.corp']],
+    ['an additional usage', signed(NAMES, `${BOTH},emailProtection`), ['it can also be used for 1.3.6.1.5.5.7.3.4']],
     [
       'another common name of a server',
       () => desk.sign(csr(), root, { subject: '/O=Corp/CN=pi1.corp' }),
-      ['its name is pi1.corp instead of pi1'],
+      ['its common name is pi1.corp instead of pi1'],
     ],
   ];
   it.each(deviations)(

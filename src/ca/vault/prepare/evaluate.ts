@@ -31,7 +31,7 @@ export function evaluateStep(
       const entry = found.auths?.[`${step.mount}/`];
       if (!isObject(entry)) return MISSING;
       if (entry.type === step.type) return done();
-      return stop(t`auth/${step.mount} is another auth method: ${cleanLine(String(entry.type))}.`);
+      return stop(t`auth/${step.mount} is a different auth method: ${cleanLine(String(entry.type))}.`);
     }
     case 'root':
     case 'intermediate':
@@ -74,15 +74,16 @@ function evaluateMount(step: Extract<PrepareStep, { kind: 'mount' }>, mounts: Fi
     const near = Object.keys(mounts).find(
       (path) => `${step.mount}/`.startsWith(path) || path.startsWith(`${step.mount}/`),
     );
-    return near === undefined ? MISSING : stop(t`The path ${step.mount} conflicts with the mount ${cleanLine(near)}.`);
+    return near === undefined ? MISSING : stop(t`Path ${step.mount} conflicts with mount ${cleanLine(near)}.`);
   }
-  if (entry.type !== 'pki') return stop(t`${step.mount} is a mount of another type: ${cleanLine(String(entry.type))}.`);
+  if (entry.type !== 'pki')
+    return stop(t`${step.mount} is a different type of mount: ${cleanLine(String(entry.type))}.`);
   const has = isObject(entry.config) ? (getNumber(entry.config, 'max_lease_ttl') ?? 0) : 0;
   // 0 is the server's own maximum: 32 days unless configured, which is too short for a CA.
   if (has >= step.maxLeaseSeconds) return done();
   const lease = `${step.maxLeaseSeconds / 3600}h`;
   return different(
-    [{ field: 'max_lease_ttl', has: has === 0 ? t`the server’s default` : formatHours(has), wanted: lease }],
+    [{ field: 'max_lease_ttl', has: has === 0 ? t`the server default` : formatHours(has), wanted: lease }],
     [`vault secrets tune -max-lease-ttl=${lease} ${step.mount}`],
     [{ method: 'POST', path: `sys/mounts/${step.mount}/tune`, body: { max_lease_ttl: lease } }],
   );
@@ -97,16 +98,16 @@ function evaluateIssuer(
   if (ca === undefined)
     return found.issuers === undefined || getList(found.issuers, 'keys').length === 0
       ? MISSING
-      : stop(t`${step.mount} has issuers but no default one: vault write ${step.mount}/config/issuers default=…`);
+      : stop(t`${step.mount} has issuers but no default issuer: vault write ${step.mount}/config/issuers default=…`);
   const name = cleanLine(ca.commonName ?? ca.subject);
   if (!ca.isCa) return stop(t`The issuer of ${step.mount} is not a CA: ${name}.`);
   if (now >= ca.notAfter) return stop(t`The CA in ${step.mount} has expired: ${name}.`);
   const until = t`valid until ${formatDay(ca.notAfter)}`;
   if (step.kind === 'root')
     return ca.pathLength === 0
-      ? stop(t`The CA in ${step.mount} may not sign another CA (path length 0): ${name}.`)
+      ? stop(t`The CA in ${step.mount} cannot sign another CA (path length 0): ${name}.`)
       : done(`"${name}", ${until}`);
-  const above = ca.selfSigned ? t`a root` : t`signed by "${cleanLine(ca.issuer.replace(/^CN=/, ''))}"`;
+  const above = ca.selfSigned ? t`a root CA` : t`signed by "${cleanLine(ca.issuer.replace(/^CN=/, ''))}"`;
   return done(`"${name}", ${above}, ${until}`);
 }
 

@@ -32,12 +32,12 @@ export function formatEnvironment({
 export function formatPrepareStep({ step, state }: StepReport): string[] {
   switch (state?.state) {
     case 'done':
-      return [t`= ${step.title}: exists already${state.seen === undefined ? '' : `, ${state.seen}`}`];
+      return [t`= ${step.title}: already exists${state.seen === undefined ? '' : `, ${state.seen}`}`];
     case 'stop':
       return [t`✗ ${step.title}: not possible`, `    ${state.seen ?? ''}`];
     case 'different':
       return [
-        t`~ ${step.title}: exists already, but differs`,
+        t`~ ${step.title}: already exists but differs`,
         ...state.differences.flatMap(formatDifference),
         t`  To change it:`,
         ...formatCommands(state.commands),
@@ -52,7 +52,7 @@ const formatCommands = (commands: readonly string[]): string[] =>
   commands.flatMap((command) => (command.includes('\n') ? clean(command).split('\n') : [`  ${cleanLine(command)}`]));
 
 function formatDifference({ field, has, wanted }: Difference): string[] {
-  if (field !== 'policy') return [t`    ${field}: is ${formatValue(has)}, would be ${formatValue(wanted)}`];
+  if (field !== 'policy') return [t`    ${field}: currently ${formatValue(has)}, would be ${formatValue(wanted)}`];
   const [old, fresh] = [has, wanted].map((text) => clean(String(text)).trimEnd().split('\n')) as [string[], string[]];
   const [removed, added] = [old.filter((line) => !fresh.includes(line)), fresh.filter((line) => !old.includes(line))];
   // The same lines under other paths: only the whole text shows what changes.

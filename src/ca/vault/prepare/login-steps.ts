@@ -24,9 +24,9 @@ export function listLogins(profile: Profile): PlannedLogin[] {
     const principal = getSubject(leaf);
     const name = fillHost(pattern, principal);
     if (!API_NAME.test(name))
-      throw new WizardError('bad-input', t`"${name}" is not a valid login name for Vault.`, {
-        why: t`Allowed are letters, digits, "_", "." and "-", with a letter or digit first and last.`,
-        next: [t`Correct ca.vault.${auth === 'userpass' ? 'username' : 'roleId'}, or give ${principal} another name.`],
+      throw new WizardError('bad-input', t`"${name}" is not a valid Vault login name.`, {
+        why: t`Use only letters, digits, "_", "." and "-", and start and end with a letter or digit.`,
+        next: [t`Correct ca.vault.${auth === 'userpass' ? 'username' : 'roleId'}, or rename ${principal}.`],
       });
     const entry = found.get(name) ?? { principals: [], roles: [] };
     entry.principals = unique([...entry.principals, principal]);
@@ -54,7 +54,7 @@ export function createPolicyStep(profile: Profile, mount: string, identity: Plan
     kind: 'policy',
     wanted,
     title: t`policy ${identity.policy}`,
-    why: t`${formatList(identity.principals)} may sign with ${formatList(identity.roles)}, and nothing else in this Vault.`,
+    why: t`${formatList(identity.principals)} can sign with ${formatList(identity.roles)} and do nothing else in this Vault.`,
     commands: [`vault policy write ${identity.policy} - <<'EOF'\n${hcl}EOF`],
     hcl,
   };
@@ -74,8 +74,8 @@ export function createLoginSteps(profile: Profile, identities: readonly PlannedL
         kind: 'auth',
         mount,
         type: auth,
-        title: t`enable logins by ${auth} at ${mount}`,
-        why: t`etcd-wizard logs in with it to have certificates signed.`,
+        title: t`enable ${auth} auth at ${mount}`,
+        why: t`etcd-wizard uses this method to log in and request certificates.`,
         commands: [`vault auth enable ${option}${auth}`],
         look: { auths: get('sys/auth') },
         make: [{ method: 'POST', path, body: { type: auth } }],
@@ -104,7 +104,7 @@ function createLoginStep(type: 'approle' | 'userpass', mount: string, identity: 
       identity,
       wanted,
       title: t`user ${identity.name} for ${principals}`,
-      why: t`It has only the policy ${identity.policy}. Its password is random and written to the credentials file once.`,
+      why: t`It has only the ${identity.policy} policy. Its password is randomly generated and written to the credentials file once.`,
       commands: parts.commands.map((command) => t`${command} password=-   # reads the password from standard input`),
       rights: [write(path)],
     };
@@ -127,7 +127,7 @@ function createLoginStep(type: 'approle' | 'userpass', mount: string, identity: 
     identity,
     wanted,
     title: t`AppRole ${identity.name} for ${principals}`,
-    why: t`It has only the policy ${identity.policy}. Its role id is its name, as in the profile; its secret id is random and written to the credentials file once.`,
+    why: t`It has only the ${identity.policy} policy. Its role ID is its name, as in the profile; its secret ID is randomly generated and written to the credentials file once.`,
     commands: [
       ...parts.commands,
       `vault write ${path}/role-id role_id=${identity.name}`,

@@ -11,7 +11,7 @@ import type { ApiRequest, Right } from './types.ts';
 export function getVaultSettings(profile: Profile): VaultProfile {
   const { vault, source } = profile.ca;
   if (vault === undefined || source !== 'vault')
-    throw new WizardError('bad-input', t`${profile.name} gets its certificates from another CA, not from Vault.`, {
+    throw new WizardError('bad-input', t`${profile.name} does not get its certificates from Vault.`, {
       next: [t`Set ca.source: vault and ca.vault in the profile (README, "With Vault").`],
     });
   return vault;

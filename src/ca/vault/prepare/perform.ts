@@ -63,7 +63,7 @@ export async function performTask(
 
 /** Completes "… may not". */
 const formatPurpose = ({ kind, title }: PrepareStep): string =>
-  ['role', 'policy', 'identity'].includes(kind) ? t`make the ${title}` : title;
+  ['role', 'policy', 'identity'].includes(kind) ? t`create ${title}` : title;
 
 async function makeIntermediate(
   session: VaultSession,
@@ -112,7 +112,7 @@ function listRenewalRights(step: PrepareStep): Right[] {
 /** Adds the new secret before it removes the old ones, so that one is always valid. */
 async function renewSecret(session: VaultSession, step: PrepareStep, secret: string): Promise<void> {
   if (step.kind !== 'identity') return;
-  const purpose = t`give ${step.identity.name} a new secret`;
+  const purpose = t`set a new secret for ${step.identity.name}`;
   if (step.type === 'userpass') {
     await session.write(`${step.path}/password`, { password: secret }, purpose);
     return;
@@ -124,4 +124,4 @@ async function renewSecret(session: VaultSession, step: PrepareStep, secret: str
 }
 
 const registerSecretId = (session: VaultSession, role: string, secret: string) =>
-  session.write(`${role}/custom-secret-id`, { secret_id: secret }, t`set a secret id`);
+  session.write(`${role}/custom-secret-id`, { secret_id: secret }, t`set a secret ID`);

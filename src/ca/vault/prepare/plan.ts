@@ -34,20 +34,20 @@ const KEYS: Record<KeyAlgorithm, { key_type: 'ec' | 'rsa'; key_bits: number }> =
 export function planSteps(profile: Profile, rootMount?: string): PrepareStep[] {
   const settings = getVaultSettings(profile);
   if (settings.mount.includes('{host}'))
-    throw new WizardError('bad-input', t`A separate mount for each host cannot be prepared.`, {
+    throw new WizardError('bad-input', t`Cannot prepare a separate mount for each host.`, {
       why: t`Each mount has its own CA, but all members of a cluster must trust the same one.`,
-      next: [t`Remove {host} from ca.vault.mount; roles may have it.`],
+      next: [t`Remove {host} from ca.vault.mount. You can still use it in roles.`],
     });
   const mount = fillMount(settings.mount);
   const root = fillMount(rootMount ?? deriveRootMount(mount));
   if (!root.split('/').every((part) => API_NAME.test(part)))
     throw new WizardError('bad-input', t`"${root}" is not a valid mount path.`, {
-      next: [t`Name a mount such as pki-root with --root-mount NAME.`],
+      next: [t`Specify a mount such as pki-root with --root-mount NAME.`],
     });
   if (root === mount)
-    throw new WizardError('bad-input', t`The root CA cannot use the mount ${mount} too.`, {
-      why: t`etcd would then accept certificates that the root signed for others.`,
-      next: [t`Name another mount with --root-mount NAME.`],
+    throw new WizardError('bad-input', t`The root CA cannot share mount ${mount}.`, {
+      why: t`etcd would then accept certificates that the root issued for other purposes.`,
+      next: [t`Specify a different mount with --root-mount NAME.`],
     });
   const identities = listLogins(profile);
   return [
@@ -79,13 +79,13 @@ function createCaSteps(profile: Profile, mount: string, root: string): PrepareSt
   const signing = [`${root}/root/sign-intermediate`, `csr=@${csrFile}`, `common_name=${common_name}`];
   const generate = { common_name, ...key, key_name: keyName };
   return [
-    createMountStep(root, days * 2, t`The root CA has its own mount, which signs only CAs.`),
+    createMountStep(root, days * 2, t`The root CA gets its own mount, which signs only CAs.`),
     {
       id: `root:${root}`,
       kind: 'root',
       mount: root,
       title: t`create a root CA in ${root}`,
-      why: t`It signs etcd’s own CA once and is not needed afterwards. Its key is created in Vault and never leaves it.`,
+      why: t`It signs the etcd CA once and is not needed after that. Its key is generated in Vault and never leaves it.`,
       commands: [`vault write ${root}/root/generate/internal ${formatFields(rootBody)}`],
       look: { issuers: list(`${root}/issuers`), ca: get(`${root}/cert/ca`) },
       make: [{ method: 'POST', path: `${root}/root/generate/internal`, body: rootBody }],
@@ -94,7 +94,7 @@ function createCaSteps(profile: Profile, mount: string, root: string): PrepareSt
     createMountStep(
       mount,
       days,
-      t`It signs only certificates for etcd, since etcd accepts every client certificate from this mount.`,
+      t`It signs only etcd certificates, because etcd accepts any client certificate from this mount.`,
     ),
     {
       id: `intermediate:${mount}`,
@@ -103,8 +103,8 @@ function createCaSteps(profile: Profile, mount: string, root: string): PrepareSt
       root,
       keyName,
       days,
-      title: t`create etcd’s own CA in ${mount}, signed by the one in ${root}`,
-      why: t`Members trust only this CA, so etcd refuses other certificates below the root. It cannot sign further CAs (path length 0); its key stays in Vault.`,
+      title: t`create the etcd CA in ${mount}, signed by the CA in ${root}`,
+      why: t`Members trust only this CA, so etcd rejects other certificates issued under the root. It cannot sign other CAs (path length 0), and its key stays in Vault.`,
       commands: [
         `vault write -field=csr ${mount}/intermediate/generate/internal ${formatFields(generate)} >${csrFile}`,
         `vault write -field=certificate ${quoteAll([...signing, `ttl=${days * 24}h`, 'max_path_length=0'])} >${pemFile}`,
@@ -141,7 +141,7 @@ function createMountStep(mount: string, days: number, why: string): PrepareStep 
     kind: 'mount',
     mount,
     maxLeaseSeconds: days * 24 * HOUR,
-    title: t`mount a PKI at ${mount}`,
+    title: t`mount a PKI engine at ${mount}`,
     why,
     commands: [`vault secrets enable -path=${mount} -max-lease-ttl=${lease} pki`],
     look: { mounts: get('sys/mounts') },
@@ -157,9 +157,9 @@ function createRoleSteps(profile: Profile): PrepareStep[] {
   return [...groupBy(listLeafSpecs(profile), getRole)].map(([role, leaves]): PrepareStep => {
     const [first] = leaves;
     if (!API_NAME.test(role) && first !== undefined)
-      throw new WizardError('bad-input', t`"${role}" is not a valid role name for Vault.`, {
-        why: t`Allowed are letters, digits, "_", "." and "-", with a letter or digit first and last.`,
-        next: [t`Remove {host} from ca.vault.roles.${first.role}, or give ${getSubject(first)} another name.`],
+      throw new WizardError('bad-input', t`"${role}" is not a valid Vault role name.`, {
+        why: t`Use only letters, digits, "_", "." and "-", and start and end with a letter or digit.`,
+        next: [t`Remove {host} from ca.vault.roles.${first.role}, or rename ${getSubject(first)}.`],
       });
     const names = unique(leaves.flatMap((leaf) => [leaf.host ?? leaf.commonName, leaf.commonName, ...leaf.dnsNames]));
     const domains = names.filter((name) => name !== 'localhost');
@@ -187,10 +187,10 @@ function createRoleSteps(profile: Profile): PrepareStep[] {
       id: `role:${mount}/${role}`,
       kind: 'role',
       wanted,
-      title: t`role ${role} for the certificates of ${subjects}`,
+      title: t`role ${role} for ${subjects}`,
       why: isServer
-        ? t`It signs only for these names. A member is server and client at once (its peers dial it, and it dials them), so it allows both usages.`
-        : t`It signs only for this name, and only client certificates.`,
+        ? t`It signs only for these names. It allows both usages because a member is both a server and a client (it connects to its peers, and they connect to it).`
+        : t`It signs only client certificates, and only for this name.`,
     };
   });
 }

@@ -23,10 +23,10 @@ export async function requireRights(
   };
   if (!rights.some(lacks)) return;
   const missing = all.filter(lacks);
-  throw new WizardError('privilege', t`${session.label} lacks rights in Vault.`, {
+  throw new WizardError('privilege', t`${session.label} lacks the required Vault permissions.`, {
     why: t`Nothing has been changed.`,
     next: [
-      t`Use a token that has them, or add these lines to one of its policies (vault policy write):`,
+      t`Use a token with these permissions, or add these lines to one of its policies (vault policy write):`,
       ...formatRights(missing).split('\n'),
     ],
   });

@@ -45,9 +45,9 @@ export async function writeCredentials({ path, comment, auth, logins }: Credenti
     const variable = getLoginVariable(auth, identity);
     const other = owners.get(variable);
     if (other !== undefined)
-      throw new WizardError('bad-input', t`${variable} would be the secret of both ${other} and ${identity.name}.`, {
-        why: t`Variable names consist of letters, digits and "_", so both names give the same variable.`,
-        next: [t`Give one of them another name in the profile.`],
+      throw new WizardError('bad-input', t`${variable} would hold the secret for both ${other} and ${identity.name}.`, {
+        why: t`Variable names can contain only letters, digits and "_", so both names map to the same variable.`,
+        next: [t`Rename one of them in the profile.`],
       });
     owners.set(variable, identity.name);
     const kept = renewed ? undefined : known[variable];
@@ -77,8 +77,8 @@ const MAX_BYTES = 256 * 1024;
 
 /** Returns the text of an existing file if it holds only credentials and no other user could read or write it. */
 async function readExistingFile(path: string): Promise<string | undefined> {
-  const createFileError = (why: string, next = [t`Name another file with --out FILE.`], cause?: unknown) =>
-    new WizardError('bad-input', t`${path} exists already and cannot be used.`, { why, next, cause });
+  const createFileError = (why: string, next = [t`Specify a different file with --out FILE.`], cause?: unknown) =>
+    new WizardError('bad-input', t`${path} already exists and cannot be used.`, { why, next, cause });
   let file: RegularFile;
   try {
     file = await readRegularFile(path, MAX_BYTES);
@@ -89,14 +89,18 @@ async function readExistingFile(path: string): Promise<string | undefined> {
   }
   // Its secrets become those of the logins, so another user must not have chosen them.
   if (process.getuid !== undefined && file.uid !== process.getuid())
-    throw createFileError(t`It belongs to another user of this machine.`);
+    throw createFileError(t`It belongs to another user on this computer.`);
   if (isOpenToOthers(file.mode))
-    throw createFileError(t`Other users of this machine may read it.`, [`chmod 600 ${quote(path)}`]);
+    throw createFileError(t`Other users on this computer can read it.`, [`chmod 600 ${quote(path)}`]);
   const text = file.bytes.toString('utf8');
   try {
     parseCredentials(text, path);
   } catch (cause) {
-    throw createFileError(t`It has other content than credentials, and is not overwritten.`, undefined, cause);
+    throw createFileError(
+      t`It contains something other than credentials, so it will not be overwritten.`,
+      undefined,
+      cause,
+    );
   }
   return text;
 }

@@ -89,7 +89,7 @@ const detectSystemdPathRules = forEachMember((member, evidence) => {
     const { key, value, from } = rule.directive;
     const does =
       rule.access === 'read'
-        ? t`gives etcd on ${name} only read access to ${path}`
+        ? t`gives etcd on ${name} read-only access to ${path}`
         : t`hides ${path} from etcd on ${name}`;
     return {
       certainty: needsReload === true ? ('likely' as const) : ('proved' as const),
@@ -113,7 +113,7 @@ function findNetworkBlock(directives: readonly Directive[]): Directive | undefin
 const detectSystemdNetworkRules = forEachMember(({ name, directives = [], sample, needsReload }) => {
   const directive = findNetworkBlock(directives);
   if (directive === undefined || sample?.healthy === true || needsReload === true) return undefined;
-  return t`systemd blocks the network of etcd on ${name}: ${directive.key}=${directive.value} (${directive.from}).`;
+  return t`systemd blocks network access for etcd on ${name}: ${directive.key}=${directive.value} (${directive.from}).`;
 });
 
 /** Errors that a unit's limits cause, although they look like faults of the host (systemd.exec). */
@@ -156,8 +156,8 @@ const detectLimitingUnitLine = forEachMember((member, { lines }) =>
 export const apparmorDenied: Cause = {
   id: 'apparmor-denied',
   family: 'access',
-  title: t`SELinux, AppArmor, seccomp or systemd’s sandbox denies the access`,
-  explanation: t`File modes and owners may be right, but a security module, or a hardening option of the unit (ProtectHome, ProtectSystem, ReadOnlyPaths), blocks etcd from that path or system call. SELinux looks at labels: files that were copied from a home directory, or a folder of the host in a container, have the wrong one.`,
+  title: t`SELinux, AppArmor, seccomp or systemd’s sandbox denies access`,
+  explanation: t`File modes and owners may be correct, but a security module or a hardening option in the unit (ProtectHome, ProtectSystem, ReadOnlyPaths) blocks the path or system call. SELinux checks labels, and files copied from a home directory or host directories mounted in a container have the wrong label.`,
   patterns: [
     {
       match: anyOf([
@@ -182,8 +182,8 @@ export const apparmorDenied: Cause = {
     'service-environment',
   ],
   instructions: [
-    t`Add the path to the profile or to ReadWritePaths of the unit. Remove the options of the unit that block its network.`,
-    t`SELinux: give the files the label that belongs to their place (restorecon); for a folder of the host in a container use the mount option :Z. Switching SELinux off is no fix.`,
+    t`Add the path to the profile or to the unit’s ReadWritePaths. Remove any unit options that block network access.`,
+    t`SELinux: restore the files’ default labels (restorecon); mount host directories in a container with :Z. Disabling SELinux is not a fix.`,
   ],
   commands: [
     'sudo dmesg | grep -i denied',

@@ -22,15 +22,15 @@ const detectDenial = forEachMember(({ name, sample }) =>
     ? undefined
     : {
         hosts: [CLIENT],
-        text: t`${name} accepts the client’s certificate, but then refuses the request: ${sample.denied}.`,
+        text: t`${name} accepts the client certificate but rejects the request: ${sample.denied}.`,
       },
 );
 
 export const authPermissionDenied: Cause = {
   id: 'auth-permission-denied',
   family: 'access',
-  title: t`Authentication is on in etcd, and it does not accept the user, or not for this request`,
-  explanation: t`TLS is fine here. etcd’s own users and roles are switched on (auth enable), so each request needs a user: with name and password, or, where --client-cert-auth is on, by the common name (CN) of the client’s certificate. "permission denied" means that the user does not exist or has no role for this key or request; the management of the cluster is for root. A login gives a token, which ends after five minutes without a request; some clients do not log in again.`,
+  title: t`etcd authentication rejects the user, or denies this request`,
+  explanation: t`TLS is fine. etcd authentication is enabled (auth enable), so every request needs a user, identified by name and password or, with --client-cert-auth, by the client certificate’s common name (CN). "permission denied" means that the user does not exist or has no role for this key or request; cluster management requires root. A login token expires after five idle minutes, and some clients do not log in again.`,
   patterns: [
     {
       match: /etcdserver: user name (?:is empty|not found)|authentication is enabled but no user/,
@@ -50,8 +50,8 @@ export const authPermissionDenied: Cause = {
         /(?:list of machines|\/etcdserverpb\.(?:Cluster|Maintenance)\/|failed to (?:list members|get the status)).{0,600}permission denied/i,
       blames: 'nobody',
       instructions: [
-        t`The user may have all its keys: this request is about the cluster itself. etcd 3.4.42, 3.5.28 and 3.6.9 keep the member list and the alarms for root. The next patch release gives them to every user again, so install that one.`,
-        t`The status of members is for every user from 3.5.32 and 3.6.12 on. Before, use root, or give your user the role root for as long as it needs it.`,
+        t`Key permissions may be fine: this request concerns the cluster itself. etcd 3.4.42, 3.5.28 and 3.6.9 restrict the member list and alarms to root. Install the next patch release, which opens them to all users again.`,
+        t`Any user can read member status since 3.5.32 and 3.6.12. On earlier versions, use root or temporarily grant your user the root role.`,
       ],
       commands: ['etcd --version', 'etcdctl --user root user grant-role NAME root'],
     },
@@ -91,8 +91,8 @@ export const authPermissionDenied: Cause = {
   ],
   checks: [checkPastedClients, detectDenial, detectFormerlyFreeRequest, detectCommonNameAtGateway, detectSingleKeyRole],
   instructions: [
-    t`Pass a user with the right password, or create one named like the CN of the certificate, and grant it a role for the range of keys.`,
-    t`With JWT the same keys belong on every member. Through the JSON gateway (Patroni, APISIX, curl) only a name and a password count, and a certificate with a common name (CN) is refused.`,
+    t`Pass a user with the correct password, or create one named after the certificate’s CN, and grant it a role for the key range.`,
+    t`With JWT, every member needs the same keys. The JSON gateway (Patroni, APISIX, curl) accepts only a user name and password, and rejects certificates with a common name (CN).`,
   ],
   commands: [
     'etcdctl --user root user list',
@@ -102,11 +102,11 @@ export const authPermissionDenied: Cause = {
   remedies: {
     pod: {
       instructions: [
-        t`The volume keeps the users and passwords of its first installation, and that a login is needed, whatever a later one is given. So another password, or auth.rbac.create=false, locks the chart’s own probes out.`,
-        t`To keep the data: install with auth.rbac.create=true, and the first password as auth.rbac.rootPassword.`,
-        t`To go on without a login: switch it off once, as root with the first password ("auth disable"). After that auth.rbac.create=false is right.`,
-        t`If nothing in it is needed, or the password is lost: install under another release name, which gets new volumes. The old ones stay.`,
-        t`For another client: create its user, and give it a role for its keys.`,
+        t`The volume keeps the users, passwords and authentication setting of the first installation, regardless of later values. A different password or auth.rbac.create=false therefore locks out the chart’s own probes.`,
+        t`To keep the data: install with auth.rbac.create=true and the original password as auth.rbac.rootPassword.`,
+        t`To run without authentication: disable it once as root with the original password ("auth disable"). You can then use auth.rbac.create=false.`,
+        t`If you do not need the data or lost the password: install under a different release name, which gets new volumes. The old volumes are kept.`,
+        t`For any other client: create its user and grant it a role for its keys.`,
       ],
       commands: ['kubectl get pvc', 'kubectl exec POD -- etcdctl --user root auth disable'],
     },

@@ -10,7 +10,7 @@ const listRevokedCallers = forEachCaller(({ acceptor, port, held }) => {
   const revoked = held.certificates.find(({ serial }) => serials.has(normalizeSerial(serial)));
   if (list === undefined || revoked === undefined) return [];
   return [
-    t`has the serial ${revoked.serial} ("${revoked.subject}"); ${formatFile(list, acceptor.name)} lists it as revoked`,
+    t`has serial number ${revoked.serial} ("${revoked.subject}"); ${formatFile(list, acceptor.name)} lists it as revoked`,
   ];
 });
 
@@ -31,8 +31,8 @@ const normalizeSerial = (serial: string): string => serial.replace(/^0+/, '').to
 export const certificateRevoked: Cause = {
   id: 'certificate-revoked',
   family: 'access',
-  title: t`The certificate is revoked`,
-  explanation: t`Its serial number is in the list of --client-crl-file or --peer-crl-file. etcd closes the connection after the handshake, without an alert.`,
+  title: t`The certificate has been revoked`,
+  explanation: t`Its serial number is listed in --client-crl-file or --peer-crl-file. etcd closes the connection after the handshake, without an alert.`,
   patterns: [
     {
       match:
@@ -42,7 +42,7 @@ export const certificateRevoked: Cause = {
     },
   ],
   checks: [detectRevokedCertificate],
-  instructions: t`If the client or member is still authorized, it needs a new certificate. If etcd-wizard manages the cluster, run a replay so that this computer has the new one, then export it with "etcd-wizard certs export".`,
+  instructions: t`If the client or member is still authorized, it needs a new certificate. If etcd-wizard manages the cluster, run a replay to get the new certificate on this computer, then export it with "etcd-wizard certs export".`,
   commands: ['openssl x509 -in {file} -noout -serial'],
   fixedBy: 'renew',
 };

@@ -8,8 +8,8 @@ import { forEachCaller } from './shared.ts';
 const NAMED_PROXY: Pattern = {
   match: /cert has non empty Common Name \((?<name>[^)]{1,200})\)/,
   blames: 'nobody',
-  title: t`The certificate of etcd’s grpc-proxy has a common name (CN), and must have none`,
-  instructions: t`Issue a client certificate without a CN for --cert of the grpc-proxy, with names of hosts only. etcd takes the CN of a certificate ("{name}") for its user, and all clients of the proxy would be that user.`,
+  title: t`The certificate of etcd’s grpc-proxy must not have a common name (CN)`,
+  instructions: t`Issue a client certificate with host names only and no CN for the grpc-proxy’s --cert. etcd treats a certificate’s CN ("{name}") as the user name, so all proxy clients would share that user.`,
   commands: ['openssl x509 -in {file} -noout -subject -ext subjectAltName'],
 };
 
@@ -23,7 +23,7 @@ const detectNameNotAllowed = forEachCaller(({ acceptor, port, leaf }) =>
     const has =
       kind === 'cn'
         ? t`has the common name "${leaf.commonName ?? ''}"`
-        : t`names ${[...leaf.dnsNames, ...leaf.ipAddresses].join(', ') || t`no host`}`;
+        : t`is valid for ${[...leaf.dnsNames, ...leaf.ipAddresses].join(', ') || t`no host`}`;
     return t`${has}; ${acceptor.name} accepts only ${formatSetting(setting)}`;
   }),
 );
@@ -32,7 +32,7 @@ export const clientNameNotAllowed: Cause = {
   id: 'client-name-not-allowed',
   family: 'access',
   title: t`The certificate is valid, but etcd does not accept its name`,
-  explanation: t`--client-cert-allowed-hostname, --peer-cert-allowed-cn and --peer-cert-allowed-hostname limit which certificate names etcd accepts. The presented certificate has another name. etcd’s gateway presents the server certificate, so it can be refused as well.`,
+  explanation: t`--client-cert-allowed-hostname, --peer-cert-allowed-cn and --peer-cert-allowed-hostname restrict which certificate names etcd accepts. The presented certificate has a different name. etcd’s gateway presents the server certificate, so it can be rejected too.`,
   patterns: [
     NAMED_PROXY,
     {
@@ -44,7 +44,7 @@ export const clientNameNotAllowed: Cause = {
     },
   ],
   checks: [detectNameNotAllowed],
-  instructions: t`Issue the certificate with the demanded name, or correct or drop the setting.`,
+  instructions: t`Issue the certificate with the required name, or correct or remove the setting.`,
   commands: [
     'openssl x509 -in {file} -noout -subject -ext subjectAltName',
     ({ settings }) => settings && `${settings} | grep allowed`,

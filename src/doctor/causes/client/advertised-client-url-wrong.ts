@@ -70,7 +70,7 @@ const detectWrongAdvertisedUrl = forEachMember((member, evidence) => {
     setting === undefined || setting.kind === 'default' ? [] : getSettingUrls(member, 'advertise-client-urls');
   const urls = listed === undefined ? own : listed.clientUrls.flatMap((url) => parseUrl(url) ?? []);
   const listening = getSettingUrls(member, 'listen-client-urls');
-  const listens = listening.length > 0 ? t`; it listens at ${getSettingValue(member, 'listen-client-urls')}` : '';
+  const listens = listening.length > 0 ? t`; it listens on ${getSettingValue(member, 'listen-client-urls')}` : '';
   // This member's clients reach another member, so the error shows only when that one is down.
   for (const url of urls) {
     const owner = members.find((each) => each !== member && listensAt(each, url));
@@ -112,7 +112,7 @@ const detectAdvertisedContainerAddress = forEachMember((member, { members, dials
       (dial) => dial.to === name && isUnconnected(dial) && parseUrl(dial.url)?.host === own?.host,
     );
     if (setting === undefined || setting.kind === 'default' || own === undefined || !(elsewhere || gone)) return [];
-    const what = isLoopback(own.host) ? t`the container itself` : t`an address of the container’s own network`;
+    const what = isLoopback(own.host) ? t`the container itself` : t`an address on the container’s own network`;
     return {
       text: t`${name} advertises ${own.url} (${formatSetting(setting)}). That is ${what}, which other hosts cannot reach.`,
       isManual: true as const,
@@ -141,7 +141,7 @@ const detectListedWildcard: Check = ({ lines, printed = [] }) => {
     if (url === undefined) return [];
     return {
       hosts: [name],
-      text: [t`The member list has ${url} for ${name}, which clients take for their own host.`, quoteLine(failed)],
+      text: [t`The member list has ${url} for ${name}, which clients treat as their own host.`, quoteLine(failed)],
     };
   });
 };
@@ -169,14 +169,17 @@ const detectDialledElsewhere: Check = inPastedText(({ lines }) => {
   );
   if (first === undefined || address === undefined || isLoopback(first.name) || isSet) return [];
   return {
-    title: t`etcd sends its clients to {listed}, which only its own host reaches`,
+    title: t`etcd directs clients to {listed}, which only its own host can reach`,
     hosts: [first.name],
-    text: [t`The client was given ${first.name}, and dials ${address} later.`, ...failed.slice(0, 2).map(quoteLine)],
+    text: [
+      t`The client is configured with ${first.name} but then connects to ${address}.`,
+      ...failed.slice(0, 2).map(quoteLine),
+    ],
     lines: failed,
     values: { given: first.name, listed: address },
     instructions: [
-      t`Set etcd’s --advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) to http://{given}:2379 (https with TLS), then restart it or recreate its container. The client’s settings are right: it reached {given}, and the member list sent it to {listed}.`,
-      t`If the member list has no such address, the client’s host takes {given} for itself: look into its /etc/hosts.`,
+      t`Set etcd’s --advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) to http://{given}:2379 (https with TLS), then restart it or recreate its container. The client’s settings are correct: it reached {given}, and the member list sent it to {listed}.`,
+      t`If the member list has no such address, the client’s host resolves {given} to itself: check its /etc/hosts.`,
     ],
     commands: ['etcdctl --endpoints={given}:2379 member list', 'getent hosts {given}'],
   };
@@ -195,21 +198,21 @@ const detectHandedOutAddress: Check = inPastedText(({ lines }) => {
   return {
     certainty: hasFailed ? 'likely' : 'possible',
     title: isName
-      ? t`etcd sends its clients to {listed}, a name that this one does not know`
-      : t`etcd sends its clients to {listed}, which only its own host reaches`,
+      ? t`etcd directs clients to {listed}, which this client cannot resolve`
+      : t`etcd directs clients to {listed}, which only its own host can reach`,
     hosts: [given.host],
     text: [
-      t`${given.url} answers, and its list of members has ${listed.url}, which the client dials next.`,
+      t`${given.url} responds, but its member list has ${listed.url}, which the client tries next.`,
       ...found.lines.slice(0, 2).map(quoteLine),
     ],
     lines: found.lines,
     values: { url: given.url, listed: listed.url },
     instructions: [
       isName
-        ? t`etcd runs. Either let the client’s host resolve the names in that list, or set advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) of each member to its own address that clients reach, in the place of {listed}, and restart it.`
-        : t`etcd runs. On its host set advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) to {url} in the place of {listed}, and restart it. With several members each has its own address there.`,
+        ? t`etcd is running. Either make the listed names resolvable on the client’s host, or change each member’s advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) from {listed} to its own client-reachable address and restart it.`
+        : t`etcd is running. On its host, change advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) from {listed} to {url} and restart it. With several members, each uses its own address.`,
       ...(isOfPatroni
-        ? [t`Until then use_proxies: true in Patroni’s section of etcd keeps it from asking for the list.`]
+        ? [t`Until then, use_proxies: true in Patroni’s etcd section stops it from requesting the list.`]
         : []),
     ],
     commands: ['etcdctl --endpoints={url} member list', ({ settings }) => settings, ({ restart }) => restart],
@@ -219,9 +222,9 @@ const detectHandedOutAddress: Check = inPastedText(({ lines }) => {
 export const advertisedClientUrlWrong: Cause = {
   id: 'advertised-client-url-wrong',
   family: 'client',
-  title: t`A member advertises a URL that others cannot use`,
-  explanation: t`Clients that ask the cluster for its members (etcdctl --cluster, Calico, Patroni, the v2 etcdctl) dial the URLs of --advertise-client-urls, and members dial each other’s peer URLs. With localhost, 0.0.0.0, an address inside a container’s network (172.17.0.2) or http on a TLS port, the first call works and the next one fails.`,
-  confusedWith: { 'http-to-tls-port': t`If the endpoint itself was given with http://, correct the endpoint.` },
+  title: t`A member advertises a URL that other hosts cannot use`,
+  explanation: t`Clients that fetch the member list (etcdctl --cluster, Calico, Patroni, the v2 etcdctl) connect to the URLs in --advertise-client-urls, and members connect to each other’s peer URLs. With localhost, 0.0.0.0, a container network address (172.17.0.2) or http on a TLS port, the first call works and the next one fails.`,
+  confusedWith: { 'http-to-tls-port': t`If the endpoint itself starts with http://, correct the endpoint.` },
   patterns: [
     {
       match: /failed to check the health of member \S{1,40} on http:.{0,300}malformed HTTP/,
@@ -261,11 +264,9 @@ export const advertisedClientUrlWrong: Cause = {
   suggestedBy: { 'address-changed': 7 },
   leadsTo: ['http-to-tls-port', 'peer-unreachable'],
   instructions: [
-    t`Set --advertise-client-urls to the address that clients reach, with https, and restart the member.`,
-    ifContainer(
-      t`In a container that is the address of the host, with published ports; the certificate needs it, too.`,
-    ),
-    t`The same holds for --initial-advertise-peer-urls and --initial-cluster. A member that is already in the cluster keeps the peer URL of the member list: change it with "etcdctl member update".`,
+    t`Set --advertise-client-urls to an https address that clients can reach, and restart the member.`,
+    ifContainer(t`In a container, use the host’s address with published ports; the certificate must include it too.`),
+    t`The same applies to --initial-advertise-peer-urls and --initial-cluster. An existing member keeps the peer URL in the member list: change it with "etcdctl member update".`,
   ],
   commands: ['etcdctl member list -w table'],
   fixedBy: 'replay',

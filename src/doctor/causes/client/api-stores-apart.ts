@@ -7,19 +7,19 @@ import { readRecords, toRecordKey } from './shared.ts';
 
 const WRITE_WITH_V3: Remedy = {
   instructions: [
-    t`Write the key with v3, which today’s clients read. Through the JSON gateway that is /v3/kv/put (/v3alpha up to etcd 3.2, /v3beta in 3.3), with key and value in base64.`,
-    t`Let all programs use v3: v2 is off since etcd 3.4 unless --enable-v2 is set, and etcd 3.6 does not have it.`,
+    t`Write the key with v3, which current clients read. With the JSON gateway, use /v3/kv/put (/v3alpha up to etcd 3.2, /v3beta in 3.3) and base64-encode the key and value.`,
+    t`Switch all clients to v3: v2 is disabled since etcd 3.4 unless --enable-v2 is set, and was removed in 3.6.`,
   ],
   commands: ['ETCDCTL_API=3 etcdctl put {key} VALUE', 'ETCDCTL_API=3 etcdctl get --prefix {key}'],
 };
 const READ_WITH_V3: Remedy = {
-  instructions: t`Read with v3, too. It has no folders: --prefix lists all keys that begin with a text.`,
+  instructions: t`Read with v3 too. It has no directories: --prefix lists all keys with a given prefix.`,
   commands: ['ETCDCTL_API=3 etcdctl get --prefix --keys-only {key}'],
 };
 const LET_CLIENT_USE_V3: Remedy = {
   instructions: [
-    t`Let this client use v3: a later version (flannel 0.18, CoreDNS in the place of SkyDNS, Traefik 2), or its setting for it (confd: -backend etcdv3; Traefik 1.7: useAPIV3; Patroni: the section etcd3).`,
-    t`Until then write the key with v2. etcd 3.4 and 3.5 need --enable-v2 for it, and etcd 3.6 does not have it.`,
+    t`Switch this client to v3 by upgrading (flannel 0.18, CoreDNS instead of SkyDNS, Traefik 2) or with a setting (confd: -backend etcdv3; Traefik 1.7: useAPIV3; Patroni: the etcd3 section).`,
+    t`Until then, write the key with v2. This requires --enable-v2 in etcd 3.4 and 3.5 and is not possible in 3.6.`,
   ],
   commands: ['ETCDCTL_API=2 etcdctl set {key} VALUE'],
 };
@@ -31,14 +31,14 @@ const detectSeparateStores: Check = inPastedText(({ lines }) => {
   const { written, key, isTyped } = found;
   const text =
     written === 2
-      ? t`The text shows a key that was written with API v2 and is read with v3.`
-      : t`The text shows a key that was written with API v3 and is read with v2.`;
+      ? t`The text shows a key written with API v2 and read with v3.`
+      : t`The text shows a key written with API v3 and read with v2.`;
   return {
     ...(key !== '' && {
       title:
         written === 2
-          ? t`{key} was written with API v2, and v3, which reads it, has data of its own`
-          : t`{key} was written with API v3, and v2, which reads it, has data of its own`,
+          ? t`{key} was written with API v2 but is read with v3, which has separate data`
+          : t`{key} was written with API v3 but is read with v2, which has separate data`,
     }),
     text: [text, ...found.lines.map(quoteLine)],
     lines: found.lines,
@@ -53,11 +53,11 @@ const detectRecordOfV2: Check = inPastedText(({ lines }) => {
   const [first] = written;
   if (first === undefined || written.some(({ version }) => version === 3)) return [];
   return {
-    title: t`The record was written with API v2 of etcd, and CoreDNS reads v3, which has data of its own`,
+    title: t`The record was written with etcd API v2, but CoreDNS reads v3, which has separate data`,
     text: quoteLine(first.line),
     lines: [first.line],
     values: { key: name === undefined ? first.key : toRecordKey(path, name) },
-    instructions: t`Write the record again with v3. CoreDNS finds it at once, without a restart.`,
+    instructions: t`Write the record again with v3. CoreDNS picks it up immediately, without a restart.`,
     commands: [`ETCDCTL_API=3 etcdctl put {key} '{"host":"ADDRESS","ttl":60}'`],
   };
 });
@@ -65,10 +65,10 @@ const detectRecordOfV2: Check = inPastedText(({ lines }) => {
 export const apiStoresApart: Cause = {
   id: 'api-stores-apart',
   family: 'client',
-  title: t`A key was written through one API of etcd and is read through the other: v2 and v3 have separate data`,
-  explanation: t`etcd keeps the keys of its old API (v2: /v2/keys, etcdctl set, ls and mk) and of today’s (v3: /v3/kv, etcdctl put) apart. Each key exists only where it was written, also if the name is the same, and no data is lost. Up to 3.3 etcdctl uses v2 unless ETCDCTL_API=3 is set, from 3.4 on v3.`,
+  title: t`A key was written with one etcd API and read with the other: v2 and v3 have separate data`,
+  explanation: t`etcd stores keys separately for its old API (v2: /v2/keys, etcdctl set, ls and mk) and its current API (v3: /v3/kv, etcdctl put). A key exists only in the API that wrote it, even if the name is the same; no data is lost. etcdctl defaults to v2 up to 3.3 (unless ETCDCTL_API=3 is set) and to v3 since 3.4.`,
   checks: [detectSeparateStores, detectRecordOfV2],
   leadsTo: ['request-wrong'],
-  instructions: t`Write and read with the same API, best with v3: etcd 3.6 has no other.`,
+  instructions: t`Write and read with the same API, preferably v3, the only one in etcd 3.6.`,
   commands: ['ETCDCTL_API=3 etcdctl put KEY VALUE'],
 };

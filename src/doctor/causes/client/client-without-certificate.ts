@@ -48,12 +48,15 @@ function detectBareEtcdctl(evidence: Evidence): Observation | [] {
   const flags = [/--endpoints/.test(rest) ? '' : ' --endpoints=https://127.0.0.1:2379', ` ${formatClientFlags(files)}`];
   const whole = `${command.slice(0, command.length - rest.length)}${flags.join('')}${rest || ' endpoint health'}`;
   return {
-    title: t`etcdctl was called without certificates, and the etcd of ${files.owner} answers only with them`,
-    text: [t`The command has no --cacert, --cert and --key.`, ...failures.slice(0, 2).map((line) => quoteLine(line))],
+    title: t`etcdctl was run without certificates, but the etcd of ${files.owner} requires them`,
+    text: [
+      t`The command is missing --cacert, --cert and --key.`,
+      ...failures.slice(0, 2).map((line) => quoteLine(line)),
+    ],
     lines: failures,
     instructions: [
-      t`etcd itself need not have a fault. Type the same command with the files of ${files.owner}: --cacert, --cert and --key.`,
-      t`They are in the pod of etcd and on its host, where only root may read them.`,
+      t`etcd itself may be fine. Rerun the command with the files from ${files.owner}: --cacert, --cert and --key.`,
+      t`They are in the etcd pod and on its host, where only root can read them.`,
     ],
     commands: [whole.replace(/ +/g, ' ').trim()],
   };
@@ -71,12 +74,12 @@ const detectClientWithoutCertificate: Check = (evidence) => {
 };
 
 const OF_METRICS: Suspicion = {
-  title: t`The program that reads etcd’s metrics presents no certificate that etcd accepts`,
+  title: t`The metrics scraper does not present a certificate that etcd accepts`,
   evidence: t`/metrics on the client port needs a client certificate, like any other request.`,
   remedy: {
     instructions: [
-      t`Let it ask etcd’s port for metrics, which needs no certificate: --listen-metrics-urls=http://ADDRESS:2381. With kubeadm it is there already, for 127.0.0.1 alone: change it in /etc/kubernetes/manifests/etcd.yaml, and the port in the settings of Prometheus (kubeEtcd.service in its chart).`,
-      t`Or give the job of Prometheus a certificate: ca_file, cert_file and key_file in its tls_config.`,
+      t`Scrape etcd’s metrics port, which needs no certificate: --listen-metrics-urls=http://ADDRESS:2381. kubeadm already enables it, but only on 127.0.0.1: change that in /etc/kubernetes/manifests/etcd.yaml, and change the port in the Prometheus settings (kubeEtcd.service in its chart).`,
+      t`Or give the Prometheus job a certificate: ca_file, cert_file and key_file in its tls_config.`,
     ],
     commands: ['curl -s http://127.0.0.1:2381/metrics | head -n 3'],
   },
@@ -89,10 +92,10 @@ export const clientWithoutCertificate: Cause = {
   id: 'client-without-certificate',
   family: 'client',
   title: t`The client presents no certificate, but the server requires one`,
-  explanation: t`With --client-cert-auth, and also with --trusted-ca-file alone, etcd accepts only clients that present a certificate. This client presents none: a health check, Prometheus, a browser, or etcdctl without --cert and --key. --insecure-skip-tls-verify does not help, because it only skips the check of the server.`,
+  explanation: t`With --client-cert-auth, or even just --trusted-ca-file, etcd accepts only clients that present a certificate. This client does not: it may be a health check, Prometheus, a browser or etcdctl without --cert and --key. --insecure-skip-tls-verify does not help, because it only skips server verification.`,
   confusedWith: {
-    'wrong-ca': t`If etcd’s log has "unknown authority", the client does present a certificate, but its CA is not trusted.`,
-    'routine-warnings': t`If etcd’s log has "EOF", the client closed the connection before the handshake.`,
+    'wrong-ca': t`If etcd logs "unknown authority", the client does present a certificate, but its CA is not trusted.`,
+    'routine-warnings': t`If etcd logs "EOF", the client closed the connection before the handshake.`,
   },
   patterns: [
     {
@@ -127,8 +130,8 @@ export const clientWithoutCertificate: Cause = {
   blocksRequests: true,
   suggestedByClient: suspectScraper,
   instructions: [
-    t`Give the client a certificate and key from the CA that etcd trusts. Some clients do not send a certificate from another CA.`,
-    t`A health check can ask the plain listener of --listen-metrics-urls instead.`,
+    t`Give the client a certificate and key from the CA that etcd trusts. Some clients do not send certificates from other CAs.`,
+    t`Health checks can use the plaintext --listen-metrics-urls listener instead.`,
   ],
   commands: [
     'export ETCDCTL_CACERT=CA ETCDCTL_CERT=CERTIFICATE ETCDCTL_KEY=KEY',

@@ -5,8 +5,8 @@ import type { Cause } from '../types.ts';
 export const endpointsOfSeveralClusters: Cause = {
   id: 'endpoints-of-several-clusters',
   family: 'client',
-  title: t`The client’s endpoints belong to different clusters, or the cluster was made anew`,
-  explanation: t`Each cluster has an ID, which comes with every answer. The client got two of them. Either one of its endpoints is a member of another cluster, often a single one that was started by itself, or all members were set up anew or restored while the client was running.`,
+  title: t`The client’s endpoints belong to different clusters, or the cluster was recreated`,
+  explanation: t`Every response carries the cluster ID, and the client received two different IDs. Either one of its endpoints belongs to another cluster, often a member that was started standalone, or all members were recreated or restored while the client was running.`,
   patterns: [
     {
       match: /Etcd Cluster ID changed from \S{1,40} to \S|UUID of the cluster changed from|EtcdClusterIdChanged/,
@@ -15,8 +15,8 @@ export const endpointsOfSeveralClusters: Cause = {
   ],
   checks: [checkPastedClients],
   instructions: [
-    t`Ask each endpoint by itself for its members. One with another list than the others belongs to another cluster: take it out of the client’s endpoints until it has joined this one.`,
-    t`If all have the same list, restart the client: the cluster was made anew.`,
+    t`Get the member list from each endpoint separately. An endpoint with a different list belongs to another cluster: remove it from the client’s endpoints until it has joined this cluster.`,
+    t`If all lists match, restart the client: the cluster was recreated.`,
   ],
   commands: ['etcdctl --endpoints=https://ADDRESS:2379 member list', 'etcdctl endpoint status -w json'],
 };

@@ -14,37 +14,37 @@ const NOT_SERVED =
 const CLIENTS = [
   {
     match: /\bpatroni/i,
-    instructions: t`Patroni speaks v3 with the section etcd3 in the place of etcd. Its keys begin anew there: stop Patroni on all nodes, the primary last, rename the section, and start the former primary first.`,
+    instructions: t`Patroni uses v3 with the etcd3 section instead of etcd. Its keys do not carry over: stop Patroni on all nodes (primary last), rename the section and start the former primary first.`,
   },
   {
     match: /\bvault\b/i,
-    instructions: t`In Vault’s section storage "etcd" set etcd_api = "v3", and list the members in "address".`,
+    instructions: t`In Vault’s storage "etcd" section, set etcd_api = "v3" and list the members in "address".`,
   },
   {
     match: /\btraefik/i,
-    instructions: t`Traefik 2 speaks v3. Traefik 1.7 does with useAPIV3 = true in its section [etcd].`,
+    instructions: t`Traefik 2 uses v3. Traefik 1.7 needs useAPIV3 = true in its [etcd] section.`,
   },
   {
     match: /\bregistrator\b/i,
-    instructions: t`Registrator knows v2 alone. Take a program that speaks v3 in its place, or the labels of Docker with Traefik 2.`,
+    instructions: t`Registrator supports only v2. Replace it with a v3 client, or use Docker labels with Traefik 2.`,
   },
   { match: /\bconfd\b/, instructions: t`Start confd with -backend etcdv3.` },
   {
     match: /\bskydns\b/i,
-    instructions: t`SkyDNS knows v2 alone. CoreDNS takes its place: its plugin "etcd" reads the same records from v3.`,
+    instructions: t`SkyDNS supports only v2. Replace it with CoreDNS, whose "etcd" plugin reads the same records from v3.`,
   },
   {
     match: /\bflannel/i,
     instructions: t`Use flannel 0.18 or later, and write its configuration again with v3: etcdctl put /coreos.com/network/config.`,
   },
-  { match: /\bcalico/i, instructions: t`Use Calico 3: its etcdv3 datastore speaks v3.` },
+  { match: /\bcalico/i, instructions: t`Use Calico 3: its etcdv3 datastore uses v3.` },
   {
     match: /cluster-store|\bdockerd?\b.*etcd:\/\//,
-    instructions: t`Docker’s cluster store knows v2 alone. Use swarm mode, which needs no etcd.`,
+    instructions: t`Docker’s cluster store supports only v2. Use swarm mode, which does not need etcd.`,
   },
   {
     match: /\bcurl\b.*\/v2\//,
-    instructions: t`Ask v3 in the place of v2: etcdctl put and get, or /v3/kv/put and /v3/kv/range, which take keys and values in base64.`,
+    instructions: t`Use v3 instead of v2: etcdctl put and get, or /v3/kv/put and /v3/kv/range with base64-encoded keys and values.`,
   },
 ] satisfies Pattern[];
 
@@ -60,18 +60,18 @@ const detectOldServer: Check = inPastedText(({ lines }) => {
   const failed = lines.filter(({ raw, program }) => program !== 'etcd' && UNKNOWN_PROTOCOL.test(raw));
   if (old === undefined || failed.length === 0) return [];
   return {
-    title: t`This etcd is of version 2 and does not know API v3, which the client uses`,
-    text: [t`This client speaks v3, and the text names an etcd 2, which does not know it.`, quoteLine(old)],
+    title: t`The client uses API v3, which etcd 2 does not support`,
+    text: [t`This client uses v3, but the text mentions etcd 2, which does not support it.`, quoteLine(old)],
     lines: failed,
     instructions: [
-      t`Upgrade etcd to 3.0, and from there to one minor version after the other. The keys of v2 stay, and have to be migrated for clients of v3.`,
-      t`Kubernetes up to 1.12 also takes --storage-backend=etcd2.`,
+      t`Upgrade etcd to 3.0, then one minor version at a time. The v2 keys are kept but must be migrated for v3 clients.`,
+      t`Kubernetes up to 1.12 also accepts --storage-backend=etcd2.`,
     ],
     commands: ['etcd --version'],
   };
 });
 
-const UNTIL_THEN = t`Until then --enable-v2=true on each member of etcd 3.4 or 3.5 serves the old API. etcd 3.6 does not have it.`;
+const UNTIL_THEN = t`Until then, set --enable-v2=true on each etcd 3.4 or 3.5 member to serve the old API. It was removed in etcd 3.6.`;
 
 const detectOldClient: Check = inPastedText(({ lines }) => {
   const asksV2 = lines.some(({ raw }) => /\/v2\/(?:keys|members|stats|machines|auth)\b/.test(raw));
@@ -81,7 +81,7 @@ const detectOldClient: Check = inPastedText(({ lines }) => {
   const step = refused.length === 0 ? undefined : CLIENTS.find(({ match }) => isNamed(match))?.instructions;
   if (step === undefined) return [];
   return {
-    title: t`The client uses API v2, which etcd does not serve by itself since 3.4`,
+    title: t`The client uses API v2, which is disabled by default since etcd 3.4`,
     text: refused.slice(0, 3).map(quoteLine),
     lines: refused,
     instructions: [step, UNTIL_THEN],
@@ -92,13 +92,13 @@ const detectOldClient: Check = inPastedText(({ lines }) => {
 export const etcdctlApiVersion: Cause = {
   id: 'etcdctl-api-version',
   family: 'client',
-  title: t`The client asks for an API that this etcd does not serve`,
-  explanation: t`The old API (v2, under /v2/) and today’s (v3) have other commands, flags and data. Up to 3.3 etcdctl used v2 unless ETCDCTL_API=3 was set. From 3.4 on etcd does not serve v2 (until 3.5 --enable-v2 brings it back), and clients of v2 get "404 page not found". An etcd 2 does not know v3.`,
+  title: t`The client uses an API that this etcd does not serve`,
+  explanation: t`The old API (v2, under /v2/) and the current API (v3) have different commands, flags and data. Up to 3.3, etcdctl used v2 unless ETCDCTL_API=3 was set. Since 3.4, etcd does not serve v2 (--enable-v2 restores it up to 3.5), and v2 clients get "404 page not found". etcd 2 does not support v3.`,
   patterns: [
     {
       match: /No help topic for '/,
       when: ifText((lines) => lines.some(({ raw }) => /(?:^|[$#] )ETCDCTL_API=3\s*$/.test(raw))),
-      instructions: t`ETCDCTL_API=3 on a line of its own stays in the shell, and etcdctl does not get it. Export it, or write it before the command.`,
+      instructions: t`On its own line, ETCDCTL_API=3 sets a shell variable that etcdctl does not see. Export it, or put it in front of the command.`,
       commands: ['export ETCDCTL_API=3'],
     },
     {
@@ -110,7 +110,7 @@ export const etcdctlApiVersion: Cause = {
       match: /unknown service (?:v3lockpb|v3electionpb)\b/,
       blames: 'nobody',
       when: ifText((lines) => hasReleaseBefore(lines, '3.2.0')),
-      instructions: t`etcd has locks and elections since 3.2: upgrade it, from each minor version to the next.`,
+      instructions: t`Locks and elections require etcd 3.2 or later: upgrade one minor version at a time.`,
     },
     {
       match:
@@ -121,13 +121,13 @@ export const etcdctlApiVersion: Cause = {
       match:
         /Detected Etcd version (?<has>\S{1,20}) is lower than (?<release>[\d.]+\d)|not supported on version lower than (?<release2>[\d.]+\d)|etcd cluster version (?<old>\S{1,20}) is less than the required version (?<release3>[\d.]+\d)/,
       blames: 'nobody',
-      instructions: t`This client needs etcd {release} or later. Upgrade etcd, from each minor version to the next, or use an older release of the client.`,
+      instructions: t`This client needs etcd {release} or later. Upgrade etcd one minor version at a time, or use an older client.`,
       commands: ['etcd --version'],
     },
     {
       match: /gRPC gateway is not enabled in etcd cluster/,
       blames: 'nobody',
-      instructions: t`This client uses etcd’s gateway for HTTP and JSON. A configuration file switches it off unless it has enable-grpc-gateway: true. Add that on each member, and restart them one by one.`,
+      instructions: t`This client uses etcd’s HTTP/JSON gateway. With a configuration file, the gateway is disabled unless the file has enable-grpc-gateway: true. Add that on each member and restart them one at a time.`,
       commands: [({ settings }) => settings, ({ restart }) => restart],
     },
     // The path of the JSON gateway depends on the release, too: /v3alpha up to 3.2, /v3beta in 3.3, /v3 from 3.4 on.
@@ -152,9 +152,9 @@ export const etcdctlApiVersion: Cause = {
   checks: [detectOldClient, detectOldServer],
   suggestedBy: { upgraded: 5 },
   instructions: [
-    t`Set ETCDCTL_API=3 for an etcdctl before 3.4, and use today’s commands, flags and variables: endpoint health, --cacert, --cert, --key, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY. Let other clients speak v3 (Patroni: the section etcd3).`,
-    t`If a client of v3 gets "404" (Patroni with etcd3): set enable-grpc-gateway: true in etcd’s configuration file, which older releases need, and restart the members one by one.`,
-    t`Compare the versions and upgrade the older side. Keys that were stored with v2 are migrated while etcd is still of version 3.4 or earlier.`,
+    t`Set ETCDCTL_API=3 for etcdctl before 3.4, and use the current commands, flags and variables: endpoint health, --cacert, --cert, --key, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY. Switch other clients to v3 (Patroni: the etcd3 section).`,
+    t`If a v3 client gets "404" (Patroni with etcd3): set enable-grpc-gateway: true in etcd’s configuration file (older versions need it) and restart the members one at a time.`,
+    t`Compare the versions and upgrade the older side. Migrate any v2 keys while still on etcd 3.4 or earlier.`,
   ],
   commands: ['ETCDCTL_API=3 etcdctl endpoint health', 'etcdctl version'],
 };

@@ -22,12 +22,12 @@ const detectLostLease: Check = inPastedText(({ lines }) => {
 export const leaseLost: Cause = {
   id: 'lease-lost',
   family: 'client',
-  title: t`The client’s lease in etcd has run out, and with it its lock and its keys`,
-  explanation: t`A client that holds a lock or announces itself renews a lease every few seconds. If etcd or the network is too slow for that, etcd removes the lease with all of its keys. Most clients then take a new lease. Some go on with the old one, and each of their requests fails until they are restarted.`,
+  title: t`The client’s etcd lease has expired, along with its lock and keys`,
+  explanation: t`A client that holds a lock or registers itself renews a lease every few seconds. If etcd or the network is too slow, etcd removes the lease and all its keys. Most clients then get a new lease. Some keep using the old one, and all their requests fail until they are restarted.`,
   checks: [detectLostLease],
   instructions: [
-    t`Restart the client if it does not recover by itself: it then takes a new lease. Some old clients never do (Vault of 2017): update them.`,
-    t`Find out why the lease was not renewed in time: a slow disk or network, a new leader, or a client that stood still.`,
+    t`If the client does not recover, restart it to get a new lease. Some old clients never recover (Vault from 2017): update them.`,
+    t`Find out why the lease was not renewed in time: a slow disk or network, a leader change or a stalled client.`,
   ],
   commands: ['etcdctl endpoint status --cluster -w table', ({ log }) => log(200)],
 };

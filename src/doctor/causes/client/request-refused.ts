@@ -24,8 +24,8 @@ const isOfEtcd = ({ raw, program }: LogLine, lines: readonly LogLine[]): boolean
 export const requestRefused: Cause = {
   id: 'request-refused',
   family: 'client',
-  title: t`etcd answers, and refuses the request itself`,
-  explanation: t`The answer has a status code of etcd, so address, network and certificates are fine. The request lacks something, or the user may not do it.`,
+  title: t`etcd is responding but rejects the request`,
+  explanation: t`The response has an etcd status code, so the address, network and certificates are fine. The request is incomplete, or the user lacks permission.`,
   patterns: [
     {
       match: anyOf(
@@ -46,8 +46,8 @@ export const requestRefused: Cause = {
   ],
   isLastResort: true,
   instructions: [
-    t`Compare the versions of client and etcd, and turn on the client’s debug log: it shows which request is refused.`,
-    t`InvalidArgument (3) is also the answer to a request without a login where etcd’s users are switched on. PermissionDenied (7) and Unauthenticated (16) are about the user, too.`,
+    t`Compare the client and etcd versions, and turn on the client’s debug log to see which request is rejected.`,
+    t`With authentication enabled, etcd also returns InvalidArgument (3) for a request without a login. PermissionDenied (7) and Unauthenticated (16) concern the user too.`,
   ],
   commands: ['etcdctl auth status', 'etcdctl version'],
 };

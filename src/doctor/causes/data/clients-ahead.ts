@@ -21,11 +21,11 @@ const detectClientsAhead: Check = inPastedText(({ lines, userContext = [] }) => 
 export const clientsAhead: Cause = {
   id: 'clients-ahead',
   family: 'data',
-  title: t`Clients still go by revisions from before the restore, and miss changes`,
-  explanation: t`etcd counts its changes, and clients wait for what follows the last one that they have seen. A restored cluster begins at the number of its snapshot. Until it has passed the old one, such a client gets nothing.`,
+  title: t`Clients still use revisions from before the restore and miss changes`,
+  explanation: t`etcd numbers its changes, and clients wait for revisions after the last one they saw. A restored cluster starts at the snapshot’s revision. Until it passes the old revision, these clients receive nothing.`,
   checks: [detectClientsAhead],
   instructions: [
-    t`etcd itself needs nothing. Start its clients again, so that they read everything anew. In Kubernetes first all API servers, then controller managers, schedulers and kubelets, and operators that watch objects.`,
-    t`For the next restore: etcdutl 3.6 has --bump-revision 1000000000 --mark-compacted, which spares clients that.`,
+    t`etcd itself is fine. Restart its clients so that they reread everything. In Kubernetes, restart all API servers first, then controller managers, schedulers, kubelets and operators that watch objects.`,
+    t`To avoid this on the next restore, use etcdutl 3.6 with --bump-revision 1000000000 --mark-compacted.`,
   ],
 };

@@ -8,7 +8,7 @@ const detectDeletedData = forEachMember(({ name, process, sample, dataDir, conta
   if (dataDir === undefined || dataDir.hasWal) return undefined;
   const lost = dataDir.exists ? t`no longer has its log` : t`no longer exists`;
   return {
-    text: t`etcd on ${name} still answers, but ${dataDir.path} ${lost}: it was deleted or moved while etcd was running.`,
+    text: t`etcd on ${name} is still responding, but ${dataDir.path} ${lost}: it was deleted or moved while etcd was running.`,
     values: { path: dataDir.path, pid: String(process.pid) },
   };
 });
@@ -16,22 +16,22 @@ const detectDeletedData = forEachMember(({ name, process, sample, dataDir, conta
 export const dataDeleted: Cause = {
   id: 'data-deleted',
   family: 'data',
-  title: t`The data directory was deleted while etcd runs`,
-  explanation: t`A running etcd keeps its files open and continues to serve after they are deleted. At the next restart or power cut all data is lost.`,
+  title: t`The data directory was deleted while etcd was running`,
+  explanation: t`A running etcd keeps its files open and continues to serve after they are deleted. The next restart or power outage loses all data.`,
   checks: [detectDeletedData],
   suggestedBy: { 'host-remade': 7, 'disk-lost': 6 },
   leadsTo: ['already-bootstrapped', 'database-damaged', 'disk-error'],
   instructions: [
-    t`Do not restart etcd and do not request a snapshot: etcd would look for the deleted file and stop. The first command copies the database from the open file.`,
-    ifOthersHealthy(t`Then remove this member and add it again: it copies the data from the others.`),
+    t`Do not restart etcd or take a snapshot: etcd would look for the deleted file and exit. The first command copies the database from the open file.`,
+    ifOthersHealthy(t`Then remove this member and add it again: it copies the data from the other members.`),
     onlyIf(
       'alone',
-      t`Restore the copy into a new data directory, with the member’s own --name, --initial-cluster and --initial-advertise-peer-urls. etcd 3.4 has "etcdctl snapshot restore" for that.`,
+      t`Restore the copy into a new data directory with the member’s own --name, --initial-cluster and --initial-advertise-peer-urls. On etcd 3.4, use "etcdctl snapshot restore".`,
     ),
   ],
   commands: [
     `sudo sh -c 'for f in /proc/$1/fd/*; do case $(readlink "$f") in */snap/db*) kill -STOP $1; cp "$f" etcd-rescue.db; kill -CONT $1;; esac; done' sh {pid}`,
     onlyIf('alone', 'etcdutl snapshot restore etcd-rescue.db --skip-hash-check --data-dir /var/lib/etcd.restored'),
   ],
-  approach: t`Do not restart etcd. Rescue the database from the running process first.`,
+  approach: t`Do not restart etcd. Recover the database from the running process first.`,
 };

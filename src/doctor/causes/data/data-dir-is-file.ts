@@ -6,8 +6,8 @@ import { type Cause, DOWN, ifOthersHealthy } from '../types.ts';
 export const dataDirIsFile: Cause = {
   id: 'data-dir-is-file',
   family: 'data',
-  title: t`The data directory is not a directory, or holds something else`,
-  explanation: t`The path is a file, holds something else than etcd’s data, or both a member and an old v2 proxy. kubeadm wants an empty directory for a new member, so that nothing of an earlier cluster is taken over by mistake.`,
+  title: t`The data directory is not a directory or has unexpected contents`,
+  explanation: t`The path is a file, contains something other than etcd data, or contains both a member and an old v2 proxy. kubeadm requires an empty directory for a new member so that data from an earlier cluster is not reused by mistake.`,
   patterns: [
     {
       match:
@@ -20,11 +20,11 @@ export const dataDirIsFile: Cause = {
       on: 'text',
       // An intended proxy logs this too, so the user has to complain.
       when: ifText((lines) => lines.some(({ isProse }) => isProse === true)),
-      title: t`This host was a proxy before, so etcd starts it as a proxy again`,
+      title: t`This host used to be a proxy, so etcd starts as a proxy again`,
       instructions: [
-        t`etcd falls back to a proxy where the cluster was already complete at its first start, and remembers that in the folder "proxy" of its data directory. A proxy has no data of the cluster.`,
+        t`etcd falls back to proxy mode if the cluster is already complete on its first start, and records this in the "proxy" subdirectory of its data directory. A proxy holds no cluster data.`,
         ifOthersHealthy(
-          t`To make it a member: announce it on one that runs ("member add"), stop etcd here, rename the folder "proxy", and start it with --initial-cluster-state=existing and all members in --initial-cluster. Take --discovery out of its settings.`,
+          t`To make it a member: run "member add" on a running member, stop etcd on this host, rename the "proxy" directory and start etcd with --initial-cluster-state=existing and all members in --initial-cluster. Remove --discovery from its settings.`,
         ),
       ],
       commands: ['etcdctl member list', ({ settings }) => settings],
@@ -32,7 +32,7 @@ export const dataDirIsFile: Cause = {
     {
       match: /DirAvailable\S{0,40}\]: .{0,120} is not empty|\/var\/lib\/etcd\S{0,40} is not empty/,
       certainty: 'proved',
-      summary: t`The data directory of HOST is not empty; it may hold the data of an earlier etcd.`,
+      summary: t`The data directory on HOST is not empty; it may contain data from an earlier etcd.`,
     },
     // Older versions log no reason.
     { match: /(?:error listing data dir|failed to list data directory): (?!.{0,300}permission denied)/, on: 'text' },
@@ -41,17 +41,17 @@ export const dataDirIsFile: Cause = {
   // A file cannot hold data.
   leadsTo: [...DOWN, 'already-bootstrapped'],
   instructions: [
-    t`Correct --data-dir, or look at what lies there: it may be the data of a cluster.`,
-    ifOthersHealthy(t`Move it away, and keep it.`),
+    t`Correct --data-dir, or inspect its contents: they may be a cluster’s data.`,
+    ifOthersHealthy(t`Move it aside and keep it.`),
   ],
   commands: ['ls -la /var/lib/etcd'],
   fixedBy: 'replay',
   remedies: {
     'static-pod': {
       instructions: [
-        t`kubeadm wants an empty directory. If this host is a control plane that is in use, there is nothing to set up: leave it as it is.`,
-        t`If an earlier attempt failed, or that cluster is given up, save what you need of its data first: "kubeadm reset" deletes it. Run that on this host alone, then "init" or "join" again.`,
-        t`If only "lost+found" is in it, because it is a disk of its own, let kubeadm go on with --ignore-preflight-errors=DirAvailable--var-lib-etcd.`,
+        t`kubeadm requires an empty directory. If this host is an active control plane, there is nothing to set up: leave it as is.`,
+        t`If an earlier attempt failed or the cluster is retired, back up any data you need first: "kubeadm reset" deletes it. Run that on this host only, then retry "init" or "join".`,
+        t`If it is a dedicated disk that contains only "lost+found", run kubeadm with --ignore-preflight-errors=DirAvailable--var-lib-etcd.`,
       ],
       commands: ['ls -la /var/lib/etcd', 'sudo crictl ps -a --name etcd'],
     },

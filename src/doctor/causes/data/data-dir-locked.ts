@@ -11,7 +11,7 @@ const detectSharedDataDir = forEachMember((member, { members }) => {
     (each) => each !== member && host !== undefined && each.host === host && each.dataDir?.path === dataDir?.path,
   );
   if (dataDir === undefined || other === undefined || sample?.healthy !== false) return undefined;
-  return t`${name} and ${other.name} both have the data directory ${dataDir.path}.`;
+  return t`${name} and ${other.name} both use the data directory ${dataDir.path}.`;
 });
 
 const detectTwoProcesses = forEachMember(({ name, facts, dataDir, container }) => {
@@ -19,14 +19,14 @@ const detectTwoProcesses = forEachMember(({ name, facts, dataDir, container }) =
   // Other processes on this host may run in containers, where the same path is another folder.
   if (dataDir === undefined || container !== undefined || both.length < 2) return undefined;
   const named = both.map(({ pid, service }) => `${pid}${service === undefined ? '' : ` (${service})`}`);
-  return t`On ${name} the processes ${formatList(named)} both have the data directory ${dataDir.path}.`;
+  return t`On ${name}, processes ${formatList(named)} both use the data directory ${dataDir.path}.`;
 });
 
 export const dataDirLocked: Cause = {
   id: 'data-dir-locked',
   family: 'data',
-  title: t`Another etcd uses the same data directory`,
-  explanation: t`Another process has the database file open: a second etcd with the same --data-dir, or the old one that has not stopped yet. etcd waits without an error, and its port stays closed.`,
+  title: t`Another etcd is using the same data directory`,
+  explanation: t`Another process has the database file open: a second etcd with the same --data-dir, or an old one that has not stopped yet. etcd waits without reporting an error, and its port stays closed.`,
   patterns: [
     {
       match:

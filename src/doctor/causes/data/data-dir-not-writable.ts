@@ -25,15 +25,15 @@ const detectWrongUnitUser = forEachMember((member, { lines }) => {
   return {
     text:
       user === undefined
-        ? t`The unit ${manager.name ?? 'etcd'} on ${name} has no User=, so etcd starts as root, and ${path} belongs to ${owner}.`
-        : t`${formatDirective(user)} on ${name} has another user than the data: ${path} belongs to ${owner}.`,
+        ? t`The unit ${manager.name ?? 'etcd'} on ${name} has no User=, so etcd starts as root, but ${path} is owned by ${owner}.`
+        : t`${formatDirective(user)} on ${name} does not match the data’s owner: ${path} is owned by ${owner}.`,
     certainty: 'proved',
     lines: refused,
     values: { path, file: path },
     instructions:
       user === undefined
-        ? t`Write User=${owner} under [Service] in the unit, and start it again. The owner of the data is right: leave it as it is.`
-        : t`Correct or remove that line, and start etcd again. The owner of the data is right: leave it as it is.`,
+        ? t`Add User=${owner} under [Service] in the unit and start it again. The data’s owner is correct: do not change it.`
+        : t`Correct or remove that line and start etcd again. The data’s owner is correct: do not change it.`,
     commands: [({ settings }) => settings, ({ reload }) => reload, ({ restart }) => restart],
   };
 });
@@ -59,7 +59,7 @@ const detectUnwritableDataDir = forEachMember(({ name, process, notRunning, fact
     owner === user
       ? (mode & OWNER_CAN_CREATE) === OWNER_CAN_CREATE
       : (mode & (GROUP_CAN_CREATE | OTHERS_CAN_CREATE)) !== 0;
-  const owned = t`${path} on ${name} belongs to ${owner} with mode ${formatMode(mode)}`;
+  const owned = t`${path} on ${name} is owned by ${owner} with mode ${formatMode(mode)}`;
   return may ? undefined : { text: t`${owned}; etcd runs as ${user}.`, values: { ...values, user } };
 });
 
@@ -72,7 +72,7 @@ const detectForeignDataOwner = forEachMember(({ name, process, notRunning, dataD
   );
   return {
     certainty: denied ? 'proved' : 'likely',
-    text: t`${alien.path} on ${name} belongs to ${alien.owner}, not to the service user.`,
+    text: t`${alien.path} on ${name} is owned by ${alien.owner}, not the service user.`,
     values: { path: dataDir?.path ?? alien.path, file: alien.path },
   };
 });
@@ -86,12 +86,12 @@ const detectWindowsDenial = inPastedText(({ lines }) => {
   );
   if (denied.length === 0) return [];
   return {
-    title: t`Windows does not let etcd write in its data directory`,
+    title: t`Windows does not let etcd write to its data directory`,
     text: denied.map(quoteLine),
     lines: denied,
     instructions: [
-      t`Without --data-dir etcd makes the folder where it was started, and below "Program Files" only administrators may do that. Give it a folder of its own: etcd.exe --data-dir C:\\etcd-data`,
-      t`If the folder must stay, give the account that runs etcd the right to change it (Properties, Security).`,
+      t`Without --data-dir, etcd creates its data directory in the working directory, and only administrators can do that under "Program Files". Use a dedicated directory: etcd.exe --data-dir C:\\etcd-data`,
+      t`To keep the current directory, grant etcd’s account permission to modify it (Properties, Security).`,
     ],
   };
 });
@@ -99,10 +99,10 @@ const detectWindowsDenial = inPastedText(({ lines }) => {
 export const dataDirNotWritable: Cause = {
   id: 'data-dir-not-writable',
   family: 'data',
-  title: t`etcd cannot use its data directory: its owner or mode is wrong`,
-  explanation: t`The data directory belongs to another user than the one that etcd runs as. In a container the user’s number counts (Bitnami’s image: 1001). Or a security module forbids it. Releases around 3.4.10 also refuse a directory that others can read.`,
+  title: t`etcd cannot use its data directory: wrong owner or mode`,
+  explanation: t`The data directory is not owned by the user that etcd runs as. In a container, the numeric user ID is what matters (Bitnami’s image: 1001). A security module may also deny access. Versions around 3.4.10 also reject a directory that other users can read.`,
   confusedWith: {
-    'apparmor-denied': t`If owner and mode are right and the audit log has "avc: denied", SELinux denies the access.`,
+    'apparmor-denied': t`If the owner and mode are correct and the audit log shows "avc: denied", SELinux is denying access.`,
   },
   patterns: [
     { match: /without desired (?:file )?permission/, on: 'text', certainty: 'proved' },
@@ -129,22 +129,22 @@ export const dataDirNotWritable: Cause = {
   suggestedBy: { restored: 7, 'disk-lost': 5 },
   leadsTo: DOWN,
   instructions: [
-    t`Give the directory to the user that etcd runs as, with mode 0700.`,
-    ifContainer(t`In Kubernetes, use fsGroup for that.`),
+    t`Make the user that etcd runs as the directory’s owner, with mode 0700.`,
+    ifContainer(t`In Kubernetes, use fsGroup.`),
   ],
   commands: ['sudo chown -R etcd:etcd /var/lib/etcd', 'sudo chmod 0700 /var/lib/etcd'],
   fixedBy: 'replay',
   unitDirectives: /^(?:User|Group)$/,
   remedies: {
     container: {
-      instructions: t`On the host, give the folder that is mounted there to the container’s user. Bitnami’s image runs as user 1001: sudo chown -R 1001 FOLDER`,
+      instructions: t`On the host, make the container’s user the owner of the mounted directory. Bitnami’s image runs as user 1001: sudo chown -R 1001 FOLDER`,
     },
     openshift: {
-      instructions: t`OpenShift lets a pod run as a user of its project, and the volume belongs to another one. Give the pod an fsGroup from the range of the project, or let its service account keep the chart’s own user (security context constraint nonroot-v2 or anyuid).`,
+      instructions: t`OpenShift runs the pod as a user from its project, but a different user owns the volume. Give the pod an fsGroup from the project’s range, or let its service account keep the chart’s user (security context constraint nonroot-v2 or anyuid).`,
       commands: [({ status }) => status],
     },
     pod: {
-      instructions: t`Give the volume to etcd’s user through the pod: fsGroup in the chart’s values (podSecurityContext), or volumePermissions.enabled=true where the storage ignores fsGroup, as NFS and hostPath do.`,
+      instructions: t`Set the volume’s ownership through the pod: fsGroup in the chart’s values (podSecurityContext), or volumePermissions.enabled=true if the storage ignores fsGroup, as NFS and hostPath do.`,
       commands: [({ status }) => status],
     },
   },

@@ -27,11 +27,11 @@ const detectRenamedFolder: Check = inPastedText(({ lines }) => {
   if (complaint === undefined || name === undefined || former === undefined) return [];
   if (lines.some(({ raw }) => ANY_DATA_DIR.test(raw))) return [];
   return {
-    title: t`The data is still there: etcd has another name now, and so uses another folder`,
-    text: t`There is a folder ${former}.etcd, and etcd was started with the name ${name}, which makes it use ${name}.etcd.`,
+    title: t`The data still exists: etcd was renamed and now uses a different directory`,
+    text: t`The directory ${former}.etcd exists, but etcd was started with the name ${name}, so it uses ${name}.etcd.`,
     instructions: [
-      t`Without --data-dir etcd keeps its data in a folder NAME.etcd, where it is started. Stop it, and copy ${former}.etcd to be safe.`,
-      t`Then start it with --name ${former} as before, or with --data-dir and the whole path of ${former}.etcd. What was written since is in the new folder.`,
+      t`Without --data-dir, etcd keeps its data in NAME.etcd in the working directory. Stop etcd and copy ${former}.etcd to be safe.`,
+      t`Then start it with --name ${former} as before, or with --data-dir set to the full path of ${former}.etcd. Anything written since then is in the new directory.`,
     ],
     commands: [`ls -la ${former}.etcd/member`],
   };
@@ -49,12 +49,12 @@ const detectVolatileData: Check = inPastedText(({ lines }) => {
   if (shown === undefined || path === undefined || (!isRelative && !isEmptied)) return [];
   return {
     title: isEmptied
-      ? t`etcd’s data is in a folder that the system empties when it starts`
-      : t`etcd’s data folder depends on where etcd is started, and it was started elsewhere`,
+      ? t`etcd’s data is in a directory that is emptied at boot`
+      : t`etcd’s data path depends on the working directory, which has changed`,
     text: [quoteLine(shown), quoteLine(complaint)],
     instructions: [
-      t`Look for a folder "member" of the former data, and copy it before you start anything there. What was in /tmp or /run is gone after a reboot: then only a snapshot or another member has the data.`,
-      t`Set --data-dir to a whole path that stays, such as /var/lib/etcd.`,
+      t`Find the old data’s "member" directory and copy it before starting anything there. Data in /tmp or /run is gone after a reboot; only a snapshot or another member still has it.`,
+      t`Set --data-dir to a persistent absolute path, such as /var/lib/etcd.`,
     ],
     commands: ['sudo find / -xdev -type d -path "*/member/snap" 2>/dev/null', ({ settings }) => settings],
   };
@@ -63,9 +63,9 @@ const detectVolatileData: Check = inPastedText(({ lines }) => {
 export const dataDirVolatile: Cause = {
   id: 'data-dir-volatile',
   family: 'data',
-  title: t`etcd’s data is in a folder that does not stay`,
-  explanation: t`Without --data-dir, or with a path that does not begin with "/", etcd makes its folder where it is started: started elsewhere, it begins with an empty one. /tmp and /run are emptied at each boot.`,
+  title: t`etcd’s data directory is not persistent`,
+  explanation: t`Without --data-dir, or with a path that does not start with "/", etcd creates its data directory in the working directory, so starting it elsewhere gives it an empty one. /tmp and /run are emptied at every boot.`,
   checks: [detectRenamedFolder, detectVolatileData],
-  instructions: t`Set --data-dir to a whole path that stays, such as /var/lib/etcd.`,
-  approach: t`Rescue the former data first, then give etcd persistent storage.`,
+  instructions: t`Set --data-dir to a persistent absolute path, such as /var/lib/etcd.`,
+  approach: t`Recover the old data first, then give etcd persistent storage.`,
 };

@@ -24,8 +24,8 @@ const detectDataInContainer: Check = inPastedText(({ lines }) => {
   return {
     text: [
       volume === undefined
-        ? t`The container of etcd has no volume.`
-        : t`The container has a volume at ${volume}, but etcd’s data is at ${folder ?? t`its default place, outside of it`}.`,
+        ? t`The etcd container has no volume.`
+        : t`The container has a volume at ${volume}, but etcd’s data is at ${folder ?? t`its default path, outside the volume`}.`,
       quoteLine(complaint),
     ],
     values: { folder: volume ?? folder ?? '/etcd-data' },
@@ -35,13 +35,13 @@ const detectDataInContainer: Check = inPastedText(({ lines }) => {
 export const dataInContainer: Cause = {
   id: 'data-in-container',
   family: 'data',
-  title: t`etcd’s data was in the container itself, and is gone with it`,
-  explanation: t`Whatever a container writes outside of its volumes is removed with the container: by "docker rm", "docker compose down", or when a changed image or setting makes it anew. A restart alone keeps it.`,
+  title: t`etcd’s data was stored in the container and was removed with it`,
+  explanation: t`Anything a container writes outside its volumes is removed with it: by "docker rm", by "docker compose down" or when an image or setting change recreates it. A plain restart keeps the data.`,
   checks: [detectDataInContainer],
   instructions: [
-    t`Look for the old container before anything else: if it still exists, its data does, too, and can be copied out.`,
-    t`Give the container a volume at {folder}, and start etcd with --data-dir={folder}. In a compose file: volumes: ["etcd-data:{folder}"], and etcd-data: below the top "volumes:".`,
+    t`Look for the old container first: if it still exists, you can copy the data out.`,
+    t`Mount a volume at {folder} and start etcd with --data-dir={folder}. In a compose file: volumes: ["etcd-data:{folder}"], plus etcd-data: under the top-level "volumes:".`,
   ],
   commands: ['sudo docker ps -a', 'sudo docker volume ls'],
-  approach: t`Rescue the former data first, then give etcd persistent storage.`,
+  approach: t`Recover the old data first, then give etcd persistent storage.`,
 };

@@ -49,15 +49,15 @@ const detectDifferingData: Check = inPastedText((evidence) => {
   if (!isHashed && !isCounted) return [];
   const odd = isHashed ? findOdd(hashes) : [];
   return {
-    title: t`The members answer differently, so the data of one may be wrong`,
+    title: t`The members return different results, so one may have bad data`,
     text: isHashed
-      ? t`The hash of ${odd.join(', ')} is another one than that of the other members.`
-      : t`The members count different numbers of keys: ${unique(counted.map(({ raw }) => COUNT.exec(raw)?.[1] ?? '')).join(', ')}.`,
+      ? t`The hash of ${odd.join(', ')} differs from that of the other members.`
+      : t`The members report different key counts: ${unique(counted.map(({ raw }) => COUNT.exec(raw)?.[1] ?? '')).join(', ')}.`,
     lines: isHashed ? lines.filter((line) => HASH.test(line.raw)) : counted,
     instructions: [
-      t`Ask all members at one revision, a little below the newest of "endpoint status": while clients write, hashes and numbers differ by themselves.`,
-      t`If one still differs, its data is wrong, and an upgrade does not repair it. Save a snapshot of a member that agrees with most others. Then the one that differs is replaced: its entry leaves the list, and it is added again with an empty data directory, which it fills from the others.`,
-      t`First bring all members to the newest release of their minor version: 3.5.0 to 3.5.5 could lose changes when they were killed.`,
+      t`Query all members at the same revision, slightly below the latest in "endpoint status": hashes and counts naturally differ while clients are writing.`,
+      t`If a member still differs, its data is bad, and an upgrade will not repair it. Take a snapshot of a member that agrees with most others. Then replace the bad member: remove it from the member list and add it again with an empty data directory, which it fills from the other members.`,
+      t`First upgrade all members to the latest patch release of their minor version: 3.5.0 to 3.5.5 could lose changes when killed.`,
     ],
     commands: [
       'etcdctl endpoint status --cluster -w table',
@@ -80,18 +80,16 @@ const detectReportedDifference: Check = inPastedText((evidence) => {
   return {
     title: t`The members may have different data: compare them`,
     text: [
-      t`You write: "${seen}"`,
-      ...(release === undefined
-        ? []
-        : [t`etcd ${release} has a known fault: members that were killed can lose changes.`]),
+      t`You wrote: "${seen}"`,
+      ...(release === undefined ? [] : [t`etcd ${release} has a known bug: members can lose changes when killed.`]),
     ],
     instructions: [
-      t`Compare the hashes of all members at one revision: equal ones mean that the data is the same. Then only the answers of the programs before etcd differ: restart the API servers one after another.`,
-      t`If one hash differs, that member has wrong data, though it calls itself healthy. Save a snapshot of a member that agrees with most others, and keep clients away from the one that differs.`,
+      t`Compare all members’ hashes at the same revision: equal hashes mean identical data. In that case, only the applications in front of etcd disagree: restart the API servers one at a time.`,
+      t`If one hash differs, that member has bad data even though it reports healthy. Take a snapshot of a member that agrees with most others, and keep clients away from the bad member.`,
       ifOthersHealthy(
-        t`Remove that one, move its data directory away, and add it again: it copies the data from the others.`,
+        t`Remove that member, move its data directory aside and add it again: it copies the data from the other members.`,
       ),
-      t`Bring all members to the newest release of their minor version. That prevents it, and repairs nothing.`,
+      t`Upgrade all members to the latest patch release of their minor version. This prevents a recurrence but repairs nothing.`,
     ],
     commands: [
       'etcdctl endpoint status --cluster -w json',
@@ -104,14 +102,14 @@ const detectReportedDifference: Check = inPastedText((evidence) => {
 export const dataInconsistent: Cause = {
   id: 'data-inconsistent',
   family: 'data',
-  title: t`The data of the members differs (alarm CORRUPT)`,
-  explanation: t`The members compare checksums of their data; one differs. It is damaged (disk, memory, a fault of etcd 3.4.20, 3.4.21 or 3.5.0 to 3.5.5) and must not serve.`,
+  title: t`The members’ data is inconsistent (CORRUPT alarm)`,
+  explanation: t`The members compare checksums of their data, and one differs. That member is corrupt (disk, memory or a bug in etcd 3.4.20, 3.4.21 or 3.5.0 to 3.5.5) and must not serve requests.`,
   patterns: [
     {
       match: /required revision is a future revision/,
       on: 'text',
       blames: 'nobody',
-      summary: t`A member is behind the others, or an older snapshot was restored while its clients went on.`,
+      summary: t`A member is lagging, or an older snapshot was restored while clients kept running.`,
     },
     {
       match:
@@ -125,16 +123,16 @@ export const dataInconsistent: Cause = {
   suggestedBy: { restored: 5 },
   leadsTo: DOWN,
   instructions: [
-    t`Take a snapshot of a good member, and find the one whose hash differs.`,
-    ifOthersHealthy(t`Remove that one, move its data away, add it again; then disarm the alarm.`),
+    t`Take a snapshot of a good member and find the member whose hash differs.`,
+    ifOthersHealthy(t`Remove that member, move its data aside and add it again; then disarm the alarm.`),
   ],
   commands: ['etcdctl endpoint hashkv --cluster -w table', 'etcdctl snapshot save backup.db', 'etcdctl alarm list'],
-  approach: t`Compare the members’ hashes, and replace a member whose data differs.`,
+  approach: t`Compare the members’ hashes and replace any member whose data differs.`,
   remedies: {
     profile: {
       instructions: [
-        t`Take a snapshot of a good member, and find the one whose hash differs.`,
-        ifOthersHealthy(t`Put a new member in its place, then disarm the alarm.`),
+        t`Take a snapshot of a good member and find the member whose hash differs.`,
+        ifOthersHealthy(t`Replace the member, then disarm the alarm.`),
       ],
       commands: [REPLACE_WITH_PROFILE],
     },

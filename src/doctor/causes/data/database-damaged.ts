@@ -45,16 +45,16 @@ const detectDamagedSingle: Check = inPastedText((evidence) => {
     )?.raw;
   if (line === undefined || single === undefined) return [];
   return {
-    title: t`etcd’s data is damaged, and no other member has a copy`,
-    text: [t`You write: "${single}"`, quoteLine(line)],
+    title: t`etcd’s data is corrupt, and no other member has a copy`,
+    text: [t`You wrote: "${single}"`, quoteLine(line)],
     hosts: line.host === undefined ? [] : [line.host],
     lines: damaged,
     instructions: [
-      t`Stop etcd, and copy the whole data directory to another place before anything else: all that follows works on the copy.`,
+      t`First stop etcd and copy the entire data directory elsewhere: all later steps use the copy.`,
       DATABASE_DAMAGED.test(line.raw)
-        ? t`Look for another copy: a snapshot, a backup of the machine, an older file in member/snap. Restore the newest one into a new directory. Without any, try the damaged database itself (member/snap/db of the copy): a restore reads it anew, and may get through.`
-        : t`If there is a snapshot that is new enough, restore that into a new directory. Otherwise take the database file of the copy (member/snap/db), which is often whole: it lacks at most the last changes.`,
-      t`For the database of the copy it is "etcdutl snapshot restore COPY/member/snap/db --skip-hash-check --data-dir NEW_DIRECTORY", with the member’s own --name, --initial-cluster and --initial-advertise-peer-urls. Then let etcd use the new directory. Up to etcd 3.4 etcdctl does it in place of etcdutl. Keep the old directory until all is well.`,
+        ? t`Look for another copy: a snapshot, a machine backup or an older file in member/snap. Restore the newest into a new directory. If there is none, try the corrupt database itself (member/snap/db in the copy): a restore rereads it and may succeed.`
+        : t`If you have a recent enough snapshot, restore it into a new directory. Otherwise use the copy’s database file (member/snap/db), which is often intact and lacks at most the latest changes.`,
+      t`To restore the copy’s database, run "etcdutl snapshot restore COPY/member/snap/db --skip-hash-check --data-dir NEW_DIRECTORY" with the member’s own --name, --initial-cluster and --initial-advertise-peer-urls. Then point etcd at the new directory. Up to etcd 3.4, use etcdctl instead of etcdutl. Keep the old directory until everything works.`,
     ],
     commands: [({ settings }) => settings, 'etcdutl snapshot status COPY/member/snap/db -w table'],
   };
@@ -69,14 +69,14 @@ const detectDatabaseBehind: Check = inPastedText((evidence) => {
   // Some releases log this for intact data.
   if (line === undefined || isOfRelease || findUpgradeFrom2(lines) !== undefined) return [];
   return {
-    title: t`The database of this member is older than its log: the last writes did not reach the disk`,
+    title: t`This member’s database is older than its log: the last writes did not reach the disk`,
     text: quoteLine(line),
     hosts: line.host === undefined ? [] : [line.host],
     lines: behind,
     instructions: [
-      t`Leave etcd stopped, and copy its whole data directory before anything else.`,
-      t`With other members: see whether they work. If they do, they have all the data, and this one comes back as a new member with an empty directory.`,
-      t`If it is the only member: take the newest snapshot file. Without one the file member/snap/db of the copy serves instead, with "snapshot restore --skip-hash-check", this member’s own names and a new directory; only the last writes are missing.`,
+      t`Leave etcd stopped and copy its entire data directory first.`,
+      t`If there are other members, check that they work. If so, they have all the data, and this member can rejoin as a new member with an empty directory.`,
+      t`If it is the only member, use the newest snapshot. Without one, use member/snap/db from the copy, with "snapshot restore --skip-hash-check", this member’s own names and a new directory; only the last writes are lost.`,
     ],
     commands: ['etcdutl snapshot status /var/lib/etcd/member/snap/db -w table'],
   };
@@ -85,8 +85,8 @@ const detectDatabaseBehind: Check = inPastedText((evidence) => {
 export const databaseDamaged: Cause = {
   id: 'database-damaged',
   family: 'data',
-  title: t`The data of a member is damaged, incomplete or too old`,
-  explanation: t`The log, the database (member/snap/db) or a snapshot was cut off or changed: by a power failure, a full or failing disk, or a copy made while etcd ran. Or the directory was replaced by an older copy, and the leader knows that this member had written more. etcd repairs a torn end of the log by itself; with worse damage it does not start.`,
+  title: t`A member’s data is corrupt, incomplete or too old`,
+  explanation: t`The log, the database (member/snap/db) or a snapshot was truncated or altered by a power failure, a full or failing disk, or copying while etcd was running. Or the directory was replaced with an older copy, and the leader knows that this member had written more. etcd repairs a torn write at the end of the log automatically; with worse damage, it does not start.`,
   patterns: [
     {
       match:
@@ -98,7 +98,7 @@ export const databaseDamaged: Cause = {
     {
       match: /tocommit\(\d+\) is out of range|Was the raft log corrupted, truncated, or lost/,
       certainty: 'proved',
-      title: t`This member’s data is older than what it has confirmed to the others`,
+      title: t`This member’s data is missing writes that it already acknowledged`,
     },
     {
       match:
@@ -163,18 +163,18 @@ export const databaseDamaged: Cause = {
   leadsTo: DOWN,
   instructions: [
     ifOthersHealthy(
-      t`Remove this member, move its data directory away, add it again and start it with --initial-cluster-state=existing.`,
+      t`Remove this member, move its data directory aside, add it again and start it with --initial-cluster-state=existing.`,
     ),
     ifQuorumLost(t`Restore the newest snapshot (with etcdctl instead of etcdutl up to 3.4).`),
   ],
   commands: [REMOVE_MEMBER, MOVE_DATA, ADD_MEMBER, RESTORE_SNAPSHOT],
-  approach: t`Keep the data directory. Depending on etcd’s version and the other members, upgrade, replace or restore this one.`,
+  approach: t`Keep the data directory. Depending on the etcd version and the other members, upgrade, replace or restore this member.`,
   remedies: {
     ...REJOIN_REMEDIES,
     profile: {
       instructions: [
         ifOthersHealthy(
-          t`Put a new member in its place: it copies the data from the others, and the damaged data is moved aside.`,
+          t`Replace the member: the new one copies the data from the other members, and the corrupt data is moved aside.`,
         ),
         ifQuorumLost(t`If too few other members can be started, restore the newest snapshot.`),
       ],
@@ -182,8 +182,8 @@ export const databaseDamaged: Cause = {
     },
     minikube: {
       instructions: [
-        t`minikube has a single etcd, inside its machine or container, and no second copy of the data. If nothing in the cluster is needed, make it anew: "minikube delete", then "minikube start". Everything in it is lost.`,
-        t`If something is needed, copy the directory first, and try newer releases of etcd on the copy.`,
+        t`minikube has a single etcd inside its machine or container, and no second copy of the data. If you need nothing in the cluster, recreate it: "minikube delete", then "minikube start". Everything in it will be lost.`,
+        t`If you need the data, copy the directory first and try newer etcd versions on the copy.`,
       ],
       commands: ['minikube ssh -- sudo ls -la /var/lib/minikube/etcd/member', 'minikube logs --file=minikube.log'],
     },

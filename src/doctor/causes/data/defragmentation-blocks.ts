@@ -17,18 +17,18 @@ const detectRepeatedDefragmentation: Check = inPastedText((evidence) => {
   const mention = listSentences(evidence).find((each) => DEFRAGMENTS.test(each) && REPEATS.test(each));
   const slow = lines.filter(({ raw, isProse }) => isProse !== true && STANDS.test(raw) && !HAS_REASON.test(raw));
   if (mention === undefined || slow.length === 0) return [];
-  return { text: t`You write: "${mention}"`, lines: slow };
+  return { text: t`You wrote: "${mention}"`, lines: slow };
 });
 
 export const defragmentationBlocks: Cause = {
   id: 'defragmentation-blocks',
   family: 'data',
-  title: t`A defragmentation stops the member that it works on, and it is run too often`,
-  explanation: t`While etcd writes its file anew it answers nothing, for seconds with each gigabyte. If that member is the leader, the others elect a new one. Free pages are used again anyway, so it is seldom needed.`,
+  title: t`Defragmentation runs too often and blocks the member each time`,
+  explanation: t`While etcd rewrites its file, it stops responding for seconds per gigabyte. If that member is the leader, the others elect a new one. Free pages are reused anyway, so defragmentation is rarely needed.`,
   checks: [detectRepeatedDefragmentation],
   instructions: [
-    t`Defragment only if much of the file is free ("dbSize" far above "dbSizeInUse"), and at a quiet time: once a month is often too much already.`,
-    t`Take one member after another, wait until it is healthy again, and take the leader last: move its leadership away before ("etcdctl move-leader").`,
+    t`Defragment only if much of the file is free ("dbSize" far above "dbSizeInUse"), and at a quiet time: even monthly is often too frequent.`,
+    t`Defragment one member at a time, wait until it is healthy again and do the leader last, after transferring leadership ("etcdctl move-leader").`,
     t`If the file is large and in use, find out what fills it: count the keys by prefix.`,
   ],
   commands: ['etcdctl endpoint status -w json', 'etcdctl endpoint status --cluster -w table'],

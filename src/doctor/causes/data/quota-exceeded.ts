@@ -24,11 +24,11 @@ const detectLeftAlarm: Check = inPastedText((evidence) => {
   if (full.length === 0 || done === undefined) return [];
   if (lines.some(({ raw }) => IS_DISARMED.test(raw))) return [];
   return {
-    title: t`The space is free again, but the alarm NOSPACE still has to be disarmed`,
+    title: t`Space has been freed, but the NOSPACE alarm must still be disarmed`,
     text: [t`The text says: "${done}"`],
     isDecisive: true,
     lines: full,
-    instructions: t`The alarm stays until it is disarmed, and etcd refuses writes that long. If it comes back at once, one member is still too large: compare the size of all, and defragment that one.`,
+    instructions: t`etcd rejects writes until the alarm is disarmed. If it comes back immediately, one member is still too large: compare all sizes and defragment that member.`,
     commands: [
       onlyIf('quorum', 'etcdctl alarm disarm'),
       'etcdctl alarm list',
@@ -49,13 +49,13 @@ const detectReturningAlarm: Check = inPastedText((evidence) => {
   const isDisarmed = [...sentences, ...lines.map(({ raw }) => raw)].some((each) => IS_DISARMED.test(each));
   if (full.length === 0 || back === undefined || !isDisarmed) return [];
   return {
-    title: t`The alarm NOSPACE comes back, because one member is still over its own quota`,
-    text: t`You write: "${back}"`,
+    title: t`The NOSPACE alarm keeps coming back because one member is still over its quota`,
+    text: t`You wrote: "${back}"`,
     isDecisive: true,
     lines: full,
     instructions: [
-      t`Each member goes by its own --quota-backend-bytes, which is 2 GiB where it is not set, and one that is over it raises the alarm for all. Give all members the same value, and restart them one after another.`,
-      t`Compare the size of all members. A compaction works for all of them, a defragmentation only for the one that was asked: defragment each that is still large. Then disarm the alarm once more.`,
+      t`Each member enforces its own --quota-backend-bytes (default 2 GiB), and any member over it raises the alarm for all. Set the same value on all members and restart them one at a time.`,
+      t`Compare the members’ sizes. Compaction applies to all members, but defragmentation only to the one you target: defragment each member that is still large. Then disarm the alarm again.`,
     ],
     commands: [
       'etcdctl endpoint status --cluster -w table',
@@ -68,14 +68,14 @@ const detectReturningAlarm: Check = inPastedText((evidence) => {
 export const quotaExceeded: Cause = {
   id: 'quota-exceeded',
   family: 'data',
-  title: t`The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE)`,
-  explanation: t`etcd limits its database to 2 GiB, or to --quota-backend-bytes. At that size it raises an alarm and allows only reads and deletes. Remove old revisions (compact), release the space (defrag), then disarm the alarm manually. "endpoint health" fails, but certificates are not the reason.`,
+  title: t`The database has reached its quota, so etcd rejects writes (NOSPACE alarm)`,
+  explanation: t`etcd limits its database to 2 GiB or --quota-backend-bytes. At that size, it raises an alarm and allows only reads and deletes. Remove old revisions (compact), reclaim the space (defrag), then disarm the alarm manually. "endpoint health" fails, but not because of certificates.`,
   patterns: [
     { match: /database space exceeded|\bNOSPACE\b|exceeded backend quota|etcdserver: no space/, certainty: 'proved' },
   ],
   checks: [detectExceededQuota, detectLeftAlarm, detectReturningAlarm],
   ruledOutBy: [alarmIsOff],
-  instructions: t`Compact to the present revision ("revision" in the JSON output; the table has only the raft index), defragment one member after another, disarm the alarm; then let it compact by itself (--auto-compaction-retention), or raise the quota (8 GiB at most is advised).`,
+  instructions: t`Compact to the current revision ("revision" in the JSON output; the table shows only the raft index), defragment one member at a time and disarm the alarm; then enable auto-compaction (--auto-compaction-retention) or raise the quota (recommended maximum: 8 GiB).`,
   commands: [
     'etcdctl endpoint status -w json',
     onlyIf('quorum', 'etcdctl compact REVISION'),
@@ -85,7 +85,7 @@ export const quotaExceeded: Cause = {
   approach: t`Compact to the current revision, defragment one member at a time, then disarm any alarm.`,
   remedies: {
     profile: {
-      instructions: t`This deletes former values of keys, gives back unused space, one member after another, and clears the alarm. Then it shows what else fills the database.`,
+      instructions: t`This deletes old revisions, reclaims unused space one member at a time and clears the alarm. It then shows what else fills the database.`,
       commands: ['etcd-wizard defrag PROFILE', 'etcd-wizard defrag PROFILE --usage'],
     },
   },

@@ -47,13 +47,15 @@ function restoreAgain(member: MemberEvidence | undefined): Remedy {
   const pairs = list.map(({ name, url }) => `${name}=${url}`).join(',');
   return {
     instructions: [
-      t`The command ran in a container and wrote into its file system, so the result is not on the host. Do it again with a folder of the host that is mounted there (-v), and name that one in --data-dir.`,
+      t`The command wrote to its container’s file system, so the result is not on the host. Run it again with a mounted host directory (-v), and pass that directory to --data-dir.`,
       ...(list.length > 1
         ? [
-            t`The cluster has ${list.length} members: stop etcd on all of them first (with kubeadm move its manifest out of /etc/kubernetes/manifests). Restore the same file on each, with its own --name and --initial-advertise-peer-urls, and on all with --initial-cluster ${pairs}.`,
+            t`The cluster has ${list.length} members: stop etcd on all of them first (with kubeadm, move its manifest out of /etc/kubernetes/manifests). Restore the same file on each, with its own --name and --initial-advertise-peer-urls and the shared --initial-cluster ${pairs}.`,
           ]
-        : [t`Stop etcd first, and give the restore its --name, --initial-cluster and --initial-advertise-peer-urls.`]),
-      t`Then rename the old data directory (keep it), put the restored one in its place, and start etcd again on all members.`,
+        : [
+            t`Stop etcd first, and pass its --name, --initial-cluster and --initial-advertise-peer-urls to the restore.`,
+          ]),
+      t`Then rename the old data directory (keep it), move the restored one into place and start etcd on all members.`,
     ],
     commands: [({ settings }) => settings],
   };
@@ -75,10 +77,10 @@ const detectOtherFolder: Check = (evidence) => {
   if (target === undefined || path === undefined || others.length > 0 || isNamed || !isWrong) return [];
   if (path === target || target.startsWith(`${path}/`)) return [];
   return {
-    text: t`The snapshot was restored into ${target}, and etcd’s data directory is ${path}.`,
+    text: t`The snapshot was restored into ${target}, but etcd’s data directory is ${path}.`,
     values: { path: target },
     ...(isLeftInContainer && {
-      title: t`The snapshot was restored inside a container, and etcd does not use that folder`,
+      title: t`The snapshot was restored inside a container, to a directory that etcd does not use`,
       ...restoreAgain(members.find((member) => parseInitialCluster(member).length > 0)),
     }),
   };
@@ -97,15 +99,15 @@ const detectUnmountedFolder: Check = inPastedText(({ lines }) => {
   if (target === undefined || set === undefined || former === undefined) return [];
   if (mounted.some((path) => `${target}/`.startsWith(`${path}/`))) return [];
   return {
-    title: t`The pod of etcd does not have the restored folder, so it began with an empty one`,
+    title: t`The etcd pod does not mount the restored directory, so it started empty`,
     text: [
       quoteLine(set),
-      t`The snapshot was restored into ${target} on the host, and the pod’s volume is still ${former}.`,
+      t`The snapshot was restored into ${target} on the host, but the pod’s volume is still ${former}.`,
     ],
     values: { path: target },
     instructions: [
-      t`Nothing is lost: the restored data is in ${target} on the host. In etcd’s manifest write ${target} as the path below hostPath, and set --data-dir back to the folder that mountPath has (${former}).`,
-      t`The kubelet starts etcd anew. Once it answers, restart the controller manager, the scheduler and the kubelets: they remember newer revisions.`,
+      t`Nothing is lost: the restored data is in ${target} on the host. In etcd’s manifest, set the path under hostPath to ${target}, and set --data-dir back to the mountPath directory (${former}).`,
+      t`The kubelet restarts etcd. Once it responds, restart the controller manager, the scheduler and the kubelets: they have cached newer revisions.`,
     ],
     commands: [
       `sudo ls -la ${target}/member`,
@@ -117,10 +119,10 @@ const detectUnmountedFolder: Check = inPastedText(({ lines }) => {
 export const restoredElsewhere: Cause = {
   id: 'restored-elsewhere',
   family: 'data',
-  title: t`etcd does not use the folder that the snapshot was restored into`,
-  explanation: t`A restore writes into the folder that it is given. etcd reads the one of its --data-dir; in a container that is a folder of the host only where it is mounted.`,
+  title: t`etcd is not using the directory that the snapshot was restored into`,
+  explanation: t`A restore writes to the directory you specify. etcd reads from its --data-dir, which in a container is a host directory only if one is mounted there.`,
   checks: [detectOtherFolder, detectUnmountedFolder],
   suggestedBy: { restored: 2 },
-  instructions: t`Let --data-dir name the restored folder. In a manifest change the volume’s hostPath, and leave --data-dir as it is.`,
-  approach: t`Put the restored data where etcd finds it.`,
+  instructions: t`Point --data-dir at the restored directory. In a manifest, change the volume’s hostPath and leave --data-dir as is.`,
+  approach: t`Put the restored data where etcd expects it.`,
 };

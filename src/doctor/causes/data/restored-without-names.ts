@@ -23,7 +23,7 @@ const detectUnknownSelf: Check = (evidence) => {
     text: [
       ...(isDefault
         ? [
-            t`The data is of the member ${DEFAULT_ID}: that is "default" at http://localhost:2380, as a restore without flags writes it.`,
+            t`The data belongs to member ${DEFAULT_ID}: "default" at http://localhost:2380, which a restore without flags creates.`,
           ]
         : []),
       ...(mention ? [quoteStatement(mention)] : []),
@@ -32,8 +32,8 @@ const detectUnknownSelf: Check = (evidence) => {
     hosts: line.host === undefined ? [] : [line.host],
     lines,
     instructions: [
-      t`Restore the same file once more, into a new directory, with etcdutl of the release that runs here. Give it --name, --initial-cluster and --initial-advertise-peer-urls as etcd’s settings have them.`,
-      t`Then name the new directory as etcd’s data directory. Keep the file and the old directory until all is well.`,
+      t`Restore the same file again into a new directory, using etcdutl from the version that runs here. Pass the same --name, --initial-cluster and --initial-advertise-peer-urls as in etcd’s settings.`,
+      t`Then set the new directory as etcd’s data directory. Keep the file and the old directory until everything works.`,
     ],
     commands: [({ settings }) => settings, 'etcdutl version'],
   };
@@ -42,12 +42,12 @@ const detectUnknownSelf: Check = (evidence) => {
 export const restoredWithoutNames: Cause = {
   id: 'restored-without-names',
   family: 'data',
-  title: t`The restored data does not know this member: restore the snapshot again, with its name and address`,
-  explanation: t`A restore makes a new cluster out of a snapshot, and writes its members into the data. Without flags that is one member "default" at http://localhost:2380. The etcdctl of 3.4, which many distributions have, writes them only where releases up to 3.5 look; 3.6 then finds none.`,
+  title: t`This member is not in the restored data: restore the snapshot again with its name and address`,
+  explanation: t`A restore creates a new cluster from a snapshot and writes its members into the data. Without flags, that is a single member, "default" at http://localhost:2380. etcdctl 3.4, which many distributions ship, writes members only where versions up to 3.5 read them, so 3.6 finds none.`,
   checks: [detectUnknownSelf],
   suggestedBy: { restored: 1 },
   leadsTo: DOWN,
-  instructions: t`Compare etcd’s own --name and --initial-advertise-peer-urls with what the restore was given.`,
+  instructions: t`Compare etcd’s --name and --initial-advertise-peer-urls with the values passed to the restore.`,
   commands: [({ settings }) => settings],
   approach: t`Restore again from an intact snapshot, into a new directory, with each member’s own settings.`,
 };

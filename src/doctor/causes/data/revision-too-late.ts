@@ -28,12 +28,10 @@ const detectLaterRevision: Check = inPastedText(({ lines }) => {
   if (refused.length === 0 || typed === undefined || revision === undefined) return [];
   const isRaftIndex = listRaftIndexes(lines.map(({ raw }) => raw)).includes(revision);
   return {
-    ...(isRaftIndex && { title: t`{revision} is the raft index, and no revision` }),
+    ...(isRaftIndex && { title: t`{revision} is the raft index, not a revision` }),
     text: [
       ...(isRaftIndex
-        ? [
-            t`The table has ${revision} as RAFT INDEX. That counts every entry of the log, also those that change no key.`,
-          ]
+        ? [t`The table shows ${revision} as RAFT INDEX. It counts every log entry, even those that change no key.`]
         : []),
       quoteLine(typed),
     ],
@@ -46,13 +44,13 @@ const detectLaterRevision: Check = inPastedText(({ lines }) => {
 export const revisionTooLate: Cause = {
   id: 'revision-too-late',
   family: 'data',
-  title: t`The command names revision {revision}, and etcd has not come to it yet`,
-  explanation: t`Each change of a key counts the revision up by one. The raft index and the raft term are other numbers, and mostly higher or lower ones. etcd refuses a command with a revision that does not exist yet, and nothing happens.`,
+  title: t`The command specifies revision {revision}, which etcd has not reached yet`,
+  explanation: t`Each key change increments the revision by one. The raft index and raft term are separate counters and are usually higher or lower. etcd rejects a command with a future revision and changes nothing.`,
   checks: [detectLaterRevision],
   instructions: [
-    t`Take the number behind "revision" in the JSON output of "endpoint status": the table does not have it. "etcdctl compact" with that number drops all older revisions.`,
-    t`That makes room within the database, and the file stays as large. Only "etcdctl defrag" makes it smaller: one member after another, because each stands still meanwhile. Automatic compaction does not do it either.`,
-    t`If the alarm NOSPACE was raised, writes work again after "etcdctl alarm disarm".`,
+    t`Use the "revision" value in the JSON output of "endpoint status": the table does not show it. "etcdctl compact" with that number drops all older revisions.`,
+    t`This frees space inside the database but does not shrink the file. Only "etcdctl defrag" does: run it on one member at a time, because it blocks the member. Auto-compaction does not shrink the file either.`,
+    t`If the NOSPACE alarm was raised, writes resume after "etcdctl alarm disarm".`,
   ],
   commands: ['etcdctl endpoint status -w json', 'etcdctl alarm list'],
   approach: t`Compact to the current revision, defragment one member at a time, then disarm any alarm.`,

@@ -19,7 +19,7 @@ export const detectAlarm =
   (alarm: string, about: (member: MemberEvidence) => string): Check =>
   (evidence) => {
     const alarmed = listAlarmed(evidence, alarm);
-    const text = t`The alarm ${alarm} is raised (${alarmed.map(about).join('; ')}).`;
+    const text = t`The ${alarm} alarm is active (${alarmed.map(about).join('; ')}).`;
     return alarmed.length === 0 ? [] : [{ hosts: alarmed.map(({ name }) => name), text }];
   };
 

@@ -29,14 +29,14 @@ const detectRestoredAlone: Check = ({ lines, printed = [], userContext = [] }) =
   const stranger = lines.find(({ raw }) => raw.includes(DEFAULT_ID));
   if (others.length > 0 || (isDefault !== true && (stranger === undefined || typed.length === 0))) return [];
   return {
-    title: t`Each host that was restored is a cluster of its own now`,
+    title: t`Each restored host is now a separate cluster`,
     certainty: 'likely',
     text:
       isDefault === true
         ? t`The snapshot was restored without --initial-cluster, and the member list has only ${only?.name ?? ''}.`
         : [t`The snapshot was restored without --initial-cluster.`, ...(stranger ? [quoteLine(stranger)] : [])],
     ...(stranger && { lines: lines.filter(({ raw }) => raw.includes(DEFAULT_ID)) }),
-    instructions: t`Restored so, every host is a cluster of its own. Stop all members, and repeat it from the same file on each host into a new directory, with the host’s own --name and --initial-advertise-peer-urls, and on all with the same --initial-cluster and --initial-cluster-token. Start them with the same values.`,
+    instructions: t`This kind of restore makes every host a separate cluster. Stop all members and restore the same file into a new directory on each host, with its own --name and --initial-advertise-peer-urls and the same --initial-cluster and --initial-cluster-token on all. Start them with the same values.`,
   };
 };
 
@@ -52,13 +52,13 @@ const detectTerminalCopy: Check = inPastedText(({ lines }) => {
   const damaged = lines.filter(({ raw }) => IS_DAMAGED.test(raw));
   if (copied === undefined || damaged.length === 0) return [];
   return {
-    title: t`The snapshot is damaged, because it was written through a terminal`,
+    title: t`The snapshot is corrupt because it was written through a terminal`,
     text: [quoteLine(copied), ...damaged.slice(0, 1).map(quoteLine)],
     isDecisive: true,
     lines: damaged,
     instructions: [
-      t`The flag -t changes each line end in the file. Save the snapshot to a folder that the pod shares with its host (/var/lib/etcd with kubeadm), and copy it from there. Then check it with "snapshot status".`,
-      t`All backups that were made with this command are damaged in the same way: make a new one now, while etcd runs.`,
+      t`The -t flag changes every line ending in the file. Save the snapshot to a directory that the pod shares with its host (/var/lib/etcd with kubeadm) and copy it from there. Then check it with "snapshot status".`,
+      t`All backups taken with this command are corrupt too: take a new one now, while etcd is running.`,
     ],
     commands: ['etcdctl snapshot save /var/lib/etcd/backup.db', 'etcdutl snapshot status backup.db -w table'],
   };
@@ -67,20 +67,20 @@ const detectTerminalCopy: Check = inPastedText(({ lines }) => {
 export const snapshotRestore: Cause = {
   id: 'snapshot-restore',
   family: 'data',
-  title: t`A snapshot cannot be restored as it is`,
-  explanation: t`The target directory is not empty, the file is damaged, or it was not made by "snapshot save" (a plain copy of the database has no checksum at its end). A member that stops after a restore was restored under another name or URL than it has, or over old files.`,
+  title: t`A snapshot cannot be restored as is`,
+  explanation: t`The target directory is not empty, or the file is corrupt or was not created by "snapshot save" (a plain database copy has no trailing checksum). If a member stops after a restore, it was restored with the wrong name or URL, or over old files.`,
   patterns: [
     {
       match: /etcd snapshots are not consistent/,
       certainty: 'proved',
-      title: t`The hosts have different files of the same snapshot`,
-      instructions: t`RKE restores the same file on all etcd hosts, and compares them first. Choose one that is good (its size and date show it), and copy it to the others, into /opt/rke/etcd-snapshots. Then run the restore again.`,
+      title: t`The snapshot file differs between hosts`,
+      instructions: t`RKE restores the same file on all etcd hosts and compares the copies first. Pick a good copy (check its size and date) and copy it to /opt/rke/etcd-snapshots on the other hosts. Then run the restore again.`,
       commands: ['sudo ls -l /opt/rke/etcd-snapshots', 'sudo sha256sum /opt/rke/etcd-snapshots/*'],
     },
     {
       match: /data-dir "?(?<path>[^"]{1,300}?)\/?"? exists/,
       certainty: 'proved',
-      instructions: t`The target must not exist yet, not even as an empty directory. Name a new one, which may lie in it: --data-dir {path}/new. It is also where etcd then has its data: start it with that --data-dir.`,
+      instructions: t`The target must not exist yet, even as an empty directory. Specify a new one, such as a subdirectory: --data-dir {path}/new. This becomes etcd’s data directory: start etcd with the same --data-dir.`,
     },
     {
       match:
@@ -91,14 +91,14 @@ export const snapshotRestore: Cause = {
   checks: [detectRestoredAlone, detectTerminalCopy],
   suggestedBy: { restored: 3 },
   instructions: [
-    t`The target must be a new, empty directory, and --name, --initial-cluster and --initial-advertise-peer-urls this member’s own. A plain copy of the database needs --skip-hash-check.`,
-    ifQuorumLost(t`Then restore it. etcd 3.4 has no etcdutl: "etcdctl snapshot restore" does it there.`),
+    t`Restore into a new, empty directory with this member’s own --name, --initial-cluster and --initial-advertise-peer-urls. A plain database copy needs --skip-hash-check.`,
+    ifQuorumLost(t`Then restore it. etcd 3.4 has no etcdutl: use "etcdctl snapshot restore" instead.`),
   ],
   commands: ['etcdutl snapshot status backup.db -w table', RESTORE_SNAPSHOT],
   approach: t`Restore again from an intact snapshot, into a new directory, with each member’s own settings.`,
   remedies: {
     k3s: {
-      instructions: t`Name a snapshot that is whole: "k3s etcd-snapshot ls" lists them, and a name that ends in .part is an unfinished one. Unpack a .zip first.`,
+      instructions: t`Specify a complete snapshot: "k3s etcd-snapshot ls" lists them, and names ending in .part are incomplete. Unpack a .zip first.`,
     },
   },
 };

@@ -21,19 +21,19 @@ const detectFreeSpace: Check = inPastedText((evidence) => {
       /space exceeded|NOSPACE/.test(raw) || (isOwn === true && /panic|fatal|x509|no space left/.test(raw)),
   );
   if (sized === undefined || !isMentioned || isOther) return [];
-  return { text: t`You write: "${sized}"` };
+  return { text: t`You wrote: "${sized}"` };
 });
 
 export const spaceNotReleased: Cause = {
   id: 'space-not-released',
   family: 'data',
-  title: t`The database file has free space in it, which only "defrag" gives back`,
-  explanation: t`Deleted keys and old revisions leave free pages in the file after a compaction. etcd writes into them again, so the file does not grow, but it never gets smaller by itself. The quota counts the whole file.`,
+  title: t`The database file contains free space that only "defrag" reclaims`,
+  explanation: t`After compaction, deleted keys and old revisions leave free pages in the file. etcd reuses them, so the file does not grow, but it never shrinks automatically. The whole file counts toward the quota.`,
   checks: [detectFreeSpace],
   instructions: [
-    t`Compare "dbSize" with "dbSizeInUse" in the JSON output: the difference is free.`,
-    t`Defragment one member after another, the leader last: a member does not answer meanwhile. In a cluster of one that is a short outage.`,
-    t`If dbSizeInUse is large, too, something writes much or keeps many keys: count them by prefix.`,
+    t`Compare "dbSize" with "dbSizeInUse" in the JSON output: the difference is free space.`,
+    t`Defragment one member at a time, leader last: each stops responding while it runs. In a single-member cluster, this means a short outage.`,
+    t`If dbSizeInUse is also large, something writes heavily or stores many keys: count them by prefix.`,
   ],
   commands: ['etcdctl endpoint status -w json', 'etcdctl --command-timeout=5m --endpoints=https://ADDRESS:2379 defrag'],
   approach: t`Compact to the current revision, defragment one member at a time, then disarm any alarm.`,

@@ -14,7 +14,7 @@ import type { Cause, Check, Suspicion } from '../types.ts';
 import { buildDatePattern, DATE_WITHOUT_TIMES } from './shared.ts';
 
 /** A member logs the certificates that it rejects, which are never its own. */
-const OF_REMOTES = t`Renew the certificates of {remotes}: those are the ones that are refused.`;
+const OF_REMOTES = t`Renew the certificates of {remotes}: they are the ones being rejected.`;
 
 /** A file that was printed again on the same host may have been renewed in between. */
 const listNewestDates = ({ printed = [] }: Evidence): PrintedCertificate[] =>
@@ -53,12 +53,12 @@ const isOfKubeadm = (evidence: Evidence): boolean =>
   !evidence.lines.some(({ raw }) => IS_OTHER.test(raw));
 
 const OF_API_SERVER: Suspicion = {
-  title: t`The API server’s client certificate for etcd has expired`,
-  evidence: t`The API server is a client of etcd. kubeadm makes its certificate for a year.`,
+  title: t`The API server’s etcd client certificate has expired`,
+  evidence: t`The API server is an etcd client. kubeadm issues its certificate for one year.`,
   remedy: {
     instructions: [
-      t`Renew it and restart the API server, on each control-plane host.`,
-      t`To restart it, move kube-apiserver.yaml out of /etc/kubernetes/manifests for 20 seconds, and back.`,
+      t`On each control-plane host, renew it and restart the API server.`,
+      t`To restart it, move kube-apiserver.yaml out of /etc/kubernetes/manifests for 20 seconds, then move it back.`,
     ],
     commands: [
       `sudo openssl x509 -in ${PKI}/apiserver-etcd-client.crt -noout -dates -issuer`,
@@ -79,10 +79,10 @@ export const certificateExpired: Cause = {
   id: 'certificate-expired',
   family: 'dates',
   title: t`A certificate has expired`,
-  explanation: t`Both sides refuse a certificate after its last day. If the clock of the side that refuses is right, a new certificate is needed. The expired certificate may also be a CA above it, because the message is the same.`,
+  explanation: t`Both sides reject an expired certificate. If the rejecting side’s clock is correct, you need a new certificate. An expired CA in the chain produces the same message.`,
   confusedWith: {
-    'clock-wrong': t`Compare the clock of the host that printed the line (its "current time", if the line has one) with the real time. If they differ, that clock is wrong.`,
-    'ca-expired': t`Compare notAfter of the certificate and of its CAs. That shows which one has expired.`,
+    'clock-wrong': t`Compare the clock of the host that logged the line (its "current time", if shown) with the actual time. If they differ, that clock is wrong.`,
+    'ca-expired': t`Check notAfter on the certificate and its CAs. It shows which one has expired.`,
   },
   patterns: [
     buildDatePattern('after', { instructions: ['…', OF_REMOTES] }),
@@ -113,24 +113,24 @@ export const certificateExpired: Cause = {
   blocksRequests: true,
   suggestedByClient: suspectApiServer,
   instructions: [
-    t`Issue the certificate again and install it; etcd uses a renewed server or peer pair from the next handshake on, without a restart.`,
+    t`Reissue and install the certificate; etcd picks up a renewed server or peer pair on the next handshake, without a restart.`,
     t`With a profile: certs renew. Without one: the tool that issued it (kubeadm certs renew, cfssl, openssl, Vault).`,
   ],
   commands: ['etcd-wizard certs renew PROFILE', 'openssl x509 -in {file} -noout -subject -dates'],
   fixedBy: 'renew',
   remedies: {
     k3s: {
-      instructions: t`On one server after another: stop the service, run "k3s certificate rotate" (RKE2: "rke2 certificate rotate"), and start it again.`,
+      instructions: t`On one server at a time: stop the service, run "k3s certificate rotate" (RKE2: "rke2 certificate rotate") and start it again.`,
     },
     'static-pod': {
       instructions: [
-        t`kubeadm made them, for a year. Renew them on each control-plane host whose certificate is refused, then restart its static pods: move the manifests out of /etc/kubernetes/manifests for 20 seconds, and back. An upgrade with kubeadm renews them, too.`,
-        t`Before Kubernetes 1.20 the command is "kubeadm alpha certs".`,
+        t`kubeadm issued them for one year. Renew them on each control-plane host whose certificate is rejected, then restart its static pods: move the manifests out of /etc/kubernetes/manifests for 20 seconds, then move them back. A kubeadm upgrade also renews them.`,
+        t`Before Kubernetes 1.20, the command is "kubeadm alpha certs".`,
       ],
       commands: ['sudo kubeadm certs check-expiration', 'sudo kubeadm certs renew all'],
     },
     'etcd-manager': {
-      instructions: t`etcd-manager of kOps makes them, for a year. Before 3.0.20200428 (kOps 1.15.3, 1.16.2) it does not renew them: upgrade kOps, and replace all control-plane hosts in turn, not only the one whose log has this.`,
+      instructions: t`The kOps etcd-manager issues them for one year. Before 3.0.20200428 (kOps 1.15.3, 1.16.2), it does not renew them: upgrade kOps and replace all control-plane hosts one at a time, not just the one that logged this.`,
       commands: [
         'sudo find /mnt -name me.crt -print -exec openssl x509 -enddate -noout -in {} \\;',
         'kops update cluster --yes',
@@ -138,19 +138,19 @@ export const certificateExpired: Cause = {
       ],
     },
     rke: {
-      instructions: t`RKE made them. It renews all of them at once, and restarts what uses them.`,
+      instructions: t`RKE issued them. It renews them all at once and restarts whatever uses them.`,
       commands: ['rke cert rotate --config cluster.yml'],
     },
     microk8s: {
-      instructions: t`MicroK8s made it, and renews it from its own CA.`,
+      instructions: t`MicroK8s issued it and renews it from its own CA.`,
       commands: ['sudo microk8s refresh-certs -c', 'sudo microk8s refresh-certs -e server.crt'],
     },
     pod: {
-      instructions: t`Put a new certificate into the secret that the pod mounts, or let cert-manager or the chart do it, then restart the pods one by one.`,
+      instructions: t`Put a new certificate in the secret that the pod mounts, or let cert-manager or the chart do it, then restart the pods one at a time.`,
       commands: ['kubectl get secrets', ({ status }) => status],
     },
     container: {
-      instructions: t`Issue it again, and put it into the folder of the host that the container mounts. etcd uses it from the next connection on; a container that mounts the single file has to be made again.`,
+      instructions: t`Reissue it and put it in the host directory that the container mounts. etcd picks it up on the next connection; a container that mounts just the file must be recreated.`,
       commands: [({ settings }) => settings],
     },
   },

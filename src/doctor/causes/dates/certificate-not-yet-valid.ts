@@ -9,9 +9,9 @@ export const certificateNotYetValid: Cause = {
   id: 'certificate-not-yet-valid',
   family: 'dates',
   title: t`A certificate is not yet valid`,
-  explanation: t`A certificate also has a first moment. If it was issued on a machine whose clock is ahead, it cannot be used until the other clocks have caught up. More often it is the other way round: the clock of the host that refuses is behind.`,
+  explanation: t`A certificate also has a start date. If it was issued on a machine whose clock is ahead, it cannot be used until the other clocks catch up. More often, the rejecting host’s clock is behind.`,
   confusedWith: {
-    'clock-wrong': t`Compare the current time in the line with the real time. If it is behind, the clock of that host is wrong and the certificate is fine.`,
+    'clock-wrong': t`Compare the current time in the log line with the actual time. If it is behind, that host’s clock is wrong and the certificate is fine.`,
   },
   patterns: [
     buildDatePattern('before', {
@@ -19,8 +19,8 @@ export const certificateNotYetValid: Cause = {
         gap: formatDuration(Date.parse(groups?.limit ?? '') - Date.parse(groups?.now ?? '')),
       }),
       instructions: [
-        t`The certificate begins {gap} after the time that the host which refuses it has. Either that clock is behind, or the one of the machine that made the certificate was ahead then: compare both with the real time, and set the one that is off.`,
-        t`If it was ahead, make the certificate again once that clock is right, or wait for that time. A hardware clock that keeps the local time is ahead at each boot until a time service has corrected it: "sudo hwclock --systohc" sets it.`,
+        t`By the rejecting host’s clock, the certificate becomes valid in {gap}. Either that clock is behind or the issuing machine’s clock was ahead: compare both with the actual time and fix the one that is off.`,
+        t`If it was ahead, fix that clock and reissue the certificate, or wait until it becomes valid. A hardware clock on local time is ahead at every boot until a time service corrects it: set it with "sudo hwclock --systohc".`,
       ],
       commands: ['date -u', 'timedatectl', 'openssl x509 -in {file} -noout -dates'],
     }),
@@ -34,8 +34,8 @@ export const certificateNotYetValid: Cause = {
   checks: [checkHandshakes],
   ruledOutBy: [certificateIsValid],
   instructions: [
-    t`Compare the clocks of all hosts and of the machine that issued it; set the one that is off.`,
-    t`If the clocks are right, issue the certificate again: a few minutes of backdating avoid this.`,
+    t`Compare the clocks of all hosts and the issuing machine; fix the one that is off.`,
+    t`If the clocks are correct, reissue the certificate: backdating it a few minutes avoids this.`,
   ],
   commands: ['date -u', 'openssl x509 -in {file} -noout -dates'],
   fixedBy: 'renew',

@@ -35,7 +35,7 @@ const detectRefusalByDates: Check = (evidence) =>
     return {
       certainty: 'likely',
       hosts: [dial.to],
-      text: t`${dial.url} refuses ${certificate?.path} by its dates (alert ${EXPIRED}), although it is valid from ${formatTime(leaf.notBefore)} to ${formatTime(leaf.notAfter)} and the time here is ${formatTime(now)}.`,
+      text: t`${dial.url} rejects the dates of ${certificate?.path} (alert ${EXPIRED}), although it is valid from ${formatTime(leaf.notBefore)} to ${formatTime(leaf.notAfter)} and the time here is ${formatTime(now)}.`,
     };
   });
 
@@ -48,7 +48,7 @@ const detectClockDrift: Check = (evidence) =>
     return {
       certainty: Math.abs(off) >= ABSURD_MS ? 'proved' : 'likely',
       hosts: [host],
-      text: t`The clock of ${formatSide(host)} is ${formatDuration(off)} ${off > 0 ? t`ahead` : t`behind`}${kept}; etcd warns from 1 s on.`,
+      text: t`The clock on ${formatSide(host)} is ${formatDuration(off)} ${off > 0 ? t`ahead` : t`behind`}${kept}; etcd warns at 1 s or more.`,
     };
   });
 
@@ -61,8 +61,8 @@ const SAYS_WRONG =
   /\b(?:clocks?|time|date)\b(?! ?-?out).{0,40}\b(?:behind|ahead|in the (?:past|future)|out of sync|not in sync|drift\w*|(?:hours?|minutes?|days?) (?:off|late|slow|fast))\b/i;
 const SET_CLOCK: Remedy = {
   instructions: [
-    t`Set the clock at once, instead of letting it drift slowly into place. If it is wrong by whole hours, the hardware clock has local time: let it have UTC.`,
-    t`A laptop’s virtual machine or WSL falls behind while the computer sleeps: set the clock after that ("hwclock -s" in WSL), or restart it ("wsl --shutdown").`,
+    t`Step the clock now instead of letting it adjust gradually. If it is off by whole hours, the hardware clock is on local time: switch it to UTC.`,
+    t`A laptop’s virtual machine or WSL falls behind during sleep: set the clock afterward ("hwclock -s" in WSL) or restart it ("wsl --shutdown").`,
   ],
   commands: ['date -u', 'sudo chronyc makestep', 'timedatectl'],
 };
@@ -81,7 +81,7 @@ const detectPrintedClockError = inPastedText(({ lines }) => {
   const { seconds = '' } = NTP_OFFSET.exec(measured?.raw ?? '')?.groups ?? {};
   if (measured !== undefined)
     return {
-      title: t`The clock of a host is wrong by ${formatDuration(Number(seconds) * 1000)}`,
+      title: t`A host’s clock is off by ${formatDuration(Number(seconds) * 1000)}`,
       text: quoteLine(measured),
       lines: [measured],
       ...SET_CLOCK,
@@ -101,17 +101,17 @@ const detectPrintedClockError = inPastedText(({ lines }) => {
 export const clockWrong: Cause = {
   id: 'clock-wrong',
   family: 'dates',
-  title: t`The clock of a host is wrong`,
-  explanation: t`A Raspberry Pi has no clock that runs without power. Until it has asked a time server it has an old date, and every certificate looks not yet valid. Virtual machines that were paused have the same trouble. The certificates are fine; the clock has to be set, and kept right.`,
+  title: t`A host’s clock is wrong`,
+  explanation: t`A Raspberry Pi has no battery-backed clock. Until it syncs with a time server, it has an old date, and every certificate appears not yet valid. Paused virtual machines have the same problem. The certificates are fine; set the clock and keep it in sync.`,
   confusedWith: {
-    'certificate-not-yet-valid': t`If the current time in the line is the real time, the clock is right and the certificate is not valid yet.`,
+    'certificate-not-yet-valid': t`If the current time in the log line is accurate, the clock is correct and the certificate is not yet valid.`,
   },
   patterns: [
     {
       match: DATE_ERROR,
       on: 'text',
       certainty: 'proved',
-      summary: t`HOST has the time $1, so every certificate looks not yet valid there.`,
+      summary: t`The time on HOST is $1, so every certificate appears not yet valid there.`,
       when: (_line, { groups }) => groups?.order === 'before' && isAbsurdTime(groups.now),
     },
     { match: DRIFT, on: 'text', blames: 'nobody', when: (_line, _match, lines) => !hasErrors(lines) },
@@ -127,7 +127,7 @@ export const clockWrong: Cause = {
   checks: [checkHandshakes, detectRefusalByDates, detectClockDrift, detectPrintedClockError],
   suggestedBy: { rebooted: 3, 'power-cut': 3 },
   leadsTo: ['certificate-not-yet-valid', 'certificate-expired'],
-  instructions: t`Set the clock and let a time service keep it right: chrony, systemd-timesyncd, or ntpd on Alpine. On a Pi it has to run before etcd.`,
+  instructions: t`Set the clock and keep it in sync with a time service: chrony, systemd-timesyncd or, on Alpine, ntpd. On a Pi, it must start before etcd.`,
   commands: ['date -u', 'sudo timedatectl set-ntp true', 'timedatectl timesync-status'],
   fixedBy: 'clock',
 };

@@ -8,20 +8,20 @@ const detectRenewalFailure = forEachMember(({ name, facts, files }, evidence) =>
   const why =
     facts &&
     findRenewalFailure(files['server-cert']?.certificates.slice(0, 1) ?? [], getTrueTime(evidence), facts.files);
-  return why && t`${name} could not renew its certificates by itself. ${why}`;
+  return why && t`${name} could not renew its certificates automatically. ${why}`;
 });
 
 export const hostRenewalFailed: Cause = {
   id: 'host-renewal-failed',
   family: 'dates',
-  title: t`A host fails to renew its certificates by itself`,
-  explanation: t`The profile has renewOnHosts: each host has Vault sign new certificates when two thirds of the life of the old ones are over, and tries every hour. The old ones stay in use, and expire if that goes on.`,
+  title: t`Automatic certificate renewal is failing on a host`,
+  explanation: t`The profile sets renewOnHosts: each host asks Vault to sign new certificates after two thirds of the old ones’ lifetime, and retries hourly. The old certificates stay in use and will expire if renewal keeps failing.`,
   checks: [detectRenewalFailure],
   suggestedBy: { 'certificates-changed': 8 },
   leadsTo: ['certificate-expired'],
   instructions: [
-    t`Renew the certificates from here meanwhile.`,
-    t`Correct the reason. If Vault refuses the login, a replay gives the host a new one.`,
+    t`In the meantime, renew the certificates from this computer.`,
+    t`Fix the cause. If Vault rejects the login, a replay gives the host new credentials.`,
   ],
   commands: [
     'etcd-wizard certs renew PROFILE',

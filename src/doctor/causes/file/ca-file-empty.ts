@@ -9,9 +9,11 @@ import type { Cause } from '../types.ts';
 export const caFileEmpty: Cause = {
   id: 'ca-file-empty',
   family: 'file',
-  title: t`A CA file holds no readable certificate, so no certificate is trusted`,
-  explanation: t`etcd reports no error when it finds no certificate in its CA file (the file is empty or binary, BEGIN and END are missing, or two blocks share a line). It starts, trusts no CA, and refuses every certificate as signed by an unknown authority.`,
-  confusedWith: { 'wrong-ca': t`If openssl s_client lists the name of a CA, the file holds a CA, but another one.` },
+  title: t`A CA file contains no readable certificate, so nothing is trusted`,
+  explanation: t`etcd reports no error when it finds no certificate in its CA file (the file is empty or binary, BEGIN and END are missing, or two blocks share a line). It starts, trusts no CA and rejects every certificate as signed by an unknown authority.`,
+  confusedWith: {
+    'wrong-ca': t`If openssl s_client lists a CA name, the file does contain a CA, but a different one.`,
+  },
   patterns: [
     {
       match: anyCaseOf([
@@ -45,7 +47,7 @@ export const caFileEmpty: Cause = {
   checks: [checkFiles],
   ruledOutBy: [chainIsVerified, refusingMemberIsHealthy, endedEtcdIsRunning],
   leadsTo: ['wrong-ca'],
-  instructions: t`Put the CA in PEM form in place, each block on lines of its own, then restart the members one by one: etcd reads its CA file only at its start.`,
+  instructions: t`Install the CA in PEM format, each block on its own lines, then restart the members one at a time: etcd reads its CA file only at startup.`,
   commands: ['openssl crl2pkcs7 -nocrl -certfile {file} | openssl pkcs7 -print_certs -noout'],
   fixedBy: 'replay',
 };

@@ -8,8 +8,8 @@ import { type Cause, DOWN } from '../types.ts';
 export const certificateNotPem: Cause = {
   id: 'certificate-not-pem',
   family: 'file',
-  title: t`A certificate or key file holds nothing that Go can read`,
-  explanation: t`Go looks for a block between BEGIN CERTIFICATE and END CERTIFICATE, or BEGIN … PRIVATE KEY. The file is empty, binary (DER, PKCS#12 or PFX), cut off, indented as in YAML, or starts with another label (TRUSTED CERTIFICATE). Or the block is there, but its content is none: base64 was applied twice, an error page was saved in place of the certificate, the bytes are damaged, or the certificate breaks a rule that newer Go versions enforce (for example, a negative serial number).`,
+  title: t`A certificate or key file contains nothing that Go can parse`,
+  explanation: t`Go looks for a block between BEGIN CERTIFICATE and END CERTIFICATE, or BEGIN … PRIVATE KEY. The file is empty, binary (DER, PKCS#12 or PFX), truncated or indented as in YAML, or starts with a different label (TRUSTED CERTIFICATE). Or the block exists but its content is invalid: it was base64-encoded twice, an error page was saved instead of the certificate, the bytes are corrupt, or the certificate breaks a rule that newer Go versions enforce (for example, a negative serial number).`,
   patterns: [
     {
       match: /tls: failed to find (?:any PEM data in (?:certificate|key) input|(?:certificate|key) PEM data$)/,
@@ -38,8 +38,8 @@ export const certificateNotPem: Cause = {
   ruledOutBy: [endedEtcdIsRunning],
   leadsTo: DOWN,
   instructions: [
-    t`Check the file, and copy it again from its source; issue the certificate again if it breaks a rule.`,
-    t`"openssl x509" converts a certificate that is binary (DER), or has another label or a byte-order mark. "openssl pkcs12" extracts the key from a PKCS#12 file.`,
+    t`Check the file and copy it again from its source; reissue the certificate if it breaks a rule.`,
+    t`"openssl x509" converts a certificate that is binary (DER) or has a different label or a byte-order mark. "openssl pkcs12" extracts the key from a PKCS#12 file.`,
   ],
   commands: [
     'head -c 300 {file}',

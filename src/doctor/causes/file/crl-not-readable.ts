@@ -6,7 +6,7 @@ export const crlNotReadable: Cause = {
   id: 'crl-not-readable',
   family: 'file',
   title: t`The revocation list cannot be read, so every connection is closed`,
-  explanation: t`etcd reads the file of --client-crl-file or --peer-crl-file on each connection. If it is missing or not a CRL, etcd closes every connection after the handshake, without an alert.`,
+  explanation: t`etcd reads --client-crl-file or --peer-crl-file on each connection. If the file is missing or not a CRL, etcd closes every connection after the handshake, without an alert.`,
   patterns: [
     {
       match:
@@ -18,7 +18,7 @@ export const crlNotReadable: Cause = {
   checks: [checkFiles],
   leadsTo: ['file-missing', 'file-unreadable'],
   instructions: [
-    t`Put the list back. If "etcd-wizard certs revoke" created it, a replay does that for you.`,
+    t`Restore the list. If "etcd-wizard certs revoke" created it, a replay does this for you.`,
     t`Remove the setting only as a last resort: etcd then accepts every revoked certificate again.`,
   ],
   commands: ['openssl crl -in {file} -noout -text'],

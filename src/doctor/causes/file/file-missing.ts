@@ -41,8 +41,8 @@ const detectUnlistedFile: Check = ({ lines, printed = [] }) => {
     return {
       text:
         other === undefined
-          ? t`A setting names ${path}, and the listing of ${folder} has no such file.`
-          : t`A setting names ${path}, but the file is ${other}.`,
+          ? t`A setting points to ${path}, but the listing of ${folder} shows no such file.`
+          : t`A setting points to ${path}, but the file is ${other}.`,
       values: { file: path },
       ...(other !== undefined && { instructions: t`Correct the path in the settings: ${other}`, commands: [] }),
     };
@@ -52,8 +52,8 @@ const detectUnlistedFile: Check = ({ lines, printed = [] }) => {
 export const fileMissing: Cause = {
   id: 'file-missing',
   family: 'file',
-  title: t`A file that a setting names does not exist, or is a folder`,
-  explanation: t`The path is misspelt, the file was never copied to this host, a renewal removed it, or the container does not have that folder mounted. When a file that Docker should mount does not exist on the host, Docker creates an empty folder of that name. A running member stays up, but every new connection to it fails.`,
+  title: t`A configured file does not exist or is a directory`,
+  explanation: t`The path is misspelled, the file was never copied to this host, a renewal removed it, or the directory is not mounted in the container. If a file to be mounted does not exist on the host, Docker creates an empty directory with that name. A running member stays up, but every new connection to it fails.`,
   patterns: [
     {
       match: new RegExp(
@@ -76,8 +76,8 @@ export const fileMissing: Cause = {
     {
       match: /\bCA (?:certificate|key) (?<file>\/\S{1,300}) (?:does(?: not|n't) exist|(?:was )?not found|is missing)/,
       instructions: [
-        t`This host is to sign certificates, and has no CA: {file} was only on another host. Bring that folder back, with the CA’s key, from there or from a backup.`,
-        t`If the key is lost, make a new CA and new certificates for all members and clients. The running ones go on until theirs expire.`,
+        t`This host must sign certificates but has no CA: {file} existed only on another host. Restore that directory, including the CA key, from that host or a backup.`,
+        t`If the key is lost, create a new CA and issue new certificates for all members and clients. Those already running keep working until their certificates expire.`,
       ],
     },
   ],
@@ -88,29 +88,29 @@ export const fileMissing: Cause = {
   instructions: [
     t`Put the file in place or correct the path.`,
     ifContainer(
-      t`In a container, mount the folder; if there is a folder in place of the file, remove it on the host and recreate the container.`,
+      t`In a container, mount the directory; if there is a directory where the file should be, remove it on the host and recreate the container.`,
     ),
   ],
   commands: ['ls -ld {file}'],
   fixedBy: 'replay',
   remedies: {
     container: {
-      instructions: t`The path is the container’s own: mount the folder of the host that has the file, or correct the path.`,
+      instructions: t`The path is inside the container: mount the host directory that contains the file, or correct the path.`,
     },
     pod: {
-      instructions: t`The path is the pod’s own: mount the secret that has the file there, and see that its keys have the names that the chart expects (tls.crt, tls.key and ca.crt, or those in its values).`,
+      instructions: t`The path is inside the pod: mount the secret that contains the file there, and check that its keys have the names the chart expects (tls.crt, tls.key and ca.crt, or those in its values).`,
       commands: [({ status }) => status, 'kubectl get secrets'],
     },
     'static-pod': {
-      instructions: t`kubeadm makes the files of its own etcd: "kubeadm init phase certs all". For an external etcd copy its CA, and a client’s certificate and key, to this host, to the paths that the ClusterConfiguration has under etcd.external.`,
+      instructions: t`kubeadm generates the files for its own etcd: "kubeadm init phase certs all". For an external etcd, copy its CA and a client certificate and key to this host, at the paths under etcd.external in the ClusterConfiguration.`,
       commands: ['ls -ld {file}'],
     },
     k3s: {
-      instructions: t`K3s and RKE2 make the files of their own etcd when their service starts: restart it. Its log has the reason if they are not there afterwards.`,
+      instructions: t`K3s and RKE2 generate their own etcd’s files when the service starts: restart it. If they are still missing, its log shows why.`,
       commands: [({ restart }) => restart, ({ log }) => log()],
     },
     kubespray: {
-      instructions: t`Kubespray makes these files, for each host one by its name in the inventory: run cluster.yml again for all hosts, without --limit. After a change of names there, also for those that it has already set up.`,
+      instructions: t`Kubespray generates these files per host, by inventory name: rerun cluster.yml for all hosts, without --limit. If inventory names changed, include hosts that are already set up.`,
       commands: ['sudo ls -l /etc/ssl/etcd/ssl'],
     },
   },

@@ -17,7 +17,7 @@ const detectClosedSettings: Check = ({ lines }) =>
       title: t`etcd is not allowed to read its configuration file {file}`,
       certainty: line.isOwn ? 'proved' : 'likely',
       values: { file },
-      instructions: t`Let the user that etcd runs as read the file, and enter every folder above it. It holds no keys, so mode 0644 is enough.`,
+      instructions: t`Let the user that etcd runs as read the file and traverse every parent directory. The file contains no keys, so mode 0644 is fine.`,
       commands: ['namei -l {file}', 'sudo chmod 0644 {file}', ({ restart }) => restart],
     };
   });
@@ -26,9 +26,9 @@ export const fileUnreadable: Cause = {
   id: 'file-unreadable',
   family: 'file',
   title: t`The service user is not allowed to read a certificate or key file`,
-  explanation: t`The user that etcd runs as must be able to read the file, and to enter every folder above it. Files that were copied as root can often be read by root only. If owner and mode look right, a security module (SELinux, AppArmor) may forbid it.`,
+  explanation: t`The user that etcd runs as must be able to read the file and traverse every parent directory. Files copied as root are often readable only by root. If the owner and mode look correct, a security module (SELinux, AppArmor) may be denying access.`,
   confusedWith: {
-    'apparmor-denied': t`If owner and mode are right and the audit log has "avc: denied", SELinux denies the access.`,
+    'apparmor-denied': t`If the owner and mode are correct and the audit log shows "avc: denied", SELinux is denying access.`,
   },
   patterns: [
     {
@@ -37,7 +37,7 @@ export const fileUnreadable: Cause = {
       ),
       on: 'text',
       title: t`etcd is not allowed to read {file}`,
-      summary: t`On HOST the service user cannot read $1.`,
+      summary: t`The service user on HOST cannot read $1.`,
       when: (line, ...rest) => line.program !== 'etcdctl' && isNotDataFile?.(line, ...rest) === true,
     },
     { match: new RegExp(`EACCES: permission denied, open '${FILE_PATH}'`) },
@@ -51,8 +51,8 @@ export const fileUnreadable: Cause = {
   suggestedBy: { 'certificates-changed': 6 },
   leadsTo: DOWN,
   instructions: [
-    t`Give the file to the service’s user (keys 0600, certificates 0644), and see that every folder above can be entered.`,
-    ifContainer(t`In Kubernetes: fsGroup, or defaultMode 0440 of the secret.`),
+    t`Make the service user the file’s owner (keys 0600, certificates 0644), and check that it can traverse every parent directory.`,
+    ifContainer(t`In Kubernetes: set fsGroup, or defaultMode 0440 on the secret.`),
   ],
   commands: ['namei -l {file}', 'sudo chown etcd:etcd {file} && sudo chmod 0600 {file}'],
   fixedBy: 'replay',
@@ -60,20 +60,20 @@ export const fileUnreadable: Cause = {
   remedies: {
     container: {
       instructions: [
-        t`The path is the container’s own. Find out which folder on the host is mounted there, and give the container’s user read access to the files in it, and to every folder above.`,
-        t`With SELinux (a dot after the mode in "ls -l") also mount the folder with :z.`,
+        t`The path is inside the container. Find the host directory mounted there, and give the container’s user read access to its files and every parent directory.`,
+        t`With SELinux (a dot after the mode in "ls -l"), also mount the directory with :z.`,
       ],
     },
     openshift: {
       instructions: [
-        t`In the chart’s values, make the mounted secret readable for the user that OpenShift assigns to the pod.`,
-        t`Bitnami’s chart, also as a part of others, leaves its own user and group out on OpenShift: set global.compatibility.openshift.adaptSecurityContext to disabled, and allow the pod’s service account that user (security context constraint nonroot-v2 or anyuid).`,
-        t`With another chart, set defaultMode 0444 for the volume of the secret.`,
+        t`In the chart’s values, make the mounted secret readable by the user that OpenShift assigns to the pod.`,
+        t`On OpenShift, Bitnami’s chart omits its own user and group, even as a subchart: set global.compatibility.openshift.adaptSecurityContext to disabled, and let the pod’s service account run as that user (security context constraint nonroot-v2 or anyuid).`,
+        t`With other charts, set defaultMode 0444 on the secret volume.`,
       ],
       commands: [({ status }) => status],
     },
     pod: {
-      instructions: t`A mounted secret is changed through its pod, not at the file: give the pod an fsGroup that etcd’s user has, or the volume defaultMode 0444. Charts have both among their values (podSecurityContext).`,
+      instructions: t`Change a mounted secret’s permissions in the pod, not on the file: set an fsGroup that etcd’s user belongs to, or defaultMode 0444 on the volume. Charts offer both in their values (podSecurityContext).`,
       commands: [({ status }) => status],
     },
   },

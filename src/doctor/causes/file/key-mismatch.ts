@@ -12,7 +12,7 @@ const detectOtherKey: Check = ({ printed = [] }) => {
   const key = keys.findLast(({ isCertificate }) => !isCertificate);
   if (certificate === undefined || key === undefined || certificate.digest === key.digest) return [];
   return {
-    title: t`${key.path} is not the key of ${certificate.path}`,
+    title: t`${key.path} is not the key for ${certificate.path}`,
     text: t`The public keys of ${certificate.path} and ${key.path} differ.`,
     values: { file: certificate.path },
   };
@@ -21,8 +21,8 @@ const detectOtherKey: Check = ({ printed = [] }) => {
 export const keyMismatch: Cause = {
   id: 'key-mismatch',
   family: 'file',
-  title: t`A key does not belong to its certificate, or the certificates are in the wrong order`,
-  explanation: t`Certificate and key are a pair, and these two are not: files were mixed up, or only one of them was renewed. Or the file begins with a CA: Go compares the key with the first certificate only, so the member’s own one has to come first, then the intermediates.`,
+  title: t`A key does not match its certificate, or the certificates are in the wrong order`,
+  explanation: t`This certificate and key are not a pair: the files were mixed up, or only one was renewed. Or the file starts with a CA: Go compares the key with the first certificate only, so the member’s certificate must come first, then the intermediates.`,
   confusedWith: { 'key-not-parsable': t`If openssl cannot read the key, the key file is the problem.` },
   patterns: [
     { match: /tls: private key (?:type )?does not match public key/, on: 'text' },
@@ -41,9 +41,9 @@ export const keyMismatch: Cause = {
   suggestedBy: { 'certificates-changed': 3 },
   leadsTo: DOWN,
   instructions: [
-    t`Install the certificate and the key that were made together, with the certificate first in its file.`,
-    t`They match if the hashes of their public keys are the same.`,
-    t`A running etcd reads the pair again at every handshake, so it needs no restart.`,
+    t`Install a matching certificate and key, with the certificate first in its file.`,
+    t`They match if their public keys have the same hash.`,
+    t`etcd rereads the pair on every handshake, so no restart is needed.`,
   ],
   commands: [
     'openssl x509 -in CERTIFICATE-FILE -noout -pubkey | openssl sha256',

@@ -7,8 +7,8 @@ import { type Cause, DOWN } from '../types.ts';
 export const keyNotParsable: Cause = {
   id: 'key-not-parsable',
   family: 'file',
-  title: t`A key is encrypted, damaged or of a kind that Go cannot use`,
-  explanation: t`etcd cannot ask for a passphrase, so its key must not be encrypted; owner and mode protect it. Go reports the same error for an encrypted key ("ENCRYPTED" is in its first lines), a damaged one and one of an unusual kind. It knows RSA, ECDSA on P-224 to P-521, and Ed25519, but not secp256k1, Brainpool, DSA or Ed448.`,
+  title: t`A key is encrypted, corrupt or of a type that Go does not support`,
+  explanation: t`etcd cannot prompt for a passphrase, so its key must be unencrypted and protected by owner and mode. Go reports the same error for encrypted keys ("ENCRYPTED" in the first lines), corrupt keys and unusual key types. It supports RSA, ECDSA on P-224 to P-521 and Ed25519, but not secp256k1, Brainpool, DSA or Ed448.`,
   patterns: [
     {
       match:
@@ -43,7 +43,7 @@ export const keyNotParsable: Cause = {
         /does not contain valid private key(?:: (?<file>\S{1,300}))?|could not find a PKCS ?#8 private key|InvalidKeySpecException|algid parse error/i,
       certainty: 'proved',
       title: t`Java reads only unencrypted PKCS#8 keys ("BEGIN PRIVATE KEY")`,
-      instructions: t`Convert the key, and give the client the new file.`,
+      instructions: t`Convert the key and give the client the new file.`,
       commands: ['openssl pkcs8 -topk8 -nocrypt -in {file} -out key-pkcs8.pem'],
     },
   ],
@@ -52,8 +52,8 @@ export const keyNotParsable: Cause = {
   ruledOutBy: [endedEtcdIsRunning],
   leadsTo: [...DOWN, 'self-signed-server', 'certificate-not-pem'],
   instructions: [
-    t`Remove the key’s passphrase, or install the right key file if it has none.`,
-    t`For another kind of key make a new one, ECDSA P-256 is a good choice, and have its certificate issued.`,
+    t`Remove the key’s passphrase or, if it has none, install the correct key file.`,
+    t`If the key type is unsupported, generate a new key (ECDSA P-256 is a good choice) and get a certificate for it.`,
   ],
   commands: ['head -3 {file}', 'openssl pkey -in {file} -out key-without-passphrase.pem'],
   fixedBy: 'replay',

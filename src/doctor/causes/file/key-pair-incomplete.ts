@@ -16,7 +16,7 @@ const detectHttpsWithoutFiles = forEachPort((member, port, prefix) => {
   const [certificate, key] = [`${prefix}cert-file`, `${prefix}key-file`];
   if (url === undefined || hasAutoTls(member, port) || [certificate, key].some((flag) => isSettingGiven(member, flag)))
     return undefined;
-  return t`should listen at ${url.url}, but neither --${certificate} nor --${key} is set`;
+  return t`should listen on ${url.url}, but neither --${certificate} nor --${key} is set`;
 });
 
 const detectIncompleteKeyPair = forEachMember((member) =>
@@ -39,7 +39,7 @@ export const keyPairIncomplete: Cause = {
   id: 'key-pair-incomplete',
   family: 'file',
   title: t`A certificate or its key is not configured`,
-  explanation: t`etcd needs a pair for each port that uses TLS: --cert-file and --key-file for clients, --peer-cert-file and --peer-key-file for peers. In a configuration file they belong under client-transport-security and peer-transport-security; etcd silently ignores them at the top level. Variables of a unit that is not loaded have the same effect.`,
+  explanation: t`etcd needs a pair for each TLS port: --cert-file and --key-file for clients, --peer-cert-file and --peer-key-file for peers. In a configuration file, they belong under client-transport-security and peer-transport-security; etcd silently ignores them at the top level. Variables in a unit that is not loaded are ignored too.`,
   patterns: [
     {
       match: /(?:Client)?KeyFile and (?:Client)?CertFile must both be present[^[]{0,40}(?<have>\[[^\]]*\]?)?/,
@@ -60,7 +60,7 @@ export const keyPairIncomplete: Cause = {
   checks: [detectIncompleteKeyPair, detectIncompleteClientPair, detectHttpsWithoutFiles],
   ruledOutBy: [endedEtcdIsRunning],
   leadsTo: DOWN,
-  instructions: t`Give both: --cert-file with --key-file, --peer-cert-file with --peer-key-file, etcdctl --cert with --key. In YAML put them under client-transport-security and peer-transport-security.`,
+  instructions: t`Set both: --cert-file with --key-file, --peer-cert-file with --peer-key-file, etcdctl --cert with --key. In YAML, put them under client-transport-security and peer-transport-security.`,
   commands: [({ select }) => select('Environment', 'EnvironmentFiles', 'ExecStart')],
   fixedBy: 'replay',
   remedies: SETTING_REMEDIES,

@@ -6,7 +6,7 @@ import { type Cause, withDefaults } from '../types.ts';
 const CFSSL_REASON = /"code":|no such file|Must specify/;
 
 const addSection = (section = 'NAME'): string =>
-  t`Add the section [${section}] to the file that -config or -extfile names, with one entry a line: DNS.1 = NAME, IP.1 = ADDRESS, IP.2 = 127.0.0.1.`;
+  t`Add a [${section}] section to the -config or -extfile file, with one entry per line: DNS.1 = NAME, IP.1 = ADDRESS, IP.2 = 127.0.0.1.`;
 
 const addType = (entry: string): string =>
   /^\w+:/.test(entry) ? entry : `${isIpAddress(entry) ? 'IP' : 'DNS'}:${entry}`;
@@ -14,14 +14,14 @@ const addType = (entry: string): string =>
 export const opensslFailed: Cause = {
   id: 'openssl-failed',
   family: 'file',
-  title: t`openssl or cfssl makes no certificate: its file lacks a section, or the list of names is written wrongly`,
-  explanation: t`openssl reads a configuration file when it creates a request; builds for Windows look for it in a folder that does not exist there (/usr/local/ssl). A value that begins with @ names a section of that file, in square brackets. Entries of subjectAltName are separated by commas. cfssl takes the usages from the profile that -profile names, and cfssljson only passes on what cfssl prints.`,
+  title: t`openssl or cfssl cannot create the certificate: missing config section or malformed name list`,
+  explanation: t`openssl reads a configuration file when it creates a CSR; Windows builds look for it in a directory that does not exist on Windows (/usr/local/ssl). A value starting with @ refers to a section of that file, in square brackets. subjectAltName entries are comma-separated. cfssl reads the usages from the profile named by -profile, and cfssljson only passes on cfssl’s output.`,
   patterns: withDefaults({ on: 'text', blames: 'nobody' }, [
     {
       match:
         /(?:can't open config file: |Unable to load config info from |Can't open "?)[^\s"]{1,200}\.(?:cnf|conf)\b|calling fopen\([^\s,)]{1,200}\.(?:cnf|conf),|:error:[0-9A-F]{8}:BIO routines:BIO_new_file:no such file/i,
       values: {
-        step: t`Give openssl the configuration file that it does not find, with its whole path: -config FILE, or the variable OPENSSL_CONF.`,
+        step: t`Pass openssl the full path of the configuration file it cannot find: -config FILE or the OPENSSL_CONF variable.`,
       },
     },
     {
@@ -32,7 +32,7 @@ export const opensslFailed: Cause = {
     {
       match: /error in extension.{0,120}name=subjectAltName, ?value=(?<list>[^@\s][^"]{0,400})$/,
       values: ({ groups: { list = '' } = {} }) => ({
-        step: t`Write each entry with its type, with commas and without blanks: subjectAltName=${list
+        step: t`Prefix each entry with its type, and use commas without spaces: subjectAltName=${list
           .split(/[\s,;]+/)
           .map(addType)
           .join(',')}`,
@@ -41,50 +41,52 @@ export const opensslFailed: Cause = {
     {
       match: /error in extension.{0,120}name=(?<name>copy_extensions),/,
       values: {
-        step: t`Repeat the names when you sign, as in easyrsa --subject-alt-name=DNS:NAME,IP:ADDRESS sign-req: copy_extensions belongs into the section of the CA, not among the extensions.`,
+        step: t`Repeat the names when you sign, as in easyrsa --subject-alt-name=DNS:NAME,IP:ADDRESS sign-req: copy_extensions belongs in the CA section, not with the extensions.`,
       },
     },
     {
       match: /a2i_GENERAL_NAME:bad ip address|v2i_GENERAL_NAME_ex:(?:unsupported option|missing value)/,
-      values: { step: t`Separate the entries of subjectAltName by commas, without blanks.` },
+      values: { step: t`Separate subjectAltName entries with commas, without spaces.` },
     },
     {
       match: /failed to unmarshal configuration: (?<what>invalid character .{1,60}?)(?="?\}|$)/,
       values: ({ groups: { what } = {} }) => ({
-        step: t`Correct the JSON of the file that -config names, often a comma that is missing: ${what}.`,
+        step: t`Fix the JSON in the -config file (often a missing comma): ${what}.`,
       }),
     },
     {
       match: /no key usage available/,
       values: {
-        step: t`Let -profile name a profile that the file of -config has, and give that profile its "usages".`,
+        step: t`Set -profile to a profile in the -config file, and define its "usages".`,
       },
     },
     {
       match: /could not read configuration file/,
-      values: { step: t`Let -config name the file with its whole path: cfssl does not find it.` },
+      values: { step: t`Pass the full path to -config: cfssl cannot find the file.` },
     },
     {
       match: /\bopen [^\s/]{1,200},: no such file/,
       values: {
-        step: t`Write the list of -hostname without blanks or indented lines: cfssl takes what follows a blank for a file.`,
+        step: t`Write the -hostname list without spaces or indented lines: cfssl treats anything after a space as a file name.`,
       },
     },
     {
       match: /Must specify bundle target/,
       values: {
-        step: t`Install cfssl itself: the program of that name is cfssl-bundle. "gencert -initca" takes the request (ca-csr.json).`,
+        step: t`Install the real cfssl: the binary with that name is actually cfssl-bundle. Pass the CSR file (ca-csr.json) to "gencert -initca".`,
       },
     },
     {
       match: /Failed to parse input: unexpected end of JSON|^invalid character .{1,20} in numeric literal/,
-      values: { step: t`Run the command before "|" alone: it printed an error where cfssljson expects a certificate.` },
+      values: {
+        step: t`Run the command before "|" on its own: it printed an error where cfssljson expects a certificate.`,
+      },
       when: ifText((lines) => !lines.some(({ raw }) => CFSSL_REASON.test(raw))),
     },
   ]),
   instructions: [
     '{step}',
-    t`From openssl 1.1.1 on a certificate for etcd needs no file: -subj "/CN=NAME" and -addext "subjectAltName=DNS:NAME,IP:ADDRESS" are enough.`,
-    t`Or let this program create the certificates: "etcd-wizard new" asks for the hosts and issues one pair for each.`,
+    t`With openssl 1.1.1 or later, an etcd certificate needs no file: -subj "/CN=NAME" and -addext "subjectAltName=DNS:NAME,IP:ADDRESS" are enough.`,
+    t`Or let the wizard create the certificates: "etcd-wizard new" asks for the hosts and issues a pair for each.`,
   ],
 };

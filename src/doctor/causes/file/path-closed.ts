@@ -21,9 +21,9 @@ const detectClosedPath: Check = ({ lines, printed = [] }) => {
     if (file === undefined || !open.includes(file)) return [];
     return {
       ...citeLine(line),
-      title: t`etcd may not open {file}, although everybody may read it by its mode`,
+      title: t`etcd cannot open {file}, although it is world-readable`,
       text: [
-        t`Everybody may read ${file} by its mode, and yet etcd may not.`,
+        t`${file} is world-readable, but etcd is denied access.`,
         ...files.filter((each) => isClosed(each) && file.startsWith(`${each.path}/`)).map(describeMode),
         quoteLine(line),
       ],
@@ -35,13 +35,13 @@ const detectClosedPath: Check = ({ lines, printed = [] }) => {
 export const pathClosed: Cause = {
   id: 'path-closed',
   family: 'file',
-  title: t`etcd may not open a file that everybody may read by its mode`,
-  explanation: t`To open a file a user must also be able to enter every folder above it. SELinux looks at labels instead of modes: a folder of the host has the wrong one for a container. And a container may run etcd as another user than root, with another view of the folder.`,
+  title: t`etcd cannot open a world-readable file`,
+  explanation: t`To open a file, a user must also be able to traverse every parent directory. SELinux checks labels instead of modes, and a host directory has the wrong label for a container. A container may also run etcd as a non-root user, with a different view of the directory.`,
   checks: [detectClosedPath],
   leadsTo: DOWN,
   instructions: [
-    t`Look at the folders above the file: each needs "x" for etcd’s user.`,
-    t`With SELinux (a dot after the mode in "ls -l") mount the folder into a container with :Z, and give files of a service the label of their place (restorecon).`,
+    t`Check the file’s parent directories: each needs "x" for etcd’s user.`,
+    t`With SELinux (a dot after the mode in "ls -l"), mount the directory into a container with :Z, and restore the default labels on a service’s files (restorecon).`,
   ],
   commands: ['namei -l {file}', 'ls -lZ {file}', 'sudo ausearch -m avc -ts recent'],
 };

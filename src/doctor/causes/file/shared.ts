@@ -41,4 +41,4 @@ export const isClosed = ({ exists, mode }: PrintedFile): boolean =>
   exists && mode !== undefined && (mode & OTHERS_RUN) === 0;
 
 export const describeMode = ({ path, mode = 0, owner = '' }: PrintedFile): string =>
-  t`${path} has mode ${(mode & 0o777).toString(8).padStart(4, '0')} and belongs to ${owner}.`;
+  t`${path} has mode ${(mode & 0o777).toString(8).padStart(4, '0')} and is owned by ${owner}.`;

@@ -18,9 +18,9 @@ function compareFiles({ ca, certificate, key }: Files, setting: string, otherCa?
   return {
     certainty: ca === key || otherCa !== undefined ? 'likely' : 'possible',
     title: ca === key ? t`A key file is configured as the CA` : t`A certificate is configured as its own CA`,
-    text: t`${setting} names ${ca}, which is also the ${ca === key ? t`key file` : t`certificate file`}.`,
+    text: t`${setting} points to ${ca}, which is also the ${ca === key ? t`key file` : t`certificate file`}.`,
     values: { setting, ca: otherCa ?? t`the CA file` },
-    instructions: t`Set {setting} to {ca}, and restart.`,
+    instructions: t`Set {setting} to {ca} and restart.`,
   };
 }
 
@@ -43,8 +43,8 @@ const detectFileInTwoRoles: Check = inPastedText(({ members, clientSettings }) =
 export const wrongFileContent: Cause = {
   id: 'wrong-file-content',
   family: 'file',
-  title: t`A file is configured where another belongs: key, certificate, CA or request (CSR)`,
-  explanation: t`The file itself is fine, but it is the wrong one: a key where the certificate belongs or the reverse, the same file for both, the request (CSR) instead of the certificate that the CA made of it, or the CA’s certificate instead of the member’s own. The CA’s key should not be on that host.`,
+  title: t`A setting points to the wrong kind of file: key, certificate, CA or CSR`,
+  explanation: t`The file is valid, but it is the wrong one: a key instead of a certificate or vice versa, the same file for both, the CSR instead of the signed certificate, or the CA certificate instead of the member’s own. The CA key should not be on that host.`,
   patterns: [
     // The CA given as certificate, in the options of any client.
     { match: /(?:--cert|\bcert_cert|--[a-z-]*certfile)[= ]["']?\S{0,200}\bca\.(?:crt|pem)\b/, blames: 'nobody' },
@@ -59,7 +59,7 @@ export const wrongFileContent: Cause = {
   covers: ['ca-as-certificate'],
   ruledOutBy: [endedEtcdIsRunning],
   leadsTo: [...DOWN, 'certificate-not-pem', 'wrong-ca', 'server-san-missing', 'peer-without-client-auth'],
-  instructions: t`Point each setting at the right file: certificate, key and CA may be swapped. The first line of each PEM block says what it is.`,
+  instructions: t`Point each setting at the right file: the certificate, key and CA may be swapped. The first line of each PEM block shows its type.`,
   commands: ['grep -h BEGIN CERTIFICATE-FILE KEY-FILE CA-FILE'],
   fixedBy: 'replay',
 };

@@ -12,19 +12,19 @@ const detectDiskError = forEachMember((member) => {
   const { name, dataDir } = member;
   const mount = findMount(member);
   if (mount?.readOnly !== true && dataDir?.readOnly !== true) return undefined;
-  return t`On ${name} the file system of ${dataDir?.path}${mount ? ` (${mount.source})` : ''} is read-only.`;
+  return t`On ${name}, the file system of ${dataDir?.path}${mount ? ` (${mount.source})` : ''} is read-only.`;
 });
 
 const UNFIT: Remedy = {
-  instructions: t`The data is not the problem: this file system cannot do what etcd needs. Put the data directory on a local disk or into a volume of the container runtime, not on a network file system or a folder that a virtual machine shares with its host.`,
+  instructions: t`The data is not the problem: this file system does not support what etcd needs. Put the data directory on a local disk or a container volume, not on a network file system or a directory that a virtual machine shares with its host.`,
   commands: ['df -T /var/lib/etcd'],
 };
 
 export const diskError: Cause = {
   id: 'disk-error',
   family: 'machine',
-  title: t`The disk fails, or its file system cannot hold etcd’s data`,
-  explanation: t`The kernel reports errors of the disk or card and mounts the file system read-only to save what is there. Cards of a Pi wear out under etcd’s writing. Network file systems (NFS) and folders that Docker Desktop shares may lack what etcd needs, such as locks.`,
+  title: t`The disk is failing, or its file system is unsuitable for etcd`,
+  explanation: t`The kernel reports disk or SD card errors and mounts the file system read-only to protect the data. etcd’s writes wear out a Pi’s SD card. Network file systems (NFS) and Docker Desktop shared directories may lack features that etcd needs, such as locks.`,
   patterns: [
     {
       match: /$/,
@@ -35,8 +35,8 @@ export const diskError: Cause = {
     { match: LACKS_RENAME, ...UNFIT },
     {
       match: /\b(?:mkdir|open|stat) (?<folder>\/usr\/\S{1,200}?): read-only file system/,
-      title: t`{folder} is in a part of this system that cannot be written`,
-      instructions: t`The disk is well: Container Linux, Flatcar and other systems that are updated as a whole have /usr read-only. Give etcd a data directory such as /var/lib/etcd.`,
+      title: t`{folder} is in a read-only part of this system`,
+      instructions: t`The disk is fine: /usr is read-only on Container Linux, Flatcar and other image-based systems. Use a data directory such as /var/lib/etcd.`,
       commands: [({ settings }) => settings, 'findmnt -T {folder}', ({ restart }) => restart],
     },
     {
@@ -68,9 +68,9 @@ export const diskError: Cause = {
   suggestedBy: { 'power-cut': 2 },
   leadsTo: [...DOWN, 'database-damaged'],
   instructions: [
-    t`Check the kernel’s messages, and copy the data directory to another disk. If only the file system is damaged ("structure needs cleaning"), unmount and repair it (fsck, xfs_repair); otherwise replace the disk.`,
-    ifOthersHealthy(t`After that, replace the member: it copies the data from the others.`),
-    t`If the data directory is on a network file system or a shared folder, put it on a local disk.`,
+    t`Check the kernel log and copy the data directory to another disk. If only the file system is damaged ("structure needs cleaning"), unmount and repair it (fsck, xfs_repair); otherwise replace the disk.`,
+    ifOthersHealthy(t`Then replace the member: it copies the data from the other members.`),
+    t`If the data directory is on a network or shared file system, move it to a local disk.`,
   ],
   commands: ['dmesg -T | tail -50', 'mount | grep /var/lib'],
 };

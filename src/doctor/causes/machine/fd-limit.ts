@@ -28,20 +28,20 @@ const THREAD_PATTERNS: readonly Pattern[] = [
   {
     match:
       /(?:pthread_create|netpollBreak write) failed[:;] Operation not permitted|failed to create new OS thread .*errno=1\)/,
-    title: t`This Docker is too old for the image, and forbids it a system call`,
+    title: t`This Docker version is too old for the image and blocks a system call`,
     instructions: [
-      t`Upgrade Docker (20.10.10 or later, with a current libseccomp and runc): its filter of system calls does not know a call that newer images make. Data and settings are sound.`,
-      t`Until then an older image runs, or for a trial one without the filter: --security-opt seccomp=unconfined`,
+      t`Upgrade Docker (20.10.10 or later, with a current libseccomp and runc): its system call filter does not recognize a call that newer images make. The data and settings are fine.`,
+      t`Until then, use an older image, or test without the filter: --security-opt seccomp=unconfined`,
     ],
     commands: ['sudo docker version', 'runc --version'],
   },
   {
     match:
       /failed to create new OS thread .*errno=11\)|increase max user processes|fork: (?:retry: )?Resource temporarily unavailable|fork rejected by pids|newosproc/,
-    title: t`The user or the service of etcd may have no more processes and threads`,
+    title: t`etcd’s user or service has reached its process and thread limit`,
     instructions: [
-      t`Count the threads by user: another program of the same user may use them up. Let etcd run as a user of its own.`,
-      t`Raise the limit that is reached: TasksMax= and LimitNPROC= in the unit, --pids-limit of a container, or "nproc" in /etc/security/limits.conf for what is started from a shell. Then start etcd again.`,
+      t`Count threads by user: another program running as the same user may be using them up. Run etcd as a dedicated user.`,
+      t`Raise the limit that was reached: TasksMax= and LimitNPROC= in the unit, --pids-limit for a container, or "nproc" in /etc/security/limits.conf for processes started from a shell. Then start etcd again.`,
     ],
     commands: [
       'ps -eLo user= | sort | uniq -c | sort -n | tail',
@@ -54,8 +54,8 @@ const THREAD_PATTERNS: readonly Pattern[] = [
 export const fdLimit: Cause = {
   id: 'fd-limit',
   family: 'machine',
-  title: t`A limit is too low: of open files, or of threads`,
-  explanation: t`Each connection takes a file descriptor. Under systemd the limit is that of the unit (LimitNOFILE), not that of the shell. Threads are limited by TasksMax or the cgroup’s pids; an old Docker with a strict seccomp profile forbids them, too.`,
+  title: t`The open file or thread limit is too low`,
+  explanation: t`Each connection uses a file descriptor. Under systemd, the unit’s limit (LimitNOFILE) applies, not the shell’s. Threads are limited by TasksMax or the cgroup’s pids; an old Docker with a strict seccomp profile also blocks them.`,
   patterns: [
     {
       match:
@@ -77,7 +77,7 @@ export const fdLimit: Cause = {
   // If etcd cannot open its ports or files at its start, it stops at once.
   leadsTo: [...DOWN, 'silent-port'],
   instructions: [
-    t`Count the connections by client: one that opens new ones and never closes them uses up any limit. Correct or stop that client first.`,
+    t`Count connections by client: a client that leaks connections exhausts any limit. Fix or stop that client first.`,
     t`Set LimitNOFILE=65536 in the unit, or raise TasksMax for threads, then daemon-reload and restart.`,
   ],
   commands: [
@@ -90,15 +90,15 @@ export const fdLimit: Cause = {
   remedies: {
     pod: {
       instructions: [
-        t`Count the connections by client: one that opens new ones and never closes them uses up any limit.`,
-        t`A pod gets its limit of open files from the container runtime of its node: raise LimitNOFILE in the unit of containerd or CRI-O there, and restart it.`,
+        t`Count connections by client: a client that leaks connections exhausts any limit.`,
+        t`A pod inherits its open file limit from the node’s container runtime: raise LimitNOFILE in the node’s containerd or CRI-O unit and restart it.`,
       ],
       commands: [({ status }) => status],
     },
     container: {
       instructions: [
-        t`Count the connections by client: one that opens new ones and never closes them uses up any limit.`,
-        t`Make the container anew with a higher limit: --ulimit nofile=65536:65536, or "ulimits:" in a compose file.`,
+        t`Count connections by client: a client that leaks connections exhausts any limit.`,
+        t`Recreate the container with a higher limit: --ulimit nofile=65536:65536, or "ulimits:" in a compose file.`,
       ],
       commands: [({ settings }) => settings],
     },

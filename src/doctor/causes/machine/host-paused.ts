@@ -16,8 +16,8 @@ const detectReportedPause: Check = inPastedText(({ lines }) => {
 export const hostPaused: Cause = {
   id: 'host-paused',
   family: 'machine',
-  title: t`The host stood still for some seconds, and the other members took its etcd for dead`,
-  explanation: t`A hypervisor stops a virtual machine while it takes a snapshot with memory, moves it to another machine, or has too little processor time for it. Nothing runs in it meanwhile; afterwards its clock jumps, leases have expired, and the cluster has another leader. etcd is all right.`,
+  title: t`The host froze for several seconds, so the other members considered its etcd down`,
+  explanation: t`A hypervisor pauses a virtual machine while taking a memory snapshot or migrating it, or when short of CPU time. Nothing runs during the pause; afterward, the clock jumps, leases have expired and the cluster has a new leader. etcd itself is fine.`,
   patterns: [
     {
       match: anyCaseOf([
@@ -32,8 +32,8 @@ export const hostPaused: Cause = {
   checks: [detectReportedPause],
   leadsTo: ['member-down', 'clock-wrong', 'slow-disk'],
   instructions: [
-    t`Compare the time of these lines with the jobs of the hypervisor: backups, snapshots, live migration. Take snapshots without memory, of one member after another, and not of all at the same time.`,
-    t`If there was no such job, the machine has too little processor time: see "st" (steal) in the output of vmstat, and give it reserved processors.`,
+    t`Compare these lines’ timestamps with the hypervisor’s jobs: backups, snapshots, live migration. Take snapshots without memory, one member at a time, not all at once.`,
+    t`If there was no such job, the machine is short of CPU time: check "st" (steal) in vmstat and reserve CPUs for it.`,
   ],
   commands: ['sudo journalctl -k --no-pager | grep -iE "clocksource|lockup|stall" | tail', 'vmstat 1 5'],
 };

@@ -32,7 +32,7 @@ const detectPackageUpgrade: Check = inPastedText(({ lines }) => {
       : undefined,
     {
       title: t`A package upgrade restarts etcd`,
-      instructions: t`Upgrade etcd by hand, one member after another, and keep the automatic upgrade away from it: "apt-mark hold" on Debian and Ubuntu, "exclude=" in dnf.conf.`,
+      instructions: t`Upgrade etcd manually, one member at a time, and exclude it from automatic upgrades: "apt-mark hold" on Debian and Ubuntu, "exclude=" in dnf.conf.`,
       commands: ['sudo apt-mark hold etcd-server', 'grep -i etcd /var/log/dpkg.log | tail'],
     },
   );
@@ -47,11 +47,11 @@ const DISABLED = /^Loaded: loaded \(.*\.service; disabled\b/;
 const LEFT_OFF = /\bExited \((?:0|137|143|255)\)/;
 
 const PODMAN: Remedy = {
-  instructions: t`Podman has no service that starts containers with the host. Let systemd start those with a restart policy: podman-restart.service. For containers of a user, enable it with --user, and let the user’s services run without a login.`,
+  instructions: t`Podman has no daemon that starts containers at boot. Have systemd start those with a restart policy: podman-restart.service. For a user’s containers, enable it with --user and allow the user’s services to run without a login.`,
   commands: ['sudo systemctl enable --now podman-restart.service', 'loginctl enable-linger "$USER"'],
 };
 const DOCKER: Remedy = {
-  instructions: t`Docker starts a container with the host only if it has a restart policy, and only one that was not stopped by hand before. Compose files have it as "restart: unless-stopped".`,
+  instructions: t`Docker starts a container at boot only if it has a restart policy and was not stopped manually. In a compose file, set "restart: unless-stopped".`,
   commands: [
     'sudo docker update --restart unless-stopped CONTAINER',
     'sudo docker start CONTAINER',
@@ -72,8 +72,8 @@ const detectLeftOff: Check = inPastedText((evidence) => {
     ...citeEvent(
       unit,
       {
-        title: t`The service of etcd is not enabled, so it does not start with its host`,
-        instructions: t`Enable it; "--now" also starts it at once.`,
+        title: t`The etcd service is not enabled, so it does not start at boot`,
+        instructions: t`Enable it; "--now" also starts it immediately.`,
         commands: [({ unit: name }) => name && `sudo systemctl enable --now ${name}`, ({ status }) => status],
       },
       [quoteStatement(mention)],
@@ -81,7 +81,7 @@ const detectLeftOff: Check = inPastedText((evidence) => {
     ...citeEvent(
       unit === undefined ? container : undefined,
       {
-        title: t`The container of etcd ended with its host, and nothing starts it again`,
+        title: t`The etcd container stopped with its host, and nothing restarts it`,
         ...(isPodman ? PODMAN : DOCKER),
       },
       [quoteStatement(mention)],
@@ -113,20 +113,20 @@ const COMMANDS: Partial<Record<Manager['kind'], Remedy['commands']>> = {
 const createSteps = (kind: Manager['kind'] | undefined): Remedy | undefined => {
   if (kind === 'systemd')
     return {
-      instructions: t`Read what systemd and others logged at the second of the signal: a watchdog or a time limit of the unit, a package upgrade, a timer, or a tool that manages the host.`,
+      instructions: t`Check what systemd and other services logged at the time of the signal: a watchdog or unit timeout, a package upgrade, a timer or a host management tool.`,
       commands: COMMANDS.systemd ?? [],
     };
   if (kind === 'container')
     return {
-      instructions: t`Look at the container’s events at the second of the signal: a health check that restarts it, too little memory, or a tool such as compose or Swarm that made it anew.`,
+      instructions: t`Check the container’s events at the time of the signal: a health check that restarts it, low memory, or a tool such as compose or Swarm that recreated it.`,
       commands: COMMANDS.container ?? [],
     };
   if (kind !== undefined) return undefined;
   return {
     instructions: [
-      t`Find out what starts etcd there, and read its log at the second of the signal. In Kubernetes and OpenShift that is the kubelet: it ends a pod whose liveness probe fails.`,
-      t`Run the probe’s command by hand, as it stands in the pod’s manifest: it may fail although etcd works.`,
-      t`If all pods are ended every few minutes, the container runtime and the kubelet use different cgroup drivers: set SystemdCgroup = true in /etc/containerd/config.toml, then restart containerd and the kubelet.`,
+      t`Find out what starts etcd on that host, and check its log at the time of the signal. In Kubernetes and OpenShift, this is the kubelet, which stops a pod whose liveness probe fails.`,
+      t`Run the probe command from the pod’s manifest manually: it may fail even though etcd works.`,
+      t`If all pods are stopped every few minutes, the container runtime and the kubelet use different cgroup drivers: set SystemdCgroup = true in /etc/containerd/config.toml, then restart containerd and the kubelet.`,
     ],
     commands: [
       'sudo journalctl -u kubelet --no-pager | grep -iE "etcd|liveness|probe" | tail -50',
@@ -173,14 +173,14 @@ const detectUnwantedStop: Check = inPastedText(({ lines, userContext = [], manag
     sender === undefined
       ? createSteps(manager?.kind)
       : {
-          instructions: t`What stops etcd logs it itself, right before the signal. Find out there why it does so: "{sender}"`,
+          instructions: t`The program that stops etcd logs this right before the signal. Check its log for the reason: "{sender}"`,
           commands: [({ log }: Service) => log(200)],
         };
   return {
     text: [
       ...(isSoon
         ? [
-            t`etcd was asked to stop ${Math.max(1, Math.round(uptime / 1000))} s after it had begun to serve, and did so in order.`,
+            t`etcd was asked to stop ${Math.max(1, Math.round(uptime / 1000))} s after it started serving, and shut down cleanly.`,
           ]
         : []),
       ...unique(complaints.map(quoteStatement)).slice(0, 2),
@@ -198,7 +198,7 @@ const isStop = ({ message, fields }: LogLine): boolean => SIGNAL.test(message) &
 export const hostRestarted: Cause = {
   id: 'host-restarted',
   family: 'machine',
-  title: t`Something outside stopped etcd (it got a signal)`,
+  title: t`etcd was stopped by an external signal`,
   explanation: t`An administrator, a package upgrade, a shutdown or a failed liveness probe stopped it.`,
   patterns: [
     {
@@ -216,16 +216,16 @@ export const hostRestarted: Cause = {
   suggestedBy: { rebooted: 4, 'power-cut': 5 },
   leadsTo: ['member-down'],
   instructions: [
-    t`Find out what stopped it, and whether it runs again.`,
-    t`A liveness probe also fails while etcd still starts: a large database or a slow disk needs a higher failureThreshold.`,
+    t`Find out what stopped it and whether it is running again.`,
+    t`A liveness probe also fails while etcd is still starting: a large database or a slow disk needs a higher failureThreshold.`,
   ],
   commands: [({ status }) => status, ({ log }) => log()],
   remedies: {
     pod: INSPECT_POD,
     'static-pod': {
       instructions: [
-        t`If all pods are ended every few minutes, the container runtime and the kubelet use different cgroup drivers: set SystemdCgroup = true in /etc/containerd/config.toml, then restart containerd and the kubelet.`,
-        t`Otherwise the kubelet ended etcd after a failed liveness probe; its log says so.`,
+        t`If all pods are stopped every few minutes, the container runtime and the kubelet use different cgroup drivers: set SystemdCgroup = true in /etc/containerd/config.toml, then restart containerd and the kubelet.`,
+        t`Otherwise, the kubelet stopped etcd after a failed liveness probe; its log shows this.`,
       ],
       commands: [
         'grep -n SystemdCgroup /etc/containerd/config.toml',

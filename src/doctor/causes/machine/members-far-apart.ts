@@ -36,12 +36,12 @@ const detectFarMembers: Check = inPastedText(({ lines }) => {
 export const membersFarApart: Cause = {
   id: 'members-far-apart',
   family: 'machine',
-  title: t`The members are too far from each other for etcd’s usual times`,
-  explanation: t`A leader sends a heartbeat every 100 ms, and after a second without one the others elect a new leader. Over a long line an answer alone takes about as long, and every write has to wait for it.`,
+  title: t`The members are too far apart for etcd’s default timeouts`,
+  explanation: t`The leader sends a heartbeat every 100 ms, and after a second without one, the other members elect a new leader. Over a long-distance link, a round trip alone takes about as long, and every write must wait for it.`,
   checks: [detectFarMembers],
   leadsTo: ['slow-disk'],
   instructions: [
-    t`An answer takes {rtt} ms here. Start all members with --heartbeat-interval={heartbeat} and --election-timeout={election}, the same on each; until all have them the elections go on.`,
-    t`Writes stay slow over such a distance. A cluster at one place, with a copy elsewhere (etcdctl make-mirror, or snapshots), is quicker and steadier.`,
+    t`A round trip takes {rtt} ms here. Start all members with the same --heartbeat-interval={heartbeat} and --election-timeout={election}; elections continue until all of them have these values.`,
+    t`Writes remain slow over this distance. A single-site cluster with an off-site copy (etcdctl make-mirror or snapshots) is faster and more stable.`,
   ],
 };

@@ -14,12 +14,12 @@ const detectLargeDatabase: Check = inPastedText(({ lines }) => {
   if (!isAboutMemory || row === undefined) return [];
   const size = /\|\s+([\d.]+ GB)\s+\|/.exec(row.raw)?.[1] ?? '';
   return {
-    title: t`The database has ${size}, and etcd needs at least as much memory`,
+    title: t`The database is ${size}, and etcd needs at least that much memory`,
     text: quoteLine(row),
     lines: [row],
     instructions: [
-      t`See what fills it: old revisions, or very many keys. Set --auto-compaction-retention (such as 1h), and wait until it has run.`,
-      t`Then defragment one member after another, the leader last: only that gives the space back. A member does not answer meanwhile.`,
+      t`Check what fills it: old revisions or a large number of keys. Set --auto-compaction-retention (such as 1h) and wait for it to run.`,
+      t`Then defragment one member at a time, leader last: only this reclaims the space. Each member stops responding while it runs.`,
     ],
     commands: [
       'etcdctl get / --prefix --keys-only | cut -d/ -f1-4 | sort | uniq -c | sort -n | tail',
@@ -31,8 +31,8 @@ const detectLargeDatabase: Check = inPastedText(({ lines }) => {
 export const outOfMemory: Cause = {
   id: 'out-of-memory',
   family: 'machine',
-  title: t`The kernel or a limit ended etcd for lack of memory`,
-  explanation: t`etcd maps its whole database into memory and needs more while it defragments or sends snapshots. The kernel ends the largest process when memory runs out, a cgroup when its limit is reached.`,
+  title: t`etcd ran out of memory and was killed by the kernel or a limit`,
+  explanation: t`etcd maps its whole database into memory and needs more while defragmenting or sending snapshots. The kernel kills the largest process when memory runs out; a cgroup does so when it reaches its limit.`,
   patterns: [
     {
       match: anyCaseOf([
@@ -57,17 +57,17 @@ export const outOfMemory: Cause = {
   checks: [detectLargeDatabase],
   suggestedBy: { busy: 2, repeats: 3 },
   leadsTo: DOWN,
-  instructions: t`Give it more memory or a higher limit (MemoryMax, the pod’s limit); 2 GB are a minimum beside Kubernetes. Defragment a large database.`,
+  instructions: t`Add memory or raise the limit (MemoryMax, the pod’s limit); 2 GB is the minimum alongside Kubernetes. Defragment the database if it is large.`,
   commands: ['free -m', ({ select }) => select('MemoryMax', 'LimitAS'), 'dmesg -T | grep -i oom'],
   fixedBy: 'replay',
   unitDirectives: /^(?:Memory(?:Max|High|Limit)|LimitAS)$/,
   remedies: {
     pod: {
-      instructions: t`Raise the memory limit of the pod (resources.limits.memory in the chart’s values); defragment a large database.`,
+      instructions: t`Raise the pod’s memory limit (resources.limits.memory in the chart’s values); defragment the database if it is large.`,
       commands: [({ status }) => status],
     },
     container: {
-      instructions: t`Raise the memory limit of the container (--memory, mem_limit in a compose file), or give its host more; defragment a large database.`,
+      instructions: t`Raise the container’s memory limit (--memory, or mem_limit in a compose file) or add memory to the host; defragment the database if it is large.`,
       commands: [({ settings }) => settings],
     },
   },

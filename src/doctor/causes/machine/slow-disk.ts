@@ -30,12 +30,12 @@ const detectNamedJob: Check = ({ source, lines }) => {
   const job = JOB.exec(named?.raw ?? '')?.groups?.job;
   if (stall === undefined || named === undefined || job === undefined) return [];
   return {
-    title: t`The disk is too slow for etcd while another job uses it: {job}`,
+    title: t`The disk is too slow for etcd while another job is using it: {job}`,
     text: [quoteLine(named), quoteLine(stall)],
     values: { job },
     instructions: [
-      t`Let that job run on one host after another, at different times, and with little priority (ionice -c3); or keep it away from the disk with etcd’s data.`,
-      t`If the trouble stays without the job, the disk itself is too slow: etcd needs an SSD of its own.`,
+      t`Run that job on one host at a time, at different times and with low priority (ionice -c3), or keep it off etcd’s data disk.`,
+      t`If the problem persists without the job, the disk itself is too slow: etcd needs a dedicated SSD.`,
     ],
     commands: ['systemctl list-timers --all', 'sudo iotop -obn 3'],
   };
@@ -50,7 +50,7 @@ const IO_WAIT = /%Cpu.*?(?<wait>\d+\.\d+) wa\b|%iowait/;
 const MUCH_PERCENT = 20;
 
 const SLOW: Remedy = {
-  instructions: t`Find what else writes there, and put the data directory on a local SSD. Small cloud machines and disks are quick only until their credits are used up: take a type with guaranteed speed.`,
+  instructions: t`Find what else writes to the disk, and put the data directory on a local SSD. Small cloud instances and disks are fast only until their burst credits run out: choose a type with guaranteed performance.`,
   commands: ['sudo iotop -obn 3', 'iostat -x 1 5'],
 };
 
@@ -62,13 +62,13 @@ function findShown({ lines }: Evidence): Observation | [] {
   const waiting = lines.find(({ raw }) => Number(IO_WAIT.exec(raw)?.groups?.wait) >= MUCH_PERCENT);
   if (metric !== undefined)
     return {
-      title: t`The disk is too slow for etcd, as its metrics show`,
-      text: [quoteLine(metric), t`99 of 100 fsyncs should take less than 10 ms, and commits less than 25 ms.`],
+      title: t`etcd’s metrics show that the disk is too slow`,
+      text: [quoteLine(metric), t`99% of fsyncs should take less than 10 ms, and commits less than 25 ms.`],
       ...SLOW,
     };
   if (waiting === undefined) return [];
   return {
-    title: t`The processors of the host wait for its disk, and etcd with them`,
+    title: t`The host’s CPUs are waiting on disk I/O, and so is etcd`,
     text: quoteLine(waiting),
     ...SLOW,
   };
@@ -89,7 +89,7 @@ const UNITS_MS: Readonly<Record<string, number>> = { nsec: 1e-6, usec: 1e-3, mse
 const inOrder = (lines: readonly LogLine[]): LogLine[] => lines.toSorted((a, b) => (a.row ?? 0) - (b.row ?? 0));
 
 const MOVE: Remedy = {
-  instructions: t`Put the data directory on a faster disk of the host itself, best an SSD for etcd alone. Until then find what else writes there, and move it away.`,
+  instructions: t`Put the data directory on a faster local disk, ideally a dedicated SSD. Until then, find what else writes to the disk and move it elsewhere.`,
   commands: ['sudo iotop -obn 3', 'iostat -x 1 5'],
 };
 
@@ -107,7 +107,7 @@ function readFio(lines: readonly LogLine[]): Observation | [] {
     if (!isSync || Number.isNaN(took)) continue;
     if (took < SLOW_FSYNC_MS) return [];
     return {
-      title: t`The disk is too slow for etcd: one of 100 writes takes ${Math.round(took)} ms or more`,
+      title: t`The disk is too slow for etcd: 1 in 100 writes takes ${Math.round(took)} ms or more`,
       text: [t`etcd needs less than ${SLOW_FSYNC_MS} ms (99th percentile of fdatasync).`, quoteLine(line)],
       lines: [line],
       ...MOVE,
@@ -127,8 +127,8 @@ function readIostat(lines: readonly LogLine[]): Observation | [] {
   if (busy === undefined) return [];
   const [disk = '', ...cells] = busy.raw.split(/\s+/);
   return {
-    title: t`The disk ${disk} is busy all the time, so etcd waits for each write`,
-    text: [t`${disk} is busy for ${cells.at(-1) ?? ''} % of the time.`, quoteLine(busy)],
+    title: t`Disk ${disk} is constantly busy, so etcd waits on every write`,
+    text: [t`${disk} is busy ${cells.at(-1) ?? ''}% of the time.`, quoteLine(busy)],
     lines: [busy],
     ...MOVE,
   };
@@ -141,12 +141,12 @@ function readRaid(lines: readonly LogLine[]): Observation | [] {
   const rebuild = lines.find(({ raw }) => REBUILD.test(raw));
   if (rebuild === undefined) return [];
   return {
-    title: t`A RAID is being rebuilt or checked, and leaves etcd too little of the disk`,
+    title: t`A RAID rebuild or check is starving etcd of disk I/O`,
     text: quoteLine(rebuild),
     lines: [rebuild],
     instructions: [
-      t`Slow it down, so that etcd can write; it then takes longer. The value is in KB a second. Regular checks can also run on one host after another.`,
-      t`If a disk has failed, replace it soon: until the rebuild is done there is no second copy.`,
+      t`Throttle it so that etcd can write; it will then take longer. The value is in KB per second. Routine checks can also run on one host at a time.`,
+      t`If a disk has failed, replace it soon: there is no redundancy until the rebuild finishes.`,
     ],
     commands: ['cat /proc/mdstat', 'echo 10000 | sudo tee /proc/sys/dev/raid/speed_limit_max'],
   };
@@ -162,8 +162,8 @@ const detectMeasuredDisk: Check = inPastedText(({ lines }) => {
 export const slowDisk: Cause = {
   id: 'slow-disk',
   family: 'machine',
-  title: t`The disk or the processor is too slow for etcd`,
-  explanation: t`Every change waits until it is safely on the disk (fsync). If that takes too long, the other members assume that the leader is down and elect a new one, and clients see timeouts. SD cards, network storage and shared disks are the usual reason; otherwise the processor is busy or throttled, the database is large, or clients request very much at once. A single line now and then does no harm.`,
+  title: t`The disk or CPU is too slow for etcd`,
+  explanation: t`Every change waits until it is safely on disk (fsync). If that takes too long, the other members assume that the leader is down and elect a new one, and clients see timeouts. SD cards, network storage and shared disks are the usual causes; otherwise the CPU is busy or throttled, the database is large, or clients request a lot of data at once. An occasional log line is harmless.`,
   patterns: [
     {
       match:
@@ -172,7 +172,7 @@ export const slowDisk: Cause = {
     },
     {
       match: /failed to defragment .{0,80}deadline exceeded/i,
-      instructions: t`Defragmenting takes longer than etcdctl waits (5 s). Do it again with more time, one member after another and the leader last: a member does not answer meanwhile.`,
+      instructions: t`Defragmentation takes longer than etcdctl’s timeout (5 s). Retry with a longer timeout, one member at a time and leader last: each stops responding while it runs.`,
       commands: [
         'etcdctl endpoint status --cluster -w table',
         'etcdctl --command-timeout=10m --endpoints=https://ADDRESS:2379 defrag',
@@ -182,7 +182,7 @@ export const slowDisk: Cause = {
     {
       match: /publish error: |failed to publish local member/,
       on: 'text',
-      summary: t`HOST is the leader, and yet its own request timed out: its disk does not finish writing.`,
+      summary: t`HOST is the leader, yet its own request timed out: its disk is not completing writes.`,
       when: ({ host }, _match, lines) => listLeaders(lines).has(host),
     },
     { match: /FAIL: (?:Throughput too low|Slowest request took too long)/ },
@@ -201,9 +201,9 @@ export const slowDisk: Cause = {
   checks: [detectMeasuredDisk, detectDiskLoad],
   suggestedBy: { busy: 1, repeats: 4 },
   instructions: [
-    t`If the log has "slow fdatasync" or "sync duration", put the data directory on an SSD of its own, and find other writers. 99 of 100 fsyncs should take less than 10 ms.`,
-    t`fio measures that in the folder where it is started: go to an empty one on the disk of etcd’s data, and read "99.00th" below "fsync/fdatasync".`,
-    t`Otherwise see what uses the processor of that host; compact and defragment; look for clients that list everything.`,
+    t`If the log shows "slow fdatasync" or "sync duration", put the data directory on a dedicated SSD and look for other writers. 99% of fsyncs should take less than 10 ms.`,
+    t`fio measures this in its working directory: run it in an empty directory on etcd’s data disk and read "99.00th" under "fsync/fdatasync".`,
+    t`Otherwise, check what is using that host’s CPU; compact and defragment; look for clients that list everything.`,
   ],
   commands: [
     'fio --name=etcd-test --rw=write --ioengine=sync --fdatasync=1 --size=22m --bs=2300',

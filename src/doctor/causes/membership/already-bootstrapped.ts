@@ -17,12 +17,12 @@ const isOfPod = (lines: readonly LogLine[]): boolean =>
   !lines.some(({ raw }) => /\bkubeadm\b|\/etc\/kubernetes\/manifests|\bkubelet\b|\b(?:k3s|rke2)\b/i.test(raw));
 
 const LOST_WITH_POD: Omit<Pattern, 'match'> = {
-  title: t`The pod of this member lost its data, and the cluster still has its old entry`,
+  title: t`This member’s pod lost its data, but the cluster still has its old entry`,
   instructions: [
-    t`See which volume the pod has at etcd’s data directory. An emptyDir, or none, is gone with each pod: give it a persistent one (volumeClaimTemplates of the StatefulSet, persistence.enabled in a chart), or each restart ends like this.`,
-    t`Then the member gets a new entry, on one of the other pods: "etcdctl member list" shows the old one.`,
+    t`Check which volume the pod mounts at etcd’s data directory. With an emptyDir or no volume, the data is lost with each pod: use a persistent volume (volumeClaimTemplates in the StatefulSet, persistence.enabled in a chart), or this will happen on every restart.`,
+    t`Then give the member a new entry from one of the other pods: "etcdctl member list" shows the old entry.`,
     ifOthersHealthy(
-      t`Remove that entry, add the member again with the same peer URL, and start its pod with ETCD_INITIAL_CLUSTER_STATE=existing.`,
+      t`Remove that entry, add the member again with the same peer URL and start its pod with ETCD_INITIAL_CLUSTER_STATE=existing.`,
     ),
     ifQuorumLost(
       t`If all pods have lost their data, there is no cluster left to join: start all of them with ETCD_INITIAL_CLUSTER_STATE=new, or restore a snapshot.`,
@@ -50,9 +50,9 @@ const ALREADY_BOOTSTRAPPED: readonly Pattern[] = [
     certainty: 'proved',
     when: ifText((lines) => lines.some(({ raw }) => /\[PD:|\bpd-(?:server|ctl)\b|\btiup\b/.test(raw))),
     instructions: [
-      t`PD has etcd in it. See whether the other PDs work: they have all the data, and TiKV’s data is not concerned.`,
+      t`PD embeds etcd. Check that the other PDs work: they have all the data, and TiKV’s data is not affected.`,
       ifOthersHealthy(
-        t`Take this PD out of the list by its name ("member delete name NAME" in pd-ctl). Then start it with an empty data directory, and --join with the client URL of a PD that runs in place of --initial-cluster.`,
+        t`Remove this PD from the list by name ("member delete name NAME" in pd-ctl). Then start it with an empty data directory and, instead of --initial-cluster, --join with the client URL of a running PD.`,
       ),
       ifOthersHealthy(t`With TiUP: scale this PD in with --force, then out again.`),
     ],
@@ -78,13 +78,13 @@ const detectLostMember: Check = inPastedText(({ lines, userContext = [], printed
   const isStarted = printed.some(({ services = [] }) => services.some(({ isRunning }) => isRunning));
   if (lost.length === 0 || down.length === 0 || !hasOthers || isExplained || isStarted) return [];
   return {
-    title: t`This member has lost its data, and the other members still have its old entry`,
-    text: [...unique(lost.map(quoteStatement)), t`etcd does not run on this host.`],
+    title: t`This member lost its data, but the other members still have its old entry`,
+    text: [...unique(lost.map(quoteStatement)), t`etcd is not running on this host.`],
     lines: down,
     instructions: [
-      t`A member that comes back without its data does not get in under its old entry. The last lines of etcd’s log on this host show it ("has already been bootstrapped", "member count is unequal").`,
-      t`On another member look at the member list. If the others work, take out only the old entry of this host, and add the host again: it starts with an empty data directory and --initial-cluster-state=existing, and copies the data from them.`,
-      t`Leave the disks and the data of the other members as they are.`,
+      t`A member that lost its data cannot rejoin under its old entry. The last lines of etcd’s log on this host show this ("has already been bootstrapped", "member count is unequal").`,
+      t`Check the member list on another member. If the other members work, remove only this host’s old entry and add the host again: it starts with an empty data directory and --initial-cluster-state=existing, and copies the data from them.`,
+      t`Do not touch the other members’ disks or data.`,
     ],
     commands: [
       ({ log }) => log(),
@@ -110,17 +110,17 @@ const detectEmptyFollower: Check = inPastedText((evidence) => {
   const empty = listSentences(evidence).find((each) => NO_DATA.test(each));
   if (line === undefined || empty === undefined) return [];
   return {
-    title: t`A member came back without its data, under its old entry in the member list`,
-    text: [t`You write: "${empty}"`, quoteLine(line)],
+    title: t`A member came back without its data, under its old member list entry`,
+    text: [t`You wrote: "${empty}"`, quoteLine(line)],
     values: { member: LEADER_WAITS.exec(line.raw)?.groups?.member ?? '' },
     lines: lines.filter(
       ({ raw }) => LEADER_WAITS.test(raw) || /decreased progress of|request timed out|no leader/.test(raw),
     ),
     instructions: [
-      t`Stop the empty member ({member}), and leave the one that wrote this log alone: it is the leader, and has the data. Copy its data directory first if it is the only one left.`,
-      t`On the leader take the entry {member} out of the member list, and add the host again as a new member. Then start it with an empty data directory and --initial-cluster-state=existing.`,
+      t`Stop the empty member ({member}), and leave the one that wrote this log alone: it is the leader and has the data. If it is the only one left, copy its data directory first.`,
+      t`On the leader, remove {member} from the member list and add the host again as a new member. Then start it with an empty data directory and --initial-cluster-state=existing.`,
       ifQuorumLost(
-        t`In a cluster of two the removal may time out, because it needs both. Then the leader is started once with --force-new-cluster, after its data was copied, and the other one is added to it.`,
+        t`In a two-member cluster, the removal may time out because it needs both members. If so, copy the leader’s data, start the leader once with --force-new-cluster and add the other member.`,
       ),
     ],
     commands: ['etcdctl member list', ({ settings }) => settings],
@@ -135,14 +135,14 @@ const detectEmptyReturn: Check = ({ lines, userContext = [] }) => {
   );
   if (line === undefined) return [];
   return {
-    title: t`This member came back without its data, under its old entry in the member list`,
+    title: t`This member came back without its data, under its old member list entry`,
     text: [...(lost ? [quoteStatement(lost)] : []), quoteLine(line)],
     hosts: line.host === undefined ? [] : [line.host],
     lines: lines.filter(({ raw }) => /tocommit\(|Was the raft log corrupted/.test(raw)),
     instructions: [
-      t`Leave it stopped. See on another member whether the others work: they have all the data.`,
-      t`If they do, this host needs a new entry: take out its old one, add it again, and start it with an empty data directory and --initial-cluster-state=existing.`,
-      t`If its data lies elsewhere (a volume that is not mounted, another --data-dir), start it with that instead.`,
+      t`Leave it stopped. From another member, check that the other members work: they have all the data.`,
+      t`If they do, this host needs a new entry: remove the old one, add the host again and start it with an empty data directory and --initial-cluster-state=existing.`,
+      t`If its data is elsewhere (an unmounted volume, a different --data-dir), start it with that data instead.`,
     ],
     commands: ['etcdctl --endpoints=PEER:2379 member list', ({ settings }) => settings],
   };
@@ -151,27 +151,27 @@ const detectEmptyReturn: Check = ({ lines, userContext = [] }) => {
 export const alreadyBootstrapped: Cause = {
   id: 'already-bootstrapped',
   family: 'membership',
-  title: t`The cluster knows this member as started, but its data directory is empty`,
-  explanation: t`The member has lost its data (a new disk, another --data-dir, a volume that is not mounted) and starts as if the cluster were new. The others still know it, and it may not come back empty under its old identity. While they work, nothing is lost: it gets a new entry, and copies the data from them.`,
+  title: t`The cluster lists this member as started, but its data directory is empty`,
+  explanation: t`The member lost its data (a new disk, a different --data-dir, an unmounted volume) and starts as if the cluster were new. The other members still list it, and it cannot rejoin empty under its old identity. As long as they work, nothing is lost: it gets a new entry and copies the data from them.`,
   patterns: ALREADY_BOOTSTRAPPED,
   checks: [checkMembers, detectLostMember, detectEmptyReturn, detectEmptyFollower],
   ruledOutBy: [etcdIsRunning],
   suggestedBy: { 'host-remade': 1, 'disk-lost': 1 },
   leadsTo: DOWN,
   instructions: [
-    t`If the data lies elsewhere, correct --data-dir.`,
+    t`If the data is elsewhere, correct --data-dir.`,
     ifOthersHealthy(
       t`Otherwise remove the member and add it again; then start it with --initial-cluster-state=existing.`,
     ),
   ],
   commands: [REMOVE_MEMBER, ADD_MEMBER],
-  approach: t`Bring back the member’s original data, or replace the member.`,
+  approach: t`Restore the member’s original data, or replace the member.`,
   remedies: {
     ...REJOIN_REMEDIES,
     profile: {
       instructions: [
-        t`If its disk is only not mounted, mount it and start etcd.`,
-        ifOthersHealthy(t`Otherwise put a new member in its place: it copies the data from the others.`),
+        t`If its disk is just not mounted, mount it and start etcd.`,
+        ifOthersHealthy(t`Otherwise, replace the member: the new one copies the data from the other members.`),
       ],
       commands: [REPLACE_WITH_PROFILE],
     },

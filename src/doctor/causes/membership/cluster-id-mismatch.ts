@@ -61,7 +61,7 @@ function detectClusterIdMismatch(evidence: Evidence): Observation[] {
       ? []
       : {
           hosts: old.map(({ name }) => name),
-          text: t`${old.map(({ name, dataDir }) => t`${name} has data of an earlier start in ${dataDir?.path}`).join(', ')}; ${formatNames(starting)} start a new cluster with empty data directories.`,
+          text: t`${old.map(({ name, dataDir }) => t`${name} has data from an earlier run in ${dataDir?.path}`).join(', ')}; ${formatNames(starting)} are starting a new cluster with empty data directories.`,
         },
   ].flat();
 }
@@ -80,7 +80,7 @@ function differentIds(ids: Values, members: readonly MemberEvidence[]): Observat
       ...own.map(({ name, dataDir }) => t`${name} has its own ID in ${dataDir?.path}.`),
       ...(isApart
         ? [
-            t`Each of these clusters is healthy by itself: either an endpoint belongs to another cluster, or members were started with only themselves in --initial-cluster.`,
+            t`Each of these clusters is healthy on its own: either an endpoint belongs to another cluster, or members were started with only themselves in --initial-cluster.`,
           ]
         : []),
     ],
@@ -118,11 +118,11 @@ const detectFormerCluster: Check = ({ lines, members }) => {
     return [];
   const url = alone.peerUrl ?? parseInitialCluster(alone)[0]?.url ?? '';
   return {
-    text: t`The --initial-cluster of ${alone.name} has no other member, and yet members of another cluster call it.`,
+    text: t`The --initial-cluster of ${alone.name} lists no other member, but members of another cluster connect to it.`,
     lines: refused,
     instructions: [
-      t`This host was a member of another cluster, and is still in the member list there, with ${url}. Its own data is right: emptying it again changes nothing.`,
-      ifOthersHealthy(t`On a member of that other cluster, remove the entry with this URL.`),
+      t`This host was a member of another cluster, which still lists it at ${url}. Its own data is fine: clearing it again will not help.`,
+      ifOthersHealthy(t`On a member of the other cluster, remove the entry with this URL.`),
     ],
     commands: [
       'etcdctl --endpoints=PEER:2379 member list',
@@ -134,8 +134,8 @@ const detectFormerCluster: Check = ({ lines, members }) => {
 /** K3s and RKE2 restore on one server alone. */
 const AFTER_RESET: Remedy = {
   instructions: [
-    t`The server that was reset or restored is the whole cluster now, and has the data. Leave it as it is, and see that it runs without --cluster-reset.`,
-    t`The other servers still have the data of the former cluster. On each of them, one after another: stop the service, move the folder server/db aside (keep it until all is well), and start it again with --server: it joins, and copies the data.`,
+    t`The server that was reset or restored is now the whole cluster and has the data. Leave it as is, and make sure it runs without --cluster-reset.`,
+    t`The other servers still have the old cluster’s data. On each, one at a time: stop the service, move server/db aside (keep it until everything works) and start the service with --server. The server joins and copies the data.`,
   ],
   commands: ['kubectl get nodes -o wide', ({ status }) => status],
 };
@@ -147,7 +147,7 @@ const detectRestoredCluster: Check = ({ lines, manager, userContext = [] }) => {
   const typed = lines.find(({ raw }) => /\bsnapshot restore\b|--cluster-reset/.test(raw));
   if (refused.length === 0 || (restored === undefined && typed === undefined)) return [];
   return {
-    title: t`A restored member has a new cluster ID, and the others still have another one`,
+    title: t`A restored member has a new cluster ID that the other members do not share`,
     text: [
       ...(restored ? [quoteStatement(restored)] : typed ? [quoteLine(typed)] : []),
       ...refused.slice(0, 1).map(quoteLine),
@@ -157,8 +157,8 @@ const detectRestoredCluster: Check = ({ lines, manager, userContext = [] }) => {
       ? AFTER_RESET
       : {
           instructions: [
-            t`A restore makes a new cluster. First decide which data counts: if the members that were not restored still work together, nothing had to be restored, and the restored one joins them as a new member with an empty directory.`,
-            t`Otherwise restore the same file on every host into a new directory: each with its own --name and --initial-advertise-peer-urls, all with the same --initial-cluster and --initial-cluster-token. Start them together, and keep the old directories.`,
+            t`A restore creates a new cluster. First decide which data to keep: if the members that were not restored still work together, no restore was needed. In that case, add the restored member to them as a new member with an empty data directory.`,
+            t`Otherwise, restore the same file into a new directory on every host, each with its own --name and --initial-advertise-peer-urls but the same --initial-cluster and --initial-cluster-token. Start them together and keep the old directories.`,
           ],
           commands: ['etcdctl --endpoints=PEER:2379 endpoint health', 'etcdctl --endpoints=PEER:2379 member list'],
         }),
@@ -171,12 +171,12 @@ const detectForcedCluster: Check = ({ lines }) => {
   if (refused.length === 0 || !lines.some(({ raw }) => IS_FORCED.test(raw))) return [];
   return {
     certainty: 'likely',
-    text: t`One member was started with --force-new-cluster, which made another cluster of it.`,
+    text: t`One member was started with --force-new-cluster, which turned it into a separate cluster.`,
     instructions: [
-      t`Leave that member alone: it has the data. Take the flag out of its settings, or the next start drops the others again.`,
-      t`The others are new members now, and still have data of the former cluster.`,
+      t`Leave that member alone: it has the data. Remove the flag from its settings, or the next start will drop the other members again.`,
+      t`The other members now count as new, but still have the old cluster’s data.`,
       ifOthersHealthy(
-        t`On each of them, one after another: stop etcd, move its data directory away (keep it), add it with "member add", and start it with --initial-cluster-state=existing.`,
+        t`On each, one at a time: stop etcd, move its data directory aside (keep it), add it with "member add" and start it with --initial-cluster-state=existing.`,
       ),
     ],
     commands: ['etcdctl member list'],
@@ -229,10 +229,10 @@ function startAnew(evidence: Evidence, folder: string | undefined): Remedy & { i
     instructions: [
       ifQuorumLost(
         hasNeverLed(evidence.lines)
-          ? t`This cluster has never had a leader, so nothing was stored in it yet. On every host stop etcd, and put ${place} aside: rename it, because it may have the data of a former cluster.`
-          : t`If this is a new cluster that holds nothing yet: on every host stop etcd, and put ${place} aside (rename it, do not delete it). If one member has data that you need, leave that one as it is, and let the others join it with "member add".`,
+          ? t`This cluster has never had a leader, so it has stored nothing yet. On every host, stop etcd and move ${place} aside: keep it, because it may hold data from an earlier cluster.`
+          : t`If this cluster is new and still empty, stop etcd on every host and move ${place} aside (rename it, do not delete it). If one member has data you need, leave that member as is and add the others to it with "member add".`,
       ),
-      t`Then start all of them with these commands again, within a minute.`,
+      t`Then start all members again with these commands, within one minute.`,
     ],
     commands: [({ stop }) => stop, ({ start }) => start, 'etcdctl member list'],
   };
@@ -249,20 +249,18 @@ const detectEarlierStart: Check = inPastedText((evidence) => {
   const { instructions, commands } = startAnew(evidence, folder);
   return {
     title: isSame
-      ? t`One of the members still has the data of an earlier cluster`
+      ? t`One member still has data from an earlier cluster`
       : lists.length > 1
-        ? t`The members were started with different lists in --initial-cluster`
+        ? t`The members were started with different --initial-cluster lists`
         : t`The members were started with different cluster tokens`,
     text: [
       isSame
-        ? t`${formatList(names)} have the same --initial-cluster and token, so only data of an earlier start can differ. Once there is data, etcd ignores these settings.`
-        : t`The text has: ${(lists.length > 1 ? lists : tokens).join(' / ')}`,
+        ? t`${formatList(names)} have the same --initial-cluster and token, so the difference must be data from an earlier run. etcd ignores these settings once it has data.`
+        : t`Found in the text: ${(lists.length > 1 ? lists : tokens).join(' / ')}`,
       ...(logged ? [quoteLine(logged)] : []),
     ],
     lines: [...refused, ...evidence.lines.filter(({ raw, isOwn }) => isOwn !== true && FOLLOWS.test(raw))],
-    instructions: isSame
-      ? instructions
-      : [t`Give all of them the same list and the same token, letter by letter.`, ...instructions],
+    instructions: isSame ? instructions : [t`Use exactly the same list and token on all members.`, ...instructions],
     commands,
   };
 });
@@ -271,7 +269,7 @@ export const clusterIdMismatch: Cause = {
   id: 'cluster-id-mismatch',
   family: 'membership',
   title: t`Two members belong to different clusters`,
-  explanation: t`A cluster’s ID is computed at its first start from the names and peer URLs in --initial-cluster and from the token. Members with different IDs refuse each other. Usually one has a data directory from an earlier attempt; otherwise the lists or the tokens differ between the hosts.`,
+  explanation: t`The cluster ID is computed at first start from the token and the names and peer URLs in --initial-cluster. Members with different IDs reject each other. Usually one has a data directory left from an earlier attempt; otherwise the lists or tokens differ between hosts.`,
   patterns: [
     {
       match: /cluster ID mismatch|cluster-id mismatch|mismatched cluster id/i,
@@ -289,10 +287,10 @@ export const clusterIdMismatch: Cause = {
   ],
   suggestedBy: { restored: 4, 'host-remade': 3, 'disk-lost': 3 },
   instructions: [
-    t`Compare --initial-cluster and --initial-cluster-token on all hosts, letter by letter. Also check which member has an old data directory ("the server is already initialized as member before" in its log).`,
-    t`If the host once belonged to another cluster, the members there call it as long as their list has it.`,
+    t`Check that --initial-cluster and --initial-cluster-token are identical on all hosts. Also check which member has an old data directory ("the server is already initialized as member before" in its log).`,
+    t`If the host once belonged to another cluster, that cluster’s members keep connecting to it as long as they list it.`,
     ifOthersHealthy(
-      t`Do "member remove" and "member add" for the one with the old data, move that directory away (do not delete it), and start the member again.`,
+      t`For the member with the old data, run "member remove" and "member add", move its data directory aside (do not delete it) and start it again.`,
     ),
   ],
   commands: ['curl --cacert CA --cert CERTIFICATE --key KEY https://PEER:2380/members', MOVE_DATA],

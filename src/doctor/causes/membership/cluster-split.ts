@@ -12,14 +12,14 @@ const detectLeftFlag: Check = inPastedText(({ lines }) => {
   const flag = lines.find(({ raw, isProse }) => isProse !== true && IS_FORCED.test(raw));
   if (removed.length === 0 || flag === undefined) return [];
   return {
-    title: t`--force-new-cluster is still set: each start of this member drops all others`,
+    title: t`--force-new-cluster is still set: this member drops all others on every start`,
     text: [quoteLine(flag), ...removed.slice(0, 1).map(quoteLine)],
     isDecisive: true,
     lines: removed,
     instructions: [
-      t`Take --force-new-cluster out of the settings of this member now. It has the data: leave that as it is.`,
+      t`Remove --force-new-cluster from this member’s settings now. Leave its data as is.`,
       ifOthersHealthy(
-        t`The others were dropped for good under their old entries. Add them once more, one after another, each with an empty data directory (keep the old one) and --initial-cluster-state=existing.`,
+        t`The old entries of the other members are permanently removed. Add them again one at a time, each with an empty data directory (keep the old one) and --initial-cluster-state=existing.`,
       ),
     ],
     commands: [({ settings }) => settings, 'etcdctl member list -w table'],
@@ -29,15 +29,15 @@ const detectLeftFlag: Check = inPastedText(({ lines }) => {
 export const clusterSplit: Cause = {
   id: 'cluster-split',
   family: 'membership',
-  title: t`A member has left the cluster and runs one of its own`,
-  explanation: t`It was started with --force-new-cluster: it dropped the other members and became its own leader. Members that connect to it are told that they were removed, and stop. Only this member has the data that is written to it.`,
+  title: t`A member has split off and is running its own cluster`,
+  explanation: t`The member was started with --force-new-cluster, so it dropped the other members and became its own leader. Members that connect to it are told they were removed, and stop. Data written to this member exists nowhere else.`,
   checks: [checkMembers, detectLeftFlag],
   suggestedBy: { 'member-removed': 3 },
   leadsTo: [...DOWN, 'member-removed', 'cluster-id-mismatch'],
   instructions: [
-    t`Stop it at once, because the other members do not get what clients write to it. Remove --force-new-cluster from its settings. Then start the others: they still form a cluster.`,
+    t`Stop this member immediately: client writes to it do not reach the other members. Remove --force-new-cluster from its settings. Then start the other members, which still form a cluster.`,
     ifOthersHealthy(
-      t`Remove it from their cluster, move its data directory away (not deleted: it may hold writes that are wanted), and add it again.`,
+      t`Remove the member from their cluster, move its data directory aside (do not delete it: it may hold writes you need) and add the member again.`,
     ),
   ],
   commands: [({ stop }) => stop, REMOVE_MEMBER, MOVE_DATA, ADD_MEMBER],
@@ -45,9 +45,9 @@ export const clusterSplit: Cause = {
   remedies: {
     profile: {
       instructions: [
-        t`Stop it at once, because the other members do not get what clients write to it. Start the others: they still form a cluster.`,
+        t`Stop this member immediately: client writes to it do not reach the other members. Start the other members, which still form a cluster.`,
         ifOthersHealthy(
-          t`Then put a new member in its place. Its data is moved aside: it may hold writes that are wanted.`,
+          t`Then replace it with a new member. Its data is moved aside because it may hold writes you need.`,
         ),
       ],
       commands: [REPLACE_WITH_PROFILE],

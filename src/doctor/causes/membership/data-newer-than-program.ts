@@ -11,8 +11,8 @@ const REFUSES =
 
 /** kubeadm's backup is of one member only. Restored next to running members, it would lack entries that it had acknowledged. */
 const FROM_KUBEADM: readonly RemedyStep[] = [
-  t`With kubeadm the version is that of the image in /etc/kubernetes/manifests/etcd.yaml. Write the newer one there, or repeat the upgrade once its reason to roll back is gone.`,
-  t`If this control plane is the only one, there is another way: kubeadm copied the data before the upgrade (the folder "etcd" in kubeadm-backup-etcd-…). Stop the kubelet, move /var/lib/etcd away and keep it, put that copy in its place, start the kubelet. Later writes are missing then.`,
+  t`With kubeadm, the image in /etc/kubernetes/manifests/etcd.yaml determines the version. Set it to the newer version, or retry the upgrade once the cause of the rollback is fixed.`,
+  t`If this is the only control plane node, you can instead use the copy kubeadm made before the upgrade (the "etcd" directory in kubeadm-backup-etcd-…). Stop the kubelet, move /var/lib/etcd aside and keep it, put the copy in its place and start the kubelet. Later writes will be missing.`,
 ];
 
 const isByKubeadm = ({ manager, lines }: Evidence): boolean =>
@@ -33,15 +33,15 @@ const detectOlderProgram: Check = (evidence) =>
     const { program, data } = versions;
     const isKnown = program !== undefined && data !== undefined;
     const again = isKnown
-      ? t`Start etcd ${getMinorVersion(data)} again, in its newest patch release, on the same data: etcd ${program} cannot read it. Nothing is lost, and nothing has to be deleted.`
-      : t`Start the newer release again on the same data. Nothing is lost, and nothing has to be deleted.`;
+      ? t`Start the latest patch release of etcd ${getMinorVersion(data)} on the same data: etcd ${program} cannot read it. No data is lost, and nothing needs to be deleted.`
+      : t`Start the newer version again on the same data. No data is lost, and nothing needs to be deleted.`;
     return {
       ...citeLine(line),
       ...(isKnown && {
-        title: t`etcd ${program} is older than its data, which etcd ${getMinorVersion(data)} has used`,
+        title: t`etcd ${program} is too old for data already used by etcd ${getMinorVersion(data)}`,
       }),
       text: [
-        ...(isKnown ? [t`etcd ${program} was started on data that etcd ${getMinorVersion(data)} has used.`] : []),
+        ...(isKnown ? [t`etcd ${program} was started on data already used by etcd ${getMinorVersion(data)}.`] : []),
         quoteLine(line),
       ],
       certainty: line.isOwn ? 'proved' : 'likely',
@@ -56,7 +56,7 @@ const detectOlderProgram: Check = (evidence) =>
         : {
             instructions: [
               again,
-              t`A release goes back only on purpose: from 3.6 on by "etcdctl downgrade" while the newer one runs, before that from a snapshot.`,
+              t`Downgrades must be explicit: in 3.6 and later, use "etcdctl downgrade" while the newer version is running; in earlier versions, restore a snapshot.`,
             ],
             commands: [({ settings }) => settings],
           }),
@@ -66,11 +66,11 @@ const detectOlderProgram: Check = (evidence) =>
 export const dataNewerThanProgram: Cause = {
   id: 'data-newer-than-program',
   family: 'membership',
-  title: t`etcd is older than its data: a newer release has run on it before`,
-  explanation: t`etcd writes the cluster’s version into its data, and an older release refuses to read that. So a binary, a package or an image that goes back (also when kubeadm undoes an upgrade) does not start. The data is sound.`,
+  title: t`etcd is too old for its data, which a newer version has already used`,
+  explanation: t`etcd records the cluster version in its data, and older versions refuse to read it. So etcd does not start after a binary, package or image is rolled back (including when kubeadm reverts an upgrade). The data is intact.`,
   patterns: [{ match: /experimental-v3demo cannot be disabled once it is enabled/ }],
   checks: [detectOlderProgram],
   suggestedBy: { downgraded: 1 },
   leadsTo: [...DOWN, 'service-restarts'],
-  instructions: t`Start the newer release again on the same data.`,
+  instructions: t`Start the newer version again on the same data.`,
 };

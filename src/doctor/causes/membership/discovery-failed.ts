@@ -64,17 +64,17 @@ const detectWrongRecords: Check = (evidence) => {
   const right = `${service}._tcp${domain === '' ? '' : `.${domain}.`} IN SRV 0 0 ${port} ${target}${target.includes('.') ? '.' : ''}`;
   return {
     title: isMixed
-      ? t`The SRV records have their numbers in the wrong order, so etcd reads port {wrong}`
-      : t`The SRV records name port {wrong}, and the members reach each other at {port}`,
+      ? t`The SRV record fields are in the wrong order, so etcd reads port {wrong}`
+      : t`The SRV records specify port {wrong}, but the members use port {port}`,
     text: [
-      t`${formatList(unique(wrong.map((each) => each.target)))}: the records say port ${numbers[2]}.`,
+      t`${formatList(unique(wrong.map((each) => each.target)))}: the records specify port ${numbers[2]}.`,
       ...failed.slice(0, 1).map(quoteLine),
     ],
     values: { wrong: numbers[2], port },
     lines: failed,
     instructions: [
-      t`The order is priority, weight, port, target. Write each record of {service} so, with the port of --initial-advertise-peer-urls: ${right}`,
-      t`Records of _etcd-client have the port for clients (2379) in the same place. Raise the zone’s serial number, reload the DNS server, and look at the answer before you start etcd again.`,
+      t`The order is priority, weight, port, target. Write each {service} record like this, with the port from --initial-advertise-peer-urls: ${right}`,
+      t`The _etcd-client records have the client port (2379) in the same field. Increment the zone’s serial number, reload the DNS server and check its response before you start etcd again.`,
     ].map((text) => text.replace('{service}', service)),
     commands: [`dig +noall +answer SRV ${service}._tcp.${domain || 'DOMAIN'}`],
   };
@@ -84,13 +84,13 @@ export const discoveryFailed: Cause = {
   id: 'discovery-failed',
   family: 'membership',
   title: t`Bootstrap through a discovery service failed`,
-  explanation: t`At the first start members find each other through a discovery URL or SRV records. The service does not know the URL, or the records are missing. Listing the members in --initial-cluster needs no discovery.`,
+  explanation: t`At first start, members find each other through a discovery URL or SRV records. Either the service does not know the URL or the records are missing. If you list the members in --initial-cluster, no discovery is needed.`,
   patterns: [
     {
       match: /lookup (?<record>_etcd-server(?<tls>-ssl)?\S{0,64}\._tcp\.(?<domain>[\w.-]{1,253})) .{0,80}no such host/,
       instructions: [
-        t`DNS has no SRV records {record}. For members with https:// the records must have this name with "-ssl", with the port 2380 and the members’ host names as targets. From _etcd-server without it etcd takes http://.`,
-        t`Create those, and remove the others. Or list all members in --initial-cluster: that needs no records.`,
+        t`DNS has no SRV records for {record}. Members that use https:// need records with this name, including "-ssl", with port 2380 and the members’ host names as targets. For plain _etcd-server records, etcd uses http://.`,
+        t`Create these records and remove the others. Or list all members in --initial-cluster, which needs no records.`,
       ],
       commands: ['dig +short SRV _etcd-server-ssl._tcp.{domain}', 'dig +short SRV _etcd-server._tcp.{domain}'],
     },
@@ -98,14 +98,14 @@ export const discoveryFailed: Cause = {
       match: /discovery: (?:size key (?:is bad|not found)|token not found|invalid (?:peer )?URL)|bad discovery cluster/,
       on: 'text',
       instructions: [
-        t`The service has no valid cluster under this URL: it is mistyped, too old, or was made without a size. Make a new one for the number of your members, and give it to all of them.`,
-        t`Or list all members in --initial-cluster: that needs no discovery service.`,
+        t`The service has no valid cluster at this URL: the URL is mistyped, too old or was created without a size. Create a new URL for your cluster size and use it on all members.`,
+        t`Or list all members in --initial-cluster, which needs no discovery service.`,
       ],
     },
     {
       match: /discovery: found duplicate name|member with duplicated name has/,
       on: 'text',
-      instructions: t`Two members registered with the same --name ("default" without that flag). Give each a name of its own, make a new discovery URL, and start all of them with it: the service keeps what was registered.`,
+      instructions: t`Two members registered with the same --name ("default" if unset). Give each a unique name and start all members with a new discovery URL, because the service keeps old registrations.`,
       commands: [({ settings }) => settings],
     },
     {

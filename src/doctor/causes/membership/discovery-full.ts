@@ -9,8 +9,8 @@ const HAS_OTHER_REASON =
 export const discoveryFull: Cause = {
   id: 'discovery-full',
   family: 'membership',
-  title: t`The discovery URL was used before: its cluster has all its members`,
-  explanation: t`A discovery URL makes one cluster of a fixed size. Further members join the running cluster itself, and another cluster needs another URL.`,
+  title: t`The discovery URL was already used: its cluster is full`,
+  explanation: t`A discovery URL creates one cluster of a fixed size. Additional members must join the running cluster directly, and a new cluster needs a new URL.`,
   patterns: [
     { match: /discovery: cluster is full|discovery cluster (?:is )?full/, on: 'text', certainty: 'proved' },
     // etcd also logs this for any unspecific discovery failure.

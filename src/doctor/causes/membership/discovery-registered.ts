@@ -6,8 +6,8 @@ import { ASK_OTHERS, ASK_PEER, JOIN_WITHOUT_DISCOVERY, RESTART_DISCOVERY } from 
 export const discoveryRegistered: Cause = {
   id: 'discovery-registered',
   family: 'membership',
-  title: t`This member registered with the discovery service before, and its data directory is empty now`,
-  explanation: t`The service remembers every member that has registered, and lets none in twice. So a member that lost its data directory, or is started with another one, cannot use the same URL again.`,
+  title: t`This member already registered with the discovery service, but its data directory is now empty`,
+  explanation: t`The service remembers every registered member and never accepts one twice. A member that lost its data directory, or starts with a different one, cannot reuse the URL.`,
   patterns: [
     {
       match: anyCaseOf([
@@ -21,7 +21,7 @@ export const discoveryRegistered: Cause = {
   ],
   leadsTo: DOWN,
   instructions: [
-    t`If its data lies elsewhere, correct --data-dir.`,
+    t`If its data is somewhere else, correct --data-dir.`,
     ASK_OTHERS,
     JOIN_WITHOUT_DISCOVERY,
     RESTART_DISCOVERY,

@@ -5,8 +5,8 @@ import { type Cause, DOWN } from '../types.ts';
 export const discoveryUnreachable: Cause = {
   id: 'discovery-unreachable',
   family: 'membership',
-  title: t`etcd cannot reach the discovery service, and tries again and again`,
-  explanation: t`At the first start etcd asks the service of --discovery for the other members. It answers no client before it has them.`,
+  title: t`etcd cannot reach the discovery service and keeps retrying`,
+  explanation: t`At first start, etcd gets the other members from the service set in --discovery. Until then, it does not serve clients.`,
   patterns: [
     {
       match: anyOf([
@@ -23,7 +23,7 @@ export const discoveryUnreachable: Cause = {
   ],
   leadsTo: DOWN,
   instructions: [
-    t`Open the discovery URL from this host with curl. If only a proxy leads there, name it in --discovery-proxy.`,
-    t`The shortest way needs no service: take --discovery out, and list all members in --initial-cluster, the same on each.`,
+    t`Test the discovery URL from this host with curl. If it is only reachable through a proxy, set --discovery-proxy.`,
+    t`The quickest fix needs no service: remove --discovery and list all members in --initial-cluster, identically on every host.`,
   ],
 };

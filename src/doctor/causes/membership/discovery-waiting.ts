@@ -49,8 +49,8 @@ const detectDiscoveryWait: Check = ({ lines, printed = [] }) => {
   const size = found + missing;
   const url = findDiscoveryUrl(lines);
   return {
-    title: t`etcd waits for ${formatCount(missing, 'member')} to register with the discovery service, and answers no client until then`,
-    text: t`${found} of ${size} members have registered: the discovery URL was made for ${size}. etcd waits for ${missing} more.`,
+    title: t`etcd is not serving clients: waiting for ${formatCount(missing, 'member')} to register with the discovery service`,
+    text: t`${found} of ${size} members have registered: the discovery URL was created for ${size}. etcd is waiting for ${missing} more.`,
     certainty: line.isOwn ? 'proved' : 'likely',
     hosts: line.host === undefined ? [] : [line.host],
     values: { size: String(size), missing: String(missing), ...(url !== undefined && { url }) },
@@ -64,12 +64,12 @@ const detectDiscoveryWait: Check = ({ lines, printed = [] }) => {
 export const discoveryWaiting: Cause = {
   id: 'discovery-waiting',
   family: 'membership',
-  title: t`etcd waits for more members to register with the discovery service, and answers no client until then`,
-  explanation: t`A discovery URL is made for a number of members. Each one registers there at its first start and waits for the others; only when all are there they form the cluster. This is no failure: nothing is wrong with ports or certificates, and etcdctl times out because etcd has not begun to serve.`,
+  title: t`etcd is not serving clients: waiting for more members to register with the discovery service`,
+  explanation: t`A discovery URL is created for a fixed number of members. Each member registers at first start, and the cluster forms only when all have registered. This is not a failure: ports and certificates are fine, and etcdctl times out because etcd is not serving yet.`,
   checks: [detectDiscoveryWait],
   leadsTo: [...DOWN, 'silent-port', 'listens-elsewhere'],
   instructions: [
-    t`Start etcd on the hosts that are missing ({missing}), with the same discovery URL.`,
-    t`If the cluster is to be smaller than {size}: make a new URL with the right size, and start all members with it. None of them has data yet, so nothing is lost. Listing all members in --initial-cluster needs no discovery service.`,
+    t`Start etcd on the missing hosts ({missing}) with the same discovery URL.`,
+    t`If you want fewer than {size} members, create a new URL with the right size and start all members with it. No member has data yet, so nothing is lost. If you list all members in --initial-cluster, no discovery service is needed.`,
   ],
 };

@@ -9,7 +9,7 @@ import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 /** Errors of a cluster in which one member is down. */
 const REFUSES_MEMBERS = /unhealthy cluster|not enough started members|Peer URLs already exists|duplicate node name/;
 
-const DELETE_NODE = t`K3s and RKE2 do that when the old node is deleted: kubectl delete node {node}. Leave the data of the other servers as it is.`;
+const DELETE_NODE = t`K3s and RKE2 do this when you delete the old node: kubectl delete node {node}. Do not touch the data on the other servers.`;
 
 /** Assumes the default client port. */
 const toEndpoint = (url: string): string => `${parseUrl(url)?.scheme ?? 'https'}://${parseUrl(url)?.host}:2379`;
@@ -25,17 +25,17 @@ function findFormerSelf({ members, newcomer, line }: MemberList, { lines, manage
   if (newcomer === undefined || former === undefined || other === undefined || line === undefined) return [];
   const isOfNode = manager?.kind === 'k3s' && toNode(former.name) !== toNode(newcomer.name);
   return {
-    title: t`The cluster still lists this host under its former name {former}, so it cannot join`,
+    title: t`This host cannot join: the cluster still lists it under its old name {former}`,
     text: [
-      t`${newcomer.name || t`This host`} joins with ${newcomer.url}, and the member list has that address already: for ${former.name}.`,
+      t`${newcomer.name || t`This host`} is joining with ${newcomer.url}, but the member list already has that address for ${former.name}.`,
       quoteLine(line),
     ],
     hosts: line.host === undefined ? [] : [line.host],
     values: { former: former.name, node: toNode(former.name), endpoint: toEndpoint(other.url) },
     lines: lines.filter((each) => each === line || REFUSES_MEMBERS.test(each.raw)),
     instructions: [
-      t`{former} is this host as it was before. Its data is gone, so the cluster waits for it in vain, and takes no new member meanwhile.`,
-      t`Make sure that the other members work (${formatList(others.map(({ name }) => name))}). Then take only the entry {former} out of the list, on one of them. This host joins after that.`,
+      t`{former} is this host’s old identity. Its data is gone, but the cluster keeps waiting for it and accepts no new members.`,
+      t`Make sure the other members are healthy (${formatList(others.map(({ name }) => name))}). Then, on one of them, remove only {former} from the member list. This host can then join.`,
       ...(isOfNode ? [DELETE_NODE] : []),
     ],
     commands: [
@@ -55,14 +55,14 @@ const findFormerNode = ({ lines }: Evidence): Observation[] => {
   if (line === undefined) return [];
   return [
     {
-      title: t`The cluster still lists an earlier server with this host’s name, so it cannot join`,
+      title: t`This host cannot join: the cluster still lists an earlier server with the same name`,
       text: quoteLine(line),
       hosts: line.host === undefined ? [] : [line.host],
       values: { node: line.host ?? 'NODE' },
       lines: refused,
       instructions: [
-        t`If this host was set up anew: on a server that works, delete its old node. K3s and RKE2 take its entry out of etcd with it. Then start this one again.`,
-        t`If the other server still runs, give this one a name of its own (--node-name).`,
+        t`If this host was reinstalled, delete its old node from a working server. K3s and RKE2 then remove its etcd entry too. Then start this server again.`,
+        t`If the other server is still running, give this server a unique name (--node-name).`,
       ],
       commands: ['kubectl get nodes -o wide', 'kubectl delete node {node}'],
     },
@@ -80,12 +80,12 @@ const detectFormerSelf: Check = (evidence) => [
 export const formerSelfListed: Cause = {
   id: 'former-self-listed',
   family: 'membership',
-  title: t`The cluster still lists this host under its former name, so it cannot join`,
-  explanation: t`A host that is set up anew gets another member name, while the list keeps the old entry with the same address. That member never comes back: the cluster counts it as failed, and takes no second one with its address.`,
+  title: t`This host cannot join: the cluster still lists it under its old name`,
+  explanation: t`A reinstalled host gets a new member name, but the member list keeps the old entry with the same address. That member never returns: the cluster counts it as failed and rejects any other member with its address.`,
   checks: [detectFormerSelf],
   suggestedBy: { 'host-remade': 2, 'disk-lost': 2 },
   leadsTo: [...DOWN, 'reconfiguration-refused'],
-  instructions: t`Compare the member list with the names and addresses of the hosts. Take out only the entry that no running host has.`,
+  instructions: t`Compare the member list with your hosts’ names and addresses. Remove only the entry that matches no running host.`,
   commands: ['etcdctl member list -w table'],
-  approach: t`Check that the other members work, then remove the outdated entry from the member list.`,
+  approach: t`Check that the other members are healthy, then remove the stale entry from the member list.`,
 };

@@ -16,14 +16,14 @@ const detectGoneMember: Check = inPastedText((evidence) => {
   if (gone === undefined || others.length > 0 || health.length < 3 || quote === undefined) return [];
   return {
     text: [
-      t`You write: "${quote}"`,
-      t`${gone.url} does not answer, and the other ${health.length - 1} members are healthy.`,
+      t`You wrote: "${quote}"`,
+      t`${gone.url} is not responding; the other ${health.length - 1} members are healthy.`,
     ],
     values: { url: gone.url },
     lines: lines.filter(({ raw }) => raw.includes(gone.url) || /unhealthy cluster|deadline exceeded/.test(raw)),
     instructions: [
-      t`If the host of {url} will not come back, take its entry, and only that one, out of the member list. The others have all the data and go on.`,
-      t`A new host is added after that, with an empty data directory. Take the old one out of the settings of your tools, too (inventory, --initial-cluster, endpoints).`,
+      t`If the host at {url} is permanently gone, remove only its entry from the member list. The other members have all the data and keep running.`,
+      t`Then add a new host with an empty data directory. Also remove the old host from your tools’ settings (inventory, --initial-cluster, endpoints).`,
     ],
     commands: ['etcdctl member list -w table', onlyIf('quorum', 'etcdctl member remove ID')],
   };
@@ -42,14 +42,14 @@ const detectGoneMaster: Check = inPastedText((evidence) => {
   if (Number(up) < getQuorum(Number(total))) return [];
   return {
     title: t`etcd still lists {node}, whose host is gone`,
-    text: [t`You write: "${quote}"`, ...degraded.slice(0, 1).map(quoteLine)],
+    text: [t`You wrote: "${quote}"`, ...degraded.slice(0, 1).map(quoteLine)],
     values: { node },
     lines: degraded,
     instructions: [
-      t`The other ${up ?? ''} members have all the data and go on. Do this only if the host of {node} does not come back.`,
-      ifOthersHealthy(t`In a pod of a healthy member take the entry of {node}, and no other one, out of the list.`),
+      t`The other ${up ?? ''} members have all the data and keep running. Continue only if the host of {node} is permanently gone.`,
+      ifOthersHealthy(t`In a healthy member’s pod, remove only the entry for {node} from the member list.`),
       ifOthersHealthy(
-        t`Then delete the secrets of {node} in openshift-etcd (their names end in it), and its Node and Machine. After that install the new control plane: the operator adds it to etcd.`,
+        t`Then delete the secrets for {node} in openshift-etcd (their names end with the node name), and its Node and Machine. Finally, install the new control plane node: the operator adds it to etcd.`,
       ),
     ],
     commands: [
@@ -64,11 +64,11 @@ const detectGoneMaster: Check = inPastedText((evidence) => {
 export const goneMemberListed: Cause = {
   id: 'gone-member-listed',
   family: 'membership',
-  title: t`The member list still has a host that is gone`,
-  explanation: t`Deleting a host or a node takes no member out of etcd. The cluster goes on counting it as one that failed, health checks of the whole cluster fail, and it bears one failure less.`,
+  title: t`The member list includes a host that no longer exists`,
+  explanation: t`Deleting a host or node does not remove its etcd member. The cluster keeps counting the member as failed, so cluster-wide health checks fail and the cluster tolerates one less failure.`,
   checks: [detectGoneMember, detectGoneMaster],
   leadsTo: ['member-down', 'peer-unreachable', 'reconfiguration-refused'],
-  instructions: t`Compare the member list with the hosts that run.`,
+  instructions: t`Compare the member list with the running hosts.`,
   commands: ['etcdctl member list -w table'],
-  approach: t`Check that the other members work, then remove the outdated entry from the member list.`,
+  approach: t`Check that the other members are healthy, then remove the stale entry from the member list.`,
 };

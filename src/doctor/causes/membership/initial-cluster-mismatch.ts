@@ -10,14 +10,14 @@ const lacksRecords = memoizeByLog((lines) => lines.some(({ raw }) => /error quer
 export const initialClusterMismatch: Cause = {
   id: 'initial-cluster-mismatch',
   family: 'membership',
-  title: t`--initial-cluster does not fit the name and the peer URLs of this member`,
-  explanation: t`--initial-cluster lists each member once, as name=URL. The member looks for its --name there ("default" if it has none) and compares the URL with --initial-advertise-peer-urls (http://localhost:2380 if that is left out): scheme, host and port must be the same. Often one name has the domain and the other not, or a line was copied and not changed.`,
+  title: t`--initial-cluster does not match this member’s name and peer URLs`,
+  explanation: t`--initial-cluster lists each member once, as name=URL. A member looks up its --name in the list ("default" if unset) and compares the URL with --initial-advertise-peer-urls (http://localhost:2380 if unset): scheme, host and port must match. Often only one of the names includes the domain, or a line was copied without being edited.`,
   patterns: [
     {
       match: /couldn't find local name "(?<name>[^"]{0,60}[$%{][^"]{0,60})" in the initial cluster/,
       on: 'text',
       certainty: 'proved',
-      instructions: t`The name is literally {name}: nothing has replaced that variable. Write the host’s real name into --name and --initial-cluster. systemd replaces only variables of the unit’s Environment and EnvironmentFile, and %H by the host’s name.`,
+      instructions: t`The name is literally {name}: the variable was not expanded. Use the real host name in --name and --initial-cluster. systemd expands only variables from the unit’s Environment and EnvironmentFile, and %H for the host name.`,
       commands: [({ settings }) => settings],
     },
     {
@@ -25,7 +25,7 @@ export const initialClusterMismatch: Cause = {
       on: 'text',
       certainty: 'proved',
       instructions: [
-        t`This member has no --name, so it is called "default". Start it with --name and the name that --initial-cluster has before this host’s URL.`,
+        t`This member has no --name, so it is called "default". Set --name to the name that --initial-cluster lists for this host’s URL.`,
         '…',
       ],
     },
@@ -33,14 +33,14 @@ export const initialClusterMismatch: Cause = {
       match: /couldn't find local name "(?<name>[^"]{0,120})" in the initial cluster/,
       on: 'text',
       certainty: 'proved',
-      summary: t`The name of HOST, "$1", does not occur in its --initial-cluster.`,
+      summary: t`The name of HOST, "$1", is not in its --initial-cluster.`,
     },
     {
       match:
         /initial cluster .{0,2000} has duplicate url|has duplicate url|two members? with (?:same name|the given name)|member exists with identical ID/,
       on: 'text',
       certainty: 'proved',
-      summary: t`A name or a URL occurs twice in --initial-cluster of HOST.`,
+      summary: t`The --initial-cluster of HOST repeats a name or URL.`,
     },
     // The default stands for a setting that is not there.
     {
@@ -48,7 +48,7 @@ export const initialClusterMismatch: Cause = {
       on: 'text',
       certainty: 'proved',
       when: ({ message }) => /missing from|do not match|must include/.test(message),
-      instructions: t`--{flag} is http://localhost:2380, as where it is not set. Set it: --initial-advertise-peer-urls is the URL at which the others reach this member, and --initial-cluster has the same one behind its name.`,
+      instructions: t`--{flag} has its default value, http://localhost:2380. Set --initial-advertise-peer-urls to the URL where the other members reach this member, and list the same URL after its name in --initial-cluster.`,
       commands: [({ settings }) => settings],
     },
     {
@@ -66,7 +66,7 @@ export const initialClusterMismatch: Cause = {
   suggestedBy: { 'member-added': 3 },
   // Its list then differs from the others’ lists.
   leadsTo: [...DOWN, 'cluster-id-mismatch', 'no-existing-cluster'],
-  instructions: t`List each member once in --initial-cluster, with exactly its --name and its --initial-advertise-peer-urls, letter by letter.`,
+  instructions: t`List each member once in --initial-cluster, exactly matching its --name and --initial-advertise-peer-urls.`,
   commands: [({ settings }) => settings, 'cat /etc/etcd/etcd.conf'],
   fixedBy: 'replay',
   remedies: SETTING_REMEDIES,

@@ -8,9 +8,9 @@ import { type Cause, type Check, ifOthersHealthy, ifQuorumLost, type Observation
 
 const STEPS: Remedy = {
   instructions: [
-    t`On the added member only: stop etcd, move its data directory aside, set --initial-cluster-state=existing, and start it.`,
-    t`Its --initial-cluster must list all members, including itself. It copies the data from the others; keep the old directory until it has.`,
-    t`If the others do not list it yet, announce it with "member add" first; one that is listed needs no second one.`,
+    t`On the added member only: stop etcd, move its data directory aside, set --initial-cluster-state=existing and start etcd.`,
+    t`Its --initial-cluster must list all members, including itself. Keep the old directory until it has copied the data from the other members.`,
+    t`If the other members do not list it yet, run "member add" first; do not add it twice.`,
   ],
   commands: ['etcdctl --endpoints=PEER:2379 member list', ({ settings }) => settings],
 };
@@ -18,10 +18,10 @@ const STEPS: Remedy = {
 /** The other members still have the host's old entry. */
 const AFTER_LOSS: Remedy = {
   instructions: [
-    t`Stop etcd on {host}, and on no other member: it has made a new, empty cluster of its own. The others have the data, and theirs stays as it is.`,
-    t`On one of the others look at the member list, and whether they are healthy.`,
+    t`Stop etcd on {host} only: it has formed its own new, empty cluster. The other members have the data; leave it as is.`,
+    t`On another member, check the member list and the members’ health.`,
     ifOthersHealthy(
-      t`Remove the old entry of {host} there, and add it again ("member add"). Then set --initial-cluster-state=existing on {host}, move its data directory aside, and start it: it copies the data from the others.`,
+      t`From that member, remove the old entry for {host} and add it again ("member add"). Then set --initial-cluster-state=existing on {host}, move its data directory aside and start it: it copies the data from the other members.`,
     ),
   ],
   commands: [
@@ -46,10 +46,10 @@ function compareLists(evidence: Evidence): Observation[] {
       !others.some(({ url }) => url === own.url) && others.some(({ name }) => isSibling(own.name, name));
     if (listed === undefined)
       return isMissing
-        ? { text: t`${own.name} lists only itself, and the list of the others lacks it.`, hosts: [own.name], ...STEPS }
+        ? { text: t`${own.name} lists only itself, and the other members do not list it.`, hosts: [own.name], ...STEPS }
         : [];
     return {
-      text: t`${own.name} lists only itself, as ${own.id ?? ''}; the others have ${listed.id ?? ''} for ${own.url}${listed.name === '' ? t`, which has not started yet` : ''}.`,
+      text: t`${own.name} lists only itself, as ${own.id ?? ''}; the other members list ${listed.id ?? ''} for ${own.url}${listed.name === '' ? t`, which has not started yet` : ''}.`,
       hosts: [own.name],
       ...STEPS,
     };
@@ -63,11 +63,11 @@ function findDefaults(evidence: Evidence): Observation | [] {
     others.length === 0 && only?.name === 'default' && /localhost|127\.0\.0\.1/.test(only.url);
   if (lists.length < 2 || !lists.every(isDefault)) return [];
   return {
-    title: t`Each host has a cluster of its own, made with etcd’s defaults`,
-    text: t`${lists.length} member lists have only "default" at http://localhost:2380.`,
+    title: t`Each host formed its own cluster with etcd’s default settings`,
+    text: t`${lists.length} member lists contain only "default" at http://localhost:2380.`,
     instructions: [
-      t`etcd ran before it had its settings, as packages start it at once, or it does not read the file that you changed. See which files its service names: on Debian and Ubuntu it is /etc/default/etcd.`,
-      t`Once it reads them: what was made with the defaults still counts, because --initial-cluster is read only at the first start. If these clusters hold nothing yet, stop etcd on all hosts, put each data directory aside, and start all of them together.`,
+      t`Either etcd ran before it was configured (packages start it immediately), or it does not read the file you edited. Check which files its service reads: on Debian and Ubuntu, /etc/default/etcd.`,
+      t`Even with the right settings, the default clusters remain, because --initial-cluster is read only at first start. If these clusters are still empty, stop etcd on all hosts, move each data directory aside and start all members together.`,
     ],
     commands: [({ settings }) => settings],
   };
@@ -89,15 +89,15 @@ function findClones(evidence: Evidence): Observation | [] {
   );
   if (mention === undefined || only === undefined || others.length > 0 || !isOfSeveral) return [];
   return {
-    title: t`The hosts were copied with etcd’s data, so each is the same cluster of one`,
-    text: [t`You write: "${mention}"`, t`The member list has only ${only.name || only.url}.`],
+    title: t`The hosts were cloned with etcd’s data, so each runs the same single-member cluster`,
+    text: [t`You wrote: "${mention}"`, t`The member list contains only ${only.name || only.url}.`],
     instructions: [
-      t`Names and addresses in the settings count only at the first start, and that was on the machine that was copied. Choose the host whose data counts, and leave that one as it is.`,
+      t`Names and addresses in the settings apply only at first start, which happened before cloning. Choose the host whose data you want to keep, and leave it as is.`,
       ifOthersHealthy(
-        t`Correct its own address there with "member update". On each of the others stop etcd, and put the copied data directory aside. Then add one after another: "member add" on the first host, and a start with --initial-cluster-state=existing.`,
+        t`On that host, correct its address with "member update". On each other host, stop etcd and move the cloned data directory aside. Then add them one at a time: run "member add" on the first host and start the new member with --initial-cluster-state=existing.`,
       ),
       ifQuorumLost(
-        t`If nothing is stored yet: put the data aside on all of them, and start them together with the same --initial-cluster.`,
+        t`If nothing is stored yet, move the data aside on all hosts and start them together with the same --initial-cluster.`,
       ),
     ],
     commands: ['etcdctl member list', ({ settings }) => settings],
@@ -122,7 +122,7 @@ function compareSettings({ lines, members, userContext = [] }: Evidence): Observ
   if (member === undefined) {
     const mismatch = foreign.filter(({ raw }) => /mismatch/i.test(raw));
     // With "existing" it would have taken the cluster's ID, unless it has older data: the steps cover both.
-    const text = [t`The added member has another cluster ID.`, ...mismatch.slice(0, 1).map(quoteLine)];
+    const text = [t`The added member has a different cluster ID.`, ...mismatch.slice(0, 1).map(quoteLine)];
     return isAdded && mismatch.length > 0 ? { text, lines: mismatch, ...STEPS } : [];
   }
   if (!startsAnew(member)) return [];
@@ -130,8 +130,8 @@ function compareSettings({ lines, members, userContext = [] }: Evidence): Observ
     text: [
       ...(remade ? [quoteStatement(remade)] : []),
       remade
-        ? t`${member.name} was started without --initial-cluster-state=existing, although the cluster was there.`
-        : t`${member.name} was added to a cluster, and starts without --initial-cluster-state=existing.`,
+        ? t`${member.name} was started without --initial-cluster-state=existing, although the cluster already existed.`
+        : t`${member.name} was added to a cluster but starts without --initial-cluster-state=existing.`,
       ...foreign.slice(0, 1).map(quoteLine),
     ],
     hosts: [member.name],
@@ -150,11 +150,11 @@ const detectOwnCluster: Check = (evidence) =>
 export const joinedAsNew: Cause = {
   id: 'joined-as-new',
   family: 'membership',
-  title: t`A member that should join the cluster has made one of its own`,
-  explanation: t`At its first start a member either makes a cluster (--initial-cluster-state=new, which is also the default) or joins one (existing). Once it has data it keeps to that, whatever its settings say later.`,
+  title: t`A member formed its own cluster instead of joining`,
+  explanation: t`At first start, a member either creates a cluster (--initial-cluster-state=new, the default) or joins one (existing). Once it has data, changing the settings has no effect on this.`,
   checks: [detectOwnCluster],
   leadsTo: ['cluster-id-mismatch', 'member-not-started', 'member-removed'],
-  instructions: t`Compare the member lists of all hosts, and --initial-cluster-state on the one that was added last.`,
+  instructions: t`Compare the member lists on all hosts, and check --initial-cluster-state on the host added last.`,
   commands: ['etcdctl member list -w table'],
   approach: t`Stop the member that formed its own cluster, and join it to the existing one with --initial-cluster-state=existing.`,
 };

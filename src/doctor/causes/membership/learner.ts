@@ -9,22 +9,22 @@ const detectListedLearner: Check = (evidence) => {
   const list = listFacts(evidence.printed ?? [], 'memberList').at(-1)?.fact ?? [];
   const learner = list.find(({ isLearner, name }) => isLearner && name !== '');
   if (learner === undefined || !isListAllThereIs(evidence)) return [];
-  return { text: t`The member list has ${learner.name} as a learner.`, hosts: [learner.name] };
+  return { text: t`The member list shows ${learner.name} as a learner.`, hosts: [learner.name] };
 };
 
 export const learner: Cause = {
   id: 'learner',
   family: 'membership',
   title: t`A member is still a learner: it has not caught up with the others`,
-  explanation: t`A learner copies the log, and refuses most requests until it is promoted to a full member. Until then no other member can join. If it never catches up, its etcd does not run, ends again and again, or cannot reach the others. kubeadm then stops while it adds a control plane.`,
+  explanation: t`A learner replicates the log and rejects most requests until it is promoted to a full member. Until then, no other member can join. If it never catches up, its etcd is not running, keeps exiting or cannot reach the other members. This blocks kubeadm from adding a control plane node.`,
   patterns: [
     {
       match: /etcdserver: too many learner members/,
       on: 'text',
       certainty: 'proved',
       blames: 'nobody',
-      title: t`The cluster has a learner already, and takes one at a time`,
-      instructions: t`Find the learner in the member list, and start etcd there if it does not run. Once it has caught up, promote it. Then add the next one.`,
+      title: t`The cluster already has a learner and allows only one at a time`,
+      instructions: t`Find the learner in the member list and start etcd on its host if it is not running. Promote it once it has caught up. Then add the next member.`,
       commands: ['etcdctl member list -w table', onlyIf('quorum', 'etcdctl member promote ID')],
     },
     {
@@ -38,7 +38,7 @@ export const learner: Cause = {
   checks: [checkMembers, detectListedLearner],
   suggestedBy: { 'member-added': 6 },
   instructions: [
-    t`Send requests to another member meanwhile. On the learner’s host, find out whether etcd runs and reaches the others; the last lines of its log have the reason. Promote it once it has caught up.`,
+    t`Send requests to another member for now. On the learner’s host, check that etcd is running and can reach the other members; the end of its log shows the cause. Promote the learner once it has caught up.`,
     ifOthersHealthy(t`With kubeadm: remove the learner, run "kubeadm reset" on the new host, then join again.`),
   ],
   commands: [
@@ -50,15 +50,15 @@ export const learner: Cause = {
   remedies: {
     talos: {
       instructions: [
-        t`Wait while it catches up; its log has what keeps it from that. Do not add another control plane node meanwhile.`,
-        ifOthersHealthy(t`If it never gets there, remove it from etcd and reset this node alone: it joins again.`),
+        t`Wait for the learner to catch up; its log shows what is holding it back. Do not add another control plane node until then.`,
+        ifOthersHealthy(t`If it never catches up, remove it from etcd and reset only this node so that it rejoins.`),
       ],
       commands: [({ log }) => log(), 'etcdctl member list', ifOthersHealthy(WIPE_TALOS)],
     },
     k3s: {
       instructions: [
-        t`One server at a time can join. Wait until the one before is ready; if it never gets there, its log has the reason. Then start this one again.`,
-        ifOthersHealthy(t`If the one before is given up, delete its node in Kubernetes: that removes its member.`),
+        t`Only one server can join at a time. Wait until the previous server is ready; if it never is, check its log. Then start this server again.`,
+        ifOthersHealthy(t`To abandon the previous server, delete its Kubernetes node, which removes its member.`),
       ],
       commands: ['kubectl get nodes', ({ log }) => log()],
     },

@@ -75,7 +75,7 @@ function countListed({ lines, printed = [] }: Evidence): Count | undefined {
     total: list.length,
     down: gone.length,
     hosts,
-    evidence: [t`The member list has ${list.length} members, and nothing answers at ${formatList(hosts)}.`],
+    evidence: [t`The cluster lists ${list.length} members, and there is no response from ${formatList(hosts)}.`],
   };
 }
 
@@ -107,10 +107,7 @@ function countVotes({ lines }: Evidence): Count | undefined {
     total: asked.length + 1,
     down: asked.length,
     hosts: [],
-    evidence: [
-      t`This member asks for the votes of ${asked.length + 1} members, and gets only its own.`,
-      quoteLine(line),
-    ],
+    evidence: [t`This member requests votes from ${asked.length + 1} members but gets only its own.`, quoteLine(line)],
   };
 }
 
@@ -135,7 +132,7 @@ function countBallot(evidence: Evidence): Count | undefined {
     total,
     down: total - votes,
     hosts: [],
-    evidence: [t`${votes} members vote, and ${quorum} votes are needed for a leader.`, quoteLine(most)],
+    evidence: [t`There are ${votes} voting members, and electing a leader requires ${quorum} votes.`, quoteLine(most)],
   };
 }
 
@@ -147,7 +144,7 @@ function countMentioned(evidence: Evidence): Count | undefined {
   });
   const from = (...texts: string[]) => ({
     hosts: [],
-    evidence: unique(texts).map((text) => t`You write: "${text}"`),
+    evidence: unique(texts).map((text) => t`You wrote: "${text}"`),
     isForGood: texts.some((text) => FOR_GOOD.test(text)),
   });
   if (some !== undefined) {
@@ -174,23 +171,23 @@ const IS_UNNAMED = /no such host/;
 const isStuck = ({ raw, isProse }: LogLine): boolean => !isProse && IS_STUCK.test(raw) && !IS_DOWN.test(raw);
 
 const REBUILD: readonly RemedyStep[] = [
-  t`See once more whether one of the lost hosts can start with its data: then the cluster works again, and nothing else is needed.`,
-  t`If none can, the member that is left has the only copy. Stop etcd there, and copy its whole data directory to another place before anything else.`,
+  t`Check again whether any lost host can start with its data: that alone brings the cluster back.`,
+  t`If none can, the remaining member has the only copy. Before anything else, stop etcd on it and copy its entire data directory somewhere else.`,
 ];
-const BY_FLAG = t`Then start it once with --force-new-cluster added to its settings: it keeps the data, and is a cluster of one. Take the flag out again, restart, and add new hosts one after another ("member add", an empty data directory, --initial-cluster-state=existing).`;
-const BY_K3S = t`Then run "server --cluster-reset" of K3s or RKE2 there: it keeps the data, and makes a cluster of one. Start the service as usual afterwards, and let new servers join with an empty server/db folder.`;
-const BY_MANIFEST = t`Then add --force-new-cluster to the command in /etc/kubernetes/manifests/etcd.yaml: etcd keeps the data, and is a cluster of one. Once it answers, take the flag out again, and let new control planes join with kubeadm.`;
+const BY_FLAG = t`Then start it once with --force-new-cluster: it keeps the data and becomes a single-member cluster. Remove the flag, restart and add new hosts one at a time ("member add", an empty data directory, --initial-cluster-state=existing).`;
+const BY_K3S = t`Then run the K3s or RKE2 command "server --cluster-reset" on it: this keeps the data and creates a single-member cluster. Start the service as usual, and join new servers with an empty server/db directory.`;
+const BY_MANIFEST = t`Then add --force-new-cluster to the command in /etc/kubernetes/manifests/etcd.yaml: etcd keeps the data and becomes a single-member cluster. Once it responds, remove the flag and join new control plane nodes with kubeadm.`;
 
 /** An "etcdctl backup" copy lists the members of its old cluster, and is meant to be started without them. */
 const FROM_BACKUP: Remedy = {
   instructions: [
     ifQuorumLost(
-      t`A copy that "etcdctl backup" made still waits for the members of the old cluster. It is started once with --force-new-cluster, which makes a cluster of one of it, with all its data.`,
+      t`A copy made with "etcdctl backup" still waits for the old cluster’s members. Start it once with --force-new-cluster to turn it into a single-member cluster with all its data.`,
     ),
     ifQuorumLost(
-      t`After that start take the flag out again, and set the new peer URL with "member update". Further hosts join with "member add".`,
+      t`Then remove the flag and set the new peer URL with "member update". Add more hosts with "member add".`,
     ),
-    t`Keep the copy until all is well.`,
+    t`Keep the copy until everything works.`,
   ],
   commands: ['etcdctl member list', 'etcdctl cluster-health'],
 };
@@ -211,14 +208,16 @@ function chooseSteps(evidence: Evidence, { total, hosts, isForGood }: Count): Re
   }
   return {
     instructions: [
-      t`Start etcd on ${hosts.length > 0 ? formatList(hosts) : t`the other hosts`}: ${needed} members have to run and reach each other at their peer port (2380). Then the cluster works again, and no data is lost.`,
-      ...(total === 2 ? [t`Two members bear no failure, because both are needed. Add a third one once they run.`] : []),
+      t`Start etcd on ${hosts.length > 0 ? formatList(hosts) : t`the other hosts`}: ${needed} members must be running and able to reach each other on the peer port (2380). The cluster then recovers with no data loss.`,
+      ...(total === 2
+        ? [t`A two-member cluster has no fault tolerance. Add a third member once both are running.`]
+        : []),
       ...(total > 2 && total % 2 === 0
         ? [
-            t`${total} members bear no more failures than ${total - 1}. With half of them in each of two places the cluster stops with either place: use an odd number, and a third place for the last one.`,
+            t`${total} members tolerate no more failures than ${total - 1}. If they are split evenly between two sites, losing either site stops the cluster: use an odd number, with the last member at a third site.`,
           ]
         : []),
-      t`If etcd runs there, the end of its log has the reason why it does not answer. If a host never comes back, copy the data directory of one that is left before you change anything.`,
+      t`If etcd is running on those hosts, the end of its log shows why it is not responding. If a host is permanently gone, copy a remaining member’s data directory before you change anything.`,
     ],
     commands,
   };
@@ -241,7 +240,7 @@ const detectMajorityLoss: Check = inPastedText((evidence) => {
   const mention = lost.find(({ isForGood }) => isForGood) ?? count;
   return {
     ...(count.total > 0 && {
-      title: t`Too few members are left: ${getQuorum(count.total)} of ${count.total} have to run, or the cluster has no leader`,
+      title: t`Too few members are left: ${getQuorum(count.total)} of ${count.total} must be running to elect a leader`,
     }),
     text: unique(lost.flatMap((each) => each.evidence)).slice(0, 3),
     lines: [
@@ -255,27 +254,27 @@ const detectMajorityLoss: Check = inPastedText((evidence) => {
 export const majorityLost: Cause = {
   id: 'majority-lost',
   family: 'membership',
-  title: t`More than half of the members are gone, so the cluster has no leader`,
-  explanation: t`Each change, and each read that has to be up to date, needs the consent of more than half of the members: 2 of 2, 2 of 3, 3 of 5. With fewer the members that are left keep their data, and wait.`,
+  title: t`The cluster has lost quorum and has no leader`,
+  explanation: t`Every write and every up-to-date read needs a quorum, which is more than half of the members: 2 of 2, 2 of 3, 3 of 5. Without a quorum, the remaining members keep their data and wait.`,
   patterns: [
     {
       match: /all etcd pods are dead|lost quorum.*(?:etcd|cluster)|cluster is in failed state.*etcd/i,
       on: 'text',
       blames: 'nobody',
       when: ({ isProse }) => isProse !== true,
-      title: t`All pods of this cluster are gone, and etcd-operator does not make it anew by itself`,
+      title: t`All of this cluster’s pods are gone, and etcd-operator will not recreate it automatically`,
       instructions: [
-        t`etcd-operator replaces single pods. If more than half are lost at once, their data is lost, too, unless the pods had persistent volumes.`,
+        t`etcd-operator replaces individual pods. If more than half are lost at once, their data is lost too, unless they had persistent volumes.`,
         ifQuorumLost(
-          t`With a backup: restore it with an EtcdRestore of the same name as the cluster. Without one, or if the data can be made again: delete the EtcdCluster, and create it anew; it begins empty.`,
+          t`If you have a backup, restore it with an EtcdRestore that has the cluster’s name. If not, or if the data can be rebuilt, delete and recreate the EtcdCluster; it starts empty.`,
         ),
-        t`etcd-operator is no longer developed. A StatefulSet with persistent volumes keeps its data when all pods end.`,
+        t`etcd-operator is no longer maintained. A StatefulSet with persistent volumes keeps its data even if all pods stop.`,
       ],
       commands: ['kubectl get etcdclusters,etcdbackups,etcdrestores', 'kubectl get pvc'],
     },
   ],
   checks: [detectMajorityLoss],
   leadsTo: ['member-down', 'peer-unreachable', 'silent-port'],
-  instructions: t`Start the members that are down. As soon as more than half of them run, the cluster works again.`,
+  instructions: t`Start the members that are down. The cluster recovers as soon as more than half are running.`,
   commands: [({ status }) => status, ({ log }) => log()],
 };

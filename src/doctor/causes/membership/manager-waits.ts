@@ -2,25 +2,25 @@ import { t } from '../../../base/language.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import { type Cause, type Check, DOWN, type Pattern } from '../types.ts';
 
-const LOOK_AT_ALL = t`On each control plane see whether etcd-manager runs, and read the end of its log there. A host that is missing often has no volume: see in the cloud whether the volumes for etcd are attached, each in the zone of its host.`;
-const KEEP = t`Keep all volumes: they have the data.`;
+const LOOK_AT_ALL = t`On each control plane node, check that etcd-manager is running and read the end of its log. A missing host often has no volume: check with your cloud provider that each etcd volume is attached and in its host’s zone.`;
+const KEEP = t`Keep all volumes: they hold the data.`;
 
 const KINDS = [
   {
     match: /etcd has 0 members registered; must issue restore-backup/,
-    title: t`etcd-manager found no member with data, and waits for a backup to restore`,
+    title: t`etcd-manager found no member with data and is waiting for a backup to restore`,
     instructions: [
-      t`First see whether the old volumes still exist and are attached: with them, nothing has to be restored.`,
-      t`Only if they are gone: etcd-manager-ctl lists the backups in the cluster’s store, and tells etcd-manager which one to take. Both clusters (main and events) need it. Then start etcd-manager again on all control planes.`,
+      t`First check whether the old volumes still exist and are attached: if so, no restore is needed.`,
+      t`Only if they are gone: use etcd-manager-ctl to list the backups in the cluster’s store and select one to restore. Do this for both clusters (main and events). Then restart etcd-manager on all control plane nodes.`,
     ],
     commands: [({ log }) => log()],
   },
   {
     match:
       /insufficient peers (?:in our gossip group|to (?:expand|remove|lift))|don't have sufficient peers|can't expand cluster - don't have quorum/,
-    title: t`Too few control planes run etcd-manager, so it does not touch the cluster`,
+    title: t`etcd-manager is running on too few control plane nodes to change the cluster`,
     instructions: [
-      t`Start the missing control planes: more than half of them must run etcd-manager and reach each other (ports 3994 to 3997, 2380 and 2381).`,
+      t`Start the missing control plane nodes: more than half must run etcd-manager and reach each other (ports 3994 to 3997, 2380 and 2381).`,
       LOOK_AT_ALL,
       KEEP,
     ],
@@ -28,9 +28,9 @@ const KINDS = [
   },
   {
     match: /etcd has unhealthy members/,
-    title: t`A member of etcd does not work, and etcd-manager has no other host that could take its place`,
+    title: t`An etcd member has failed, and etcd-manager has no host to replace it with`,
     instructions: [
-      t`Find the control plane whose etcd does not answer: etcd-manager’s log names the members ("unable to reach member") and the hosts that run it (peers). Get etcd to run there; etcd-manager does the rest.`,
+      t`Find the control plane node where etcd is not responding: etcd-manager logs the members ("unable to reach member") and the hosts it runs on (peers). Get etcd running on that node; etcd-manager does the rest.`,
       LOOK_AT_ALL,
       KEEP,
     ],
@@ -54,10 +54,10 @@ const isOfLoop = ({ raw }: { raw: string }): boolean =>
 export const managerWaits: Cause = {
   id: 'manager-waits',
   family: 'membership',
-  title: t`etcd-manager waits for more control planes`,
-  explanation: t`On clusters of kOps etcd-manager starts etcd, adds members and replaces them. It does so only while more than half of the control planes run it, and takes a member out only if another host is ready to take its place.`,
+  title: t`etcd-manager is waiting for more control plane nodes`,
+  explanation: t`On kOps clusters, etcd-manager starts etcd and adds and replaces members. It acts only while it is running on more than half of the control plane nodes, and removes a member only if another host is ready to replace it.`,
   checks: [detectWaitingManager],
   leadsTo: DOWN,
-  instructions: t`See which control planes run etcd-manager.`,
+  instructions: t`Check which control plane nodes run etcd-manager.`,
   commands: [({ status }) => status],
 };

@@ -40,7 +40,7 @@ function explainDifference(
   const [first] = early;
   if (first !== undefined && early.some(({ name }) => name === own))
     return {
-      text: t`${own} is in its --initial-cluster, and not in the cluster’s member list.`,
+      text: t`${own} is in its own --initial-cluster but not in the cluster’s member list.`,
       instructions: t`Add ${own} to the cluster first, then start it with the list that "member add" prints.`,
       commands: ['etcdctl member list', onlyIf('quorum', 'etcdctl member add {name} --peer-urls={url}')],
       values: { name: own, url: early.find(({ name }) => name === own)?.url ?? '' },
@@ -50,23 +50,23 @@ function explainDifference(
     ...each,
     name: configured.find((other) => isIn([each], other))?.name ?? each.name,
   }));
-  const right = named.every(({ name }) => name !== '') ? [t`The right list: ${formatEntry(named)}`] : [];
+  const right = named.every(({ name }) => name !== '') ? [t`Correct list: ${formatEntry(named)}`] : [];
   if (first !== undefined) {
     const names = formatList(early.map(({ name }) => name));
     return {
-      text: t`--initial-cluster has ${names}, which the cluster’s member list has not.`,
+      text: t`--initial-cluster includes ${names}, but the cluster’s member list does not.`,
       instructions: [
-        t`Members join one at a time: take ${names} out of --initial-cluster, and start this member.`,
+        t`Members join one at a time: remove ${names} from --initial-cluster and start this member.`,
         ...right,
-        t`Once it is healthy, add the next one, and start that with a list that has it, too.`,
+        t`Once it is healthy, add the next member and start it with a list that includes it too.`,
       ],
     };
   }
   if (absent.length === 0) return undefined;
   return {
-    text: t`--initial-cluster lacks ${formatList(absent.map(({ name, url }) => name || url))}.`,
+    text: t`--initial-cluster is missing ${formatList(absent.map(({ name, url }) => name || url))}.`,
     instructions: [
-      t`Add the missing members to --initial-cluster, also one that was added and has not started yet.`,
+      t`Add the missing members to --initial-cluster, including any that were added but have not started yet.`,
       ...right,
     ],
     commands: ['etcdctl member list'],
@@ -94,24 +94,24 @@ export const memberNotAdded: Cause = {
   id: 'member-not-added',
   family: 'membership',
   title: t`The member was not added to the cluster, or its --initial-cluster is incomplete`,
-  explanation: t`A new member is first announced to the cluster (etcdctl member add), then started with --initial-cluster-state=existing and an --initial-cluster that lists every member including itself.`,
+  explanation: t`A new member must first be added to the cluster (etcdctl member add), then started with --initial-cluster-state=existing and an --initial-cluster that lists every member, including itself.`,
   patterns: [
     {
       match: /Name:([\w.-]+) (?=.{1,4000}Name:\1 ).{0,4000}member count is unequal/,
       on: 'text',
       certainty: 'proved',
-      summary: t`Several members have the same name ($1), so --initial-cluster counts them as one. Restart each with a --name of its own, then write the list again.`,
+      summary: t`Several members have the same name ($1), so --initial-cluster counts them as one. Restart each with a unique --name, then update the list.`,
     },
     {
       match: /member count is unequal/,
       on: 'text',
       certainty: 'proved',
       when: ifText((lines) => lines.some(({ raw }) => /\b(?:k3s|rke2)\b/i.test(raw))),
-      title: t`The cluster’s member list changed while this server joined`,
+      title: t`The member list changed while this server was joining`,
       instructions: [
-        t`K3s and RKE2 add their members themselves: no "member add" by hand. Mostly another server joined at the same time. Let that one finish until it is Ready, then restart the service here.`,
+        t`K3s and RKE2 add members automatically: do not run "member add". Usually another server was joining at the same time. Wait until that server is Ready, then restart the service on this host.`,
         ifOthersHealthy(
-          t`If it stays so: stop the service here, delete this host’s node on a server that works (its entry leaves etcd with it), rename the folder server/db here, and start it again. Leave the data of the other servers as it is.`,
+          t`If the error persists: stop the service on this host, delete its node from a working server (this also removes its etcd entry), rename server/db on this host and start the service again. Do not touch the data on the other servers.`,
         ),
       ],
       commands: ['kubectl get nodes -o wide', ({ restart }) => restart],
@@ -122,8 +122,8 @@ export const memberNotAdded: Cause = {
       certainty: 'proved',
       when: ifText((lines) => lines.some(({ raw }) => /\bkubespray\b/i.test(raw))),
       instructions: [
-        t`Kubespray adds members only one after another, and not with a plain run of cluster.yml. Put one new host at the end of the group [etcd], and run cluster.yml with --limit=etcd,kube_control_plane -e ignore_assert_errors=yes. Then the next one.`,
-        t`Afterwards run cluster.yml for all hosts, so that the API servers know the new members.`,
+        t`Kubespray adds members only one at a time, and not in a plain cluster.yml run. Add one new host to the end of the [etcd] group and run cluster.yml with --limit=etcd,kube_control_plane -e ignore_assert_errors=yes. Repeat for the next host.`,
+        t`Then run cluster.yml for all hosts so that the API servers learn about the new members.`,
       ],
       commands: ['etcdctl member list -w table'],
     },
@@ -133,21 +133,21 @@ export const memberNotAdded: Cause = {
   ruledOutBy: [memberIsListed, etcdIsRunning],
   suggestedBy: { 'member-added': 1 },
   leadsTo: DOWN,
-  instructions: t`Compare --initial-cluster with the member list; add the member if it is not there.`,
+  instructions: t`Compare --initial-cluster with the member list, and add the member if it is missing.`,
   commands: ['etcdctl member list', onlyIf('quorum', 'etcdctl member add NAME --peer-urls=https://ADDRESS:2380')],
   remedies: {
     pod: {
       instructions: [
-        t`The chart adds a pod to the cluster by itself, if its volume is empty and the other pods answer. Compare the member list on a pod that runs with the number of replicas: each pod needs one entry, with its own name.`,
-        t`After a change of the number of replicas, go up by one at a time, and wait until each new pod is ready.`,
+        t`The chart adds a pod to the cluster automatically if its volume is empty and the other pods respond. On a running pod, compare the member list with the replica count: each pod needs one entry under its own name.`,
+        t`Scale up one replica at a time, and wait until each new pod is ready.`,
         ifOthersHealthy(
-          t`For a pod that never became ready: remove its entry, then delete its volume claim and the pod. It joins with an empty volume.`,
+          t`If a pod never became ready, remove its entry, then delete its volume claim and the pod. It joins with an empty volume.`,
         ),
       ],
       commands: ['kubectl exec POD -- etcdctl member list', ({ log }) => log()],
     },
     profile: {
-      instructions: t`Let it join: this announces it to the cluster and starts it with the right list.`,
+      instructions: t`Join the member: this adds it to the cluster and starts it with the correct list.`,
       commands: [onlyIf('quorum', 'etcd-wizard member add PROFILE NAME')],
     },
   },

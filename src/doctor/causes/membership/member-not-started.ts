@@ -46,11 +46,11 @@ const detectFirstStart: Check = (evidence) => {
   const hasQuorum = list.length - waiting.length >= getQuorum(list.length);
   if (member === undefined || others.length > 0 || !hasQuorum || !isListAllThereIs(evidence)) return [];
   return {
-    title: t`The member at ${member.peerUrls[0] ?? ''} was added, and has not started yet`,
-    text: t`The other members work without it: ${list.length - 1} of ${list.length} run.`,
+    title: t`The member at ${member.peerUrls[0] ?? ''} was added but has not started yet`,
+    text: t`The other members work without it: ${list.length - 1} of ${list.length} are running.`,
     instructions: [
-      t`Start etcd on that host with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. K3s and RKE2 do that by themselves when they start with --server and without an old server/db folder.`,
-      t`If it does not stay up, the last lines of its log on that host have the reason.`,
+      t`Start etcd on that host with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. K3s and RKE2 do this automatically when started with --server and no old server/db directory.`,
+      t`If it does not stay up, check the end of its log on that host.`,
     ],
     commands: [({ status }) => status, ({ log }) => log()],
   };
@@ -73,17 +73,17 @@ const detectAddedAndStuck: Check = inPastedText(({ lines, printed = [] }) => {
   if (listFacts(printed, 'memberList').some(({ fact }) => fact.length > 2)) return [];
   const url = lines.flatMap(({ raw }) => /\bmember add\b.*?(https?:\/\/[^\s"',]+)/.exec(raw)?.[1] ?? [])[0];
   return {
-    title: t`The new member counts already, but does not run: the cluster has lost its quorum`,
+    title: t`The cluster lost quorum: the new member already counts but is not running`,
     text: [quoteLine(added), ...stuck.slice(0, 1).map(quoteLine)],
     lines: stuck,
     instructions: [
       url === undefined
-        ? t`Start etcd on the new host: with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. As soon as it runs, the cluster answers again. Removing it needs the quorum, too.`
-        : t`Start etcd at ${url}, as "member add" said: with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. As soon as it runs, the cluster answers again. Removing it needs the quorum, too.`,
-      t`If that address was mistyped: give it to the new host as a second one for this while (ip address add). Once both run, correct it with "member update".`,
-      t`If that is not possible, and there was one member before: stop it, and copy its data directory, which is the only copy.`,
+        ? t`Start etcd on the new host with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. The cluster recovers as soon as it is running. Removing the member also requires a quorum.`
+        : t`Start etcd at ${url} as "member add" instructed: with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. The cluster recovers as soon as it is running. Removing the member also requires a quorum.`,
+      t`If that address was mistyped, temporarily add it to the new host as a second address (ip address add). Once both members are running, correct it with "member update".`,
+      t`If that is not possible and the cluster had only one member, stop that member and copy its data directory: it is the only copy.`,
       ifQuorumLost(
-        t`Then start it once with --force-new-cluster, and after that without it: it keeps the data, and is a cluster of one again.`,
+        t`Then start it once with --force-new-cluster, and again without it: it keeps the data and is a single-member cluster again.`,
       ),
     ],
   };
@@ -92,10 +92,10 @@ const detectAddedAndStuck: Check = inPastedText(({ lines, printed = [] }) => {
 export const memberNotStarted: Cause = {
   id: 'member-not-started',
   family: 'membership',
-  title: t`A member was added but never started, so the cluster lost its quorum`,
-  explanation: t`A member counts towards the quorum as soon as it is added, not from its first start. In a cluster of one the second member breaks the quorum at once; in a cluster of three with one down a fourth does.`,
+  title: t`A member was added but never started, so the cluster lost quorum`,
+  explanation: t`A member counts toward the quorum as soon as it is added, even before it starts. Adding a second member to a single-member cluster breaks quorum immediately, as does adding a fourth when one of three is down.`,
   confusedWith: {
-    'member-down': t`If every member of the list has a name, all were started before and one is not running now.`,
+    'member-down': t`If every listed member has a name, all of them have started before and one is now down.`,
   },
   patterns: [
     // Rows of "member list": etcdctl 3, also as a table, and 2.
@@ -116,10 +116,10 @@ export const memberNotStarted: Cause = {
   leadsTo: ['member-down', 'silent-port', 'peer-unreachable'],
   instructions: [
     t`Before anything else, stop etcd on the member that has the data, and copy its data directory: it may be the only copy.`,
-    t`If the new member can run at the peer URL that it was added with, start both, the new one with --initial-cluster-state=existing and all members in --initial-cluster. That restores the quorum. Removing the new member needs a quorum, too, so it is not possible before.`,
+    t`If the new member can run at the peer URL it was added with, start both members, the new one with --initial-cluster-state=existing and all members in --initial-cluster. This restores quorum. You cannot remove the new member until then, because removal also requires a quorum.`,
     ifQuorumLost(
-      t`If it cannot (a wrong address) and there was one member before: start that one once with --force-new-cluster, then without it, and add the new member with the right address. As a learner (--learner) it does not count until it is promoted.`,
+      t`If it cannot (wrong address) and the cluster had only one member, start that member once with --force-new-cluster, then without it, and add the new member with the correct address. A learner (--learner) does not count until it is promoted.`,
     ),
   ],
-  approach: t`Start the member that was added, or undo its addition.`,
+  approach: t`Start the added member, or undo the addition.`,
 };

@@ -17,12 +17,12 @@ const detectFormerData: Check = inPastedText(({ lines }) => {
   const listed = lines.find(({ raw }) => /\bunstarted\b/.test(raw));
   if (removed.length === 0 || listed === undefined) return [];
   return {
-    title: t`The member was added again, but starts with the data of its removed self`,
+    title: t`The member was removed and added again, but still starts with its old data`,
     text: [...removed.slice(0, 1).map(quoteLine), quoteLine(listed)],
     lines: removed,
     instructions: [
       ifOthersHealthy(
-        t`The member list has its new entry, which waits for its first start. etcd never takes the old data back, as it says itself: put that directory aside, and keep it until all is well.`,
+        t`The new entry in the member list is waiting for its first start. As its log says, etcd never accepts the old data again: move that directory aside and keep it until everything works.`,
       ),
       t`Then start etcd with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. It copies the data from the others.`,
     ],
@@ -39,7 +39,7 @@ const detectUnlistedPod: Check = ({ printed = [] }) => {
   return pods
     .filter(({ name, isRunning }) => !isRunning && !isListed(name) && /-\d+$/.test(name))
     .map(({ name }) => ({
-      text: t`${name} does not run, and the member list has only ${list.map((each) => each.name).join(', ')}.`,
+      text: t`${name} is not running, and the member list contains only ${list.map((each) => each.name).join(', ')}.`,
       hosts: [name],
     }));
 };
@@ -62,13 +62,13 @@ const detectStranger: Check = inPastedText((evidence) => {
   if (lines.some(({ raw, isProse }) => isProse !== true && /ID mismatch|no leader|x509|refused|panic/i.test(raw)))
     return [];
   return {
-    title: t`A host that is not in the member list goes on calling this cluster`,
-    text: [t`${id} calls, and is no member.`, ...calls.slice(0, 1).map(quoteLine)],
+    title: t`A host that is not a member keeps connecting to this cluster`,
+    text: [t`${id} is connecting but is not a member.`, ...calls.slice(0, 1).map(quoteLine)],
     values: { id },
     lines: calls,
     instructions: [
-      t`The cluster refuses it, so its own data is safe. Mostly it is a member that was removed and still runs, or one of another cluster that was started with addresses of this one.`,
-      t`Find its address among the connections to port 2380: each one that belongs to no member. Stop etcd there, or correct its --initial-cluster.`,
+      t`The cluster rejects the host, so the cluster’s data is safe. Usually it is a removed member that is still running, or a member of another cluster that was started with this cluster’s addresses.`,
+      t`To find the host, check the connections to port 2380 for addresses that belong to no member. Stop etcd on that host, or correct its --initial-cluster.`,
     ],
     commands: ['sudo ss -tn sport = :2380', 'etcdctl member list'],
   };
@@ -77,8 +77,8 @@ const detectStranger: Check = inPastedText((evidence) => {
 export const memberRemoved: Cause = {
   id: 'member-removed',
   family: 'membership',
-  title: t`The member was removed from the cluster and still runs with its old data`,
-  explanation: t`The cluster never accepts the identity of a removed member again. Add it as a new member and start it with an empty data directory. If you have emptied one already, etcd uses another: its --data-dir, or the folder that a container has there.`,
+  title: t`The member was removed from the cluster but still runs with its old data`,
+  explanation: t`The cluster never accepts a removed member’s identity again. Add it as a new member and start it with an empty data directory. If you already emptied a directory, etcd is using a different one: its --data-dir, or the container’s directory at that path.`,
   patterns: [
     {
       match:
@@ -90,12 +90,12 @@ export const memberRemoved: Cause = {
     {
       match: /panic: removed all voters/,
       blames: 'nobody',
-      title: t`The data is that of a removed member, of which no new cluster can be made`,
+      title: t`A new cluster cannot be created from a removed member’s data`,
       instructions: [
         ifQuorumLost(
-          t`Start --force-new-cluster on data of a member that is still in the cluster, or restore a snapshot. While more than half of the members run, neither is needed.`,
+          t`Use --force-new-cluster on the data of a current member, or restore a snapshot. Neither is needed while more than half of the members are running.`,
         ),
-        t`To let this host join again, add it as a new member, and start it with an empty data directory.`,
+        t`To rejoin this host, add it as a new member and start it with an empty data directory.`,
       ],
     },
     // K3s and RKE2: this server's name is no longer in the member list.
@@ -118,9 +118,9 @@ export const memberRemoved: Cause = {
       blames: 'nobody',
       when: ifText(isOfStartScript),
       instructions: [
-        t`Bitnami’s image takes a member out of the list when its pod stops, and keeps the old ID on the pod’s volume (member_id). So it looks for a member that is not there any more. Keep the volumes of all other pods: they have the data.`,
+        t`The Bitnami image removes a member when its pod stops, but keeps the old ID on the pod’s volume (member_id). It then looks for a member that no longer exists. Keep the volumes of all other pods: they hold the data.`,
         ifOthersHealthy(
-          t`Delete the volume claim of this pod alone, then the pod: with an empty volume it joins as a new member, and copies the data.`,
+          t`Delete only this pod’s volume claim, then the pod: it joins as a new member with an empty volume and copies the data.`,
         ),
       ],
       commands: [
@@ -141,10 +141,10 @@ export const memberRemoved: Cause = {
   suggestedBy: { restored: 6, 'host-remade': 4, 'disk-lost': 4, 'member-removed': 1 },
   leadsTo: DOWN,
   instructions: [
-    t`If it is to stay out, stop and disable the service.`,
-    t`If it was added again: it still finds its old data. See which directory its settings name.`,
+    t`If the member should stay removed, stop and disable the service.`,
+    t`If it was added again, it is still using its old data. Check which directory its settings point to.`,
     ifOthersHealthy(
-      t`Otherwise add it again, move its data directory away, and start it with --initial-cluster-state=existing.`,
+      t`Otherwise, add it again, move its data directory aside and start it with --initial-cluster-state=existing.`,
     ),
   ],
   commands: [ADD_MEMBER, MOVE_DATA],
@@ -153,8 +153,8 @@ export const memberRemoved: Cause = {
     ...REJOIN_REMEDIES,
     profile: {
       instructions: [
-        t`If it is to stay out, stop and disable the service.`,
-        ifOthersHealthy(t`Otherwise put a new member in its place; its old data is moved aside.`),
+        t`If the member should stay removed, stop and disable the service.`,
+        ifOthersHealthy(t`Otherwise, replace it with a new member; its old data is moved aside.`),
       ],
       commands: [REPLACE_WITH_PROFILE],
     },

@@ -23,15 +23,15 @@ const detectRenamedMember: Check = ({ lines, manager }) => {
   const file = `/var/lib/rancher/${unit}/server/db/etcd/name`;
   return {
     text: [
-      t`The data has this host’s address for ${found.former}, and ${unit} looks for ${found.name}.`,
+      t`The data lists this host’s address under ${found.former}, but ${unit} is looking for ${found.name}.`,
       quoteLine(line),
     ],
     hosts: line.host === undefined ? [] : [line.host],
     values: { former: found.former, file },
     lines: lines.filter(({ raw }) => REFUSED.test(raw)),
     instructions: [
-      t`The data is right, and is needed: delete nothing. Stop the service, write {former} into {file} (without a line break), and start the service again.`,
-      t`Give the host its former name back, too, or name it by --node-name: Kubernetes takes another name for a new node.`,
+      t`Do not delete anything: the data is intact and needed. Stop the service, write {former} to {file} (with no trailing newline) and start the service again.`,
+      t`Also restore the old host name, or set it with --node-name: Kubernetes treats a different name as a new node.`,
     ],
     commands: [
       `sudo systemctl stop ${service}`,
@@ -44,10 +44,10 @@ const detectRenamedMember: Check = ({ lines, manager }) => {
 export const memberRenamed: Cause = {
   id: 'member-renamed',
   family: 'membership',
-  title: t`K3s starts etcd under another name than its data has`,
-  explanation: t`At its first start a server writes the name of its member into a file beside etcd’s data. Without that file, or with another host’s one, it takes a new name, which the member list does not have.`,
+  title: t`K3s starts etcd with a name that does not match its data`,
+  explanation: t`At first start, a server writes its member name to a file next to etcd’s data. If that file is missing or comes from another host, the server uses a new name that is not in the member list.`,
   checks: [detectRenamedMember],
   leadsTo: DOWN,
   instructions: t`Compare the file server/db/etcd/name with the member list.`,
-  approach: t`Keep the data, and give the member its former name back.`,
+  approach: t`Keep the data and restore the member’s old name.`,
 };

@@ -18,8 +18,8 @@ const listNewcomers = memoizeByLog((lines) => {
 export const membersToJoin: Cause = {
   id: 'members-to-join',
   family: 'membership',
-  title: t`Members are about to join, and their lists are right: each has one member more than the one before`,
-  explanation: t`A member that joins takes the cluster’s ID from the running members, so its --initial-cluster may differ from theirs. It holds the members so far and the new one.`,
+  title: t`Members are about to join, and their lists are correct: each adds one member to the previous list`,
+  explanation: t`A joining member gets the cluster ID from the running members, so its --initial-cluster can differ from theirs. It lists the existing members plus the new one.`,
   patterns: [
     {
       match: /(?:--initial-cluster-state[= ]|\bETCD_INITIAL_CLUSTER_STATE=)["']?existing/,
@@ -39,6 +39,6 @@ export const membersToJoin: Cause = {
   isHarmless: true,
   instructions: [
     t`Next: on a running member, add {name} with "etcdctl member add" and the peer URL {url}. Then start {name} with its list and an empty data directory.`,
-    t`Wait until it is healthy before you add another one. The running members and their data stay as they are.`,
+    t`Wait until it is healthy before you add another member. The running members and their data are not affected.`,
   ],
 };

@@ -36,17 +36,17 @@ function detectMissingCluster({ members }: Evidence): Observation | [] {
 export const noExistingCluster: Cause = {
   id: 'no-existing-cluster',
   family: 'membership',
-  title: t`The member should join an existing cluster, but none of its members answers`,
-  explanation: t`With --initial-cluster-state=existing a member asks the others for the member list before it starts. No member answered: either none is running (a new cluster needs the state "new" on every member), or each call failed. Earlier log lines give the reason ("failed to get cluster response").`,
+  title: t`The member is set to join an existing cluster, but no member is responding`,
+  explanation: t`With --initial-cluster-state=existing, a member fetches the member list from the other members before it starts. None responded: either none is running (a new cluster needs the state "new" on every member) or every request failed. Earlier log lines show why ("failed to get cluster response").`,
   patterns: [
     // K3s serves this path only if it runs etcd.
     {
       match: /(?<first>https?:\/\/[\w.[\]:-]+)\/db\/info: 404|failed to get etcd cluster info/,
       certainty: 'proved',
-      title: t`The first server of K3s has no etcd, so no second server can join`,
+      title: t`The first K3s server does not run etcd, so a second server cannot join`,
       instructions: [
         t`On the first server, back up /var/lib/rancher/k3s/server, add cluster-init: true to /etc/rancher/k3s/config.yaml, and restart the service. K3s 1.22 and later then migrate the data from SQLite to etcd.`,
-        t`Once it is Ready, start the second server again. With an external database give both the same --datastore-endpoint in place of --server.`,
+        t`Once it is Ready, start the second server again. With an external database, set the same --datastore-endpoint on both instead of --server.`,
       ],
       commands: ['sudo ls /var/lib/rancher/k3s/server/db', 'kubectl get nodes -o wide'],
     },
@@ -63,13 +63,13 @@ export const noExistingCluster: Cause = {
   leadsTo: DOWN,
   instructions: [
     t`New cluster: set --initial-cluster-state=new on all members. Existing cluster: fix the error in the earlier log lines, then start the member again.`,
-    t`If the error is EOF, the member that was asked closed the connection: its log at the same second has the reason, next to "rejected connection".`,
+    t`If the error is EOF, the other member closed the connection: look for "rejected connection" in its log at the same second.`,
   ],
   fixedBy: 'replay',
   remedies: {
     k3s: {
       instructions: [
-        t`The server that was asked closed the connection or did not answer. Its log at the same second shows why: look for "rejected connection", and for the address that this server calls from.`,
+        t`The other server closed the connection or did not respond. Its log shows why: look for "rejected connection" and this server’s source address at the same second.`,
         t`Check for a proxy or a load balancer between the servers, and that all of them were started with the same token.`,
       ],
       commands: [({ log }) => `${log(200)} | grep -i "rejected connection"`],

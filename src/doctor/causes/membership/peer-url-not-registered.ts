@@ -26,17 +26,17 @@ const detectLoopbackPeer: Check = inPastedText(({ lines, printed = [], userConte
   const url = client === undefined ? 'https://HOST:2380' : `${client.scheme}://${formatUrlHost(client.host)}:2380`;
   const isStuck = others.some(({ name }) => name === '') && list.length === 2;
   return {
-    title: t`${local.name} is in the member list with ${local.peerUrls[0] ?? ''}, where no other host reaches it`,
-    text: t`The member list has ${local.peerUrls[0] ?? ''} for ${local.name}. A start without --initial-advertise-peer-urls makes that, and a restore without it.`,
+    title: t`${local.name} is registered at ${local.peerUrls[0] ?? ''}, which no other host can reach`,
+    text: t`The member list has ${local.peerUrls[0] ?? ''} for ${local.name}. This happens after a start or restore without --initial-advertise-peer-urls.`,
     hosts: [local.name],
     values: { url },
     lines: lines.filter(({ raw }) => JOINS.test(raw) || /context deadline|timed out/.test(raw)),
     instructions: isStuck
       ? [
-          t`The second member was added already and cannot reach the first one. So there is no quorum, and the list cannot be changed. Copy the data directory of ${local.name} before anything else.`,
-          t`${local.name} has to become a cluster of one again. If it comes from a snapshot, do that once more, with its own --name and --initial-advertise-peer-urls=${url}. Then join the other host.`,
+          t`The second member was already added and cannot reach the first. Without a quorum, the member list cannot be changed. Before anything else, copy the data directory of ${local.name}.`,
+          t`Make ${local.name} a single-member cluster again. If it was restored from a snapshot, repeat the restore with its own --name and --initial-advertise-peer-urls=${url}. Then join the other host.`,
         ]
-      : [t`Give it the address at which the others reach it. Then let the other host join again.`],
+      : [t`Set its peer URL to an address the other members can reach. Then join the other host again.`],
     commands: isStuck ? [] : [`etcdctl member update ${formatMemberId(local.id)} --peer-urls={url}`],
   };
 });
@@ -44,8 +44,8 @@ const detectLoopbackPeer: Check = inPastedText(({ lines, printed = [], userConte
 export const peerUrlNotRegistered: Cause = {
   id: 'peer-url-not-registered',
   family: 'membership',
-  title: t`A member’s peer URL is not the one that the cluster knows`,
-  explanation: t`The member list holds a peer URL for each member; the one that starts has another: a name for an address, http for https, an old address. K3s and RKE2 say so when the address of a server has changed.`,
+  title: t`A member’s peer URL does not match the member list`,
+  explanation: t`The member list stores a peer URL for each member, and this member starts with a different one: a name instead of an address, http instead of https, or an old address. K3s and RKE2 report this when a server’s address has changed.`,
   patterns: [
     {
       match:
@@ -65,21 +65,21 @@ export const peerUrlNotRegistered: Cause = {
   suggestedBy: { 'address-changed': 8, 'member-added': 4 },
   leadsTo: [...DOWN, 'listens-elsewhere', 'member-not-started'],
   instructions: [
-    t`Make --initial-advertise-peer-urls the same as in the member list, or change that with "member update".`,
-    t`K3s and RKE2 take the host’s address: give the host its old address back.`,
+    t`Set --initial-advertise-peer-urls to the URL in the member list, or change the list with "member update".`,
+    t`K3s and RKE2 use the host’s address, so restore the old address.`,
   ],
   commands: ['etcdctl member list', UPDATE_MEMBER],
-  approach: t`Make the member’s peer URL and its entry in the member list match.`,
+  approach: t`Make the member’s peer URL match its entry in the member list.`,
   remedies: {
     k3s: {
       instructions: [
-        t`The server’s address has changed (a container gets a new one at each start unless its network gives it a fixed one). Give it its old address back.`,
+        t`The server’s address has changed (a container gets a new one on every start unless its network assigns a fixed one). Restore the old address.`,
         ifOthersHealthy(
-          t`If it has a new address for good: delete this node in Kubernetes and let it join again with an empty server/db.`,
+          t`If the new address is permanent, delete this node in Kubernetes and rejoin it with an empty server/db.`,
         ),
         onlyIf(
           'alone',
-          t`If it has a new address for good: set node-ip in its configuration, stop the service, and start it once with --cluster-reset. It is the only server, and its data is kept.`,
+          t`If the new address is permanent, set node-ip in the server’s configuration, stop the service and start it once with --cluster-reset. It is the only server, and its data is kept.`,
         ),
       ],
     },

@@ -15,15 +15,15 @@ const detectTakenUrl: Check = (evidence) => {
   const name = holder.name || t`a member that has not started yet`;
   const isSame = holder.name === '' || holder.name === typed.name;
   return {
-    text: t`The member list has ${holder.url} already: for ${holder.id === undefined ? name : `${name} (${holder.id})`}.`,
+    text: t`The member list already has ${holder.url}, assigned to ${holder.id === undefined ? name : `${name} (${holder.id})`}.`,
     lines: refused,
     instructions: isSame
       ? [
-          t`It was added before: do not add it again. Start it with --initial-cluster-state=existing and all members in --initial-cluster.`,
+          t`The member was already added: do not add it again. Start it with --initial-cluster-state=existing and all members in --initial-cluster.`,
         ]
       : [
-          t`If ${name} runs, the new member needs an address of its own: correct --peer-urls.`,
-          t`If ${name} is the same host as it was before, its entry has to go first. Make sure that the other members work, remove only that one, then add the host again.`,
+          t`If ${name} is running, the new member needs its own address: correct --peer-urls.`,
+          t`If ${name} is an old entry for the same host, it must be removed first. Make sure the other members are healthy, remove only that entry, then add the host again.`,
         ],
     commands: ['etcdctl endpoint health --cluster'],
   };
@@ -32,9 +32,9 @@ const detectTakenUrl: Check = (evidence) => {
 export const peerUrlTaken: Cause = {
   id: 'peer-url-taken',
   family: 'membership',
-  title: t`Another entry of the member list has this peer URL already`,
-  explanation: t`Each member has an address of its own. An entry stays in the list until it is removed, also if its host is gone or was set up anew.`,
+  title: t`Another entry in the member list already uses this peer URL`,
+  explanation: t`Each member needs its own address. An entry stays in the list until it is removed, even if its host is gone or was reinstalled.`,
   checks: [detectTakenUrl],
-  instructions: t`Compare the member list with the hosts that run.`,
+  instructions: t`Compare the member list with the running hosts.`,
   commands: ['etcdctl member list -w table'],
 };

@@ -34,18 +34,18 @@ const HAS_OTHER_REASON = /x509|tls: |permission denied|no space|ID mismatch|pani
 
 const OF_K3S: Remedy = {
   instructions: [
-    t`Let one server finish: it has to be Ready in the list of nodes. Then start the next one, and wait for that one, too. The first server and its data stay as they are.`,
-    t`The server that hangs: restart its service once the others are Ready.`,
+    t`Wait until one server shows Ready in the node list. Then start the next server and wait for it too. Leave the first server and its data as is.`,
+    t`Restart the service on the stuck server once the others are Ready.`,
     ifOthersHealthy(
-      t`If it still does not join, stop it, delete its node (K3s and RKE2 take its entry out of etcd with it), rename its own folder server/db, and start it again.`,
+      t`If it still does not join, stop it, delete its node (K3s and RKE2 also remove its etcd entry), rename its server/db directory and start it again.`,
     ),
   ],
   commands: ['kubectl get nodes -o wide', ({ restart }) => restart, ({ log }) => log()],
 };
 const OF_ANY: Remedy = {
   instructions: [
-    t`Let one new member finish first: "started" in the member list, and healthy. Then add and start the next one. With kubeadm: run "kubeadm join" on one host after another.`,
-    t`The one that failed: once the others are healthy, repeat its join.`,
+    t`Wait until one new member is healthy and shows "started" in the member list. Then add and start the next one. With kubeadm, run "kubeadm join" on one host at a time.`,
+    t`Retry the failed join once the other members are healthy.`,
   ],
   commands: ['etcdctl member list', 'etcdctl endpoint health --cluster'],
 };
@@ -59,8 +59,8 @@ const detectJoinedTogether: Check = inPastedText((evidence) => {
   if (joining === undefined || waiting.length === 0 || !isTrouble) return [];
   if (lines.some(({ raw, isProse }) => isProse !== true && HAS_OTHER_REASON.test(raw))) return [];
   return {
-    title: t`Several hosts joined at the same time: etcd takes one new member after another`,
-    text: t`You write: "${joining}"`,
+    title: t`Several hosts joined at once, but etcd accepts only one new member at a time`,
+    text: t`You wrote: "${joining}"`,
     lines: waiting,
     ...(manager?.kind === 'k3s' ? OF_K3S : OF_ANY),
   };
@@ -79,12 +79,12 @@ const detectStuckChange: Check = inPastedText(({ lines, members }) => {
   const hasReason = lines.some(({ raw }) => /x509|tls: |connection refused/.test(raw));
   if (stuck.length === 0 || !isTyped || hasReason || members.length > 0) return [];
   return {
-    title: t`Without more than half of its members the cluster can neither add nor remove one`,
+    title: t`The cluster cannot add or remove members without a quorum`,
     text: stuck.slice(0, 2).map(quoteLine),
     lines: lines.filter(({ raw, program }) => program !== 'etcd' && (STUCK.test(raw) || /context deadline/.test(raw))),
     instructions: [
-      t`A change of members needs the votes of more than half of them: 2 of 3, 3 of 5. Start etcd on the hosts that are down first. Then repeat the command.`,
-      t`If they are gone for good, copy the data directory of one that is left before anything else: it may be the only copy. A cluster of one is then made of it, and the others join that as new members.`,
+      t`A membership change needs votes from more than half of the members: 2 of 3, 3 of 5. First start etcd on the hosts that are down. Then run the command again.`,
+      t`If they are permanently gone, first copy a remaining member’s data directory: it may be the only copy. Then make that member a single-member cluster and add the others as new members.`,
     ],
     commands: ['etcdctl endpoint status --cluster -w table'],
   };
@@ -100,16 +100,16 @@ const detectWaitedFor: Check = inPastedText(({ lines, printed = [] }) => {
   if (refused.length === 0 || member === undefined || others.length > 0) return [];
   const url = member.peerUrls[0] ?? '';
   return {
-    title: t`The cluster takes no further member before the one at {url} has started`,
+    title: t`The cluster accepts no new members until the member at {url} starts`,
     text: [
-      t`The member list has ${url}, which was added and has never started.`,
+      t`The member list includes ${url}, which was added but never started.`,
       ...refused.slice(0, 1).map(quoteLine),
     ],
     values: { url },
     lines: refused,
     instructions: [
-      t`Start etcd on that host with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. Once it is healthy, repeat your command.`,
-      t`If it will never run, take its entry out: it has no data, so nothing is lost.`,
+      t`Start etcd on that host with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. Once it is healthy, run your command again.`,
+      t`If it will never run, remove its entry: it has no data, so nothing is lost.`,
     ],
     commands: [onlyIf('quorum', `etcdctl member remove ${formatMemberId(member.id)}`)],
   };
@@ -118,8 +118,8 @@ const detectWaitedFor: Check = inPastedText(({ lines, printed = [] }) => {
 export const reconfigurationRefused: Cause = {
   id: 'reconfiguration-refused',
   family: 'membership',
-  title: t`The cluster refuses to add or remove a member, because it could lose its quorum`,
-  explanation: t`A new member counts for the quorum as soon as it is added, even before it runs. So etcd refuses such a change while a member is unhealthy, or while one that was added has not started yet.`,
+  title: t`The cluster refuses to add or remove a member because it could lose quorum`,
+  explanation: t`A new member counts toward the quorum as soon as it is added, even before it starts. So etcd rejects membership changes while a member is unhealthy or an added member has not started yet.`,
   patterns: [
     {
       match: anyOf([
@@ -143,8 +143,8 @@ export const reconfigurationRefused: Cause = {
   checks: [detectJoinedTogether, detectStuckChange, detectWaitedFor],
   ruledOutBy: [clusterIsHealthy],
   instructions: [
-    t`Start the member that was added last. Wait until all members are healthy, then repeat. A learner can be promoted when it has caught up.`,
-    t`Compare the member list with the hosts that run. An entry of a host that was reset, deleted or set up anew counts, too: only that entry has to leave the list.`,
+    t`Start the member that was added last. Wait until all members are healthy, then retry. A learner can be promoted once it has caught up.`,
+    t`Compare the member list with the running hosts. An entry for a host that was reset, deleted or reinstalled still counts: remove only that entry.`,
     ifOthersHealthy(t`If that member will never start, remove it.`),
   ],
   commands: ['etcdctl member list', 'etcdctl endpoint health --cluster'],

@@ -65,7 +65,7 @@ const detectReturnedMembers: Check = (evidence) => {
   return {
     text: [
       returned.length > 0
-        ? t`etcd 3.6 found members again that were removed: ${formatList(returned.map(({ id, name, url }) => `${id} (${name || url})`))}. Members with these addresses run under other IDs.`
+        ? t`etcd 3.6 brought back removed members: ${formatList(returned.map(({ id, name, url }) => `${id} (${name || url})`))}. Their addresses belong to running members with different IDs.`
         : t`The member list has ${formatList(unique(twins.map(({ url }) => url)))} more than once, under different IDs (${formatList(names)}).`,
       ...own.slice(0, 1).map(quoteLine),
     ],
@@ -78,17 +78,17 @@ const detectReturnedMembers: Check = (evidence) => {
 export const removedMembersReturn: Cause = {
   id: 'removed-members-return',
   family: 'membership',
-  title: t`Members that were removed long ago are back since the upgrade to etcd 3.6`,
-  explanation: t`etcd keeps its member list twice. Up to 3.5 the older copy counts, from 3.6 on the newer one, and in clusters of some age that one still has members that were removed. They count for the quorum again, with the names and addresses of members that run. 3.5.26 and later put the newer copy right.`,
+  title: t`Previously removed members reappeared after the upgrade to etcd 3.6`,
+  explanation: t`etcd keeps two copies of its member list. Versions up to 3.5 use the older copy; 3.6 and later use the newer one, which in long-lived clusters still contains removed members. These count toward the quorum again, with the names and addresses of running members. 3.5.26 and later repair the newer copy.`,
   checks: [detectReturnedMembers],
   suggestedBy: { upgraded: 3 },
   leadsTo: [...DOWN, 'cluster-id-mismatch', 'member-removed', 'member-not-started'],
   instructions: [
-    t`Upgrade no further member now, and remove none: the names are those of members that run.`,
-    t`While at least one member still has 3.5: start 3.5 again where 3.6 runs, with the same data, and bring all members to {release} or later. It takes the old entries out by itself.`,
-    t`Once all are healthy and "member list" is right, upgrade to 3.6, one member after another.`,
-    t`If all members have 3.6 already: only IDs that no running member has may be removed. "endpoint status" shows those of the running ones.`,
+    t`Do not upgrade or remove any members now: these names belong to running members.`,
+    t`If at least one member still runs 3.5, switch the 3.6 members back to 3.5 with the same data, then update all members to {release} or later. That version removes the old entries automatically.`,
+    t`Once all members are healthy and "member list" is correct, upgrade to 3.6 one member at a time.`,
+    t`If all members already run 3.6, remove only IDs that belong to no running member. "endpoint status" shows the running members’ IDs.`,
   ],
   commands: ['etcdctl member list -w table', 'etcdctl endpoint status --cluster -w table'],
-  approach: t`Pause the upgrade, remove no running member, and clear the outdated entries.`,
+  approach: t`Pause the upgrade and clear the stale entries without removing any running member.`,
 };

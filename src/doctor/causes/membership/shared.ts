@@ -4,9 +4,9 @@ import { detectManager } from '../../log/manager.ts';
 import { memoizeByLog } from '../../log/whole-text.ts';
 import { listSentences } from '../../queries.ts';
 
-export const ASK_OTHERS = t`First find out whether the other members run as a cluster: ask one of them for its member list.`;
-export const JOIN_WITHOUT_DISCOVERY = t`If they do, leave them as they are, and take --discovery out of this member’s settings: it only makes new clusters. Announce the member there with "member add" (if the list still has it without data, replace that entry), then start it with --initial-cluster and --initial-cluster-state=existing.`;
-export const RESTART_DISCOVERY = t`Only if no cluster has come up yet: make a new URL for the number of members that you have, and start all of them with it. A URL works once.`;
+export const ASK_OTHERS = t`First check whether the other members have formed a cluster: ask one of them for its member list.`;
+export const JOIN_WITHOUT_DISCOVERY = t`If they have, leave them alone and remove --discovery from this member’s settings: it only creates new clusters. Add the member with "member add" (if it is still listed but has no data, replace that entry), then start it with --initial-cluster and --initial-cluster-state=existing.`;
+export const RESTART_DISCOVERY = t`Only if no cluster has formed yet: create a new URL for your cluster size and start all members with it. Each URL works only once.`;
 export const ASK_PEER = 'etcdctl --endpoints=PEER:2379 member list';
 
 /** Whether the command came from a container's start script rather than from the user. */

@@ -12,11 +12,11 @@ import { findUpgradeFrom2, IS_BEHIND } from '../data/shared.ts';
 import { type Cause, type Check, DOWN, type Observation, onlyIf } from '../types.ts';
 
 const FROM_OLD_API = [
-  t`With keys of the old API (v2), or with requests to it in the log: start 3.5 again on that member (${BEFORE_NEXT['3.5']} or later), and take enable-v2 out of its settings. Remove or migrate the keys, if there are any.`,
-  t`The log keeps the requests until etcd writes a snapshot of its own ("snapshot save" does not count): start it once with --snapshot-count=1, write a key or two, and take the flag out again. Once "etcdutl check v2store" finds nothing, upgrade.`,
+  t`If the member has old API (v2) keys, or v2 requests in its log, start it with 3.5 again (${BEFORE_NEXT['3.5']} or later) and remove enable-v2 from its settings. Remove or migrate any such keys.`,
+  t`The log keeps these requests until etcd writes an internal snapshot ("snapshot save" does not count): start etcd once with --snapshot-count=1, write a key or two, then remove the flag. Upgrade once "etcdutl check v2store" finds nothing.`,
 ];
 
-const ONE_STEP = t`Upgrade one minor version at a time, one member after another: members may be one apart, not more.`;
+const ONE_STEP = t`Upgrade one minor version and one member at a time: members can be at most one minor version apart.`;
 
 function detectIncompatibleVersions({ members }: Evidence): Observation | [] {
   const known = members.flatMap((member) => {
@@ -26,7 +26,7 @@ function detectIncompatibleVersions({ members }: Evidence): Observation | [] {
   const sorted = known.toSorted((a, b) => compareVersions(a.version, b.version));
   const [low, high] = [sorted[0], sorted.at(-1)];
   if (low === undefined || high === undefined || compareMembers([low.version, high.version]) !== 'too-far') return [];
-  const text = t`${low.name} has etcd ${low.version}, ${high.name} ${high.version}: more than one minor version apart.`;
+  const text = t`${low.name} runs etcd ${low.version} and ${high.name} runs ${high.version}: more than one minor version apart.`;
   const countDistant = ({ version }: { version: string }): number =>
     known.filter((other) => compareMembers([version, other.version]) === 'too-far').length;
   // The minority version is blamed; on a tie, the newer one.
@@ -47,13 +47,13 @@ const detectReturnedLearner: Check = inPastedText(({ lines, userContext = [] }) 
   const releases = [upgrade?.versions?.to ?? '', ...listNamedReleases(lines)];
   if (learner.length === 0 || upgrade === undefined || !releases.some((each) => IS_36.test(each))) return [];
   return {
-    title: t`Since the upgrade to etcd 3.6 a member that was promoted counts as a learner again`,
+    title: t`A promoted member became a learner again after the upgrade to etcd 3.6`,
     text: [quoteStatement(upgrade), ...learner.slice(0, 1).map(quoteLine)],
     lines: learner,
     instructions: [
-      t`etcd 3.5.1 to 3.5.19 wrote a promotion only into the older one of its two member lists, and 3.6 reads the newer one. The data is sound: remove no member.`,
-      t`Upgrade no further member now. Start etcd 3.5 again on this one, with the same data: ${BEFORE_NEXT['3.5']} or later. Bring all others to it, too: it puts the list right.`,
-      t`Once all are healthy, upgrade to 3.6, one member after another.`,
+      t`etcd 3.5.1 to 3.5.19 recorded promotions only in the older of its two member lists, and 3.6 reads the newer one. The data is intact: do not remove any member.`,
+      t`Do not upgrade any more members now. Start this member with etcd 3.5 again (${BEFORE_NEXT['3.5']} or later) on the same data. Update all other members to that version too: it repairs the list.`,
+      t`Once all members are healthy, upgrade to 3.6 one member at a time.`,
     ],
     commands: ['etcdctl member list -w table', 'etcdctl endpoint status --cluster -w table'],
   };
@@ -65,13 +65,13 @@ const detectSnapshotOf2: Check = (evidence) => {
   const line = evidence.lines.find(({ raw }) => IS_BEHIND.test(raw));
   if (upgraded === undefined || line === undefined) return [];
   return {
-    title: t`The last snapshot of this data is still one of etcd 2, and etcd 3.2 and later want one of their own`,
+    title: t`The last snapshot in this data is from etcd 2, but etcd 3.2 and later need their own format`,
     text: [quoteLine(upgraded), quoteLine(line)],
     hosts: line.host === undefined ? [] : [line.host],
     lines: [line],
     instructions: [
-      t`The data is sound: remove nothing, and restore no snapshot.`,
-      t`Start the release before this one again (3.1 or 3.0) on the same data. Let it write a snapshot of its own: start it with --snapshot-count=10 and write some keys, until its log has "saved snapshot". Then upgrade again.`,
+      t`The data is intact: do not remove anything or restore a snapshot.`,
+      t`Start the previous version (3.1 or 3.0) again on the same data. To force an internal snapshot, start it with --snapshot-count=10 and write keys until it logs "saved snapshot". Then upgrade again.`,
     ],
   };
 };
@@ -79,15 +79,15 @@ const detectSnapshotOf2: Check = (evidence) => {
 export const versionIncompatible: Cause = {
   id: 'version-incompatible',
   family: 'membership',
-  title: t`This version of etcd does not fit the cluster, its data, or Kubernetes`,
-  explanation: t`etcd goes up one minor version at a time, and not down by simply starting an older binary: data of a newer version is refused, and members that are too far apart refuse each other. 3.6 also refuses data that still has keys of the old API (v2). kubeadm stops if an external etcd is older than its own minimum (3.5.24 in newer releases).`,
+  title: t`This etcd version is incompatible with the cluster, its data or Kubernetes`,
+  explanation: t`etcd upgrades one minor version at a time and cannot be downgraded just by starting an older binary: it rejects data from a newer version, and members too far apart reject each other. 3.6 also rejects data that still has old API (v2) keys. kubeadm stops if an external etcd is below its minimum version (3.5.24 in newer releases).`,
   patterns: [
     {
       match: /server version is not allowed to join when downgrade is enabled/,
       on: 'text',
       certainty: 'proved',
       values: (_match, { fields }) => ({ version: fields['target-cluster-version'] ?? '3.5' }),
-      instructions: t`The cluster is going back to etcd {version}, and lets no other release join. Start {version} on this member, too, or end the downgrade on one that runs.`,
+      instructions: t`The cluster is downgrading to etcd {version} and allows no other version to join. Start {version} on this member too, or cancel the downgrade on a running member.`,
       commands: [onlyIf('quorum', 'etcdctl downgrade cancel')],
     },
     {
@@ -122,18 +122,18 @@ export const versionIncompatible: Cause = {
       match: /membership: too many learner members/,
       on: 'text',
       certainty: 'proved',
-      summary: t`Members of 3.5 that were once learners count as learners again in 3.6: go back to 3.5, bring all members to ${BEFORE_NEXT['3.5']} or later, then upgrade.`,
+      summary: t`Members that were once learners in 3.5 become learners again in 3.6: go back to 3.5, update all members to ${BEFORE_NEXT['3.5']} or later, then upgrade.`,
       instructions: [
-        t`Start etcd 3.5 again on this member, with the same data: ${BEFORE_NEXT['3.5']} or later. Bring all other members to it, too.`,
-        t`Once all are healthy, upgrade to 3.6, one member after another.`,
+        t`Start this member with etcd 3.5 again (${BEFORE_NEXT['3.5']} or later) on the same data. Update all other members to that version too.`,
+        t`Once all members are healthy, upgrade to 3.6 one member at a time.`,
       ],
     },
     {
       match: /only supports external etcd version >= (?<least>\w(?:[\w.-]{0,18}\w)?)/,
       certainty: 'proved',
       blames: 'nobody',
-      summary: t`This kubeadm needs at least etcd $1: install a release archive where the distribution has none.`,
-      instructions: [t`Upgrade the external etcd to {least} or later before kubeadm goes on.`, ONE_STEP],
+      summary: t`This kubeadm requires etcd $1 or later: install a release archive if your distribution does not ship it.`,
+      instructions: [t`Upgrade the external etcd to {least} or later before you continue with kubeadm.`, ONE_STEP],
     },
   ],
   checks: [detectIncompatibleVersions, detectReturnedLearner, detectSnapshotOf2],
@@ -143,7 +143,7 @@ export const versionIncompatible: Cause = {
   instructions: [
     t`Install the version that the cluster runs.`,
     ONE_STEP,
-    t`Down goes only by "etcdctl downgrade" (3.6) or from a snapshot.`,
+    t`You can downgrade only with "etcdctl downgrade" (3.6) or from a snapshot.`,
   ],
   commands: ['etcdctl endpoint status --cluster -w table'],
 };

@@ -4,13 +4,13 @@ import type { Cause } from '../types.ts';
 export const certificateOfOtherMember: Cause = {
   id: 'certificate-of-other-member',
   family: 'name',
-  title: t`Several members present one certificate, and it was issued for one of them`,
-  explanation: t`The same pair of files was copied to all members. Its names and addresses are those of one member, so the others refuse every connection that comes from elsewhere with it.`,
+  title: t`Several members share a certificate issued for only one of them`,
+  explanation: t`The same certificate and key were copied to all members. The certificate covers only one member’s names and addresses, so it is rejected on connections from any other host.`,
   suggestedBy: { 'host-remade': 5 },
   leadsTo: ['peer-source-not-in-san', 'peer-san-missing'],
   instructions: [
-    t`Give each member a certificate of its own, with its own addresses and names; or issue one that lists those of all members.`,
-    t`With kubeadm: on each of the other hosts move server.* and peer.* in /etc/kubernetes/pki/etcd away, then run "kubeadm init phase certs etcd-server" and "kubeadm init phase certs etcd-peer".`,
+    t`Issue each member a certificate with its own addresses and names, or issue one certificate that covers all members.`,
+    t`With kubeadm: on each of the other hosts, move server.* and peer.* out of /etc/kubernetes/pki/etcd, then run "kubeadm init phase certs etcd-server" and "kubeadm init phase certs etcd-peer".`,
   ],
   fixedBy: 'replay',
 };

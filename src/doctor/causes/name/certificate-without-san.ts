@@ -7,8 +7,8 @@ import type { Cause } from '../types.ts';
 export const certificateWithoutSan: Cause = {
   id: 'certificate-without-san',
   family: 'name',
-  title: t`The certificate has the name in a form that Go ignores: as common name, with a dot at its end, or an address as DNS name`,
-  explanation: t`Only subject alternative names count. The common name (CN) used to count as the host’s name, but not since Go 1.15, and so not for etcd, etcdctl and Kubernetes. curl and Node still accept such a certificate, so a test with them looks fine. And "etcd1.lan.", as in a zone file, is not "etcd1.lan": the error then reads as if a name did not match itself.`,
+  title: t`Go ignores the name in the certificate: it is a common name, has a trailing dot or is an IP address listed as a DNS name`,
+  explanation: t`Only subject alternative names count. Since Go 1.15, the common name (CN) is no longer used as the host name, so etcd, etcdctl and Kubernetes ignore it. curl and Node still accept such a certificate, so tests with them pass. Also, "etcd1.lan." (as in a zone file) is not "etcd1.lan": the error then reads as if a name did not match itself.`,
   patterns: [
     {
       match: /^x509: certificate relies on legacy Common Name field/,
@@ -30,7 +30,7 @@ export const certificateWithoutSan: Cause = {
   covers: ['san-trailing-dot'],
   ruledOutBy: [certificateHasName],
   leadsTo: ['server-san-missing', 'peer-san-missing'],
-  instructions: t`Issue the certificate again with its names (DNS:) and addresses (IP:) as subject alternative names, without a dot at the end. GODEBUG=x509ignoreCN=0 has no effect any more since Go 1.17.`,
+  instructions: t`Reissue the certificate with its names (DNS:) and addresses (IP:) as subject alternative names, without trailing dots. GODEBUG=x509ignoreCN=0 has had no effect since Go 1.17.`,
   commands: ['openssl x509 -in {file} -noout -subject -ext subjectAltName'],
   fixedBy: 'replay',
 };

@@ -8,17 +8,17 @@ import type { Cause } from '../types.ts';
 export const peerSanMissing: Cause = {
   id: 'peer-san-missing',
   family: 'name',
-  title: t`A peer’s certificate does not name the address that the other members dial`,
-  explanation: t`Members dial each other at the peer URLs of the member list. The certificate presented there must hold exactly that host, name or address, in its subject alternative names. Otherwise the dialling member closes the connection, and the dialled member only logs "bad certificate", although its own certificate is the problem.`,
+  title: t`A peer certificate is not valid for the address the other members connect to`,
+  explanation: t`Members connect to each other at the peer URLs in the member list. The presented certificate must include that exact host name or address in its subject alternative names. Otherwise the connecting member closes the connection, and the receiving member logs only "bad certificate", even though its own certificate is the problem.`,
   confusedWith: {
-    'peer-source-not-in-san': t`If the line has "rejected connection", the dialled member refuses the source address of the dialling one.`,
-    'server-san-missing': t`If the line comes from a client on the client port, the server certificate lacks the name.`,
+    'peer-source-not-in-san': t`If the line contains "rejected connection", the receiving member is rejecting the connecting member’s source address.`,
+    'server-san-missing': t`If the line comes from a client on the client port, the name is missing from the server certificate.`,
   },
   checks: [checkHandshakes, checkPastedClients, detectPrintedNameMissing('peer')],
   ruledOutBy: [certificateHasName],
   suggestedBy: { 'address-changed': 2, 'certificates-changed': 4 },
   instructions: [
-    t`Issue the peer certificate of that member again with {name} among its SANs.`,
+    t`Reissue that member’s peer certificate with {name} in its SANs.`,
     t`If the peer URL is wrong instead, correct it with "etcdctl member update".`,
   ],
   commands: ['etcd-wizard replay PROFILE'],
@@ -26,8 +26,8 @@ export const peerSanMissing: Cause = {
   remedies: {
     'no-quorum': {
       instructions: [
-        t`If the certificates were exchanged a short time ago, put each member’s old certificate and key back: the members then find each other again, without a restart.`,
-        t`Otherwise issue the peer certificates again with {name} and the addresses of the other members among their SANs. The peer URLs can only be changed once there is a quorum again.`,
+        t`If the certificates were replaced recently, restore each member’s old certificate and key: the members reconnect without a restart.`,
+        t`Otherwise, reissue the peer certificates with {name} and the other members’ addresses in their SANs. The peer URLs cannot be changed until quorum is restored.`,
       ],
     },
   },

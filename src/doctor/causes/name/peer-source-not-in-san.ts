@@ -70,17 +70,17 @@ function checkCaller(evidence: Evidence, caller: MemberEvidence, acceptor: Membe
   const failed = looked.filter(({ addresses }) => addresses.length === 0);
   // The certificate has only DNS names, and none of them resolves.
   if (ipAddresses.length === 0 && failed.length > 0 && failed.length === plain.length) {
-    const why = failed.map((each) => t`${each.name} gives ${each.failed || t`no address`}`).join(', ');
+    const why = failed.map((each) => t`${each.name} returns ${each.failed || t`no address`}`).join(', ');
     return {
       hosts: [acceptor.name],
-      text: t`${held.label} has only DNS names (${dnsNames.join(', ')}); on ${acceptor.name} ${why}, so it refuses connections from ${address}.`,
+      text: t`${held.label} has only DNS names (${dnsNames.join(', ')}); on ${acceptor.name}, looking up ${why}, so connections from ${address} are rejected.`,
       values,
     };
   }
   const unresolved = dnsNames.length > 0 ? t`, and on ${acceptor.name} none of these names resolves to ${address}` : '';
   return {
     hosts: [caller.name],
-    text: t`${caller.name} connects to ${acceptor.name} from ${address} (by its routes); ${held.label} names ${[...dnsNames, ...ipAddresses].join(', ')}${unresolved}.`,
+    text: t`${caller.name} connects to ${acceptor.name} from ${address} (according to its routes); ${held.label} is valid for ${[...dnsNames, ...ipAddresses].join(', ')}${unresolved}.`,
     values,
   };
 }
@@ -88,28 +88,28 @@ function checkCaller(evidence: Evidence, caller: MemberEvidence, acceptor: Membe
 export const peerSourceNotInSan: Cause = {
   id: 'peer-source-not-in-san',
   family: 'name',
-  title: t`A member refuses a peer whose certificate does not cover the address it connects from`,
-  explanation: t`On the peer port etcd checks more than the signature. The source address of the connection must be among the IP addresses of the peer’s certificate, or one of its DNS names must resolve to that address on the member that is dialled. With several addresses on one host, NAT, a container network or a VPN, a member may connect from an unexpected address.`,
+  title: t`A member rejects a peer whose certificate does not cover its source address`,
+  explanation: t`On the peer port, etcd checks more than the signature. The connection’s source address must be an IP address in the peer’s certificate, or one of the certificate’s DNS names must resolve to it on the receiving member. A member may connect from an unexpected address if its host has several addresses or uses NAT, a container network or a VPN.`,
   checks: [detectPeerSourceNotInSan],
   ruledOutBy: [certificateHasName],
   suggestedBy: { 'address-changed': 4 },
   instructions: [
-    t`Find out why that member connects from {name}: on its host, "ip route get" with another member’s address shows the source address. No address translation (NAT) is allowed between members.`,
-    t`If the certificate has DNS names only, the dialled member must be able to resolve them: in its DNS or /etc/hosts, wildcards also by reverse look-up (etcd-wizard handoff dns PROFILE --ptr).`,
-    t`Then issue its peer certificate again with that address among the SANs, or make it connect from the right address (routes, NAT, or from etcd 3.6 on feature-gates: SetMemberLocalAddr=true if members advertise addresses).`,
+    t`Find out why that member connects from {name}: on its host, "ip route get" with another member’s address shows the source address. Address translation (NAT) between members is not allowed.`,
+    t`If the certificate has only DNS names, the receiving member must be able to resolve them through DNS or /etc/hosts; wildcards also need a reverse lookup (etcd-wizard handoff dns PROFILE --ptr).`,
+    t`Then reissue its peer certificate with that address in the SANs, or make it connect from the correct address (routes, NAT or, in etcd 3.6 and later, feature-gates: SetMemberLocalAddr=true if members advertise addresses).`,
   ],
   fixedBy: 'replay',
   remedies: {
     container: {
       instructions: [
-        t`{name} is an address of the container network, or of its bridge: a published port hides from where a call comes. Start the members with --network host, so that they see each other’s own addresses.`,
-        t`If all members are on one host, put them into one network of containers, and issue certificates with the names that they have there.`,
+        t`{name} belongs to the container network or its bridge: a published port hides the source address. Start the members with --network host so that they see each other’s real addresses.`,
+        t`If all members are on one host, put them on the same container network and issue certificates for their names on that network.`,
       ],
     },
     k3s: {
       instructions: [
-        t`The server that connects from {name} has more than one address. Set the right one as node-ip in its configuration and restart the service, or remove the second address from the host.`,
-        t`No address translation (NAT) is allowed between servers.`,
+        t`The server connecting from {name} has more than one address. Set node-ip to the correct one in its configuration and restart the service, or remove the second address from the host.`,
+        t`Address translation (NAT) between servers is not allowed.`,
       ],
     },
   },

@@ -36,10 +36,10 @@ function detectNamesOfClients({ source, lines, program }: Evidence): Observation
 export const serverSanMissing: Cause = {
   id: 'server-san-missing',
   family: 'name',
-  title: t`The server’s certificate does not name the address that is dialled`,
-  explanation: t`A client takes the name or address that it dials and looks for it among the subject alternative names (SANs) of the server’s certificate. Exactly that name or address must be there. The common name does not count, and a DNS name does not cover the address behind it, nor the other way round.`,
+  title: t`The server certificate is not valid for the address the client connects to`,
+  explanation: t`A client looks for the name or address it connects to in the subject alternative names (SANs) of the server certificate. The match must be exact. The common name does not count, and a DNS name does not cover the address it resolves to, or vice versa.`,
   confusedWith: {
-    'peer-san-missing': t`If the line is in etcd’s log and has "prober" or "peer", another member refuses the certificate on the peer port.`,
+    'peer-san-missing': t`If the line is from etcd’s log and contains "prober" or "peer", another member is rejecting the certificate on the peer port.`,
   },
   patterns: [
     {
@@ -87,8 +87,8 @@ export const serverSanMissing: Cause = {
   blocksRequests: true,
   suggestedBy: { 'address-changed': 3, 'certificates-changed': 5 },
   instructions: [
-    t`Issue the server’s certificate again with {name} among its SANs, or dial a name that is already there.`,
-    t`With a profile: add the name to dnsNames of the host, or to certificates.extraSans; a replay issues the certificate again. etcd uses it from the next handshake on, without a restart.`,
+    t`Reissue the server certificate with {name} in its SANs, or connect to a name it already includes.`,
+    t`With a profile: add the name to the host’s dnsNames or to certificates.extraSans; a replay reissues the certificate. etcd picks it up at the next handshake, without a restart.`,
   ],
   commands: ['openssl s_client -connect {target} </dev/null 2>/dev/null | openssl x509 -noout -ext subjectAltName'],
   fixedBy: 'replay',

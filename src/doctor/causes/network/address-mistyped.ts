@@ -10,7 +10,7 @@ const detectMistypedAddress: Check = ({ lines }) => {
   const dialled = lines.flatMap(({ raw }) => [...raw.matchAll(DIGITS)].map(({ groups }) => groups?.name ?? ''));
   return [...new Set(dialled.filter(isMistypedAddress))].map((name) => ({
     certainty: 'likely',
-    text: t`"${name}" is no IPv4 address: one has four numbers from 0 to 255.`,
+    text: t`"${name}" is not an IPv4 address: expected four numbers from 0 to 255.`,
     values: { name },
   }));
 };
@@ -19,13 +19,13 @@ export const addressMistyped: Cause = {
   id: 'address-mistyped',
   family: 'network',
   title: t`An address is mistyped`,
-  explanation: t`An IPv4 address has four numbers from 0 to 255. Anything else is taken for a name, and no DNS server knows it. Often an address was pasted twice, or a dot is missing.`,
+  explanation: t`An IPv4 address has four numbers from 0 to 255. Anything else is treated as a host name, which no DNS server can resolve. Often an address was pasted twice or a dot is missing.`,
   patterns: [{ match: FAILED_LOOKUP, on: 'text', certainty: 'proved', when: (_line, match) => isMistyped(match) }],
   checks: [detectMistypedAddress],
   ruledOutBy: [nameResolves],
   leadsTo: ['name-unknown', 'no-existing-cluster', 'service-restarts', 'silent-port', 'client-without-ca'],
   instructions: [
-    t`Correct "{name}" where it is set: in --initial-cluster of every member, or in an endpoint.`,
-    t`etcd stores the peer URLs at the first start: correct one that is stored with "member update". A cluster in which no member has ever logged "ready to serve client requests" holds no data: start its members again with new data directories.`,
+    t`Correct "{name}" wherever it is set: in every member’s --initial-cluster or in an endpoint.`,
+    t`etcd stores the peer URLs at first start: correct a stored URL with "member update". If no member has ever logged "ready to serve client requests", the cluster holds no data: restart its members with new data directories.`,
   ],
 };

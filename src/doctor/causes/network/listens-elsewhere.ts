@@ -15,8 +15,8 @@ const METRICS_PORT: Pattern = {
   match: /(?:--endpoints?[= ]|"target":")[^\s"]{0,120}:2381\b/,
   blames: 'nobody',
   when: ({ program }) => program !== 'etcd',
-  title: t`The client dials etcd’s port for metrics, which answers no other requests`,
-  instructions: t`Dial port 2379, with https, the CA, and a client’s certificate and key. On 2381 there are /metrics and /health alone.`,
+  title: t`The client connects to etcd’s metrics port, which serves no other requests`,
+  instructions: t`Connect to port 2379 with https, the CA and a client certificate and key. Port 2381 serves only /metrics and /health.`,
   commands: ['etcdctl --endpoints=https://127.0.0.1:2379 endpoint health'],
 };
 
@@ -75,10 +75,10 @@ const detectContainerLoopback: Check = inPastedText(({ lines }) => {
   const failed = unconnected[0] ?? failures[0];
   if (failed === undefined) return [];
   return {
-    title: t`In its container etcd listens on 127.0.0.1 alone, so the published port does not reach it`,
+    title: t`etcd listens only on 127.0.0.1 in its container, so the published port cannot reach it`,
     text: [t`The port is published, but etcd listens on 127.0.0.1 in its container.`, quoteLine(failed)],
     lines: unconnected,
-    instructions: t`Start etcd with --listen-client-urls=http://0.0.0.0:2379 (https with TLS), and --advertise-client-urls with the address that clients dial. Both are needed.`,
+    instructions: t`Start etcd with --listen-client-urls=http://0.0.0.0:2379 (https for TLS) and --advertise-client-urls set to the address clients use. Both are required.`,
   };
 });
 
@@ -96,13 +96,13 @@ const detectListenerElsewhere: Check = ({ lines, printed = [] }) => {
   if (address === undefined || addresses.some((each) => isLoopback(each) || isWildcardAddress(each) || each === '*'))
     return [];
   return {
-    title: t`etcd listens at {address} alone, and the client dials 127.0.0.1`,
-    text: [t`Port ${port} is open at ${addresses.join(', ')}, and not at 127.0.0.1.`, ...refused.map(quoteLine)],
+    title: t`etcd listens only on {address}, but the client connects to 127.0.0.1`,
+    text: [t`Port ${port} is open on ${addresses.join(', ')} but not on 127.0.0.1.`, ...refused.map(quoteLine)],
     lines: refused,
     values: { address: `${address}:${port}` },
     instructions: [
-      t`Name the endpoint: --endpoints=https://{address}, or http:// if etcd has no TLS there. Without it etcdctl dials 127.0.0.1.`,
-      t`To use 127.0.0.1, too, add it to --listen-client-urls, and restart the member.`,
+      t`Pass --endpoints=https://{address}, or http:// if that port has no TLS. By default, etcdctl connects to 127.0.0.1.`,
+      t`To use 127.0.0.1 as well, add it to --listen-client-urls and restart the member.`,
     ],
     commands: ['export ETCDCTL_ENDPOINTS=https://{address}'],
   };
@@ -111,11 +111,11 @@ const detectListenerElsewhere: Check = ({ lines, printed = [] }) => {
 const CLIENT_PORT = 2379;
 
 const OPEN_PORT: Remedy = {
-  instructions: t`Set --listen-client-urls to 0.0.0.0 or the address of the host, and --advertise-client-urls to the address that clients dial (in Debian’s /etc/default/etcd: ETCD_LISTEN_CLIENT_URLS and ETCD_ADVERTISE_CLIENT_URLS). Without TLS everybody who reaches the port can then read and write all data.`,
+  instructions: t`Set --listen-client-urls to 0.0.0.0 or the host’s address, and --advertise-client-urls to the address clients use (in Debian’s /etc/default/etcd: ETCD_LISTEN_CLIENT_URLS and ETCD_ADVERTISE_CLIENT_URLS). Without TLS, anyone who can reach the port can then read and write all data.`,
   commands: [({ settings }) => settings, ({ restart }) => restart, 'sudo ss -ltnp | grep etcd'],
 };
 const DIAL_IT: Remedy = {
-  instructions: t`Give etcdctl the address with --endpoints, and https:// before it if etcd uses TLS. Or add http://127.0.0.1:2379 to --listen-client-urls.`,
+  instructions: t`Pass the address to etcdctl with --endpoints, prefixed with https:// if etcd uses TLS. Or add http://127.0.0.1:2379 to --listen-client-urls.`,
 };
 const NO_ANSWER = /refused|deadline exceeded|unhealthy|timed? ?out|unreachable|unavailable/i;
 
@@ -137,9 +137,9 @@ const detectOtherListenAddress = inPastedText(({ lines, printed = [] }) => {
   if (!isLocal && !isLoopback(remote)) return [];
   return {
     title: isLocal
-      ? t`etcd listens on 127.0.0.1 alone, so other hosts do not reach it`
-      : t`etcd listens on ${listening.address}, and not on 127.0.0.1, which etcdctl dials by itself`,
-    text: [t`etcd listens at ${listening.address}:${CLIENT_PORT}.`, quoteLine(failed)],
+      ? t`etcd listens only on 127.0.0.1, so other hosts cannot reach it`
+      : t`etcd listens on ${listening.address}, but etcdctl connects to 127.0.0.1 by default`,
+    text: [t`etcd listens on ${listening.address}:${CLIENT_PORT}.`, quoteLine(failed)],
     lines: [failed],
     ...(isLocal ? OPEN_PORT : { ...DIAL_IT, commands: ['etcdctl --endpoints={listening} endpoint health'] }),
     values: { listening: `${listening.address}:${CLIENT_PORT}` },
@@ -149,15 +149,15 @@ const detectOtherListenAddress = inPastedText(({ lines, printed = [] }) => {
 export const listensElsewhere: Cause = {
   id: 'listens-elsewhere',
   family: 'network',
-  title: t`etcd listens on another address or port than the one that is dialled`,
-  explanation: t`If the listen URL is 127.0.0.1 (the default) or the address of another interface, it works from the host itself, and others are refused. By default etcd listens on 2379 for clients and on 2380 for peers; older installations use 4001 and 7001, and K3s and kubeadm 2381 and 2382 for metrics. With --listen-client-http-urls the client port serves gRPC alone, and /health, /metrics and the JSON gateway have a port of their own.`,
+  title: t`Connections go to an address or port that etcd does not listen on`,
+  explanation: t`If the listen URL is 127.0.0.1 (the default) or another interface’s address, connections work from the host itself but are refused from other hosts. By default, etcd listens on 2379 for clients and 2380 for peers; older installations use 4001 and 7001, and K3s and kubeadm use 2381 and 2382 for metrics. With --listen-client-http-urls, the client port serves only gRPC, and /health, /metrics and the JSON gateway get their own port.`,
   patterns: [
     METRICS_PORT,
     {
       match: /connection refused/,
       on: 'text',
       blames: 'other',
-      summary: t`REMOTE listens on 127.0.0.1 only, so other hosts are refused.`,
+      summary: t`REMOTE listens only on 127.0.0.1, so it refuses other hosts.`,
       when: (line, _match, lines) => line.port !== 'peer' && listensLocally(line, lines),
     },
     // The text shows the listen URLs of the dialing member. The others were probably started the same way.
@@ -165,7 +165,7 @@ export const listensElsewhere: Cause = {
       match: /connection refused/,
       on: 'text',
       blames: 'other',
-      summary: t`This text shows an etcd that listens on 127.0.0.1 only. REMOTE refuses other hosts, as it does if it was started in the same way.`,
+      summary: t`The etcd in this text listens only on 127.0.0.1. REMOTE refuses other hosts, as it would if started the same way.`,
       when: (line, _match, lines) => line.port === 'peer' && listensLocally(line, lines),
     },
     {
@@ -177,7 +177,7 @@ export const listensElsewhere: Cause = {
   checks: [checkDials, detectContainerLoopback, detectListenerElsewhere, detectOtherListenAddress],
   ruledOutBy: [portIsOpen, clusterIsHealthy],
   blocksRequests: true,
-  instructions: t`Dial what --listen-client-urls has (for HTTP requests --listen-client-http-urls, where it is set), or put the host’s address into --listen-client-urls and --listen-peer-urls.`,
+  instructions: t`Connect to a URL in --listen-client-urls (for HTTP requests, --listen-client-http-urls if set), or add the host’s address to --listen-client-urls and --listen-peer-urls.`,
   commands: ['sudo ss -ltnp | grep etcd'],
   fixedBy: 'replay',
 };

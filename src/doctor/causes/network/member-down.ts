@@ -56,13 +56,13 @@ const detectStoppedMember = forEachMember((member, evidence) => {
   if (isMissing(member))
     return found(
       true,
-      t`Nothing on ${name} starts etcd for this cluster: it was set up anew, or its etcd was removed.`,
+      t`Nothing on ${name} starts etcd for this cluster: the host was reinstalled or etcd was removed.`,
     );
   if (member.host !== undefined) return [];
   if (evidence.dials.some((dial) => isRefused(dial) && 'id' in findWrongPort(dial, evidence))) return [];
   return found(
     unique(refused.map(({ port }) => port)).length > 1,
-    t`No program listens at ${unique(refused.map(({ url }) => url)).join(', ')}.`,
+    t`Nothing is listening on ${unique(refused.map(({ url }) => url)).join(', ')}.`,
   );
 });
 
@@ -81,9 +81,9 @@ const detectNeverLed: Check = inPastedText(({ lines }) => {
   );
   if (asking.length === 0 || isExplained) return [];
   return {
-    text: t`This cluster has never had a leader: it was made with ${size} members, and ${getQuorum(size)} of them must run.`,
+    text: t`This cluster has never had a leader: it was created with ${size} members, and ${getQuorum(size)} must be running.`,
     lines: asking,
-    instructions: t`Start etcd on the other hosts, too, with the same --initial-cluster.`,
+    instructions: t`Start etcd on the other hosts too, with the same --initial-cluster.`,
     commands: [({ status }) => status, ({ log }) => log()],
   };
 });
@@ -98,9 +98,9 @@ const detectWaitingForOthers: Check = inPastedText(({ lines, printed = [] }) => 
   const hasRun = listFacts(printed, 'memberList').length > 0 || listFacts(printed, 'health').length > 1;
   if (silent.length === 0 || isExplained || hasRun) return [];
   return {
-    text: t`--initial-cluster has ${names.length} members. Until ${getQuorum(names.length)} of them run, none answers, and each request times out.`,
+    text: t`--initial-cluster lists ${names.length} members. Until ${getQuorum(names.length)} are running, none responds and every request times out.`,
     lines: silent,
-    instructions: t`Start etcd on the other hosts, too (${formatList(names)}), with the same --initial-cluster. Then ask again.`,
+    instructions: t`Start etcd on the other hosts (${formatList(names)}) with the same --initial-cluster. Then try again.`,
     commands: [({ status }) => status, ({ log }) => log()],
   };
 });
@@ -120,11 +120,11 @@ const detectLostMajority: Check = ({ lines }) => {
   if (leaderless.length === 0 || down.length === 0 || leaderless.length >= needed) return [];
   return {
     hosts: down,
-    text: t`${leaderless.length} of ${total} members run, and ${needed} are needed for a leader.`,
+    text: t`${leaderless.length} of ${total} members are running, but electing a leader requires ${needed}.`,
     lines: lines.filter(({ raw }) => /error #\d+: /.test(raw)),
     instructions: [
-      t`Start etcd on ${formatList(down)} again: with ${needed} running members the cluster works. No data is lost.`,
-      t`An even number of members tolerates no more failures than one less: use 3 or 5.`,
+      t`Start etcd on ${formatList(down)} again: the cluster needs ${needed} running members. No data is lost.`,
+      t`An even number of members is no more fault tolerant than one member fewer: use 3 or 5.`,
     ],
     commands: [({ status }) => status, ({ log }) => log()],
   };
@@ -142,7 +142,7 @@ const detectRefusingPeer: Check = inPastedText(({ lines }) => {
   if (!isStuck || hosts.length === 0) return [];
   return {
     hosts,
-    text: t`No program listens on the peer port of ${formatList(hosts)}, and without it there is no leader.`,
+    text: t`Nothing is listening on the peer port of ${formatList(hosts)}, so no leader can be elected.`,
     lines: refused,
   };
 });
@@ -160,9 +160,9 @@ const removeEntry = (...instructions: readonly RemedyStep[]): Remedy => ({
 });
 
 const SILENT = removeEntry(
-  t`kubeadm asks every member in etcd’s own list, and {target} does not answer. If that host still exists, start etcd there. If it is gone for good, the list still has it: "kubectl delete node" leaves it there.`,
-  t`"kubeadm reset" leaves it there, too, if it does not reach the other members. The address may then be that of the host that joins.`,
-  ifOthersHealthy(t`Then take the entry with that address, and no other one, out of the list, and join again.`),
+  t`kubeadm contacts every member in etcd’s member list, and {target} is not responding. If that host still exists, start etcd on it. If it is permanently gone, it is still listed: "kubectl delete node" does not remove the entry.`,
+  t`"kubeadm reset" also leaves the entry if it cannot reach the other members. In that case, the address may belong to the joining host.`,
+  ifOthersHealthy(t`Then remove only the entry with that address from the member list, and join again.`),
 );
 
 const isReset = ({ raw }: LogLine): boolean => /\bkubeadm reset\b|\[reset\]|\bdelete node\b/.test(raw);
@@ -181,16 +181,16 @@ const OF_LISTED_HOSTS: readonly Pattern[] = [
   {
     match: /\[reset\] failed to remove etcd member/i,
     ...removeEntry(
-      t`"kubeadm reset" could not take this host out of etcd’s member list. If it was the only control plane, there is nothing left to do.`,
-      ifOthersHealthy(t`Otherwise take its entry, and no other one, out of the list before it joins again.`),
+      t`"kubeadm reset" could not remove this host from etcd’s member list. If it was the only control plane node, no action is needed.`,
+      ifOthersHealthy(t`Otherwise, remove only its entry from the member list before it rejoins.`),
     ),
   },
   {
     match: /error execution phase .{0,200}(?:Peer URLs already exists|member ID already exist)/,
     ...removeEntry(
-      t`etcd’s member list still has this host: an earlier join did not end, or "kubeadm reset" did not reach the other members.`,
+      t`This host is still in etcd’s member list: an earlier join did not finish, or "kubeadm reset" could not reach the other members.`,
       ifOthersHealthy(
-        t`Take its entry, and no other one, out of the list. Then run "kubeadm reset" on this host, and join again.`,
+        t`Remove only its entry from the member list. Then run "kubeadm reset" on this host and join again.`,
       ),
     ),
   },
@@ -217,8 +217,8 @@ const detectListedHost: Check = ({ lines }) =>
 export const memberDown: Cause = {
   id: 'member-down',
   family: 'network',
-  title: t`A member is not running, so no program listens on its port`,
-  explanation: t`The host answers with "connection refused", because no program listens on that port. Either etcd is not running there (its log has the reason), or it listens on another address or port.`,
+  title: t`A member is not running, so nothing is listening on its port`,
+  explanation: t`The host returns "connection refused" because nothing is listening on that port. Either etcd is not running (its log shows why) or it listens on a different address or port.`,
   confusedWith: {
     'listens-elsewhere': t`If "ss -ltn" on the host shows etcd on 127.0.0.1 only, it listens on the wrong address.`,
   },
@@ -226,7 +226,7 @@ export const memberDown: Cause = {
     {
       match: /EtcdMembersDegraded: .{0,80}are available, (?<host>[\w.-]{1,253}) is unhealthy/,
       blames: 'nobody',
-      instructions: t`Find out why etcd on {host} does not answer: the end of its pod’s log has the reason. While more than half of the members work, the cluster goes on.`,
+      instructions: t`Check the end of the pod’s log to find out why etcd on {host} is not responding. The cluster keeps working as long as more than half of the members are up.`,
       commands: [
         'oc -n openshift-etcd get pods -l k8s-app=etcd -o wide',
         'oc -n openshift-etcd logs etcd-{host} -c etcd --tail 50',
@@ -245,7 +245,7 @@ export const memberDown: Cause = {
   ruledOutBy: [portIsOpen, etcdIsRunning, clusterIsHealthy],
   suggestedBy: { 'member-removed': 2, 'member-stopped': 1, rebooted: 1, 'power-cut': 4 },
   leadsTo: ['no-existing-cluster'],
-  instructions: t`On that host, find out why it is not running; the last lines of its log have the reason. Then start it.`,
+  instructions: t`On that host, check the end of etcd’s log to find out why it is not running. Then start it.`,
   commands: [({ status }) => status, ({ log }) => log(), 'sudo ss -ltnp | grep -E ":(2379|2380)"'],
   fixedBy: 'replay',
   remedies: {
@@ -254,9 +254,9 @@ export const memberDown: Cause = {
     pod: INSPECT_POD,
     'no-majority': {
       instructions: [
-        t`More than half of the members must run. Start those that are down; if one does not start, the last lines of its log have the reason.`,
+        t`More than half of the members must be running. Start the members that are down; if one fails to start, check the end of its log.`,
         ifQuorumLost(
-          t`If they are lost for good: copy the data directory of a member that is left, start that one once with --force-new-cluster, then without it, and add new members. Removing the lost ones needs a quorum, too.`,
+          t`If they are permanently lost, copy a remaining member’s data directory, start that member once with --force-new-cluster, then without it, and add new members. Removing the lost members also requires a quorum.`,
         ),
       ],
       commands: [({ status }) => status, ({ log }) => log(), 'sudo ss -ltnp | grep -E ":(2379|2380)"'],

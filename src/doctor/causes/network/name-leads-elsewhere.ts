@@ -69,7 +69,7 @@ const detectMisdirectedName: Check = (evidence) => {
       right === undefined ? '' : t`; ${formatSide(right.asker)} resolves it to ${right.addresses.join(', ')}`;
     return {
       hosts: [asker],
-      text: t`On ${formatSide(asker)} the name ${name} resolves to ${addresses.join(', ')}${whose}, but ${owner.name} has ${own.join(', ')}${elsewhere}.`,
+      text: t`On ${formatSide(asker)}, ${name} resolves to ${addresses.join(', ')}${whose}, but ${owner.name} is at ${own.join(', ')}${elsewhere}.`,
       values: { name },
     };
   });
@@ -92,7 +92,7 @@ const detectNamesOfOneMember: Check = ({ members, dials }) => {
     if (right === undefined || isNamed) return [];
     return {
       hosts: [CLIENT],
-      text: t`${host} resolves to ${at}, like ${right.host}, whose certificate is presented there: two names resolve to the same member.`,
+      text: t`${host} resolves to ${at}, as does ${right.host}, whose certificate is presented there: both names point to the same member.`,
       values: { name: host },
     };
   });
@@ -101,8 +101,8 @@ const detectNamesOfOneMember: Check = ({ members, dials }) => {
 export const nameLeadsElsewhere: Cause = {
   id: 'name-leads-elsewhere',
   family: 'network',
-  title: t`A name resolves to another host than the intended member`,
-  explanation: t`An old line in /etc/hosts or an old DNS record resolves the name to another member, or to an unused address. The certificate there is for another name, or no host answers. Certificates and settings are correct.`,
+  title: t`A name resolves to the wrong host`,
+  explanation: t`A stale /etc/hosts entry or DNS record resolves the name to another member or to an unused address. As a result, the presented certificate is for a different name, or no host responds. The certificates and settings are correct.`,
   checks: [detectMisdirectedName, detectNamesOfOneMember],
   suggestedBy: { 'address-changed': 6 },
   leadsTo: [
@@ -116,7 +116,7 @@ export const nameLeadsElsewhere: Cause = {
     'member-down',
     'cluster-id-mismatch',
   ],
-  instructions: t`Correct the line in /etc/hosts of that host, or the DNS record. etcd uses it without a restart. Where cloud-init rewrites that file at every boot, correct its template in /etc/cloud/templates, too.`,
+  instructions: t`Correct the DNS record or the entry in that host’s /etc/hosts. etcd picks up the change without a restart. If cloud-init rewrites the file on every boot, also correct its template in /etc/cloud/templates.`,
   commands: ['getent hosts {name}', 'grep -n {name} /etc/hosts', 'etcd-wizard handoff dns PROFILE'],
   fixedBy: 'names',
 };

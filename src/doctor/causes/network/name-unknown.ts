@@ -35,10 +35,10 @@ const UNKNOWN_SERVICE: Pattern = {
   match: /\b(?:nc|wget|ping|telnet|nslookup): (?:bad address|can't resolve) '(?<name>[\w.-]{1,253})(?::\d+)?'/,
   blames: 'nobody',
   when: (_line, { groups }, lines) => /\.svc\b/.test(groups?.name ?? '') || isInPod(lines),
-  title: t`The pod waits for {name}, and the DNS of the cluster does not know that name`,
+  title: t`The pod is waiting for {name}, which the cluster DNS cannot resolve`,
   instructions: [
-    t`Compare the name with the services that there are: SERVICE.NAMESPACE.svc. A chart makes it from the name of its release, so with another release name, or an etcd of your own, its setting for etcd’s host needs the service that exists.`,
-    t`A name with a pod before the service exists only while that pod is ready, unless the service has publishNotReadyAddresses: true. If all of that is right, see whether the DNS pods run.`,
+    t`Compare the name with the existing services: SERVICE.NAMESPACE.svc. Charts derive it from the release name, so if you use a different release name or your own etcd, point the chart’s etcd host setting to the existing service.`,
+    t`A name with a pod before the service resolves only while that pod is ready, unless the service has publishNotReadyAddresses: true. If all of that is correct, check that the DNS pods are running.`,
   ],
   commands: ['kubectl get service -A | grep -i etcd', 'kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide'],
 };
@@ -67,7 +67,7 @@ function detectFailedNames(evidence: Evidence): Observation[] {
       const elsewhere = other ? t`; ${formatSide(other.from)} resolves it to ${other.addresses.join(', ')}` : '';
       return {
         hosts: [toHost(from)],
-        text: t`On ${formatSide(from)} the name ${name} cannot be resolved: ${why}${elsewhere}.`,
+        text: t`On ${formatSide(from)}, ${name} cannot be resolved: ${why}${elsewhere}.`,
         values: { name, host: formatSide(from) },
       };
     });
@@ -87,13 +87,13 @@ const detectDefaultBridge = inPastedText(({ lines }) => {
   const shown = lines.find(({ raw }) => IS_DEFAULT.test(raw));
   if (first === undefined || shown === undefined || lines.some(({ raw }) => HAS_NETWORK.test(raw))) return [];
   return {
-    title: t`In Docker’s default network containers do not find each other by name`,
+    title: t`Containers on Docker’s default network cannot find each other by name`,
     text: [quoteLine(first), quoteLine(shown)],
     lines: failed,
     values: { name: NOT_FOUND.exec(first.raw)?.groups?.name ?? '' },
     instructions: [
-      t`Make a network of your own: there each container answers to its name. Connect the containers that run to it, and start new ones with --network etcd-network --name {name}.`,
-      t`Containers on several machines need an overlay network (Swarm), or --network host and the addresses of the machines.`,
+      t`Create your own network, where containers are reachable by name. Connect the running containers to it, and start new ones with --network etcd-network --name {name}.`,
+      t`Containers on different hosts need an overlay network (Swarm), or --network host and the hosts’ addresses.`,
     ],
     commands: [
       'sudo docker network create etcd-network',
@@ -107,7 +107,7 @@ export const nameUnknown: Cause = {
   id: 'name-unknown',
   family: 'network',
   title: t`A name cannot be resolved`,
-  explanation: t`The host that printed the line asked its DNS server for this name. Either there is none ("no such host"), or the server itself fails ("i/o timeout", "server misbehaving"). Other hosts may know the name: each has its own DNS server (/etc/resolv.conf) and its own /etc/hosts. At its start etcd waits for the names of its peers and tries again.`,
+  explanation: t`The host that logged the line looked up this name in DNS. Either the name does not exist ("no such host") or the DNS server is failing ("i/o timeout", "server misbehaving"). Other hosts may still resolve it: each has its own DNS server (/etc/resolv.conf) and /etc/hosts. At startup, etcd waits and retries until its peers’ names resolve.`,
   patterns: [
     {
       match: OF_SERVICE,
@@ -115,8 +115,8 @@ export const nameUnknown: Cause = {
       certainty: 'proved',
       when: (line) => !isCertificateCheck(line),
       instructions: [
-        t`The name of a pod exists only while that pod is ready, and etcd is ready only once it has found the other members. So the headless service needs publishNotReadyAddresses: true in its spec (the annotation tolerate-unready-endpoints does not count any more).`,
-        t`Otherwise the name is wrong: it has to be POD.SERVICE.NAMESPACE.svc, and that service has to exist with clusterIP: None and select the pods. A pod that does not exist yet has no name either: podManagementPolicy: Parallel starts all at once.`,
+        t`A pod’s name resolves only while the pod is ready, and etcd is ready only after it finds the other members. Set publishNotReadyAddresses: true in the headless service’s spec (the tolerate-unready-endpoints annotation no longer works).`,
+        t`Otherwise, the name is wrong: it must be POD.SERVICE.NAMESPACE.svc, and the service must exist, have clusterIP: None and select the pods. A pod that does not exist yet has no name either: podManagementPolicy: Parallel starts all pods at once.`,
       ],
       commands: [
         'kubectl -n {namespace} get service {service} -o yaml',
@@ -128,12 +128,12 @@ export const nameUnknown: Cause = {
       match: /lookup (?<name>[a-z][a-z\d-]{0,60}-\d+) on \S{1,60}: (?:no such host|server misbehaving)/,
       certainty: 'proved',
       when: (_line, _match, lines) => isInPod(lines),
-      instructions: t`The short name of a pod is known in that pod alone. Others reach it as {name}.SERVICE.NAMESPACE.svc, with the headless service of its stateful set: write that into the URLs that etcd advertises.`,
+      instructions: t`A pod’s short name resolves only inside that pod. Other pods reach it as {name}.SERVICE.NAMESPACE.svc, through its StatefulSet’s headless service: use that name in the URLs etcd advertises.`,
       commands: ['kubectl get service,statefulset'],
     },
     {
       match: /lookup (?<name>[\w.-]{1,253}) on 127\.0\.0\.11:53: /,
-      instructions: t`127.0.0.11 is Docker’s own DNS service: it knows the names of running containers on the same network, and only on one that was made by compose or "docker network create". Put etcd and its client into one, and see whether {name} runs.`,
+      instructions: t`127.0.0.11 is Docker’s built-in DNS: it resolves only running containers on the same network, and only if the network was created by Compose or "docker network create". Put etcd and its client on such a network, and check that {name} is running.`,
       commands: ['sudo docker ps -a', 'sudo docker network ls', 'sudo docker network inspect NAME'],
     },
     // The usual addresses of a cluster's own DNS service.
@@ -141,7 +141,7 @@ export const nameUnknown: Cause = {
       match:
         /lookup (?<name>[\w.-]{1,253}) on (?:10\.\d{1,3}\.0\.(?:10|3)|169\.254\.\d{1,3}\.\d{1,3}):53: .{0,80}(?:i\/o timeout|refused)/,
       when: (line) => !isCertificateCheck(line),
-      instructions: t`The DNS service of Kubernetes does not answer this pod. Check whether its pods run, and whether pods reach each other from one node to another: a firewall between the nodes, or the network plugin, is the usual reason.`,
+      instructions: t`Kubernetes DNS is not responding to this pod. Check that the DNS pods are running and that pods can reach each other across nodes: the usual cause is the network plugin or a firewall between the nodes.`,
       commands: [
         'kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide',
         'kubectl run dns-check --rm -it --restart=Never --image=busybox -- nslookup kubernetes.default',
@@ -160,13 +160,13 @@ export const nameUnknown: Cause = {
       match:
         /lookup (?<name>(?!_)[\w.-]{1,253})(?: on \S{1,60}?)?: (?:read udp|dial udp|server misbehaving|i\/o timeout|cannot unmarshal DNS|no answer from|lame referral|device or resource busy|context deadline|[^"]{0,80}connection refused)|(?:Temporary failure in name resolution|SERVFAIL|EAI_AGAIN)/,
       certainty: 'proved',
-      summary: t`The DNS server of HOST does not answer, or fails.`,
+      summary: t`The DNS server of HOST is failing or not responding.`,
       // CoreDNS itself answers SERVFAIL if it cannot reach etcd.
       when: (line, _match, lines) => !isOwnFault(line) && !(line.raw.includes('SERVFAIL') && isAboutCoreDns(lines)),
     },
     {
       match: /Can not resolve SRV for (?<name>[\w.-]{1,253})/,
-      instructions: t`The client looks for etcd in the SRV records of {name}. Add them for each member, or give the client the members’ addresses.`,
+      instructions: t`The client looks for etcd in the SRV records of {name}. Add a record for each member, or configure the client with the members’ addresses.`,
       commands: ['dig +short SRV _etcd-client._tcp.{name}', 'dig +short SRV _etcd-client-ssl._tcp.{name}'],
     },
     {
@@ -193,16 +193,16 @@ export const nameUnknown: Cause = {
   checks: [detectFailedNames, detectDefaultBridge],
   ruledOutBy: [nameResolves],
   leadsTo: ['server-san-missing', 'initial-cluster-mismatch', 'service-restarts'],
-  instructions: t`Make the name resolvable on that host, or use addresses. With lines in /etc/hosts on every member, etcd does not depend on a DNS server that may itself need etcd. Where cloud-init rewrites that file at every boot, as on Raspberry Pi OS, add them to its template in /etc/cloud/templates, too; "handoff dns --install-hosts" does both.`,
+  instructions: t`Make the name resolvable on that host, or use IP addresses. With /etc/hosts entries on every member, etcd does not depend on a DNS server that may itself need etcd. If cloud-init rewrites the file on every boot, as on Raspberry Pi OS, also add the entries to its template in /etc/cloud/templates; "handoff dns --install-hosts" does both.`,
   commands: ['getent hosts {name}', 'cat /etc/resolv.conf', 'etcd-wizard handoff dns PROFILE'],
   fixedBy: 'names',
   remedies: {
     pod: {
-      instructions: t`The name of a pod exists only while that pod is ready. Find out why the other one is not: its events and its log have the reason.`,
+      instructions: t`A pod’s name resolves only while the pod is ready. Check the other pod’s events and log to find out why it is not.`,
       commands: ['kubectl get pods -o wide'],
     },
     localhost: {
-      instructions: t`Every host has to know the name "localhost" by itself. Write it into /etc/hosts on this one, then start etcd again.`,
+      instructions: t`Every host must resolve "localhost" locally. Add it to /etc/hosts on this host, then start etcd again.`,
       commands: [`echo '127.0.0.1 localhost' | sudo tee -a /etc/hosts`, ({ restart }) => restart],
     },
   },

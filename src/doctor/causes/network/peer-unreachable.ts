@@ -13,10 +13,10 @@ import type { Cause, Check, Pattern } from '../types.ts';
 const PROXY_ALONE: Pattern = {
   match: /proxy: (?:zero endpoints currently available|could not get cluster response from)/,
   blames: 'nobody',
-  title: t`The proxy of etcd gets no answer from the members, so it has nobody to pass requests on to`,
+  title: t`The etcd proxy cannot forward requests because no member is responding`,
   instructions: [
-    t`The proxy asks the peer URLs of --initial-cluster, or of its discovery URL, for the members. Try each of them from the proxy’s host: it has to answer with a list. If none does, etcd is not running there, or a firewall closes port 2380.`,
-    t`If the members have moved: the proxy keeps their former addresses in the folder "proxy" of its data directory. Stop the proxy, move that folder away, and start it with the new addresses. It holds no keys.`,
+    t`The proxy gets the member list from the peer URLs in --initial-cluster or from its discovery URL. Test each URL from the proxy’s host: it should return a list. If none does, etcd is not running on those hosts or a firewall blocks port 2380.`,
+    t`If the members have moved, the proxy still has their old addresses in the "proxy" subdirectory of its data directory. Stop the proxy, move that subdirectory aside and start the proxy with the new addresses. It stores no keys.`,
   ],
   commands: ['curl http://MEMBER:2380/members', ({ settings }) => settings, ({ restart }) => restart],
 };
@@ -32,10 +32,10 @@ const GONE_ENDPOINT: Pattern = {
   match: /no route to host|i\/o timeout|connection refused|EHOSTUNREACH|ETIMEDOUT/,
   blames: 'nobody',
   when: (line, _match, lines) => line.program !== 'etcd' && line.port !== 'peer' && namesAsGone(line, lines),
-  title: t`A client still has {remote} in its list of endpoints, and that host is gone`,
+  title: t`A client still lists {remote} as an endpoint, but that host is gone`,
   instructions: [
-    t`Take {remote} out of the client’s list and restart the client. For the API server that is --etcd-servers: with RKE take the host out of cluster.yml and run "rke up", with kubespray out of the inventory. The client uses the other endpoints meanwhile.`,
-    t`See also whether the member list still has it: then it counts for the majority.`,
+    t`Remove {remote} from the client’s endpoints and restart the client. For the API server, the setting is --etcd-servers: with RKE, remove the host from cluster.yml and run "rke up"; with Kubespray, remove it from the inventory. Until then, the client uses the other endpoints.`,
+    t`Also check whether the host is still in the member list: if so, it counts toward the quorum.`,
   ],
   commands: ['etcdctl member list -w table'],
 };
@@ -58,11 +58,11 @@ const detectContainerAddress: Check = inPastedText(({ lines }) => {
   const failed = lines.slice(index + 1, index + 3).find(({ raw }) => SILENT.test(raw));
   if (index < 0 || failed === undefined) return [];
   return {
-    title: t`{remote} is an address inside Docker’s network, which this client does not reach`,
+    title: t`{remote} is inside Docker’s network, which this client cannot reach`,
     text: quoteLine(failed),
     lines: [failed],
     values: { remote: address, port },
-    instructions: t`Only the host of the container reaches that address, and on macOS and Windows not even that one. Publish the port (-p {port}:{port}) and dial localhost on that host, or its own address from others. etcd has to listen on 0.0.0.0 for that.`,
+    instructions: t`That address is reachable only from the container’s host, and on macOS and Windows not even from there. Publish the port (-p {port}:{port}) and connect to localhost on that host, or to the host’s address from elsewhere. This requires etcd to listen on 0.0.0.0.`,
     commands: ['docker port CONTAINER', 'curl http://localhost:{port}/version'],
   };
 });
@@ -70,10 +70,10 @@ const detectContainerAddress: Check = inPastedText(({ lines }) => {
 export const peerUnreachable: Cause = {
   id: 'peer-unreachable',
   family: 'network',
-  title: t`A host cannot be reached: a firewall drops the packets, or it is off`,
-  explanation: t`Nothing came back, not even a refusal. Usually a firewall (firewalld, ufw, nftables, a security group of the cloud) drops the packets to port 2379 or 2380; or the host is off, or the route to it is wrong. "no route to host" within one network also means a firewall.`,
+  title: t`A host is unreachable: it is down, or a firewall is dropping packets`,
+  explanation: t`There was no response, not even a refusal. Usually a firewall (firewalld, ufw, nftables, a cloud security group) is dropping packets to port 2379 or 2380; otherwise the host is down or the route to it is wrong. Within a single network, "no route to host" also points to a firewall.`,
   confusedWith: {
-    'member-down': t`If the error is "connection refused", the host is reachable, but etcd is not running there.`,
+    'member-down': t`If the error is "connection refused", the host is reachable but etcd is not running on it.`,
   },
   patterns: [
     {
@@ -81,8 +81,8 @@ export const peerUnreachable: Cause = {
       blames: 'other',
       when: (line, _match, lines) => line.port !== 'peer' && !isEndedWatch(line, lines),
       instructions: [
-        t`{remote} looks like an address inside a Docker network, which only the host of the container reaches, and on macOS and Windows not even that one. Dial the host’s own address and a published port (-p 2379:2379).`,
-        t`If it is the address of a host, open port 2379 to this client, and check that the host is on.`,
+        t`{remote} looks like a Docker network address, which is reachable only from the container’s host, and on macOS and Windows not even from there. Connect to the host’s own address and a published port (-p 2379:2379).`,
+        t`If it is a host’s address, open port 2379 to this client and check that the host is up.`,
       ],
       commands: ['sudo docker port CONTAINER', 'nc -vz -w 3 {remote} 2379'],
     },
@@ -115,8 +115,8 @@ export const peerUnreachable: Cause = {
   ruledOutBy: [clusterIsHealthy],
   leadsTo: ['no-existing-cluster', 'service-restarts'],
   instructions: [
-    t`Check whether the host is on and has that address.`,
-    t`Open 2379 and 2380 for TCP between the members, and 2379 to the clients; check the firewall of both hosts and of the cloud.`,
+    t`Check that the host is up and has that address.`,
+    t`Open TCP ports 2379 and 2380 between the members, and 2379 to clients; check the firewalls on both hosts and in the cloud.`,
   ],
   commands: [
     'nc -vz -w 3 {remote} {remotePort}',

@@ -18,7 +18,7 @@ const detectUnpublishedPort = forEachDial((dial, evidence) => {
   const [listening] = getSettingUrls(member, dial.port === 'peer' ? 'listen-peer-urls' : 'listen-client-urls');
   const all = network.ports.map(({ inside, outside }) => t`${outside ?? t`none`} for port ${inside}`);
   return {
-    text: t`${dial.url} is not published: the container ${member.container?.name} of ${member.name} has a network of its own, and its host publishes ${all.length === 0 ? t`none of its ports` : t`only ${all.join(', ')}`}.`,
+    text: t`${dial.url} is not published: container ${member.container?.name} of ${member.name} has its own network, and its host publishes ${all.length === 0 ? t`none of its ports` : t`only ${all.join(', ')}`}.`,
     values: { port: parts.port, inside: listening?.port ?? parts.port },
   };
 });
@@ -27,12 +27,12 @@ export const portNotPublished: Cause = {
   id: 'port-not-published',
   family: 'network',
   title: t`The container’s port is not published on its host`,
-  explanation: t`A container of docker or podman has a network of its own unless it is started with --network host. What etcd listens on in there is reached from outside only through ports of the host that were published when the container was made (-p 2379:2379 -p 2380:2380); that cannot be changed afterwards.`,
+  explanation: t`A Docker or Podman container has its own network unless it is started with --network host. From outside, etcd is reachable only through host ports that were published when the container was created (-p 2379:2379 -p 2380:2380); these cannot be changed later.`,
   checks: [detectUnpublishedPort],
   leadsTo: ['member-down', 'listens-elsewhere', 'peer-unreachable'],
   instructions: [
-    t`Recreate the container with the port published (-p {port}:{inside}), or with --network host; its data stays where it is mounted. Both ports are needed: 2379 for clients and 2380 for the other members.`,
-    t`In a compose file, "ports:" publishes them; "expose:" publishes nothing.`,
+    t`Recreate the container with the port published (-p {port}:{inside}) or with --network host; mounted data is kept. Both ports are needed: 2379 for clients and 2380 for the other members.`,
+    t`In a Compose file, "ports:" publishes ports; "expose:" does not.`,
   ],
   commands: [({ ports }) => ports, 'sudo ss -ltnp | grep -E ":(2379|2380)"'],
 };

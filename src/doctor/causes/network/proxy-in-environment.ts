@@ -47,8 +47,8 @@ function isExcepted(host: string, exceptions: string): boolean {
 export const proxyInEnvironment: Cause = {
   id: 'proxy-in-environment',
   family: 'network',
-  title: t`The calls go through a proxy that the environment names`,
-  explanation: t`The variables http_proxy and https_proxy send the calls of etcd, etcdctl and curl to a proxy, and the proxy refuses them or cannot reach the cluster. no_proxy must list every member (Go exempts only 127.0.0.1 and localhost by itself).`,
+  title: t`Requests go through a proxy set in the environment`,
+  explanation: t`The http_proxy and https_proxy variables send requests from etcd, etcdctl and curl to a proxy, which rejects them or cannot reach the cluster. no_proxy must list every member (Go exempts only 127.0.0.1 and localhost automatically).`,
   patterns: [
     {
       match: PROXY_ERROR,
@@ -61,8 +61,8 @@ export const proxyInEnvironment: Cause = {
   blocksRequests: true,
   leadsTo: ['tls-to-http-port'],
   instructions: [
-    t`Put all members into no_proxy, for etcd’s service and for the shell, or unset the variables there.`,
-    t`"export" counts in that shell alone. A service has an environment of its own (systemctl edit; /etc/systemd/system/k3s.service.env for K3s, /etc/default/rke2-server for RKE2): add NO_PROXY there and restart it.`,
+    t`Add all members to no_proxy, or unset the variables, in both the etcd service and the shell.`,
+    t`"export" affects only the current shell. A service has its own environment (systemctl edit; /etc/systemd/system/k3s.service.env for K3s, /etc/default/rke2-server for RKE2): add NO_PROXY there and restart the service.`,
   ],
   commands: [
     'env | grep -i proxy',

@@ -5,8 +5,8 @@ import type { Cause } from '../types.ts';
 export const routeBlocks: Cause = {
   id: 'route-blocks',
   family: 'network',
-  title: t`A route on the host forbids the way to another member`,
-  explanation: t`For a route of the kind unreachable, blackhole or prohibit the kernel sends nothing, so each connection fails at once or gets no answer. Programs that lock out attackers add such routes, and users who take a host out of service.`,
+  title: t`A route on the host blocks traffic to another member`,
+  explanation: t`The kernel sends nothing over an unreachable, blackhole or prohibit route, so every connection fails immediately or gets no response. Such routes are added by tools that block attackers, or by users taking a host out of service.`,
   checks: [
     forEachMember(({ name, facts }) =>
       Object.entries(facts?.blockedRoutes ?? {}).map(([address, route]) => {
@@ -19,6 +19,6 @@ export const routeBlocks: Cause = {
     ),
   ],
   leadsTo: ['peer-unreachable', 'name-unknown', 'no-existing-cluster', 'member-down', 'listens-elsewhere'],
-  instructions: t`Delete the route, and find out what added it: it may come back with the next start of that program or of the network.`,
+  instructions: t`Delete the route and find out what added it: it may come back when that program or the network restarts.`,
   commands: ['sudo ip route del {kind} {destination}', 'ip route'],
 };

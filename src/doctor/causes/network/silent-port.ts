@@ -10,10 +10,10 @@ const LOST_PACKETS: Pattern = {
   blames: 'nobody',
   when: (_line, _match, lines) =>
     lines.some(({ raw }) => /Client hello/i.test(raw)) && !lines.some(({ raw }) => /Server hello/i.test(raw)),
-  title: t`The connection opens, and then the TLS handshake gets no answer`,
+  title: t`The connection opens, but the TLS handshake gets no response`,
   instructions: [
     t`If a large ping fails and a smaller one works, lower the MTU of the VPN or overlay network on both ends (WireGuard: MTU = 1380).`,
-    t`If the large ping works, etcd itself hangs or waits for a quorum: its log has the reason.`,
+    t`If the large ping works, etcd itself is hung or waiting for a quorum: check its log.`,
   ],
   commands: ['ping -c 3 -M do -s 1372 {remote}', 'ip link', ({ log }) => log()],
 };
@@ -21,8 +21,8 @@ const LOST_PACKETS: Pattern = {
 export const silentPort: Cause = {
   id: 'silent-port',
   family: 'network',
-  title: t`The port accepts the connection, but never answers or closes it at once`,
-  explanation: t`TCP works, but the handshake never starts. Usually etcd is running and waits for its peers: without a quorum it does not serve its client port. Otherwise a process hangs, or a load balancer (HAProxy, a Kubernetes service) has no running etcd behind it; etcd’s own log then has nothing.`,
+  title: t`The port accepts connections, then never responds or closes them immediately`,
+  explanation: t`TCP works, but the handshake never starts. Usually etcd is running but waiting for its peers: without a quorum, it does not serve its client port. Otherwise a process is hung, or a load balancer (HAProxy, a Kubernetes service) has no running etcd behind it; in that case, etcd logs nothing.`,
   patterns: [
     LOST_PACKETS,
     {
@@ -35,8 +35,8 @@ export const silentPort: Cause = {
   covers: ['proxy-backend-dead'],
   ruledOutBy: [clusterIsHealthy],
   instructions: [
-    t`Check the logs of the members: is there a quorum? Restart a process that hangs or was paused (SIGSTOP) on its host.`,
-    t`With a load balancer: check its list of backends, and dial the members directly.`,
+    t`Check the members’ logs to see whether there is a quorum. If a process is hung or paused (SIGSTOP), restart it on its host.`,
+    t`If you use a load balancer, check its backends and connect to the members directly.`,
   ],
   commands: [({ status }) => status, ({ restart }) => restart],
 };

@@ -26,7 +26,7 @@ const describeRevokedVisits: Check = (evidence) =>
         asRoutine([
           {
             match: /certificate serial (\S{1,80}) revoked/,
-            summary: t`HOST refuses REMOTE, which still connects with the revoked certificate $1.`,
+            summary: t`HOST rejects REMOTE, which still connects with the revoked certificate $1.`,
           },
         ]),
       )(evidence)
@@ -35,16 +35,16 @@ const describeRevokedVisits: Check = (evidence) =>
 export const routineWarnings: Cause = {
   id: 'routine-warnings',
   family: 'noise',
-  title: t`Messages that healthy members print, too`,
-  explanation: t`At a normal start or stop open connections are cut, and a member does not know its peers for a moment. Other lines tell of a few requests that took some tenths of a second, one port for HTTP and gRPC, simple tokens, flags that a later release drops, a unit without Type=notify, a processor that the project does not test, a file in the data directory that etcd ignores (lost+found), or variables that Kubernetes or a container image sets and that only look like etcd’s.`,
+  title: t`Messages that healthy members also log`,
+  explanation: t`During a normal start or stop, open connections are dropped and a member briefly does not know its peers. Other lines report a few requests that took some tenths of a second, a shared port for HTTP and gRPC, simple tokens, deprecated flags, a unit without Type=notify, a CPU architecture the project does not test, a file in the data directory that etcd ignores (lost+found), or variables set by Kubernetes or a container image that only look like etcd’s.`,
   patterns: asRoutine([
     {
       match: /exist, but the permission is|The recommended permission is|possible data leak|check file permission/,
-      summary: t`Other users of HOST can read the data directory, with all that is stored: set its mode to 0700.`,
+      summary: t`Other users on HOST can read the data directory and everything stored in it: set its mode to 0700.`,
     },
     {
       match: /serving (?:insecure client requests|client traffic insecurely)/,
-      summary: t`HOST serves a port without TLS. That is usual for metrics and on 127.0.0.1; otherwise everybody who reaches the port can read and write all data.`,
+      summary: t`HOST serves a port without TLS. This is normal for metrics and on 127.0.0.1; otherwise anyone who can reach the port can read and write all data.`,
     },
     // 3.5.20 and later no longer log most of them.
     {
@@ -52,17 +52,17 @@ export const routineWarnings: Cause = {
         /^(?:read tcp \S{1,120}: )?(?:read: )?(?:EOF|unexpected EOF|connection reset by peer|i\/o timeout|use of closed network connection)$/,
       on: 'error',
       when: ({ side }) => side === 'acceptor',
-      summary: t`REMOTE opens the port and closes it again: a load balancer, the kubelet or a port scan checks whether it is open. Let it ask the metrics port (/health) if the lines disturb.`,
+      summary: t`REMOTE opens the port and closes it again: a load balancer, the kubelet or a port scan is probing it. If the noise bothers you, point the probe at the metrics port (/health).`,
     },
     {
       match: /required revision has been compacted|too old resource version/,
-      summary: t`A client was away for longer than old revisions are kept. Most start again from the current one by themselves; restart one that does not.`,
+      summary: t`A client was disconnected for longer than old revisions are kept. Most clients resume from the current revision automatically; restart any that do not.`,
     },
     // gRPC's keepalive: at most one ping in five seconds (--grpc-keepalive-min-time), and none without a request.
     {
       match: /too_many_pings|ENHANCE_YOUR_CALM|too many pings from/,
       on: 'line',
-      summary: t`A client asks too often whether its connection is alive. It connects again by itself; a keepalive time of 30 seconds avoids this.`,
+      summary: t`A client sends keepalive pings too often. It reconnects automatically; a keepalive time of 30 seconds avoids this.`,
     },
     {
       match: anyCaseOf([
@@ -162,17 +162,17 @@ export const routineWarnings: Cause = {
     { match: /client transport was broken/, program: ['etcd'], when: ({ program }) => program === 'etcd' },
     {
       match: /exec: \\*"(curl|wget|nc|env|bash|sh)\\*": executable file not found/,
-      summary: t`The image has no $1, so only the health check fails, not etcd. It can use ["CMD", "etcdctl", "endpoint", "health"] instead.`,
+      summary: t`The image has no $1, so only the health check fails, not etcd. Use ["CMD", "etcdctl", "endpoint", "health"] instead.`,
     },
     {
       match: /Etcd was rolled back|static Pod hash for component etcd|couldn't upgrade control plane/,
-      summary: t`kubeadm could not upgrade etcd, which runs as before: the kubelet did not start the new pod in time. Its log has the reason; then repeat the upgrade.`,
+      summary: t`kubeadm could not upgrade etcd, which is running as before: the kubelet did not start the new pod in time. Check the kubelet’s log, then retry the upgrade.`,
     },
     {
       match: /^x509: certificate is valid for /,
       on: 'error',
       when: (line) => isOfOtherEndpoint(line),
-      summary: t`The certificate of REMOTE is right: the client looks for the name of its first endpoint at all of them. Clients of etcd before 3.3.14 do that, as in kube-apiserver 1.13 to 1.16.2; upgrade them, since they stop if the first endpoint does.`,
+      summary: t`The certificate of REMOTE is correct: the client expects its first endpoint’s name on every endpoint. etcd clients before 3.3.14 do this, including kube-apiserver 1.13 to 1.16.2; upgrade them, because they fail if the first endpoint goes down.`,
     },
     { match: /took too long/, when: (line, _match, lines) => isBriefDelay(line, lines) },
     // etcd 3.0 and 3.1 add it to each request above 10 ms.
@@ -183,7 +183,7 @@ export const routineWarnings: Cause = {
     },
     {
       match: /^received (?:signal; shutting down|\w+ signal, shutting down)/,
-      summary: t`HOST was asked to stop, and did so in order. If no user did that, its service manager or the kubelet did: their logs have the reason.`,
+      summary: t`HOST was asked to stop and shut down cleanly. If no user requested this, its service manager or the kubelet did: check their logs.`,
       when: ifText(isOrderlyStop),
     },
     // Errors that systemd says it ignores, as in a container.

@@ -9,9 +9,9 @@ const describeSettings: Check = ({ source, members }) => {
   const describe = (member: MemberEvidence): string => {
     const get = (flag: string): string => getSettingValue(member, flag) || t`(not shown)`;
     const access = hasClientAuth(member, 'client')
-      ? t`only with a certificate of the CA in ${get('trusted-ca-file')}`
+      ? t`only with a certificate from the CA in ${get('trusted-ca-file')}`
       : t`without a certificate`;
-    return t`${member.name} listens for clients at ${get('listen-client-urls')} and lets them in ${access}; it listens for peers at ${get('listen-peer-urls')}.`;
+    return t`${member.name} listens for clients on ${get('listen-client-urls')} and accepts them ${access}; it listens for peers on ${get('listen-peer-urls')}.`;
   };
   const shown = members.filter(hasKnownSettings);
   return source === 'lines' && shown.length > 0 ? { text: shown.map(describe).join(' ') } : [];
@@ -24,8 +24,8 @@ const describeCertificates: Check = (evidence) => {
   const known = names && [...names.dnsNames, ...names.ipAddresses].join(', ');
   const facts = [
     notAfter === undefined ? '' : t`is valid until ${formatTime(notAfter)}`,
-    known === undefined ? '' : known === '' ? t`has no names` : t`has the names ${known}`,
-    usages === undefined || usages.length === 0 ? '' : t`is made for ${usages.join(', ')}`,
+    known === undefined ? '' : known === '' ? t`has no names` : t`includes ${known}`,
+    usages === undefined || usages.length === 0 ? '' : t`can be used for ${usages.join(', ')}`,
   ];
   return { text: t`${describeCertificate(first)} ${facts.filter(Boolean).join(', ')}.` };
 };
@@ -33,8 +33,8 @@ const describeCertificates: Check = (evidence) => {
 export const settingsFit: Cause = {
   id: 'settings-fit',
   family: 'noise',
-  title: t`Settings that fit each other, or a certificate without a visible fault`,
-  explanation: t`They were compared with each other only. Whether the files, addresses and other members that they name exist is not visible in them.`,
+  title: t`Consistent settings, or a certificate with no visible problem`,
+  explanation: t`They were only compared with each other. They do not show whether the files, addresses and other members they refer to exist.`,
   checks: [describeSettings, describeCertificates],
   isHarmless: true,
   instructions: 'Nothing.',

@@ -5,7 +5,7 @@ import { ifText } from '../../log/whole-text.ts';
 import { getMemberList } from '../../queries.ts';
 import type { Cause, Check } from '../types.ts';
 
-const DIAL_CLIENT_PORT = t`Dial port 2379 (what --listen-client-urls says), with https.`;
+const DIAL_CLIENT_PORT = t`Connect to port 2379 (as set in --listen-client-urls) with https.`;
 
 /** Clients that fetch the member list (Patroni, etcdctl 2) then dial that port intermittently. */
 const detectAdvertisedPeerPort: Check = (evidence) =>
@@ -16,9 +16,9 @@ const detectAdvertisedPeerPort: Check = (evidence) =>
     return {
       title: t`{host} sends clients to its peer port`,
       hosts: [name],
-      text: t`The member list has ${url} for ${name} as its client URL and as its peer URL.`,
+      text: t`The member list has ${url} as both the client URL and the peer URL of ${name}.`,
       values: { host: name },
-      instructions: t`Set --advertise-client-urls of {host} to the port of its --listen-client-urls (2379), and restart that member. Clients that keep the member list need a restart, too.`,
+      instructions: t`Set --advertise-client-urls on {host} to the port in its --listen-client-urls (2379), and restart the member. Also restart clients that cache the member list.`,
       commands: [({ settings }) => settings, 'etcdctl member list -w table'],
     };
   });
@@ -26,8 +26,8 @@ const detectAdvertisedPeerPort: Check = (evidence) =>
 export const clientDialsPeerPort: Cause = {
   id: 'client-dials-peer-port',
   family: 'protocol',
-  title: t`A client dials the peer port`,
-  explanation: t`Clients use the client port (2379); on the peer port (2380) only members talk to each other. A client that dials the peer port gets "404", an end of file or nothing.`,
+  title: t`A client connects to the peer port`,
+  explanation: t`Clients use the client port (2379); the peer port (2380) is only for traffic between members. A client that connects to the peer port gets "404", EOF or no response.`,
   patterns: [
     {
       match:
@@ -41,7 +41,7 @@ export const clientDialsPeerPort: Cause = {
       when: ifText((lines) => !hasReleaseBefore(lines, '3.2.0')),
       instructions: [
         DIAL_CLIENT_PORT,
-        t`If the client does so already, this etcd is older than 3.2, which has no locks and elections yet: upgrade it.`,
+        t`If the client already does, this etcd is older than 3.2 and does not support locks or elections: upgrade it.`,
       ],
     },
     // The paths of clients are not served there.

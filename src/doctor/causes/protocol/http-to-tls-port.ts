@@ -19,8 +19,10 @@ export const httpToTlsPort: Cause = {
   id: 'http-to-tls-port',
   family: 'protocol',
   title: t`A client uses plain HTTP on a port that expects TLS`,
-  explanation: t`The client’s URL begins with http:// (or has no scheme, which etcdctl treats as http), but this port uses TLS. etcd closes the connection; older versions give no answer at all.`,
-  confusedWith: { 'peer-http-https-mix': t`If another member dials the peer port, the peer URLs are wrong.` },
+  explanation: t`The client’s URL starts with http:// (or has no scheme, which etcdctl treats as http), but this port uses TLS. etcd closes the connection; older versions do not respond at all.`,
+  confusedWith: {
+    'peer-http-https-mix': t`If another member is connecting to the peer port, the peer URLs are wrong.`,
+  },
   patterns: [
     {
       match: NOT_TLS,
@@ -67,8 +69,8 @@ export const httpToTlsPort: Cause = {
   checks: [checkDials],
   blocksRequests: true,
   instructions: [
-    t`Write https:// before the address, and give the client the CA, its certificate and its key.`,
-    t`For /metrics and /health alone dial the plain port of --listen-metrics-urls, with kubeadm 2381.`,
+    t`Prefix the address with https://, and configure the client with the CA, its certificate and its key.`,
+    t`If you only need /metrics and /health, use the plain HTTP port in --listen-metrics-urls (2381 with kubeadm).`,
   ],
   commands: ['etcdctl --endpoints=https://{target} --cacert CA --cert CERTIFICATE --key KEY endpoint health'],
 };

@@ -20,7 +20,7 @@ const detectMembersWithoutCommonTls = forEachMember((member, { members }) =>
 
 const detectRefusedTlsVersion = forEachDial(({ alert, code = '', url }) =>
   alert === ALERT.protocolVersion || /UNSUPPORTED_PROTOCOL|ALERT_PROTOCOL_VERSION/.test(code)
-    ? { text: t`${url} refuses TLS 1.2 and 1.3.`, values: { target: url } }
+    ? { text: t`${url} rejects TLS 1.2 and 1.3.`, values: { target: url } }
     : undefined,
 );
 
@@ -45,7 +45,7 @@ export const noCommonVersion: Cause = {
   id: 'no-common-version',
   family: 'protocol',
   title: t`The two ends have no TLS version or cipher suite in common`,
-  explanation: t`etcd supports TLS 1.2 and 1.3, with --tls-min-version=TLS1.3 only the latter; older clients, proxies and libraries are refused. --cipher-suites limits TLS 1.2: an ECDSA certificate needs suites with ECDSA in their names, an RSA one those with RSA. TLS 1.3 has its own suites, so clients that use it do not show the problem. FIPS mode (GODEBUG=fips140=only) forbids X25519, Ed25519, ChaCha20, MD5 and short keys.`,
+  explanation: t`etcd supports TLS 1.2 and 1.3, or only 1.3 with --tls-min-version=TLS1.3; older clients, proxies and libraries are rejected. --cipher-suites restricts TLS 1.2: an ECDSA certificate needs ECDSA suites, and an RSA certificate needs RSA suites. TLS 1.3 has its own suites, so clients that use it are not affected. FIPS mode (GODEBUG=fips140=only) forbids X25519, Ed25519, ChaCha20, MD5 and short keys.`,
   patterns: [
     {
       match:
@@ -71,8 +71,8 @@ export const noCommonVersion: Cause = {
   blocksRequests: true,
   suggestedBy: { upgraded: 6 },
   instructions: [
-    t`Bring the older end up to TLS 1.2 or later, or lower --tls-min-version to TLS1.2. Take --cipher-suites out, or add suites that fit the kind of the key.`,
-    t`In FIPS mode use ECDSA P-256 or P-384 and suites with AES-GCM, or run with fips140=on, which allows the rest.`,
+    t`Upgrade the older side to TLS 1.2 or later, or lower --tls-min-version to TLS1.2. Remove --cipher-suites, or add suites that match the key type.`,
+    t`In FIPS mode, use ECDSA P-256 or P-384 and AES-GCM suites, or run with fips140=on, which allows the rest.`,
   ],
   commands: ['openssl s_client -connect {target} -tls1_2 -cipher ALL </dev/null'],
 };

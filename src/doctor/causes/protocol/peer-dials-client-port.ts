@@ -15,14 +15,14 @@ const detectPeerOnClientPort = checkPeerUrls(
     return urls.find((url) => has('listen-client-urls', url) && !has('listen-peer-urls', url));
   },
   (source, url, to) =>
-    t`${to.name} listens for clients at ${getSettingValue(to, 'listen-client-urls')}; ${source} has that port in its peer URL ${url}.`,
+    t`${to.name} listens for clients on ${getSettingValue(to, 'listen-client-urls')}, but ${source} has that port in the peer URL ${url}.`,
 );
 
 export const peerDialsClientPort: Cause = {
   id: 'peer-dials-client-port',
   family: 'protocol',
   title: t`A peer URL points to a client port`,
-  explanation: t`A peer URL in --initial-cluster or in the member list has the client port (2379). What answers there does not talk to peers, and it may show another certificate.`,
+  explanation: t`A peer URL in --initial-cluster or the member list uses the client port (2379). That port does not serve peers and may present a different certificate.`,
   patterns: [
     {
       match:
@@ -35,7 +35,7 @@ export const peerDialsClientPort: Cause = {
       match: UNMATCHED,
       on: 'text',
       certainty: 'proved',
-      summary: t`The member list has $2 for HOST, which starts with $1.`,
+      summary: t`The member list has $2 for HOST, but the member was started with $1.`,
       // The line lists all members: the id is that of the one with the wrong URL.
       values: ({ groups = {} }, { error }) => ({
         address: new URL(groups.own ?? '').host.replace(/:\d+$/, ''),
@@ -45,7 +45,7 @@ export const peerDialsClientPort: Cause = {
   ],
   checks: [detectPeerOnClientPort],
   leadsTo: ['peer-url-not-registered', 'wrong-ca', 'cluster-id-mismatch'],
-  instructions: t`Correct the peer URL: "member update", or --initial-cluster before the first start. Then start the member again.`,
+  instructions: t`Correct the peer URL with "member update", or in --initial-cluster before the first start. Then start the member again.`,
   commands: [onlyIf('quorum', 'etcdctl member update {id} --peer-urls=https://{address}:2380')],
   remedies: { profile: UPDATE_PEER_URLS },
 };

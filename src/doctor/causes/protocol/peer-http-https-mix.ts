@@ -13,15 +13,15 @@ const detectMixedPeerSchemes = checkPeerUrls(
     return urls.find(({ scheme }) => scheme !== schemes[0] && /^https?$/.test(scheme));
   },
   (source, url, to) =>
-    t`${to.name} listens for peers at ${getSettingValue(to, 'listen-peer-urls')}; ${source} has ${url} for it.`,
+    t`${to.name} listens for peers on ${getSettingValue(to, 'listen-peer-urls')}, but ${source} has ${url} for it.`,
 );
 
 export const peerHttpHttpsMix: Cause = {
   id: 'peer-http-https-mix',
   family: 'protocol',
-  title: t`Some members dial their peers with http, others with https`,
-  explanation: t`The peer URLs are stored in the cluster’s data: --initial-cluster counts at the first start only. If TLS is enabled later by editing flags, the ports use TLS while the members still dial http://. Change the peer URLs in the cluster (member update), one after another. The same happens when --initial-cluster has http for some members.`,
-  confusedWith: { 'http-to-tls-port': t`If a client dials http on the client port, correct the client’s URL.` },
+  title: t`Some members connect to their peers over http, others over https`,
+  explanation: t`Peer URLs are stored in the cluster’s data: --initial-cluster applies only at first start. If you enable TLS later by editing flags, the ports use TLS while the members still connect to http://. Change the peer URLs in the cluster (member update) one at a time. The same happens if --initial-cluster uses http for some members.`,
+  confusedWith: { 'http-to-tls-port': t`If a client is using http on the client port, correct the client’s URL.` },
   patterns: [
     {
       match: NOT_TLS,
@@ -36,11 +36,11 @@ export const peerHttpHttpsMix: Cause = {
   leadsTo: ['http-to-tls-port', 'tls-to-http-port', 'cluster-id-mismatch'],
   // Members that cannot reach each other have no quorum, so "member update" would time out if it came first.
   instructions: [
-    t`Reconnect the members first: set --listen-peer-urls back to the scheme that the others dial (usually http://) and restart. Then move one member at a time to https.`,
+    t`Reconnect the members first: set --listen-peer-urls back to the scheme the other members use (usually http://) and restart. Then move one member at a time to https.`,
     onlyIf('quorum', t`For each member, run "member update", set its peer URLs to https://, and restart it.`),
     t`Keep the peer certificate settings on all members throughout. No data is lost.`,
   ],
   commands: ['etcdctl member list', UPDATE_MEMBER],
   fixedBy: 'peer-tls',
-  approach: t`Set --listen-peer-urls back to the scheme that the others dial. Then move one member at a time to https with "member update".`,
+  approach: t`Set --listen-peer-urls back to the scheme the other members use. Then move one member at a time to https with "member update".`,
 };

@@ -15,10 +15,10 @@ const IN_MESH: Pattern = {
   blames: 'nobody',
   when: (_line, _match, lines) =>
     lines.some(({ raw }) => /\b(?:istio|linkerd|service mesh|sidecar|envoy)\b/i.test(raw)),
-  title: t`The proxy of a service mesh stands between etcd and its clients, and breaks their connections`,
+  title: t`A service mesh proxy between etcd and its clients is breaking their connections`,
   instructions: [
-    t`Members find each other and speak TLS by themselves, before the mesh’s proxy is ready. Leave etcd’s pods out of it: label them sidecar.istio.io/inject: "false", and make them anew.`,
-    t`Clients in the mesh then need etcd’s ports left out as well: the annotation traffic.sidecar.istio.io/excludeOutboundPorts: "2379" on their pods.`,
+    t`Members find each other and handle TLS themselves, before the mesh proxy is ready. Exclude the etcd pods from the mesh: label them sidecar.istio.io/inject: "false" and recreate them.`,
+    t`Also exclude etcd’s ports for clients in the mesh: annotate their pods with traffic.sidecar.istio.io/excludeOutboundPorts: "2379".`,
   ],
   commands: ['kubectl get pods -o wide', 'kubectl get namespace --show-labels'],
 };
@@ -48,22 +48,22 @@ const FALLS_SILENT =
 
 /** A TCP balancer that closes idle connections, such as a watch without events. */
 const describeIdleTimeout = (named: LogLine, cut: readonly LogLine[]): Observation => ({
-  title: t`The load balancer in front of etcd closes connections that are quiet for a while, such as watches`,
+  title: t`The load balancer in front of etcd closes idle connections, such as watches`,
   text: [quoteLine(named), ...cut.slice(0, 2).map(quoteLine)],
   lines: cut,
   instructions: [
-    t`Raise its time limit for quiet connections (HAProxy: timeout client, server and tunnel; nginx: proxy_timeout) to an hour, and let the client send keepalives more often than that: every 30 seconds (Go: DialKeepAliveTime).`,
-    t`Or give the client the addresses of all members and no load balancer: etcd’s client balances by itself.`,
+    t`Raise its idle timeout (HAProxy: timeout client, server and tunnel; nginx: proxy_timeout) to one hour, and have the client send keepalives every 30 seconds (Go: DialKeepAliveTime).`,
+    t`Or skip the load balancer and give the client all member addresses: the etcd client does its own load balancing.`,
   ],
 });
 
 const describeTlsTermination = (named: LogLine, failed: readonly LogLine[]): Observation => ({
-  title: t`The load balancer in front of etcd ends TLS itself, so etcd does not get the client’s certificate`,
+  title: t`The load balancer in front of etcd terminates TLS, so etcd never sees the client certificate`,
   text: [quoteLine(named), ...failed.slice(0, 2).map(quoteLine)],
   lines: failed,
   instructions: [
-    t`Let it forward TCP unchanged (AWS: a network load balancer with a TCP listener; nginx: "stream"; HAProxy: "mode tcp"; an ingress: TLS passthrough). The name that clients dial then belongs into the certificates of all members.`,
-    t`Or give the client the addresses of all members and no load balancer: etcd’s client balances by itself.`,
+    t`Configure it to forward TCP unchanged (AWS: a network load balancer with a TCP listener; nginx: "stream"; HAProxy: "mode tcp"; an ingress: TLS passthrough). Every member’s certificate must then include the name that clients connect to.`,
+    t`Or skip the load balancer and give the client all member addresses: the etcd client does its own load balancing.`,
   ],
   commands: ['openssl s_client -connect HOST:PORT -showcerts </dev/null | grep issuer'],
 });
@@ -96,8 +96,8 @@ function detectCutOff(lines: readonly LogLine[], forwards: boolean): Observation
       text: [quoteLine(named), ...cut.slice(0, 2).map(quoteLine)],
       lines: cut,
       instructions: [
-        t`Give the client the addresses of all members and no load balancer: etcd’s client balances by itself.`,
-        t`If there has to be one, let it forward TCP unchanged (AWS: a network load balancer; nginx: "stream"; HAProxy: "mode tcp"), with time limits above those of idle watches.`,
+        t`Skip the load balancer and give the client all member addresses: the etcd client does its own load balancing.`,
+        t`If you need a load balancer, have it forward TCP unchanged (AWS: a network load balancer; nginx: "stream"; HAProxy: "mode tcp"), with timeouts long enough for idle watches.`,
       ],
     },
   ];
@@ -106,8 +106,8 @@ function detectCutOff(lines: readonly LogLine[], forwards: boolean): Observation
 export const proxyWithoutHttp2: Cause = {
   id: 'proxy-without-http2',
   family: 'protocol',
-  title: t`A load balancer or proxy decrypts TLS itself, or does not forward gRPC (HTTP/2)`,
-  explanation: t`Clients use gRPC to connect to etcd. gRPC needs HTTP/2 on the whole path, and the client certificate has to reach etcd. A load balancer that reads the requests (layer 7), a company proxy or a virus scanner breaks both and presents its own certificate; one that forwards TCP (layer 4, TLS passthrough) works.`,
+  title: t`A load balancer or proxy terminates TLS or does not forward gRPC (HTTP/2)`,
+  explanation: t`Clients use gRPC to connect to etcd. gRPC needs HTTP/2 end to end, and the client certificate must reach etcd. A layer 7 load balancer, corporate proxy or virus scanner breaks both and presents its own certificate; a load balancer that forwards TCP (layer 4, TLS passthrough) works.`,
   patterns: [
     IN_MESH,
     {
@@ -151,8 +151,8 @@ export const proxyWithoutHttp2: Cause = {
   blocksRequests: true,
   leadsTo: ['client-without-certificate', 'wrong-ca'],
   instructions: [
-    t`Configure the load balancer to forward TCP unchanged, or give the clients all member URLs and no load balancer: etcd’s client balances itself.`,
-    t`Exempt the members from a company’s proxy (no_proxy).`,
+    t`Configure the load balancer to forward TCP unchanged, or skip it and give clients all member URLs: the etcd client does its own load balancing.`,
+    t`Exempt the members from any corporate proxy (no_proxy).`,
   ],
   commands: ['openssl s_client -connect {target} -showcerts </dev/null | grep issuer'],
 };

@@ -9,14 +9,14 @@ const detectTlsOffDespiteFiles = forEachPort((member, port, prefix) => {
   const urls = listOutside(member, `listen-${port}-urls`);
   const file = findSetting(member, `${prefix}cert-file`);
   if (!file?.value || urls.length === 0 || urls.some(({ scheme }) => scheme !== 'http')) return undefined;
-  return t`has ${formatSetting(file)} and listens at ${urls.map(({ url }) => url).join(', ')} without TLS`;
+  return t`has ${formatSetting(file)} but listens on ${urls.map(({ url }) => url).join(', ')} without TLS`;
 });
 
 export const tlsOffDespiteFiles: Cause = {
   id: 'tls-off-despite-files',
   family: 'protocol',
   title: t`Certificate files are configured, but the listen URL is http, so TLS is off`,
-  explanation: t`The scheme of the listen URL decides whether etcd uses TLS. With http:// it ignores certificate, key and CA, and accepts every client without a certificate.`,
+  explanation: t`The scheme of the listen URL determines whether etcd uses TLS. With http://, etcd ignores the certificate, key and CA, and accepts any client without a certificate.`,
   patterns: [
     {
       match:
@@ -28,6 +28,6 @@ export const tlsOffDespiteFiles: Cause = {
   checks: [detectTlsOffDespiteFiles],
   ruledOutBy: [portHasTls],
   leadsTo: ['tls-to-http-port', 'peer-http-https-mix'],
-  instructions: t`Change --listen-client-urls and --advertise-client-urls (or the peer ones) to https:// and restart the member. Change the peer URLs of an existing cluster with "member update".`,
+  instructions: t`Change --listen-client-urls and --advertise-client-urls (or their peer equivalents) to https:// and restart the member. In an existing cluster, change the peer URLs with "member update".`,
   fixedBy: 'peer-tls',
 };

@@ -7,9 +7,9 @@ import { isPeerLine, NOT_TLS } from './shared.ts';
 export const tlsToHttpPort: Cause = {
   id: 'tls-to-http-port',
   family: 'protocol',
-  title: t`A client uses TLS on a port that answers in plain HTTP`,
-  explanation: t`The client’s URL begins with https://, but this port has no TLS: its listen URL is http:// (etcd then ignores its certificate files), it is the metrics port, or another program has the port.`,
-  confusedWith: { 'peer-http-https-mix': t`If a member dials a peer, the peer URLs are wrong.` },
+  title: t`A client uses TLS on a port that serves plain HTTP`,
+  explanation: t`The client’s URL starts with https://, but this port has no TLS: its listen URL is http:// (so etcd ignores its certificate files), it is the metrics port, or another program is using the port.`,
+  confusedWith: { 'peer-http-https-mix': t`If a member is connecting to a peer, the peer URLs are wrong.` },
   patterns: [
     {
       match: /http: server gave HTTP response to HTTPS client/,
@@ -52,12 +52,12 @@ export const tlsToHttpPort: Cause = {
   ],
   checks: [checkDials],
   blocksRequests: true,
-  instructions: t`Dial http://, or turn on TLS for this port with an https:// listen URL and certificate files.`,
+  instructions: t`Connect with http://, or enable TLS on this port with an https:// listen URL and certificate files.`,
   commands: ['curl -sS http://{target}/version', ({ settings }) => settings],
   fixedBy: 'replay',
   remedies: {
     profile: {
-      instructions: t`If it is the client port of a member, a replay gives it TLS, and all data stays. The metrics port has none: dial http:// there.`,
+      instructions: t`If this is a member’s client port, a replay enables TLS and keeps all data. The metrics port has no TLS: use http:// for it.`,
       commands: ['etcd-wizard replay PROFILE'],
     },
   },

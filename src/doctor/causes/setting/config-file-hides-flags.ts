@@ -15,7 +15,7 @@ const detectHiddenFlags = checkSettings((member) => {
   return member.settings.flatMap(({ flag, value, kind, hidden: [lost] = [] }) =>
     file === '' || kind !== 'default' || lost === undefined || lost.value === value || !GRAVE.test(flag)
       ? []
-      : t`--config-file=${file} hides ${flag}=${lost.value} (${lost.from}), but the file itself does not set it`,
+      : t`--config-file=${file} causes ${flag}=${lost.value} (${lost.from}) to be ignored, and the file does not set it`,
   );
 });
 
@@ -37,8 +37,8 @@ const detectOverriddenFlags = forEachMember((member, evidence) => {
 export const configFileHidesFlags: Cause = {
   id: 'config-file-hides-flags',
   family: 'setting',
-  title: t`With a configuration file all flags and variables are ignored`,
-  explanation: t`As soon as --config-file (or ETCD_CONFIG_FILE) is given, etcd reads that file and nothing else. Flags and variables beside it have no effect, without an error.`,
+  title: t`etcd ignores all flags and variables when a configuration file is set`,
+  explanation: t`When --config-file (or ETCD_CONFIG_FILE) is set, etcd reads only that file. It silently ignores all other flags and variables.`,
   // etcd prints at every start with a configuration file that it ignores the rest: that alone is not a fault.
   checks: [detectHiddenFlags, detectOverriddenFlags],
   leadsTo: ['key-pair-incomplete', 'cluster-id-mismatch', 'tls-to-http-port', 'client-without-certificate'],

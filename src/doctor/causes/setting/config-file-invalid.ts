@@ -13,10 +13,10 @@ const OF_KUBERNETES = /in object \*?\w+\./;
 
 /** How a value is written in YAML, by the type that Go names. 3.3 made --auto-compaction-retention a text, 3.4 --log-outputs a list. */
 const AS_TYPE: readonly (readonly [RegExp, string])[] = [
-  [/^string/, t`a text, in quotation marks`],
-  [/^\[\]/, t`a list: each value on a line of its own, behind "- "`],
-  [/^u?int|^float/, t`a number, without quotation marks and unit`],
-  [/^bool/, t`true or false, without quotation marks`],
+  [/^string/, t`a quoted string`],
+  [/^\[\]/, t`a list: one value per line, each starting with "- "`],
+  [/^u?int|^float/, t`a number, without quotes or a unit`],
+  [/^bool/, t`true or false, without quotes`],
 ];
 
 const OF_TLS = /^(?<peer>peer-)?(?<key>cert-file|key-file|trusted-ca-file|client-cert-auth|auto-tls)$/;
@@ -27,14 +27,14 @@ function correct(name: string): string | undefined {
   const [section = '', key] = name.split('.');
   const { peer, key: plain } = OF_TLS.exec(key ?? section)?.groups ?? {};
   if (plain !== undefined && key !== undefined && peer !== undefined)
-    return t`Under ${section} write ${plain} in the place of ${key}.`;
+    return t`Under ${section}, rename ${key} to ${plain}.`;
   if (plain !== undefined && key === undefined)
     return peer === undefined
       ? t`Move ${name} under client-transport-security.`
-      : t`Move ${name} under peer-transport-security, and write ${plain} there.`;
+      : t`Move ${name} under peer-transport-security and rename it to ${plain}.`;
   const hyphens = section.replaceAll('_', '-').toLowerCase();
   if (key !== undefined || hyphens === section || !isConfigKey([hyphens], undefined)) return undefined;
-  return t`Write ${hyphens} in the place of ${name}.`;
+  return t`Rename ${name} to ${hyphens}.`;
 }
 
 /** Keys of etcd's configuration file that have the name of a flag: those of TLS stand in two sections, without a prefix. */
@@ -49,7 +49,7 @@ const detectMisplacedKey: Check = ({ members, lines }) =>
       return [];
     const effects = lines.filter(({ raw }) => EFFECT.test(raw));
     return {
-      title: t`etcd ignores keys in its configuration file, because they have the names of flags`,
+      title: t`etcd ignores keys in its configuration file because they use flag names`,
       // detectUnknownKey already quotes the keys.
       text: effects.map(quoteLine),
       certainty: effects.some(({ isOwn }) => isOwn) ? 'proved' : 'likely',
@@ -61,7 +61,7 @@ const detectMisplacedKey: Check = ({ members, lines }) =>
 
 const detectUnknownKey = checkUnknownSettings(
   (member, name, from) => !/^(?:ETCD_|-)/.test(name) && isYaml(member, from),
-  (named) => t`the key ${named} is not a key of etcd’s configuration file, so etcd silently ignores it`,
+  (named) => t`the key ${named} is not valid in etcd’s configuration file, so etcd silently ignores it`,
 );
 
 const detectUnreadableConfigFile = forEachMember(({ name, configFile }) =>
@@ -73,8 +73,8 @@ const detectUnreadableConfigFile = forEachMember(({ name, configFile }) =>
 export const configFileInvalid: Cause = {
   id: 'config-file-invalid',
   family: 'setting',
-  title: t`The configuration file cannot be read as YAML, or a key in it is wrong`,
-  explanation: t`A tab, a wrong indentation or a missing space after a colon makes the whole file unreadable. A key that is misspelt or at the wrong level is ignored without a word: certificates belong under client-transport-security and peer-transport-security, and the keys are written with hyphens.`,
+  title: t`The configuration file is not valid YAML or has an incorrect key`,
+  explanation: t`A tab, incorrect indentation or a missing space after a colon makes the whole file unreadable. Misspelled or misplaced keys are silently ignored: certificates belong under client-transport-security and peer-transport-security, and keys use hyphens.`,
   patterns: [
     {
       match:
@@ -107,7 +107,7 @@ export const configFileInvalid: Cause = {
   ruledOutBy: [etcdIsRunning],
   // etcd ignores an unknown key, so the intended setting is missing.
   leadsTo: [...DOWN, 'key-pair-incomplete', 'wrong-ca'],
-  instructions: t`Compare the file with etcd.conf.yml.sample of this release: names, hyphens, indentation with spaces.`,
+  instructions: t`Compare the file with etcd.conf.yml.sample for this version: check names, hyphens and indentation (spaces only).`,
   commands: ['etcd --config-file FILE'],
   fixedBy: 'replay',
 };

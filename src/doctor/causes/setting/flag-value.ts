@@ -13,7 +13,7 @@ import { getTlsRange, TLS_VERSIONS } from '../protocol/shared.ts';
 import { SETTING_REMEDIES } from '../remedies.ts';
 import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 
-const CIPHER_SUITES = t`etcd on HOST does not accept --cipher-suites or the TLS versions: it takes Go’s names of suites of TLS 1.2, one of them with AES_128_GCM_SHA256, and none with TLS 1.3 alone.`;
+const CIPHER_SUITES = t`etcd on HOST rejects --cipher-suites or the TLS versions: use Go’s TLS 1.2 suite names, including one with AES_128_GCM_SHA256, and no suites if only TLS 1.3 is enabled.`;
 
 /** A missing or unreadable file is a separate cause; the setting that names it is correct. */
 const hasNoFileError = ({ raw }: LogLine): boolean =>
@@ -64,14 +64,14 @@ function explain({ raw, host }: LogLine): Refusal | undefined {
   if (WITHOUT_ADVERTISED.test(raw))
     return {
       title: t`--advertise-client-urls is missing`,
-      step: t`Add --advertise-client-urls (or ETCD_ADVERTISE_CLIENT_URLS) with the URL at which clients reach this host. etcd demands it beside --listen-client-urls, also where both are the same.`,
+      step: t`Set --advertise-client-urls (or ETCD_ADVERTISE_CLIENT_URLS) to the URL where clients reach this host. etcd requires it along with --listen-client-urls, even if both are the same.`,
     };
   const { value = '', flag, variable = '' } = INVALID.exec(raw)?.groups ?? {};
   // Images and scripts keep the release in this variable, and etcd takes it for its flag --version.
   if (variable === 'ETCD_VERSION')
     return {
-      title: t`etcd takes the variable ETCD_VERSION for its flag --version`,
-      step: t`Give that variable another name, or unset it for etcd: "env -u ETCD_VERSION etcd …".`,
+      title: t`etcd reads the ETCD_VERSION variable as its --version flag`,
+      step: t`Rename the variable, or unset it for etcd: "env -u ETCD_VERSION etcd …".`,
     };
   const name = flag ?? toFlagOfVariable(variable);
   const form = describeForm(name);
@@ -79,8 +79,8 @@ function explain({ raw, host }: LogLine): Refusal | undefined {
   return {
     title: t`--{flag} does not accept the value {value}`,
     values: { flag: name, value: `"${value}"` },
-    sentence: t`etcd on ${host ?? t`the member that printed this`} does not accept the value "${value}" for ${flag ?? variable.replace('ETCD_', '')}.`,
-    step: t`Write ${form} for --${name}.`,
+    sentence: t`etcd on ${host ?? t`the member that logged this`} does not accept the value "${value}" for ${flag ?? variable.replace('ETCD_', '')}.`,
+    step: t`Set --${name} to ${form}.`,
   };
 }
 
@@ -102,7 +102,7 @@ const detectConflictingAllowedNames = checkSettings((member) =>
   ['client', 'peer'].flatMap((side) => {
     const both = ['cn', 'hostname'].flatMap((kind) => findSetting(member, `${side}-cert-allowed-${kind}`) ?? []);
     if (both.length !== 2 || !both.every(({ value }) => value !== '')) return [];
-    return t`${formatList(both.map(formatSetting))} exclude each other`;
+    return t`${formatList(both.map(formatSetting))} are mutually exclusive`;
   }),
 );
 
@@ -141,7 +141,7 @@ const detectElectionTimeout = forEachMember((member, { members }) => {
   const slower = members.find((other) => (findTiming(other)?.heartbeatMs ?? 0) >= electionMs);
   const theirs = slower && findTiming(slower);
   if (theirs === undefined) return undefined;
-  return t`${member.name} has ${formatSetting(election)}, and ${slower?.name} ${formatSetting(theirs.heartbeat)}, so ${member.name} starts an election between two heartbeats.`;
+  return t`${member.name} has ${formatSetting(election)} and ${slower?.name} has ${formatSetting(theirs.heartbeat)}, so ${member.name} starts an election between heartbeats.`;
 });
 
 const detectInvalidFlagValue = checkSettings(({ settings }) =>
@@ -165,7 +165,7 @@ const detectInvalidCipherSuites = forEachMember((member) => {
       : suites.length > 0 && !suites.some((name) => NEEDED.test(name))
         ? t`HTTP/2 also requires TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256`
         : from > to
-          ? t`--tls-min-version=${min} is above --tls-max-version=${max}`
+          ? t`--tls-min-version=${min} is higher than --tls-max-version=${max}`
           : [min, max].some((version) => version !== '' && !TLS_VERSIONS.includes(version))
             ? t`the version must be TLS1.2 or TLS1.3`
             : undefined;
@@ -176,8 +176,8 @@ const detectInvalidCipherSuites = forEachMember((member) => {
 export const flagValue: Cause = {
   id: 'flag-value',
   family: 'setting',
-  title: t`etcd does not accept the value of a setting, or one that belongs to it is missing`,
-  explanation: t`The value has the wrong form or is out of range: a number with a unit, a word that is not among the choices, a list where only one value is allowed. Or two settings do not fit: --listen-client-urls needs --advertise-client-urls, and --election-timeout must be at least five times --heartbeat-interval, with the same values on all members.`,
+  title: t`A setting has an invalid value, or a related setting is missing`,
+  explanation: t`The value is malformed or out of range: a number with a unit, an unknown option or a list where only one value is allowed. Or two settings conflict: --listen-client-urls requires --advertise-client-urls, and --election-timeout must be at least five times --heartbeat-interval, with the same values on all members.`,
   patterns: [
     {
       match: /invalid (?:boolean )?value (?<value>"[^"]{0,400}") for (?:flag )?(?:ETCD_|-{1,2})(?<flag>[\w-]{1,80})/,
@@ -189,7 +189,7 @@ export const flagValue: Cause = {
       match: /this etcd process must advertise accessible url/,
       on: 'text',
       certainty: 'proved',
-      summary: t`On HOST --advertise-client-urls is missing: the URL at which clients reach etcd.`,
+      summary: t`--advertise-client-urls, the URL where clients reach etcd, is missing on HOST.`,
     },
     {
       match:
@@ -210,13 +210,13 @@ export const flagValue: Cause = {
       match:
         /problem loading JWT options|unknown (?:JWT options|token type|token specific option)|invalid token (?:specific )?option|failed to (?:read|parse) (?:public|private) key .{0,200}jwt|failed to create token provider/,
       on: 'text',
-      summary: t`etcd on HOST cannot use --auth-token: "simple", or jwt,pub-key=…,priv-key=…,sign-method=RS256 with readable keys.`,
+      summary: t`etcd on HOST cannot use --auth-token: expected "simple", or jwt,pub-key=…,priv-key=…,sign-method=RS256 with readable keys.`,
       when: hasNoFileError,
     },
     {
       match: /failed to get (?:peer|client) self-signed certs|could not get certs/,
       on: 'text',
-      summary: t`etcd on HOST cannot create the certificates for --auto-tls in its data directory. Give it certificates from a CA instead.`,
+      summary: t`etcd on HOST cannot create the certificates for --auto-tls in its data directory. Use certificates from a CA instead.`,
       when: hasNoFileError,
     },
     {
@@ -236,16 +236,16 @@ export const flagValue: Cause = {
       match: /cannot set --(?<old>[\w-]+) and --[\w-]+ at the same time, please use --(?<kept>[\w-]+) only/,
       on: 'text',
       certainty: 'proved',
-      title: t`One setting is given under its old and its new name`,
-      instructions: t`Take --{old} out, and keep --{kept}: both are the same setting.`,
+      title: t`A setting is specified under both its old and new names`,
+      instructions: t`Remove --{old} and keep --{kept}: they are the same setting.`,
       commands: [({ settings }) => settings],
     },
     {
       match: /cannot specify both flags: --(?<old>[\w-]+)=\S+ and --(?<kept>\S+) at the same time/,
       on: 'text',
       certainty: 'proved',
-      title: t`One setting is given under its old and its new name`,
-      instructions: t`Take --{old} out, and keep --{kept}: both are the same setting.`,
+      title: t`A setting is specified under both its old and new names`,
+      instructions: t`Remove --{old} and keep --{kept}: they are the same setting.`,
       commands: [({ settings }) => settings],
     },
     {
@@ -304,5 +304,5 @@ export const flagValue: Cause = {
   commands: [({ settings }) => settings, 'etcd --help'],
   fixedBy: 'replay',
   unitDirectives: /^ExecStart$/,
-  remedies: { ...SETTING_REMEDIES, profile: { instructions: ['…', t`In the profile it is under etcd.extraArgs.`] } },
+  remedies: { ...SETTING_REMEDIES, profile: { instructions: ['…', t`In the profile, it is under etcd.extraArgs.`] } },
 };

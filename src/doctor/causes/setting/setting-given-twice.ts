@@ -26,8 +26,8 @@ const detectSettingGivenTwice = checkSettings((member) => {
 export const settingGivenTwice: Cause = {
   id: 'setting-given-twice',
   family: 'setting',
-  title: t`The same setting is given both as a variable and as a flag`,
-  explanation: t`etcd and etcdctl refuse to start when ETCD_… (or ETCDCTL_…) and the flag of the same name are both set, even to the same value. etcd also reads the variables of its service’s EnvironmentFile.`,
+  title: t`The same setting is specified as both a variable and a flag`,
+  explanation: t`etcd and etcdctl refuse to start when ETCD_… (or ETCDCTL_…) and the matching flag are both set, even to the same value. etcd also reads variables from its service’s EnvironmentFile.`,
   patterns: [
     {
       match: /conflicting environment variable(?: "(?<name>\w{1,80})")? is shadowed by corresponding command-line flag/,
@@ -40,8 +40,8 @@ export const settingGivenTwice: Cause = {
   ruledOutBy: [etcdIsRunning],
   leadsTo: DOWN,
   instructions: [
-    t`Unset the variable {name}, or take the flag out.`,
-    t`etcdctl 3.6.0 reports this at "endpoint health" without any flag: that is its own fault, which 3.6.1 does not have.`,
+    t`Unset the variable {name}, or remove the flag.`,
+    t`etcdctl 3.6.0 reports this for "endpoint health" even without flags: this bug is fixed in 3.6.1.`,
   ],
   commands: ['env | grep ^ETCD', ({ select }) => select('Environment', 'EnvironmentFiles')],
   fixedBy: 'replay',

@@ -30,7 +30,7 @@ const detectOutdatedSettings = forEachMember((member, evidence) => {
   if (changed.length > 0 || modifiedAt <= startedAt + CLOCK_MS) return changed;
   return {
     certainty: 'likely',
-    text: t`${path} on ${name} was changed at ${formatTime(modifiedAt)}, but etcd has been running since ${formatTime(startedAt)} and has not read the change.`,
+    text: t`${path} on ${name} changed at ${formatTime(modifiedAt)}, but etcd has been running since ${formatTime(startedAt)} and has not read the change.`,
   };
 });
 
@@ -58,7 +58,7 @@ const detectOtherCertificate = forEachDial((dial, evidence) => {
   const isMounted = file.inside?.mounted === true;
   return {
     ...(!isMounted && { certainty: 'likely', isManual: true }),
-    text: t`${dial.url} sends the certificate ${sent.serial} of "${sent.subject}", valid until ${formatTime(sent.notAfter)}; ${formatFile(file, dial.to)} holds ${own.serial} of "${own.subject}", valid until ${formatTime(own.notAfter)}.`,
+    text: t`${dial.url} sends the certificate ${sent.serial} for "${sent.subject}", valid until ${formatTime(sent.notAfter)}; ${formatFile(file, dial.to)} contains ${own.serial} for "${own.subject}", valid until ${formatTime(own.notAfter)}.`,
     values: { target: dial.url, file: file.path },
   };
 });
@@ -97,9 +97,9 @@ function findIgnoredFile(
 const STEPS: Readonly<Record<'environment' | 'config-file' | 'flag', Remedy>> = {
   environment: {
     instructions: [
-      t`Have the service read that file: in a systemd unit, add EnvironmentFile= with its path under [Service].`,
+      t`Make the service read that file: in a systemd unit, add EnvironmentFile= with the path under [Service].`,
       ifContainer(t`For a container, use --env-file, or env_file in a Compose file.`),
-      t`Then have systemd read the unit, and start etcd again. Its first lines name what it uses.`,
+      t`Then reload systemd and restart etcd. Its first log lines show the effective settings.`,
     ],
     commands: [
       ({ select }) => select('EnvironmentFiles', 'Environment'),
@@ -108,7 +108,7 @@ const STEPS: Readonly<Record<'environment' | 'config-file' | 'flag', Remedy>> = 
     ],
   },
   'config-file': {
-    instructions: t`etcd reads no configuration file by itself: start it with --config-file and the path of yours. It then ignores all other flags and variables.`,
+    instructions: t`etcd does not read a configuration file by default: start it with --config-file and the path to your file. It then ignores all other flags and variables.`,
     commands: [({ settings }) => settings, ({ reload }) => reload, ({ restart }) => restart],
   },
   flag: { instructions: '…' },
@@ -122,11 +122,11 @@ const detectUnreadSettings: Check = inPastedText((evidence) => {
   const ignored = findIgnoredFile(lines, release);
   if (ignored !== undefined)
     return {
-      title: t`etcd ${release ?? ''} does not read the file that ETCD_CONFIG_FILE names`,
+      title: t`etcd ${release ?? ''} does not read the file set in ETCD_CONFIG_FILE`,
       text: [quoteLine(ignored.line), ...effects.slice(0, 1).map(quoteLine)],
       values: { file: ignored.file },
       lines: [ignored.line, ...effects],
-      instructions: t`Before 3.4 etcd accepts this variable and ignores the file, so all of its settings are missing. Start it with the flag --config-file={file}, or use etcd 3.4 or later.`,
+      instructions: t`Before 3.4, etcd accepts this variable but ignores the file, so none of its settings apply. Start etcd with --config-file={file}, or use etcd 3.4 or later.`,
       commands: [({ settings }) => settings, ({ restart }) => restart],
     };
   const [member, ...others] = members.filter(({ settings }) => settings.length > 0);
@@ -137,9 +137,9 @@ const detectUnreadSettings: Check = inPastedText((evidence) => {
   const kind = unread[0]?.kind;
   if (kind === undefined || kind === 'default') return [];
   return {
-    title: t`etcd does not use the settings that the text shows, but its defaults`,
+    title: t`etcd uses its defaults instead of the settings in the text`,
     text: [
-      t`The settings have ${formatList(unread.map(({ flag, value }) => `${flag}=${value}`))}, and etcd says that it uses its defaults.`,
+      t`The settings include ${formatList(unread.map(({ flag, value }) => `${flag}=${value}`))}, but etcd reports that it uses its defaults.`,
       ...effects.slice(0, 2).map(quoteLine),
     ],
     hosts: [member.name],
@@ -161,10 +161,10 @@ const detectOldAddress: Check = inPastedText(({ lines }) => {
   if (command === undefined || refused.length === 0) return [];
   if (!lines.some(({ raw }) => IS_SECOND.test(raw))) return [];
   return {
-    title: t`etcd listens on localhost alone: since 2.0, --addr only tells others an address`,
+    title: t`etcd listens only on localhost: since 2.0, --addr only advertises an address`,
     text: [command, ...refused.slice(0, 1)].map(quoteLine),
     lines: refused,
-    instructions: t`Leave --addr out, and start etcd with --listen-client-urls=http://0.0.0.0:2379,http://0.0.0.0:4001 and --advertise-client-urls=http://ADDRESS:2379,http://ADDRESS:4001. ADDRESS is what clients reach: of a container, that of its host, with both ports published.`,
+    instructions: t`Remove --addr and start etcd with --listen-client-urls=http://0.0.0.0:2379,http://0.0.0.0:4001 and --advertise-client-urls=http://ADDRESS:2379,http://ADDRESS:4001. ADDRESS is what clients connect to: for a container, its host’s address, with both ports published.`,
   };
 });
 
@@ -172,7 +172,7 @@ export const settingsNotInForce: Cause = {
   id: 'settings-not-in-force',
   family: 'setting',
   title: t`Settings or files were changed, but the running etcd still uses the old ones`,
-  explanation: t`etcd reads its flags, variables, configuration file and CA files only when it starts; certificates and keys it reads on each connection. After a change of the unit file, systemd has to read that first (daemon-reload). A single file mounted into a container stays the old one when it is replaced outside. If a member sends another certificate than its file holds, another etcd may also answer at that address.`,
+  explanation: t`etcd reads its flags, variables, configuration file and CA files only at startup; it reads certificates and keys on each connection. After a unit file changes, systemd must reload it first (daemon-reload). A single file mounted into a container is not updated when it is replaced on the host. If a member presents a certificate that differs from its file, a different etcd may also be responding at that address.`,
   checks: [detectOutdatedSettings, detectOutdatedCa, detectOtherCertificate, detectUnreadSettings, detectOldAddress],
   leadsTo: [
     'tls-to-http-port',
@@ -189,9 +189,9 @@ export const settingsNotInForce: Cause = {
     'data-dir-not-writable',
   ],
   instructions: [
-    t`Reload the unit and restart the members one by one, each after the previous one is healthy again.`,
+    t`Reload the unit and restart the members one at a time, waiting for each to become healthy.`,
     ifContainer(
-      t`Recreate a container that has the old file, and mount the folder, not the single file: the next renewal then takes effect by itself.`,
+      t`Recreate any container that has the old file, and mount the directory instead of the single file: the next renewal then takes effect automatically.`,
     ),
   ],
   commands: [({ reload }) => reload, ({ restart }) => restart],

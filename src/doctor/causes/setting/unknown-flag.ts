@@ -28,8 +28,8 @@ const detectFlagOfOtherRelease: Check = inPastedText((evidence) => {
       const known = isKnownFlag(flag, release) ? undefined : explainFlag(flag, release);
       if (kind !== 'flag' || known === undefined) return [];
       return {
-        title: t`etcd ${release} does not have the flag --{flag}`,
-        text: t`${name} is started with --${flag}, and the text names etcd ${release}.`,
+        title: t`etcd ${release} does not support the flag --{flag}`,
+        text: t`${name} is started with --${flag}, and the text mentions etcd ${release}.`,
         hosts: [name],
         values: { flag },
         lines: ends,
@@ -55,29 +55,30 @@ const OF_OLD: Readonly<Record<string, string>> = {
 
 /** Advice for removed flags without a direct successor. */
 const INSTEAD: Readonly<Record<string, string>> = {
-  'enable-v2': t`The old API (v2) is gone: leave the flag out once no client uses it any more.`,
-  proxy: t`Start "etcd gateway" or "etcd grpc-proxy" in its place.`,
+  'enable-v2': t`The old v2 API was removed: drop the flag once no client uses that API.`,
+  proxy: t`Run "etcd gateway" or "etcd grpc-proxy" instead.`,
   'ca-file': t`Use --trusted-ca-file with --client-cert-auth.`,
   'peer-ca-file': t`Use --peer-trusted-ca-file with --peer-client-cert-auth.`,
 };
 
 function explainFlag(flag: string, release: string | undefined): string | undefined {
   const successor = OF_OLD[flag];
-  if (successor !== undefined) return t`etcd 3.0 removed --${flag}. Use --${successor}, whose values are whole URLs.`;
+  if (successor !== undefined) return t`etcd 3.0 removed --${flag}. Use --${successor}, which accepts full URLs.`;
   const having = LATEST_RELEASES.filter((each) => isKnownFlag(flag, each)).map(getMinorVersion);
   const [first, last = first] = [having[0], having.at(-1)];
   if (first === undefined || last === undefined) {
     const nearest = findNearestName(flag, MEANT_VARIABLES.map(toFlagOfVariable));
-    return nearest && t`No release of etcd has --${flag}. Write --${nearest}, if that was meant.`;
+    return nearest && t`No etcd version has --${flag}. Use --${nearest} if that is what you meant.`;
   }
   if (having.length === LATEST_RELEASES.length)
-    return t`Every release since 2.0 has --${flag}. So another program starts here, or a much older etcd: see where it is, and which one.`;
+    return t`Every version since 2.0 has --${flag}. So a different program or a much older etcd is being started: check its path and version.`;
   const lacking = LATEST_RELEASES.filter((each) => !isKnownFlag(flag, each));
   const without = release !== undefined && !isKnownFlag(flag, release) ? release : lacking.at(-1);
   const problem = without === undefined ? undefined : findFlagProblem(flag, without);
   if (INSTEAD[flag] === undefined && problem?.includes(flag) === false) return `--${flag}: ${problem}.`;
-  const where = first === last ? t`Only etcd ${first} has --${flag}.` : t`etcd ${first} to ${last} have --${flag}.`;
-  return `${where} ${INSTEAD[flag] ?? t`Leave it out, or run one of these releases.`}`;
+  const where =
+    first === last ? t`Only etcd ${first} supports --${flag}.` : t`etcd ${first} to ${last} support --${flag}.`;
+  return `${where} ${INSTEAD[flag] ?? t`Remove the flag, or run a version that supports it.`}`;
 }
 
 const OF_TOOL = /\betcd(?:ctl|utl)\b/;
@@ -96,8 +97,11 @@ const detectRefusedFlag: Check = ({ lines }) =>
     if (name === undefined || known === undefined || isGivenToTool(name, lines)) return [];
     return {
       ...citeLine(line),
-      title: t`This etcd does not have the flag --{flag}`,
-      text: [t`The etcd on ${line.host ?? t`the member that printed this`} has no flag ${name}.`, quoteLine(line)],
+      title: t`This etcd does not support the flag --{flag}`,
+      text: [
+        t`etcd on ${line.host ?? t`the member that logged this`} does not support the flag ${name}.`,
+        quoteLine(line),
+      ],
       certainty: line.isOwn ? 'proved' : 'likely',
       values: { flag: name },
       instructions: known,
@@ -115,8 +119,8 @@ const detectUnknownFlag = checkUnknownSettings(
 export const unknownFlag: Cause = {
   id: 'unknown-flag',
   family: 'setting',
-  title: t`This etcd does not support a flag that it was started with`,
-  explanation: t`The flag is misspelt, or this release does not have it. Settings written for 3.4 can keep a 3.5 from starting (--debug, --log-package-levels, --logger=capnslog), and those for 3.5 a 3.6 (--enable-v2, --proxy, --experimental-…).`,
+  title: t`etcd was started with a flag that it does not support`,
+  explanation: t`The flag is misspelled, or this version does not support it. Settings written for 3.4 can prevent 3.5 from starting (--debug, --log-package-levels, --logger=capnslog), and settings for 3.5 can do the same to 3.6 (--enable-v2, --proxy, --experimental-…).`,
   patterns: [
     {
       match: /'[A-Z]\w+=[^']{0,200}' is not a valid flag/,
@@ -133,7 +137,7 @@ export const unknownFlag: Cause = {
     {
       match: /(?<!Incorrect Usage: )flag provided but not defined: -+(?<flag>[\w-]{1,80})/,
       certainty: 'proved',
-      summary: t`The etcd on HOST has no flag $1.`,
+      summary: t`etcd on HOST does not support the flag $1.`,
       when: ({ program }, { groups }, lines) =>
         program !== 'etcdctl' &&
         !isGivenToTool(groups?.flag ?? '', lines) &&
@@ -159,7 +163,7 @@ export const unknownFlag: Cause = {
   ruledOutBy: [etcdIsRunning],
   suggestedBy: { upgraded: 4, downgraded: 3 },
   leadsTo: DOWN,
-  instructions: t`Remove or correct {flag}; "etcd --help" lists the flags of this version. An unknown word is often the rest of a value that contains a space, or starts with a long dash (–) that a web page or a text editor made of two hyphens.`,
+  instructions: t`Remove or correct {flag}; "etcd --help" lists this version’s flags. An unknown word is often the rest of a value that contains a space, or it starts with a long dash (–) that a web page or text editor substituted for two hyphens.`,
   commands: ['etcd --version', 'etcd --help 2>&1 | grep -- FLAG', ({ settings }) => settings],
   fixedBy: 'replay',
   unitDirectives: /^ExecStart$/,

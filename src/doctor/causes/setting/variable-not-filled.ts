@@ -20,9 +20,9 @@ const detectUnfilledVariable: Check = ({ lines }) =>
     if (variable === undefined) return [];
     return {
       ...citeLine(line),
-      title: t`etcd got {variable} itself, and not its value`,
+      title: t`etcd received a literal {variable} instead of its value`,
       values: { variable },
-      instructions: t`Write the value in the place of ${variable}. An EnvironmentFile of systemd and a configuration file of etcd fill in no variables, and systemd knows %H and the like only in the unit itself.`,
+      instructions: t`Replace ${variable} with its value. Variables are not expanded in a systemd EnvironmentFile or an etcd configuration file, and systemd expands specifiers such as %H only in the unit itself.`,
       commands: [({ settings }) => settings],
     };
   });
@@ -30,9 +30,9 @@ const detectUnfilledVariable: Check = ({ lines }) =>
 export const variableNotFilled: Cause = {
   id: 'variable-not-filled',
   family: 'setting',
-  title: t`A variable in etcd’s settings was not replaced by its value`,
-  explanation: t`A shell replaces variables such as $IP before it starts etcd. systemd does so only in the commands of a unit, Docker Compose only in its own file, and etcd never.`,
+  title: t`A variable in etcd’s settings was not expanded`,
+  explanation: t`A shell expands variables such as $IP before it starts etcd. systemd expands them only in a unit’s commands, Docker Compose only in its own file, and etcd never does.`,
   checks: [detectUnfilledVariable],
   leadsTo: [...DOWN, 'url-invalid', 'name-unknown', 'initial-cluster-mismatch'],
-  instructions: t`Write the value in the place of the variable.`,
+  instructions: t`Replace the variable with its value.`,
 };

@@ -23,7 +23,7 @@ const detectPrivilegedPort = forEachUrl(LISTEN_FLAGS, ({ parts, member: { notRun
   const port = Number(parts?.port);
   const { user = 'root' } = process ?? notRunning ?? {};
   if (notRunning === undefined || !(port > 0 && port < PRIVILEGED) || user === 'root') return undefined;
-  return t` has a port below ${PRIVILEGED}, but etcd runs as ${user}`;
+  return t` uses a port below ${PRIVILEGED}, but etcd runs as ${user}`;
 });
 
 const LACKING = /listen tcp[46]? (?<address>\S{1,100}?): bind: cannot assign requested address/;
@@ -48,8 +48,8 @@ const detectLateAddress: Check = ({ lines, userContext = [] }) => {
       title: t`etcd starts before its host has the address {address}`,
       values: { address: address.replace(/:\d+$/, '') },
       instructions: [
-        t`See whether the host has the address now. If so, let etcd wait for the network: After=network-online.target and Wants=network-online.target under [Unit], and Restart=on-failure under [Service].`,
-        t`If the host has another address since it was restarted, give it the old one back, best a fixed one.`,
+        t`Check whether the host has the address now. If so, make etcd wait for the network: set After=network-online.target and Wants=network-online.target under [Unit], and Restart=on-failure under [Service].`,
+        t`If the host’s address changed after a reboot, restore the old one, ideally as a static address.`,
       ],
       commands: ['ip -brief address', 'systemctl edit etcd'],
     };
@@ -59,13 +59,13 @@ const detectLateAddress: Check = ({ lines, userContext = [] }) => {
 export const addressNotLocal: Cause = {
   id: 'address-not-local',
   family: 'start',
-  title: t`etcd is configured to listen on an address or port that it cannot have on this host`,
-  explanation: t`A listen URL needs an address of the host itself ("ip address" lists them). The public address of a cloud machine is usually not among them, and DHCP may have changed yours. Only advertise URLs may have other addresses. Without IPv6 in the kernel or the container it has no IPv6 address, and link-local ones (fe80::…) do not work. Ports below 1024 are for root (or a service with CAP_NET_BIND_SERVICE).`,
+  title: t`etcd is configured to listen on an address or port that it cannot bind on this host`,
+  explanation: t`A listen URL must use one of the host’s own addresses ("ip address" lists them). A cloud instance’s public address is usually not among them, and DHCP may have changed yours. Only advertise URLs may use other addresses. If the kernel or container lacks IPv6, there is no IPv6 address, and link-local addresses (fe80::…) do not work. Ports below 1024 require root (or a service with CAP_NET_BIND_SERVICE).`,
   patterns: [
     {
       match: /listen tcp[46]? (?<address>\S{1,100}?): bind: cannot assign requested address/,
       certainty: 'proved',
-      title: t`etcd is to listen on {address}, an address that its host does not have`,
+      title: t`etcd is set to listen on {address}, but its host does not have that address`,
       summary: t`HOST does not have the address $1.`,
     },
     {
@@ -85,21 +85,21 @@ export const addressNotLocal: Cause = {
   ruledOutBy: [hostHasAddress, etcdIsRunning],
   suggestedBy: { 'address-changed': 5, rebooted: 2 },
   leadsTo: DOWN,
-  instructions: t`Compare {address} with the host’s addresses; listen on one that it has (or on 0.0.0.0), on a port above 1023, and advertise the public one.`,
+  instructions: t`Compare {address} with the host’s addresses; listen on one of them (or on 0.0.0.0) with a port above 1023, and advertise the public address.`,
   commands: ['ip -brief address'],
   fixedBy: 'replay',
   remedies: {
     profile: {
       instructions: [
         '…',
-        t`If the host has another address for good, tell the cluster (all data stays); after a new router, with an --address for each member.`,
+        t`If the host’s address changed permanently, update the cluster (all data is kept); after replacing a router, pass an --address for each member.`,
       ],
       commands: ['etcd-wizard member update PROFILE --address NAME=IP'],
     },
     k0s: {
       instructions: [
-        t`k0s gives etcd the address spec.storage.etcd.peerAddress of its configuration file. Write one there that the host has ({address} is none), and start k0s again.`,
-        t`If the host has a new address for good, etcd’s member list needs it, too: the other controllers go on dialling the old one.`,
+        t`k0s gives etcd the address in spec.storage.etcd.peerAddress of its configuration file. Set it to one of the host’s addresses ({address} is not one) and restart k0s.`,
+        t`If the host’s address changed permanently, update etcd’s member list too: the other controllers keep connecting to the old address.`,
       ],
       commands: [
         'ip -brief address',
@@ -110,13 +110,13 @@ export const addressNotLocal: Cause = {
     },
     'static-pod': {
       instructions: [
-        t`kubeadm wrote the address that the host had then into etcd’s manifest. The simplest is to give the host that address back, as a second one: certificates and member list have it, too.`,
-        t`If it has a new one for good: change it in the manifests of /etc/kubernetes/manifests, issue the certificates again for it, and tell the cluster ("etcdctl member update").`,
+        t`kubeadm wrote the host’s address at the time into the etcd manifest. The simplest fix is to add that address back to the host as a secondary address: the certificates and member list use it too.`,
+        t`If the address changed permanently, update the manifests in /etc/kubernetes/manifests, reissue the certificates for the new address and update the cluster ("etcdctl member update").`,
       ],
       commands: ['ip -brief address', 'sudo grep -n -e "-urls=" /etc/kubernetes/manifests/etcd.yaml'],
     },
     rke: {
-      instructions: t`RKE takes it from "address" and "internal_address" in cluster.yml. Write one there that the host has (a cloud machine rarely has its public one), then run "rke up".`,
+      instructions: t`RKE reads the address from "address" and "internal_address" in cluster.yml. Set one that the host has (a cloud instance rarely has its public address), then run "rke up".`,
       commands: ['ip -brief address', 'grep -n address cluster.yml'],
     },
   },

@@ -35,9 +35,9 @@ const detectLateStart: Check = inPastedText(({ lines }) => {
   if (first === undefined || first.late <= 0 || first.late > MAX_LATE_MS) return [];
   return {
     ...citeLine(gaveUp),
-    title: t`The program that waits for etcd gave up {late} before etcd was there`,
+    title: t`The program waiting for etcd gave up {late} before etcd came up`,
     text: [
-      t`etcd shows its first sign of life ${formatDuration(first.late)} after that.`,
+      t`etcd shows its first sign of life ${formatDuration(first.late)} later.`,
       quoteLine(gaveUp),
       quoteLine(first.line),
     ],
@@ -48,14 +48,14 @@ const detectLateStart: Check = inPastedText(({ lines }) => {
 export const callerGaveUp: Cause = {
   id: 'caller-gave-up',
   family: 'start',
-  title: t`The program that waits for etcd gave up before etcd was there`,
-  explanation: t`kubeadm and other installers wait for a fixed time. etcd itself comes up, only later: its image still has to be fetched, or the disk is slow. Its member may already be in the list of the cluster, which then waits for it.`,
+  title: t`The program waiting for etcd gave up before etcd came up`,
+  explanation: t`kubeadm and other installers have a fixed timeout. etcd does come up, but too late: its image has to be pulled first, or the disk is slow. The member may already be in the member list, in which case the cluster waits for it.`,
   checks: [detectLateStart],
   leadsTo: ['service-restarts', 'member-not-started'],
   instructions: [
-    t`See what took the time between the creation of etcd’s container and its first line: most often the image. Fetch the images before the next try (kubeadm config images pull).`,
-    t`If etcd runs on this host now, look at the member list from another one. Before this host joins once more, undo the half join there (kubeadm reset on this new host alone), and see that its entry has left the member list.`,
-    t`Newer releases of kubeadm wait longer.`,
+    t`Check what caused the delay between the creation of etcd’s container and its first log line: usually the image pull. Pull the images before you retry (kubeadm config images pull).`,
+    t`If etcd is now running on this host, check the member list from another host. Before this host joins again, undo the partial join (kubeadm reset on this new host only) and make sure its entry is gone from the member list.`,
+    t`Newer versions of kubeadm wait longer.`,
   ],
   commands: ['sudo crictl ps -a | grep etcd', ({ log }) => log(), 'etcdctl member list -w table'],
 };

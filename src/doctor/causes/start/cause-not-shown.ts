@@ -4,8 +4,8 @@ import type { Cause } from '../types.ts';
 export const causeNotShown: Cause = {
   id: 'cause-not-shown',
   family: 'start',
-  title: t`Something is wrong, and the text does not show why`,
-  explanation: t`None of the lines names a cause that is known here. That does not mean that all is well: most often the decisive line is further up in the log, or in the log of another member or program.`,
-  instructions: t`Add the log of etcd from its last start on, and the whole output of the command that fails.`,
+  title: t`Something is wrong, but the text does not show why`,
+  explanation: t`None of the lines matches a known cause. That does not mean everything is fine: the relevant line is usually earlier in the log, or in the log of another member or program.`,
+  instructions: t`Add the etcd log since its last start, and the full output of the failing command.`,
   commands: [({ log }) => log(1000)],
 };

@@ -8,40 +8,40 @@ import { type Cause, DOWN, type Pattern } from '../types.ts';
 const IMAGE_PATTERNS: readonly Pattern[] = [
   {
     match: /iptables: No chain\/target\/match by that name/,
-    title: t`Docker’s rules in the firewall are gone, so it cannot publish the port`,
-    instructions: t`Something emptied the firewall or loaded it anew. Restart Docker: it writes its rules again. Its containers restart with it.`,
+    title: t`Docker’s firewall rules are gone, so it cannot publish the port`,
+    instructions: t`Something flushed or reloaded the firewall. Restart Docker to recreate its rules. This also restarts its containers.`,
     commands: ['sudo systemctl restart docker', 'sudo iptables -t nat -S DOCKER'],
   },
   {
     match: /permission denied while trying to connect to the Docker daemon socket/,
-    title: t`Your user may not use Docker`,
-    instructions: t`Put sudo before the command, or add your user to the group docker (which makes it as mighty as root) and log in again.`,
+    title: t`Your user is not allowed to use Docker`,
+    instructions: t`Run the command with sudo, or add your user to the docker group (equivalent to root access) and log in again.`,
     commands: ['sudo docker ps', 'sudo usermod -aG docker "$USER"'],
   },
   {
     match: /Error response from daemon: Get "?https:\/\/(?<registry>[\w.-]+)\/v\d\//,
-    title: t`Docker does not reach {registry}, so it cannot fetch the image`,
+    title: t`Docker cannot reach {registry} to pull the image`,
     instructions: [
-      t`Open the way to it, or give the Docker service its proxy (HTTPS_PROXY in a drop-in of docker.service): variables of your shell do not reach it.`,
-      t`etcd’s image is also at quay.io/coreos/etcd and registry.k8s.io/etcd. Or fetch it on another machine, and bring it here with "docker save" and "docker load".`,
+      t`Allow access to the registry, or set a proxy for the Docker service (HTTPS_PROXY in a docker.service drop-in): it does not see your shell variables.`,
+      t`The etcd image is also available at quay.io/coreos/etcd and registry.k8s.io/etcd. Or pull it on another machine and transfer it with "docker save" and "docker load".`,
     ],
     commands: ['curl -sSI https://{registry}/v2/', 'systemctl show docker -p Environment'],
   },
   {
     match: /exec(?:: "?| )(?:\/\S*\/)?(?<shell>ba|da|a)?sh"?: (?:executable file not found|stat |no such file)/,
-    title: t`The image of etcd has no shell, so nothing is wrong with the container`,
+    title: t`The etcd image has no shell; nothing is wrong with the container`,
     instructions: [
-      t`Newer images have only etcd’s own programs. Call them without "sh -c": docker exec CONTAINER etcdctl endpoint health`,
-      t`For a shell beside etcd start another container in its network and with its files: docker run --rm -it --network container:CONTAINER --volumes-from CONTAINER alpine sh. In Kubernetes "kubectl debug" does that.`,
+      t`Newer images contain only the etcd binaries. Run them without "sh -c": docker exec CONTAINER etcdctl endpoint health`,
+      t`To get a shell, start another container that shares etcd’s network and volumes: docker run --rm -it --network container:CONTAINER --volumes-from CONTAINER alpine sh. In Kubernetes, use "kubectl debug".`,
     ],
     commands: ['sudo docker exec CONTAINER etcdctl endpoint health'],
   },
   {
     match: /container name "\/?(?<name>[\w.-]{1,100})" is already in use/,
-    title: t`There is already a container named {name}, perhaps a stopped one`,
+    title: t`A container named {name} already exists, possibly stopped`,
     instructions: [
-      t`See whether it runs, and whether it is the etcd that you want: then start it again, and make none.`,
-      t`If it is to be replaced, look first where its data is. A folder or volume of the host stays; what is only in the container goes with it. Renaming the old one keeps both.`,
+      t`Check whether it is running and is the etcd you want: if so, restart it instead of creating a new container.`,
+      t`To replace it, first check where its data is. A host directory or volume is kept; data stored only in the container is deleted with it. Renaming the old container keeps both.`,
     ],
     commands: [
       'sudo docker ps -a --filter name={name}',
@@ -52,8 +52,8 @@ const IMAGE_PATTERNS: readonly Pattern[] = [
   },
   {
     match: /manifest (?:for (?<image>\S*etcd\S*:)(?<tag>\d[\w.-]*) not found|unknown: .*etcd:\d)/,
-    title: t`The registry has no image with this tag: those of etcd begin with "v"`,
-    instructions: t`Take {image}v{tag}, with the "v" before the number.`,
+    title: t`The registry has no image with this tag: etcd tags start with "v"`,
+    instructions: t`Use {image}v{tag}, with "v" before the version number.`,
     commands: ['sudo docker pull {image}v{tag}'],
   },
 ];
@@ -62,28 +62,28 @@ export const containerFailed: Cause = {
   id: 'container-failed',
   family: 'start',
   title: t`The container runtime cannot start the container`,
-  explanation: t`etcd did not run at all: the image, a mount, a name or the runtime itself is the problem.`,
+  explanation: t`etcd never ran: the problem is the image, a mount, a name or the runtime itself.`,
   patterns: [
     {
       match: /unbound immediate PersistentVolumeClaims|persistentvolumeclaim "[^"]{1,253}" not found/,
-      instructions: t`The pod waits for its volume. Without a default storage class nothing makes one: install one (as local-path), name an existing one in the chart’s values, or create the volumes yourself.`,
+      instructions: t`The pod is waiting for its volume. Without a default storage class, no volume is provisioned: install a class (such as local-path), set an existing one in the chart values or create the volumes yourself.`,
       commands: ['kubectl get storageclass', 'kubectl get pvc', 'kubectl describe pvc'],
     },
     {
       match: /have free ports for the requested pod ports/,
-      instructions: t`The pod asks for ports of its node (hostPort or hostNetwork), and another pod or program has them there, as the etcd of the control plane has 2379 and 2380. Give it other ports, or let it use the network of the pods.`,
+      instructions: t`The pod requests ports on its node (hostPort or hostNetwork) that another pod or program is using, such as 2379 and 2380 of the control plane’s etcd. Use different ports, or use the pod network.`,
       commands: ['kubectl get pods -A -o wide | grep etcd'],
     },
     {
       match: /exec: \\*"(?<flag>--?[\w-]{1,60})[^"\\]{0,200}\\*": (?:executable file not found|stat )/,
-      title: t`The image starts no program by itself, so {flag} is taken for one`,
-      instructions: t`Write the program between the image and its flags: "… IMAGE /usr/local/bin/etcd {flag} …". In a manifest or a compose file it is the first word of "command".`,
+      title: t`The image has no entrypoint, so {flag} is treated as the program`,
+      instructions: t`Put the program between the image and its flags: "… IMAGE /usr/local/bin/etcd {flag} …". In a manifest or Compose file, it is the first word of "command".`,
     },
     {
       match: /exec: "(?<tool>curl|wget|nc|bash|sh|cat|grep|ps)": (?:executable file not found|stat )/,
-      title: t`The health check of the container fails because its image has no {tool}; etcd itself may be well`,
+      title: t`The container health check fails because the image has no {tool}; etcd itself may be healthy`,
       when: ifText((lines) => lines.some(({ raw }) => /\bunhealthy\b|health-?check|probe\b/i.test(raw))),
-      instructions: t`Let the check run what the image has: ["CMD", "etcdctl", "endpoint", "health"]. Then make the container anew.`,
+      instructions: t`Use a check that the image can run: ["CMD", "etcdctl", "endpoint", "health"]. Then recreate the container.`,
       commands: [({ settings }) => settings],
     },
     {
@@ -114,7 +114,7 @@ export const containerFailed: Cause = {
   ruledOutBy: [etcdIsRunning],
   leadsTo: DOWN,
   isGeneric: true,
-  instructions: t`Fix what the line names; then check etcd’s own log again.`,
+  instructions: t`Fix the error in that line, then check etcd’s own log again.`,
   commands: [
     ({ settings }) => settings,
     'sudo crictl ps -a',

@@ -15,7 +15,7 @@ const detectEarlierFailure: Check = ({ lines, printed = [] }) => {
   if (hidden.length === 0 || shown.length === 0) return [];
   return {
     hosts: hidden,
-    text: t`The summary says that ${formatList(hidden)} failed, too, and its error is not in this text.`,
+    text: t`The summary shows that ${formatList(hidden)} also failed, but that error is not in this text.`,
     values: { host: formatList(hidden) },
   };
 };
@@ -23,10 +23,10 @@ const detectEarlierFailure: Check = ({ lines, printed = [] }) => {
 export const earlierStepFailed: Cause = {
   id: 'earlier-step-failed',
   family: 'start',
-  title: t`The playbook failed earlier on another host, and the errors here follow from that`,
-  explanation: t`Ansible goes on with the hosts that are left. What the failed one should have made for them, such as the CA and the certificates, is then missing.`,
+  title: t`These errors result from an earlier playbook failure on another host`,
+  explanation: t`Ansible continues with the remaining hosts. Anything the failed host should have created for them, such as the CA and certificates, is then missing.`,
   checks: [detectEarlierFailure],
   leadsTo: DOWN,
   isLastResort: true,
-  instructions: t`Look further up in the output for the first "fatal: [{host}]", solve that, and run the whole playbook again.`,
+  instructions: t`Find the first "fatal: [{host}]" earlier in the output, fix that error and rerun the whole playbook.`,
 };

@@ -76,12 +76,12 @@ const detectLastWords: Check = (evidence) => {
 export const endedWithReason: Cause = {
   id: 'ended-with-reason',
   family: 'start',
-  title: t`etcd does not run, and the last lines before its end say why`,
-  explanation: t`Whatever starts etcd (a unit, a container, a script in its image) ended with these lines. They may be about that script and not about etcd itself.`,
+  title: t`etcd is not running, and the last lines before it exited show why`,
+  explanation: t`Whatever starts etcd (a unit, a container, a script in its image) exited with these lines. They may refer to that script rather than to etcd itself.`,
   checks: [detectLastWords],
   leadsTo: DOWN,
   isLastResort: true,
   isGeneric: true,
-  instructions: t`Correct what this line tells of, then start it again: "{reason}"`,
+  instructions: t`Fix this error, then start etcd again: "{reason}"`,
   commands: [({ restart }) => restart, ({ log }) => log()],
 };

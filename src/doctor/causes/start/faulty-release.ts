@@ -15,8 +15,8 @@ const READS_DATA = /\bbbolt?\.|\bbolt\.|\bwal\.|\bsnap\.|\.restore\b|mvccpb|\bUn
 const UNALIGNED = /unaligned 64-bit atomic operation|\b64bit_arm\.go:|atomic\/\S*(?:_arm|_386)\.s:/;
 const ON_32_BITS: Remedy = {
   instructions: [
-    t`Data and settings are sound: remove and restore nothing. Run a 64-bit system with etcd’s 64-bit release: a Raspberry Pi from the 3 on can do that (arm64).`,
-    t`If the machine has only 32 bits, take the newest release of the same minor version, in which many of these errors are corrected. The etcd project does not test etcd there.`,
+    t`Your data and settings are fine: do not remove or restore anything. Run 64-bit etcd on a 64-bit system: a Raspberry Pi 3 or later supports this (arm64).`,
+    t`If the machine is 32-bit only, use the latest patch of the same minor version, which fixes many of these bugs. The etcd project does not test 32-bit systems.`,
   ],
   commands: ['uname -m', 'getconf LONG_BIT', 'etcd --version'],
 };
@@ -27,8 +27,8 @@ const OF_SERVER =
 const OF_ETCD = /coreos\/etcd|go\.etcd\.io\/|\betcd\b/;
 const ANY_RELEASE: Remedy = {
   instructions: [
-    t`See which release runs, and install the newest one of the same minor version on every member, on the same data: it has all later corrections. Remove no member, move no data away, and restore no snapshot.`,
-    t`If it crashes again, the names of the functions in the first lines below "goroutine" find the report of others in etcd’s issue tracker.`,
+    t`Check which version is running, and install the latest patch of that minor version on every member, keeping the data: it includes all later fixes. Do not remove members, move data or restore a snapshot.`,
+    t`If it crashes again, search the etcd issue tracker for the function names in the first lines below "goroutine".`,
   ],
   commands: ['etcd --version', ({ log }) => log(200)],
 };
@@ -43,9 +43,9 @@ const detectOwnCrash: Check = (evidence) => {
   if (has(UNALIGNED) && has(OF_ETCD))
     return {
       ...observation,
-      title: t`This etcd crashes over an error of its own that only 32-bit systems have`,
+      title: t`This etcd crashes because of a bug that affects only 32-bit systems`,
       text: [
-        t`It happens at a 64-bit counter, which 32-bit processors reach only at certain addresses.`,
+        t`The crash involves a 64-bit counter, which 32-bit processors can access only at aligned addresses.`,
         quoteLine(crash),
       ],
       ...ON_32_BITS,
@@ -57,13 +57,13 @@ const detectOwnCrash: Check = (evidence) => {
   const isOfServer = has(OF_SERVER) || (release === undefined && listNamedReleases(evidence.lines).length > 0);
   if (release === undefined || better === undefined)
     return isOfServer
-      ? { ...observation, title: t`etcd crashed over an error of its own`, text: quoteLine(crash), ...ANY_RELEASE }
+      ? { ...observation, title: t`etcd crashed because of an internal bug`, text: quoteLine(crash), ...ANY_RELEASE }
       : [];
   if (compareVersions(release, better) >= 0) return [];
   return {
     ...observation,
-    title: t`etcd {release} crashed over an error of its own`,
-    text: [t`etcd ${release} crashed over an error in its own code.`, quoteLine(crash)],
+    title: t`etcd {release} crashed because of an internal bug`,
+    text: [t`etcd ${release} crashed because of a bug in its own code.`, quoteLine(crash)],
     values: { release, better },
   };
 };
@@ -77,17 +77,17 @@ const detectOtherRelease: Check = ({ lines, userContext = [] }) => {
   if (works === undefined || fails === undefined) return [];
   const better = findNewestPatch(fails) ?? fails;
   return {
-    title: t`etcd {release} behaves otherwise than {works}`,
-    text: t`You write that it works with etcd ${works}, and not with ${fails}.`,
+    title: t`etcd {release} behaves differently from {works}`,
+    text: t`You report that it works with etcd ${works} but not with ${fails}.`,
     certainty: 'possible',
     values: { release: fails, works, better },
     instructions: [
       compareVersions(fails, better) < 0
-        ? t`Try the newest release of the same minor version first, etcd {better}. If it fails there, too, the upgrade guide of etcd names what has changed since {works}.`
-        : t`The upgrade guide of etcd and its change log name what has changed since {works}.`,
+        ? t`First try the latest patch of the same minor version, etcd {better}. If that also fails, check the etcd upgrade guide for changes since {works}.`
+        : t`The etcd upgrade guide and changelog list the changes since {works}.`,
       ...(getMinorVersion(works) === getMinorVersion(fails) || compareVersions(works, fails) > 0
         ? []
-        : [t`Do not start {works} again on data that {release} has written.`]),
+        : [t`Do not run {works} again on data written by {release}.`]),
     ],
   };
 };
@@ -95,10 +95,10 @@ const detectOtherRelease: Check = ({ lines, userContext = [] }) => {
 export const faultyRelease: Cause = {
   id: 'faulty-release',
   family: 'start',
-  title: t`This release of etcd has a known fault; data and settings are not to blame`,
-  explanation: t`Such a fault looks like damaged data or a wrong setting, but it is in the program itself. The steps name a release without it, if there is one.`,
+  title: t`This etcd version has a known bug; your data and settings are not the cause`,
+  explanation: t`A bug like this looks like corrupted data or a wrong setting, but it is in etcd itself. The steps list a fixed version, if there is one.`,
   checks: [detectFaultyRelease, detectMessageFault, detectOwnCrash, detectOtherRelease],
   suggestedBy: { upgraded: 1 },
   leadsTo: DOWN,
-  instructions: t`Install etcd {better} in the place of {release} on every member, and start it on the same data. Remove no member, move no data away, and restore no snapshot.`,
+  instructions: t`Replace etcd {release} with {better} on every member, and start it on the same data. Do not remove members, move data or restore a snapshot.`,
 };

@@ -36,14 +36,14 @@ const detectFormerAddress: Check = ({ source, lines, userContext = [] }) => {
 export const formerAddress: Cause = {
   id: 'former-address',
   family: 'start',
-  title: t`The members still look for each other at their former addresses`,
-  explanation: t`etcd keeps the peer URLs of all members in its data. A new address of a host, or in its settings, does not change them there.`,
+  title: t`The members still try to reach each other at their old addresses`,
+  explanation: t`etcd stores every member’s peer URLs in its data. Changing a host’s address or its settings does not update them.`,
   checks: [detectFormerAddress],
   suggestedBy: { 'address-changed': 1 },
   leadsTo: ['peer-unreachable', 'member-down'],
   instructions: [
-    t`Give the hosts their former addresses back ({former}), as second ones beside the new: the members then find each other again, and no data is lost.`,
-    t`After that, tell the cluster the new address of one member after another, with "etcdctl member update ID --peer-urls=…". Its settings and the names in its certificates need the new address, too.`,
+    t`Add the old addresses ({former}) back to the hosts as secondary addresses: the members then reconnect, and no data is lost.`,
+    t`Then update each member’s address in the cluster, one at a time, with "etcdctl member update ID --peer-urls=…". The member’s settings and certificate SANs also need the new address.`,
   ],
   commands: ['ip -brief address', 'etcdctl member list'],
 };

@@ -6,11 +6,11 @@ import { MOUNTS_DENIED } from './shared.ts';
 export const nestingForbidden: Cause = {
   id: 'nesting-forbidden',
   family: 'start',
-  title: t`systemd cannot start the unit in this LXC container, because nesting is off`,
-  explanation: t`The unit hides parts of the system from etcd (ProtectSystem, PrivateTmp and others). For that systemd makes mounts of its own, and a container of LXC (Proxmox, LXD, Incus) forbids them unless it allows nesting: status 226/NAMESPACE, "Permission denied". etcd and its files are all right.`,
+  title: t`systemd cannot start the unit in this LXC container because nesting is disabled`,
+  explanation: t`The unit hides parts of the system from etcd (ProtectSystem, PrivateTmp and others). To do that, systemd creates its own mounts, which an LXC container (Proxmox, LXD, Incus) forbids unless nesting is enabled: status 226/NAMESPACE, "Permission denied". etcd and its files are fine.`,
   patterns: [{ match: MOUNTS_DENIED, certainty: 'proved' }],
   ruledOutBy: [etcdIsRunning],
   leadsTo: DOWN,
-  instructions: t`On the machine that runs the container, allow nesting for it (Proxmox: Options, Features, Nesting), and restart the container. Then start etcd.`,
+  instructions: t`On the container’s host, enable nesting (Proxmox: Options, Features, Nesting) and restart the container. Then start etcd.`,
   commands: ['pct set CONTAINER --features nesting=1', 'lxc config set CONTAINER security.nesting true'],
 };

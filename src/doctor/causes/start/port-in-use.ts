@@ -26,7 +26,7 @@ const detectPortInUse = forEachUrl(LISTEN_FLAGS, ({ url, parts: own, setting, me
   const taken = dials.find((dial) => dial.to === name && !['dns', 'tcp'].includes(dial.stage) && isAt(dial.url, parts));
   if (taken !== undefined && notRunning !== undefined && host !== undefined && facts === undefined)
     return {
-      text: t`${taken.url} accepts connections although etcd is not running: another program uses the port of ${formatSetting(setting)}`,
+      text: t`${taken.url} accepts connections although etcd is not running: another program is using the port in ${formatSetting(setting)}`,
     };
   const holder = facts?.listeners.find(
     ({ port, address }) => String(port) === parts.port && isReachableAt(address, parts.host),
@@ -34,7 +34,10 @@ const detectPortInUse = forEachUrl(LISTEN_FLAGS, ({ url, parts: own, setting, me
   if (holder === undefined) return undefined;
   const { process: program = t`another program`, pid, address, port } = holder;
   const who = `${program}${pid === undefined ? '' : t` (process ${pid})`}`;
-  return { text: t`${who} listens on ${address}:${port}, where ${setting.flag} has ${url}`, ...(pid && { pid }) };
+  return {
+    text: t`${who} is listening on ${address}:${port}, which conflicts with ${url} in ${setting.flag}`,
+    ...(pid && { pid }),
+  };
 });
 
 /** The host's port for a container's listen URL; undefined if it is not published. */
@@ -72,7 +75,7 @@ const detectOtherEtcd = forEachMember(({ name, process, others = [] }, { dials }
     if (process !== undefined || other.pid === undefined || url === undefined) return [];
     const data = other.dataDir === '' ? '' : t`, data in ${other.dataDir}`;
     return {
-      text: t`${name} is not running; at ${url} another etcd on the same host, "${other.name}", answers (${other.manager}, process ${other.pid}${data}).`,
+      text: t`${name} is not running; another etcd on the same host, "${other.name}", responds at ${url} (${other.manager}, process ${other.pid}${data}).`,
       values: { pid: String(other.pid), address: url.replace(/^https?:\/\//, '') },
     };
   });
@@ -99,11 +102,11 @@ const detectSecondEtcd: Check = ({ lines, printed = [] }) => {
   const name = printed.map(findRunning).find((each) => each !== undefined);
   if (failed === undefined || isBack || name === undefined) return [];
   return {
-    text: [t`The service does not start, and another etcd runs on this host: ${name}.`, quoteLine(failed)],
+    text: [t`The service does not start, and another etcd is running on this host: ${name}.`, quoteLine(failed)],
     hosts: failed.host === undefined ? [] : [failed.host],
     instructions: [
-      t`The other etcd has the ports 2379 and 2380. If a cluster needs it (as on a control plane of Kubernetes), leave it alone, and use another host or other ports.`,
-      t`Only if that cluster is given up: remove it with the tool that made it (kubeadm reset), then start again.`,
+      t`The other etcd is using ports 2379 and 2380. If a cluster needs it (as on a Kubernetes control plane), leave it alone and use another host or other ports.`,
+      t`Only if that cluster is no longer needed: remove it with the tool that created it (kubeadm reset), then try again.`,
     ],
     commands: ['sudo ss -ltnp', 'sudo crictl ps | grep etcd'],
   };
@@ -112,14 +115,14 @@ const detectSecondEtcd: Check = ({ lines, printed = [] }) => {
 export const portInUse: Cause = {
   id: 'port-in-use',
   family: 'start',
-  title: t`Another program uses the port`,
-  explanation: t`Only one program can listen on an address and port. Often it is another etcd: one that was started manually, a second unit, a static pod of Kubernetes, the distribution’s own service. Clients then reach that one, with other certificates, other data or no TLS.`,
+  title: t`Another program is using the port`,
+  explanation: t`Only one program can listen on an address and port. Often it is another etcd: a manually started process, a second unit, a Kubernetes static pod or the distribution’s own service. Clients then reach that etcd, with different certificates, different data or no TLS.`,
   patterns: [
     {
       match: /listen tcp[46]? (?<address>\S{1,100}?): bind: (?:address already in use|Only one usage of each)/,
       certainty: 'proved',
-      title: t`Another program uses {address}`,
-      summary: t`On HOST another program uses the port $1.`,
+      title: t`Another program is using {address}`,
+      summary: t`Another program on HOST is using port $1.`,
     },
     {
       match:
@@ -141,8 +144,8 @@ export const portInUse: Cause = {
     'cluster-id-mismatch',
   ],
   instructions: [
-    t`Find out which program uses {address}. If it is the etcd of Kubernetes or of another cluster that is needed, leave it alone, and give this one other ports or another host.`,
-    t`Otherwise stop it and keep it from starting again, then start the member.`,
+    t`Find out which program is using {address}. If it is an etcd that Kubernetes or another cluster needs, leave it alone and move this member to other ports or another host.`,
+    t`Otherwise, stop and disable that program, then start the member.`,
   ],
   commands: [
     'sudo ss -ltnp',

@@ -25,11 +25,11 @@ const WAITING: readonly Pattern[] = [
       /\banother (?:instance|copy|process) (?:of )?\S*etcd\b|\banother etcd\b.{0,30}\brunning\b/,
       /\betcd\S*\.?pid\b.{0,40}\b(?:exists?|running)\b/,
     ]),
-    title: t`An etcd already runs on this machine, so the script starts none`,
+    title: t`etcd is already running on this host, so the script does not start another`,
     instructions: [
-      t`Find out whose it is: one that an earlier run of the same script left behind, the service of the distribution, a container, or the etcd of Kubernetes.`,
-      t`If it is left from an earlier run, end it with the script that belongs to it (often called stop, down or teardown), then start again. If something needs it, leave it alone, and give the new one other ports.`,
-      t`If no etcd runs, only its old PID file is left: remove that file alone.`,
+      t`Find out what started it: an earlier run of the same script, the distribution’s service, a container or Kubernetes.`,
+      t`If it is left over from an earlier run, stop it with the matching script (often called stop, down or teardown), then try again. If it is still needed, leave it alone and use other ports for the new etcd.`,
+      t`If etcd is not running, its PID file is stale: remove only that file.`,
     ],
     commands: ['ps -ef | grep "[e]tcd"', PORTS, 'sudo docker ps | grep etcd'],
   },
@@ -43,11 +43,11 @@ const WAITING: readonly Pattern[] = [
         String.raw`\bexpect(?:ed|ing) \d+ ${MEMBERS}\b.{0,30}\b(?:got|found|have|only)\b`,
       ].map((text) => new RegExp(text)),
     ),
-    title: t`The start script does not find the other members, so it does not start etcd`,
+    title: t`The startup script cannot find the other members, so it does not start etcd`,
     instructions: [
-      t`It looks for them by name. See whether the others run at all, and whether this host or container finds them.`,
-      t`Containers find each other by name only in a network that was made for them, and not in Docker’s default one. A service of Swarm needs an overlay network: make one, and start the service in it.`,
-      t`Do not lower the number that the script waits for: each member would then begin a cluster of its own.`,
+      t`The script looks them up by name. Check that they are running and that this host or container can resolve them.`,
+      t`Containers resolve each other by name only on a user-defined network, not on Docker’s default network. A Swarm service needs an overlay network: create one and start the service on it.`,
+      t`Do not lower the member count that the script waits for: each member would then form its own cluster.`,
     ],
     commands: [
       'sudo docker network create --driver overlay --attachable etcd-network',
@@ -58,8 +58,8 @@ const WAITING: readonly Pattern[] = [
   {
     match:
       /\bcontainer "?(?<container>[\w.-]{0,60}etcd[\w.-]{0,60})"? (?:is unhealthy|exited \(\d+\)|failed to start)|\bservice "(?<container2>[\w.-]{0,60}etcd[\w.-]{0,60})" (?:is unhealthy|didn't complete)/i,
-    title: t`What needs etcd does not start, because its container does not pass the health check`,
-    instructions: t`The container’s log shows whether etcd itself ends. If it serves, only the check is wrong: it runs a program that the image lacks, asks another port, or allows less time than the start takes.`,
+    title: t`Services that depend on etcd do not start because its container fails the health check`,
+    instructions: t`Check the container log to see whether etcd itself exits. If etcd is serving, only the health check is wrong: it runs a program that the image lacks, uses the wrong port or times out before startup completes.`,
     commands: [
       'sudo docker ps -a | grep etcd',
       'sudo docker logs --tail 50 {container}',
@@ -73,10 +73,10 @@ const WAITING: readonly Pattern[] = [
       /\betcd\b.{0,80}\b(?:giving up|gave up|timed out waiting)\b/,
       /\bwait(?:ed|ing) for etcd\b.{0,60}\b(?:timed? ?out|failed|seconds? (?:elapsed|passed))\b/,
     ]),
-    title: t`The script gave up waiting for etcd: etcd’s own log has the reason`,
+    title: t`The script timed out waiting for etcd: etcd’s own log shows why`,
     instructions: [
-      t`See whether etcd runs by now. If it has ended, its last lines say why.`,
-      t`If it runs and serves, the script asks at another address or port than etcd listens on, asks without TLS, or waits too short.`,
+      t`Check whether etcd is running now. If it exited, its last log lines show why.`,
+      t`If etcd is up and serving, the script uses the wrong address or port, connects without TLS or does not wait long enough.`,
     ],
     commands: [({ log }) => log(), 'ps -ef | grep "[e]tcd"', PORTS],
   },
@@ -85,21 +85,21 @@ const WAITING: readonly Pattern[] = [
 const MANAGERS: readonly Pattern[] = [
   {
     match: /'?\betcd'? process is not running\b/,
-    title: t`monit does not find etcd by its PID file, and so restarts it`,
-    instructions: t`etcd writes no PID file. Let monit look for the process ("check process etcd matching …"), or leave the restarts to systemd (Restart=always) and take etcd out of monit.`,
+    title: t`monit cannot find etcd by its PID file, so it restarts etcd`,
+    instructions: t`etcd does not write a PID file. Have monit match the process ("check process etcd matching …"), or leave restarts to systemd (Restart=always) and remove etcd from monit.`,
     commands: ['sudo grep -rn -A 5 "check process etcd" /etc/monit*', ({ status }) => status],
   },
   {
     match: /\bMissing relation to (?<relation>[\w -]{3,40})/,
-    title: t`Juju does not start etcd before it has a relation to: {relation}`,
-    instructions: t`Relate the two applications. etcd gets its certificates that way, and starts by itself.`,
+    title: t`Juju does not start etcd until it has a relation to: {relation}`,
+    instructions: t`Relate the two applications. etcd then gets its certificates and starts automatically.`,
     commands: ['juju integrate etcd:certificates easyrsa:client  # Juju 2: juju relate', 'juju status --relations'],
   },
   {
     match:
       /^(?<name>[\w.:-]{0,40}etcd[\w.:-]{0,40}) +(?:FATAL|BACKOFF|EXITED)\b|^(?<name2>[\w.:-]{0,40}etcd[\w.:-]{0,40}): ERROR \(\w+/,
-    title: t`Under supervisord etcd ends right after its start; its own output has the reason`,
-    instructions: t`Read what etcd wrote before it ended. If there is nothing, run the "command" of its section by hand, as the same "user": a path, a right or a port is wrong then.`,
+    title: t`etcd exits right after supervisord starts it; etcd’s own output shows why`,
+    instructions: t`Read etcd’s output from before it exited. If there is none, run the "command" from its section manually as the same "user": a path, permission or port is wrong.`,
     commands: [
       'sudo supervisorctl tail -5000 {name} stderr',
       'sudo supervisorctl tail -5000 {name}',
@@ -108,8 +108,8 @@ const MANAGERS: readonly Pattern[] = [
   },
   {
     match: /^etcd +error\b.*|homebrew\.mxcl\.etcd\b.*(?:error|fail)/i,
-    title: t`Homebrew’s service of etcd ends right after its start; its log has the reason`,
-    instructions: t`Mostly another etcd runs already (one from a terminal), or the data folder belongs to root after a start with sudo: its owner must be you.`,
+    title: t`The Homebrew etcd service exits right after starting; its log shows why`,
+    instructions: t`Usually another etcd is already running (started from a terminal), or root owns the data directory after a start with sudo: you must be its owner.`,
     commands: [
       'tail -n 50 "$(brew --prefix)/var/log/etcd.log"',
       'lsof -nP -iTCP:2379 -sTCP:LISTEN',
@@ -120,8 +120,8 @@ const MANAGERS: readonly Pattern[] = [
   {
     match:
       /\b(?:unknown|invalid|no such) user:? [`'"]?(?<user>[\w-]{1,32})|\buser [`'"]?(?<user2>[\w-]{1,32})['"]? (?:is )?(?:not found|does not exist|unknown)/i,
-    title: t`This system has no such user, and the service is to run as one`,
-    instructions: t`Make a system user of that name without a login, give it etcd’s data directory, and start the service again. Or name an existing user in the service’s file.`,
+    title: t`The service is set to run as a user that does not exist on this system`,
+    instructions: t`Create a no-login system user with that name, make it the owner of etcd’s data directory and restart the service. Or specify an existing user in the service file.`,
     commands: [
       'sudo useradd --system --shell /usr/sbin/nologin {user}  # Alpine: adduser -S -H {user}',
       'sudo chown -R {user} /var/lib/etcd',
@@ -132,26 +132,26 @@ const MANAGERS: readonly Pattern[] = [
 const SHELL: readonly Pattern[] = [
   {
     match: /\bline \d+: (?<flag>--?[a-z][\w-]+)\S*: (?:command )?not found/,
-    title: t`The script’s command ends too early, so etcd does not get {flag}`,
-    instructions: t`The line before must end with one backslash, with nothing behind it, not even a blank, and no comment may stand between the lines. Until then etcd runs without the flags below.`,
+    title: t`The command in the script ends too early, so etcd does not receive {flag}`,
+    instructions: t`End the previous line with a single backslash and nothing after it, not even a space, and remove any comments between the lines. Otherwise, etcd runs without the flags that follow.`,
     commands: ["grep -nE '\\\\ +$' SCRIPT"],
   },
   {
     match: /\^M: bad interpreter|\$'\\r': command not found|'?(?:ba)?sh\\r'?: No such file/,
-    title: t`The script has the line ends of Windows`,
-    instructions: t`Take them away; an editor or git on Windows wrote them. The settings that the script reads may have them, too.`,
+    title: t`The script has Windows line endings`,
+    instructions: t`Remove them; an editor or git on Windows added them. The settings that the script reads may have them too.`,
     commands: ["sed -i 's/\\r$//' SCRIPT"],
   },
   {
     match: /(?<file>\/[\w./-]{0,100}etcd\w{0,10})['’]?: Text file busy/,
-    title: t`The program {file} runs, so it cannot be overwritten`,
-    instructions: t`Stop etcd, copy the new program, and start it again: one member after another. "install" puts a new file in the place of the old one, and works while etcd runs; it then needs a restart.`,
+    title: t`{file} is running, so it cannot be overwritten`,
+    instructions: t`Stop etcd, copy the new binary and start etcd again, one member at a time. "install" replaces the file even while etcd is running; restart etcd afterward.`,
     commands: [({ stop }) => stop, 'sudo install -m 0755 ./etcd {file}', ({ start }) => start],
   },
   {
     match: /trying to overwrite '(?<file>[\w./-]{0,100}etcd\w{0,10})', which is also in package (?<package>\S+)/,
-    title: t`The package {package} has the same file, so the new one cannot be installed`,
-    instructions: t`The old package has server and client together; the new ones are apart. Install etcd-server and etcd-client in one command, so that both take its place. The data in /var/lib/etcd stays; save it first all the same.`,
+    title: t`The package {package} owns the same file, so the new package cannot be installed`,
+    instructions: t`The old package contains both server and client; the new packages are separate. Install etcd-server and etcd-client in one command so that they replace it. The data in /var/lib/etcd is kept, but back it up first anyway.`,
     commands: ['ETCDCTL_API=3 etcdctl snapshot save etcd.db', 'sudo apt install etcd-server etcd-client'],
   },
 ];
@@ -161,40 +161,40 @@ const MISSING: readonly Pattern[] = [
     match:
       /\betcd (?:version )?v?(?<version>\d+\.\d+(?:\.\d+)?) or (?:greater|later|newer|higher)\b|\brequires? etcd (?:version )?(?:>=? ?)?v?(?<version2>\d+\.\d+(?:\.\d+)?)/i,
     title: t`The script needs etcd {version} or later`,
-    instructions: t`See which etcd it finds: the first one in PATH counts. Install a later release beside it, and put its folder at the begin of PATH for this script. An etcd that a cluster uses stays as it is.`,
+    instructions: t`Check which etcd the script finds: the first one in PATH wins. Install a newer version alongside it, and put its directory first in PATH for this script. An etcd that a cluster uses stays unchanged.`,
     commands: ['type -a etcd', 'etcd --version'],
   },
   {
     match:
       /\betcd\b.{0,40}\b(?:in|on) (?:your |the )?\$?PATH\b|\betcd (?:is )?not (?:installed|found)\b|\binstall etcd\b/i,
-    title: t`The script does not find the program etcd`,
-    instructions: t`Install etcd, or add its folder to PATH in the shell that runs the script. "sudo" has a PATH of its own.`,
+    title: t`The script cannot find the etcd binary`,
+    instructions: t`Install etcd, or add its directory to PATH in the shell that runs the script. "sudo" has its own PATH.`,
     commands: ['type -a etcd', 'echo "$PATH"'],
   },
   {
     match:
       /\bnot in gzip format|\bdoes not look like a tar archive|\bEnd-of-central-directory signature not found|checksum did NOT match|\bchecksum(?:s)? (?:mismatch|does not match|do not match|differ)/i,
-    title: t`The downloaded file is no release of etcd, but a message or a part of one`,
+    title: t`The downloaded file is not an etcd release but an error message or a partial download`,
     instructions: [
-      t`See what it is: most often "Not Found". In the address of a release the version has a "v" at both places, and the file is named after system and processor: …/releases/download/v3.5.9/etcd-v3.5.9-linux-amd64.tar.gz`,
-      t`Download it again with curl -fL: then an error is an error, and no file. A proxy may have put a page of its own in its place.`,
+      t`Check the file’s contents: usually "Not Found". In a release URL, the version has a "v" in both places, and the file name includes the OS and architecture: …/releases/download/v3.5.9/etcd-v3.5.9-linux-amd64.tar.gz`,
+      t`Download it again with curl -fL, which fails on an error instead of saving it as a file. A proxy may have returned its own page instead.`,
     ],
     commands: ['head -c 200 FILE', 'uname -m'],
   },
   {
     match:
       /(?:\bline \d+: |^(?:ba|da)?sh: (?:\d+: )?|^(?:\/usr\/bin\/)?env: ['‘`]?)(?!etcd)(?<program>[a-z][\w.+-]{1,30})['’]?: (?:command not found|not found|No such file)/,
-    title: t`The script needs the program {program}, which this system does not have`,
-    instructions: t`Install {program} with the package manager, or add its folder to PATH; then run the script again.`,
+    title: t`The script needs {program}, which is missing on this system`,
+    instructions: t`Install {program} with the package manager, or add its directory to PATH; then rerun the script.`,
     commands: ['command -v {program}'],
   },
   {
     match:
       /unknown directive: toolchain|invalid go version '|module requires [Gg]o (?:>= ?)?\d|requires go >= ?\d|note: module requires Go|package \S+ is not in (?:GOROOT|std)/,
-    title: t`This source of etcd needs a newer Go than the one here`,
+    title: t`This etcd source needs a newer Go version than the one installed`,
     instructions: [
-      t`Build with the version that go.mod or .go-version of the same source names. Packages of distributions are often too old: take Go from go.dev.`,
-      t`To run etcd nothing has to be built: the releases have finished programs.`,
+      t`Build with the version listed in the source’s go.mod or .go-version. Distribution packages are often too old: get Go from go.dev.`,
+      t`You do not need to build etcd to run it: releases include prebuilt binaries.`,
     ],
     commands: ['go version', 'cat .go-version', 'grep -E "^(go|toolchain)" go.mod'],
   },
@@ -203,8 +203,8 @@ const MISSING: readonly Pattern[] = [
       /(?<![\w-])(?<setting>--?[a-z][\w-]{2,40}|[A-Z][A-Z0-9]*_[A-Z0-9_]{2,40})['"`]? (?:\w+ ){0,3}?(?:(?:must|has to|needs to|should) be (?:set|defined|specified|provided|given)|(?:is|are) (?:not set|unset|undefined|empty|missing|required))/,
       /\b(?<setting2>[A-Z][A-Z0-9]*_[A-Z0-9_]{2,40}): (?:unbound variable|parameter (?:null or )?not set)/,
     ]),
-    title: t`The script needs a setting that is not given`,
-    instructions: t`Give {setting} a value where the script gets its settings: the environment of the service or container, or the file that it reads. "sudo" does not pass on variables of your shell without -E.`,
+    title: t`The script is missing a required setting`,
+    instructions: t`Set {setting} where the script gets its settings: in the service or container environment, or in the file that it reads. "sudo" does not pass on your shell variables without -E.`,
     commands: [({ settings }) => settings],
   },
 ];
@@ -214,10 +214,10 @@ const NO_ANSWER: readonly Pattern[] = [
     // Without an address several causes are as likely.
     match:
       /\b(?:etcd|cluster|endpoint|server|store)\b.{0,60}\b(?:not responding|no response|not reachable|unreachable|does not (?:answer|respond)|didn't respond)\b.{0,40}:\d{2,5}\b|\b(?:cannot|can't|could not|couldn't|unable to|failed to) (?:connect|reach|contact|talk)\b.{0,40}\betcd\b.{0,60}:\d{2,5}\b/i,
-    title: t`The script gets no answer from etcd`,
+    title: t`The script gets no response from etcd`,
     instructions: [
-      t`Ask etcd the same from the host that runs the script: "refused" means that no etcd listens at that address, a timeout that a firewall or the way is closed, and an answer that the script asks otherwise (another port, http in the place of https, no certificate).`,
-      t`Then look on the host of etcd whether it runs, and on which address it listens.`,
+      t`Send the same request from the host that runs the script: "refused" means etcd is not listening at that address, a timeout means a firewall or the network blocks it, and a response means the script connects differently (another port, http instead of https, no certificate).`,
+      t`Then check on the etcd host whether etcd is running and which address it listens on.`,
     ],
     commands: ['curl -m 5 -v http://{target}/health', ({ status }) => status, PORTS],
   },
@@ -252,12 +252,12 @@ const detectPlainReason: Check = inPastedText(({ lines, manager }) => {
 export const scriptStopped: Cause = {
   id: 'script-stopped',
   family: 'start',
-  title: t`A script or a service manager around etcd says what is wrong`,
-  explanation: t`The message is not from etcd itself: certificates and data may be sound. What it asks for comes first; etcd’s own log has what follows.`,
+  title: t`A wrapper script or service manager reports what is wrong`,
+  explanation: t`The message is not from etcd itself: certificates and data may be fine. Do what it asks first; etcd’s own log shows what happens next.`,
   checks: [detectPlainReason],
   leadsTo: [...DOWN, 'service-restarts'],
   isLastResort: true,
   isGeneric: true,
-  instructions: t`Do what the message asks for, then run the same program again.`,
+  instructions: t`Do what the message asks, then rerun the same program.`,
   commands: [({ log }) => log()],
 };

@@ -32,7 +32,7 @@ const detectOutdatedUnit = forEachMember((member, evidence) => {
 const detectMaskedUnit = forEachMember(({ name, notRunning, process }) => {
   const unit = /^systemd: (\S+)$/.exec(notRunning?.manager ?? '')?.[1];
   if (unit === undefined || process !== undefined || notRunning?.said !== 'masked') return undefined;
-  return t`${unit} on ${name} is masked, so systemd does not start it. To undo that: systemctl unmask ${unit}.`;
+  return t`${unit} on ${name} is masked, so systemd does not start it. To undo this, run: systemctl unmask ${unit}.`;
 });
 
 const DEPENDENCY = /Dependency failed for .*etcd|etcd\S*\.service: .*result 'dependency'|\bJob for etcd.* dependency/i;
@@ -48,12 +48,12 @@ const detectFailedDependency: Check = inPastedText(({ lines }) => {
     failure,
     {
       title: isMount
-        ? t`systemd does not start etcd, because a disk that its unit needs is not mounted`
-        : t`systemd does not start etcd, because another unit that it needs has failed`,
+        ? t`systemd does not start etcd because a required disk is not mounted`
+        : t`systemd does not start etcd because a unit it depends on has failed`,
       lines: [...(failure === undefined ? [] : [failure]), ...first],
       instructions: isMount
-        ? t`Unlock or attach the disk, mount it, and start etcd then. Do not take the dependency away: without the disk etcd would start with an empty folder, as a new member.`
-        : t`Start the unit that failed first, and solve what keeps it from starting; then start etcd.`,
+        ? t`Unlock or attach the disk, mount it and then start etcd. Do not remove the dependency: without the disk, etcd would start with an empty directory, as a new member.`
+        : t`First fix and start the failed unit, then start etcd.`,
       commands: [
         'systemctl --failed',
         ({ unit }) => unit && `systemctl list-dependencies ${unit}`,
@@ -71,10 +71,10 @@ const detectMissingEnvironment: Check = inPastedText(({ lines }) => {
   const failure = lines.find(({ raw }) => MISSING_ENVIRONMENT.test(raw));
   const file = lines.flatMap(({ raw }) => /^EnvironmentFile=(\/\S+)$/.exec(raw)?.[1] ?? [])[0];
   return citeEvent(failure, {
-    title: t`The file in EnvironmentFile= of the unit is missing or cannot be read`,
+    title: t`The unit’s EnvironmentFile= is missing or unreadable`,
     lines: lines.filter(({ raw }) => MISSING_ENVIRONMENT.test(raw) || /Failed to run '[\w-]+' task/.test(raw)),
     ...(file !== undefined && { values: { file } }),
-    instructions: t`Create the file with etcd’s settings (ETCD_NAME=…, one in a line), or correct its path in the unit. If etcd gets its settings elsewhere, write "-" before the path: systemd then goes on without the file.`,
+    instructions: t`Create the file with etcd’s settings (ETCD_NAME=…, one per line), or correct its path in the unit. If etcd gets its settings elsewhere, prefix the path with "-": systemd then continues without the file.`,
     commands: [({ settings }) => settings, 'ls -l {file}', ({ reload }) => reload, ({ restart }) => restart],
   });
 });
@@ -82,8 +82,8 @@ const detectMissingEnvironment: Check = inPastedText(({ lines }) => {
 export const serviceEnvironment: Cause = {
   id: 'service-environment',
   family: 'start',
-  title: t`systemd cannot start the unit: its file is wrong or masked, or something that it names is missing`,
-  explanation: t`systemd does not know the unit, or ignores a line of it that it cannot parse: a command may continue on the next line only if the line ends with a backslash, with nothing after it. A masked unit is a link to /dev/null: an administrator or a package forbade to start it. Before systemd runs etcd it also needs the unit’s user and group, working directory, environment files and mount points.`,
+  title: t`systemd cannot start the unit: it is invalid, masked or refers to something that is missing`,
+  explanation: t`systemd cannot find the unit, or ignores a line that it cannot parse: a command continues on the next line only if the line ends with a backslash and nothing after it. A masked unit is a link to /dev/null: an administrator or a package blocked it from starting. Before systemd runs etcd, it also needs the unit’s user and group, working directory, environment files and mount points.`,
   patterns: [
     {
       match:
@@ -100,8 +100,8 @@ export const serviceEnvironment: Cause = {
     {
       match: /Neither a valid executable name nor an absolute path|(?:Executable path|path) is not absolute/i,
       certainty: 'proved',
-      title: t`The unit does not name the program with its whole path`,
-      instructions: t`Write the whole path at the begin of ExecStart=, such as /usr/local/bin/etcd. systemd fills variables only into the arguments behind it.`,
+      title: t`The unit does not give an absolute path to the program`,
+      instructions: t`Start ExecStart= with the absolute path, such as /usr/local/bin/etcd. systemd expands variables only in the arguments that follow.`,
       commands: ['command -v etcd', ({ settings }) => settings, ({ reload }) => reload, ({ restart }) => restart],
     },
     {
@@ -109,33 +109,33 @@ export const serviceEnvironment: Cause = {
       certainty: 'proved',
       title: t`This host has no service named etcd`,
       instructions: [
-        t`See what is installed. On Debian and Ubuntu the package etcd-client has only etcdctl: the service comes with etcd-server (older releases: etcd).`,
-        t`Releases from the project’s own page bring no unit: write one, or look for the name that an installer gave it.`,
+        t`Check what is installed. On Debian and Ubuntu, the etcd-client package contains only etcdctl: the service comes with etcd-server (older releases: etcd).`,
+        t`Upstream etcd releases do not include a unit: write one, or check whether an installer used a different name.`,
       ],
       commands: ['command -v etcd', ({ all }) => all, 'apt-cache policy etcd-server'],
     },
     {
       match: WITHOUT_DATA_DIR,
       certainty: 'proved',
-      title: t`The unit starts etcd without the settings of its cluster`,
-      instructions: t`See whether the unit still has the line EnvironmentFile=, or the flags that name the settings. Without them etcd would begin with empty data in its working directory, which is read-only here.`,
+      title: t`The unit starts etcd without its cluster settings`,
+      instructions: t`Check that the unit still has its EnvironmentFile= line or the flags with the settings. Without them, etcd would start with no data in its working directory, which is read-only here.`,
       commands: [({ settings }) => settings, ({ reload }) => reload, ({ restart }) => restart],
     },
     {
       match: /etcd\S*: Watchdog timeout/,
       certainty: 'proved',
-      title: t`systemd ends etcd because of WatchdogSec= in its unit`,
-      instructions: t`etcd tells systemd when it is ready, and nothing after that, so a watchdog always ends it. Take WatchdogSec= out of the unit.`,
+      title: t`systemd kills etcd because of WatchdogSec= in its unit`,
+      instructions: t`etcd notifies systemd only once, when it is ready, so a watchdog always kills it. Remove WatchdogSec= from the unit.`,
       commands: [({ settings }) => settings, ({ reload }) => reload, ({ restart }) => restart],
     },
     {
       match: /Unit etcd2(?:\.service)? (?:could not be found|not found|not loaded)/,
       certainty: 'proved',
-      title: t`This release of Container Linux has no etcd2 any more: its unit is etcd-member`,
+      title: t`This Container Linux release no longer has etcd2: the unit is now etcd-member`,
       when: ifText((lines) => lines.some(({ raw }) => /\b(?:core ?os|container linux|flatcar)\b|\bcore@/i.test(raw))),
       instructions: [
-        t`Later releases come without etcd 2. Its data in /var/lib/etcd2 is still there: save it before anything else.`,
-        t`etcd-member runs etcd 3 in a container. Members go from 2.3 to 3.0 first, and from there one minor version at a time: set ETCD_IMAGE_TAG=v3.0.17 and ETCD_DATA_DIR=/var/lib/etcd2 in a drop-in.`,
+        t`Newer releases do not include etcd 2. Its data is still in /var/lib/etcd2: back it up before you do anything else.`,
+        t`etcd-member runs etcd 3 in a container. Upgrade members from 2.3 to 3.0 first, then one minor version at a time: set ETCD_IMAGE_TAG=v3.0.17 and ETCD_DATA_DIR=/var/lib/etcd2 in a drop-in.`,
       ],
       commands: ['sudo cp -a /var/lib/etcd2 /var/lib/etcd2.saved', 'systemctl cat etcd-member'],
     },
@@ -151,15 +151,15 @@ export const serviceEnvironment: Cause = {
     {
       match:
         /StartService FAILED 1053|\bError 1053\b|did not respond to the start or control request in a timely fashion/,
-      title: t`etcd.exe does not speak with the service manager of Windows, which therefore gives up`,
+      title: t`etcd.exe does not respond to the Windows service manager, so the start times out`,
       instructions: [
-        t`Let a program that can be a service start etcd: WinSW, or NSSM ("nssm install etcd", then its path and arguments). Remove the service that fails first: sc.exe delete etcd`,
-        t`Without another program, a task of the task scheduler can start it with Windows ("At startup", without a time limit).`,
+        t`Run etcd through a service wrapper: WinSW or NSSM ("nssm install etcd", then its path and arguments). Before that, remove the failing service: sc.exe delete etcd`,
+        t`To avoid extra software, use Task Scheduler to start etcd with Windows ("At startup", with no time limit).`,
       ],
     },
     {
       match: /System has not been booted with systemd/,
-      instructions: t`This system runs without systemd, as containers and older WSL do: start etcd itself (etcd --config-file FILE). In WSL 2 systemd can be switched on: write [boot] and systemd=true into /etc/wsl.conf, then run "wsl --shutdown" in Windows.`,
+      instructions: t`This system runs without systemd, like containers and older WSL: start etcd directly (etcd --config-file FILE). To enable systemd in WSL 2, add [boot] and systemd=true to /etc/wsl.conf, then run "wsl --shutdown" in Windows.`,
     },
   ],
   checks: [
@@ -182,7 +182,7 @@ export const serviceEnvironment: Cause = {
     'listens-elsewhere',
     'advertised-client-url-wrong',
   ],
-  instructions: t`Correct or unmask the unit, create what it names, then run: systemctl daemon-reload, systemctl restart etcd.`,
+  instructions: t`Correct or unmask the unit, create what it refers to, then run: systemctl daemon-reload, systemctl restart etcd.`,
   commands: [
     ({ unit }) => unit && `systemd-analyze verify ${unit}.service`,
     ({ unit }) => unit && `sudo systemctl unmask ${unit}`,

@@ -20,8 +20,8 @@ const detectServiceRestarts = forEachMember(({ name, notRunning }) =>
 export const serviceRestarts: Cause = {
   id: 'service-restarts',
   family: 'start',
-  title: t`etcd stops again right after its start`,
-  explanation: t`The service manager only says that etcd stopped, and after several times it gives up. The reason is in the last lines that etcd itself wrote before that.`,
+  title: t`etcd exits right after it starts`,
+  explanation: t`The service manager reports only that etcd stopped, and gives up after several attempts. The reason is in the last lines that etcd itself logged.`,
   patterns: [
     {
       match: anyCaseOf([
@@ -47,7 +47,7 @@ export const serviceRestarts: Cause = {
   ruledOutBy: [etcdIsRunning],
   suggestedBy: { repeats: 1 },
   leadsTo: DOWN,
-  instructions: t`Read the last lines that etcd itself wrote before it stopped. If systemd has given up, reset the unit before you start it again.`,
+  instructions: t`Read the last lines that etcd itself logged before it stopped. If systemd has given up, reset the unit before you start it again.`,
   commands: [({ log }) => log(), ({ unit }) => unit && `sudo systemctl reset-failed ${unit}`],
   fixedBy: 'replay',
   remedies: { ...STOPPED_REMEDIES, pod: INSPECT_POD },

@@ -61,7 +61,7 @@ const detectRancherLeftovers: Check = ({ lines }) => {
   if (first === undefined || hasReason || (refused.length === 0 && mentions.length === 0)) return [];
   const hosts = NOT_HEALTHY.exec(first.raw)?.groups?.hosts?.split(/[\s,]+/) ?? [];
   return {
-    title: t`The node still has certificates or data of an earlier cluster`,
+    title: t`The node still has certificates or data from an earlier cluster`,
     text: [...mentions.slice(0, 1), ...refused.slice(0, 1), first].map(quoteLine),
     hosts,
     lines: [...failed, ...refused, ...lines.filter(({ raw }) => /cluster ID mismatch/i.test(raw))],
@@ -89,29 +89,29 @@ const detectFailedTask: Check = ({ lines, printed = [] }) => {
   const found = lines.filter(({ raw }) => NO_REASON_OF_TASK.test(raw) || RECAP.test(raw));
   if (failed.every(({ isMissing }) => isMissing))
     return {
-      title: t`There is no service of etcd on ${named}`,
+      title: t`There is no etcd service on ${named}`,
       hosts,
-      text: t`Ansible was to start it there, and systemd does not know it.`,
+      text: t`Ansible tried to start the service, but systemd cannot find it.`,
       values: { host: hosts[0] ?? '' },
       lines: found,
-      instructions: t`The task before, which installs etcd or writes its unit, was skipped, or made one with another name. Compare the name in the playbook with those on the host; after a new unit file systemd has to be reloaded (daemon_reload: true).`,
+      instructions: t`The earlier task that installs etcd or writes its unit was skipped, or created a unit with a different name. Compare the name in the playbook with the units on the host; reload systemd after adding a unit file (daemon_reload: true).`,
       commands: ['ssh {host} "systemctl list-unit-files | grep -i etcd; type -a etcd"'],
     };
   const isWaiting = failed.every((each) => each.isWaiting);
   const [first = ''] = hosts;
   return {
     title: isWaiting
-      ? t`etcd on ${named} was started, and was not ready in time`
-      : t`etcd on ${named} ended at its start, and only its own log there says why`,
+      ? t`etcd on ${named} started but was not ready in time`
+      : t`etcd on ${named} exited at startup, and only its own log shows why`,
     hosts,
-    text: t`Ansible’s task that starts or checks etcd failed on ${named}, and what it prints has not etcd’s own reason.`,
+    text: t`The Ansible task that starts or checks etcd failed on ${named}, and its output does not include etcd’s own error.`,
     values: { host: first },
     lines: found,
     instructions: [
-      t`On ${named} read the last lines of etcd’s own log: they decide.`,
+      t`Read the last lines of etcd’s own log on ${named}: they show the cause.`,
       isWaiting
-        ? t`etcd is ready only once more than half of the members in its --initial-cluster answer. So look there for addresses that it does not reach: port 2380 closed by a firewall, a member that was not started, or data of an earlier attempt.`
-        : t`Correct what they name in the inventory or the variables of the playbook, not on the host, and run the playbook again.`,
+        ? t`etcd is ready only when more than half of the members in its --initial-cluster respond. Check the log for addresses that it cannot reach: port 2380 blocked by a firewall, a member that was not started or data from an earlier attempt.`
+        : t`Fix the problem in the inventory or playbook variables, not on the host, and rerun the playbook.`,
     ],
     commands: ['ssh {host} sudo journalctl -u etcd -n 50 --no-pager', 'ssh {host} systemctl cat etcd'],
   };
@@ -120,11 +120,11 @@ const detectFailedTask: Check = ({ lines, printed = [] }) => {
 export const setupStopped: Cause = {
   id: 'setup-stopped',
   family: 'start',
-  title: t`The program that sets up etcd here stopped, or waits for something`,
-  explanation: t`kubeadm, K3s, Talos, kOps, Ansible and charts have conditions of their own before they start etcd, and limits for how long they wait. The message is theirs: certificates and data of etcd may be sound.`,
+  title: t`The program that sets up etcd stopped or is waiting for something`,
+  explanation: t`kubeadm, K3s, Talos, kOps, Ansible and charts have their own preconditions for starting etcd and their own timeouts. The message comes from them: etcd’s certificates and data may be fine.`,
   checks: [detectToolMessage, detectFailedTask, detectRancherLeftovers],
   leadsTo: [...DOWN, 'data-dir-is-file', 'start-timeout', 'no-existing-cluster', 'config-file-invalid'],
   isGeneric: true,
-  instructions: t`Do what the message asks for, then run the same program again.`,
+  instructions: t`Do what the message asks, then rerun the same program.`,
   commands: [({ log }) => log()],
 };

@@ -4,10 +4,10 @@ import { type Cause, DOWN } from '../types.ts';
 export const unitNotReloaded: Cause = {
   id: 'unit-not-reloaded',
   family: 'start',
-  title: t`systemd still has the former unit: its files changed since it read them`,
-  explanation: t`systemd reads the files of a unit when it starts, and when it is told to. Until then a changed line has no effect, and afterwards only on the next start of etcd.`,
+  title: t`systemd still uses the old unit: its files changed after they were loaded`,
+  explanation: t`systemd reads unit files at startup and when told to reload. A change has no effect until then, and applies only the next time etcd starts.`,
   patterns: [{ match: /etcd\S{0,20} changed on disk\. Run 'systemctl daemon-reload'/ }],
   leadsTo: DOWN,
-  instructions: t`Have systemd read its files again, then restart etcd: one member after another.`,
+  instructions: t`Reload systemd, then restart etcd one member at a time.`,
   commands: [({ reload }) => reload, ({ restart }) => restart],
 };

@@ -8,10 +8,10 @@ const getArch: Pattern['values'] = ({ groups }, { fields }) => ({ arch: groups?.
 export const unsupportedArch: Cause = {
   id: 'unsupported-arch',
   family: 'start',
-  title: t`etcd starts on this processor only if a variable allows it`,
-  explanation: t`The etcd project does not test every processor. On the others (32-bit ARM and x86; up to 3.4 also 64-bit ARM, as in a Raspberry Pi) it starts only if the variable ETCD_UNSUPPORTED_ARCH has exactly the name that Go gives the processor: arm, not armv7l. 3.5 then says that the variable is set, although it is not.`,
+  title: t`etcd starts on this architecture only if an environment variable allows it`,
+  explanation: t`The etcd project does not test every architecture. On untested ones (32-bit ARM and x86; up to 3.4 also 64-bit ARM, as on a Raspberry Pi), etcd starts only if ETCD_UNSUPPORTED_ARCH is set to the exact Go architecture name: arm, not armv7l. In that case, 3.5 logs that the variable is set even though it is not.`,
   confusedWith: {
-    'routine-warnings': t`If etcd goes on after this line, the variable is set, and nothing is wrong.`,
+    'routine-warnings': t`If etcd keeps running after this line, the variable is set and nothing is wrong.`,
   },
   // etcdmain, checkSupportArch, of 3.3 to 3.7.
   patterns: [
@@ -33,23 +33,23 @@ export const unsupportedArch: Cause = {
   ],
   ruledOutBy: [etcdIsRunning],
   leadsTo: DOWN,
-  instructions: t`Set ETCD_UNSUPPORTED_ARCH={arch} in the environment of the service, then start it again.`,
+  instructions: t`Set ETCD_UNSUPPORTED_ARCH={arch} in the service’s environment, then restart the service.`,
   commands: ['echo Environment=ETCD_UNSUPPORTED_ARCH={arch}  # in the unit, under [Service]'],
   fixedBy: 'replay',
   remedies: {
     k0s: {
-      instructions: t`K0s starts etcd itself, so K0s has to get the variable. "export" before "sudo" does not help: sudo drops it. Newer releases of K0s set it themselves.`,
+      instructions: t`K0s starts etcd itself, so set the variable for K0s. Running "export" before "sudo" does not work: sudo drops the variable. Newer K0s versions set it automatically.`,
       commands: ['sudo ETCD_UNSUPPORTED_ARCH={arch} k0s controller'],
     },
     command: {
-      instructions: t`Set the variable in the same command: "export" before "sudo" does not help, because sudo drops it.`,
+      instructions: t`Set the variable in the same command: running "export" before "sudo" does not work, because sudo drops it.`,
       commands: ['ETCD_UNSUPPORTED_ARCH={arch} etcd'],
     },
     container: {
-      instructions: t`Set the variable in the container: -e ETCD_UNSUPPORTED_ARCH={arch} when it is created, or under "environment:" of a compose file.`,
+      instructions: t`Set the variable in the container: pass -e ETCD_UNSUPPORTED_ARCH={arch} when you create it, or add it under "environment:" in a Compose file.`,
     },
     'static-pod': {
-      instructions: t`Put the variable into the manifest, under "env:" of the container: the kubelet then starts it again.`,
+      instructions: t`Add the variable to the manifest under the container’s "env:"; the kubelet then restarts the container.`,
       commands: ['sudo grep -n -A3 env: /etc/kubernetes/manifests/etcd.yaml'],
     },
   },

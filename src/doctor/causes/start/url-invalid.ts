@@ -95,16 +95,16 @@ function detectWrongUrl({ source, lines, members }: Evidence): Observation[] {
       if (value === undefined || value === given) return [];
       return {
         title: lacksNames
-          ? t`--initial-cluster lacks the names of the members`
+          ? t`--initial-cluster is missing the member names`
           : t`--${flag} has a URL that etcd does not accept`,
         text: [`--${flag}=${given}`, ...refusals.slice(0, 2).map(quoteLine)],
         hosts: [member.name],
         lines: refusals,
         instructions: [
-          t`Write --${flag}=${value}`,
+          t`Use --${flag}=${value}`,
           ...(lacksNames
             ? [
-                t`Before each URL stands the name of its member, exactly as that one has it in --name. All members get the same value.`,
+                t`Prefix each URL with its member’s name, exactly as set in that member’s --name. Use the same value on all members.`,
               ]
             : []),
         ],
@@ -133,11 +133,11 @@ const detectQuotedValue: Check = inPastedText(({ lines }) => {
   if (first === undefined || refused.length === 0) return [];
   const { setting = '' } = (QUOTED.exec(first.raw) ?? IN_FILE.exec(first.raw))?.groups ?? {};
   return {
-    title: t`The quotation marks of {setting} become part of its value`,
+    title: t`The quotes in {setting} become part of its value`,
     text: [...quoted.slice(0, 2), ...refused.slice(0, 2)].map(quoteLine),
     values: { setting },
     lines: refused,
-    instructions: t`Take the marks away, or put them around the whole entry: - "ETCD_NAME=etcd0". Files for --env-file have none at all. Then make the container anew: a restart keeps the old variables.`,
+    instructions: t`Remove the quotes, or put them around the whole entry: - "ETCD_NAME=etcd0". Do not use quotes at all in an --env-file. Then recreate the container: a restart keeps the old variables.`,
     commands: ['sudo docker compose up -d --force-recreate'],
   };
 });
@@ -153,10 +153,10 @@ const detectIpv6WithoutBrackets = forEachUrl(URL_FLAGS, ({ url }) =>
 /** types.NewURLs: scheme, host and port, no path. */
 const detectInvalidUrl = forEachUrl(URL_FLAGS, ({ url, parts }) => {
   if (WITHOUT_BRACKETS.test(url) || /^unixs?:\/\//.test(url)) return undefined;
-  if (parts === undefined) return t` is no URL`;
-  if (!/^https?$/.test(parts.scheme)) return t` has the scheme ${parts.scheme}, but must have http or https`;
+  if (parts === undefined) return t` is not a URL`;
+  if (!/^https?$/.test(parts.scheme)) return t` uses the scheme ${parts.scheme}, but must use http or https`;
   if (parts.port === '') return t` has no port`;
-  if (Number(parts.port) > 65_535) return t` has the port ${parts.port}, but the highest is 65535`;
+  if (Number(parts.port) > 65_535) return t` uses port ${parts.port}, but the maximum is 65535`;
   return /:\d+\/.+/.test(url) ? t` has a path` : undefined;
 });
 
@@ -170,19 +170,19 @@ const detectListenUrlWithName = forEachUrl(LISTEN_FLAGS, ({ parts }, { lines }) 
 export const urlInvalid: Cause = {
   id: 'url-invalid',
   family: 'start',
-  title: t`A URL in the settings has a form that etcd does not accept`,
-  explanation: t`A URL is scheme, host and port: https://10.0.0.11:2380. Several are separated by commas, without spaces. A missing scheme or port, a path, quotation marks or a space are refused. An IPv6 address needs square brackets: https://[2001:db8::11]:2379. A listen URL needs an IP address (or localhost); names are for the advertise URLs. Only --initial-cluster takes name=URL.`,
+  title: t`A URL in the settings has a format that etcd does not accept`,
+  explanation: t`A URL consists of a scheme, host and port: https://10.0.0.11:2380. Separate multiple URLs with commas and no spaces. etcd rejects a URL without a scheme or port, or with a path, quotes or a space. An IPv6 address needs square brackets: https://[2001:db8::11]:2379. A listen URL needs an IP address (or localhost); hostnames are for advertise URLs. Only --initial-cluster accepts name=URL.`,
   patterns: [
     {
       match: /https?:\/\/(?<ip>[\da-f]{1,4}(?::[\da-f]{0,4}){2,7}):(?<port>\d{4,5})(?![\d:])/i,
       when: ({ raw }) => /invalid value|too many colons|form "host:port"|error verifying/.test(raw),
-      instructions: t`Write the IPv6 address in square brackets, wherever the URL is set: https://[{ip}]:{port}`,
+      instructions: t`Put the IPv6 address in square brackets wherever the URL is set: https://[{ip}]:{port}`,
     },
     {
       match: /expected IP in URL for binding \((?<url>[^)]{1,200})\)/,
       on: 'text',
       certainty: 'proved',
-      summary: t`A listen URL of HOST has a name: write the host’s address, or 0.0.0.0, instead of the name in $1.`,
+      summary: t`A listen URL on HOST uses a hostname: replace the name in $1 with the host’s address or 0.0.0.0.`,
     },
     {
       match: anyOf([
@@ -216,7 +216,7 @@ export const urlInvalid: Cause = {
   checks: [detectWrongUrl, detectQuotedValue, detectListenUrlWithName, detectIpv6WithoutBrackets, detectInvalidUrl],
   ruledOutBy: [etcdIsRunning],
   leadsTo: [...DOWN, 'flag-value'],
-  instructions: t`Correct the URL that the line names, also in --initial-cluster: http:// or https:// before the address, and the port after it.`,
+  instructions: t`Correct the URL in the error, also in --initial-cluster: put http:// or https:// before the address and the port after it.`,
   commands: [({ settings }) => settings, 'cat /etc/etcd/etcd.conf'],
   fixedBy: 'replay',
   remedies: SETTING_REMEDIES,

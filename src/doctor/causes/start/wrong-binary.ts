@@ -55,8 +55,8 @@ const HAS_NOEXEC = /\bnoexec\b/;
 /** @param closed folders and programs */
 const buildChmodRemedy = (closed: readonly string[], program: string): Remedy => ({
   instructions: [
-    t`Let the user of etcd enter the folders above the program, and run it: mode 0755 for both. It is the program that is closed, and not the data: leave the data directory and its owner as they are.`,
-    t`If an installer made these files, a later release of it may set them right by itself.`,
+    t`Allow the etcd user to enter the binary’s parent directories and run it: mode 0755 for both. The problem is access to the binary, not to the data: do not change the data directory or its owner.`,
+    t`If an installer created these files, a newer version of it may fix them automatically.`,
   ],
   commands: [
     'namei -l {program}',
@@ -67,11 +67,11 @@ const buildChmodRemedy = (closed: readonly string[], program: string): Remedy =>
   ],
 });
 const MOVE: Remedy = {
-  instructions: t`Put the programs into a folder of another file system, such as /usr/local/bin, and start them there.`,
+  instructions: t`Put the binaries in a directory on another file system, such as /usr/local/bin, and run them from there.`,
   commands: ['findmnt -T {program}', 'sudo install -m 0755 {program} /usr/local/bin/'],
 };
 const LABEL: Remedy = {
-  instructions: t`A file that was moved keeps the label of the folder from which it came (as a home folder), and SELinux does not let systemd run it. Give it the label of its new place, then start etcd.`,
+  instructions: t`A moved file keeps the label of its original directory (such as a home directory), so SELinux does not let systemd run it. Relabel it for its new location, then start etcd.`,
   commands: [
     'ls -Z {program}',
     'sudo restorecon -v {program}',
@@ -81,8 +81,8 @@ const LABEL: Remedy = {
 };
 const LOOK: Remedy = {
   instructions: [
-    t`Look at the folders above the program and at itself: each needs an "x" for the user that runs etcd (chmod 0755).`,
-    t`If they have it, the file system may forbid programs ("noexec": put them into /usr/local/bin), or SELinux or AppArmor does (restorecon).`,
+    t`Check the binary and its parent directories: each needs "x" permission for the user that runs etcd (chmod 0755).`,
+    t`If they have it, the file system may block execution ("noexec": put the binaries in /usr/local/bin), or SELinux or AppArmor does (restorecon).`,
   ],
   commands: ['namei -l {program}', 'findmnt -T {program}', 'ls -Z {program}'],
 };
@@ -95,7 +95,7 @@ function explainDenial(
   const closed = files.filter(isClosed);
   if (closed.length > 0)
     return {
-      title: t`The user that runs etcd may not run the program {program}`,
+      title: t`The user that runs etcd is not allowed to execute {program}`,
       text: closed.map(describeMode),
       ...buildChmodRemedy(
         closed.map(({ path }) => path),
@@ -105,11 +105,11 @@ function explainDenial(
   const has = (pattern: RegExp): LogLine | undefined => lines.find(({ raw }) => pattern.test(raw));
   const noexec = has(HAS_NOEXEC);
   if (noexec !== undefined)
-    return { title: t`The file system does not let programs run ("noexec")`, text: [quoteLine(noexec)], ...MOVE };
+    return { title: t`The file system does not allow execution ("noexec")`, text: [quoteLine(noexec)], ...MOVE };
   const selinux = has(HAS_SELINUX);
   if (selinux !== undefined && files.length > 0)
-    return { title: t`SELinux does not let systemd run the program {program}`, text: [quoteLine(selinux)], ...LABEL };
-  return { title: t`The system does not let etcd’s program run ("permission denied")`, text: [], ...LOOK };
+    return { title: t`SELinux does not allow systemd to run {program}`, text: [quoteLine(selinux)], ...LABEL };
+  return { title: t`The system does not allow the etcd binary to run ("permission denied")`, text: [], ...LOOK };
 }
 
 /** The executable exists, but the kernel refuses to run it. Pasted listings, mounts and the distribution decide why. */
@@ -137,17 +137,17 @@ const PROGRAM_PATTERNS: readonly Pattern[] = [
   {
     match:
       /zsh: killed +\S*etcd|["“]?etcd(?:ctl)?["”]? (?:can['’]?t|cannot) be opened because|developer cannot be verified/,
-    title: t`macOS does not let the downloaded program run`,
-    instructions: t`Take the mark of a download off the programs; on an Apple processor take the release for arm64. Homebrew’s package ("brew install etcd") needs neither.`,
+    title: t`macOS blocks the downloaded binary`,
+    instructions: t`Remove the quarantine attribute from the binaries; on Apple silicon, use the arm64 release. The Homebrew package ("brew install etcd") needs neither step.`,
     commands: ['xattr -d com.apple.quarantine ./etcd ./etcdctl', 'file ./etcd', 'uname -m'],
   },
   {
     match: /exec format error|no matching manifest for (?<platform>[\w/]+)/i,
-    title: t`The image is for another processor than this machine has`,
+    title: t`The image was built for a different architecture than this host’s`,
     when: ifText((lines) => lines.some(({ raw }) => OF_CONTAINER.test(raw))),
     instructions: [
-      t`Take the image for the processor here. From 3.5 on etcd’s images choose it by themselves; older ones have it in the tag: quay.io/coreos/etcd:v3.4.27-arm64. There is none for 32-bit ARM.`,
-      t`Remove the image that was pulled before, and pull it again: a local copy may be that of another machine.`,
+      t`Use the image for this host’s architecture. Since 3.5, etcd images select it automatically; older images have it in the tag: quay.io/coreos/etcd:v3.4.27-arm64. There is no image for 32-bit ARM.`,
+      t`Remove the previously pulled image and pull it again: the local copy may be for a different machine.`,
     ],
     commands: ['uname -m', "sudo docker image inspect --format '{{.Architecture}}' IMAGE"],
   },
@@ -156,8 +156,8 @@ const PROGRAM_PATTERNS: readonly Pattern[] = [
 export const wrongBinary: Cause = {
   id: 'wrong-binary',
   family: 'start',
-  title: t`etcd cannot be executed: it is missing, or for another processor or system`,
-  explanation: t`There is no program at the path in ExecStart, or the kernel cannot execute it: it was built for another processor, needs a C library or loader that this system does not have (glibc on Alpine), or an error page was saved in its place.`,
+  title: t`etcd cannot be executed: it is missing or built for another architecture or OS`,
+  explanation: t`There is no binary at the ExecStart path, or the kernel cannot execute it: it was built for another architecture, it needs a C library or loader that this system lacks (glibc on Alpine), or an error page was saved in its place.`,
   patterns: [
     {
       match: anyCaseOf([
@@ -190,15 +190,15 @@ export const wrongBinary: Cause = {
     },
     {
       match: /'?etcd(?:ctl)?(?:\.exe)?'? is not recognized as (?:the name of|an internal)/,
-      title: t`Windows does not look for etcd in the folder where you are`,
-      instructions: t`Write the folder before the name: .\\etcd.exe and .\\etcdctl.exe; or add the folder to the variable Path.`,
+      title: t`Windows does not look for etcd in the current folder`,
+      instructions: t`Prefix the name with the folder (.\\etcd.exe and .\\etcdctl.exe), or add the folder to the Path variable.`,
     },
     { match: /code=exited, status=203\/EXEC|Failed at step EXEC|Failed to execute (?:command|\S{0,40}etcd)/ },
   ],
   checks: [detectWrongBinary, detectRefusedProgram, matchFirst(PROGRAM_PATTERNS)],
   ruledOutBy: [etcdIsRunning],
   leadsTo: DOWN,
-  instructions: t`Install the release for this processor (etcd’s own are static and run on any Linux) at the path in ExecStart, check its checksum, and make it executable (chmod 0755).`,
+  instructions: t`Install the release for this architecture (official builds are static and run on any Linux) at the ExecStart path, verify its checksum and make it executable (chmod 0755).`,
   commands: [({ settings }) => settings, 'uname -m', 'file "$(command -v etcd)"', 'etcd --version'],
   fixedBy: 'replay',
   unitDirectives: /^ExecStart$/,

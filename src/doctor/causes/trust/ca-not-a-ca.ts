@@ -8,7 +8,7 @@ export const caNotACa: Cause = {
   id: 'ca-not-a-ca',
   family: 'trust',
   title: t`The CA is not allowed to sign this certificate`,
-  explanation: t`A CA’s certificate must say that it is one (basicConstraints CA:TRUE) and, if it limits its use, that it may sign certificates (keyCertSign). Certificates made with "openssl x509 -req" and no extensions say neither. A CA can also limit how many CAs are allowed below it (pathlen), and the names that it may sign for (name constraints). Go refuses whatever was signed beyond that.`,
+  explanation: t`A CA certificate must be marked as a CA (basicConstraints CA:TRUE) and, if it restricts key usage, must allow certificate signing (keyCertSign). Certificates created with "openssl x509 -req" and no extensions have neither. A CA can also limit the number of CAs below it (pathlen) and the names it may sign for (name constraints). Go rejects anything signed outside those limits.`,
   patterns: [
     {
       match: anyCaseOf([
@@ -35,8 +35,8 @@ export const caNotACa: Cause = {
   ruledOutBy: [chainIsVerified, endedEtcdIsRunning],
   leadsTo: ['no-existing-cluster', 'wrong-ca'],
   instructions: [
-    t`If the CA’s certificate does not say that it is one, or may not sign certificates: recreate it with basicConstraints CA:TRUE and keyUsage keyCertSign, and install it on every host. If the CA keeps its key, the certificates that it signed stay valid.`,
-    t`If it limits names or the CAs below it: leave out the names that it may not sign for, or sign with a CA that is allowed to.`,
+    t`If the CA certificate is not marked as a CA or cannot sign certificates, recreate it with basicConstraints CA:TRUE and keyUsage keyCertSign, and install it on every host. If the CA keeps its key, the certificates that it signed stay valid.`,
+    t`If the CA restricts names or the CAs below it, omit the names that it may not sign for, or use a CA that is allowed to sign.`,
   ],
   commands: ['openssl x509 -in CA-FILE -noout -ext basicConstraints,keyUsage,nameConstraints'],
   fixedBy: 'replay',

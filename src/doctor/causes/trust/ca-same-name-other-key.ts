@@ -23,7 +23,7 @@ const detectOlderCa: Check = ({ lines, printed = [] }) => {
   const newer = listed.findLast(({ path, host }) => path === oldest?.path && host !== oldest.host);
   if (refused.length === 0 || oldest === undefined || newer === undefined || oldest.date === newer.date) return [];
   return {
-    text: t`${oldest.path} on ${oldest.host} is of ${oldest.date}, and on ${newer.host} of ${newer.date}: ${oldest.host} seems to have the files of an earlier cluster.`,
+    text: t`${oldest.path} is dated ${oldest.date} on ${oldest.host} but ${newer.date} on ${newer.host}: ${oldest.host} seems to have files from an earlier cluster.`,
     hosts: [oldest.host],
   };
 };
@@ -31,8 +31,8 @@ const detectOlderCa: Check = ({ lines, printed = [] }) => {
 export const caSameNameOtherKey: Cause = {
   id: 'ca-same-name-other-key',
   family: 'trust',
-  title: t`Two CAs have the same name, and the other one signed the certificate`,
-  explanation: t`A certificate names the CA that signed it. The CA file has a CA of that name, but its key does not match the signature: two CAs share one name. That happens when a set-up script runs twice, when a tool loses its state and creates a new CA, or when each host created its own. Only the fingerprints differ.`,
+  title: t`The certificate was signed by a different CA with the same name`,
+  explanation: t`A certificate identifies its issuing CA by name. The CA file contains a CA with that name, but its key does not match the signature: two CAs share one name. This happens when a setup script runs twice, when a tool loses its state and creates a new CA, or when each host creates its own. Only the fingerprints differ.`,
   patterns: [
     {
       match:
@@ -68,8 +68,8 @@ export const caSameNameOtherKey: Cause = {
   suggestedBy: { 'certificates-changed': 2 },
   leadsTo: ['no-existing-cluster'],
   instructions: [
-    t`Compare the fingerprints of the CA file on every host and of the CA that signed; keep one CA and reissue the certificates of the other.`,
-    t`If both are in use, put both into the CA files during the change, and restart the members one by one: etcd reads its CA file only at its start.`,
+    t`Compare the fingerprint of the CA file on every host with that of the signing CA; keep one CA and reissue the other CA’s certificates.`,
+    t`If both are in use, put both in the CA files during the transition, and restart the members one at a time: etcd reads its CA file only at startup.`,
   ],
   commands: [
     'openssl x509 -in CA-FILE -noout -subject -fingerprint -sha256',

@@ -13,8 +13,8 @@ const NO_SYSTEM_CAS: Pattern = {
   blames: 'nobody',
   title: t`The host or image has no public CAs, so etcd cannot verify the discovery service`,
   instructions: [
-    t`Install the package ca-certificates there, or mount the host’s folder into the container: -v /etc/ssl/certs:/etc/ssl/certs:ro. etcd’s own CA has nothing to do with it.`,
-    t`Or do without discovery: name all members in --initial-cluster.`,
+    t`Install the ca-certificates package, or mount the host’s directory into the container: -v /etc/ssl/certs:/etc/ssl/certs:ro. etcd’s own CA is not involved.`,
+    t`Or skip discovery: list all members in --initial-cluster.`,
   ],
   commands: ['sudo apt-get install ca-certificates', 'apk add ca-certificates'],
 };
@@ -29,7 +29,7 @@ const detectClientWithoutCa: Check = ({ client, dials }) => {
     (dial) => isFromController(dial) && dial.port === 'client' && dial.chain.length > 0 && !/^http:/i.test(dial.url),
   );
   if (client === undefined || client.ca !== undefined || presented === undefined) return [];
-  const text = t`${presented.url} presents a certificate of "${presented.chain.at(-1)?.issuer}", but the client has no CA file.`;
+  const text = t`${presented.url} presents a certificate issued by "${presented.chain.at(-1)?.issuer}", but the client has no CA file.`;
   return { hosts: [CLIENT], text };
 };
 
@@ -37,8 +37,8 @@ export const clientWithoutCa: Cause = {
   id: 'client-without-ca',
   family: 'trust',
   title: t`The client has no CA file, so it uses the system’s CAs`,
-  explanation: t`The CA of an etcd cluster is a private one. A client without it (etcdctl --cacert, ETCDCTL_CACERT, curl --cacert) uses the public CAs of the operating system, and none of them signed the server’s certificate. On macOS and Windows the system then also applies its own rules, for example at most 825 days.`,
-  confusedWith: { 'wrong-ca': t`If the client has a CA file, it holds another CA.` },
+  explanation: t`An etcd cluster uses a private CA. A client without it (etcdctl --cacert, ETCDCTL_CACERT, curl --cacert) uses the operating system’s public CAs, none of which signed the server certificate. macOS and Windows then also apply their own rules, such as a maximum lifetime of 825 days.`,
+  confusedWith: { 'wrong-ca': t`If the client has a CA file, it contains a different CA.` },
   patterns: [
     NO_SYSTEM_CAS,
     { match: /x509: failed to load system roots and no roots provided/, on: 'error', blames: 'nobody' },
@@ -60,7 +60,7 @@ export const clientWithoutCa: Cause = {
   blocksRequests: true,
   suggestedBy: { 'certificates-changed': 7 },
   leadsTo: ['wrong-ca', 'intermediate-missing'],
-  instructions: t`Give the client the cluster’s CA: etcdctl and curl take it with --cacert.`,
+  instructions: t`Give the client the cluster’s CA: pass it to etcdctl or curl with --cacert.`,
   commands: [
     'export ETCDCTL_CACERT=CA ETCDCTL_CERT=CERTIFICATE ETCDCTL_KEY=KEY',
     'eval "$(etcd-wizard handoff etcdctl PROFILE)"',

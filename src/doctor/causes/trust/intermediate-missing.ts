@@ -8,9 +8,9 @@ export const intermediateMissing: Cause = {
   id: 'intermediate-missing',
   family: 'trust',
   title: t`An intermediate CA is missing between the certificate and the trusted CA`,
-  explanation: t`Often a root CA signs an intermediate CA, which signs the certificates. The other side trusts only the root, so the intermediate has to be sent along: it belongs in the certificate file, after the certificate itself. Without it the chain cannot be verified.`,
+  explanation: t`Often a root CA signs an intermediate CA, which signs the certificates. The other side trusts only the root, so the intermediate must be sent too: it belongs in the certificate file, after the certificate itself. Without it, the chain cannot be verified.`,
   confusedWith: {
-    'wrong-ca': t`Check the issuer of the certificate. If the trusted CA did not sign that issuer, the certificate comes from another CA.`,
+    'wrong-ca': t`Check the certificate’s issuer. If the trusted CA did not sign that issuer, the certificate comes from a different CA.`,
   },
   patterns: [
     { match: UNKNOWN_AUTHORITY, on: 'error', certainty: 'possible', blames: 'other', when: isRefusedByMember },
@@ -20,8 +20,8 @@ export const intermediateMissing: Cause = {
   ruledOutBy: [chainIsVerified, refusingMemberIsHealthy],
   leadsTo: ['no-existing-cluster'],
   instructions: [
-    t`Append the intermediate CA to the certificate file, after the certificate itself. etcd needs no restart.`,
-    t`Or add the intermediate to the CA files, then restart the members one by one.`,
+    t`Append the intermediate CA to the certificate file, after the certificate itself. etcd does not need a restart.`,
+    t`Or add the intermediate to the CA files, then restart the members one at a time.`,
   ],
   commands: [
     'cat LEAF.pem INTERMEDIATE.pem > server.pem',

@@ -30,8 +30,8 @@ export const selfSignedServer: Cause = {
   id: 'self-signed-server',
   family: 'trust',
   title: t`The server presents a self-signed certificate`,
-  explanation: t`With --auto-tls (on the peer port --peer-auto-tls) etcd creates its own certificate at every start, and no client can verify it. It also silently ignores --client-cert-auth and --trusted-ca-file: every client that reaches the port can connect. A manually installed self-signed certificate looks the same.`,
-  confusedWith: { 'wrong-ca': t`If issuer and subject of the certificate differ, another CA signed it.` },
+  explanation: t`With --auto-tls (--peer-auto-tls for the peer port), etcd generates its own certificate at every start, and no client can verify it. It also silently ignores --client-cert-auth and --trusted-ca-file: any client that reaches the port can connect. A manually installed self-signed certificate looks the same.`,
+  confusedWith: { 'wrong-ca': t`If the certificate’s issuer and subject differ, another CA signed it.` },
   patterns: [
     {
       match:
@@ -44,6 +44,6 @@ export const selfSignedServer: Cause = {
   checks: [checkHandshakes, detectAutoTls, detectAutoTlsWithoutAuth],
   blocksRequests: true,
   leadsTo: ['wrong-ca', 'intermediate-missing', 'no-existing-cluster'],
-  instructions: t`Remove --auto-tls and --peer-auto-tls, and give the member certificates of your CA with --client-cert-auth and --peer-client-cert-auth.`,
+  instructions: t`Remove --auto-tls and --peer-auto-tls, and give the member certificates from your CA, with --client-cert-auth and --peer-client-cert-auth enabled.`,
   fixedBy: 'replay',
 };

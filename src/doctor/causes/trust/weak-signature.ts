@@ -6,7 +6,7 @@ export const weakSignature: Cause = {
   id: 'weak-signature',
   family: 'trust',
   title: t`A certificate is signed with SHA-1, or its key is too weak`,
-  explanation: t`Go and OpenSSL no longer accept signatures with SHA-1, nor RSA keys of less than 1024 bits (newer ones: 2048): they can be forged. Tools from old how-tos still make them.`,
+  explanation: t`Go and OpenSSL no longer accept SHA-1 signatures or RSA keys shorter than 1024 bits (2048 in newer versions): they can be forged. Tools from old tutorials still generate them.`,
   patterns: [
     {
       match: /insecure algorithm (?<algorithm>\S+?)["\s]|insecure algorithm (?<algorithm2>\S+)$/,
@@ -23,7 +23,7 @@ export const weakSignature: Cause = {
   ],
   checks: [checkHandshakes],
   leadsTo: ['no-existing-cluster'],
-  instructions: t`Issue it again with SHA-256 and an ECDSA P-256 or RSA 2048 key.`,
+  instructions: t`Reissue the certificate with SHA-256 and an ECDSA P-256 or RSA 2048 key.`,
   commands: ['openssl x509 -in CERTIFICATE-FILE -noout -text | grep -E "Signature Algorithm|Public-Key"'],
   fixedBy: 'renew',
 };

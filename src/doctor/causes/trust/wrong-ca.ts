@@ -26,7 +26,7 @@ const detectWithheldCertificate: Check = ({ lines, program, clientSettings }) =>
   );
   if (refused.length === 0) return [];
   return {
-    title: t`${program?.name} withholds its certificate, because it is not from a CA that etcd trusts`,
+    title: t`${program?.name} does not send its certificate because etcd does not trust the issuing CA`,
     text: [
       t`${clientSettings.certificate} is configured, but etcd received no certificate.`,
       ...refused.slice(0, 2).map(quoteLine),
@@ -49,7 +49,7 @@ const detectUnacceptableCa: Check = (evidence) =>
     return {
       certainty: 'likely',
       hosts: [CLIENT],
-      text: t`${url} accepts certificates of ${names.map((name) => `"${name}"`).join(', ')}, but "${leaf.issuer}" signed the client’s.`,
+      text: t`${url} accepts certificates issued by ${names.map((name) => `"${name}"`).join(', ')}, but the client’s was signed by "${leaf.issuer}".`,
       values: { file: path },
     };
   });
@@ -63,7 +63,7 @@ const detectMissingTrustedCa = forEachMember((member, { members }) =>
     const other = members.find((each) => getSettingValue(each, file) !== '');
     return {
       text: [
-        t`${member.name} has ${formatSetting(setting)} and no --${file}, so it trusts only the system’s CAs and refuses every certificate of the cluster.`,
+        t`${member.name} has ${formatSetting(setting)} but no --${file}, so it trusts only the system CAs and rejects all of the cluster’s certificates.`,
         ...(other ? [t`${other.name} has ${file}=${getSettingValue(other, file)}.`] : []),
       ],
     };
@@ -93,11 +93,11 @@ export const wrongCa: Cause = {
   id: 'wrong-ca',
   family: 'trust',
   title: t`The certificate was signed by a CA that the other side does not trust`,
-  explanation: t`Each side accepts only certificates that were signed by a CA in its own CA file. This one was signed by another CA: the wrong CA file is configured, the certificate belongs to another cluster, or the CA was replaced on one side only.`,
+  explanation: t`Each side accepts only certificates signed by a CA in its own CA file. This certificate was signed by a different CA: the wrong CA file is configured, the certificate belongs to another cluster, or the CA was replaced on only one side.`,
   confusedWith: {
     'intermediate-missing': t`If the trusted CA signed the certificate’s issuer, only the intermediate is missing.`,
-    'ca-file-empty': t`If openssl s_client lists no "Acceptable client certificate CA names", the CA file is empty; etcd does not report that at its start.`,
-    'client-without-ca': t`If the client has neither --cacert nor ETCDCTL_CACERT (or its own option for it), it has no CA file.`,
+    'ca-file-empty': t`If openssl s_client lists no "Acceptable client certificate CA names", the CA file is empty; etcd does not report this at startup.`,
+    'client-without-ca': t`If the client sets neither --cacert nor ETCDCTL_CACERT (or its equivalent option), it has no CA file.`,
   },
   patterns: [{ match: UNKNOWN_AUTHORITY, on: 'error', blames: 'other', when: isRefusedByMember }],
   checks: [
@@ -113,8 +113,8 @@ export const wrongCa: Cause = {
   suggestedBy: { 'host-remade': 6, 'certificates-changed': 1, 'member-added': 7 },
   leadsTo: ['no-existing-cluster'],
   instructions: [
-    t`Add the certificate’s CA to the CA file on the refusing side, or reissue the certificate from a CA in that file.`,
-    t`A member reads its CA file only when it starts, so restart it after a change. A member with --client-cert-auth but no --trusted-ca-file (or the same for peers) trusts none of your CAs: configure the file.`,
+    t`Add the certificate’s CA to the CA file on the rejecting side, or reissue the certificate from a CA in that file.`,
+    t`A member reads its CA file only at startup, so restart it after a change. A member with --client-cert-auth but no --trusted-ca-file (or the peer equivalents) trusts none of your CAs: configure the file.`,
   ],
   commands: [
     'openssl x509 -in CERTIFICATE-FILE -noout -issuer',

@@ -25,7 +25,7 @@ const detectLimitedIssuer: Check = (evidence) => {
     .map((ca) => ({
       certainty: 'proved',
       text: [
-        t`${describeCertificate(ca)} is a CA for ${formatList(ca.usages ?? [])} only, and the certificates below it need ${needed}, too.`,
+        t`${describeCertificate(ca)} is a CA for ${formatList(ca.usages ?? [])} only, but the certificates below it need ${needed} too.`,
         ...refused.map(quoteLine),
       ],
       values: nameFile(ca),
@@ -36,10 +36,10 @@ const detectLimitedIssuer: Check = (evidence) => {
 export const caUsageLimited: Cause = {
   id: 'ca-usage-limited',
   family: 'usage',
-  title: t`The CA is limited to other usages than the certificate needs`,
-  explanation: t`A CA’s certificate can list extended key usages. They limit every certificate below it: one for serverAuth alone cannot sign a client’s or a peer’s certificate, whatever that certificate itself lists. A new certificate from the same CA is refused in the same way.`,
+  title: t`The CA does not allow the usages that the certificate needs`,
+  explanation: t`A CA certificate can list extended key usages. They restrict every certificate below it: a serverAuth-only CA cannot sign a client or peer certificate, whatever usages that certificate lists. A new certificate from the same CA is rejected in the same way.`,
   checks: [checkHandshakes, detectLimitedIssuer],
   leadsTo: ['client-without-client-auth', 'peer-without-client-auth', 'server-without-client-auth'],
-  instructions: t`Issue the CA’s certificate again, with the same key and without extended key usages (or with serverAuth and clientAuth), and install it wherever it is trusted or sent along. Certificates that it signed stay valid.`,
+  instructions: t`Reissue the CA certificate with the same key and no extended key usages (or with serverAuth and clientAuth), and install it wherever it is trusted or sent in a chain. Certificates that it signed stay valid.`,
   commands: ['openssl x509 -in {file} -noout -subject -ext extendedKeyUsage'],
 };

@@ -8,8 +8,8 @@ import type { Cause } from '../types.ts';
 export const peerWithoutClientAuth: Cause = {
   id: 'peer-without-client-auth',
   family: 'usage',
-  title: t`A member’s certificate lacks one of the two usages that it needs`,
-  explanation: t`The side that is dialled must present a certificate with the extended key usage serverAuth, the side that dials one with clientAuth. Members do both with their peer certificate. Every client refuses a certificate that was issued with a client profile. If a CA above it lists usages, those are limits, too. One direction is enough for Raft, so the cluster may still look healthy.`,
+  title: t`A member’s certificate lacks one of its two required usages`,
+  explanation: t`The side that accepts a connection must present a certificate with the extended key usage serverAuth; the side that connects needs clientAuth. Members do both with their peer certificate. Every client rejects a certificate issued with a client profile. Usages listed by a CA above it also restrict it. One direction is enough for Raft, so the cluster may still look healthy.`,
   patterns: [
     ...buildUsagePatterns('peer'),
     {
@@ -21,7 +21,7 @@ export const peerWithoutClientAuth: Cause = {
   checks: [checkHandshakes, checkPastedClients],
   covers: ['peer-without-server-auth'],
   ruledOutBy: [certificateHasUsages],
-  instructions: t`Issue the certificate of {remote} again with serverAuth and clientAuth.`,
+  instructions: t`Reissue the certificate for {remote} with serverAuth and clientAuth.`,
   commands: ['openssl x509 -in {file} -noout -ext extendedKeyUsage'],
   fixedBy: 'replay',
 };

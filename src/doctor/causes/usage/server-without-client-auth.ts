@@ -54,10 +54,10 @@ const detectServerUsageAlone: Check = (evidence) =>
 export const serverWithoutClientAuth: Cause = {
   id: 'server-without-client-auth',
   family: 'usage',
-  title: t`The server certificate lacks the client usage that etcd’s own gateway needs`,
-  explanation: t`etcd answers JSON requests (curl, /v3/kv/range) by connecting to itself over gRPC, and presents its server certificate there. If that certificate is for servers only (extended key usage serverAuth), etcd refuses itself: etcdctl works, JSON does not, and the log fills with refusals from its own address.`,
+  title: t`The server certificate lacks the clientAuth usage that etcd’s own gateway needs`,
+  explanation: t`etcd serves JSON requests (curl, /v3/kv/range) by connecting to itself over gRPC and presenting its server certificate. If that certificate is for servers only (extended key usage serverAuth), etcd rejects its own connection: etcdctl works, JSON does not, and the log fills with rejected connections from its own address.`,
   confusedWith: {
-    'client-without-client-auth': t`If the server certificate has clientAuth, the refused certificate belongs to a client on the same host.`,
+    'client-without-client-auth': t`If the server certificate has clientAuth, the rejected certificate belongs to a client on the same host.`,
   },
   patterns: buildUsagePatterns('gateway'),
   checks: [checkPastedClients, detectRefusedGateway, detectServerUsageAlone],

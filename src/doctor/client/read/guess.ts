@@ -89,10 +89,10 @@ function describeGuess(source: Source, role: ClientFileRole, file: Literal): str
     guessRole(file.name) || PAIR.test(file.name) ? file.name : posix.basename(file.text),
     getLine(source, file.start),
   ];
-  if (role === 'ca') return t`Assumed that ${name} (line ${line}) is the CA file.`;
+  if (role === 'ca') return t`Assuming ${name} (line ${line}) is the CA file.`;
   return role === 'key'
-    ? t`Assumed that ${name} (line ${line}) is the client key.`
-    : t`Assumed that ${name} (line ${line}) is the client certificate.`;
+    ? t`Assuming ${name} (line ${line}) is the client key.`
+    : t`Assuming ${name} (line ${line}) is the client certificate.`;
 }
 
 interface Library {

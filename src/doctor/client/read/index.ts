@@ -50,9 +50,7 @@ function explainObstacle(source: Source, { connection: { section, rules } }: Can
   const variable = /\$\{*(\w+)/.exec(field?.values.find(({ text }) => !text.includes('@'))?.text ?? '')?.[1];
   const message =
     section.obstacle ??
-    (variable
-      ? t`The value of ${variable} is not known here. Replace it with etcd’s address.`
-      : t`No etcd address is set here.`);
+    (variable ? t`The value of ${variable} is unknown. Replace it with etcd’s address.` : t`No etcd address is set.`);
   return { line: getLine(source, field?.start ?? section.start), message };
 }
 
@@ -87,7 +85,7 @@ export function readClientText(
     const [hasFiles, hasOwnPort] = [Boolean(ca ?? certificate), !/:(?:80|443)$/.test(endpoints[0]?.url ?? '')];
     return program.reload === 'rerun' ? hasFiles || (hasOwnPort && usable.length === 1) : hasFiles && hasOwnPort;
   });
-  for (const { config } of likely) config.assumptions.push(t`Assumed that ${config.endpoints[0]?.url} is etcd.`);
+  for (const { config } of likely) config.assumptions.push(t`Assuming ${config.endpoints[0]?.url} is etcd.`);
   if (likely.length > 0) return { configs: mergeGroups(source, likely) };
   // A guess would take the program's other connections for etcd.
   if (known.some(({ config }) => config.program.service !== undefined)) return { configs: [] };

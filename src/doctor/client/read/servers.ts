@@ -60,7 +60,7 @@ export const corefile: Format = (source) =>
   });
 
 const describePassThrough = (): string =>
-  t`This proxy passes TCP through and has no TLS settings of its own. Check the client that connects through it.`;
+  t`This proxy uses TCP passthrough and has no TLS settings of its own. Check the client that connects through it.`;
 
 /** A scheme setting in another spelling, such as `ssl` or `grpcs://`. */
 const toSchemeField = (

@@ -84,8 +84,8 @@ async function inspectEndpoint(host: ClientHost, { url, name }: ClientEndpoint, 
   const target = { from: host.name ?? 'controller', to: url, port: 'client', url: named.href } as const;
   const [port] = await inspectPort(target, { credentials: {}, certificates: [], dial, signal });
   if (port === undefined || failure?.kind === 'prohibited')
-    throw new WizardError('remote', t`No connection can be tested from ${host.name}.`, {
-      why: t`Its SSH server forbids forwarding, and it has neither bash nor nc.`,
+    throw new WizardError('remote', t`Cannot test connections from ${host.name}.`, {
+      why: t`Its SSH server does not allow forwarding, and it has neither bash nor nc.`,
     });
   const isUnreached = port.stage === 'dns' || port.stage === 'tcp';
   return { ...port, url, ...(isUnreached && failure && { said: failure.message }) };

@@ -38,8 +38,8 @@ export async function setUpHostRenewal(context: ApplyContext, action: ActionOf<'
     folderMode: 0o700,
     secrets: [secret],
     script: 'renew.sh check',
-    step: t`renewal by the host`,
-    what: t`it cannot renew its certificates by itself`,
-    next: t`The cluster is up, and its certificates are valid. Correct the cause, or set renewOnHosts: false under ca.vault.`,
+    step: t`set up automatic renewal`,
+    what: t`it cannot renew its certificates automatically`,
+    next: t`The cluster is up and its certificates are valid. Fix the cause, or set renewOnHosts: false under ca.vault.`,
   });
 }

@@ -36,7 +36,7 @@ export const LOGIN_FILE = at('login');
 const planRemoval = (host: JobHost, why: string): Action[] =>
   planTimerRemoval(RENEWAL, host, {
     id: 'host-renewal-end',
-    title: t`end the renewal of certificates by the host itself`,
+    title: t`turn off automatic certificate renewal on the host`,
     why,
   });
 
@@ -44,18 +44,18 @@ const planRemoval = (host: JobHost, why: string): Action[] =>
 function planHostRenewal({ input }: ClusterView, view: HostView): Action[] {
   const { name, facts } = view;
   const wanted = input.hostRenewals?.[name];
-  if (wanted === undefined) return planRemoval(view, t`The profile does not ask for it (any more).`);
+  if (wanted === undefined) return planRemoval(view, t`The profile does not enable it.`);
   const stale = wanted.files.filter(({ path, text }) => facts.files[path]?.content !== text);
   const last = readLastResult(facts.files[RENEWAL.result]?.content);
   const isRefused = last?.state === 'failed' && last.text.includes('refuses the login');
   const needsLogin = facts.files[LOGIN_FILE] === undefined || last === undefined || isRefused;
   if (stale.length === 0 && !needsLogin && !isTimerOff(facts, RENEWAL)) return [];
   return planAction('host-renewal', name, {
-    title: t`have the host renew its certificates by itself, with its own login for Vault`,
+    title: t`renew certificates automatically, using the host’s own Vault login`,
     why: isRefused
-      ? t`Vault refused the login that is there.`
+      ? t`Vault rejected the existing login.`
       : (explainUpdate(stale, last) ??
-        t`The profile asks for it (ca.vault.renewOnHosts). The login may sign for this host alone; only root can read it there.`),
+        t`Enabled in the profile (ca.vault.renewOnHosts). The login can sign only for this host, and only root can read it.`),
     commands: [...(stale.length > 0 ? [`# ${formatList(stale.map(({ path }) => path))}`] : []), ...wanted.start],
     files: wanted.files,
     start: wanted.start,
@@ -72,9 +72,9 @@ const checkHostRenewals: Check = ({ input, hosts, profileArg }) =>
     const why = findRenewalFailure(certificates, input.now, facts.files);
     if (why === undefined) return [];
     return warn('host-renewal-failed', [name], {
-      what: t`${name} could not renew its certificates by itself.`,
+      what: t`Automatic certificate renewal failed on ${name}.`,
       why,
-      remedy: [t`It tries again every hour. To renew them from here:`, `etcd-wizard certs renew ${profileArg}`],
+      remedy: [t`The host retries every hour. To renew from this computer:`, `etcd-wizard certs renew ${profileArg}`],
     });
   });
 

@@ -55,18 +55,18 @@ export function renderReminder(rows: readonly ExpiryRow[], input: ReminderInput)
     // Calendars keep the entry with the higher number. Minutes fit into its 31 bits.
     `SEQUENCE:${Math.floor(now / 60_000)}`,
     `DTSTART;VALUE=DATE:${formatDate(at)}`,
-    `SUMMARY:${escapeText(t`Renew the certificates of the etcd cluster ${cluster}`)}`,
+    `SUMMARY:${escapeText(t`Renew the certificates for etcd cluster ${cluster}`)}`,
     `DESCRIPTION:${escapeText(
       t`The first certificate of ${cluster} expires on ${end}.`,
-      t`On ${machine}, type:`,
+      t`On ${machine}, run:`,
       nameProgram(command),
-      t`Then replace this entry:`,
+      t`Then replace this calendar event:`,
       nameProgram(`etcd-wizard certs list ${profileArg} --ics ${cluster}.ics`),
     )}`,
     'TRANSP:TRANSPARENT',
     'BEGIN:VALARM',
     'ACTION:DISPLAY',
-    `DESCRIPTION:${escapeText(t`The certificates of the etcd cluster ${cluster} expire on ${end}`)}`,
+    `DESCRIPTION:${escapeText(t`Certificates for etcd cluster ${cluster} expire on ${end}`)}`,
     // The entry has no hour, so this is 9 o'clock wherever the user is.
     'TRIGGER:PT9H',
     'END:VALARM',

@@ -17,8 +17,8 @@ export function renderTextfile(cluster: string, rows: readonly ExpiryRow[]): str
     }),
   ];
   return `${[
-    ...write(EXPIRY_METRIC, 'End of an etcd certificate, in seconds since 1970.', ({ notAfter }) => notAfter),
-    ...write(DUE_METRIC, 'Time from which on it is due for renewal.', getDueTime),
+    ...write(EXPIRY_METRIC, 'Expiry time of an etcd certificate, in seconds since 1970.', ({ notAfter }) => notAfter),
+    ...write(DUE_METRIC, 'Time at which the certificate is due for renewal.', getDueTime),
   ].join('\n')}\n`;
 }
 

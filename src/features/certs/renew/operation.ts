@@ -23,18 +23,18 @@ const check: Check = (cluster) => {
     (view) => !missing.includes(view) && anchors.some((anchor) => hasTrustedCa(cluster, view, anchor) === false),
   );
   return [
-    stopForAdopted(cluster, t`Certificates are renewed when all have this cluster’s configuration.`),
+    stopForAdopted(cluster, t`Certificates can be renewed once all members use this cluster’s configuration.`),
     missing.length > 0 &&
       stop('nothing-to-renew', missing, {
-        what: t`${formatList(missing, t`has`, t`have`)} no certificates of ${input.profile.name} to renew.`,
-        why: t`Renewal replaces certificates that are there; it makes no member and changes no trust.`,
-        remedy: [t`Bring the hosts to what the profile says:`, `etcd-wizard replay ${profileArg}`],
+        what: t`${formatList(missing, t`has`, t`have`)} no certificates to renew for ${input.profile.name}.`,
+        why: t`Renewal only replaces existing certificates; it does not create members or change trusted CAs.`,
+        remedy: [t`Apply the profile to the hosts:`, `etcd-wizard replay ${profileArg}`],
       }),
     drifted.length > 0 &&
       stop('renew-other-trust', drifted, {
-        what: t`The file of trusted CAs on ${formatList(drifted)} is not as this cluster has it.`,
-        why: t`Renewal changes no trust.`,
-        remedy: [t`Put it right first:`, `etcd-wizard replay ${profileArg}`],
+        what: t`The trusted CA file on ${formatList(drifted)} does not match this cluster’s.`,
+        why: t`Renewal does not change trusted CAs.`,
+        remedy: [t`Fix the file first:`, `etcd-wizard replay ${profileArg}`],
       }),
   ];
 };
@@ -46,9 +46,11 @@ function listRenewalSteps({ actions, cluster }: Plan, profileArg: string): strin
   );
   return [
     '',
-    ...(clients.length > 0 ? [t`Clients elsewhere keep their old certificate until they get the new one:`] : []),
+    ...(clients.length > 0
+      ? [t`Clients on other machines keep using their old certificate until you give them the new one:`]
+      : []),
     ...clients.map((client) => `  etcd-wizard certs export ${profileArg} --client ${client} --out ./${client} --force`),
-    t`See when the certificates expire now, and renew the reminder in your calendar:`,
+    t`Check the new expiry dates and update your calendar reminder:`,
     `  etcd-wizard certs list ${profileArg} --ics ${cluster}.ics`,
   ];
 }

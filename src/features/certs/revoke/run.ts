@@ -121,7 +121,7 @@ export async function buildRequest(
         summary: [
           ...summary,
           '',
-          t`Where ${client} is still needed, it needs its new certificate:`,
+          t`If ${client} is still in use, give it its new certificate:`,
           `  etcd-wizard certs export ${quote(name)} --client ${quote(client)} --out ${folder} --force`,
         ],
       };
@@ -165,7 +165,7 @@ async function readGiven(files: readonly string[]): Promise<CertificateInfo[]> {
       throw new WizardError('bad-input', t`Could not read ${file}.`, { why: cause.message, cause });
     });
     const [leaf] = readPkiFile(bytes).certificates;
-    if (leaf === undefined) throw new WizardError('bad-input', t`${file} holds no certificate.`);
+    if (leaf === undefined) throw new WizardError('bad-input', t`${file} does not contain a certificate.`);
     return inspectCertificate(toPem('CERTIFICATE', leaf));
   };
   return Promise.all(files.map(read));
@@ -174,22 +174,22 @@ async function readGiven(files: readonly string[]): Promise<CertificateInfo[]> {
 /** @throws WizardError where the list would not work, or would keep members from each other */
 function assertRevocable({ profile }: LoadedProfile, known: ControllerState, given: readonly CertificateInfo[]): void {
   if (Object.values(known.adopted ?? {}).some(({ isControlPlane }) => isControlPlane))
-    throw new WizardError('unsupported', t`Certificates of ${profile.name} cannot be revoked from here.`, {
-      why: t`kubeadm decides the settings of its members, and a list of revoked certificates is one of them.`,
-      next: [t`A new CA for this etcd, made with kubeadm, ends all old certificates.`],
+    throw new WizardError('unsupported', t`The wizard cannot revoke certificates for ${profile.name}.`, {
+      why: t`kubeadm manages its members’ settings, including the certificate revocation list.`,
+      next: [t`To invalidate all old certificates, create a new CA for this etcd with kubeadm.`],
     });
   const ofMembers = Object.entries(known.issued).flatMap(([id, { certificatePem }]) =>
     /\/(?:server|peer)$/.test(id) ? [{ id, fingerprint: inspectCertificate(certificatePem).fingerprint }] : [],
   );
   const own = ofMembers.find(({ fingerprint }) => given.some((each) => each.fingerprint === fingerprint));
   if (own)
-    throw new WizardError('bad-input', t`That is the certificate of a member (${own.id}), not of a client.`, {
-      why: t`Without it the other members would refuse that one.`,
+    throw new WizardError('bad-input', t`This is a member certificate (${own.id}), not a client certificate.`, {
+      why: t`Revoking it would make the other members reject that member.`,
     });
   if (given.some(({ isCa }) => isCa))
-    throw new WizardError('bad-input', t`That is the certificate of a CA, not of a client.`, {
+    throw new WizardError('bad-input', t`This is a CA certificate, not a client certificate.`, {
       next: [
-        t`To replace a CA whose key someone else has:`,
+        t`To replace a CA whose key is compromised:`,
         `etcd-wizard certs rotate-ca ${quote(profile.name)} --stolen`,
       ],
     });
@@ -205,10 +205,10 @@ function createUnknownError(
     ...profile.certificates.clients.map(({ commonName }) => commonName),
     ...log.map((each) => each.client),
   ]);
-  return new WizardError('bad-input', t`No certificate of a client "${client}" is known here.`, {
-    why: t`Known are: ${formatList(names)}.`,
+  return new WizardError('bad-input', t`This computer has no record of a certificate for client "${client}".`, {
+    why: t`Known clients: ${formatList(names)}.`,
     next: [
-      t`If you have the certificate itself, name its file:`,
+      t`If you have the certificate, specify its file:`,
       `etcd-wizard certs revoke ${quote(name)} ${quote(client)} --certificate FILE`,
     ],
   });
@@ -219,7 +219,7 @@ const noteUnknown = (count: number, name: string, client: string): string[] =>
   count === 0
     ? []
     : [
-        t`${formatCount(count, 'older certificate')} of ${client} cannot be revoked by name, because etcd-wizard 0.1 did not record serial numbers. If you have the certificate, name its file with --certificate. Otherwise only a new CA ends it: etcd-wizard certs rotate-ca ${quote(name)}`,
+        t`${formatCount(count, 'older certificate')} of ${client} cannot be revoked by name because etcd-wizard 0.1 did not record serial numbers. If you have the certificate file, pass it with --certificate. Otherwise, only a new CA invalidates it: etcd-wizard certs rotate-ca ${quote(name)}`,
       ];
 
 /** The profile as it will be. */
@@ -234,9 +234,9 @@ function withoutClient(
   if (!remove || others.length === clients.length) return { profile: loaded };
   if (others.length === 0)
     throw new WizardError('bad-input', t`${client} is the only client of ${loaded.profile.name}.`, {
-      why: t`etcd-wizard itself needs one to reach the members.`,
+      why: t`etcd-wizard needs a client to connect to the members.`,
       next: [
-        t`Without --remove it gets a new certificate:`,
+        t`Omit --remove to issue it a new certificate:`,
         `etcd-wizard certs revoke ${quote(name)} ${quote(client)}`,
       ],
     });
@@ -249,7 +249,7 @@ function withoutClient(
   });
   if (!loaded.stored)
     throw createOwnFileError(loaded, [
-      t`Take the client ${client} out of it (certificates.clients), then run the command again without --remove.`,
+      t`Remove client ${client} from the file (certificates.clients), then run the command again without --remove.`,
     ]);
   const { profile } = readProfile(writeProfile(apply(loaded.file)), t`${loaded.profile.name} without ${client}`);
   return { profile: { ...loaded, profile }, edit: { apply, when: 'planned' } };

@@ -121,10 +121,10 @@ async function adoptCa({ profile, state, source }: FirstPhaseOptions): Promise<N
   if (certificatePem === undefined) throw new WizardError('bug', t`${name} has no certificate.`);
   const present = state.ca.client?.certificatePem;
   if (present && inspectCertificate(present).fingerprint === inspectCertificate(certificatePem).fingerprint)
-    throw new WizardError('bad-input', t`${profile.name} has this CA already: ${name}.`, {
-      why: t`The profile names it (ca), and members trust it.`,
+    throw new WizardError('bad-input', t`${profile.name} already uses this CA: ${name}.`, {
+      why: t`It is set in the profile (ca), and the members trust it.`,
       next: [
-        t`To change to another one, name that in the profile, or let the wizard make one:`,
+        t`To switch to another CA, set it in the profile or let the wizard create one:`,
         `etcd-wizard certs rotate-ca ${quote(profile.name)} --to self-signed`,
       ],
     });
@@ -139,11 +139,11 @@ async function adoptCa({ profile, state, source }: FirstPhaseOptions): Promise<N
 /** @throws WizardError `state` on a machine that cannot reach the members, unless the user says that no other one can */
 function assertKnown({ profile: { name }, state, loss }: FirstPhaseOptions): void {
   if (loss === 'lost' || (state.ca.client && Object.keys(state.clients).length > 0)) return;
-  throw new WizardError('state', t`${name} has no CA and no client certificate on this machine.`, {
-    why: t`The cluster does not exist yet, or it was made from another machine.`,
+  throw new WizardError('state', t`${name} has no CA or client certificate on this computer.`, {
+    why: t`The cluster does not exist yet, or it was created from another computer.`,
     next: [
-      t`Go on there, or copy its folder ~/.local/state/etcd-wizard/${name} here.`,
-      t`Where no machine has it any more, the cluster gets a new CA with a pause:`,
+      t`Continue on that computer, or copy ~/.local/state/etcd-wizard/${name} from it to this one.`,
+      t`If no computer has it anymore, switch to a new CA, which causes downtime:`,
       `etcd-wizard certs rotate-ca ${quote(name)} --lost`,
     ],
   });

@@ -62,8 +62,8 @@ export async function beginPhase(
   { rotation, before, keys, client }: RotationStep,
 ): Promise<void> {
   if (!isDeepStrictEqual(await state.cas.stored(), before))
-    throw new WizardError('state', t`Another run has gone on with the change of ${profile.name}’s CA meanwhile.`, {
-      next: [t`See how far it is:`, `etcd-wizard certs list ${quote(profileName)}`],
+    throw new WizardError('state', t`Another run has since continued the CA rotation for ${profile.name}.`, {
+      next: [t`Check its progress:`, `etcd-wizard certs list ${quote(profileName)}`],
     });
   // One of a change that was interrupted before it was recorded.
   if (before === undefined) await state.clients.deleteProbe();

@@ -90,7 +90,7 @@ export async function preparePhase(
     : before;
   if (ca && !before.stored)
     throw createOwnFileError(before, [
-      t`Write this into it, then run the command again without --to:`,
+      t`Add this to the file, then run the command again without --to:`,
       `ca: ${JSON.stringify(ca)}`,
     ]);
   const known = await state.read();
@@ -136,9 +136,9 @@ async function readNewPassphrase(
   if (key === undefined || !isEncryptedKey(key)) return undefined;
   // The old key's passphrase may be reused, however short it is.
   if (io.secrets.caPassphrase) return io.secrets.caPassphrase;
-  const passphrase = await askNewPassphrase(interaction, cluster, t`New passphrase for the new CA’s key`);
+  const passphrase = await askNewPassphrase(interaction, cluster, t`Choose a passphrase for the new CA key`);
   if (passphrase !== undefined) return passphrase;
-  throw new WizardError('no-terminal', t`A passphrase for the new CA’s key is needed: the old one has one.`, {
-    next: [t`Give it with --ca-passphrase-file FILE.`],
+  throw new WizardError('no-terminal', t`The new CA key needs a passphrase because the old key has one.`, {
+    next: [t`Pass it with --ca-passphrase-file FILE.`],
   });
 }

@@ -27,9 +27,9 @@ const WRITERS: Record<HandoffInput<'dns'>['format'], (input: RecordInput) => { r
   hosts: ({ hosts, profileArg, ptr }) => ({
     records: listHostsLines(hosts),
     notes: [
-      t`For /etc/hosts of every machine that is to know the names. On the members the wizard keeps these lines itself:`,
+      t`Add to /etc/hosts on every machine that needs to resolve these names. On the members, the wizard can manage these lines:`,
       `  etcd-wizard handoff dns ${profileArg} --install-hosts`,
-      ...(ptr ? [t`A hosts file answers for the address with the first name of its line.`] : []),
+      ...(ptr ? [t`Reverse lookups in a hosts file return the first name on the line.`] : []),
     ],
   }),
 
@@ -42,12 +42,12 @@ const WRITERS: Record<HandoffInput<'dns'>['format'], (input: RecordInput) => { r
       ),
     ),
     notes: [
-      t`Paste them into a terminal of the router (SSH or WinBox). The records of an earlier time are taken away by:`,
+      t`Paste these into the router’s terminal (SSH or WinBox). To remove previously added records:`,
       `  /ip/dns/static/remove [find comment="etcd-wizard ${cluster}"]`,
-      t`Other machines are answered once the router allows it: /ip/dns/set allow-remote-requests=yes`,
+      t`To let other machines query the router: /ip/dns/set allow-remote-requests=yes`,
       ...(ptr
         ? [
-            t`RouterOS has no PTR among its static records; members need none, as long as they dial from the address in the profile, which is in their certificates.`,
+            t`RouterOS has no static PTR records. Members do not need them as long as they connect from the address in the profile, which their certificates include.`,
           ]
         : []),
     ],
@@ -57,9 +57,9 @@ const WRITERS: Record<HandoffInput<'dns'>['format'], (input: RecordInput) => { r
     // host-record has the reverse of its first name in it.
     records: hosts.map(({ address, dnsNames }) => `host-record=${[...dnsNames, address].join(',')}`),
     notes: [
-      t`For a file such as /etc/dnsmasq.d/etcd-${cluster}.conf, then restart dnsmasq.`,
-      t`Pi-hole 6 reads that folder when misc.etc_dnsmasq_d is on: sudo pihole-FTL --config misc.etc_dnsmasq_d true`,
-      ...(ptr ? [t`host-record answers for the address, too.`] : []),
+      t`Save to a file such as /etc/dnsmasq.d/etcd-${cluster}.conf, then restart dnsmasq.`,
+      t`Pi-hole 6 reads that directory if misc.etc_dnsmasq_d is enabled: sudo pihole-FTL --config misc.etc_dnsmasq_d true`,
+      ...(ptr ? [t`host-record also handles reverse lookups.`] : []),
     ],
   }),
 
@@ -72,7 +72,7 @@ const WRITERS: Record<HandoffInput<'dns'>['format'], (input: RecordInput) => { r
       ]),
     ],
     notes: [
-      t`For a file such as /etc/unbound/unbound.conf.d/etcd-${cluster}.conf, then: sudo systemctl restart unbound`,
+      t`Save to a file such as /etc/unbound/unbound.conf.d/etcd-${cluster}.conf, then run: sudo systemctl restart unbound`,
       t`OPNsense: /usr/local/etc/unbound.opnsense.d/etcd-${cluster}.conf, then restart Unbound DNS.`,
     ],
   }),
@@ -83,12 +83,12 @@ const WRITERS: Record<HandoffInput<'dns'>['format'], (input: RecordInput) => { r
       ...hosts.flatMap(({ address, dnsNames }) => dnsNames.map((name) => `${name}. IN ${typeOf(address)} ${address}`)),
       ...(ptr
         ? [
-            t`; into the zones of the addresses:`,
+            t`; add to the reverse zones:`,
             ...hosts.map(({ address, dnsNames }) => `${formatReverseName(address)}. IN PTR ${dnsNames[0]}.`),
           ]
         : []),
     ],
-    notes: [t`For the zone file of these names: raise its serial number, then: sudo rndc reload`],
+    notes: [t`Add to the zone file for these names, increment its serial number, then run: sudo rndc reload`],
   }),
 };
 
@@ -103,7 +103,7 @@ export function renderDns({
   if (hosts.length === 0)
     return {
       content: '',
-      notes: [t`No record is needed: no host of ${cluster} has DNS names, members are reached by address.`],
+      notes: [t`No records needed: the hosts of ${cluster} have no DNS names, so members are reached by IP address.`],
     };
   const nameless = all.filter((host) => !hosts.includes(host)).map(({ name }) => name);
   const forAll = certificates.extraSans.filter((each) => isIP(each) === 0 && !each.startsWith('*'));
@@ -111,15 +111,15 @@ export function renderDns({
   return {
     content: records.join('\n'),
     notes: [
-      ...(nameless.length > 0 ? [t`Without names, and so without records: ${nameless.join(', ')}.`] : []),
+      ...(nameless.length > 0 ? [t`No DNS names, so no records: ${nameless.join(', ')}.`] : []),
       ...(addressing === 'ip'
         ? [
-            t`Members announce their addresses, so etcd itself works without these; the certificates are valid for the names, too.`,
+            t`Members advertise IP addresses, so etcd itself works without these records; the certificates are also valid for the names.`,
           ]
         : []),
       ...(forAll.length > 0
         ? [
-            t`Every member’s certificate is valid for ${forAll.join(', ')}, too: add a record for each member’s address.`,
+            t`Every member’s certificate is also valid for ${forAll.join(', ')}: add a record for each member’s address.`,
           ]
         : []),
       ...notes,

@@ -24,7 +24,7 @@ export function renderEtcdctl(input: HandoffInput<'etcdctl'>): Rendered {
   return {
     content: renderProfileScript(profile.name, input, { ca: trust.client, ...certificates.client }).trimEnd(),
     notes: [
-      t`For /etc/profile.d/etcdctl.sh of the members. The wizard puts it there, with a bundle for a user, by:`,
+      t`Save as /etc/profile.d/etcdctl.sh on the members. To have the wizard install it, with a bundle for a user:`,
       `  etcd-wizard handoff etcdctl ${profileArg} --install --user pi`,
     ],
   };

@@ -112,21 +112,21 @@ function restoreLine(line: string, cluster: string): string {
 function readEditable(file: FileFact | undefined, host: string): string {
   if (file === undefined) return '';
   if (file.kind === 'file' && file.content !== undefined) return file.content;
-  throw new WizardError('unsupported', t`${file.path} is left as it is.`, {
+  throw new WizardError('unsupported', t`${file.path} was left unchanged.`, {
     host,
     why:
       file.kind === 'link'
-        ? t`It is a link to ${cleanLine(file.target ?? t`another file`)}: another program makes it.`
-        : t`It could not be read as an ordinary file.`,
-    next: [t`Put the lines where that file comes from:`, 'etcd-wizard handoff dns --help'],
+        ? t`It is a symlink to ${cleanLine(file.target ?? t`another file`)}, so another program generates it.`
+        : t`It could not be read as a regular file.`,
+    next: [t`Add the lines to the source of that file:`, 'etcd-wizard handoff dns --help'],
   });
 }
 
 const createMarksError = (path: string, host: string): WizardError =>
-  new WizardError('bad-input', t`The marks of etcd-wizard in ${path} do not belong together.`, {
+  new WizardError('bad-input', t`The etcd-wizard markers in ${path} do not match.`, {
     host,
-    why: t`A line "# BEGIN etcd-wizard …" and a line "# END etcd-wizard …" enclose the block. One is missing or occurs twice.`,
-    next: [t`Correct the marks manually, then run this again:`, `sudo nano ${path}`],
+    why: t`The block must be enclosed by "# BEGIN etcd-wizard …" and "# END etcd-wizard …" lines. One is missing or duplicated.`,
+    next: [t`Fix the markers manually, then run this again:`, `sudo nano ${path}`],
   });
 
 /** The lines that an edit removes and adds. */

@@ -18,25 +18,25 @@ export function renderK3s(input: HandoffInput<'k3s'>): Rendered {
   const [content, place] = {
     config: [
       stringify(settings, { lineWidth: 0 }).trimEnd(),
-      t`On every K3s server: add it to /etc/rancher/k3s/config.yaml (root, 0600) before K3s starts.`,
+      t`On every K3s server, add this to /etc/rancher/k3s/config.yaml (root, 0600) before K3s starts.`,
     ],
     // Read alike by systemd's EnvironmentFile and by a shell. The installer, which is the way to upgrade too, writes the service's
     // environment file again from the shell's variables: without these K3s starts on an empty database.
     env: [
       entries.map(([name, value]) => `K3S_${name.toUpperCase().replaceAll('-', '_')}='${value}'`).join('\n'),
-      t`On every K3s server: save it as /etc/rancher/k3s/etcd.env, and before each run of K3s’ installer, also for an upgrade, type "set -a; . /etc/rancher/k3s/etcd.env". Without that K3s starts empty. With --format config there is nothing to remember.`,
+      t`On every K3s server, save this as /etc/rancher/k3s/etcd.env. Run "set -a; . /etc/rancher/k3s/etcd.env" before every run of the K3s installer, including upgrades, or K3s starts with no data. --format config avoids this step.`,
     ],
     flags: [
       ['k3s server', ...entries.map(([name, value]) => `--${name}=${quote(value)}`)].join(' \\\n  '),
-      t`On every K3s server. Everybody there can see flags in the list of processes; nothing of these is secret.`,
+      t`Use on every K3s server. All users can see flags in the process list, but none of these is secret.`,
     ],
   }[input.format] as [string, string];
   return {
     content,
     notes: [
       place,
-      t`All servers need the same --token, and none of them --server (K3S_URL): they meet in this etcd.`,
-      t`A Raspberry Pi needs "cgroup_memory=1 cgroup_enable=memory" on the one line of /boot/firmware/cmdline.txt.`,
+      t`Use the same --token on all servers and do not set --server (K3S_URL): they find each other through this etcd.`,
+      t`On a Raspberry Pi, add "cgroup_memory=1 cgroup_enable=memory" to the single line in /boot/firmware/cmdline.txt.`,
       ...listFileNotes('k3s', input),
     ],
   };

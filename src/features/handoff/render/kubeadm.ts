@@ -16,8 +16,8 @@ const KUBEADM_DATA = '/var/lib/etcd';
 
 /** Which kubeadm reads an API version: 1.37 removed v1beta3 (kubernetes#136016). */
 export const API_NOTES = {
-  v1beta4: t`v1beta4 is for kubeadm 1.31 and later; before that: --format v1beta3`,
-  v1beta3: t`v1beta3 is for kubeadm before 1.31, and 1.37 refuses it: --format v1beta4`,
+  v1beta4: t`v1beta4 is for kubeadm 1.31 and later; for older versions, use --format v1beta3`,
+  v1beta3: t`v1beta3 is for kubeadm before 1.31, and 1.37 rejects it; for newer versions, use --format v1beta4`,
 };
 
 /** A ClusterConfiguration that leaves the members alone, or flags for a unit or a manifest of kube-apiserver. */
@@ -28,7 +28,7 @@ export function renderKubeadm(input: HandoffInput<'kubeadm'>): Rendered {
   const own = isStacked && layout.certificates.apiserver;
   const { ca, cert, key } = own ? { ca: layout.trust.client, ...own } : getInstallPlace('kubeadm', profile.name).files;
   const copies = isStacked
-    ? [t`The three files lie on every host of this cluster already.`]
+    ? [t`The three files are already on every host in this cluster.`]
     : listFileNotes('kubeadm', input);
   if (format === 'apiserver') {
     const flags = { servers: endpoints.join(','), cafile: ca, certfile: cert, keyfile: key };
@@ -46,9 +46,9 @@ export function renderKubeadm(input: HandoffInput<'kubeadm'>): Rendered {
     notes: [
       ...checkKubeadmMinimum(input.version),
       API_NOTES[format],
-      t`For more than one control-plane host add their common address: controlPlaneEndpoint: "NAME:6443"`,
+      t`With more than one control plane host, add their shared address: controlPlaneEndpoint: "NAME:6443"`,
       // Nor does "check-expiration" list them (phases/certs/renewal/manager.go).
-      t`"kubeadm certs renew" leaves out the certificates for an external etcd. To renew them: etcd-wizard certs renew ${input.profileArg}`,
+      t`"kubeadm certs renew" skips the certificates for an external etcd. To renew them: etcd-wizard certs renew ${input.profileArg}`,
       ...copies,
       ...(isStacked ? listStackedNotes(layout) : ['  sudo kubeadm init --config kubeadm.yaml --upload-certs']),
       ...listResetNotes(input),
@@ -58,15 +58,15 @@ export function renderKubeadm(input: HandoffInput<'kubeadm'>): Rendered {
 
 /** @param version upstream's version of the oldest member, if known @returns notes on whether kubeadm accepts it */
 function checkKubeadmMinimum(version: string | undefined): string[] {
-  const wanted = t`kubeadm refuses an external etcd below its minimum: ${KUBEADM_MINIMUM.first} in Kubernetes 1.31.0, ${KUBEADM_MINIMUM.latest} in newer ones`;
-  if (version === undefined) return [t`${wanted}. Which version runs here is not known.`];
+  const wanted = t`kubeadm requires a minimum version for an external etcd: ${KUBEADM_MINIMUM.first} in Kubernetes 1.31.0, ${KUBEADM_MINIMUM.latest} in later versions`;
+  if (version === undefined) return [t`${wanted}. This cluster’s version is unknown.`];
   if (compareVersions(version, KUBEADM_MINIMUM.latest) >= 0)
-    return [t`${wanted}. ${version} runs here, which is enough.`];
+    return [t`${wanted}. This cluster runs ${version}, which is new enough.`];
   const refusal = '"[ERROR ExternalEtcdVersion]: this version of kubeadm only supports external etcd version >= …"';
   return [
-    t`${wanted}. ${version} runs here${compareVersions(version, KUBEADM_MINIMUM.first) >= 0 ? '' : t`, too old for both`}; a refusal reads`,
+    t`${wanted}. This cluster runs ${version}${compareVersions(version, KUBEADM_MINIMUM.first) >= 0 ? '' : t`, too old for both`}; a rejection reads`,
     `  ${refusal}`,
-    t`A distribution’s revision (the "-4" of 3.5.16-4) does not count. Use a newer etcd, or a kubeadm that takes this one.`,
+    t`A distribution’s package revision (the "-4" in 3.5.16-4) does not count. Use a newer etcd, or a kubeadm that accepts this version.`,
   ];
 }
 
@@ -77,14 +77,14 @@ function checkKubeadmMinimum(version: string | undefined): string[] {
 function listStackedNotes({ kubelet }: Pick<Layout, 'kubelet'>): string[] {
   const ignore = `--ignore-preflight-errors=FileAvailable-${MANIFEST.replaceAll('/', '-')},Port-10250`;
   return [
-    t`The members are static pods of these very hosts, so kubeadm finds a kubelet at work and a manifest that it did not write.`,
+    t`The members run as static pods on these same hosts, so kubeadm will find a running kubelet and a manifest that it did not write.`,
     ...(kubelet
       ? [
-          t`On each host, before kubeadm: take away the kubelet’s drop-in; without a restart of the kubelet etcd keeps running.`,
+          t`On each host, remove the kubelet drop-in before running kubeadm; etcd keeps running as long as the kubelet is not restarted.`,
           `  sudo rm ${kubelet.dropIn} && sudo systemctl daemon-reload`,
         ]
       : []),
-    t`On the first host, then on the others as it says; nothing else is to be ignored:`,
+    t`Run this on the first host, then follow its instructions on the others; do not ignore any other errors:`,
     `  sudo kubeadm init --config kubeadm.yaml --upload-certs ${ignore}`,
     `  sudo kubeadm join … --control-plane ${ignore}`,
   ];
@@ -99,7 +99,7 @@ function listResetNotes({ profile: { topology, etcd }, profileArg }: HandoffInpu
   // Data without configuration stops a replay: it could be another cluster's.
   if (topology === 'stacked')
     return [
-      t`"kubeadm reset" takes the host’s member out of etcd and deletes its data, its certificates and its manifest. Where the member is to stay, keep data and manifest; a replay makes the certificates anew:`,
+      t`"kubeadm reset" removes the host’s member from etcd and deletes its data, certificates and manifest. To keep the member, preserve its data and manifest; a replay reissues the certificates:`,
       `  sudo cp -p ${MANIFEST} /root/`,
       keep,
       `  sudo cp -p /root/${posix.basename(MANIFEST)} ${MANIFESTS}/`,
@@ -107,7 +107,7 @@ function listResetNotes({ profile: { topology, etcd }, profileArg }: HandoffInpu
     ];
   return `${etcd.dataDir}/`.startsWith(`${KUBEADM_DATA}/`)
     ? [
-        t`"kubeadm reset" empties ${KUBEADM_DATA} even where etcd is external, and there the members’ data lies. On a host with a member only:`,
+        t`"kubeadm reset" empties ${KUBEADM_DATA}, which holds the members’ data, even if etcd is external. On a host with a member, run only:`,
         keep,
       ]
     : [];

@@ -25,24 +25,24 @@ export function renderPatroni(input: HandoffInput<'patroni'>): Rendered {
     content: render(etcd3).trimEnd(),
     ...(password && { file: { path, content: render({ ...etcd3, password: password.text }), isSecret: true } }),
     notes: [
-      t`On every PostgreSQL host: for Patroni’s configuration, in place of its section for another store (etcd, consul, zookeeper).`,
-      t`On Debian that is /etc/patroni/VERSION-NAME.yml, once pg_createconfig_patroni has written it: that program fails if dcs.yml has paths.`,
-      t`From these hosts Patroni learns the addresses that the members advertise, and uses those: all of them must be reachable.`,
-      t`Patroni writes all the time and never deletes former values. Members of etcd-wizard do that by themselves after an hour; others need --auto-compaction-retention=1h.`,
+      t`On every PostgreSQL host, add this to the Patroni configuration, replacing the section for any other store (etcd, consul, zookeeper).`,
+      t`On Debian, edit /etc/patroni/VERSION-NAME.yml after pg_createconfig_patroni has created it: that tool fails if dcs.yml contains paths.`,
+      t`Patroni uses these hosts to discover the members’ advertised addresses and then connects to those, so all of them must be reachable.`,
+      t`Patroni writes constantly and never compacts old revisions. Members set up by etcd-wizard compact them automatically after an hour; others need --auto-compaction-retention=1h.`,
       // On by default, except in 3.4 with a configuration file.
       ...(version?.startsWith('3.4.')
-        ? [t`Members under OpenRC need "enable-grpc-gateway: true" under etcd.extraArgs, as they have etcd 3.4.`]
+        ? [t`Members under OpenRC run etcd 3.4, so they need "enable-grpc-gateway: true" under etcd.extraArgs.`]
         : []),
       // The gateway answers 400 to them then. Patroni keeps its connections, with the old certificate, until it restarts.
       ...(password
         ? [
             isInstalled
-              ? t`Use this section as it is in ${path} on those hosts: there it has the password of etcd’s user ${client}.`
-              : t`It lacks the password of etcd’s user ${client}, which is in ${password.path} on this computer. --install copies the whole section to ${path}.`,
-            t`Restart Patroni with it before you limit clients (access in the profile).`,
+              ? t`Use the copy of this section in ${path} on those hosts, which includes the password of etcd user ${client}.`
+              : t`This output omits the password of etcd user ${client}, which is in ${password.path} on this computer. --install copies the complete section to ${path}.`,
+            t`Restart Patroni with it before you restrict clients (access in the profile).`,
           ]
         : [
-            t`etcd’s own users, which limit clients, need a certificate without a common name for Patroni: set anonymous: true beside commonName: ${client} under certificates.clients, replay, and run this again.`,
+            t`To restrict clients with etcd users, Patroni needs a certificate without a common name: set anonymous: true next to commonName: ${client} under certificates.clients, run a replay, then run this again.`,
           ]),
       ...listFileNotes('patroni', input),
     ],

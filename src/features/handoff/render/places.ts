@@ -102,7 +102,7 @@ export function listFileNotes(
   kind: ConsumerKind,
   { profile, profileArg, client, isInstalled }: HandoffInput,
 ): string[] {
-  if (isInstalled) return [t`After "certs renew" run this again, so that the copies follow.`];
+  if (isInstalled) return [t`Run this again after "certs renew" to update the copies.`];
   const { files, folders, modes, owner, group } = getInstallPlace(kind, profile.name);
   const out = `./${profile.name}-${kind}`;
   const hosts = listConsumerHosts(profile, kind);

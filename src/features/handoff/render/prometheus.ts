@@ -23,21 +23,21 @@ export function renderPrometheus(input: HandoffInput<'prometheus'>): Rendered {
   const notes =
     scheme === 'http'
       ? [
-          t`Metrics come from a port of their own, without a certificate. Whoever reaches it can read them: names and sizes, no keys or values.`,
-          t`Client files that were copied to Prometheus before are not needed any more, and still open all data. Once it uses this job, remove them there:`,
+          t`Metrics are served on a separate port that requires no certificate. Anyone who can reach it can read them: names and sizes, but no keys or values.`,
+          t`Client files previously copied to Prometheus are no longer needed but still grant access to all data. Once Prometheus uses this job, remove them from its host:`,
           ...folders.map(({ path }) => `  sudo rm -r ${path}`),
         ]
       : [
           isOwn
-            ? t`Metrics are taken from where etcd serves them to others (metricsUrl), by https.`
-            : t`Metrics are taken from the client port; metricsUrl of these members is for their own host alone.`,
-          t`This certificate opens all data, too. To do without one, write this into the profile, replay it, and run this again:`,
+            ? t`Metrics are scraped over https from etcd’s metrics listener (metricsUrl).`
+            : t`Metrics are scraped from the client port because these members’ metricsUrl is reachable only locally.`,
+          t`This certificate also grants access to all data. To scrape without one, add this to the profile, run a replay, then run this again:`,
           `  etcd: { metricsUrl: "${OPEN_METRICS_URL}" }`,
           ...listFileNotes('prometheus', input),
         ];
   const file = { path: targetsFile, content: `${toYaml(groups)}\n` };
   if (format === 'targets')
-    return { content: toYaml(groups), notes: [t`For ${targetsFile}, which --install writes, too.`, ...notes], file };
+    return { content: toYaml(groups), notes: [t`Save as ${targetsFile}, or let --install write it.`, ...notes], file };
   const job = {
     job_name: name,
     scheme,
@@ -47,15 +47,15 @@ export function renderPrometheus(input: HandoffInput<'prometheus'>): Rendered {
   return {
     content: toYaml({ scrape_configs: [job] }),
     notes: [
-      t`For prometheus.yml; if it has scrape_configs already, add the job there.`,
+      t`Add to prometheus.yml; if it already has scrape_configs, add the job there.`,
       ...(format === 'file-sd'
         ? [
-            t`The targets, for ${targetsFile}, which --install writes, too:`,
+            t`Save the targets as ${targetsFile}, or let --install write them:`,
             `  etcd-wizard handoff prometheus ${profileArg} --format targets`,
           ]
         : []),
       ...notes,
-      t`Alert rules for it:`,
+      t`Matching alert rules:`,
       `  etcd-wizard handoff prometheus ${profileArg} --format alerts`,
     ],
     ...(format === 'file-sd' && { file }),
@@ -76,8 +76,8 @@ function renderAlerts({ name: cluster }: Profile, profileArg: string, job: strin
     content,
     file: { path, content: `${content}\n` },
     notes: [
-      t`For ${path}, which --install writes, too. Name it under rule_files in prometheus.yml, then: sudo systemctl reload prometheus`,
-      t`etcd does not report when certificates expire. If this computer runs node_exporter, this tells Prometheus. Give "certs renew" the same option:`,
+      t`Save as ${path}, or let --install write it. List it under rule_files in prometheus.yml, then run: sudo systemctl reload prometheus`,
+      t`etcd does not report certificate expiry. If this computer runs node_exporter, this command exports it to Prometheus. Pass the same option to "certs renew":`,
       `  etcd-wizard certs list ${profileArg} --textfile /var/lib/prometheus/node-exporter/${job}.prom`,
     ],
   };

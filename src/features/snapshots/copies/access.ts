@@ -118,15 +118,15 @@ async function withLogin<T>(
     if (transport === undefined || transport instanceof WizardError) throw transport;
     emit({
       type: 'note',
-      text: t`The hosts' key can read and change all files of ${user} on ${host}, including its SSH keys. Use that account for nothing else, and confine it with sshd's ChrootDirectory.`,
+      text: t`The hosts’ key can read and modify all files of ${user} on ${host}, including its SSH keys. Do not use that account for anything else, and confine it with sshd’s ChrootDirectory.`,
     });
     const allow = () =>
       allowLoginKey(transport, { publicKey }, signal).catch((thrown: unknown) => {
-        const note = [t`Put this line into authorized_keys there, then run the same command again:`, publicKey];
+        const note = [t`Add this line to authorized_keys on that server, then run the same command again:`, publicKey];
         // The user may have done so.
         if (pair === undefined) return emit({ type: 'note', text: note.join(' ') });
         const { message, why } = asWizardError(thrown);
-        throw new WizardError('state', t`${host} does not let its keys be changed from here.`, {
+        throw new WizardError('state', t`The authorized keys on ${host} cannot be changed from this computer.`, {
           why: why ?? message,
           next: note,
         });
@@ -177,8 +177,8 @@ async function askForKey(
 
 function checkKey(id: string, key: string): string {
   if (![id, key].every((each) => /^[\x21-\x7e]{1,300}$/.test(each)))
-    throw new WizardError('usage', t`This is no access key for S3.`, {
-      why: t`It has an ID and a secret, each without blanks; in a file a line each. They are not shown.`,
+    throw new WizardError('usage', t`This is not a valid S3 access key.`, {
+      why: t`It consists of an ID and a secret, without spaces; in a file, put each on its own line. The values are hidden.`,
     });
   return `${id}\n${key}\n`;
 }

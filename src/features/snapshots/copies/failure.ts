@@ -48,9 +48,9 @@ export function findCopyFailure(
 ): string | undefined {
   const to = settings.copies?.to ?? '';
   const all = [...results.values()];
-  if (all.length === 0) return t`It is not set up there yet: a replay does that.`;
+  if (all.length === 0) return t`Not set up yet; a replay will set it up.`;
   if (all.every(({ state }) => state === 'absent'))
-    return all.length < hosts ? undefined : t`No host has a disk of its own at ${to}.`;
+    return all.length < hosts ? undefined : t`No host has a separate disk mounted at ${to}.`;
   const newest = findNewestCopy(all);
   const interval = getSnapshotInterval(settings) * 1000;
   const failures = [...results].filter(
@@ -63,6 +63,6 @@ export function findCopyFailure(
     return t`${formatList(hosts)}: ${first[1].text}`;
   }
   return newest !== undefined && isLate(2 * interval)
-    ? t`The newest copy has the data of ${formatMoment(new Date(newest))}.`
+    ? t`The latest copy contains data from ${formatMoment(new Date(newest))}.`
     : undefined;
 }

@@ -29,10 +29,10 @@ export async function resolveCopyPlace(
   if (target.jump.length > 0)
     throw new WizardError(
       'unsupported',
-      t`The hosts cannot copy to ${alias}: your ~/.ssh/config reaches it through another host.`,
+      t`The hosts cannot copy to ${alias}: your ~/.ssh/config reaches it through a jump host.`,
       {
-        why: t`They log in there by themselves, without that configuration.`,
-        next: [t`Name it by an address that the hosts can reach.`],
+        why: t`They log in directly, without that configuration.`,
+        next: [t`Specify an address that the hosts can reach.`],
       },
     );
   const host = target.hostname.includes(':') ? `[${target.hostname}]` : target.hostname;
@@ -51,10 +51,10 @@ export async function checkCopyAccount({ hosts, snapshots }: Profile, environmen
     hosts.map(({ name, address, ssh }) => resolveTarget(name, address, ssh, { environment })),
   );
   if (user !== 'root' && logins.every((login) => login.user !== user)) return;
-  throw new WizardError('usage', t`The copies need an account of their own on ${host}, not ${user}.`, {
-    why: t`Every host gets a key to all files of that account. An attacker on one host could take the account over, so it must be neither root nor your login on the cluster's hosts.`,
+  throw new WizardError('usage', t`Off-site copies need a dedicated account on ${host}, not ${user}.`, {
+    why: t`Every host gets a key with access to all of that account’s files. An attacker on one host could take over the account, so it must not be root or your login on the cluster’s hosts.`,
     next: [
-      t`Create an account there that owns ${folder} and nothing else, and name it:`,
+      t`Create an account on that server that owns only ${folder}, then specify it:`,
       `--copy-to etcd-copies@${host.includes(':') ? `[${host}]` : host}:${folder}`,
     ],
   });

@@ -42,7 +42,9 @@ export function explainMissingCopies({ input }: ClusterView, { facts }: Pick<Hos
     copySecrets === undefined
       ? facts.files[COPY_SECRET_FILES[0] ?? ''] !== undefined
       : Object.entries(copySecrets).every(([path, sum]) => facts.files[path]?.sha256 === sum);
-  return result === undefined || !isSame ? t`The profile asks for copies elsewhere (snapshots.copies).` : undefined;
+  return result === undefined || !isSame
+    ? t`Off-site copies are enabled in the profile (snapshots.copies).`
+    : undefined;
 }
 
 /** The cluster works, so these are warnings. */
@@ -52,9 +54,9 @@ export const checkHostCopies: Check = ({ input, hosts, profileArg }) => {
   const { to } = snapshots.copies;
   if (!knowsCopySecrets(input.copySecrets, input.facts))
     return warn('copies-secret-missing', hosts, {
-      what: t`The hosts cannot copy snapshots to ${to}: neither they nor this computer have the password of the copies.`,
+      what: t`The hosts cannot copy snapshots to ${to}: the password for the copies is not on any host or on this computer.`,
       why: t`It is not in the profile.`,
-      remedy: [t`To give it to them:`, `etcd-wizard snapshot schedule ${profileArg} --copy-to ${to}`],
+      remedy: [t`To provide it:`, `etcd-wizard snapshot schedule ${profileArg} --copy-to ${to}`],
     });
   const results = new Map(
     hosts.flatMap(({ name, facts }) => {
@@ -66,10 +68,10 @@ export const checkHostCopies: Check = ({ input, hosts, profileArg }) => {
     results.size === 0 ? undefined : findCopyFailure(results, snapshots, input.now, input.profile.hosts.length);
   if (why === undefined) return [];
   return warn('copies-failed', hosts, {
-    what: t`No snapshot has been copied to ${to} lately.`,
+    what: t`No snapshot has been copied to ${to} recently.`,
     why,
     remedy: [...results.values()].every(({ state }) => state === 'absent')
-      ? [t`Mount it at one of them, then on that host:`, `sudo ${COPY_FILE} begin`]
-      : [t`The hosts try again every hour. To try at once, on one that can:`, `sudo ${COPY_FILE} now`],
+      ? [t`Mount the disk on one of them, then run on that host:`, `sudo ${COPY_FILE} begin`]
+      : [t`The hosts retry every hour. To retry now, run on a host that can copy:`, `sudo ${COPY_FILE} now`],
   });
 };

@@ -101,8 +101,8 @@ async function readCopies(
       : (await resolveCopyPlace(options.from, io.environment)).to;
   const place = parseCopyPlace(to ?? '');
   if (to === undefined || place === undefined)
-    throw new WizardError('usage', t`${to ?? ''} is no place of copies.`, {
-      why: t`Expected USER@HOST:/FOLDER, the folder of a mounted disk, or s3:https://SERVER/BUCKET.`,
+    throw new WizardError('usage', t`${to ?? ''} is not a valid location for copies.`, {
+      why: t`Expected USER@HOST:/FOLDER, a directory on a mounted disk or s3:https://SERVER/BUCKET.`,
     });
   const repository = getRepository(profile.name, to);
   const { login, port } = describeSshLogin(to);
@@ -112,7 +112,7 @@ async function readCopies(
       args: [secrets, repository, login, port, name],
       privileged,
       signal: io.signal,
-      label: t`read the copies of snapshots`,
+      label: t`read the off-site copies`,
     });
     if (code === 0) return stdout;
     throw new WizardError('remote', t`The copies in ${to} cannot be read.`, {
@@ -141,7 +141,7 @@ async function readCopies(
       why: failures.map(({ message, why }) => why ?? message).join('\n'),
       next: [
         ...first.next,
-        ...(isHere ? [t`With restic on this computer the same command reads the copies from here.`] : []),
+        ...(isHere ? [t`Install restic on this computer and the same command will read the copies directly.`] : []),
       ],
     });
   });

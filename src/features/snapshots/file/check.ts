@@ -74,7 +74,7 @@ export async function checkSnapshot(places: readonly CheckPlace[], options: Chec
   return reasons;
 }
 
-const describePlace = ({ kind, host }: Transport): string => (kind === 'local' ? t`this machine` : host);
+const describePlace = ({ kind, host }: Transport): string => (kind === 'local' ? t`this computer` : host);
 
 const countNeeded = ({ bytes }: CheckOptions): number => bytes * FACTOR + LOG_BYTES;
 
@@ -87,19 +87,19 @@ async function findFolder(
     args: [String(Math.ceil(countNeeded(options) / 1024)), dataDir, ...folders],
     privileged,
     signal: options.signal,
-    label: t`find etcd’s tools`,
+    label: t`find the etcd tools`,
   });
   const lines = splitLines(stdout);
   const get = (field: string) => lines.find((line) => line.startsWith(`${field} `))?.slice(field.length + 1);
   const [version, folder] = [get('version'), get('folder')];
   if (code !== 0 || version === undefined)
-    throw new WizardError('unsupported', get('missing') ?? t`etcd’s tools are not there.`);
+    throw new WizardError('unsupported', get('missing') ?? t`the etcd tools are missing.`);
   if (getMinorVersion(version) !== getMinorVersion(options.version))
-    throw new WizardError('unsupported', t`its tools are those of etcd ${version}, not ${options.version}.`);
+    throw new WizardError('unsupported', t`its tools are from etcd ${version}, not ${options.version}.`);
   if (folder === undefined)
     throw new WizardError(
       'unsupported',
-      t`less than ${formatBytes(countNeeded(options))} are free in ${formatList([...new Set(folders)])}.`,
+      t`less than ${formatBytes(countNeeded(options))} is free in ${formatList([...new Set(folders)])}.`,
     );
   return folder;
 }
@@ -148,7 +148,7 @@ export async function restoreAside(place: CheckPlace, options: CheckOptions): Pr
     privileged,
     timeoutMs: CHECK_MS,
     signal,
-    label: t`restore it into a throw-away member`,
+    label: t`restore it into a temporary member`,
   });
   const lines = splitLines(stdout);
   const evidence = splitLines(stderr).slice(-5);
@@ -162,7 +162,7 @@ export async function restoreAside(place: CheckPlace, options: CheckOptions): Pr
   if (/no space left|quota exceeded/i.test(evidence.join(' ')))
     throw new WizardError(
       'unsupported',
-      t`its disk became full meanwhile: ${formatBytes(countNeeded(options))} are needed in ${folder}.`,
+      t`its disk filled up during the check: ${formatBytes(countNeeded(options))} is needed in ${folder}.`,
     );
   throw new WizardError('proof', t`The snapshot could not be verified on ${name}: ${reason}.`, {
     evidence,

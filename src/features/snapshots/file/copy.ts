@@ -64,8 +64,8 @@ export async function copySnapshot(client: EndpointClient, options: CopyOptions)
       onProgress(bytes, bytes / Math.max(1, bytes + part.remaining));
     }
     if (held.length < CHECKSUM_BYTES || !hash.copy().digest().equals(held))
-      throw new WizardError('proof', t`The snapshot did not arrive whole: its checksum is wrong.`, {
-        why: t`${formatBytes(bytes)} have arrived, and were deleted again.`,
+      throw new WizardError('proof', t`The snapshot is incomplete: its checksum does not match.`, {
+        why: t`The ${formatBytes(bytes)} received so far was deleted.`,
       });
     await handle.sync().catch((cause: unknown) => {
       throw createWriteError(options, cause);
@@ -111,10 +111,10 @@ async function prepareFolder(target: Target): Promise<void> {
 const createFullError = ({ folder, folderOption, expectedBytes }: Target, free = '', cause?: unknown): WizardError =>
   new WizardError(
     'state',
-    t`The disk is too full: the snapshot needs ${formatBytes(expectedBytes)} in ${folder}${free}.`,
+    t`Not enough disk space: the snapshot needs ${formatBytes(expectedBytes)} in ${folder}${free}.`,
     {
       why: t`Nothing was saved.`,
-      next: [t`Make room, or name a folder on another disk with ${folderOption}.`],
+      next: [t`Free up space, or use ${folderOption} to choose a folder on another disk.`],
       cause,
     },
   );
@@ -124,7 +124,7 @@ function createWriteError(target: Target, cause: unknown): WizardError {
   if (code === 'ENOSPC' || code === 'EDQUOT') return createFullError(target, '', cause);
   return new WizardError('state', t`The snapshot cannot be written to ${target.folder}.`, {
     why: `${message}.`,
-    next: [t`Correct that, or name another folder with ${target.folderOption}.`],
+    next: [t`Fix the problem, or use ${target.folderOption} to choose another folder.`],
     cause,
   });
 }

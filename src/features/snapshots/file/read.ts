@@ -27,8 +27,8 @@ export async function readSnapshotFile(path: string): Promise<Omit<SnapshotFile,
     const problem = stats.isFile()
       ? findSizeProblem(stats.size)
       : stats.isDirectory()
-        ? t`It is a folder.`
-        : t`It is no ordinary file.`;
+        ? t`It is a directory.`
+        : t`It is not a regular file.`;
     if (problem !== undefined) throw createError(path, problem);
     return { ...(await readFileContent(path)), bytes: stats.size };
   } catch (thrown) {
@@ -47,7 +47,7 @@ export async function inspectSnapshotFile(path: string): Promise<SnapshotFile> {
       hash.update(known.subarray(0, -CHECKSUM_BYTES));
       held = known.subarray(-CHECKSUM_BYTES);
     }
-    if (!hash.copy().digest().equals(held)) throw createError(path, t`It is damaged: its checksum is wrong.`);
+    if (!hash.copy().digest().equals(held)) throw createError(path, t`It is corrupt: its checksum does not match.`);
     return { ...content, checksum: hash.update(held).digest('hex') };
   } catch (thrown) {
     throw explainSnapshotError(path, thrown);
@@ -57,7 +57,7 @@ export async function inspectSnapshotFile(path: string): Promise<SnapshotFile> {
 const createError = (path: string, why: string | undefined, cause?: unknown): WizardError =>
   new WizardError('bad-input', t`${path} cannot be restored.`, {
     why,
-    next: [t`Take another file. "etcd-wizard snapshot save" makes one, and "etcdctl snapshot save" does, too.`],
+    next: [t`Use another file. You can create one with "etcd-wizard snapshot save" or "etcdctl snapshot save".`],
     cause,
   });
 

@@ -70,13 +70,12 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
   const at = new Date();
   const report = createReporter(emit);
   const taken = await withLinks({ ...target, members: [{ name, clientUrl: source.url }] }, async ([link]) => {
-    if (link === undefined) throw new WizardError('bug', t`${name} has no connection.`);
+    if (link === undefined) throw new WizardError('bug', t`${name} is not connected.`);
     await link.sample();
     return copyWithHashes(link.client, {
       ...place,
       signal,
-      onProgress: (received, share) =>
-        report(name, t`${formatBytes(received)} of its data received`, share * COPY_SHARE),
+      onProgress: (received, share) => report(name, t`${formatBytes(received)} of data received`, share * COPY_SHARE),
     });
   }).catch((thrown: unknown) => {
     throw explain(thrown, options, name);
@@ -92,8 +91,8 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
       signal,
       onProgress: (machine, share) =>
         report(
-          machine === t`this machine` ? 'controller' : machine,
-          share < 1 ? t`gets a copy, to try it out` : t`restores the copy into a throw-away member`,
+          machine === t`this computer` ? 'controller' : machine,
+          share < 1 ? t`receiving a copy to test` : t`restoring the copy into a temporary member`,
           COPY_SHARE + share * SEND_SHARE,
         ),
     });
@@ -169,30 +168,26 @@ function createReporter(emit: Emit) {
 }
 
 function createSilentError({ profile, profileName }: SaveOptions, members: readonly MemberHealth[]): WizardError {
-  return new WizardError(
-    'quorum',
-    t`No member of ${profile.name} answers, so there is nothing to take a snapshot from.`,
-    {
-      why: members.map(({ name, sample }) => `${name}: ${sample.error ?? t`no answer`}.`).join(' '),
-      next: [t`See what is wrong:`, `etcd-wizard doctor ${quote(profileName)}`],
-    },
-  );
+  return new WizardError('quorum', t`Cannot take a snapshot: no member of ${profile.name} is responding.`, {
+    why: members.map(({ name, sample }) => `${name}: ${sample.error ?? t`no response`}.`).join(' '),
+    next: [t`Diagnose the problem:`, `etcd-wizard doctor ${quote(profileName)}`],
+  });
 }
 
 const createDifferenceError = ({ profileName }: SaveOptions, member: string): WizardError =>
-  new WizardError('proof', t`The restored data differs from that of ${member}, so the snapshot was deleted.`, {
-    why: t`Its disk or its database may be damaged.`,
-    next: [t`See what is wrong:`, `etcd-wizard doctor ${quote(profileName)}`],
+  new WizardError('proof', t`The restored data does not match the data on ${member}, so the snapshot was deleted.`, {
+    why: t`Its disk or database may be damaged.`,
+    next: [t`Diagnose the problem:`, `etcd-wizard doctor ${quote(profileName)}`],
   });
 
 function explain(thrown: unknown, { signal, profileName }: SaveOptions, member: string): unknown {
   if (signal.aborted) return new WizardError('interrupted', t`Interrupted; nothing was saved.`, { cause: thrown });
   if (thrown instanceof BoltError)
-    return new WizardError('proof', t`What ${member} has sent is no database of etcd.`, { why: thrown.message });
+    return new WizardError('proof', t`The data sent by ${member} is not an etcd database.`, { why: thrown.message });
   if (!(thrown instanceof EndpointError)) return thrown;
-  return new WizardError('connect', t`The snapshot of ${member} broke off: ${thrown.message}.`, {
+  return new WizardError('connect', t`The snapshot from ${member} was interrupted: ${thrown.message}.`, {
     why: t`Nothing was saved.`,
-    next: [t`Run the same command again, or see what is wrong:`, `etcd-wizard health ${quote(profileName)}`],
+    next: [t`Run the same command again, or diagnose the problem:`, `etcd-wizard health ${quote(profileName)}`],
     cause: thrown,
   });
 }

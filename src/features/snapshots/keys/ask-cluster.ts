@@ -20,9 +20,9 @@ export async function askCluster<T>(
     return await (change ? changeCluster(target, ask, change) : askWithQuorum(target, ask));
   } catch (thrown) {
     if (!(thrown instanceof EndpointError)) throw thrown;
-    throw new WizardError('quorum', t`The keys of ${target.cluster} cannot be read or written now.`, {
+    throw new WizardError('quorum', t`The keys in ${target.cluster} cannot be read or written right now.`, {
       why: `${thrown.message}.`,
-      next: [t`See how the cluster is:`, target.commands.health],
+      next: [t`Check the cluster’s health:`, target.commands.health],
       cause: thrown,
     });
   }

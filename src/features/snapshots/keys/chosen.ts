@@ -41,7 +41,7 @@ export function chooseNames({ table }: Pick<KeySource, 'table'>, { keys, prefixe
   ];
   if (missing[0] !== undefined)
     throw new WizardError('bad-input', t`The snapshot has no key "${formatKey(missing[0])}".`, {
-      next: [t`See which ones there are:`, show],
+      next: [t`List the available keys:`, show],
     });
   const names = new Set(keys);
   for (const name of table.keys()) if (prefixes.some((prefix) => name.startsWith(prefix))) names.add(name);

@@ -30,8 +30,8 @@ export function planKeys({ cluster, chosen, owners, replacedFile }: KeysPlanInpu
   const [deleted, changed, ended] = [having('deleted'), having('changed'), having('ended')];
   const written = [...deleted, ...changed];
   const parts = [
-    ...(deleted.length > 0 ? [t`${deleted.length} that the cluster no longer has: ${describeSome(deleted)}.`] : []),
-    ...(changed.length > 0 ? [t`${changed.length} over later values: ${describeSome(changed)}.`] : []),
+    ...(deleted.length > 0 ? [t`${deleted.length} no longer in the cluster: ${describeSome(deleted)}.`] : []),
+    ...(changed.length > 0 ? [t`${changed.length} overwriting newer values: ${describeSome(changed)}.`] : []),
   ];
   return {
     cluster,
@@ -46,14 +46,14 @@ export function planKeys({ cluster, chosen, owners, replacedFile }: KeysPlanInpu
         ? []
         : planAction('mend', 'controller', {
             id: 'keep',
-            title: t`save the present values of ${formatCount(changed.length, 'key')}, which will be overwritten`,
-            why: t`From this file they can be brought back: ${replacedFile}`,
+            title: t`save the current values of ${formatCount(changed.length, 'key')} that will be overwritten`,
+            why: t`You can restore them from this file: ${replacedFile}`,
           })),
       ...(written.length === 0
         ? []
         : planAction('mend', 'controller', {
             id: 'write',
-            title: t`write ${formatCount(written.length, 'key')} with their values of the snapshot`,
+            title: t`restore ${formatCount(written.length, 'key')} from the snapshot`,
             why: parts.join(' '),
             commands: written.slice(0, MOST_COMMANDS).map(({ name }) => quoteAll(['etcdctl', 'put', formatKey(name)])),
           })),
@@ -64,32 +64,32 @@ export function planKeys({ cluster, chosen, owners, replacedFile }: KeysPlanInpu
 const explainLeases = (ended: readonly ChosenKey[]): Findings =>
   ended.length > 0 &&
   note('leases-ended', [], {
-    what: t`${formatCount(ended.length, 'key')} will not come back, because their leases have ended: ${describeSome(ended)}.`,
-    why: t`Such keys vanish with the client that wrote them. If it runs, it writes them anew. With --without-lease they come back, and stay until somebody deletes them.`,
+    what: t`${formatCount(ended.length, 'key')} with an expired lease will not be restored: ${describeSome(ended)}.`,
+    why: t`These keys disappear with the client that wrote them. If the client is running, it writes them again. Use --without-lease to restore them; they then remain until deleted.`,
   });
 
 const warnOfOwners = (owners: readonly MissingOwner[]): Findings =>
   owners.map(({ owner, key, needed, isNamespace }) =>
     warn(isNamespace ? 'namespace-gone' : 'owner-gone', [], {
       what: isNamespace
-        ? t`${owner} is gone, which ${formatCount(needed.length, 'object')} of Kubernetes need.`
-        : t`Kubernetes will delete ${formatCount(needed.length, 'object')} again, because ${owner} is gone, to which they belong.`,
+        ? t`${owner} no longer exists but is required by ${formatCount(needed.length, 'object')} in Kubernetes.`
+        : t`Kubernetes will delete ${formatCount(needed.length, 'object')} again because the owner, ${owner}, no longer exists.`,
       why: isNamespace
-        ? t`In a namespace that does not exist nothing new can be created, such as the pods of a deployment.`
+        ? t`Nothing new, such as a deployment’s pods, can be created in a namespace that does not exist.`
         : formatSomeKeys(needed, abbreviateKey),
-      remedy: [t`Bring it back as well, with this option:`, `--key ${quote(formatKey(key))}`],
+      remedy: [t`To restore it as well, add this option:`, `--key ${quote(formatKey(key))}`],
     }),
   );
 
 const explainKubernetes = (written: readonly ChosenKey[]): Findings => [
   written.some(({ object }) => object) &&
     note('kubernetes', [], {
-      what: t`Kubernetes acts on what returns at once, as if somebody had just created or changed it.`,
-      why: t`Deployments start their pods, for example. Objects keep their ids (uid) and get new versions (resourceVersion). Nothing has to be restarted.`,
+      what: t`Kubernetes acts on restored objects immediately, as if they had just been created or changed.`,
+      why: t`For example, deployments start their pods. Objects keep their IDs (uid) and get new versions (resourceVersion). No restart is needed.`,
     }),
   written.some(({ isEncrypted }) => isEncrypted) &&
     note('kubernetes-encrypted', [], {
-      what: t`Kubernetes has encrypted some of these values, so their owners are not known here.`,
-      why: t`It deletes objects again whose owner is gone. It can read them only with the encryption key of that time.`,
+      what: t`Kubernetes encrypted some of these values, so their owners cannot be determined.`,
+      why: t`Kubernetes deletes restored objects whose owner no longer exists. It can read them only with the encryption key in use at that time.`,
     }),
 ];

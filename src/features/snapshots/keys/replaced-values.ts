@@ -18,9 +18,9 @@ export async function openReplacedValues(
   path: string,
 ): Promise<{ add(keys: ReadonlyMap<string, PresentKey>): Promise<void>; close(): Promise<void> }> {
   const explain = (cause: unknown): never => {
-    throw new WizardError('state', t`The present values cannot be saved into ${path}.`, {
+    throw new WizardError('state', t`The current values cannot be saved to ${path}.`, {
       why: `${(cause as Error).message}.`,
-      next: [t`Correct that, and run the same command again. Nothing was overwritten.`],
+      next: [t`Fix the problem and run the same command again. Nothing was overwritten.`],
       cause,
     });
   };
@@ -50,8 +50,7 @@ export async function readReplacedValues(path: string, prefix: string): Promise<
   const parse = (line: string): StoredValue & { name: string; revision: number } => {
     const parsed: unknown = JSON.parse(line);
     const { key, value = '', mod_revision: revision = 0, lease = '0' } = isObject(parsed) ? parsed : {};
-    if (typeof key !== 'string' || typeof value !== 'string')
-      throw new BoltError(t`It has an entry that cannot be read.`);
+    if (typeof key !== 'string' || typeof value !== 'string') throw new BoltError(t`It contains an unreadable entry.`);
     const name = Buffer.from(key, 'base64').toString('latin1');
     return { name, value: Buffer.from(value, 'base64'), revision: Number(revision), lease: String(lease) };
   };
@@ -78,7 +77,7 @@ export async function readReplacedValues(path: string, prefix: string): Promise<
   } catch (thrown) {
     throw explainSnapshotError(
       path,
-      thrown instanceof SyntaxError ? new BoltError(t`It has an entry that cannot be read.`) : thrown,
+      thrown instanceof SyntaxError ? new BoltError(t`It contains an unreadable entry.`) : thrown,
     );
   }
 }

@@ -31,7 +31,7 @@ export async function readKeysPlan(
 }
 
 export const describeNothing = ({ cluster }: Pick<KeysRequest, 'cluster'>): string =>
-  t`${cluster} has these keys as they were.`;
+  t`These keys in ${cluster} already match the snapshot.`;
 
 /** @throws WizardError `partly-applied` if some keys were not written, `quorum`, `interrupted` */
 export async function restoreKeys(request: KeysRequest, run: RunContext): Promise<KeysResult> {
@@ -47,8 +47,8 @@ export async function restoreKeys(request: KeysRequest, run: RunContext): Promis
   } catch (thrown) {
     if (!signal.aborted) throw withResumeCommand(thrown, commands.again);
     throw new WizardError('interrupted', t`Interrupted. ${writer.describeWritten()}`, {
-      why: t`A request that was under way may have written more.`,
-      next: [t`To go on from there:`, commands.again],
+      why: t`A request in flight may have written more.`,
+      next: [t`To resume:`, commands.again],
       cause: thrown,
     });
   }

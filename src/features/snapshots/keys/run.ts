@@ -36,11 +36,11 @@ export async function runRestoreKeys(
   options: RestoreKeysOptions,
 ): Promise<number> {
   if (options.key.length + options.prefix.length === 0)
-    throw new WizardError('usage', t`Which keys are to be restored?`, {
+    throw new WizardError('usage', t`Which keys do you want to restore?`, {
       next: [
-        t`See which ones there are:`,
+        t`List the available keys:`,
         quoteAll(['etcd-wizard', 'snapshot', 'show', named, '--compare', reference]),
-        t`Then name them with --key, or how they begin with --prefix.`,
+        t`Then select them with --key or --prefix.`,
       ],
     });
   const { profile } = await openProfile(io, reference);

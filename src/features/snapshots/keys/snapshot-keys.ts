@@ -78,7 +78,7 @@ export class SnapshotKeys implements KeySource {
   #readAt(position: number, length: number): Buffer {
     const buffer = Buffer.allocUnsafe(length);
     if (readSync(this.#handle.fd, buffer, { position }) < length)
-      throw new BoltError(t`It has an entry that cannot be read.`);
+      throw new BoltError(t`It contains an unreadable entry.`);
     return buffer;
   }
 
@@ -108,7 +108,7 @@ async function readTable(file: BoltFile, prefix: string): Promise<{ table: KeyTa
       if (id === 0) inline.set(name, value);
       if (table.size > MOST_KEYS)
         throw new WizardError('unsupported', t`There are more than ${MOST_KEYS} keys.`, {
-          next: [t`Name the beginning of those that you need.`],
+          next: [t`Specify a prefix for the keys you need.`],
         });
     }
   }
@@ -128,6 +128,6 @@ function parseEntry(value: Buffer): Message {
   try {
     return new Message(value);
   } catch (cause) {
-    throw new BoltError(t`It has an entry that cannot be read.`, { cause });
+    throw new BoltError(t`It contains an unreadable entry.`, { cause });
   }
 }

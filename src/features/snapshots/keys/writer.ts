@@ -146,7 +146,7 @@ export class KeysWriter {
 
   describeWritten(): string {
     const [{ size }, { length }] = [this.#written, this.#keys];
-    return size === 1 ? t`1 key of ${length} is back.` : t`${formatCount(size, 'key')} of ${length} are back.`;
+    return size === 1 ? t`Restored 1 key of ${length}.` : t`Restored ${formatCount(size, 'key')} of ${length}.`;
   }
 
   /** @returns the summary @throws WizardError `partly-applied` if some keys were not written */
@@ -162,13 +162,13 @@ export class KeysWriter {
   #describeUndo(): string[] {
     const { commands, replacedFile } = this.#request;
     const hasReplaced = this.#keys.some(({ name, state }) => state === 'changed' && this.#written.has(name));
-    return hasReplaced ? [t`What they had before is in ${replacedFile}. To bring that back:`, commands.undo] : [];
+    return hasReplaced ? [t`Their previous values are in ${replacedFile}. To restore those:`, commands.undo] : [];
   }
 
   #createError(why: string, code: 'quorum' | 'partly-applied' = 'quorum'): WizardError {
     return new WizardError(code, this.describeWritten(), {
       why,
-      next: [t`See what is left to do:`, this.#request.commands.again, ...this.#describeUndo()],
+      next: [t`Check what is left to do:`, this.#request.commands.again, ...this.#describeUndo()],
       partial: this.#written.size > 0,
     });
   }

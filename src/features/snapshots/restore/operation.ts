@@ -99,7 +99,7 @@ async function restoreData(
     input: () => readFileParts(path, report),
     timeoutMs: RESTORE_MS,
     step: t`restore the snapshot`,
-    what: t`its new data could not be made. The present data is untouched`,
+    what: t`the new data could not be created. The current data is untouched`,
     explain,
   });
 }
@@ -111,7 +111,7 @@ const placeData = (
   runScript(context, host, PLACE_DATA, {
     args: [folder, dataDir, walDir],
     timeoutMs: MOVE_MS,
-    step: t`exchange the data`,
-    what: t`the new data could not be put into ${dataDir}`,
+    step: t`swap in the new data`,
+    what: t`the new data could not be moved to ${dataDir}`,
     explain,
   });

@@ -58,7 +58,7 @@ function arrange(cluster: ClusterView, restore: RestoreInput, actions: Action[])
       const view = replaced.find(({ name }) => name === action.host);
       if (view === undefined) return [action];
       if (action.id === `stop-member:${action.host}`)
-        return [{ ...action, title: t`stop its etcd`, why: t`Its data is replaced.` }];
+        return [{ ...action, title: t`stop etcd`, why: t`Its data will be replaced.` }];
       if (action.kind === 'move-aside') return [moveBeside(action, stamp)];
       // The exchange follows the removal of the present data, and precedes the files, which mark it as done.
       return action.kind === 'files' ? [...planExchange(view), action] : [action];
@@ -72,7 +72,7 @@ function moveBeside(action: Extract<Action, { kind: 'move-aside' }>, stamp: stri
   return {
     ...action,
     to,
-    why: t`Nothing is deleted; it will be ${to}.`,
+    why: t`Nothing is deleted; it is moved to ${to}.`,
     commands: [quoteAll(['mv', action.from, to])],
   };
 }
@@ -92,8 +92,8 @@ function planData({ input: { profile } }: ClusterView, view: HostView, restore: 
   ];
   const data = posix.join(folder, 'data');
   return planAction('snapshot-restore', name, {
-    title: t`send the snapshot, and make the new data from it beside the present data`,
-    why: t`Each member gets its own name and address in it, and the cluster a new token, so that former members cannot join.`,
+    title: t`upload the snapshot and restore it next to the current data`,
+    why: t`Each member gets its own name and address in the restored data, and the cluster gets a new token so that former members cannot join.`,
     commands: [quoteAll(['etcdutl', 'snapshot', 'restore', restore.file, '--data-dir', data, ...flags])],
     folder,
     flags,
@@ -109,8 +109,8 @@ function planExchange({ name, layout }: HostView): Action[] {
   const folder = getRestoreFolder(layout);
   const { dataDir, walDir } = layout;
   return planAction('snapshot-place', name, {
-    title: t`put the new data into ${dataDir}`,
-    why: t`The member starts with it.`,
+    title: t`move the new data to ${dataDir}`,
+    why: t`The member starts with this data.`,
     commands: [quoteAll(['mv', posix.join(folder, 'data/member'), `${dataDir}/`])],
     folder,
     dataDir,
@@ -130,25 +130,25 @@ function describe(cluster: ClusterView, restore: RestoreInput): Findings {
     serves &&
       !isNamed &&
       stop('cluster-serves', replaced, {
-        what: t`The cluster works, and a restore would replace its data.`,
+        what: t`The cluster is working, and a restore would replace its data.`,
         why: t`Every change after revision ${revision}${moment} would be lost.`,
-        remedy: [t`If that is what you want, name the cluster:`, `${command} --over ${input.profile.name}`],
+        remedy: [t`To restore anyway, specify the cluster name:`, `${command} --over ${input.profile.name}`],
       }),
     (serves ? warn : note)('snapshot-restore', replaced, {
-      what: t`All members get the data of revision ${revision}${moment}.`,
-      why: t`Every change that was acknowledged later is lost${later === undefined ? '' : t`: ${formatCount(later, 'revision')} up to now`}. The present data is moved aside on each host, not deleted.`,
+      what: t`All members are restored to revision ${revision}${moment}.`,
+      why: t`Every change acknowledged after that is lost${later === undefined ? '' : t`: ${formatCount(later, 'revision')} so far`}. The current data is moved aside on each host, not deleted.`,
     }),
     kubernetes &&
       (old.length === 0
         ? note('revision-bump', replaced, {
-            what: t`The revision goes on at ${BUMP + revision}, and all before counts as compacted.`,
-            why: t`Kubernetes remembers revisions that it has seen. If they came again with other content, its controllers would work with old data.`,
+            what: t`Revisions continue from ${BUMP + revision}, and all earlier ones are marked as compacted.`,
+            why: t`Kubernetes remembers the revisions it has seen. If they were reused with different content, its controllers would act on stale data.`,
           })
         : warn('revision-repeats', old, {
-            what: t`etcd on ${formatList(old)} is too old to raise the revision: revisions that Kubernetes has seen come again.`,
-            why: t`Its controllers would work with old data until they are restarted.`,
+            what: t`etcd on ${formatList(old)} is too old to bump the revision, so revisions that Kubernetes has seen will be reused.`,
+            why: t`Its controllers would act on stale data until they are restarted.`,
             remedy: [
-              t`After the restore restart all parts of Kubernetes: on control planes the kubelet’s pods or K3s, then the kubelets.`,
+              t`After the restore, restart all Kubernetes components: first the kubelet’s pods or K3s on control plane hosts, then the kubelets.`,
             ],
           })),
   ];

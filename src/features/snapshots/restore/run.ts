@@ -44,9 +44,9 @@ export async function restoreFromFile(
   options: RestoreOptions,
 ): Promise<number> {
   if (named === undefined)
-    throw new WizardError('usage', t`Which snapshot is to be restored?`, {
-      why: t`It gives every member new data, made from one file.`,
-      next: [t`Name the file:`, quoteAll(['etcd-wizard', 'snapshot', 'restore', reference, 'FILE'])],
+    throw new WizardError('usage', t`Which snapshot do you want to restore?`, {
+      why: t`A restore replaces every member’s data from a single file.`,
+      next: [t`Specify the file:`, quoteAll(['etcd-wizard', 'snapshot', 'restore', reference, 'FILE'])],
     });
   const io = await loadSecretFiles(given, options);
   const loaded = await openProfile(io, reference);
@@ -70,11 +70,11 @@ export async function buildRequest(
   const { file, over, takeOver = [], asks = canAsk(io) } = options;
   const { profile, file: profileFile, stored, path: profilePath } = loaded;
   if (over !== undefined && over !== profile.name)
-    throw new WizardError('usage', t`--over names ${over}, but the cluster is called ${profile.name}.`);
+    throw new WizardError('usage', t`--over specifies ${over}, but the cluster is named ${profile.name}.`);
   if (!stored && profileFile.etcd?.token !== undefined)
     throw new WizardError('bad-input', t`${profilePath} sets the cluster’s token, which a restore replaces.`, {
-      why: t`It is your own file, and is not changed here.`,
-      next: [t`Take the line "token" under etcd out of it, then run the same command again.`],
+      why: t`This is your own file, so the wizard does not change it.`,
+      next: [t`Remove the "token" line under etcd from the file, then run the same command again.`],
     });
   const opened = await openSnapshot(io, loaded, reference, file, options, inspectSnapshotFile);
   const { path, command, found, state, known } = opened;
@@ -138,10 +138,14 @@ async function openSnapshot<File extends SnapshotContent>(
   ]);
   const known = await state.read();
   if (known.bootstrappedAt !== undefined && !otherCluster && !(await isOfCluster(found, profile, state, known)))
-    throw new WizardError('bad-input', t`As far as this machine knows, ${path} is no snapshot of ${profile.name}.`, {
-      why: t`None of the members in it${found.members.length > 0 ? ` (${formatList(found.members)})` : ''} is known to have belonged to ${profile.name}, whatever their names are. A cluster that is built anew on the same hosts is another one.`,
-      next: [t`If it is the right one all the same:`, `${command} --other-cluster`],
-    });
+    throw new WizardError(
+      'bad-input',
+      t`According to this computer’s records, ${path} is not a snapshot of ${profile.name}.`,
+      {
+        why: t`None of its members${found.members.length > 0 ? ` (${formatList(found.members)})` : ''} is known to have belonged to ${profile.name}, regardless of their names. A cluster rebuilt on the same hosts counts as a different cluster.`,
+        next: [t`If it is the right snapshot anyway:`, `${command} --other-cluster`],
+      },
+    );
   return { path, found, state, known, command };
 }
 
@@ -191,14 +195,14 @@ async function askCluster<T>(
 }
 
 const describeLoss = (name: string, { revision, at }: RestoreRequest): string =>
-  t`${name} works. A restore replaces its data with that of revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}: every later change is lost.`;
+  t`${name} is working. A restore resets its data to revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}: every later change is lost.`;
 
 const describeRestored = ({ kubernetes, revision, at }: RestoreRequest): string[] => [
-  t`It has the data of revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}.`,
-  t`On each host the previous data is beside the new data, in a folder with ".before-" in its name. Delete it when you are sure.`,
+  t`The data was restored to revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}.`,
+  t`On each host, the previous data is next to the new data, in a directory with ".before-" in its name. Delete it when you no longer need it.`,
   ...(kubernetes
     ? [
-        t`Restart the API servers, the other parts of the control plane and the kubelets: they still know the later state.`,
+        t`Restart the API servers, the other control plane components and the kubelets: they still hold the newer state.`,
       ]
     : []),
 ];

@@ -35,17 +35,17 @@ export function createSnapshotCheck(
         member,
         field: 'snapshotFailure',
         why,
-        text: t`its host saves no snapshots now. ${why}`,
+        text: t`its host is not taking snapshots. ${why}`,
       })),
       successes: [...describeSave(lastAt), ...describeCopy(findNewestCopy(copies.values()))],
-      unchecked: unknown && t`whether the hosts save snapshots could not be checked: ${unknown}`,
-      warnings: copyFailure ? [t`no snapshot was copied elsewhere lately. ${copyFailure}`] : [],
+      unchecked: unknown && t`could not check whether the hosts take snapshots: ${unknown}`,
+      warnings: copyFailure ? [t`no recent off-site copy. ${copyFailure}`] : [],
     };
   };
 }
 
 const describeSave = (at: number | undefined): Success[] =>
-  at === undefined ? [] : [{ field: 'snapshot', at, text: t`The hosts last saved the data at ${formatMoment(at)}.` }];
+  at === undefined ? [] : [{ field: 'snapshot', at, text: t`The hosts last took a snapshot at ${formatMoment(at)}.` }];
 
 const describeCopy = (at: number | undefined): Success[] =>
   at === undefined
@@ -55,6 +55,6 @@ const describeCopy = (at: number | undefined): Success[] =>
           field: 'copy',
           at,
           isDetail: true,
-          text: t`The newest copy elsewhere has the data of ${formatMoment(at)}.`,
+          text: t`The latest off-site copy contains data from ${formatMoment(at)}.`,
         },
       ];

@@ -51,9 +51,9 @@ export async function setUpHostSnapshots(context: ApplyContext, action: ActionOf
     ...(copies && { secretFolder: COPIES.folder }),
     secrets: copies ? await listCopyFiles(context, host) : [],
     script: 'save.sh first',
-    step: t`snapshots by the host`,
-    what: t`it cannot save the data of its member by itself`,
-    next: t`The cluster is up. Correct the cause and run the same command again, or take "snapshots" out of the profile.`,
+    step: t`set up scheduled backups`,
+    what: t`it cannot back up its member automatically`,
+    next: t`The cluster is up. Fix the cause and run the same command again, or remove "snapshots" from the profile.`,
   });
   if (copies) await runSerially(context, () => beginCopies(context, host));
 }
@@ -65,7 +65,7 @@ async function listCopyFiles(context: ApplyContext, host: string): Promise<Remot
     context.copySecrets ?? (await findOnHosts(context, host, (each) => readCopySecrets(each, { signal })));
   if (secrets === undefined)
     throw new WizardError('state', t`No host has a valid password for the copies.`, {
-      next: [t`To give it to them:`, `etcd-wizard snapshot schedule ${profile.name} --copy-password-file FILE`],
+      next: [t`To provide it:`, `etcd-wizard snapshot schedule ${profile.name} --copy-password-file FILE`],
     });
   return [
     { path: COPIES.result, content: Buffer.alloc(0), mode: 0o644, ...ROOT },
@@ -84,12 +84,12 @@ async function beginCopies(context: ApplyContext, host: string): Promise<void> {
   await runScript(context, host, `"$1"/copy.sh begin`, {
     args: [SNAPSHOTS.folder],
     timeoutMs: 10 * 60_000,
-    step: t`copies of snapshots by the host`,
+    step: t`set up off-site copies`,
     what: t`it cannot copy its snapshots to ${to}`,
     explain: (output) => output.trim().split('\n').at(-1),
-    next: [t`The cluster is up, and the host saves its data. Correct the cause and run the same command again.`],
+    next: [t`The cluster is up and the host is taking snapshots. Fix the cause and run the same command again.`],
   });
-  const label = t`read the result of the copies`;
+  const label = t`read the status of the off-site copies`;
   const results = await Promise.all(
     [...transports.values()].map((transport) =>
       transport.exec('cat -- "$1"', { args: [COPIES.result], signal, label }),
@@ -98,8 +98,8 @@ async function beginCopies(context: ApplyContext, host: string): Promise<void> {
   // Only the last host to be set up sees the results of all.
   const isWhole = results.length === profile.hosts.length;
   if (isWhole && results.every(({ stdout }) => readCopyResult(stdout.toString())?.state === 'absent'))
-    throw new WizardError('remote', t`No host has a disk of its own at ${to}, so nothing is copied.`, {
-      next: [t`Mount it at one of them, then on that host:`, `sudo ${COPY_FILE} begin`],
+    throw new WizardError('remote', t`No host has a separate disk mounted at ${to}, so nothing is copied.`, {
+      next: [t`Mount the disk on one of them, then run on that host:`, `sudo ${COPY_FILE} begin`],
     });
 }
 

@@ -48,8 +48,8 @@ function planRemoval(host: JobHost, why: string, keepsPassword: boolean): Action
   const folder = /^folder=(.*)$/m.exec(settings)?.[1];
   const removal = {
     id: 'host-snapshots-end',
-    title: t`end the snapshots by the host itself`,
-    why: folder === undefined ? why : t`${why} The snapshots stay in ${folder}.`,
+    title: t`turn off scheduled backups`,
+    why: folder === undefined ? why : t`${why} Existing snapshots stay in ${folder}.`,
   };
   if (folder === undefined || !/^copy_to=/m.test(settings)) return planTimerRemoval(SNAPSHOTS, host, removal);
   const password = `${folder}/copies-password`;
@@ -57,7 +57,7 @@ function planRemoval(host: JobHost, why: string, keepsPassword: boolean): Action
   if (!keepsPassword) return planTimerRemoval(SNAPSHOTS, host, { ...removal, cleanup: [`rm -f ${password}`] });
   return planTimerRemoval(SNAPSHOTS, host, {
     ...removal,
-    why: t`${removal.why} The password of the copies stays in ${password}.`,
+    why: t`${removal.why} The password for the copies stays in ${password}.`,
     cleanup: [`cp -p ${COPIES.folder}/password ${password} || true`],
   });
 }
@@ -68,7 +68,7 @@ function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
   const { name, facts, layout } = view;
   const { snapshots } = profile;
   if (layout.kind === 'embedded') return [];
-  if (snapshots === undefined) return planRemoval(view, t`The profile does not ask for them (any more).`, true);
+  if (snapshots === undefined) return planRemoval(view, t`The profile does not enable them.`, true);
   const wanted = hostSnapshots?.[name];
   const stale = wanted?.files.filter(({ path, text }) => facts.files[path]?.content !== text) ?? [];
   const last = readLastResult(facts.files[SNAPSHOTS.result]?.content);
@@ -78,12 +78,12 @@ function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
   const copiedTo = knowsCopySecrets(copySecrets, cluster.input.facts) ? snapshots.copies?.to : undefined;
   const period = snapshots.every === '1d' ? t`every day` : t`every ${snapshots.every}`;
   return planAction('host-snapshots', name, {
-    title: t`have the host save the data by itself, ${period}, into ${getSnapshotFolder(profile.name, snapshots)}${copiedTo === undefined ? '' : t`, and copy it to ${copiedTo}`}`,
+    title: t`take a snapshot ${period}, saved in ${getSnapshotFolder(profile.name, snapshots)}${copiedTo === undefined ? '' : t`, with a copy in ${copiedTo}`}`,
     why:
       last?.state === 'unready'
         ? t`The last attempt failed. ${last.text}`
         : stale.length > 0 || !isSetUp(last)
-          ? (explainUpdate(stale, last) ?? t`The profile asks for it (snapshots).`)
+          ? (explainUpdate(stale, last) ?? t`Enabled in the profile (snapshots).`)
           : (copies ?? t`Its timer does not start at boot.`),
     commands: [...(stale.length > 0 ? [`# ${formatList(stale.map(({ path }) => path))}`] : []), ...wanted.start],
     files: wanted.files,
@@ -100,9 +100,9 @@ const checkHostSnapshots: Check = ({ input: { profile, now }, hosts }) =>
       profile.snapshots && isSetUp(readLastResult(result)) && findSnapshotFailure(result, profile.snapshots, now);
     if (!why) return [];
     return warn('host-snapshot-failed', [name], {
-      what: t`${name} could not save the data of its member.`,
+      what: t`${name} could not back up its member.`,
       why,
-      remedy: [t`It tries again every hour. To try at once, on that host:`, `sudo ${SAVE_SCRIPT} now`],
+      remedy: [t`The host retries every hour. To retry now, run on that host:`, `sudo ${SAVE_SCRIPT} now`],
     });
   });
 

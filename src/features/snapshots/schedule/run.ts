@@ -32,17 +32,17 @@ export async function buildRequest(
   { copyTo, ...others }: ScheduleOptions,
 ): Promise<OperationRequest> {
   if (others.keepCopies !== undefined && copyTo === undefined && loaded.file.snapshots?.copies === undefined)
-    throw new WizardError('usage', t`--keep-copies needs --copy-to: the hosts copy nothing yet.`);
+    throw new WizardError('usage', t`--keep-copies requires --copy-to: off-site copies are not set up yet.`);
   const { to, alias } = copyTo === undefined ? {} : await resolveCopyPlace(copyTo, io.environment);
   const options = { ...others, copyTo: to };
   const apply = (file: ProfileFile) => withSchedule(file, options);
   const file = apply(loaded.file);
-  const profile = parseChangedProfile(file, t`The hosts cannot save snapshots like this.`, toFlag);
+  const profile = parseChangedProfile(file, t`These backup settings are not valid.`, toFlag);
   if (!loaded.stored)
     throw createOwnFileError(loaded, [
       ...(file.snapshots
-        ? [t`Write this line into it, and run the profile:`, `snapshots: ${JSON.stringify(file.snapshots)}`]
-        : [t`Take "snapshots" out of it, and run the profile:`]),
+        ? [t`Add this line to the file, then apply the profile:`, `snapshots: ${JSON.stringify(file.snapshots)}`]
+        : [t`Remove "snapshots" from the file, then apply the profile:`]),
       `etcd-wizard replay ${quote(reference)}`,
     ]);
   if (to !== undefined && to !== loaded.file.snapshots?.copies?.to) await checkCopyAccount(profile, io.environment);
@@ -55,7 +55,7 @@ export async function buildRequest(
     async around(converge, run) {
       const { copies } = profile.snapshots ?? {};
       const isSet = ({ outcome }: RunEnd) => outcome !== 'declined' && profile.snapshots !== undefined;
-      const next = [t`To see what the hosts have saved:`, `  etcd-wizard snapshot list ${quote(reference)}`];
+      const next = [t`To list the snapshots on the hosts:`, `  etcd-wizard snapshot list ${quote(reference)}`];
       const asksForCopies = to !== undefined || options.copyLoginFile || options.copyPasswordFile;
       if (copies === undefined || !asksForCopies) {
         const end = await converge(request, run);
@@ -82,7 +82,7 @@ const FLAGS: Readonly<Record<string, string>> = {
 };
 const toFlag = (field: string): string => FLAGS[field] ?? field.replace(/^snapshots\./, '--');
 
-const PASSWORD_HINT = t`The copies open only with their password. Keep it outside of the house, too, with your other passwords:`;
+const PASSWORD_HINT = t`The copies cannot be read without their password. Store it off-site too, with your other passwords:`;
 
 export function withSchedule(
   file: ProfileFile,

@@ -26,14 +26,12 @@ describe('hosts that copy their snapshots elsewhere', () => {
     const [message = '', ...others] = await readSent();
     expect(others).toEqual([]);
     expect(message).toMatch(
-      /^homelab: No snapshot of homelab has been copied elsewhere lately\. pi1: backup@nas cannot be used: Connection refused\n/,
+      /^homelab: homelab has no recent off-site copy of a snapshot\. pi1: backup@nas cannot be used: Connection refused\n/,
     );
     expect(message).toContain('What to do: etcd-wizard snapshot list homelab');
     for (const host of HOSTS) await copy(host, 'backup@nas:/srv', `ok ${now()} Copied.`, now());
     await watch(5);
-    expect(await readTitles()).toEqual([
-      'homelab: It is over: No snapshot of homelab has been copied elsewhere lately.',
-    ]);
+    expect(await readTitles()).toEqual(['homelab: Resolved: homelab has no recent off-site copy of a snapshot.']);
   });
 
   it('leave it to the host that has the disk', async () => {
@@ -41,7 +39,7 @@ describe('hosts that copy their snapshots elsewhere', () => {
     await copy('pi2', '/mnt/usb', 'failed 1 There is no disk at /mnt/usb now. Mount it again', late());
     await watch(4);
     expect(await readTitles()).toEqual([
-      'homelab: No snapshot of homelab has been copied elsewhere lately. pi2: There is no disk at /mnt/usb now. Mount it again',
+      'homelab: homelab has no recent off-site copy of a snapshot. pi2: There is no disk at /mnt/usb now. Mount it again',
     ]);
     // Mounted by a restart of that host.
     await up('pi2', { startedAgo: -1 });

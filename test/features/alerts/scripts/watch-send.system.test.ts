@@ -45,7 +45,7 @@ describe.skipIf(!hasPrograms)('a webhook', () => {
     const { port } = server.address() as AddressInfo;
     await writeFile(at('pi1/notify/secret'), `http://127.0.0.1:${port}${path}`);
     const { code, stderr } = await run('sh', [at('pi1/notify/watch.sh'), 'first']);
-    expect(seen).toEqual([expect.stringMatching(new RegExp(`^${status} .*"homelab: pi1 can write to you\\.`))]);
+    expect(seen).toEqual([expect.stringMatching(new RegExp(`^${status} .*"homelab: pi1 can send you alerts\\.`))]);
     expect(code, stderr).toBe(status < 300 ? 0 : 1);
     expect(stderr).not.toContain('token');
     if (status === 308) expect(stderr).toContain('it redirects to https://hooks.example (HTTP 308)');

@@ -21,12 +21,12 @@ describe.each(shells())('hosts with $name', ({ use }) => {
     await watch(4, ['pi1', 'pi3']);
     const [message = '', ...others] = await readSent();
     expect(others).toEqual([]);
-    expect(message).toMatch(/^homelab: pi2 does not answer\.\n/);
+    expect(message).toMatch(/^homelab: pi2 is not responding\.\n/);
     expect(message).toContain('What to do: etcd-wizard doctor homelab');
-    expect(message).toContain('The cluster works. These members answer: pi1, pi3');
+    expect(message).toContain('The cluster is up. Members responding: pi1, pi3');
     await up('pi2', { startedAgo: 60 });
     await watch(5);
-    expect(await readSent()).toEqual([expect.stringMatching(/^homelab: It is over: pi2 does not answer\./)]);
+    expect(await readSent()).toEqual([expect.stringMatching(/^homelab: Resolved: pi2 is not responding\./)]);
   });
 
   it('add the cause from the log of the member’s own host, without keys', async () => {
@@ -42,8 +42,8 @@ describe.each(shells())('hosts with $name', ({ use }) => {
     await down('pi2');
     await watch(4, ['pi1', 'pi2']);
     expect(await readTitles()).toEqual([
-      'homelab: pi2 does not answer.',
-      `homelab: pi2 does not answer. Log on pi2: rejected connection: ${cause}`,
+      'homelab: pi2 is not responding.',
+      `homelab: pi2 is not responding. Log on pi2: rejected connection: ${cause}`,
     ]);
   });
 
@@ -67,21 +67,21 @@ describe('hosts that watch each other', () => {
     await watch(1);
     await down('pi1');
     await watch(4, ['pi2', 'pi3']);
-    expect(await readTitles()).toEqual(['homelab: pi1 does not answer.']);
+    expect(await readTitles()).toEqual(['homelab: pi1 is not responding.']);
     // Its disk has forgotten nothing, and it sees that others were awake.
     await up('pi1', { startedAgo: 30 });
     await watch(5);
-    expect(await readTitles()).toEqual(['homelab: It is over: pi1 does not answer.']);
+    expect(await readTitles()).toEqual(['homelab: Resolved: pi1 is not responding.']);
   });
 
   it('say that it is over also soon after all of them were started', async () => {
     for (const host of HOSTS) await up(host, { startedAgo: 120 });
     await down('pi1');
     await watch(3, ['pi2', 'pi3']);
-    expect(await readTitles()).toEqual(['homelab: pi1 does not answer.']);
+    expect(await readTitles()).toEqual(['homelab: pi1 is not responding.']);
     await up('pi1', { startedAgo: -1 });
     await watch(4);
-    expect(await readTitles()).toEqual(['homelab: It is over: pi1 does not answer.']);
+    expect(await readTitles()).toEqual(['homelab: Resolved: pi1 is not responding.']);
   });
 
   it('do not repeat to their owner what a host finds that was away', async () => {
@@ -91,17 +91,17 @@ describe('hosts that watch each other', () => {
     await watch(4, ['pi2']);
     const [message = '', ...others] = await readSent();
     expect(others).toEqual([]);
-    expect(message).toContain('pi1 does not answer.');
-    expect(message).toContain('pi3 does not answer.');
-    expect(message).toContain('Nothing can be written to homelab: too few members work together.');
-    expect(message).toContain('The cluster takes no changes. These members answer: pi2');
+    expect(message).toContain('pi1 is not responding.');
+    expect(message).toContain('pi3 is not responding.');
+    expect(message).toContain('homelab has lost quorum and cannot accept writes.');
+    expect(message).toContain('The cluster is not accepting writes. Members responding: pi2');
     await up('pi2');
     await up('pi1', { startedAgo: 30 });
     await watch(4, ['pi1', 'pi2']);
     const [end = '', ...more] = await readSent();
     expect(more).toEqual([]);
-    expect(end).toContain('It is over: pi1 does not answer.');
-    expect(end).not.toContain('pi3 does');
+    expect(end).toContain('Resolved: pi1 is not responding.');
+    expect(end).not.toContain('pi3 is');
   });
 
   it('report a member that has lost its peers, until it serves again', async () => {
@@ -110,13 +110,13 @@ describe('hosts that watch each other', () => {
     const [message = '', ...others] = await readSent();
     expect(others).toEqual([]);
     expect(message).toMatch(/^homelab: pi3 has lost contact with the other members/);
-    expect(message).toMatch(/These members answer: pi1, pi2$/);
+    expect(message).toMatch(/Members responding: pi1, pi2$/);
     await down('pi3');
     await watch(3, ['pi1']);
-    expect(await readSent()).toEqual([expect.not.stringContaining('It is over')]);
+    expect(await readSent()).toEqual([expect.not.stringContaining('Resolved')]);
     await up('pi3');
     await watch(3, ['pi1']);
-    expect(await readSent()).toEqual([expect.stringContaining('It is over: pi3 has lost contact')]);
+    expect(await readSent()).toEqual([expect.stringContaining('Resolved: pi3 has lost contact')]);
   });
 
   it.each([
@@ -127,7 +127,7 @@ describe('hosts that watch each other', () => {
     await watch(3, ['pi1']);
     const [message = ''] = await readSent();
     expect(message.split('\n')[0]).toBe(`homelab: ${title}`);
-    expect(message).toContain('The cluster takes no changes.');
+    expect(message).toContain('The cluster is not accepting writes.');
   });
 
   it('write a few times at most about a host that comes and goes', async () => {
@@ -138,9 +138,9 @@ describe('hosts that watch each other', () => {
       await watch(4, ['pi1']);
     }
     expect(await readTitles()).toEqual([
-      'homelab: pi2 does not answer.',
-      'homelab: It is over: pi2 does not answer.',
-      'homelab: pi2 does not answer.',
+      'homelab: pi2 is not responding.',
+      'homelab: Resolved: pi2 is not responding.',
+      'homelab: pi2 is not responding.',
     ]);
   });
 
@@ -155,7 +155,7 @@ describe('hosts that watch each other', () => {
     expect(await readFile(at('pi1/notify/last'), 'utf8')).toMatch(/^unready /);
     await rm(at('silent'));
     await watch(2, ['pi1']);
-    expect(await readTitles()).toEqual(['homelab: pi1 can write to you.']);
+    expect(await readTitles()).toEqual(['homelab: pi1 can send you alerts.']);
     expect(await readFile(at('pi1/notify/last'), 'utf8')).toMatch(/^ok /);
   });
 
@@ -173,7 +173,7 @@ describe('hosts that watch each other', () => {
     await watch(2, ['pi1']);
     const [message = '', ...others] = await readSent();
     expect(others).toEqual([]);
-    expect(message).toMatch(/^homelab: pi2 does not answer\.\n[\s\S]*\nIt is over: pi2 does not answer\.\n/);
+    expect(message).toMatch(/^homelab: pi2 is not responding\.\n[\s\S]*\nResolved: pi2 is not responding\.\n/);
     expect(await readFile(at('pi1/notify/last'), 'utf8')).toMatch(/^ok /);
   });
 
@@ -200,10 +200,10 @@ describe('hosts that watch each other', () => {
     await writeFile(at('pi2/snapshots/last'), 'failed 1797920397 The disk is gone\nsaved 1 2 /x\n');
     await watch(3, ['pi2']);
     const [message = ''] = await readSent();
-    expect(message).toContain('The disk of pi2 is nearly full. /var/lib/etcd/homelab: 95%');
-    expect(message).toContain('The disk of pi2 is read-only, and may be broken. /var/lib/etcd/homelab');
+    expect(message).toContain('The disk on pi2 is nearly full. /var/lib/etcd/homelab: 95%');
+    expect(message).toContain('The disk on pi2 is read-only and may be failing. /var/lib/etcd/homelab');
     expect(message).toContain('pi2 cannot renew its certificates. Vault says "no"');
-    expect(message).toContain('pi2 has not saved a snapshot lately. The disk is gone');
+    expect(message).toContain('pi2 has not taken a snapshot recently. The disk is gone');
   });
 
   it('report together what concerns all of them', async () => {
@@ -217,11 +217,11 @@ describe('hosts that watch each other', () => {
     await watch(3);
     const [message = '', ...others] = await readSent();
     expect(others).toEqual([]);
-    expect(message).toContain('The database of homelab is nearly full; then etcd takes no more writes. 83 %');
+    expect(message).toContain('The database of homelab is nearly full. Once it is full, etcd rejects writes. 83 %');
     expect(message).toMatch(
-      /pi3 did not get a new certificate in time\. The old one ends: \w{3} \d+ [\d:]+ \d{4} GMT\n/,
+      /The certificate of pi3 was not renewed in time\. It expires: \w{3} \d+ [\d:]+ \d{4} GMT\n/,
     );
-    expect(message).toContain('etcd 3.5.2 can lose or damage data. https://github.com/etcd-io/etcd/issues/13766');
+    expect(message).toContain('etcd 3.5.2 can lose or corrupt data. https://github.com/etcd-io/etcd/issues/13766');
     expect(message).toContain('etcd-wizard upgrade homelab');
   });
 });

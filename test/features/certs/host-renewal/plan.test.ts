@@ -64,9 +64,14 @@ describe('the renewal by a host', () => {
 });
 
 it.each<[string, Record<string, string>, string, string[]]>([
-  ['a setting differs', { ...DONE, [SETTINGS]: '', [LAST]: 'ok 1 Done.' }, 'The profile asks', [`# ${SETTINGS}`]],
-  ['the login is gone', { [SETTINGS]: 'host=vault.home\n', [LAST]: 'ok 1 Done.' }, 'The profile asks', []],
-  ['Vault refused it', { ...DONE, [LAST]: 'failed 1 Vault refuses the login' }, 'Vault refused the login', []],
+  ['a setting differs', { ...DONE, [SETTINGS]: '', [LAST]: 'ok 1 Done.' }, 'Enabled in the profile', [`# ${SETTINGS}`]],
+  ['the login is gone', { [SETTINGS]: 'host=vault.home\n', [LAST]: 'ok 1 Done.' }, 'Enabled in the profile', []],
+  [
+    'Vault refused it',
+    { ...DONE, [LAST]: 'failed 1 Vault refuses the login' },
+    'Vault rejected the existing login',
+    [],
+  ],
 ])('the setup of a renewal names only files that differ when %s', (_, files, why, comments) => {
   expect(planCluster(worldWith(files).input).actions).toMatchObject([
     { why: expect.stringContaining(why), commands: [...comments, 'start it'] },

@@ -41,20 +41,20 @@ describe('a reminder', () => {
       {
         "ALARM.": "",
         "ALARM.ACTION": "DISPLAY",
-        "ALARM.DESCRIPTION": "The certificates of the etcd cluster homelab expire on 2030-12-29",
+        "ALARM.DESCRIPTION": "Certificates for etcd cluster homelab expire on 2030-12-29",
         "ALARM.END": "VCALENDAR",
         "ALARM.TRIGGER": "PT9H",
         "BEGIN": "VALARM",
         "DESCRIPTION": "The first certificate of homelab expires on 2030-12-29.
-      On desk, type:
+      On desk, run:
       etcd-wizard certs renew homelab
-      Then replace this entry:
+      Then replace this calendar event:
       etcd-wizard certs list homelab --ics homelab.ics",
         "DTSTAMP": "20260504T120000Z",
         "DTSTART;VALUE=DATE": "20301129",
         "PRODID": "-//etcd-wizard//certificates//EN",
         "SEQUENCE": "29631600",
-        "SUMMARY": "Renew the certificates of the etcd cluster homelab",
+        "SUMMARY": "Renew the certificates for etcd cluster homelab",
         "TRANSP": "TRANSPARENT",
         "UID": "e85916d7526a7f906e1f72bad8af38a4@etcd-wizard",
         "VERSION": "2.0",
@@ -88,6 +88,6 @@ describe('a reminder', () => {
     const path = `'./a;b,c\\d\r\nBEGIN:VALARM\r\n ${'Zähler и кластер 🏠 '.repeat(9)}.yaml'`;
     const entry = read([row('pi1', 'server', 1800)], { profileArg: path });
     expect(entry.DESCRIPTION).toContain(`'./a;b,c\\d\\nBEGIN:VALARM\\n ${'Zähler и кластер 🏠 '.repeat(9)}.yaml'`);
-    expect(entry.SUMMARY).toBe('Renew the certificates of the etcd cluster homelab');
+    expect(entry.SUMMARY).toBe('Renew the certificates for etcd cluster homelab');
   });
 });

@@ -12,10 +12,10 @@ it('has end and renewal time of each known certificate in whole seconds, with es
   ];
   const labels = String.raw`{cluster="lab",host="controller",certificate="client \"a\\b\"\nc"}`;
   expect(renderTextfile('lab', rows).split('\n')).toEqual([
-    `# HELP ${EXPIRY_METRIC} End of an etcd certificate, in seconds since 1970.`,
+    `# HELP ${EXPIRY_METRIC} Expiry time of an etcd certificate, in seconds since 1970.`,
     `# TYPE ${EXPIRY_METRIC} gauge`,
     `${EXPIRY_METRIC}${labels} 3000`,
-    `# HELP ${DUE_METRIC} Time from which on it is due for renewal.`,
+    `# HELP ${DUE_METRIC} Time at which the certificate is due for renewal.`,
     `# TYPE ${DUE_METRIC} gauge`,
     `${DUE_METRIC}${labels} 2000`,
     '',

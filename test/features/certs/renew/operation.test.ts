@@ -47,7 +47,7 @@ describe('a renewal', () => {
     world.input.now += LIFE * 0.7 * DAY;
     const plan = renewed(world, 'due');
     expect(plan.actions.find(({ host }) => host === 'pi1')?.why).toContain(
-      'all certificates: 547 days left, two thirds of the time are over',
+      'all certificates: 547 days left, past two-thirds of its lifetime',
     );
     carryOut(world, plan, plan.actions);
     expect(summary(world, 'due')).toEqual([]);
@@ -104,7 +104,7 @@ describe('a renewal', () => {
     const copy = "  etcd-wizard certs export 'my lab' --client root --out ./root --force";
     expect(await conclude(all)).toEqual(expect.arrayContaining([copy, reminder]));
     const ofHosts = { ...all, actions: all.actions.filter(({ kind }) => kind !== 'issue-client') };
-    expect((await conclude(ofHosts))?.join('\n')).not.toContain('keep their old certificate');
+    expect((await conclude(ofHosts))?.join('\n')).not.toContain('keep using their old certificate');
   });
 
   it('is refused where no certificate exists yet', () => {
@@ -129,8 +129,8 @@ describe('a renewal that cannot go on', () => {
   });
 
   it.each([
-    [undefined, 'pi2 has no certificates of homelab to renew.'],
-    [fakeCa('client', 'stranger'), 'The file of trusted CAs on pi2 is not as this cluster has it.'],
+    [undefined, 'pi2 has no certificates to renew for homelab.'],
+    [fakeCa('client', 'stranger'), 'The trusted CA file on pi2 does not match this cluster’s.'],
   ])('names the one host whose trusted CA is missing or another one (%#)', (content, what) => {
     const world = healthyWorld();
     const { files } = factsOf(world, 'pi2');

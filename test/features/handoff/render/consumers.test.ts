@@ -16,8 +16,8 @@ describe('the hand-off to kubeadm', () => {
     renderKubeadm({ ...inputWith(profile), version, format: 'v1beta4' });
 
   it.each([
-    ['v1beta4', 'before that: --format v1beta3'],
-    ['v1beta3', '1.37 refuses it: --format v1beta4'],
+    ['v1beta4', 'for older versions, use --format v1beta3'],
+    ['v1beta3', '1.37 rejects it; for newer versions, use --format v1beta4'],
   ] as const)('says which kubeadm reads %s', (format, words) => {
     expect(renderKubeadm({ ...inputWith(), format }).notes.join('\n')).toContain(words);
   });
@@ -29,9 +29,9 @@ describe('the hand-off to kubeadm', () => {
   it.each([
     ['3.4.23', 'too old for both'],
     ['3.5.16', 'ExternalEtcdVersion'],
-    ['3.5.24', 'which is enough'],
-    ['3.6.4', 'which is enough'],
-    [undefined, 'not known'],
+    ['3.5.24', 'which is new enough'],
+    ['3.6.4', 'which is new enough'],
+    [undefined, 'unknown'],
   ])('compares etcd %s with kubeadm’s minimum: "%s"', (version, words) => {
     expect(render(undefined, version).notes.join('\n')).toContain(words);
   });

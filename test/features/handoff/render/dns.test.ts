@@ -80,7 +80,7 @@ describe('the block in /etc/hosts', () => {
 it('asks for records of the further names in the certificates, but not of addresses and wildcards', () => {
   const profile = profileWith({ certificates: { extraSans: ['lb.home', '10.0.0.100', '*.home', 'etcd.home'] } });
   expect(renderDns({ profile, profileArg: 'lab', format: 'bind' }).notes).toContain(
-    'Every member’s certificate is valid for lb.home, etcd.home, too: add a record for each member’s address.',
+    'Every member’s certificate is also valid for lb.home, etcd.home: add a record for each member’s address.',
   );
 });
 

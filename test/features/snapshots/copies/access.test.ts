@@ -104,8 +104,8 @@ describe('the key for S3', () => {
 
   const REFUSED = {
     code: 'usage',
-    message: 'This is no access key for S3.',
-    why: 'It has an ID and a secret, each without blanks; in a file a line each. They are not shown.',
+    message: 'This is not a valid S3 access key.',
+    why: 'It consists of an ID and a secret, without spaces; in a file, put each on its own line. The values are hidden.',
   };
   it.each<[string[], object]>([
     [['the id', 'the-key'], REFUSED],
@@ -119,8 +119,8 @@ describe('the key for S3', () => {
 describe('the key for SSH', () => {
   const grantLogin = () => grant(`ssh://backup@${ADDRESSES.pi3}:${other.port}/srv`);
   const RESTRICTED = 'restrict,command="internal-sftp"';
-  const ADVICE = 'Put this line into authorized_keys there, then run the same command again:';
-  const WARNING = { type: 'note', text: expect.stringContaining('can read and change all files of backup') };
+  const ADVICE = 'Add this line to authorized_keys on that server, then run the same command again:';
+  const WARNING = { type: 'note', text: expect.stringContaining('can read and modify all files of backup') };
   const refuse = () => ({ code: 1, stderr: 'Read-only file system\n' });
 
   it('is made once, opens only files, and comes with the accepted key of that host alone', async () => {
@@ -149,7 +149,7 @@ describe('the key for SSH', () => {
     const line = `${RESTRICTED} ${await formatAuthorizedKey((await copies.read())?.['ssh-key'] ?? '', 'lab@etcd-wizard')}`;
     expect(error).toMatchObject({
       code: 'state',
-      message: `${ADDRESSES.pi3} does not let its keys be changed from here.`,
+      message: `The authorized keys on ${ADDRESSES.pi3} cannot be changed from this computer.`,
       why: 'Read-only file system',
       next: [ADVICE, line],
     });

@@ -28,8 +28,8 @@ it.each<[typed: string, to: string, alias?: string]>([
 it('refuses a host behind another one', async () => {
   await expect(resolve('far:/srv')).rejects.toMatchObject({
     code: 'unsupported',
-    message: 'The hosts cannot copy to far: your ~/.ssh/config reaches it through another host.',
-    why: 'They log in there by themselves, without that configuration.',
-    next: ['Name it by an address that the hosts can reach.'],
+    message: 'The hosts cannot copy to far: your ~/.ssh/config reaches it through a jump host.',
+    why: 'They log in directly, without that configuration.',
+    next: ['Specify an address that the hosts can reach.'],
   });
 });

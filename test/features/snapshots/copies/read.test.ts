@@ -53,7 +53,7 @@ it('leaves nothing of a copy that breaks off, and says why', async () => {
 
 it('takes a file of that name that is here, and asks no host for it', async () => {
   await writeFile(path, cluster.etcd.formatSnapshot());
-  expect((await restore()).stderr).not.toContain('Fetching');
+  expect((await restore()).stderr).not.toContain('Downloading');
   expect(asked).toEqual([]);
 });
 

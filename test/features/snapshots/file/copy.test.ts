@@ -55,7 +55,10 @@ it.each<[string, (whole: Buffer) => Buffer]>([
 ])('is refused and deleted with %s', async (_, damage) => {
   const whole = etcd.formatSnapshot();
   etcd.formatSnapshot = () => damage(whole);
-  await expect(copy()).rejects.toMatchObject({ code: 'proof', why: expect.stringMatching(/^\d.* have arrived/) });
+  await expect(copy()).rejects.toMatchObject({
+    code: 'proof',
+    why: expect.stringMatching(/^The \d.* received so far/),
+  });
   expect(readdirSync(folder)).toEqual([]);
 });
 
@@ -66,7 +69,7 @@ it('is not begun where a file is in the place of the folder', async () => {
     code: 'state',
     message: `The snapshot cannot be written to ${file}.`,
     why: expect.stringContaining('EEXIST'),
-    next: ['Correct that, or name another folder with --to.'],
+    next: ['Fix the problem, or use --to to choose another folder.'],
   });
 });
 
@@ -74,7 +77,7 @@ it('is not begun where it has no room', async () => {
   await expect(copy({ expectedBytes: 2 ** 60 })).rejects.toMatchObject({
     code: 'state',
     message: expect.stringMatching(
-      `^The disk is too full: the snapshot needs \\d.* in ${folder}, which has \\d.* free\\.$`,
+      `^Not enough disk space: the snapshot needs \\d.* in ${folder}, which has \\d.* free\\.$`,
     ),
     next: [expect.stringContaining('--to')],
   });

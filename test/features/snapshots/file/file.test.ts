@@ -16,9 +16,9 @@ beforeAll(() => {
 });
 
 it.each([
-  ['.', 'It is a folder.'],
-  ['cut-off.db', 'It is cut off, or no snapshot of etcd.'],
-  ['empty.db', 'It is cut off, or no snapshot of etcd.'],
+  ['.', 'It is a directory.'],
+  ['cut-off.db', 'It is truncated or is not an etcd snapshot.'],
+  ['empty.db', 'It is truncated or is not an etcd snapshot.'],
 ])('refuses %s', async (name, why) => {
   await expect(readSnapshotFile(join(folder, name))).rejects.toMatchObject({ code: 'bad-input', why });
 });
@@ -27,6 +27,6 @@ it('has the checksum of the whole file, if that at its end is right', async () =
   const checksum = createHash('sha256').update(whole).digest('hex');
   expect(await inspectSnapshotFile(join(folder, 'whole.db'))).toMatchObject({ checksum });
   writeFileSync(join(folder, 'damaged.db'), Buffer.concat([whole.subarray(0, -32), Buffer.alloc(32)]));
-  const why = 'It is damaged: its checksum is wrong.';
+  const why = 'It is corrupt: its checksum does not match.';
   await expect(inspectSnapshotFile(join(folder, 'damaged.db'))).rejects.toMatchObject({ code: 'bad-input', why });
 });

@@ -72,7 +72,7 @@ describe.each(versions.filter((version) => binaries.get(version) !== ''))('snaps
   it('is restored into a throw-away member with the same data', async () => {
     const saved = await save();
     expect(saved).toMatchObject({ revision: 201, member: 'm1', hasQuorum: true });
-    expect(saved.check).toEqual({ place: 'this machine', result: 'equal' });
+    expect(saved.check).toEqual({ place: 'this computer', result: 'equal' });
     expect(sha256(await readFile(saved.file))).toBe(saved.checksum);
     expect((await stat(saved.file)).mode & 0o777).toBe(0o600);
     expect(await readdir(folder)).toEqual([saved.file.slice(folder.length + 1)]);
@@ -144,12 +144,12 @@ describe.each(versions.filter((version) => binaries.get(version) !== ''))('snaps
       };
       expect(await checkSnapshot([place], check)).toEqual([
         expect.stringMatching(
-          new RegExp(`^this machine: its disk became full meanwhile: \\d+ MB are needed in ${disk}\\.$`),
+          new RegExp(`^this computer: its disk filled up during the check: \\d+ MB is needed in ${disk}\\.$`),
         ),
       ]);
       expect(await readdir(disk)).toEqual(['other']);
       expect(await checkSnapshot([place], check)).toEqual([
-        expect.stringMatching(new RegExp(`^this machine: less than \\d+ MB are free in ${disk}\\.$`)),
+        expect.stringMatching(new RegExp(`^this computer: less than \\d+ MB is free in ${disk}\\.$`)),
       ]);
     }, 60_000);
   });
@@ -162,7 +162,7 @@ describe.each(versions.filter((version) => binaries.get(version) !== ''))('snaps
     client.close();
     const saved = await save();
     await rm(saved.file);
-    expect(saved.check).toEqual({ place: 'this machine', result: 'equal' });
+    expect(saved.check).toEqual({ place: 'this computer', result: 'equal' });
   }, 60_000);
 
   it('is refused if it is cut off or damaged', async () => {
@@ -173,10 +173,10 @@ describe.each(versions.filter((version) => binaries.get(version) !== ''))('snaps
     await truncate(copy, bytes.length - 512);
     await expect(inspectSnapshotFile(copy)).rejects.toMatchObject({
       code: 'bad-input',
-      why: expect.stringContaining('checksum is wrong'),
+      why: expect.stringContaining('checksum does not match'),
     });
     await truncate(copy, 5000);
-    await expect(inspectSnapshotFile(copy)).rejects.toMatchObject({ why: expect.stringContaining('cut off') });
+    await expect(inspectSnapshotFile(copy)).rejects.toMatchObject({ why: expect.stringContaining('truncated') });
     await rm(copy);
   });
 });

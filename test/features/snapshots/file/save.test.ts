@@ -97,7 +97,7 @@ describe('while a snapshot is copied', () => {
       .mockResolvedValueOnce(hashOf(1, 3))
       .mockRejectedValue(new EndpointError('tcp', 'refused', 'the connection was reset'));
     const text = await take({});
-    expect(text).toContain('The snapshot of pi2 broke off: the connection was reset.');
+    expect(text).toContain('The snapshot from pi2 was interrupted: the connection was reset.');
     expect(text).not.toContain('files:');
   });
 });

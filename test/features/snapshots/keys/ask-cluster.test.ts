@@ -12,9 +12,9 @@ const startTarget = async () => ({
 it('reports the refusal of the last member as the reason', async () => {
   await expect(askCluster(await startTarget(), (client) => client.put('a', ''))).rejects.toMatchObject({
     code: 'quorum',
-    message: 'The keys of homelab cannot be read or written now.',
-    why: 'etcd says: permission denied.',
-    next: ['See how the cluster is:', 'HEALTH'],
+    message: 'The keys in homelab cannot be read or written right now.',
+    why: 'etcd reports: permission denied.',
+    next: ['Check the cluster’s health:', 'HEALTH'],
     cause: { stage: 'etcd' },
   });
 });

@@ -40,15 +40,15 @@ it.each(['7', '{"key":"YQ==","value":7}', '{"key":'])('refuses the line %s', asy
   await writeFile(path, `${line}\n`);
   await expect(readReplacedValues(path, '')).rejects.toMatchObject({
     code: 'bad-input',
-    why: 'It has an entry that cannot be read.',
+    why: 'It contains an unreadable entry.',
   });
 });
 
 it('reports a file that cannot be written before anything is overwritten', async () => {
   await expect(openReplacedValues(folder)).rejects.toMatchObject({
     code: 'state',
-    message: `The present values cannot be saved into ${folder}.`,
+    message: `The current values cannot be saved to ${folder}.`,
     why: expect.stringMatching(/^E[A-Z]+: .+\.$/),
-    next: ['Correct that, and run the same command again. Nothing was overwritten.'],
+    next: ['Fix the problem and run the same command again. Nothing was overwritten.'],
   });
 });

@@ -106,7 +106,7 @@ it('counts keys as written whose answer was lost, and sends only the last page a
   );
   const { ask } = request;
   request.ask = (work, change) => retryChange(() => ask(work), change ?? {});
-  expect(await restore()).toMatchObject({ summary: ['1002 keys of 1002 are back.'] });
+  expect(await restore()).toMatchObject({ summary: ['Restored 1002 keys of 1002.'] });
   expect(calls).toHaveLength(1004);
 });
 
@@ -127,7 +127,7 @@ it('says after an interruption how many keys are back', async () => {
     return writes.map(() => true);
   };
   await expect(stage(many(1040), { replace }).restore({ signal: stop.signal })).rejects.toMatchObject({
-    message: 'Interrupted. 1000 keys of 1040 are back.',
+    message: 'Interrupted. Restored 1000 keys of 1040.',
     cause: expect.any(Error),
   });
 });

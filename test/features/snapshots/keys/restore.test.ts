@@ -109,7 +109,7 @@ describe('restoring keys', () => {
       if (name === 'a') present.set('a', { value: Buffer.from('latest'), revision: 8, lease: '0' });
     });
     const { result, replacedFile } = await run({ a: '1', b: '2', c: '3' }, cluster);
-    expect(result).toMatchObject({ code: 'partly-applied', message: '2 keys of 3 are back.' });
+    expect(result).toMatchObject({ code: 'partly-applied', message: 'Restored 2 keys of 3.' });
     expect(result.why).toBe('Not written: a. It was changed in the meantime.');
     expect(result.next).toEqual(expect.arrayContaining(['AGAIN', 'UNDO']));
     expect(cluster.present.get('a')?.value.toString()).toBe('latest');
@@ -118,10 +118,10 @@ describe('restoring keys', () => {
 
   it('names what etcd refuses', async () => {
     const cluster = clusterOf({}, (name) => {
-      if (name === 'large') throw new EndpointError('etcd', 'etcd', 'etcd says: request is too large');
+      if (name === 'large') throw new EndpointError('etcd', 'etcd', 'etcd reports: request is too large');
     });
     const { result } = await run({ large: '1', small: '2' }, cluster);
-    expect(result.why).toBe('Not written: large. etcd says: request is too large.');
+    expect(result.why).toBe('Not written: large. etcd reports: request is too large.');
     expect(cluster.written).toEqual(['small']);
   });
 
@@ -134,7 +134,7 @@ describe('restoring keys', () => {
     const before = cluster.written.length;
     expect(before).toBeLessThan(1500);
     const next = await run(snapshot, cluster);
-    expect(next.result.summary).toEqual([`${1500 - before} keys of ${1500 - before} are back.`]);
+    expect(next.result.summary).toEqual([`Restored ${1500 - before} keys of ${1500 - before}.`]);
     expect(cluster.present.size).toBe(1500);
     expect((await run(snapshot, cluster)).result.outcome).toBe('nothing-to-do');
   });
@@ -173,7 +173,7 @@ describe('restoring objects of Kubernetes', () => {
   it('warns of an owner that is gone, and names its key', async () => {
     const { findings, plan } = await run(snapshot, clusterOf(only(namespace, deployment)), { keys: [pod] });
     expect(findings).toEqual(['owner-gone', 'kubernetes']);
-    expect(plan?.findings[0]?.what).toContain('ReplicaSet default/web-1 is gone');
+    expect(plan?.findings[0]?.what).toContain('ReplicaSet default/web-1, no longer exists');
     expect(plan?.findings[0]?.remedy.at(-1)).toBe(`--key ${replicaSet}`);
     expect(plan?.actions[0]?.why).toContain('Pod default/web-1-x');
   });

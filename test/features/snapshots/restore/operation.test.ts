@@ -54,7 +54,7 @@ it.each([
   ['Killed', undefined],
 ])('fails with the reason that the host gives: %j', async (stderr, why) => {
   await expect(restore(fakeTransport('pi1', () => ({ code: 70, stderr })))).rejects.toMatchObject({
-    message: 'pi1: its new data could not be made. The present data is untouched.',
+    message: 'pi1: the new data could not be created. The current data is untouched.',
     why,
   });
 });

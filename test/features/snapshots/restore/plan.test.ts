@@ -140,7 +140,7 @@ describe('the finding of a restore', () => {
 
   it('has the time of the snapshot', () => {
     const { what } = find(stoppedWorld(), { at: Date.UTC(2026, 5, 15, 12) }) ?? {};
-    expect(what).toMatch(/^All members get the data of revision 1234, 2026-06-1\d \d\d:\d\d/);
+    expect(what).toMatch(/^All members are restored to revision 1234, 2026-06-1\d \d\d:\d\d/);
   });
 
   it.each([
@@ -160,16 +160,16 @@ it.each<[string, () => Plan, string]>([
   [
     'names what a working cluster would lose',
     () => plan(healthyWorld()),
-    'Every change after revision 1234 would be lost. If that is what you want, name the cluster: etcd-wizard snapshot restore homelab homelab.db --over homelab',
+    'Every change after revision 1234 would be lost. To restore anyway, specify the cluster name: etcd-wizard snapshot restore homelab homelab.db --over homelab',
   ],
   [
     'counts the revisions that are lost',
     () => plan(healthyWorld(), { isNamed: true, present: 1300 }),
-    'is lost: 66 revisions up to now. The present data is moved aside on each host, not deleted.',
+    'is lost: 66 revisions so far. The current data is moved aside on each host, not deleted.',
   ],
   [
     'counts none for the newest data',
     () => plan(healthyWorld(), { isNamed: true, present: 1234 }),
-    'Every change that was acknowledged later is lost. The present',
+    'Every change acknowledged after that is lost. The current',
   ],
 ])('the plan %s', (_, make, text) => expect(readPlan(make())).toContain(text));

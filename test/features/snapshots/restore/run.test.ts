@@ -35,11 +35,11 @@ it.each([
 ])('lets revisions go on if a Kubernetes may remember them: %s', async (more, expected) => {
   const { operation } = await request(more);
   const plan = formatPlan(planOperation(healthyWorld(), operation)).join('\n');
-  expect(plan.includes('Kubernetes remembers revisions')).toBe(expected);
+  expect(plan.includes('Kubernetes remembers the revisions')).toBe(expected);
 });
 
 it.each<[string, string, RestoreOptions, string]>([
-  ['another cluster’s name', '', { over: 'attic' }, '--over names attic, but the cluster is called homelab.'],
+  ['another cluster’s name', '', { over: 'attic' }, '--over specifies attic, but the cluster is named homelab.'],
   [
     'a token of the user’s own file',
     'etcd: { token: mine }',
@@ -83,6 +83,6 @@ describe('the token of the restored cluster', () => {
 
 it('refuses a snapshot without a known member once the cluster has data, unless told otherwise', async () => {
   await new ClusterState(io.paths.state, 'homelab').markBootstrapped(1, { keepsAdopted: false, isWhole: true });
-  await expect(request('')).rejects.toThrow(`${NAME} is no snapshot of homelab.`);
+  await expect(request('')).rejects.toThrow(`${NAME} is not a snapshot of homelab.`);
   await request('', { otherCluster: true });
 });

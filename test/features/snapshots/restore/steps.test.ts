@@ -28,8 +28,8 @@ it('the new data is put in place, or the host’s reason is shown', async () => 
   const context = { transports: new Map([['pi1', host]]), touched: new Set(), emit() {} } as unknown as ApplyContext;
   const action = { host: 'pi1', folder: '/new', dataDir: '/data' };
   await expect(createRestore(RESTORE).steps?.['snapshot-place']?.(context, action as never)).rejects.toMatchObject({
-    message: 'pi1: the new data could not be put into /data.',
-    step: 'exchange the data',
+    message: 'pi1: the new data could not be moved to /data.',
+    step: 'swap in the new data',
     why: 'No /new|/data|.',
   });
 });

@@ -17,8 +17,8 @@ it('health reports the newest snapshot and the newest copy of all hosts', async 
   ).toMatchObject({
     failures: [],
     successes: [
-      { field: 'snapshot', at: now * 1000, text: expect.stringMatching(/^The hosts last saved the data at /) },
-      { field: 'copy', at: now * 1000, text: expect.stringMatching(/^The newest copy elsewhere has the data of /) },
+      { field: 'snapshot', at: now * 1000, text: expect.stringMatching(/^The hosts last took a snapshot at /) },
+      { field: 'copy', at: now * 1000, text: expect.stringMatching(/^The latest off-site copy contains data from /) },
     ],
     warnings: [],
   });
@@ -28,14 +28,16 @@ it('health reports hosts that save or copy no snapshots', async () => {
   expect(
     await check({ pi1: saved(0), pi2: 'failed 1 The disk is full\n', pi3: saved(1) + copied('failed', 9) }),
   ).toMatchObject({
-    failures: [{ member: 'pi2', field: 'snapshotFailure', text: 'its host saves no snapshots now. The disk is full.' }],
-    warnings: ['no snapshot was copied elsewhere lately. pi3: No disk is there.'],
+    failures: [
+      { member: 'pi2', field: 'snapshotFailure', text: 'its host is not taking snapshots. The disk is full.' },
+    ],
+    warnings: ['no recent off-site copy. pi3: No disk is there.'],
   });
 });
 
 it('health says why no host could be asked about snapshots', async () => {
   expect(await check({})).toMatchObject({
-    unchecked: expect.stringMatching(/^whether the hosts save snapshots could not be checked: .*no route/),
+    unchecked: expect.stringMatching(/^could not check whether the hosts take snapshots: .*no route/),
     warnings: [],
   });
 });

@@ -98,7 +98,7 @@ key=/etc/etcd/ssl/client-key.pem
     delete world.input.profile.snapshots;
     const { actions } = plan(world);
     expect(actions.map(({ id }) => id)).toEqual([2, 3, 1].map((n) => `host-snapshots-end:pi${n}`));
-    expect(actions[0]?.why).toContain('The snapshots stay in /var/backups/etcd-snapshots/homelab.');
+    expect(actions[0]?.why).toContain('Existing snapshots stay in /var/backups/etcd-snapshots/homelab.');
     expect(actions[0]?.commands.join('\n')).toMatch(/rm -rf \/etc\/etcd-wizard\/snapshots /);
     expect(actions[0]?.commands.join('\n')).not.toContain('/var/backups');
   });
@@ -153,11 +153,11 @@ key=/etc/etcd/ssl/client-key.pem
       const find = () => plan(world).findings.find(({ id }) => id === 'etcdutl-missing');
       expect(find()).toMatchObject({
         severity: 'warn',
-        what: 'pi1, pi2 and pi3 could not save snapshots: etcdutl is missing.',
-        why: 'Since etcd 3.6 only etcdutl can read and restore snapshots.',
+        what: 'pi1, pi2 and pi3 would be unable to take snapshots: etcdutl is missing.',
+        why: 'Since etcd 3.6, only etcdutl can read and restore snapshots.',
         remedy: [
           expect.stringContaining('etcd.install: archive'),
-          'Or copy etcdutl from etcd’s release to /usr/local/bin there.',
+          'Or copy etcdutl from an etcd release to /usr/local/bin on the host.',
         ],
       });
       for (const facts of world.input.facts) facts.etcdutl = true;
@@ -189,7 +189,7 @@ key=/etc/etcd/ssl/client-key.pem
       const world = healthyWorld({ snapshots: { copies: { to } } });
       world.input.copySecrets = copySecrets;
       const [first] = listActions(world);
-      expect(first?.title).toContain(`and copy it to ${to}`);
+      expect(first?.title).toContain(`with a copy in ${to}`);
       expect(readSnapshotSettings(readSettings(first))).toMatchObject({ copies: { to, keep: 30 } });
       expect(plan(worldOf({}))).toMatchObject({ actions: [], findings: [] });
     });
@@ -210,11 +210,11 @@ key=/etc/etcd/ssl/client-key.pem
         `copies: failed ${SECONDS} The disk is full\ncopied: ${SECONDS - 180_000} x.db\n`,
         'The disk is full.',
       ],
-      ['no host has the disk', `copies: absent ${SECONDS} There is none\n`, 'No host has a disk of its own'],
+      ['no host has the disk', `copies: absent ${SECONDS} There is none\n`, 'No host has a separate disk'],
       [
         'their timers stand still',
         `copies: ok 1 Copied.\ncopied: ${SECONDS - 400_000} x.db\n`,
-        'The newest copy has the data of',
+        'The latest copy contains data from',
       ],
     ])('are reported when %s', (_, result, why) => {
       const { findings } = plan(worldOf({ pi1: result, pi2: result, pi3: result }));
@@ -225,7 +225,7 @@ key=/etc/etcd/ssl/client-key.pem
       const absent = { state: 'absent', at: NOW, text: '' } as const;
       const judge = (hosts: number) => findCopyFailure(new Map([['pi1', absent]]), { every: '1d' }, NOW, hosts);
       expect(judge(2)).toBeUndefined();
-      expect(judge(1)).toContain('No host has a disk');
+      expect(judge(1)).toContain('No host has a separate disk');
     });
 
     it('are left to one host, while another one fails', () => {
@@ -243,7 +243,7 @@ key=/etc/etcd/ssl/client-key.pem
       expect(plan(world).actions[0]?.commands.join('\n')).toMatch(
         /cp -p \S+\/password \S+\/copies-password[^\n]*\nrm -rf/,
       );
-      expect(plan(world).actions[0]?.why).toMatch(/The password of the copies stays in \S+\/copies-password\.$/);
+      expect(plan(world).actions[0]?.why).toMatch(/The password for the copies stays in \S+\/copies-password\.$/);
     });
 
     it('take their password from a host that leaves the cluster', () => {

@@ -33,15 +33,15 @@ const isSecured = memoizeByLog((lines): boolean | undefined => {
 
 const OF_PATRONI: Remedy = {
   instructions: [
-    t`Update Patroni to 4.1.1 or later: it logs in before it asks for the members or renews its lease. Its section etcd3 needs username and password.`,
-    t`If that is not possible today, the release of etcd before still answers without a login: 3.4.41, 3.5.27 or 3.6.8. It has the security hole, so let only the members and clients reach port 2379.`,
+    t`Update Patroni to 4.1.1 or later, which logs in before listing members or renewing its lease. Its etcd3 section needs username and password.`,
+    t`If you cannot update yet, the previous etcd version still responds without a login: 3.4.41, 3.5.27 or 3.6.8. It has the vulnerability, so restrict port 2379 to members and clients.`,
   ],
   commands: ['patroni --version', 'etcd --version'],
 };
 const OF_CLIENT: Remedy = {
   instructions: [
-    t`Let the client log in: give it a user of etcd and the password. etcdctl takes --user, also for "member list" and --cluster.`,
-    t`If it has both and still asks without them, update the client.`,
+    t`Configure the client with an etcd user and password. With etcdctl, pass --user, even for "member list" and --cluster.`,
+    t`If the client has both but does not send them, update it.`,
   ],
   commands: ['etcdctl --user NAME member list', 'etcd --version'],
 };
@@ -56,9 +56,9 @@ export const detectFormerlyFreeRequest: Check = inPastedText(({ lines }) => {
   const [first] = refused;
   if (asked === undefined || first === undefined) return [];
   return {
-    title: t`etcd wants a login for this request since its releases 3.4.42, 3.5.28 and 3.6.9`,
+    title: t`etcd requires a login for this request since 3.4.42, 3.5.28 and 3.6.9`,
     text: [
-      t`The client asks for the members, or renews a lease, without a login. Since 3.4.42, 3.5.28 and 3.6.9 etcd refuses that where its users are switched on.`,
+      t`The client lists members or renews a lease without logging in. Since 3.4.42, 3.5.28 and 3.6.9, etcd rejects this when authentication is enabled.`,
       quoteLine(first),
     ],
     lines: refused,
@@ -72,7 +72,7 @@ const ASKED =
   /\betcdctl\b(?!.* (?:role|user) get ).*\s(?:get|put|del|watch)\s+(?:--\S+\s+)*["']?(?<key>[^\s"'-][^\s"']*)/;
 
 const WITH_PREFIX: Remedy = {
-  instructions: t`Grant the role all keys that begin with {prefix}: with --prefix. In "role get" they are then shown as a range.`,
+  instructions: t`Use --prefix to grant the role all keys that start with {prefix}. "role get" then shows them as a range.`,
   commands: ['etcdctl --user root role grant-permission ROLE readwrite --prefix=true {prefix}'],
 };
 
@@ -91,16 +91,16 @@ export const detectSingleKeyRole: Check = inPastedText(({ lines }) => {
   // Programs use the configured key as a prefix.
   if (pair === undefined && asked.length === 0 && key !== undefined)
     return {
-      title: t`The role allows the key {prefix} alone, and no key below it`,
-      text: [t`The role has ${key} without a range, so it is one key.`, ...denied.map(quoteLine)],
+      title: t`The role allows only the key {prefix}, not the keys under it`,
+      text: [t`The role has ${key} without a range, so it covers a single key.`, ...denied.map(quoteLine)],
       lines: denied,
       values: { prefix: key },
       ...WITH_PREFIX,
     };
   if (pair === undefined) return [];
   return {
-    title: t`The role allows the key {key} alone, and not {below}`,
-    text: [t`The role has ${pair.key} without a range, so it is one key.`, ...denied.map(quoteLine)],
+    title: t`The role allows only the key {key}, not {below}`,
+    text: [t`The role has ${pair.key} without a range, so it covers a single key.`, ...denied.map(quoteLine)],
     lines: denied,
     values: { ...pair, prefix: pair.key },
     ...WITH_PREFIX,
@@ -126,8 +126,8 @@ export const detectCommonNameAtGateway: Check = ({ lines }) => {
   const hasCommonName = refused.some(({ raw }) => COMMON_NAME_AT_GATEWAY.test(raw));
   return {
     title: hasCommonName
-      ? t`With authentication on, etcd’s JSON gateway refuses client certificates that have a Common Name`
-      : t`etcd’s gateway takes no user from a certificate: this client needs a name and a password`,
+      ? t`With authentication enabled, etcd’s JSON gateway rejects client certificates with a Common Name`
+      : t`etcd’s gateway cannot authenticate by certificate: this client needs a user name and password`,
     text: refused.map(quoteLine).slice(0, 2),
     lines: refused,
     ...(prefix !== undefined && { values: { prefix } }),
@@ -135,7 +135,7 @@ export const detectCommonNameAtGateway: Check = ({ lines }) => {
       hasCommonName
         ? t`Give the client a certificate without a Common Name (CN), and an etcd user name and password.`
         : t`Give the client an etcd user name and password.`,
-      t`In their etcd sections, Patroni takes "username" and "password", and APISIX "user" and "password".`,
+      t`In their etcd sections, Patroni uses "username" and "password"; APISIX uses "user" and "password".`,
     ],
     commands: [
       ...(hasCommonName ? [ISSUE_WITHOUT_COMMON_NAME] : []),
@@ -154,19 +154,19 @@ export const ENDED_LOGIN: Pattern = {
   match: /invalid auth token/i,
   blames: 'nobody',
   when: ifText((lines) => !usesJwt(lines)),
-  title: t`The client’s login at etcd has ended, and the client does not log in again`,
+  title: t`The client’s etcd token has expired, and the client does not log in again`,
   instructions: [
-    t`Restart the client, and let it log in again on this error (code 16, Unauthenticated): make a new client object, or call Authenticate again. etcdctl and the client for Go do that by themselves, and so do newer releases of some others.`,
-    t`User, password and roles are right: the client was logged in. etcd forgets a login after five minutes without a request at the same member, at its restart, and when users or roles change.`,
-    t`A longer life helps clients that are idle for long: --auth-token-ttl=86400 (seconds) on all members, in etcd 3.5 and later and the last releases of 3.3 and 3.4. With --auth-token=jwt,… a login also holds at all members and after restarts.`,
+    t`Restart the client, and have it log in again on this error (code 16, Unauthenticated): create a new client object or call Authenticate again. etcdctl, the Go client and newer versions of some other clients do this automatically.`,
+    t`The user, password and roles are correct: the client was logged in. A member drops a token after five minutes without a request, when it restarts and when users or roles change.`,
+    t`For clients with long idle periods, extend the token lifetime: --auth-token-ttl=86400 (seconds) on all members (etcd 3.5 and later, and the last 3.3 and 3.4 releases). With --auth-token=jwt,… a token is also valid on all members and across restarts.`,
   ],
   commands: ['etcdctl --user NAME get --prefix --limit=1 /'],
 };
 
 export const LOGIN_OF_V2: Remedy = {
   instructions: [
-    t`This client uses API 2 of etcd, which has users of its own: one that was made with ETCDCTL_API=3 does not exist there. Give the client a name and a password, and make that user with API 2.`,
-    t`Better let the client use API 3, which etcd 3.6 alone has: in Patroni that is the section etcd3 in the place of etcd, with username and password.`,
+    t`This client uses etcd’s v2 API, which has separate users: a user created with ETCDCTL_API=3 does not exist in v2. Give the client a user name and password, and create that user with the v2 API.`,
+    t`Preferably, switch the client to v3, the only API in etcd 3.6: in Patroni, use the etcd3 section instead of etcd, with username and password.`,
   ],
   commands: ['ETCDCTL_API=2 etcdctl --username root user list', 'ETCDCTL_API=2 etcdctl --username root user add NAME'],
 };
@@ -183,10 +183,10 @@ export const REFUSED_LOGINS: readonly Pattern[] = [
     on: 'text',
     blames: 'nobody',
     when: notInPod,
-    title: t`The name or the password of the login at etcd is wrong`,
+    title: t`The etcd user name or password is wrong`,
     instructions: [
-      t`Log in with --user and the name alone: etcdctl then asks for the password, and the shell changes none of its characters. Other clients take it from their settings.`,
-      t`If the password is lost, a user with the role root sets a new one. With --client-cert-auth that is also whoever has a certificate with the common name (CN) "root", without a password: have one issued by the CA of etcd’s clients.`,
+      t`Pass only the name to --user: etcdctl then prompts for the password, so the shell cannot alter it. Other clients read it from their settings.`,
+      t`If the password is lost, a user with the root role can reset it. With --client-cert-auth, a certificate with the common name (CN) "root" also works, without a password: get one from etcd’s client CA.`,
     ],
     commands: [
       'etcdctl --user NAME get --prefix --limit=1 /',
@@ -201,8 +201,8 @@ export const REFUSED_LOGINS: readonly Pattern[] = [
       const typed = lines.filter(({ raw }) => /\betcdctl\b.* [a-z]/.test(raw) && !/permission denied/.test(raw));
       return !OWN_LOGIN.test(line.raw) && typed.length > 0 && typed.every(({ raw }) => OF_ROOT.test(raw));
     },
-    title: t`This request is only for users with the role root`,
-    instructions: t`Snapshots, the members, users and roles are managed by users who have the role root; a role for all keys is not enough. Log in as root, or give this user that role: it then may do everything.`,
+    title: t`This request requires the root role`,
+    instructions: t`Managing snapshots, members, users and roles requires the root role; access to all keys is not enough. Log in as root, or grant this user the root role, which allows everything.`,
     commands: ['etcdctl --user root user grant-role NAME root'],
   },
   {
@@ -210,14 +210,14 @@ export const REFUSED_LOGINS: readonly Pattern[] = [
     on: 'text',
     blames: 'nobody',
     when: notInPod,
-    title: t`The client is logged in at etcd, but no role of its user allows this request`,
+    title: t`The client is logged in to etcd, but none of its roles allows this request`,
   },
   {
     match: /etcdserver: user name is empty/,
     on: 'text',
     blames: 'nobody',
     when: notInPod,
-    title: t`The client does not log in, and this etcd wants a user`,
+    title: t`etcd requires a user, but the client does not log in`,
   },
 ];
 
@@ -226,10 +226,10 @@ export const CHANGED_USERS: Pattern = {
   match: /revision of auth store is old|request auth revision is less/,
   on: 'text',
   blames: 'nobody',
-  title: t`Users or roles were changed after the client’s login, so etcd refuses this request once`,
+  title: t`Users or roles changed after the client logged in, so etcd rejects this request once`,
   instructions: [
-    t`Let the client log in again and repeat the request. The client for Go does that by itself since 3.5, and in the last releases of 3.4: update an older one.`,
-    t`If it comes without a change of users, another program changes them again and again: a job that sets the same password or role at each run counts, too.`,
+    t`Have the client log in again and retry. The Go client does this automatically since 3.5 and in the last 3.4 releases; update older versions.`,
+    t`If you did not change any users, another program keeps changing them: even a job that sets the same password or role on every run counts.`,
   ],
   commands: ['etcdctl --user root auth status', 'etcdctl version'],
 };

@@ -7,7 +7,7 @@ import { readTypedCommands } from '../../../log/typed-command.ts';
 import { ifText } from '../../../log/whole-text.ts';
 import { withDefaults } from '../../types.ts';
 
-export const NAME_ENDPOINTS = t`Name the client URLs of the members, --endpoints=https://ADDRESS:2379: without an endpoint the client dials 127.0.0.1:2379.`;
+export const NAME_ENDPOINTS = t`Pass the members’ client URLs with --endpoints=https://ADDRESS:2379: by default, the client connects to 127.0.0.1:2379.`;
 
 const NAMES_ENDPOINT = /https?:\/\/(?!127\.|localhost)[\w.-]+:(?:2379|4001)|\b-(?:node|peers|endpoints?)\b/;
 
@@ -27,38 +27,38 @@ export const ENDPOINT_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, 
       /Peer URLs already exists|duplicate node names?\b|member ID already exist|membership: (?:peerURL|ID) exists|given member URLs are invalid/,
     certainty: 'proved',
     values: {
-      step: t`Compare with the members that the cluster has already (etcdctl member list). One that is there needs no second "add": start it as before (PD: without --join).`,
+      step: t`Check the cluster’s existing members (etcdctl member list). A listed member does not need another "add": start it as before (PD: without --join).`,
     },
   },
   {
     match: /(?:received|trying to send) message larger than max/,
     values: {
-      step: t`This limit is the client’s own, and --max-request-bytes of etcd does not change it. Raise it where the client is made (Go: MaxCallRecvMsgSize and MaxCallSendMsgSize; Python: the option grpc.max_receive_message_length), or read and write less at once.`,
+      step: t`This is a client-side limit; etcd’s --max-request-bytes does not affect it. Raise it where the client is created (Go: MaxCallRecvMsgSize and MaxCallSendMsgSize; Python: the grpc.max_receive_message_length option), or read and write less at a time.`,
     },
-    title: t`The answer or the request is larger than this client allows`,
+    title: t`The response or request exceeds the client’s size limit`,
   },
   {
     match: /too many operations in txn/,
     certainty: 'proved',
     values: {
-      step: t`etcd takes up to 128 operations in one transaction. Split it (many clients have a setting for the batch size), or raise --max-txn-ops on all members and restart them one by one.`,
+      step: t`etcd allows up to 128 operations per transaction. Split the transaction (many clients have a batch size setting), or raise --max-txn-ops on all members and restart them one at a time.`,
     },
-    title: t`The transaction has more operations than etcd takes at once`,
+    title: t`The transaction has more operations than etcd allows`,
   },
   {
     match: /etcdserver: request is too large|exceeded recommended request limit/,
     certainty: 'proved',
     values: {
-      step: t`The value or the transaction is too large: store less in one key or one transaction (etcd takes up to 1.5 MiB), or raise --max-request-bytes on all members and restart them one by one.`,
+      step: t`The value or transaction is too large: store less per key or transaction (etcd allows up to 1.5 MiB), or raise --max-request-bytes on all members and restart them one at a time.`,
     },
-    title: t`The value or the transaction is larger than etcd takes`,
+    title: t`The value or transaction exceeds etcd’s size limit`,
   },
   {
     match: /no endpoints available|failed to list members|no (?:available )?endpoints/,
     values: {
-      step: t`The client looks for etcd in the SRV records of the domain: _etcd-client-ssl._tcp.DOMAIN with TLS, else _etcd-client._tcp.DOMAIN. Ask for them with "dig SRV", and add one for each member. Those of _etcd-server are for the members alone.`,
+      step: t`The client looks up etcd in the domain’s SRV records: _etcd-client-ssl._tcp.DOMAIN with TLS, otherwise _etcd-client._tcp.DOMAIN. Check them with "dig SRV" and add one per member. The _etcd-server records are only for members.`,
     },
-    title: t`The domain of --discovery-srv has no records for clients of etcd`,
+    title: t`The --discovery-srv domain has no records for etcd clients`,
     when: ifText((lines) => lines.some(({ raw }) => /\betcdctl\b.*--discovery-srv\b/.test(raw))),
   },
   {
@@ -71,9 +71,9 @@ export const ENDPOINT_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, 
   {
     match: /501: All the given peers are not reachable/,
     values: {
-      step: t`Without a setting this client dials 127.0.0.1:4001. Give it etcd’s address (confd: -node http://ADDRESS:2379; etcdctl: --peers or --endpoint). In a container 127.0.0.1 is the container itself, so it needs the address of the host, and etcd has to listen there (--listen-client-urls).`,
+      step: t`By default, this client connects to 127.0.0.1:4001. Pass etcd’s address (confd: -node http://ADDRESS:2379; etcdctl: --peers or --endpoint). In a container, 127.0.0.1 is the container itself, so use the host’s address and have etcd listen on it (--listen-client-urls).`,
     },
-    title: t`The client reaches none of its endpoints, and the text names none`,
+    title: t`The client cannot reach any endpoint, and the text does not name one`,
     when: ifText((lines) => !lines.some(({ raw }) => NAMES_ENDPOINT.test(raw))),
   },
   {
@@ -84,17 +84,17 @@ export const ENDPOINT_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, 
   {
     match: /^Error: (?:could not open \S{1,300} \()?open \S{1,300}: permission denied/,
     values: {
-      step: t`Run the command as a user who may open the file and its folder, with sudo. An etcdctl from a snap package reads files in the home directory only: install another one.`,
+      step: t`Use sudo to run the command as a user with access to the file and its directory. The etcdctl snap package can only read files in the home directory: install a different build.`,
     },
     program: ['etcdctl'],
   },
   {
     match: /(?:127\.0\.0\.1|localhost|\[::1\]):2379\b.{0,200}connection refused/i,
     values: {
-      step: t`In a container 127.0.0.1 is that container itself: give the client the name of etcd’s service or container (http://etcd:2379), or the address of its host.`,
+      step: t`In a container, 127.0.0.1 is the container itself: point the client at etcd’s service or container name (http://etcd:2379) or its host’s address.`,
     },
     on: 'line',
-    title: t`The client runs in a container and dials 127.0.0.1 there, where no etcd is`,
+    title: t`The client connects to 127.0.0.1 in its own container, where etcd is not running`,
     when: (line, _match, lines) => isInOtherContainer(line, lines),
   },
 ]);

@@ -59,7 +59,7 @@ export const detectFaultyUnitLine = forEachMember((member) => {
   if (faulty.length === 0) return undefined;
   return {
     certainty: faulty.length === 1 ? 'proved' : 'likely',
-    text: t`systemd does not get as far as etcd on ${member.name}, because of ${lines}.`,
+    text: t`systemd fails before running etcd on ${member.name} because of ${lines}.`,
     ...correctLines(lines),
   };
 });
@@ -73,7 +73,7 @@ export const detectUnitWithoutSettings = forEachMember((member, evidence) => {
     ({ host, path }) => host === name && path?.includes(`/${manager?.name}.service`),
   );
   return {
-    title: t`The unit starts etcd without the settings of its cluster`,
+    title: t`The unit starts etcd without its cluster settings`,
     text: [formatList(source.map(formatDirective)), ...changes.map(({ what }) => what)],
   };
 });
@@ -101,20 +101,20 @@ function explainSilence(
   if (type === 'forking')
     return {
       title: t`systemd waits for etcd to go into the background (Type=forking), which it never does`,
-      instructions: t`Write Type=notify in the unit: etcd reports by itself when it is ready.`,
+      instructions: t`Set Type=notify in the unit: etcd notifies systemd when it is ready.`,
       commands: START_AGAIN,
     };
   if (type !== 'notify' || access === 'all') return undefined;
   if (CONTAINER.test(command))
     return {
-      title: t`systemd waits for a report that etcd cannot send out of its container`,
-      instructions: t`Write Type=simple in the unit: with Type=notify systemd ends the container after 90 seconds.`,
+      title: t`systemd waits for a readiness notification that etcd cannot send from its container`,
+      instructions: t`Set Type=simple in the unit: with Type=notify, systemd kills the container after 90 seconds.`,
       commands: START_AGAIN,
     };
   if (!SHELL.test(command) || !STAYS.test(command) || /["'\s;]exec\s/.test(command)) return undefined;
   return {
-    title: t`systemd does not accept etcd’s report that it is ready, because it comes from below a shell`,
-    instructions: t`Write "exec" before etcd in the command of ExecStart, so that etcd takes the shell’s place; or start it without a shell: its output goes to the journal by itself.`,
+    title: t`systemd rejects etcd’s readiness notification because etcd runs under a shell`,
+    instructions: t`Put "exec" before etcd in ExecStart so that etcd replaces the shell, or start etcd without a shell: its output goes to the journal automatically.`,
     commands: START_AGAIN,
   };
 }
@@ -149,8 +149,8 @@ function checkServiceType({ lines }: Evidence): Observation[] {
       ended,
       BACKGROUND.test(command)
         ? {
-            title: t`The unit sends etcd into the background, and systemd then ends it`,
-            instructions: t`Take "&" and "nohup" out of ExecStart: systemd itself keeps etcd running, and ends what a command leaves behind.`,
+            title: t`The unit runs etcd in the background, so systemd kills it`,
+            instructions: t`Remove "&" and "nohup" from ExecStart: systemd keeps etcd running itself and kills any processes that a command leaves behind.`,
             commands: START_AGAIN,
           }
         : undefined,
@@ -177,9 +177,9 @@ function findFailedCommand({ lines }: Evidence): Observation | [] {
       ...(folder === undefined
         ? []
         : [
-            t`"mkdir" without -p fails if the folder exists, as it does from the second start on: write mkdir -p ${folder}`,
+            t`"mkdir" without -p fails if the directory exists, as it does after the first start: use mkdir -p ${folder}`,
           ]),
-      t`Run the commands of ExecStartPre= by hand, as the user of the unit: their message is also in the journal. Correct them, or take them out if etcd does not need them.`,
+      t`Run the ExecStartPre= commands manually as the unit’s user; their errors are also in the journal. Correct them, or remove them if etcd does not need them.`,
     ],
     commands: [({ settings }) => settings, ({ log }) => log(), ...START_AGAIN],
   };

@@ -16,33 +16,33 @@ interface StepFault extends Remedy {
 
 /** A limit or priority that etcd does not need. */
 const createLimit = (directive: string): StepFault => ({
-  title: t`systemd may not apply ${directive}= of the unit, so it does not start etcd`,
+  title: t`systemd is not allowed to apply the unit’s ${directive}=, so it does not start etcd`,
   directive,
   instructions: [
-    t`Take the line ${directive}= out of the unit or its drop-ins, or lower its value to what this system allows; etcd does not need it.`,
-    t`In a container the host decides what is allowed, and the unit may not ask for more.`,
+    t`Remove ${directive}= from the unit or its drop-ins, or lower its value to what this system allows; etcd does not need it.`,
+    t`In a container, the host sets the limits, and the unit cannot exceed them.`,
   ],
   commands: [({ settings }) => settings, ...START_AGAIN],
 });
 
 const createOutput = (directive: string): StepFault => ({
-  title: t`systemd cannot open the file that the unit names for etcd’s output`,
+  title: t`systemd cannot open the unit’s output file for etcd`,
   directive,
-  instructions: t`Create the folder of the file in ${directive}=, or delete that line: the output then goes to the journal. systemd opens the file before it runs etcd, and makes no folders for it.`,
+  instructions: t`Create the directory for the file in ${directive}=, or delete that line to send output to the journal. systemd opens the file before it runs etcd and does not create directories for it.`,
   commands: [({ settings }) => settings, ...START_AGAIN],
 });
 
 const createFolder = (directive: string, parent: string): StepFault => ({
-  title: t`systemd cannot make the folder that the unit names in ${directive}=`,
+  title: t`systemd cannot create the directory set in the unit’s ${directive}=`,
   directive,
-  instructions: t`Look at ${parent}: a file or a broken link may have that name, or its disk is full or read-only. Remove nothing that holds etcd’s data; deleting the line ${directive}= is enough if the folder exists already.`,
+  instructions: t`Check ${parent}: a file or broken link may have that name, or the disk is full or read-only. Do not remove anything that holds etcd data; if the directory already exists, just delete the ${directive}= line.`,
   commands: [`ls -la ${parent}`, ({ settings }) => settings, ...START_AGAIN],
 });
 
 const ACCOUNT: StepFault = {
-  title: t`The unit starts etcd as a user or group that this host does not have`,
+  title: t`The unit runs etcd as a user or group that does not exist on this host`,
   directive: 'User',
-  instructions: t`Create the account that User= and Group= of the unit name, and give it the data directory; or write an account there that exists.`,
+  instructions: t`Create the account set in the unit’s User= and Group= and make it the owner of the data directory, or specify an existing account.`,
   commands: [
     ({ settings }) => settings,
     'sudo useradd --system --user-group --no-create-home --shell /usr/sbin/nologin {user}',
@@ -52,11 +52,11 @@ const ACCOUNT: StepFault = {
 };
 
 const FOLDER: StepFault = {
-  title: t`The working directory of the unit is missing, or its user may not enter it`,
+  title: t`The unit’s working directory is missing, or its user cannot access it`,
   directive: 'WorkingDirectory',
   instructions: [
-    t`See whether the folder in WorkingDirectory= is on a disk that is not mounted: then mount it, because an empty folder in its place would let etcd start without its data.`,
-    t`Otherwise create the folder, and give it to the user of the unit, who also needs access to every folder above it.`,
+    t`Check whether WorkingDirectory= is on an unmounted disk: if so, mount it, because an empty directory in its place would let etcd start without its data.`,
+    t`Otherwise, create the directory and assign it to the unit’s user, who also needs access to every parent directory.`,
   ],
   commands: [
     ({ settings }) => settings,
@@ -67,8 +67,8 @@ const FOLDER: StepFault = {
 };
 
 const SANDBOX: StepFault = {
-  title: t`A path that the unit names for its sandbox does not exist`,
-  instructions: t`Create each path in ReadWritePaths=, BindPaths=, ReadOnlyPaths= and InaccessiblePaths= of the unit, or mount its disk; "-" before a path lets systemd go on without it. The line before this one often names the path.`,
+  title: t`A path in the unit’s sandbox settings does not exist`,
+  instructions: t`Create each path in the unit’s ReadWritePaths=, BindPaths=, ReadOnlyPaths= and InaccessiblePaths=, or mount its disk; a "-" prefix makes a path optional. The previous log line often shows the path.`,
   commands: [({ settings }) => settings, ...START_AGAIN],
 };
 

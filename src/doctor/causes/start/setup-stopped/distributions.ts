@@ -6,16 +6,16 @@ import type { SetupPattern } from './kubeadm.ts';
 const K3S: readonly SetupPattern[] = [
   {
     match: /critical configuration (?:value )?mismatch(?:ed)?(?: between servers)?: (?<setting>[\w-]+)/,
-    title: t`This server has another {setting} than the first one, so it may not join`,
-    instructions: t`Give {setting} the value of the first server, in /etc/rancher/k3s/config.yaml (RKE2: /etc/rancher/rke2/config.yaml) or in the flags of the service. If the first one does not set it, take it out here, too. Then start this server again.`,
+    title: t`This server cannot join because its {setting} differs from the first server’s`,
+    instructions: t`Set {setting} to the first server’s value, in /etc/rancher/k3s/config.yaml (RKE2: /etc/rancher/rke2/config.yaml) or in the service flags. If the first server does not set it, remove it here too. Then restart this server.`,
     commands: ['sudo grep -rn {setting} /etc/rancher /etc/systemd/system', ({ restart }) => restart],
   },
   {
     match: /Node password rejected|unable to verify password for node|hash does not match.{0,40}node.?password/,
-    title: t`The cluster knows another machine by this node’s name`,
+    title: t`Another machine is registered in the cluster under this node’s name`,
     instructions: [
-      t`If this machine was set up anew, delete the secret of its old node password on a server that works. Then start it again.`,
-      t`If the other machine still runs, give this one a name of its own (node-name, or with-node-id).`,
+      t`If this node was reinstalled, delete its old node password secret on a working server. Then restart this node.`,
+      t`If the other machine is still running, give this node a unique name (node-name or with-node-id).`,
     ],
     commands: [
       'kubectl get nodes -o wide',
@@ -25,16 +25,16 @@ const K3S: readonly SetupPattern[] = [
   },
   {
     match: /\brke2\b.{0,300}failed to get CA certs: .{0,40}?https?:\/\/(?<server>[\w.-]+):6443\/cacerts/,
-    title: t`RKE2 servers join at port 9345, and this one dials 6443`,
-    instructions: t`Write "server: https://{server}:9345" into /etc/rancher/rke2/config.yaml, and start the service again. Port 6443 is that of Kubernetes (and of K3s).`,
+    title: t`RKE2 servers join on port 9345, but this server connects to 6443`,
+    instructions: t`Set "server: https://{server}:9345" in /etc/rancher/rke2/config.yaml and restart the service. Port 6443 is for Kubernetes (and K3s).`,
     commands: ['curl -vk https://{server}:9345/cacerts', ({ restart }) => restart],
   },
   {
     match: /failed to get CA certs: .{0,40}?https?:\/\/(?<server>[\w.[\]:-]+)\/cacerts.{0,200}/,
-    title: t`This server cannot ask the first one at {server}`,
+    title: t`This server cannot reach the first server at {server}`,
     instructions: [
-      t`The address is that of "server:" in its configuration. RKE2 answers there on port 9345, K3s on 6443: see that the first server runs, that the port is right, and that no firewall closes it.`,
-      t`The first server itself has no "server:". If this is the first one, take that line out.`,
+      t`The address comes from "server:" in this server’s configuration. RKE2 listens on port 9345, K3s on 6443: check that the first server is running, the port is correct and no firewall blocks it.`,
+      t`The first server must not have "server:" set. If this is the first server, remove that line.`,
     ],
     commands: [
       'curl -vk https://{server}/cacerts',
@@ -43,30 +43,30 @@ const K3S: readonly SetupPattern[] = [
   },
   {
     match: /please remove the cluster-reset flag|restart without --cluster-reset/,
-    title: t`The reset is done: start the server again without --cluster-reset`,
+    title: t`The reset is complete: restart the server without --cluster-reset`,
     instructions: [
-      t`Take cluster-reset and cluster-reset-restore-path out of the flags and of config.yaml, and start the service as usual.`,
-      t`Further servers still have the data of the cluster before. They join only after this one runs, each with its folder server/db moved aside.`,
+      t`Remove cluster-reset and cluster-reset-restore-path from the flags and config.yaml, and start the service as usual.`,
+      t`The other servers still have the previous cluster’s data. They can join only after this server is running, each with its server/db directory moved aside.`,
     ],
     commands: ['sudo grep -rn cluster-reset /etc/rancher /etc/systemd/system', ({ restart }) => restart],
   },
   {
     match: /cannot perform cluster-reset while server URL is set/,
-    title: t`For a reset this server must not name another one to join`,
-    instructions: t`Take "server:" (or --server, K3S_URL) out of its configuration for as long as the reset runs: it becomes the first server of the cluster.`,
+    title: t`This server cannot be reset while it is set to join another server`,
+    instructions: t`Remove "server:" (or --server, K3S_URL) from the configuration during the reset: this server becomes the cluster’s first server.`,
     commands: ['sudo grep -rn "server" /etc/rancher'],
   },
   {
     match: /etcd: snapshot path (?:does not exist|must be a file, not a directory): (?<file>\S+)/,
     title: t`There is no snapshot at {file}`,
-    instructions: t`Name the file with its whole path, on this server. For one in S3 give its name alone, with the same --etcd-s3 flags that saved it.`,
+    instructions: t`Specify the file’s full path on this server. For a snapshot in S3, pass only its name, with the same --etcd-s3 flags used to save it.`,
     commands: ['sudo ls -l /var/lib/rancher/k3s/server/db/snapshots /var/lib/rancher/rke2/server/db/snapshots'],
   },
   {
     match:
       /\[network\] Host \[(?<host>[^\]]+)\] is not able to connect to the following ports: \[(?<address>[^\],]+):(?<port>\d+)/,
-    title: t`RKE finds port {port} of {address} closed for {host}`,
-    instructions: t`Open TCP 2379 and 2380 between all etcd hosts, in both directions: in the firewall of the hosts, and in the security groups of the cloud. Then run "rke up" again.`,
+    title: t`RKE reports that {host} cannot reach port {port} on {address}`,
+    instructions: t`Open TCP 2379 and 2380 between all etcd hosts, in both directions, in both host firewalls and cloud security groups. Then rerun "rke up".`,
     commands: ['nc -zv {address} {port}', 'sudo iptables -S INPUT'],
   },
 ];
@@ -74,36 +74,36 @@ const K3S: readonly SetupPattern[] = [
 const TALOS: readonly SetupPattern[] = [
   {
     match: /Waiting for etcd spec/,
-    title: t`Talos finds no address of this node for etcd, so it does not start it`,
-    instructions: t`etcd gets an address of the node that is in cluster.etcd.advertisedSubnets of the machine configuration. Compare these subnets with the addresses that the node has, and correct them.`,
+    title: t`Talos does not start etcd because it finds no suitable address on this node`,
+    instructions: t`etcd uses a node address within cluster.etcd.advertisedSubnets in the machine configuration. Compare those subnets with the node’s addresses and correct them.`,
     commands: ['talosctl -n NODE get addresses', 'talosctl -n NODE get etcdspecs', 'talosctl -n NODE logs etcd'],
   },
   {
     // The newest event comes first.
     match: /please run `?talosctl bootstrap`?|^EVENTS +\[Preparing\]: Running pre state/,
-    title: t`Talos waits for "talosctl bootstrap": the cluster has not been made yet`,
+    title: t`Talos is waiting for "talosctl bootstrap": the cluster has not been created yet`,
     instructions: [
-      t`If it is a new cluster, run this once, for one control plane alone. The others join by themselves.`,
-      t`If the cluster exists already, this node does not reach the others: compare its cluster.id, secrets and endpoint with theirs, and do not bootstrap again.`,
+      t`For a new cluster, run this once, on one control plane node only. The other nodes join automatically.`,
+      t`If the cluster already exists, this node cannot reach the other nodes: compare its cluster.id, secrets and endpoint with theirs, and do not bootstrap again.`,
     ],
     commands: ['talosctl -n NODE bootstrap', 'talosctl -n NODE get members', 'talosctl -n NODE service etcd'],
   },
   {
     match: /\betcd data directory is not empty/,
-    title: t`This node has etcd’s data already, so it cannot be bootstrapped`,
-    instructions: t`Most often the cluster was bootstrapped before, and nothing is to be done: see whether etcd runs. "bootstrap" is for one node, once.`,
+    title: t`This node already has etcd data, so it cannot be bootstrapped`,
+    instructions: t`Usually the cluster is already bootstrapped and there is nothing to do: check whether etcd is running. Run "bootstrap" only once, on one node.`,
     commands: ['talosctl -n NODE service etcd', 'talosctl -n NODE etcd members', 'talosctl -n NODE logs etcd'],
   },
   {
     match: /time is not in sync yet/,
-    title: t`Talos starts etcd only once the clock of the node is set`,
-    instructions: t`See which time server the node asks, and whether it gets there (UDP 123). Without access to the internet name one of your own under machine.time.servers. Then repeat the command.`,
+    title: t`Talos does not start etcd until the node’s clock is synchronized`,
+    instructions: t`Check which time server the node uses and whether it is reachable (UDP 123). Without internet access, set your own server in machine.time.servers. Then rerun the command.`,
     commands: ['talosctl -n NODE time', 'talosctl -n NODE get timeservers'],
   },
   {
     match: /etcd member count\((?<count>\d+)\) is insufficient to maintain quorum/,
-    title: t`Talos refuses the upgrade, because {count} members cannot spare one`,
-    instructions: t`Let a third control plane join first. Or upgrade with --preserve, which keeps the data of this node, and accept that etcd does not answer while it restarts.`,
+    title: t`Talos refuses the upgrade because a {count}-member cluster would lose quorum`,
+    instructions: t`Add a third control plane node first. Or upgrade with --preserve, which keeps this node’s data, and accept that etcd is unavailable while it restarts.`,
     commands: ['talosctl -n NODE etcd members'],
   },
 ];
@@ -111,10 +111,10 @@ const TALOS: readonly SetupPattern[] = [
 const KOPS: readonly SetupPattern[] = [
   {
     match: /cannot find self "?(?<name>[\w.-]+)"? in list of peers|no volumes (?:found to mount|were mounted)/i,
-    title: t`etcd-manager has no volume, or does not find itself among the control planes`,
+    title: t`etcd-manager has no volume or cannot find itself among the control plane nodes`,
     instructions: [
-      t`etcd’s data is on volumes of the cloud, which etcd-manager finds by their tags. See that each one exists, is in the zone of its host, is not attached to an old host, and has the tags k8s.io/etcd/main (or events) and KubernetesCluster.`,
-      t`Do not make new volumes: the old ones have the data.`,
+      t`etcd’s data is on cloud volumes, which etcd-manager finds by their tags. Check that each volume exists, is in its host’s zone, is not attached to an old host and has the tags k8s.io/etcd/main (or events) and KubernetesCluster.`,
+      t`Do not create new volumes: the old ones hold the data.`,
     ],
     commands: [
       'aws ec2 describe-volumes --filters Name=tag-key,Values=k8s.io/etcd/main --query "Volumes[].[VolumeId,AvailabilityZone,State,Attachments[0].InstanceId]"',
@@ -127,35 +127,35 @@ const OTHERS: readonly SetupPattern[] = [
   {
     match: /Disaster recovery is disabled, the cluster cannot be recovered/,
     followedBy: /==> (?:Detected data from previous|Cluster not responding|Disaster recovery is disabled)/,
-    title: t`Bitnami’s start script does not let etcd start, because no other pod answers; the data is sound`,
+    title: t`The Bitnami startup script does not start etcd because no other pod responds; the data is intact`,
     instructions: [
-      t`Upgrade the chart to 4.4.1 or later with the same values, and keep the volumes (PVC). Without them, or with a start from a snapshot, newer changes would be lost.`,
-      t`Older charts wait for another pod to answer, which never happens with one replica or after all pods have stopped.`,
+      t`Upgrade the chart to 4.4.1 or later with the same values, and keep the volumes (PVC). Deleting them or starting from a snapshot would lose recent changes.`,
+      t`Older charts wait for another pod to respond, which never happens with one replica or after all pods have stopped.`,
     ],
     commands: ['kubectl get pods,pvc', 'helm list', 'helm upgrade RELEASE bitnami/etcd --version 4.4.1 --reuse-values'],
   },
   {
     match: /ETCD_ROOT_PASSWORD environment variable is empty or not set/,
-    title: t`Bitnami’s image starts only with a root password, or if it may do without`,
-    instructions: t`Set ETCD_ROOT_PASSWORD. For a test, ALLOW_NONE_AUTHENTICATION=yes lets everybody in who reaches the port. In the chart these are auth.rbac.rootPassword and auth.rbac.allowNoneAuthentication.`,
+    title: t`The Bitnami image needs a root password, or permission to start without one`,
+    instructions: t`Set ETCD_ROOT_PASSWORD. For testing, ALLOW_NONE_AUTHENTICATION=yes lets in anyone who can reach the port. In the chart, these are auth.rbac.rootPassword and auth.rbac.allowNoneAuthentication.`,
     commands: [({ restart }) => restart],
   },
   {
     match: /no snapshot was found|There was no snapshot to restore/,
-    title: t`Bitnami’s image is to start from a snapshot, and does not find the file`,
-    instructions: t`Mount the volume with the snapshot at /init-snapshot, and give its file name: startFromSnapshot.existingClaim and startFromSnapshot.snapshotFilename in the chart. For a start without one, set startFromSnapshot.enabled to false.`,
+    title: t`The Bitnami image is set to start from a snapshot but cannot find the file`,
+    instructions: t`Mount the snapshot volume at /init-snapshot and specify the file name: startFromSnapshot.existingClaim and startFromSnapshot.snapshotFilename in the chart. To start without a snapshot, set startFromSnapshot.enabled to false.`,
     commands: [({ status }) => status],
   },
   {
     match: /Cluster not healthy, not adding self to cluster for now/,
-    title: t`This pod waits until the other ones are healthy, and joins only then`,
-    instructions: t`Nothing is wrong with this pod. Find the one that does not run, and read its log. More than half of the old ones have to answer.`,
+    title: t`This pod is waiting for the other pods to be healthy before it joins`,
+    instructions: t`Nothing is wrong with this pod. Find the pod that is not running and read its log. More than half of the existing pods must respond.`,
     commands: ['kubectl get pods -l app.kubernetes.io/name=etcd -o wide', 'kubectl logs POD --previous'],
   },
   {
     match: /"assertion": "[^"]*etcd[^"]*(?:divisibleby 2|length is odd|% 2)/,
-    title: t`Kubespray wants an odd number of etcd hosts`,
-    instructions: t`Put one, three or five hosts into the group [etcd] of the inventory: a fourth one adds no safety. The group kube_control_plane may have another number.`,
+    title: t`Kubespray requires an odd number of etcd hosts`,
+    instructions: t`Put one, three or five hosts in the inventory’s [etcd] group: a fourth adds no fault tolerance. The kube_control_plane group can be a different size.`,
     commands: ['ansible-inventory -i INVENTORY --graph etcd'],
   },
 ];

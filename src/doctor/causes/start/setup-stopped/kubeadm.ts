@@ -35,26 +35,26 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
     match: /\/proc\/sys\/net\/bridge\/[\w-]{1,60}:? (?:no such file|does not exist)/,
     title: t`The kernel module br_netfilter is not loaded on this host`,
     instructions: [
-      t`Load it, also at each start of the host, then run the same command again. If this is a container, load it on its host.`,
+      t`Load the module, now and at every boot, then rerun the command. If this is a container, load the module on its host.`,
     ],
     commands: ['sudo modprobe br_netfilter', 'echo br_netfilter | sudo tee /etc/modules-load.d/br_netfilter.conf'],
   },
   {
     match: /error dialing backend: /,
-    title: t`The API server does not get through to the kubelet of that node; etcd is not concerned`,
+    title: t`The API server cannot reach that node’s kubelet; etcd is not involved`,
     instructions: [
-      t`"kubectl exec" and "kubectl logs" need port 10250 of the node, and a serving certificate of its kubelet that the API server trusts. See whether certificates wait for approval.`,
-      t`Until then run etcdctl on the node itself, in etcd’s container.`,
+      t`"kubectl exec" and "kubectl logs" need port 10250 on the node and a kubelet serving certificate that the API server trusts. Check for certificates pending approval.`,
+      t`In the meantime, run etcdctl on the node itself, in the etcd container.`,
     ],
     commands: ['kubectl get csr', 'sudo crictl exec -it $(sudo crictl ps --name etcd -q | head -n 1) sh'],
   },
   {
     match: /[Bb]ack-off pulling image "?(?<image>[\w.:/@-]*\betcd[\w.:/@-]*)/,
     followedBy: /:(?:6443|8443)\b.{0,200}(?:connection refused|EOF|timeout)|(?:ErrImagePull|ImagePullBackOff)/,
-    title: t`The image of etcd cannot be pulled, so etcd does not start`,
+    title: t`The etcd image cannot be pulled, so etcd does not start`,
     instructions: [
-      t`This host does not get {image}. Pull it by hand: the error says whether the registry cannot be reached, or does not have that image.`,
-      t`Where the registry is closed, set imageRepository in kubeadm’s configuration (or --image-repository) to one that the host reaches, or the chart’s image.registry and image.repository.`,
+      t`This host cannot pull {image}. Pull it manually: the error shows whether the registry is unreachable or does not have the image.`,
+      t`If the registry is blocked, set imageRepository in the kubeadm configuration (or --image-repository), or the chart’s image.registry and image.repository, to a registry that the host can reach.`,
     ],
     commands: ['sudo crictl pull {image}', 'kubeadm config images list'],
   },
@@ -64,10 +64,10 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
     isVague: true,
     followedBy:
       /:(?:6443|8443)\b.{0,200}(?:connection refused|EOF|timeout)|restarting failed container|No such container/,
-    title: t`etcd’s container ends right after its start, and so the API server does not run either`,
+    title: t`The etcd container exits right after it starts, so the API server is down too`,
     instructions: [
-      t`The kubelet starts it again and again. The reason is in the last lines of the container that ended: read them first. Port 6443 is that of the API server, which only waits for etcd.`,
-      t`"bind: cannot assign requested address" there means that a name such as localhost leads to an address that this host does not have: correct /etc/hosts, or the search domain in /etc/resolv.conf.`,
+      t`The kubelet keeps restarting the container. The reason is in the last log lines of the exited container: read them first. Port 6443 belongs to the API server, which is just waiting for etcd.`,
+      t`"bind: cannot assign requested address" in that log means that a name such as localhost resolves to an address that this host does not have: correct /etc/hosts or the search domain in /etc/resolv.conf.`,
     ],
     commands: [CONTAINERS, LOG, 'getent ahosts localhost'],
   },
@@ -76,12 +76,12 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
       /timeout waiting for etcd cluster to be available|control-plane-join\/etcd\S*: error creating local etcd static pod manifest file: (?:context deadline|timed out)/,
     isVague: true,
     followedBy: /kubeadm\S*: (?:Main process exited|Failed with result)|\[kubelet-check\] Initial timeout/,
-    title: t`kubeadm gave up waiting before etcd on the new node was ready`,
+    title: t`kubeadm timed out before etcd on the new node was ready`,
     instructions: [
-      t`On the new node, see whether etcd’s container has started by now, and what it logged last: that decides.`,
-      t`If it runs, it was only late (its image had to be pulled, or the disk is slow). Pull the images first, run "kubeadm reset" on the new node, and on no other one, and join it again.`,
-      t`If it ends or finds no leader, its last lines have the reason. Most often port 2380 is closed between the hosts, in one of the two directions.`,
-      t`The first control plane may stop answering meanwhile: two members need each other. Its data is right, so leave it alone.`,
+      t`On the new node, check whether the etcd container has started by now, and read its last log lines: they show the cause.`,
+      t`If it is running, it just started late (its image had to be pulled, or the disk is slow). Pull the images first, run "kubeadm reset" on the new node only and join it again.`,
+      t`If it exits or finds no leader, its last log lines show why. Usually port 2380 is blocked between the hosts in one direction.`,
+      t`The first control plane node may stop responding in the meantime: two members depend on each other. Its data is intact, so leave it alone.`,
     ],
     commands: [CONTAINERS, LOG, 'sudo kubeadm config images pull'],
   },
@@ -89,20 +89,20 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
     match: SAME_HASH,
     when: ifText(isAffectedUpgrade),
     followedBy: AFTER_SAME_HASH,
-    title: t`kubeadm waits for a change of etcd’s pod that does not come: a known fault after 1.28.0 to 1.28.2`,
+    title: t`kubeadm waits for an etcd pod change that never happens: a known bug after 1.28.0 to 1.28.2`,
     instructions: [
-      t`etcd runs as before, and its data is sound. kubeadm 1.28.0 to 1.28.2 wrote default values into etcd’s manifest. A newer one leaves them out, and waits in vain for the kubelet to see another pod.`,
-      t`If etcd’s image stays the same, as within 1.28, repeat the upgrade with --etcd-upgrade=false.`,
+      t`etcd is still running, and its data is intact. kubeadm 1.28.0 to 1.28.2 wrote default values into the etcd manifest. Newer versions omit them and wait in vain for the kubelet to see a changed pod.`,
+      t`If the etcd image stays the same, as it does within 1.28, rerun the upgrade with --etcd-upgrade=false.`,
     ],
     commands: [...COMPARE_IMAGES, 'sudo kubeadm upgrade apply VERSION --etcd-upgrade=false'],
   },
   {
     match: SAME_HASH,
     followedBy: AFTER_SAME_HASH,
-    title: t`The kubelet reported no new pod of etcd, so kubeadm took the upgrade back`,
+    title: t`The kubelet did not report a new etcd pod, so kubeadm rolled back the upgrade`,
     instructions: [
-      t`etcd runs as before, and its data is sound. Compare the image in its manifest with the one that kubeadm wants. If it is the same, etcd needs no upgrade: repeat the command with --etcd-upgrade=false.`,
-      t`If it is another one, the kubelet did not start the new pod, and its log on {host} says why. Often the image could not be pulled, or a copy such as etcd.yaml.bak lies in /etc/kubernetes/manifests: the kubelet starts every file there. Move it away, restart the kubelet, and repeat the upgrade.`,
+      t`etcd is still running, and its data is intact. Compare the image in its manifest with the one that kubeadm expects. If they match, etcd does not need an upgrade: rerun the command with --etcd-upgrade=false.`,
+      t`If they differ, the kubelet did not start the new pod, and its log on {host} shows why. Often the image could not be pulled, or /etc/kubernetes/manifests contains a copy such as etcd.yaml.bak: the kubelet starts every file in that directory. Move the copy out, restart the kubelet and rerun the upgrade.`,
     ],
     commands: [
       ...COMPARE_IMAGES,
@@ -113,25 +113,25 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
   {
     match:
       /(?:Could not process manifest file|[Cc]an't process manifest file|Unable to read config path).{0,80}?(?<file>\/\S*etcd[\w.-]*?\.ya?ml)(?:.{0,200}?\b(?<place>line \d+))?/,
-    title: t`The kubelet cannot read etcd’s manifest, so it does not start etcd`,
-    instructions: t`Correct {file} where the message says: a wrong indentation, a tab, or a value with ": " that needs quotation marks. The kubelet starts etcd by itself once it can read the file.`,
+    title: t`The kubelet cannot read the etcd manifest, so it does not start etcd`,
+    instructions: t`Correct {file} at the position in the message: wrong indentation, a tab or a value with ": " that needs quotes. The kubelet starts etcd automatically once it can read the file.`,
     commands: ['sudo cat -n {file}', 'sudo journalctl -u kubelet -n 20 --no-pager | grep -i manifest', CONTAINERS],
   },
   {
     match: /FileAvailable-\S*manifests-etcd\.yaml\]/,
     followedBy: /\[ERROR (?:DirAvailable|FileAvailable|Port-\d+)/,
-    title: t`This host still has etcd’s files of an earlier "kubeadm init" or "join"`,
+    title: t`This host still has etcd files from an earlier "kubeadm init" or "join"`,
     instructions: [
-      t`If this host is a control plane that is in use, there is nothing to set up: leave it as it is.`,
-      t`If the earlier attempt failed, or that cluster is given up, save what you need of its data first: "kubeadm reset" deletes it. Run that on this host alone, then "init" or "join" again.`,
+      t`If this host is an active control plane node, there is nothing to set up: leave it as is.`,
+      t`If the earlier attempt failed or that cluster is no longer needed, first back up any data you need: "kubeadm reset" deletes it. Run the reset on this host only, then rerun "init" or "join".`,
     ],
     commands: ['sudo ls -l /var/lib/etcd/member /etc/kubernetes/manifests', CONTAINERS, 'sudo kubeadm reset'],
   },
   {
     match:
       /failed to write or validate certificate "(?<name>[\w/-]+)": .{0,200}?is invalid: x509: .{0,200}?not (?<address>[\w.:-]+)/,
-    title: t`This host has the certificate "{name}" of another one`,
-    instructions: t`Only the CAs and the key pair "sa" are the same on all control planes; each makes its other certificates by itself. Move {name}.crt and {name}.key out of /etc/kubernetes/pki here, with the others that were copied, and run the same command again: it makes them for {address}.`,
+    title: t`This host has another host’s "{name}" certificate`,
+    instructions: t`Control plane nodes share only the CAs and the "sa" key pair; each generates its other certificates itself. On this host, move {name}.crt, {name}.key and the other copied certificates out of /etc/kubernetes/pki, then rerun the command: it generates them for {address}.`,
     commands: [
       'sudo ls -lR /etc/kubernetes/pki',
       'sudo openssl x509 -in /etc/kubernetes/pki/{name}.crt -noout -subject -ext subjectAltName',
@@ -140,10 +140,10 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
   {
     match: /doesn't have a stable controlPlaneEndpoint address/,
     followedBy: /error execution phase preflight|conditions for hosting a new control plane/,
-    title: t`A second control plane needs a controlPlaneEndpoint, which the cluster does not have`,
+    title: t`A second control plane node needs a controlPlaneEndpoint, but the cluster has none`,
     instructions: [
-      t`Choose an address that stays (a name, or that of a load balancer) and leads to port 6443 of the first control plane. Write it as controlPlaneEndpoint into the ClusterConfiguration of kubeadm’s ConfigMap.`,
-      t`The API server’s certificate has to name it, too: on the first control plane move apiserver.crt and apiserver.key aside, make them anew, and restart its pod. Then join with the --certificate-key of "upload-certs".`,
+      t`Choose a stable address (a DNS name or load balancer) that leads to port 6443 on the first control plane node. Set it as controlPlaneEndpoint in the ClusterConfiguration of the kubeadm ConfigMap.`,
+      t`The API server certificate must also include that address: on the first control plane node, move apiserver.crt and apiserver.key aside, regenerate them and restart the API server pod. Then join with the --certificate-key from "upload-certs".`,
     ],
     commands: [
       'kubectl -n kube-system edit configmap kubeadm-config',
@@ -153,20 +153,20 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
   },
   {
     match: /no etcd endpoint annotations were found/,
-    title: t`kubeadm does not find etcd’s address, because its pod has no annotation`,
+    title: t`kubeadm cannot find etcd’s address because the pod’s annotation is missing`,
     instructions: [
-      t`An old kubeadm made this pod, or its manifest was changed by hand. On each control plane add the annotation to /etc/kubernetes/manifests/etcd.yaml, with that host’s own address: kubeadm.kubernetes.io/etcd.advertise-client-urls: https://ADDRESS:2379`,
-      t`The kubelet starts etcd anew after that: change one host after another.`,
+      t`An old kubeadm created this pod, or its manifest was edited manually. On each control plane node, add the annotation to /etc/kubernetes/manifests/etcd.yaml with that host’s own address: kubeadm.kubernetes.io/etcd.advertise-client-urls: https://ADDRESS:2379`,
+      t`The kubelet then restarts etcd, so change one host at a time.`,
     ],
     commands: ['grep -n advertise-client-urls /etc/kubernetes/manifests/etcd.yaml'],
   },
   {
     match:
       /failure loading certificate for (?:etcd )?CA: .{0,200}?(?<file>\/\S+?\.(?:crt|key))|the following required certificate or key|certificates? (?:files? )?must be (?:copied|present) .{0,40}control[- ]plane/i,
-    title: t`This host lacks the CAs of the cluster, which a further control plane needs`,
+    title: t`This host lacks the cluster CAs that an additional control plane node needs`,
     instructions: [
-      t`On a control plane that works, upload them. Then join with the --certificate-key that this prints: it is valid for two hours.`,
-      t`Or copy ca, sa and front-proxy-ca from /etc/kubernetes/pki there, and ca from its folder etcd, each as .crt and .key (sa as .pub and .key).`,
+      t`Upload the CAs from a working control plane node. Then join with the --certificate-key that the upload prints: it is valid for two hours.`,
+      t`Or copy ca, sa and front-proxy-ca from /etc/kubernetes/pki on that node, and ca from its etcd subdirectory, each as .crt and .key (sa as .pub and .key).`,
     ],
     commands: ['sudo kubeadm init phase upload-certs --upload-certs', 'sudo kubeadm token create --print-join-command'],
   },
@@ -174,10 +174,10 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
     match:
       /EtcdMemberHealthy condition is unknown|Failed to connect to (?:the )?etcd (?:pod|Pod) on the (?<node>[\w.-]+) node|\bcreate etcd client: .{0,300}kubeadmcontrolplane/i,
     isVague: true,
-    title: t`Cluster API does not reach etcd’s pod through the API server of that cluster`,
+    title: t`Cluster API cannot reach the etcd pod through that cluster’s API server`,
     instructions: [
-      t`Its controller gets to etcd by a port-forward: from the API server to the kubelet (port 10250) of the node. So etcd can be healthy all the same. Try that way with the kubeconfig of that cluster.`,
-      t`If the port-forward fails, open port 10250 between the control planes, and see that no proxy lies between the controller and the API server. If it works, restart the controller, and read its log again.`,
+      t`The controller reaches etcd through a port-forward from the API server to the node’s kubelet (port 10250). So etcd may still be healthy. Test the port-forward with that cluster’s kubeconfig.`,
+      t`If the port-forward fails, open port 10250 between the control plane nodes, and make sure there is no proxy between the controller and the API server. If it works, restart the controller and check its log again.`,
     ],
     commands: [
       'kubectl --kubeconfig=CLUSTER.kubeconfig -n kube-system get pods -l component=etcd -o wide',
@@ -186,8 +186,8 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
   },
   {
     match: /etcd cluster has quorum of \d+ and \d+ healthy members which is not fault tolerant/,
-    title: t`OpenShift waits, because etcd would not survive the loss of one more member`,
-    instructions: t`Find the member that is missing, and bring its node back. While one is missing, the operator neither upgrades nor changes etcd.`,
+    title: t`OpenShift is waiting because etcd would not survive the loss of another member`,
+    instructions: t`Find the missing member and bring its node back. While a member is missing, the operator does not upgrade or change etcd.`,
     commands: [
       'oc -n openshift-etcd get pods -l app=etcd -o wide',
       'oc get nodes -l node-role.kubernetes.io/master',
