@@ -128,9 +128,9 @@ async function openOnce(target: SshTarget, session: Session, route: Route, trace
       finish();
       client.destroy();
       socket.destroy();
-      // Waits for an open prompt, whose answer is kept for the next attempt.
+      // Waits for an open prompt and for the accepted host key to be saved: the next attempt needs both.
       if (signal?.aborted) reject(error);
-      else void openPrompt.then(() => reject(error));
+      else void Promise.allSettled([openPrompt, hostKey.whenRecorded()]).then(() => reject(error));
     };
     const hostKey = createHostKeyCheck(target, session.hostKeys, pauseTimeout, fail);
     signal?.addEventListener('abort', onAbort, { once: true });

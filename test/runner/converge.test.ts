@@ -2,11 +2,13 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import { forgetKnown } from '../../src/base/secrets/known.ts';
 import { VaultClient } from '../../src/ca/vault/client.ts';
 import type { ConvergeOptions } from '../../src/engine/options.ts';
+import { HostKeys } from '../../src/hosts/host-keys.ts';
 import type { RunContext } from '../../src/plan/interaction.ts';
 import type { ProfileFile } from '../../src/profile/schema.ts';
 import { openProfile } from '../../src/profile/store.ts';
@@ -100,6 +102,22 @@ it.each([
   const run = { interaction: {}, emit() {}, signal: new AbortController().signal } as unknown as RunContext;
   const error = await convergeOverSsh(io, request, { acceptNewHostKeys: true }, run).catch((thrown: unknown) => thrown);
   expect(error).toMatchObject({ code: 'preflight', next: expect.arrayContaining([last]) });
+});
+
+it('an accepted host key is saved before a failed login is reported', async () => {
+  const save = HostKeys.prototype.record;
+  const slowDisk = vi.spyOn(HostKeys.prototype, 'record').mockImplementation(async function (this: HostKeys, ...given) {
+    await setTimeout(200);
+    return save.apply(this, given);
+  });
+  onTestFinished(() => slowDisk.mockRestore());
+  for (const host of Object.values(cluster.hosts)) host.refusesLogins = true;
+  const request = { profile: await openProfile(io, join(cluster.path, 'lab.yaml')), profileName: 'lab' };
+  const run = { interaction: {}, emit() {}, signal: new AbortController().signal } as unknown as RunContext;
+  await expect(convergeOverSsh(io, request, { acceptNewHostKeys: true }, run)).rejects.toThrow(WizardError);
+  expect((await readFile(paths.knownHosts, 'utf8')).trim().split('\n')).toHaveLength(
+    request.profile.profile.hosts.length,
+  );
 });
 
 describe('the options of a run', () => {
