@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=./profile.schema.json
-# As guide-001-static-pods.yaml, for those who have a CA already and put it where kubeadm looks for it: ca.crt and ca.key
-# below /etc/kubernetes/pki/etcd on the first host. The key is read there for as long as certificates are signed, and is
-# copied to no other host and not to this computer's disk.
+# Like guide-001-static-pods.yaml, but with an existing CA where kubeadm expects it: ca.crt and ca.key in
+# /etc/kubernetes/pki/etcd on the first host. The key is read from there only while signing, and is never
+# copied to another host or to this computer's disk.
 schemaVersion: 1
 name: kubeadm-etcd
 topology: external
-runtime: static-pod           # the kubelet starts etcd; kubelet and a container runtime must be there
+runtime: static-pod           # the kubelet starts etcd; requires the kubelet and a container runtime
 addressing: ip
 
 hosts:
@@ -20,13 +20,13 @@ hosts:
     ssh: { user: ubuntu }
 
 etcd:
-  install: present            # the image is the kubelet's business
-  version: "3.6.16"           # registry.k8s.io/etcd:3.6.16-0; kubeadm config images list names kubeadm's own choice
+  install: present            # the kubelet handles the image
+  version: "3.6.16"           # registry.k8s.io/etcd:3.6.16-0; kubeadm config images list shows kubeadm's default
   dataDir: /var/lib/etcd
 
 ca:
   source: existing
-  dedicated: true             # it signs for nobody but this etcd; if it does, leave this out and read what plan says
+  dedicated: true             # signs only for this etcd; for a shared CA, omit this and read the plan's warning
   existing:
     host: infra0
     certFile: /etc/kubernetes/pki/etcd/ca.crt
@@ -34,7 +34,7 @@ ca:
 
 certificates:
   directory: /etc/kubernetes/pki
-  keyAlgorithm: rsa-2048      # as kubeadm makes them
+  keyAlgorithm: rsa-2048      # same as kubeadm
   validityDays: 365
   clients:
     - commonName: kube-apiserver-etcd-client

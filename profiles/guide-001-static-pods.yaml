@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=./profile.schema.json
-# etcd outside the control plane, run by the kubelet as static pods in kubeadm's layout: certificates below
-# /etc/kubernetes/pki/etcd, the manifest in /etc/kubernetes/manifests. The CA's key stays on this computer, on no host.
+# etcd outside the control plane, run by the kubelet as static pods in kubeadm's layout: certificates in
+# /etc/kubernetes/pki/etcd, the manifest in /etc/kubernetes/manifests. The CA key never leaves this computer.
 schemaVersion: 1
 name: kubeadm-etcd
 topology: external
-runtime: static-pod           # the kubelet starts etcd; kubelet and a container runtime must be there
+runtime: static-pod           # the kubelet starts etcd; requires the kubelet and a container runtime
 addressing: ip
 
 hosts:
@@ -19,8 +19,8 @@ hosts:
     ssh: { user: ubuntu }
 
 etcd:
-  install: present            # the image is the kubelet's business
-  version: "3.6.16"           # registry.k8s.io/etcd:3.6.16-0; kubeadm config images list names kubeadm's own choice
+  install: present            # the kubelet handles the image
+  version: "3.6.16"           # registry.k8s.io/etcd:3.6.16-0; kubeadm config images list shows kubeadm's default
   dataDir: /var/lib/etcd
 
 ca:
@@ -29,7 +29,7 @@ ca:
 
 certificates:
   directory: /etc/kubernetes/pki
-  keyAlgorithm: rsa-2048      # as kubeadm makes them
+  keyAlgorithm: rsa-2048      # same as kubeadm
   validityDays: 365
   clients:
     - commonName: kube-apiserver-etcd-client

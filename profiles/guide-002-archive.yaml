@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=./profile.schema.json
-# etcd from a release archive under a user of its own, started by systemd, data on a file system of its own.
-# The guide begins with a plain-http cluster and moves to TLS by deleting the data. Nothing is deleted here: this profile
-# describes the TLS cluster. Hosts that still run the http one stop the run; nothing of theirs is touched.
+# etcd from a release archive, run by systemd as a dedicated user, with its data on a separate file system.
+# The guide starts with a plain HTTP cluster and deletes the data to move to TLS. This profile describes the TLS cluster
+# and deletes nothing. If a host still runs the HTTP cluster, the run stops and leaves it untouched.
 schemaVersion: 1
 name: k8s-etcd
 topology: external
@@ -18,10 +18,10 @@ hosts:
 
 etcd:
   install: archive
-  version: "3.4.9"            # in quotes, so that it stays text
+  version: "3.4.9"            # quoted to keep it a string
   archives:
-    # Without sha256 the SHA256SUMS file beside the archive is read and the sum is recorded here. Fetched once, by the machine
-    # that replays this, which sends it on: the hosts need no way to the internet. To upgrade, name the next version's archives.
+    # Without sha256, the checksum is read from SHA256SUMS next to the archive and recorded here. This computer downloads each
+    # archive once and sends it to the hosts, so they need no internet access. To upgrade, list the next version's archives.
     - arch: amd64
       url: https://github.com/etcd-io/etcd/releases/download/v3.4.9/etcd-v3.4.9-linux-amd64.tar.gz
     - arch: arm64
@@ -30,7 +30,7 @@ etcd:
   token: ea8cfe2bfe85b7e6c66fe190f9225838
 
 certificates:
-  keyAlgorithm: ecdsa-p256    # as the guide's cfssl makes them
+  keyAlgorithm: ecdsa-p256    # same as cfssl in the guide
   validityDays: 1825          # 43800 hours
   clients:
     - commonName: root

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=./profile.schema.json
-# etcd for kubeadm on hosts of its own: certificates in /etc/etcd/ssl, systemd with the environment file
-# /etc/etcd/etcd.conf. The CA is one that was made before (ca.pem, ca-key.pem and the CAs above it, in the folder in which
-# the command is run); its key may be under a passphrase. The other way, inside the control plane, is guide-003-stacked.yaml.
+# etcd for kubeadm on dedicated hosts: certificates in /etc/etcd/ssl, systemd with the environment file
+# /etc/etcd/etcd.conf. Uses an existing CA (ca.pem, ca-key.pem and its chain, in the current directory), whose key
+# can have a passphrase. To run etcd inside the control plane, see guide-003-stacked.yaml.
 schemaVersion: 1
 name: masters
 topology: external
@@ -25,8 +25,8 @@ ca:
   existing:
     certFile: ca.pem
     keyFile: ca-key.pem
-    chainFile: ca-chain.pem   # leave it out for a CA that signed itself
-  dedicated: true             # this CA signs for nobody but this etcd
+    chainFile: ca-chain.pem   # omit for a self-signed CA
+  dedicated: true             # this CA signs only for this etcd
 
 certificates:
   directory: /etc/etcd/ssl

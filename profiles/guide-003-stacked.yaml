@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=./profile.schema.json
-# etcd on the control-plane hosts themselves, as kubeadm itself has it: a static pod of each host's kubelet, certificates in
-# /etc/kubernetes/pki/etcd. A host that is lost takes its member with it. It is started before kubeadm, on hosts with
-# kubelet, kubeadm and a container runtime and no Kubernetes yet; how kubeadm goes on from there is told by
-# "etcd-wizard handoff kubeadm masters-stacked". The other way, beside the control plane, is guide-003-external.yaml.
+# etcd on the control plane hosts, as kubeadm runs it: one static pod per host, with certificates in
+# /etc/kubernetes/pki/etcd. Losing a host also loses its member. etcd starts before kubeadm, on hosts with the
+# kubelet, kubeadm and a container runtime but no Kubernetes yet. For the next steps, run
+# "etcd-wizard handoff kubeadm masters-stacked". To run etcd outside the control plane, see guide-003-external.yaml.
 schemaVersion: 1
 name: masters-stacked
 topology: stacked
@@ -18,12 +18,12 @@ hosts:
     address: 192.168.100.202
 
 etcd:
-  install: present            # the image is the kubelet's business
-  version: "3.6.16"           # registry.k8s.io/etcd:3.6.16-0; kubeadm config images list names kubeadm's own choice
+  install: present            # the kubelet handles the image
+  version: "3.6.16"           # registry.k8s.io/etcd:3.6.16-0; kubeadm config images list shows kubeadm's default
 
 certificates:
   directory: /etc/kubernetes/pki
-  keyAlgorithm: rsa-2048      # as kubeadm makes them
+  keyAlgorithm: rsa-2048      # same as kubeadm
   validityDays: 365
   clients:
     - commonName: kube-apiserver-etcd-client

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=./profile.schema.json
-# External etcd for K3s on three Raspberry Pi 3 with Alpine Linux: OpenRC, /etc/etcd/conf.yml, certificates for 10 years,
-# one name (etcd.edge.home) that leads to all members.
+# External etcd for K3s on three Raspberry Pi 3 boards with Alpine Linux: OpenRC, /etc/etcd/conf.yml, 10-year certificates
+# and one name (etcd.edge.home) that resolves to all members.
 schemaVersion: 1
 name: k3s-edge
 topology: external
@@ -28,7 +28,7 @@ etcd:
 certificates:
   keyAlgorithm: rsa-2048
   validityDays: 3650          # 10 years
-  extraSans: [etcd.edge.home]   # clients dial this name; it must be in every server certificate
+  extraSans: [etcd.edge.home]   # clients connect to this name, so it must be in every server certificate
   clients:
     - commonName: client
 
