@@ -9,13 +9,11 @@ import {
   BLANK,
   bad,
   bold,
-  cut,
   dim,
   fitWidth,
   justify,
   type Line,
   line,
-  notice,
   ok,
   paragraph,
   type Rows,
@@ -28,6 +26,7 @@ import {
 } from '../lines.ts';
 import { renderProgressBar } from '../widgets/meters.ts';
 import { renderTable } from '../widgets/table.ts';
+import { renderHostFailures } from './run-failure.ts';
 import { type Cell, type HostRow, type LogEntry, PHASES, type Phase, type RunProgress } from './run-progress.ts';
 
 const PHASE_NAMES: Record<Phase, string> = {
@@ -81,7 +80,6 @@ export function renderRunBody(view: RunView, end?: Rows): Rows {
   /** "⠙ 1/3" needs space if a host has several actions in one step. */
   const getCountCells = (phase: Phase) => (hosts.some((row) => (row.cells.get(phase)?.total ?? 0) > 1) ? 5 : 1);
   const busy = hosts.filter(({ failed, activity }) => failed === undefined && activity !== undefined);
-  const failures = view.isErrorShown ? [] : hosts.filter((row) => row.failed !== undefined);
   return [
     renderTable({
       cells,
@@ -107,16 +105,11 @@ export function renderRunBody(view: RunView, end?: Rows): Rows {
           : busy.map((row) => renderActivity(row, name, view)),
       ],
     renderProof(view),
-    failures.length > 0 && [BLANK, failures.map((row) => renderFailure(row, cells))],
+    !view.isErrorShown && renderHostFailures(hosts, cells),
     end,
     renderNotes(view),
   ];
 }
-
-const renderFailure = ({ host, failed, output }: HostRow, cells: number): Rows => [
-  notice('bad', `${formatPlace(host)}: ${failed}`, cells - 2),
-  output.map((each) => cut(line('   ', dim('| '), each), cells - 1)),
-];
 
 function describeIdle({ hosts, plan, isUnchanged }: RunProgress): string {
   if (plan === undefined) return t`checking the hosts…`;

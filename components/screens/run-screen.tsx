@@ -8,29 +8,24 @@ import { useTicker, useWindowSize } from '../../src/terminal/ink.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, LEVEL, useBindings } from '../keys.tsx';
-import { accent, BLANK, bold, dim, type Line, line, paragraph, type Rows, width } from '../lines.ts';
+import { accent, BLANK, bold, dim, type Line, line, paragraph, type Rows } from '../lines.ts';
 import { type PromptQueue, usePrompt } from '../prompt-queue.ts';
 import type { RunResult } from '../services.ts';
 import { useAbort } from '../use-abort.ts';
 import { PromptScreen } from './prompt-screen.tsx';
+import { buildFailureBindings, type FailureActions, RETRYABLE, renderSummary } from './run-failure.ts';
 import { type RunView, renderLog, renderRunBody, renderRunStatus, renderRunTitle } from './run-lines.ts';
 import { RunProgress } from './run-progress.ts';
 
-export interface RunScreenProps {
+export interface RunScreenProps extends FailureActions {
   title: string;
   /** Starts the run; called once. */
   start(emit: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult>;
   prompts: PromptQueue;
   /** Also aborted by Ctrl-C and SIGTERM. */
   stop: AbortController;
-  /** Called after the user has seen the result. @param change question that the user wants to go back to */
-  onDone(result: RunResult, change?: QuestionId): void;
-  /** The user may change the profile as long as nothing was done. */
-  canChange?: boolean;
   /** Closes the screen without waiting for a key. Default: after a declined plan. */
   shouldClose?(result: RunResult): boolean;
-  /** Resumes after a failure or a stop; absent if that is not possible. */
-  onRetry?(): void;
   /** Replaces the summary once the cluster is healthy. The summary is printed in the terminal. */
   next?: readonly NextStep[] | undefined;
 }
@@ -41,8 +36,6 @@ export interface NextStep {
   run(result: RunResult): void;
 }
 
-/** After these outcomes the run can be repeated. */
-const RETRYABLE: readonly RunResult['outcome'][] = ['failed', 'interrupted', 'waiting'];
 const STOP_QUESTION = t`Stop cleanly? Current steps finish safely and progress is kept: the next run resumes from there.`;
 
 /** The screen follows the events at most this often, in milliseconds. */
@@ -156,30 +149,14 @@ const renderLogFrame = (view: RunView, prompt: Rows): ReactNode => (
 
 /** @param isUnchanged the run has not changed any host */
 function buildResultBindings(props: RunScreenProps, result: RunResult, isUnchanged: boolean): Nested<Binding> {
-  const { onDone, onRetry, canChange, next = [] } = props;
-  const isRetryable = RETRYABLE.includes(result.outcome);
+  if (RETRYABLE.includes(result.outcome)) return buildFailureBindings(props, result, isUnchanged);
+  const { onDone, next = [] } = props;
   return [
     result.outcome === 'healthy' &&
       next.map(({ key, title: help, run }) => ({ keys: [key], help, run: () => run(result) })),
-    isRetryable &&
-      onRetry !== undefined && {
-        keys: ['enter', 'r'],
-        hint: isUnchanged ? t`check again` : t`resume`,
-        help: t`runs again; completed steps are kept`,
-        run: onRetry,
-      },
-    isRetryable &&
-      canChange &&
-      isUnchanged && {
-        keys: ['c', 'e'],
-        hint: t`settings`,
-        help: t`change the name, DNS names, etcd version and more`,
-        run: () => onDone(result, 'review'),
-      },
     {
-      // Enter never leaves an unfinished run.
-      keys: isRetryable && onRetry !== undefined ? ['escape', 'q'] : ['enter', 'q', 'escape'],
-      hint: isRetryable ? t`exit` : next.length > 0 ? t`open cluster` : t`continue`,
+      keys: ['enter', 'q', 'escape'],
+      hint: next.length > 0 ? t`open cluster` : t`continue`,
       run: () => onDone(result),
     },
   ];
@@ -187,14 +164,6 @@ function buildResultBindings(props: RunScreenProps, result: RunResult, isUnchang
 
 const renderNextSteps = (steps: readonly NextStep[]): Line[] =>
   steps.map(({ key, title }) => line('   ', accent(key), '  ', title));
-
-/** Keeps lines that fit, so that commands can be copied. Longer ones wrap with their own indent. */
-function renderSummary(summary: readonly string[], columns: number): Line[] {
-  return summary.flatMap((text) => {
-    const indent = 3 + (text.length - text.trimStart().length);
-    return width(text) + 3 <= columns ? [line('   ', text)] : paragraph(text.trim(), columns - 1, { indent });
-  });
-}
 
 /** @param waiting a prompt is open; the clock stops meanwhile */
 function useRun(start: RunScreenProps['start'], stop: AbortController, waiting: boolean) {
