@@ -1,4 +1,4 @@
-import { formatCount, formatDaysLeft } from '../../src/base/format.ts';
+import { formatCount, formatDaysLeft, formatTolerance } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
 import type { ProfileStatus } from '../../src/health/status.ts';
 import { isExpiryNear } from '../../src/pki/expiry.ts';
@@ -118,10 +118,12 @@ export const getDetailRows = (cells: number): number => (cells >= WIDE ? 2 : 3);
 
 export function describeCluster({ hosts, topology, status }: SavedCluster): string[] {
   const shape = `${formatCount(hosts, 'host')}, ${topology === 'stacked' ? t`stacked` : t`external`}`;
-  if (status?.expiry === undefined) return [shape];
+  const spare = status?.state === 'no-quorum' ? undefined : status?.members?.mayFail;
+  const facts = spare === undefined ? [shape] : [shape, formatTolerance(spare)];
+  if (status?.expiry === undefined) return facts;
   const { daysLeft, whose } = status.expiry;
   const expiry = daysLeft < 0 ? formatDaysLeft(daysLeft) : t`next to expire in ${formatCount(daysLeft, 'day')}`;
-  return [shape, `${expiry}: ${whose}`];
+  return [...facts, `${expiry}: ${whose}`];
 }
 
 function describeNextKey(status: ProfileStatus | undefined): string[] {

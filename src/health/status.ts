@@ -11,7 +11,7 @@ export interface ProfileStatus {
    * The others are those of {@link ClusterHealth}.
    */
   state: 'healthy' | 'degraded' | 'no-quorum' | 'unknown' | 'new';
-  /** "3 of 3 up, 1 may fail"; what is missing where it is new; why nothing is known. */
+  /** Fits 24 columns: "3 of 3 up"; what is missing where it is new; why nothing is known. */
   text: string;
   /** Voting members that answered, their total, and how many more may fail; absent if unknown. */
   members?: { up: number; of: number; mayFail: number };
@@ -90,7 +90,7 @@ export function summarizeStatus(health: ClusterHealth, expiry: Expiry | undefine
   const isOver = health.state === 'healthy' && expiry !== undefined && expiry.daysLeft < 0;
   return {
     state: isOver ? 'degraded' : health.state,
-    text: health.quorum,
+    text: t`${up} of ${of} up`,
     members: { up, of, mayFail },
     ...details,
   };

@@ -75,7 +75,7 @@ describe('the menu of a cluster', () => {
     const text = 'etcd 3.5.16: Anyone who can reach a port can stop a member.';
     const health = fakeHealth([fakeMember('pi1')], { release: { version: '3.5.16', text, better: '3.5.36' } });
     const screen = await openCluster({
-      statuses: { homelab: { state: 'healthy', text: '3 of 3 up, tolerates 1 failure', release: text } },
+      statuses: { homelab: { state: 'healthy', text: '3 of 3 up', release: text } },
       services: {
         openHealth: async () => ({ title: 'homelab', sample: async () => health, close: () => {} }),
         listUpgrades: async () => ({ releases: [] }),

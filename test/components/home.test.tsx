@@ -26,14 +26,14 @@ const up = (of: number, whole = 3) => ({ up: of, of: whole, mayFail: of - 2 });
 
 const HOMELAB: ProfileStatus = {
   state: 'healthy',
-  text: '3 of 3 up, tolerates 1 failure',
+  text: '3 of 3 up',
   members: up(3),
   expiry: { daysLeft: 312, whose: 'pi1: server certificate' },
 };
 
 const GARAGE: ProfileStatus = {
   state: 'degraded',
-  text: '2 of 3 up, no fault tolerance',
+  text: '2 of 3 up',
   members: up(2),
   expiry: { daysLeft: -3, whose: 'pi3: peer certificate' },
   remark: 'pi3: nothing listens on port 2379',
@@ -263,7 +263,7 @@ describe('a saved cluster', () => {
     name,
     hosts: 3,
     topology: 'external',
-    ...(status && { status: { state: 'healthy', text: '3 of 3 up, tolerates 1 failure', ...status } }),
+    ...(status && { status: { state: 'healthy', text: '3 of 3 up', ...status } }),
     ...more,
   });
 
@@ -272,7 +272,7 @@ describe('a saved cluster', () => {
     cluster('barn', { expiry: { daysLeft: 1, whose: 'pi2/peer' }, remark: 'slow disk on pi1' }),
     cluster('cellar', { expiry: { daysLeft: 1, whose: 'pi2/peer', isShortLived: true }, remark: 'slow disk on pi1' }),
     cluster('den', {
-      ...{ state: 'degraded', text: '2 of 3 up, no fault tolerance', members: { up: 2, of: 3, mayFail: 0 } },
+      ...{ state: 'degraded', text: '2 of 3 up', members: { up: 2, of: 3, mayFail: 0 } },
       ...{ expiry: { daysLeft: 5, whose: 'pi2/peer' }, remark: 'pi3 is down' },
     }),
     cluster('engine', { state: 'no-quorum', text: '1 of 3 up', expiry: { daysLeft: -2, whose: 'the CA' } }),

@@ -80,7 +80,7 @@ describe('summarizeStatus', () => {
   const mixed = fakeHealth([fakeMember('pi1'), down('pi2', 'refused')], { state: 'degraded', remarks: ['more'] });
   const noWay = { text: 'unreachable from here', members: undefined, expiry: late };
   test.each<[string, ClusterHealth, Partial<ProfileStatus>, Parameters<typeof summarizeStatus>[1]?]>([
-    ['a healthy cluster', well, { state: 'healthy', text: '1 of 1 up, tolerates 1 failure' }],
+    ['a healthy cluster', well, { state: 'healthy', text: '1 of 1 up' }],
     ['an expired certificate as degraded', well, { state: 'degraded', expiry: late }, late],
     ['no remark about a slow member of a healthy cluster', slow, { remark: undefined }],
     ['a remark about the whole cluster', { ...well, remarks: ['versions differ'] }, { remark: 'versions differ' }],

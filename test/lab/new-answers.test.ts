@@ -46,7 +46,7 @@ it('--plain shows health, certificates, hand-offs and a replay with nothing to d
   expect(stdout).toMatch(/pi3 +peer +\d+ days/);
   expect(stdout).toContain('export ETCDCTL_ENDPOINTS=');
   expect(stdout).toContain('homelab: nothing to do, the hosts match the profile.');
-  expect(stderr).toMatch(/^homelab: healthy, 3 of 3 up, tolerates 1 failure$/m);
+  expect(stderr).toMatch(/^homelab: healthy, 3 of 3 up$/m);
   expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(/next to expire in \d+ days: pi1: server certificate/);
 });
 
