@@ -1,6 +1,6 @@
 /**
- * Layout of every screen: title, fixed head, scrolling body, fixed tail, footer. A frame always has fewer rows than
- * the window, because a taller one would scroll and leave copies behind.
+ * Layout of every screen: title, fixed head, scrolling body, fixed tail, footer. A full-screen frame fills the window.
+ * Below shell output, a frame has fewer rows than the window, because a taller one would scroll and leave copies.
  */
 
 import { type ReactNode, useRef, useState } from 'react';
@@ -17,8 +17,6 @@ import { selectVisible } from './widgets/scroll.ts';
 /** Smallest usable window. */
 const MIN_COLUMNS = 40;
 const MIN_ROWS = 10;
-/** The footer stays in this row, so that users find it. A longer body moves it down. */
-const KEYS_ROW = 23;
 
 /** Windows of this height show the details of all entries, not only of the selected one. */
 const TALL_ROWS = 32;
@@ -88,7 +86,7 @@ export function Frame(props: FrameProps): ReactNode {
     ? { body: renderHelp(bindings, columns, props.about) }
     : props;
 
-  const budget = Math.max(1, rows - 1);
+  const budget = terminal.isFullScreen ? rows : Math.max(1, rows - 1);
   const footer = keys.help
     ? [line(' ', dim(t`press any key to go back`))]
     : renderFooter(isFinal ? [] : bindings, columns, getFooterRows(rows));
@@ -116,8 +114,8 @@ export function Frame(props: FrameProps): ReactNode {
   const height = Math.max(1, budget - above.length - below.length - 1 - footer.length);
   const visible = useScroll(flatten(body), height, followsEnd, props.startsAtTop);
 
-  const used = above.length + visible.length + below.length + 1 + getFooterRows(rows);
-  const spare = terminal.isFullScreen ? Math.max(0, Math.min(budget, KEYS_ROW) - used) : 0;
+  const used = above.length + visible.length + below.length + 1 + footer.length;
+  const spare = terminal.isFullScreen ? Math.max(0, budget - used) : 0;
   const gap = isFinal ? [] : Array.from({ length: 1 + spare }, () => BLANK);
   const lines =
     columns < MIN_COLUMNS || rows < MIN_ROWS

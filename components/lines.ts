@@ -17,6 +17,8 @@ export interface Span {
   readonly text: string;
   readonly role?: Role;
   readonly bold?: boolean;
+  /** Part of the bar that marks the selection. */
+  readonly isInverse?: boolean;
   /** Screen readers skip it: a pointer or a bar. */
   readonly isDecorative?: boolean;
   /** Replaces the text where that would be cut. */
@@ -156,6 +158,23 @@ export const renderPointer = (chosen: boolean): Line =>
     role: 'option',
     state: { selected: chosen },
   });
+
+/**
+ * Draws the selected option as a bar in which only warnings and errors keep their color. Without color, the pointer
+ * marks it. Other lines, a text field and a line that already has its bar are only cut.
+ */
+export function highlightSelected(of: Line, cells: number): Line {
+  if (!of.aria?.state?.selected || of.cursor !== undefined || of.spans.some((each) => each.isInverse))
+    return cut(of, cells);
+  const spans = fitWidth(of, cells).spans.map(
+    (each): Span => ({
+      ...each,
+      role: each.role === 'warn' || each.role === 'bad' ? each.role : 'accent',
+      isInverse: true,
+    }),
+  );
+  return { ...of, spans };
+}
 
 /** What happened, why, and what to do next. Commands stay on lines of their own. */
 export function renderError(thrown: unknown, cells: number): Rows {

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import { cleanLine } from '../src/base/clean.ts';
 import { toAscii } from '../src/terminal/ascii.ts';
 import { Box, Text, useIsScreenReaderEnabled, useTerminal, useWindowSize } from '../src/terminal/ink.ts';
-import { cut, type Line, type Span, toText } from './lines.ts';
+import { highlightSelected, type Line, type Span, toText } from './lines.ts';
 import { COLORS } from './theme.ts';
 
 export function Lines({ lines }: { lines: readonly Line[] }): ReactNode {
@@ -17,7 +17,7 @@ export function Lines({ lines }: { lines: readonly Line[] }): ReactNode {
         <Text key={row} wrap="truncate-end">
           {each.spans.length === 0
             ? ' '
-            : cut(each, columns).spans.map((part, place) => (
+            : highlightSelected(each, columns).spans.map((part, place) => (
                 // biome-ignore lint/suspicious/noArrayIndexKey: a span is its place
                 <StyledSpan key={`${place}:${part.role}`} span={part} unicode={hasUnicode} />
               ))}
@@ -41,12 +41,14 @@ function ScreenReaderLines({ lines }: { lines: readonly Line[] }): ReactNode {
   );
 }
 
-function StyledSpan({ span: { text, role, bold: heavy }, unicode }: { span: Span; unicode: boolean }): ReactNode {
+function StyledSpan({ span, unicode }: { span: Span; unicode: boolean }): ReactNode {
+  const { text, role, bold: heavy, isInverse } = span;
   return (
     <Text
       color={role === undefined || role === 'dim' ? undefined : COLORS[role]}
       dimColor={role === 'dim'}
       bold={heavy}
+      inverse={isInverse}
     >
       {unicode ? text : toAscii(text)}
     </Text>

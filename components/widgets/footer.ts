@@ -4,24 +4,30 @@ import { t } from '../../src/base/language.ts';
 import { type Binding, formatKey } from '../keys.tsx';
 import { accent, bold, dim, fitWidth, type Line, line, paragraph, toText, width } from '../lines.ts';
 
-/** If not all hints fit, the last one stays: it opens the help or quits. */
+/** If not all hints fit, the last one stays: it opens the help or quits. The help key never gets a row to itself. */
 export function renderFooter(bindings: readonly Binding[], columns: number, most: number): Line[] {
-  const hints = bindings
-    .filter(({ hint }) => hint !== undefined)
-    .map((binding) => line(accent(formatKey(binding)), ' ', dim(binding.hint ?? '')));
-  for (let kept = hints.length; kept > 1; kept--) {
-    const rows = packRows([...hints.slice(0, kept - 1), ...hints.slice(-1)], columns);
-    if (rows.length <= most) return rows;
-  }
-  return packRows(hints.slice(0, 1), columns);
+  const shown = bindings.filter(({ hint }) => hint !== undefined);
+  const rows = packRows(shown, columns, '   ');
+  const isHelpAlone = shown.at(-1)?.keys[0] === '?' && rows.length > 1 && rows.at(-1)?.length === 1;
+  if (rows.length <= most && !isHelpAlone) return rows.map((row) => joinHints(row, '   '));
+  if (shown.length < 3) return [joinHints(shown.slice(0, 1), '')];
+  if (rows.length > most + 1 || !isHelpAlone) return renderFooter(shown.toSpliced(-2, 1), columns, most);
+  const tight = packRows(shown, columns, '  ');
+  if (tight.length < rows.length) return tight.map((row) => joinHints(row, '  '));
+  // The arrow keys are the easiest to guess, and the help still lists them.
+  const arrows = shown.findIndex(({ keys }) => keys[0] === 'up');
+  return renderFooter(shown.toSpliced(arrows === -1 ? -2 : arrows, 1), columns, most);
 }
 
-function packRows(hints: readonly Line[], columns: number): Line[] {
-  const rows: Line[] = [];
-  for (const hint of hints) {
-    const joined = line(rows.at(-1), '   ', hint);
-    if (rows.length > 0 && width(joined) <= columns) rows[rows.length - 1] = joined;
-    else rows.push(line(' ', hint));
+const joinHints = (row: readonly Binding[], gap: string): Line =>
+  line(...row.map((each, place) => line(place === 0 ? ' ' : gap, accent(formatKey(each)), ' ', dim(each.hint ?? ''))));
+
+function packRows(bindings: readonly Binding[], columns: number, gap: string): Binding[][] {
+  const rows: Binding[][] = [];
+  for (const binding of bindings) {
+    const row = rows.at(-1);
+    if (row !== undefined && width(joinHints([...row, binding], gap)) <= columns) row.push(binding);
+    else rows.push([binding]);
   }
   return rows;
 }

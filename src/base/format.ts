@@ -1,5 +1,5 @@
 /** Lists, counts and amounts in messages. */
-import { t, translateCount } from './language.ts';
+import { t, translateCount, translateRelativeTime } from './language.ts';
 
 /** "pi1", "pi1 and pi2", "pi1, pi2 and pi3"; with the two forms of a verb "pi1 has", "pi1 and pi2 have". */
 export function formatList(items: readonly (string | { name: string })[], ...verb: [one: string, many: string] | []) {
@@ -34,6 +34,18 @@ export function formatDuration(milliseconds: number): string {
   if (minutes < 120) return `${minutes} min`;
   const hours = Math.floor(minutes / 60);
   return hours < 48 ? `${hours} h ${minutes % 60} min` : formatCount(Math.round(hours / 24), 'day');
+}
+
+/** "just now", "4 minutes ago", "3 hours ago", "in 12 days". @param at a time, or its ISO 8601 text */
+export function formatRelativeTime(at: number | string | Date, now: number = Date.now()): string {
+  const minutes = Math.trunc((new Date(at).getTime() - now) / 60_000);
+  if (Number.isNaN(minutes)) return t`at an unknown time`;
+  if (minutes === 0) return t`just now`;
+  if (Math.abs(minutes) < 60) return translateRelativeTime(minutes, 'minute');
+  const hours = Math.trunc(minutes / 60);
+  return Math.abs(hours) < 48
+    ? translateRelativeTime(hours, 'hour')
+    : translateRelativeTime(Math.trunc(hours / 24), 'day');
 }
 
 /** "20 KiB", "512 MiB", "3.2 GiB". */

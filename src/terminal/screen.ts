@@ -54,7 +54,9 @@ export class Screen {
 
   /** Cuts a frame that is taller than the window, so that the scrollback stays intact. */
   draw(frame: string, cursor?: CursorPosition): void {
-    const lines = frame.split('\n').slice(0, Math.max(1, (this.#sink.rows ?? 24) - 1));
+    const lastRow = Math.max(1, (this.#sink.rows ?? 24) - 1);
+    // Below shell output, the last row stays free for the cursor.
+    const lines = frame.split('\n').slice(0, this.#page ? lastRow + 1 : lastRow);
     let out = '';
     for (const [row, line] of lines.entries()) {
       const before = this.#lines[row];
@@ -64,7 +66,7 @@ export class Screen {
     if (out === '' && cursor?.row === this.#cursor?.row && cursor?.column === this.#cursor?.column && this.#started)
       return;
     const place = cursor !== undefined && cursor.row < lines.length ? cursor : undefined;
-    out += this.#goTo(place?.row ?? lines.length);
+    out += this.#goTo(place?.row ?? Math.min(lines.length, lastRow));
     if (place !== undefined && place.column > 0) out += `${CSI}${place.column}C`;
     const page = this.#page && !this.#started ? `${PAGE}${CSI}2J${CSI}H` : '';
     const before = page + (this.#started && this.#cursor === undefined ? NO_WRAP : HIDE + NO_WRAP);

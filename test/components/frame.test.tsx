@@ -75,14 +75,13 @@ describe('a frame', () => {
   });
 
   test.each([
-    [15, 1, 14],
-    [16, 1, 14],
-    [40, 1, 22],
-    [40, 30, 34],
-  ])('in a full screen of %i rows with %i lines has its keys in row %i', async (rows, count, expected) => {
+    [15, 1],
+    [40, 1],
+    [40, 60],
+  ])('in a full screen of %i rows with %i lines has its footer on the last row', async (rows, count) => {
     const { shows, lines } = drawFrame({ body: texts(count) }, { columns: 60, rows }, { isFullScreen: true });
     await shows('? help');
-    expect(lines().indexOf(' ? help') + 1).toBe(expected);
+    expect(lines().findIndex((each) => each.includes('? help')) + 1).toBe(rows);
   });
 
   test.each([

@@ -87,8 +87,10 @@ const footer = (columns: number, most: number): string[] =>
 
 test.each([
   [80, 1, ['a does a   b does b   c does c   d does d   ? does ?']],
-  [30, 2, ['a does a   b does b', 'c does c   ? does ?']],
-  [30, 1, ['a does a   ? does ?']],
+  [30, 2, ['a does a  b does b  c does c', 'd does d  ? does ?']],
+  [50, 2, ['a does a  b does b  c does c  d does d  ? does ?']],
+  [45, 2, ['a does a   b does b   c does c   ? does ?']],
+  [25, 1, ['a does a   ? does ?']],
   [12, 1, ['a does a']],
 ])('the footer fits the most important keys into %d columns and %d rows', (columns, most, rows) => {
   expect(footer(columns, most)).toEqual(rows);

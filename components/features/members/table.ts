@@ -3,7 +3,7 @@ import { listMembers } from '../../../src/etcd/members.ts';
 import { MEMBER_ROLES } from '../../../src/health/status.ts';
 import type { ClusterHealth } from '../../../src/health/types.ts';
 import type { Profile } from '../../../src/profile/schema.ts';
-import { accent, bad, bold, dim, type Line, ok, type Span, warn, width } from '../../lines.ts';
+import { bad, bold, dim, type Line, line, ok, renderPointer, type Span, warn, width } from '../../lines.ts';
 import { ROLE_CELLS } from '../../screens/health-lines.ts';
 import type { AppServices } from '../../services.ts';
 import type { Loaded } from '../../use-loaded.ts';
@@ -37,7 +37,7 @@ export function renderMemberTable(
   return renderTable({
     cells,
     indent: selected === undefined ? 1 : 3,
-    lead: (row) => (row === selected ? accent(' ❯ ') : ''),
+    lead: (row) => selected !== undefined && line(' ', renderPointer(row === selected)),
     columns: [
       { title: t`member`, drop: 0, max: 24 },
       { title: t`address`, drop: 0 },
