@@ -7,9 +7,9 @@ export type StepName = 'hosts' | 'topology' | 'certificates' | 'plan' | 'start';
 const STEPS: readonly (readonly [StepName, string])[] = [
   ['hosts', t`Hosts`],
   ['topology', t`Topology`],
-  ['certificates', t`Certificates`],
+  ['certificates', t`CA`],
   ['plan', t`Plan`],
-  ['start', t`Start`],
+  ['start', t`Set up`],
 ];
 
 /** Marks replace the numbers to keep the width constant. A narrow window only shows the current step. */

@@ -37,7 +37,7 @@ const SCREENS: readonly [name: string, shows: RegExp, act: (newcomer: Newcomer) 
   ['password', /Login password required/, ({ password }) => [password, ENTER]],
   ['plan', /● Plan[\s\S]*y apply/, () => ['y']],
   ['topology', /● Topology/, () => [ENTER]],
-  ['certificates', /● Certificates/, () => [ENTER]],
+  ['certificates', /● CA/, () => [ENTER]],
 ];
 const HEALTHY = /done in .*: all members are up/;
 

@@ -40,14 +40,14 @@ test('a notice has the color of its severity, and a note has none', () => {
 });
 
 test('the steps give up their title, their gaps and then the other steps in a narrow window', () => {
-  const shown = [70, 69, 56, 55, 52, 51].map((cells) => `${cells}: ${toText(renderSteps('topology', cells))}`);
+  const shown = [61, 60, 47, 46, 43, 42].map((cells) => `${cells}: ${toText(renderSteps('topology', cells))}`);
   expect(shown.join('\n')).toMatchInlineSnapshot(`
-    "70: New cluster   ✓ Hosts   ● Topology   3 Certificates   4 Plan   5 Start
-    69: ✓ Hosts   ● Topology   3 Certificates   4 Plan   5 Start
-    56: ✓ Hosts   ● Topology   3 Certificates   4 Plan   5 Start
-    55: ✓ Hosts  ● Topology  3 Certificates  4 Plan  5 Start
-    52: ✓ Hosts  ● Topology  3 Certificates  4 Plan  5 Start
-    51: New cluster   step 2 of 5: Topology"
+    "61: New cluster   ✓ Hosts   ● Topology   3 CA   4 Plan   5 Set up
+    60: ✓ Hosts   ● Topology   3 CA   4 Plan   5 Set up
+    47: ✓ Hosts   ● Topology   3 CA   4 Plan   5 Set up
+    46: ✓ Hosts  ● Topology  3 CA  4 Plan  5 Set up
+    43: ✓ Hosts  ● Topology  3 CA  4 Plan  5 Set up
+    42: New cluster   step 2 of 5: Topology"
   `);
   expect(listColours(renderSteps('topology', 80))).toEqual(['ok     ✓', 'accent ●', 'accent Topology']);
 });
