@@ -4,6 +4,7 @@ import { usesStaticPods } from '../../profile/kubeadm.ts';
 import { NAME_RULE, OPEN_METRICS_URL, PROFILE_NAME } from '../../profile/names.ts';
 import { CONSUMERS, listConsumerChoices, listConsumers, listDefaultConsumers } from '../consumers.ts';
 import { splitWords } from '../hosts.ts';
+import { drawFirstHost, illustrateExternal, illustrateStacked } from '../topology-pictures.ts';
 import type { Consumer, QuestionEntry } from '../types.ts';
 
 declare module '../types.ts' {
@@ -55,31 +56,18 @@ export const CLUSTER: readonly QuestionEntry[] = [
     why: t`External: etcd runs as a separate service. Its clients (Kubernetes, K3s, your own apps) can run on the same hosts or elsewhere. Stacked: etcd runs on the control plane hosts of a kubeadm cluster. This needs fewer machines, but a host failure affects both. For stacked, start with hosts that do not have Kubernetes yet: set up etcd first, then kubeadm.`,
     hint: () => t`external: works with everything`,
     default: () => 'external',
-    choices: () => [
+    choices: (answers) => [
       {
         value: 'external',
         label: t`external`,
         detail: t`Runs on its own: if Kubernetes fails, etcd stays up.`,
-        picture: [
-          t`  Kubernetes, K3s, your apps`,
-          '    │          │          │',
-          '┌─ pi1 ─┐  ┌─ pi2 ─┐  ┌─ pi3 ─┐',
-          '│ etcd  │──│ etcd  │──│ etcd  │',
-          '└───────┘  └───────┘  └───────┘',
-        ],
-        failure: t`Losing a host costs only one member. Three hosts tolerate one failure.`,
+        ...illustrateExternal(answers),
       },
       {
         value: 'stacked',
         label: t`stacked`,
         detail: t`Runs on kubeadm’s hosts: fewer machines, but they fail together.`,
-        picture: [
-          '┌─── pi1 ────┐  ┌─── pi2 ────┐  ┌─── pi3 ────┐',
-          '│ API server │  │ API server │  │ API server │',
-          '│ etcd       │──│ etcd       │──│ etcd       │',
-          '└────────────┘  └────────────┘  └────────────┘',
-        ],
-        failure: t`Losing a host costs an API server and a member. One failure in three is fine; two stop both.`,
+        ...illustrateStacked(answers),
       },
     ],
     toProfile: ({ topology = 'external' }) => ({ topology, ...(topology === 'stacked' && { runtime: 'static-pod' }) }),
@@ -94,30 +82,19 @@ export const CLUSTER: readonly QuestionEntry[] = [
     hint: () => t`the host’s service manager: nothing else needed`,
     when: ({ topology }) => topology !== 'stacked',
     default: () => 'auto',
-    choices: () => [
+    choices: (answers) => [
       {
         value: 'auto',
         label: t`the host’s service manager`,
         detail: t`systemd or OpenRC, whichever each host has.`,
-        picture: [
-          '┌─ pi1 ──────────────┐',
-          '│ systemd / OpenRC   │',
-          '│   └─ etcd          │',
-          '└────────────────────┘',
-        ],
+        picture: drawFirstHost(answers, ['systemd / OpenRC', '  └─ etcd']),
         failure: t`etcd starts at boot and restarts within seconds if it stops. It has no other dependencies.`,
       },
       {
         value: 'static-pod',
         label: t`the kubelet, as a static pod`,
         detail: t`In a container; needs a kubelet and a container runtime.`,
-        picture: [
-          '┌─ pi1 ──────────────────────────┐',
-          '│ systemd                        │',
-          '│   └─ kubelet                   │',
-          '│        └─ container with etcd  │',
-          '└────────────────────────────────┘',
-        ],
+        picture: drawFirstHost(answers, ['systemd', '  └─ kubelet', '       └─ container with etcd']),
         failure: t`The kubelet restarts etcd if it stops. If the kubelet or container runtime does not start, neither does etcd.`,
       },
     ],

@@ -1,0 +1,70 @@
+/** Diagrams of the topologies with the user's hosts, and what the loss of a host means in each. */
+import { formatCount } from '../base/format.ts';
+import { t } from '../base/language.ts';
+import type { Answers, Choice } from './types.ts';
+
+type Illustration = Required<Pick<Choice, 'picture' | 'failure'>>;
+
+/** Fits a window of 60 columns. */
+const MAX_CELLS = 56;
+const MAX_BOXES = 5;
+const GAP = 2;
+
+/** Plain-text mode asks for the topology before the hosts, and shows an example. */
+const listNames = ({ hosts = [] }: Answers): string[] =>
+  hosts.length === 0 ? ['pi1', 'pi2', 'pi3'] : hosts.map(({ name }) => name);
+
+export function illustrateExternal(answers: Answers): Illustration {
+  const names = listNames(answers);
+  const boxes = drawHosts(names, ['etcd']);
+  const links = boxes[0]?.replace(/┌[^┐]*┐/g, (box) => '│'.padStart((box.length + 1) / 2).padEnd(box.length)) ?? '';
+  const failure =
+    names.length === 1
+      ? t`One host has no fault tolerance: if ${names[0]} fails, etcd is down.`
+      : names.length === 2
+        ? t`Both hosts must be up: if either fails, etcd is down.`
+        : t`Losing a host costs only one member. ${describeTolerance(names)}`;
+  return { picture: [t`  Kubernetes, K3s, your apps`, links.trimEnd(), ...boxes], failure };
+}
+
+export function illustrateStacked(answers: Answers): Illustration {
+  const names = listNames(answers);
+  const failure =
+    names.length === 1
+      ? t`One host has no fault tolerance: if ${names[0]} fails, etcd and the API server are down.`
+      : names.length === 2
+        ? t`Both hosts must be up: if either fails, etcd and the Kubernetes API are down.`
+        : t`Losing a host costs an API server and a member. ${describeTolerance(names)}`;
+  return { picture: drawHosts(names, [names.length > 3 ? 'API' : 'API server', 'etcd']), failure };
+}
+
+/** What runs on the first host, in a box with its name. */
+export const drawFirstHost = (answers: Answers, rows: readonly string[]): string[] =>
+  drawHosts(listNames(answers).slice(0, 1), rows);
+
+const describeTolerance = ({ length }: readonly string[]): string =>
+  t`With ${formatCount(length, 'host')}, the cluster tolerates ${formatCount(Math.floor((length - 1) / 2), 'failure')}.`;
+
+/** One box per host, joined at the last row. The last box stands for all hosts that do not fit. */
+function drawHosts(names: readonly string[], rows: readonly string[]): string[] {
+  const all = names.length > MAX_BOXES ? [...names.slice(0, 3), `+${names.length - 3}`] : names;
+  const room = Math.floor((MAX_CELLS + GAP) / all.length) - GAP - 4;
+  const titles = all.map((name) => shorten(name, room));
+  const cells = Math.max(
+    ...titles.map(({ length }) => Math.min(room, length + 2)),
+    ...rows.map(({ length }) => length),
+  );
+  const center = (title: string) => ` ${title} `.padStart((cells + title.length + 4) / 2, '─').padEnd(cells + 2, '─');
+  const join = (draw: (title: string) => string, gap = ' ') => titles.map(draw).join(gap.repeat(GAP));
+  return [
+    join((title) => `┌${center(title)}┐`),
+    ...rows.map((row, index) => join(() => `│ ${row.padEnd(cells)} │`, index === rows.length - 1 ? '─' : ' ')),
+    join(() => `└${'─'.repeat(cells + 2)}┘`),
+  ];
+}
+
+/** Keeps the end, where names usually differ. Member names are ASCII. */
+function shorten(name: string, cells: number): string {
+  const head = Math.floor((cells - 1) / 2);
+  return name.length <= cells ? name : `${name.slice(0, head)}…${name.slice(head + 1 - cells)}`;
+}
