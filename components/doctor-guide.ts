@@ -19,7 +19,15 @@ export type GuideStep =
   /** `canFinish`: the user may end it early, and still gets its result. */
   | { kind: 'work'; title: string; canFinish?: true; changes?: true; run(job: DoctorJob): Promise<GuideStep> }
   | { kind: 'choice'; intro: string[]; question: string; choices: GuideChoice[] }
-  | { kind: 'text'; question: string; why: string; initial: string; mayBeEmpty?: true; next(text: string): GuideStep }
+  | {
+      kind: 'text';
+      question: string;
+      why: string;
+      initial: string;
+      mayBeEmpty?: true;
+      isPath?: boolean;
+      next(text: string): GuideStep;
+    }
   | { kind: 'report'; report: DoctorReport; actions: GuideAction[] }
   /** Leaves the guide for the report on a saved cluster that has a fault of its own, or on the pasted text. */
   | { kind: 'exit'; profile?: string; report: DoctorReport };
@@ -150,6 +158,7 @@ function askFile(services: DoctorServices, context: GuideContext, program?: Prog
   return {
     kind: 'text',
     question: t`Where are its etcd settings?`,
+    isPath: ssh === undefined,
     why:
       ssh === undefined
         ? t`Type the path to its config file on this computer, or paste its command line or configuration.`

@@ -12,7 +12,7 @@ import type { LoadedProfile } from '../src/profile/store.ts';
 import type { HostLookups } from '../src/wizard/host-lookups.ts';
 import type { ImportableHosts } from '../src/wizard/import.ts';
 import type {
-  CaFacts,
+  CaFile,
   DownloadCheck,
   FoundCa,
   HostAddress,
@@ -165,8 +165,8 @@ export interface AppServices {
   /** Resolves DNS names on this machine. Never rejects. */
   resolveNames(names: readonly string[]): Promise<ResolvedNames>;
   loadWizardContext(): Promise<WizardContext>;
-  /** Undefined if the file contains no readable certificate. Never rejects. */
-  inspectCa(file: string): Promise<CaFacts | undefined>;
+  /** Never rejects. */
+  inspectCa(file: string): Promise<CaFile>;
   /** Looks for a newer patch of a release of etcd, and checks that this machine can download it. Never rejects. */
   checkDownload(version: string): Promise<DownloadCheck>;
   /**

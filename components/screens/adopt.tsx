@@ -110,6 +110,7 @@ function AdoptForm({ login, error, onChange, onRead, onBack }: AdoptFormProps): 
     FIELDS.map(({ id, label, placeholder }) => ({
       label,
       placeholder,
+      isPath: id === 'caKey',
       value: login[id],
       error: id === 'hosts' && wasMissing && isMissing ? t`Type one of its hosts first.` : undefined,
     })),

@@ -25,6 +25,7 @@ export function DoctorEndpoints({ initial, known, onDiagnose, onBack }: DoctorEn
   const fields = ENDPOINT_FIELDS.map(({ id, title, placeholder }) => ({
     label: title,
     value: values[id],
+    isPath: id === 'cacert' || id === 'cert' || id === 'key',
     placeholder: t`e.g. ${placeholder}`,
   }));
   const diagnose = () => {

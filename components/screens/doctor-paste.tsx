@@ -18,6 +18,8 @@ export interface DoctorPasteProps {
   initial?: string | undefined;
   mayBeEmpty?: boolean;
   onSubmit(text: string): void;
+  /** The answer may be a path on this computer. */
+  isPath?: boolean;
   onBack(): void;
 }
 
@@ -39,6 +41,7 @@ export function DoctorPaste({
   verb,
   initial = '',
   mayBeEmpty,
+  isPath,
   onSubmit,
   onBack,
 }: DoctorPasteProps): ReactNode {
@@ -56,6 +59,7 @@ export function DoctorPaste({
   const whole = () => joinText(now.current.pasted, now.current.typed);
   const field = useTextInput({
     value: typed,
+    isPath: isPath && pasted === '',
     onChange: (text) => {
       const { current } = now;
       if (waiting.current !== undefined) {

@@ -14,6 +14,8 @@ export interface ProposalScreenProps {
   description: string;
   label: string;
   placeholder: string;
+  /** Tab completes a path on this computer. */
+  isPath?: boolean;
   /** The first one is in the field at the start. */
   proposals: readonly Proposal[];
   /** The value from an earlier visit. */
@@ -58,11 +60,11 @@ export function ProposalScreen(props: ProposalScreenProps): ReactNode {
     const from = chosen === -1 && by === -1 ? 0 : chosen;
     change(proposals[(from + by + proposals.length) % proposals.length]?.value ?? value);
   };
-  const { field, warning } = useTextInput({ value, placeholder, onChange: change });
+  const { field, warning } = useTextInput({ value, placeholder, isPath: props.isPath, onChange: change });
   useBindings(
     [
       value.trim() !== '' && { keys: ['enter'], hint: verb, run: () => submit() },
-      value.trim() !== '' && also !== undefined && { keys: ['tab'], ...also, run: () => submit(also.run) },
+      value.trim() !== '' && also !== undefined && { keys: ['ctrl-t'], ...also, run: () => submit(also.run) },
       proposals.length > 0 && [
         {
           keys: ['up'],

@@ -45,6 +45,7 @@ export function SaveScreen(props: SaveScreenProps): ReactNode {
   const { field, warning } = useTextInput({
     value: place,
     placeholder: t`type a path`,
+    isPath: true,
     onChange: change,
     active: isAsking,
   });

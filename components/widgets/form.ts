@@ -11,6 +11,8 @@ export interface FormField {
   value: string;
   /** Shown while the field is empty. */
   placeholder: string;
+  /** Tab completes a path on this computer. In an empty field it moves on. */
+  isPath?: boolean;
   /** Has to be corrected before the user can go on. */
   error?: string;
   warning?: string;
@@ -34,7 +36,9 @@ export function useForm(
   const index = Math.min(wanted, fields.length - 1);
   const focused = fields[index];
   const isLast = index === fields.length - 1;
+  const isPath = focused?.isPath === true && focused.value !== '';
   const input = useTextInput({
+    isPath,
     value: focused?.value ?? '',
     placeholder: focused?.placeholder,
     onChange: (text) => onChange(index, text),
@@ -50,7 +54,7 @@ export function useForm(
     [
       { keys: ['enter'], hint: isLast ? verb : t`next`, run: goOn },
       { keys: ['up', 'shift-tab'], label: '↑↓', hint: t`field`, run: () => setIndex(Math.max(0, index - 1)) },
-      { keys: ['down', 'tab'], run: () => setIndex(Math.min(fields.length - 1, index + 1)) },
+      { keys: isPath ? ['down'] : ['down', 'tab'], run: () => setIndex(Math.min(fields.length - 1, index + 1)) },
     ],
     { level: LEVEL.widget },
   );

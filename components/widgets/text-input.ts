@@ -6,8 +6,8 @@ import { t } from '../../src/base/language.ts';
 import type { Key } from '../../src/terminal/ink.ts';
 import { displayWidth, take } from '../../src/terminal/width.ts';
 import { type LayerOptions, LEVEL, useBindings } from '../keys.tsx';
-import { dim, type Line, line, withAria } from '../lines.ts';
-import { createTextState, editText, type TextState } from './text-state.ts';
+import { cut, dim, type Line, line, withAria } from '../lines.ts';
+import { completePath, createTextState, editText, type TextState } from './text-state.ts';
 
 export interface TextInputOptions extends Pick<LayerOptions, 'active'> {
   value: string;
@@ -16,6 +16,8 @@ export interface TextInputOptions extends Pick<LayerOptions, 'active'> {
   onPasteLines?(text: string): void;
   /** Shown while the field is empty. */
   placeholder?: string;
+  /** The text is a path on this computer, or a list of paths: Tab completes it. */
+  isPath?: boolean;
   /** Replaces every character. */
   mask?: string;
   level?: number;
@@ -26,6 +28,7 @@ export function useTextInput({
   onChange,
   onPasteLines,
   placeholder = '',
+  isPath = false,
   mask,
   active = true,
   level = LEVEL.widget,
@@ -34,20 +37,30 @@ export function useTextInput({
   const [, redraw] = useState(0);
   // The text was changed from outside: move the cursor to its end.
   if (state.current.text !== value) state.current = createTextState(value);
-  const text = (key: Key): boolean => {
-    if (key.name === 'paste' && onPasteLines !== undefined && key.text.trim().includes('\n')) {
-      onPasteLines(key.text);
-      return true;
-    }
-    const next = editText(state.current, key);
-    if (next === undefined) return false;
+  const update = (next: TextState) => {
     const changed = next.text !== state.current.text;
     state.current = next;
     if (changed) onChange(next.text);
     redraw((count) => count + 1);
-    return true;
   };
-  useBindings([], { level, active, text });
+  const text = (key: Key): boolean => {
+    const pasted = onPasteLines && (key.name === 'paste' ? key.text : key.name === 'text' && key.takeLines?.());
+    if (typeof pasted === 'string' && pasted.trim().includes('\n')) {
+      onPasteLines?.(pasted);
+      return true;
+    }
+    const next = editText(state.current, key);
+    if (next !== undefined) update(next);
+    return next !== undefined;
+  };
+  useBindings(
+    isPath && {
+      keys: ['tab'],
+      hint: t`complete`,
+      run: () => update(completePath(state.current)),
+    },
+    { level, active, text },
+  );
   return {
     /** @param cells width of the field */
     field: (cells: number): Line =>
@@ -85,6 +98,15 @@ function renderField(
   start = Math.min(start, state.at);
   const shown = take(characters.slice(start).join(''), cells);
   const cursor = displayWidth(characters.slice(start, state.at).join(''));
+  const matches = options.active ? renderMatches(state, cells - displayWidth(shown)).spans : [];
   // Typed text stays as it is, so that the cursor fits.
-  return { spans: [{ text: cleanLine(shown) }], cursor: options.active ? cursor : undefined };
+  return { spans: [{ text: cleanLine(shown) }, ...matches], cursor: options.active ? cursor : undefined };
+}
+
+/** The names that the next presses of Tab insert. */
+function renderMatches({ completion }: TextState, cells: number): Line {
+  if (completion === undefined) return line();
+  const { names, index } = completion;
+  const next = [...names.slice(index + 1), ...names.slice(0, Math.max(0, index))].slice(0, Math.max(1, cells));
+  return cut(line(dim(`   ${names.length === 0 ? t`no matching files` : next.join('  ')}`)), cells);
 }

@@ -1,5 +1,6 @@
 import { cleanLine, isHostile } from '../../src/base/clean.ts';
 import { t } from '../../src/base/language.ts';
+import { findPathMatches } from '../../src/terminal/complete-path.ts';
 import type { Key } from '../../src/terminal/ink.ts';
 
 export interface TextState {
@@ -8,6 +9,8 @@ export interface TextState {
   at: number;
   /** Reports characters that were removed from the input. */
   warning?: string;
+  /** After Tab: the text before the name, the matching names, and the index of the one in the field, or -1. */
+  completion?: { head: string; names: readonly string[]; index: number };
 }
 
 export const createTextState = (text: string): TextState => ({ text, at: [...text].length });
@@ -53,6 +56,27 @@ export function editText(state: TextState, key: Key): TextState | undefined {
     default:
       return undefined;
   }
+}
+
+/** Completes the path before the cursor as far as all matches agree. Another Tab steps through them. */
+export function completePath(state: TextState): TextState {
+  const before = [...state.text].slice(0, state.at).join('');
+  const after = state.text.slice(before.length);
+  const result = (text: string, completion?: TextState['completion']): TextState => ({
+    ...createTextState(text),
+    text: `${text}${after}`,
+    completion,
+  });
+  if (state.completion !== undefined && state.completion.names.length > 0) {
+    const { head, names } = state.completion;
+    const index = (state.completion.index + 1) % names.length;
+    return result(`${head}${names[index]}`, { head, names, index });
+  }
+  const { typed, names } = findPathMatches(before);
+  const head = before.slice(0, before.length - typed.length);
+  const shared = [...(names[0] ?? '')];
+  while (!names.every((name) => name.startsWith(shared.join('')))) shared.pop();
+  return result(`${head}${shared.join('')}`, names.length === 1 ? undefined : { head, names, index: -1 });
 }
 
 /** Removes control and invisible characters, and replaces line breaks and tabs by spaces. */

@@ -8,7 +8,7 @@ import { readRegularFile, UnreadableFileError } from '../base/regular-file.ts';
 import type { CommandIo } from '../frontends/io.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import { expandHome } from '../state/paths.ts';
-import type { CaFacts, FoundCa } from '../wizard/types.ts';
+import type { CaFile, FoundCa } from '../wizard/types.ts';
 
 const CERTIFICATE = '/etc/kubernetes/pki/etcd/ca.crt';
 const KEY = '/etc/kubernetes/pki/etcd/ca.key';
@@ -45,14 +45,14 @@ async function describeCa(content: Buffer, hasKey: boolean): Promise<FoundCa | u
 export async function inspectCaFile(
   io: Pick<CommandIo, 'environment'> & { secrets?: Pick<CommandIo['secrets'], 'caPassphrase'> },
   file: string,
-): Promise<CaFacts | undefined> {
+): Promise<CaFile> {
   const path = (name: string) => expandHome(name, io.environment.HOME || undefined);
   const content = await readIfReadable(path(file));
   const { info, holdsKey, isLocked } =
     content === undefined ? {} : await readCertificateFile(content, io.secrets?.caPassphrase);
   if (isLocked)
     return { name: t`a password-protected PKCS#12 file`, selfSigned: true, mayHaveBelow: true, keyFile: file };
-  if (info === undefined) return undefined;
+  if (info === undefined) return holdsKey ? 'key' : undefined;
   const stem = file.replace(/\.(pem|crt|cer|cert|der)$/i, '');
   const folder = dirname(file);
   const guesses = [

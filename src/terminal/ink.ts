@@ -74,6 +74,24 @@ function splitKeys(key: Key): Key[] {
   return characters.length > MAX_TYPED_CHARACTERS ? [key] : characters.map((text) => ({ name: 'text', text }));
 }
 
+/**
+ * Without bracketed paste, pasted lines look like typing ahead. So they stay separate keys, unless the receiver of the
+ * first key takes them all.
+ */
+function offerLines(keys: Key[], queue: Key[]): Key[] {
+  const [first, ...rest] = keys;
+  const parts = keys.map((key) => (key.name === 'text' ? key.text : WHITESPACE[key.name]));
+  const lines = parts.join('');
+  if (first?.name !== 'text' || parts.includes(undefined) || !lines.trim().includes('\n')) return keys;
+  const takeLines = () => {
+    queue.splice(0, rest.length);
+    return lines;
+  };
+  return [{ ...first, takeLines }, ...rest];
+}
+
+const WHITESPACE: Partial<Record<Key['name'], string>> = { enter: '\n', tab: '\t' };
+
 /** Provides the terminal and its keys to the tree. Every app and test needs it at the root. */
 export function Root({ terminal, children }: { terminal: Terminal; children?: ReactNode }): ReactNode {
   const { stdin } = useStdin();
@@ -94,7 +112,7 @@ export function Root({ terminal, children }: { terminal: Terminal; children?: Re
       delivering = setImmediate(() => (delivering = setImmediate(next)));
     };
     const deliver = (keys: Key[]) => {
-      queue.push(...keys.flatMap(splitKeys));
+      queue.push(...offerLines(keys.flatMap(splitKeys), queue));
       if (delivering === undefined) next();
     };
     const receive = (chunk: Buffer | string) => {

@@ -13,10 +13,10 @@ import {
 } from './preset-answers.ts';
 import { MULTI_VALUE_KINDS } from './questions/common.ts';
 import { QUESTIONS } from './questions.ts';
-import { getFieldText, getMessage, reduce, startWizard, toDraft } from './reducer.ts';
+import { acceptCaFile, findNewCaFile, getFieldText, getMessage, reduce, startWizard, toDraft } from './reducer.ts';
 import { listAskedQuestions } from './sequence.ts';
 import type {
-  CaFacts,
+  CaFile,
   DownloadCheck,
   Question,
   QuestionId,
@@ -37,11 +37,11 @@ export interface FilledWizard {
 
 /** A missing function skips that check. */
 export interface WizardLookups extends Partial<HostLookups> {
-  inspectCa?(file: string): Promise<CaFacts | undefined>;
+  inspectCa?(file: string): Promise<CaFile>;
   checkDownload?(version: string): Promise<DownloadCheck>;
 }
 
-/** Validates each preset answer and uses the default forevery other question. */
+/** Validates each preset answer and uses the default for every other question. */
 export async function fillWizard(
   context: WizardContext,
   given: PresetAnswers,
@@ -62,11 +62,8 @@ export async function fillWizard(
     const before: WizardState = { ...state, current: question.id };
     const attempt = answer === undefined ? acceptDefault(before) : await applyAnswer(before, question, answer, lookups);
     warnings.push(...(attempt.warnings ?? []));
-    if (attempt.problems.length === 0) {
-      const inspected = await inspectNamedCa(attempt.state, before, lookups.inspectCa);
-      state = inspected.state;
-      if (inspected.warning !== undefined) warnings.push(inspected.warning);
-    } else if (answer === undefined)
+    if (attempt.problems.length === 0) state = attempt.state;
+    else if (answer === undefined)
       open.push({ id: question.id, label: question.label, why: attempt.problems[0]?.expected ?? '' });
     else problems.push(...attempt.problems);
   }
@@ -115,7 +112,12 @@ async function applyAnswer(
     const expected = t`Expected a string${MULTI_VALUE_KINDS.includes(question.kind) ? t` or a list of strings` : ''}.`;
     return { state, problems: [{ where, value: JSON.stringify(value), expected }] };
   }
-  return toAttempt(reduce(state, { type: 'next', text }), where, text);
+  const after = reduce(state, { type: 'next', text });
+  const file = findNewCaFile(state, after);
+  if (file === undefined || lookups.inspectCa === undefined) return toAttempt(after, where, text);
+  const inspected = acceptCaFile(state, file, await lookups.inspectCa(file));
+  const warning = inspected.error === undefined ? getMessage({ ...inspected, current: state.current }) : undefined;
+  return { ...toAttempt(inspected, where, text), warnings: warning === undefined ? [] : [warning] };
 }
 
 /** DNS names by host: an object, or lines such as `pi1=etcd1.home etcd.home`. */
@@ -144,19 +146,6 @@ function applyDnsNames(state: WizardState, value: unknown, where: string): Attem
     }
   }
   return problems.length > 0 ? { state, problems } : toAttempt(reduce(named, { type: 'next', text: '' }), where);
-}
-
-/** Later questions depend on the CA certificate, so it is inspected as soon as its file is known. */
-async function inspectNamedCa(
-  after: WizardState,
-  before: WizardState,
-  inspectCa: WizardLookups['inspectCa'],
-): Promise<{ state: WizardState; warning?: string }> {
-  const file = after.answers.caFile;
-  if (file === undefined || file === before.answers.caFile || inspectCa === undefined) return { state: after };
-  const state = reduce(after, { type: 'seenCa', file, ca: await inspectCa(file) });
-  const warning = getMessage({ ...state, current: before.current });
-  return { state, ...(warning !== undefined && { warning }) };
 }
 
 /**

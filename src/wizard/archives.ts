@@ -7,7 +7,7 @@ import { getGoArch, isReleasedArch } from '../etcd/arch.ts';
 import { parseReleaseName } from '../etcd/release.ts';
 import { usesStaticPods } from '../profile/kubeadm.ts';
 import { listReleaseArchives, RELEASED_ARCHES } from '../profile/releases.ts';
-import { validateLine, validatePath } from './file-paths.ts';
+import { toFullPath, validateLine, validatePath } from './file-paths.ts';
 import { abbreviate } from './hosts.ts';
 import { normalizeVersion, validateEtcdVersion } from './static-pod.ts';
 import type { Answers, ArchiveAnswer, Hint } from './types.ts';
@@ -105,7 +105,11 @@ export const parseArchives = (text: string): ArchiveAnswer[] =>
     ? listReleaseArchives(normalizeVersion(text)).map(({ arch, url }) => ({ arch, source: url }))
     : splitSources(text)
         .map(parseArchive)
-        .flatMap(({ source, arch }) => (arch !== undefined && isReleasedArch(arch) ? [{ arch, source }] : []));
+        .flatMap(({ source, arch }) =>
+          arch !== undefined && isReleasedArch(arch)
+            ? [{ arch, source: isUrl(source) ? source : toFullPath(source) }]
+            : [],
+        );
 
 /** The result can be parsed again by {@link parseArchives}. */
 export const formatArchives = (archives: readonly ArchiveAnswer[] = []): string =>

@@ -1,7 +1,6 @@
 /** What the answer "automatic" installs: the distribution's package, or a better release of etcd. */
 import { t } from '../base/language.ts';
 import { isReleasedArch } from '../etcd/arch.ts';
-import { describeRating } from '../etcd/known-faults.ts';
 import { NEW_CLUSTER_RELEASE, rateForNewCluster } from '../etcd/new-cluster-release.ts';
 import { compareMembers } from '../etcd/versions.ts';
 import { usesStaticPods } from '../profile/kubeadm.ts';
@@ -17,7 +16,10 @@ function findObjection({ hosts = [] }: Answers): string | undefined {
   const versions = sources.flatMap(({ version }) => version ?? []);
   const ratings = versions.map((version) => rateForNewCluster(version, hosts.length));
   const poor = ratings.find(({ isRecommended }) => !isRecommended);
-  if (poor !== undefined) return t`The hosts’ package is ${describeRating(poor) ?? poor.version}`;
+  if (poor?.ended !== undefined)
+    return t`The hosts’ package, etcd ${poor.version}, is end-of-life and has known vulnerabilities.`;
+  if (poor !== undefined)
+    return t`The hosts’ package, etcd ${poor.version}, has a known bug. ${poor.faults[0]?.harm ?? ''}`;
   if (compareMembers(versions) !== 'equal') return t`The hosts’ packages have different etcd versions.`;
   return versions.length < sources.length ? t`The hosts’ package version is not known yet.` : undefined;
 }

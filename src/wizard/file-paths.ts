@@ -1,5 +1,6 @@
 /** Validates paths of files. Whether they exist is checked later. */
 
+import { resolve } from 'node:path';
 import { isHostile } from '../base/clean.ts';
 import { t } from '../base/language.ts';
 import { isWindows } from '../base/system.ts';
@@ -15,6 +16,20 @@ export function normalizePath(text: string): string {
   return quoted?.trim() ?? (isWindows() ? trimmed : trimmed.replace(/\\ /g, ' '));
 }
 
+/** A profile is used from any folder, so a relative path is stored as an absolute one. */
+export const toFullPath = (path: string): string => (path === '' || isWhole(path) ? path : resolve(path));
+
+/** What the questions for one file have in common. */
+export const PATH_QUESTION = {
+  isPath: true,
+  echo(text: string): string | undefined {
+    const path = normalizePath(text);
+    return toFullPath(path) === path ? undefined : t`read as ${toFullPath(path)}`;
+  },
+};
+
+export const parsePath = (text: string): string => toFullPath(normalizePath(text));
+
 /** A PKCS#12 file may also contain the key and the chain. */
 export const isPkcs12 = (path = ''): boolean => /\.(p12|pfx)$/i.test(path);
 
@@ -24,17 +39,13 @@ export function validatePath(text: string, example: string): string | undefined 
   if (path === '') return t`Type the path to a file, such as ${example}.`;
   const problem = validateLine(path);
   if (problem !== undefined) return problem;
-  if (!isWhole(path))
-    return isWindows()
-      ? t`Type the full path, starting with "C:\\" or "~\\", such as ${example.replaceAll('/', '\\')}.`
-      : t`Type the full path, starting with "/" or "~/", such as ${example}.`;
-  return /[/\\]$/.test(path) ? t`"${abbreviate(path)}" is a folder; specify a file in it.` : undefined;
+  return /[/\\]$|^(~|\.\.?)$/.test(path) ? t`"${abbreviate(path)}" is a folder; specify a file in it.` : undefined;
 }
 
 /** On Windows `C:\Users\pi\ca.crt` or `\\nas\keys\ca.crt`. */
 const isWhole = (path: string): boolean => (isWindows() ? /^(?:[a-z]:[\\/]|\\\\[^\\]|~[\\/])/i : /^~?\//).test(path);
 
-/** Rules forevery line of text in a profile. */
+/** Rules for every line of text in a profile. */
 export const validateLine = (text: string): string | undefined => {
   if (isHostile(text)) return t`"${abbreviate(text)}" contains a control or invisible character.`;
   return text.length > MAX_LENGTH

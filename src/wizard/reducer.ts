@@ -17,7 +17,16 @@ import {
   listSequence,
   needsUser,
 } from './sequence.ts';
-import type { Answers, Question, QuestionId, WizardAction, WizardContext, WizardDraft, WizardState } from './types.ts';
+import type {
+  Answers,
+  CaFile,
+  Question,
+  QuestionId,
+  WizardAction,
+  WizardContext,
+  WizardDraft,
+  WizardState,
+} from './types.ts';
 
 /** Starts a new wizard or continues a draft. */
 export function startWizard(context: WizardContext = { takenNames: [] }, draft?: WizardDraft): WizardState {
@@ -47,18 +56,28 @@ export function reduce(state: WizardState, action: WizardAction): WizardState {
     case 'seenHost':
       return recordHostProbe(state, action);
     case 'seenCa':
-      return action.file === state.answers.caFile
-        ? {
-            ...state,
-            answers: { ...state.answers, caSeen: action.ca },
-            unreadableCa: action.ca === undefined && !isPkcs12(action.file) ? action.file : undefined,
-          }
-        : state;
+      return action.file === state.answers.caFile ? recordCaFile(state, action) : state;
     case 'seenDownload':
       return { ...state, answers: recordDownload(state.answers, action) };
     default:
       return changeHosts(state, action);
   }
+}
+
+/** Later questions depend on the CA certificate, so it is inspected as soon as its file is known. */
+export const findNewCaFile = (before: WizardState, after: WizardState): string | undefined =>
+  after.answers.caFile === before.answers.caFile ? undefined : after.answers.caFile;
+
+/** Accepts the answer to the question for the CA certificate, unless its file is a key. */
+export const acceptCaFile = (state: WizardState, file: string, ca: CaFile): WizardState =>
+  ca === 'key'
+    ? { ...state, error: t`This file is a private key. Enter the CA certificate first, usually a .crt or .pem file.` }
+    : recordCaFile(accept(state, file), { file, ca });
+
+function recordCaFile(state: WizardState, { file, ca }: { file: string; ca: CaFile }): WizardState {
+  const caSeen = ca === 'key' ? undefined : ca;
+  const unreadableCa = caSeen === undefined && !isPkcs12(file) ? file : undefined;
+  return { ...state, answers: { ...state.answers, caSeen }, unreadableCa };
 }
 
 function accept(state: WizardState, typed: string): WizardState {
@@ -76,7 +95,16 @@ function accept(state: WizardState, typed: string): WizardState {
     .filter((id) => id === question.id || state.answered.includes(id))
     .filter((id) => !(changed && question.step === 'authority' && isReopenedBy(question.id, id)));
   const next: WizardState = { ...clearError(state), answers: applyOnlyChoices(answers), answered, typed: others };
-  return question.kind === 'review' ? finish(next) : forward(next);
+  if (question.kind === 'review') return finish(next);
+  return forward(changed && question.id === 'caFile' ? dropProposedKey(state, next) : next);
+}
+
+/** A key path that was only proposed follows the certificate's path. One that the user chose is kept. */
+function dropProposedKey({ answers, context }: WizardState, next: WizardState): WizardState {
+  const { caKey: typedKey, ...typed } = next.typed;
+  if ((typedKey || answers.caKey) !== findQuestion('caKey')?.default(answers, context)) return next;
+  const answered = next.answered.filter((id) => id !== 'caKey');
+  return { ...next, answers: { ...next.answers, caKey: undefined }, answered, typed };
 }
 
 /** A changed CA needs another check, and consent to plain HTTP applies to one address only. */

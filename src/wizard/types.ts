@@ -40,6 +40,9 @@ export interface CaFacts {
   keyFile?: string;
 }
 
+/** key: the file has a private key and no certificate. Undefined: no certificate can be read from it. */
+export type CaFile = CaFacts | 'key' | undefined;
+
 export interface HostAnswer {
   name: string;
   /** IP address that etcd listens on. */
@@ -134,7 +137,7 @@ export interface Choice {
   nextQuestion?: QuestionId;
   /** For `many`: always selected. */
   isRequired?: true;
-  /** A diagram of at most 50 cells. symbols.ts needs an ASCII replacement for each character. */
+  /** A diagram of at most 56 cells. ascii.ts needs an ASCII replacement for each character. */
   picture?: readonly string[];
   /** What happens when a host or process fails. */
   failure?: string;
@@ -156,6 +159,8 @@ export interface Question {
   hint(answers: Answers): string;
   /** Says beside the field how valid text is understood, or where it comes from. @param now in epoch milliseconds */
   echo?(text: string, now: number, context: WizardContext): string | undefined;
+  /** The answer may be a path on this computer, which Tab completes. */
+  isPath?: boolean;
   /** Currently available choices; the default may be any of them. */
   choices?(answers: Answers): Choice[];
   /** False if these answers make the question irrelevant. A question with a single choice is never asked. */
@@ -246,8 +251,7 @@ export type WizardAction =
       HostAnswer,
       'arch' | 'addresses' | 'etcd'
     >)
-  /** The CA certificate in a file; undefined if it cannot be read. */
-  | { type: 'seenCa'; file: string; ca: CaFacts | undefined }
+  | { type: 'seenCa'; file: string; ca: CaFile }
   /** Whether etcd's releases can be downloaded: '' or the reason why not. */
   | ({ type: 'seenDownload' } & DownloadCheck)
   | { type: 'cancel' };

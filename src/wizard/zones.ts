@@ -1,6 +1,6 @@
 /** Fault tolerance: how many members may fail, and which zones. */
 
-import { formatAlternatives } from '../base/format.ts';
+import { formatAlternatives, formatCount } from '../base/format.ts';
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
 import { getQuorum } from '../etcd/members.ts';
@@ -12,7 +12,7 @@ function describeQuorum(members: number): string {
   const mayFail = Math.floor((members - 1) / 2);
   if (members === 1) return t`1 member: if it fails, so does the cluster. Three members tolerate 1 failure.`;
   if (mayFail === 0) return t`${members} members: both must be up. Three members tolerate 1 failure.`;
-  return t`${members} members: the cluster stays up if any ${mayFail} ${mayFail === 1 ? t`is` : t`are`} down.`;
+  return t`${members} members: tolerates ${formatCount(mayFail, 'failure')}.`;
 }
 
 /** An even number costs one more host without tolerating more failures. {@link describeQuorum} covers two members. */

@@ -107,7 +107,7 @@ describe('the doctor’s paste field', () => {
   test('keeps line breaks as text if the terminal does not mark pastes', async () => {
     const explain = explaining();
     const screen = await opened(explain);
-    await screen.press('first line of it\rsecond line of it\rthird line of it\r');
+    await screen.press('first line of it\r', 'second line of it\r', 'third line of it\r');
     await screen.shows('What was pasted');
     expect(explain.mock.calls).toEqual([['first line of it\nsecond line of it\nthird line of it']]);
   });

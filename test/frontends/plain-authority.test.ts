@@ -27,13 +27,14 @@ describe('an existing CA in the plain wizard', () => {
   it('is checked after its questions, which accept "-" to clear, "<" to go back and "?" to explain', async () => {
     const { ca, checkedCas, text } = await walk(
       {
-        ...{ caSource: 'existing', caFile: ['ca.crt', '/ca/int.crt'], caChain: ['/ca/chain.pem', '-'] },
+        ...{ caSource: 'existing', caFile: ['/ca/', '/ca/int.key', '/ca/int.crt'], caChain: ['/ca/chain.pem', '-'] },
         ...{ caUse: ['<caChain', 'shared'], caCheck: ['?', 'x', 'r', '<caUse'] },
       },
-      { inspectCa: async () => seen },
+      { inspectCa: async (file) => (file.endsWith('.key') ? 'key' : seen) },
     );
     expect(ca).toEqual({ source: 'existing', existing: { certFile: '/ca/int.crt', keyFile: '/ca/secret.key' } });
-    expect(text).toContain('✗ Type the full path');
+    expect(text).toContain('✗ "/ca/" is a folder');
+    expect(text).toContain('✗ This file is a private key.');
     expect(text).toContain('[/ca/secret.key]> ');
     expect(text).toContain('[/ca/chain.pem] (- for none)> -');
     expect(text).toContain('would it reject any of your hosts?');

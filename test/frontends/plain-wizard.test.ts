@@ -48,13 +48,13 @@ it('"?" explains a question with a diagram of each choice and the effect of a fa
     '  │ etcd  │──│ etcd  │──│ etcd  │',
     'Losing a host costs only one member.',
     '  │ API server │  │ API server │  │ API server │',
-    'the kubelet, as a static pod:\n  ┌─ pi1 ',
+    'the kubelet, as a static pod:\n  ┌─',
     'neither does etcd.',
   ])
     expect(text).toContain(words);
 });
 
-it('the plain wizard takes one archive per host architecture and rejects incomplete paths', async () => {
+it('the plain wizard takes one archive per host architecture and rejects one without it', async () => {
   const archive = '/my dl/etcd-v3.5.33-linux-arm64.tar.gz';
   const { profile, text } = await walkWizard(
     {
@@ -66,7 +66,7 @@ it('the plain wizard takes one archive per host architecture and rejects incompl
   expect(profile.etcd).toEqual({ install: 'archive', version: '3.5.33', archives: [{ arch: 'arm64', path: archive }] });
   for (const words of [
     'Which etcd version should the hosts get?  (a version to download, or your own archives: one per architecture, arm64 (pi1), amd64 (pi2))',
-    '✗ Type the full path',
+    '✗ The name "etcd.tar.gz" does not include an architecture',
     `["${archive}"]`,
     '▲ pi2: an archive for amd64 is required, but none was specified.',
   ])

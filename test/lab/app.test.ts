@@ -27,10 +27,10 @@ describe('wizard', () => {
     await screen.type('pi@10.77.0.11');
     await screen.shows(/pi1 +pi@10.77.0.11 +● Debian 12, amd64, systemd, clock [+−]\d/);
     await answerScreens(screen, {}, 'topology');
-    await screen.shows(/on its own or inside Kubernetes[\s\S]*│ etcd {2}│──│ etcd {2}│[\s\S]*w why/);
-    await screen.press('w');
-    await screen.shows(/❯ external[\s\S]*External: etcd runs[\s\S]*w hide why/);
-    await screen.press('w');
+    await screen.shows(/on its own or inside Kubernetes[\s\S]*if pi1 fails, etcd is down[\s\S]*\^Y why/);
+    await screen.press('C-y');
+    await screen.shows(/❯ external[\s\S]*External: etcd runs[\s\S]*esc hide why/);
+    await screen.press('C-y');
     await answerScreens(screen, {}, 'consumers');
     await screen.press('j', 'j', 'Space');
     await screen.shows(/❯ \[x\] Prometheus/);

@@ -31,7 +31,6 @@ describe('the release archives field', () => {
     ['aarch64=https://files.home/latest', undefined],
     [`x86_64=${AMD}`, undefined],
     ['', /Type the URL or path/],
-    ['etcd-v3.5.33-linux-arm64.tar.gz', /Type the full path/],
     ['/dl/', /is a folder/],
     ['/dl/etcd-v3.5.33-linux-arm64', /not a \.tar\.gz file; specify the downloaded archive/],
     ['/dl/etcd.tar.gz', /does not include an architecture: .*arm64=\//],

@@ -51,7 +51,7 @@ describe('the answer "automatic"', () => {
     expect(findUncheckedDownload(answers)).toBe(NEW_CLUSTER_RELEASE);
     expect(findUncheckedDownload({ ...answers, downloadProblem: '' })).toBeUndefined();
     expect(describeAutomaticInstall(answers)).toBe(
-      `etcd ${NEW_CLUSTER_RELEASE}, downloaded by this computer: hosts need no internet. The hosts’ package is etcd 3.4.23: This version is end-of-life and has vulnerabilities.`,
+      `etcd ${NEW_CLUSTER_RELEASE}, downloaded by this computer: hosts need no internet. The hosts’ package, etcd 3.4.23, is end-of-life and has known vulnerabilities.`,
     );
     expect(listInstallHints({ ...answers, downloadProblem: 'No internet.' })).toEqual([
       {

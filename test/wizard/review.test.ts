@@ -89,9 +89,9 @@ it('the review shows every answer', () => {
     'Started by: the host’s service manager',
     'Used by: etcdctl',
     'Hosts: pi1=pi@10.0.11.1\npi2=pi@10.0.21.1\npi3=pi@10.0.31.1',
-    'Addressing: by IP address',
+    'Addressing: IP',
     'CA: self-signed',
-    'Certificates: yes, defaults',
+    'Certificates: default',
     'Extra names: none',
     'etcd source: automatic',
   ]);

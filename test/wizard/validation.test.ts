@@ -56,12 +56,10 @@ it.each<[QuestionId, string, RegExp]>([
   ['allowedClient', 'a name', /"a name" is not a DNS name/],
   ['allowedPeer', 'Clients.Lab.etcd', /must differ from the client name/],
   ['caFile', '', /Type the path/],
-  ['caFile', 'ca.crt', /full path/],
   ['caFile', '~/ca/', /is a folder/],
   ['caFile', '/ca/\x1b[31m.crt', /"\/ca\/\\x1b\[31m\.crt" contains a control/],
   ['caFile', `/${'a'.repeat(10_000)}`, /^"\/a{38}…" is too long/],
   ['caKey', '/ca/ca.pem', /That is the certificate/],
-  ['caChain', 'chain.pem', /full path/],
   ['vaultAddress', '', /Type Vault’s address/],
   ['vaultAddress', 'vault home', /Start with https:\/\/, such as https:\/\/vault\.home:8200\./],
   ['vaultAddress', 'ftp://vault.home', /start with https/],
@@ -71,7 +69,6 @@ it.each<[QuestionId, string, RegExp]>([
   ['vaultAddress', 'https://ann@vault.home', /Remove the user name and password/],
   ['vaultAddress', 'https://vault.home/?x=1', /Type only the base address/],
   ['vaultAddress', `https://${'a'.repeat(10_000)}`, /too long/],
-  ['vaultCa', 'vault.pem', /full path/],
   ['vaultNamespace', 'a b', /is not a namespace/],
   ['vaultRoleId', '', /Type a role ID/],
   ['vaultUser', 'a b', /one word/],
@@ -98,11 +95,6 @@ it('two members cannot announce the same DNS name but can share an additional on
 });
 
 describe('a path', () => {
-  it('has to begin with a drive on Windows', () => {
-    pretendPlatform('win32');
-    expect(validate('caFile', '/ca.pem')).toMatch(/starting with "C:\\" or "~\\"/);
-  });
-
   it('loses the quotes and backslashes that terminals add to a dropped file', () => {
     expect(["'/a b/c'", '"/a b/c"', '/a\\ b/c', ' /a b/c ', "/it's/c"].map(normalizePath)).toEqual([
       ...Array<string>(4).fill('/a b/c'),

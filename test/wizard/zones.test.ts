@@ -24,7 +24,7 @@ describe('the fault tolerance summary', () => {
 
   it('advises against an even number of members but lets the user continue', () => {
     expect(describeFaultTolerance(zoned('a', 'b', 'c', 'd'))).toBe(
-      '4 members: the cluster stays up if any 1 is down. 4 members tolerate no more failures than 3; use an odd number. You can lose any single zone.',
+      '4 members: tolerates 1 failure. 4 members tolerate no more failures than 3; use an odd number. You can lose any single zone.',
     );
     expect(describeFaultTolerance(zoned(undefined, undefined))).toMatch(
       /^2 members: both must be up\. Three members tolerate 1 failure/,

@@ -74,6 +74,7 @@ export function Certificates(props: CertificatesProps): ReactNode {
         description={t`Imports certificates signed by the external CA, in any format and order. A replay installs them.`}
         label={t`Files`}
         placeholder="~/Downloads/pi1.cer, ~/Downloads/pi2.cer"
+        isPath
         proposals={[]}
         about={t`PEM, DER or PKCS#7. Each certificate is checked against its CSR. Nothing is changed on any host.`}
         check={(files) => services.importCertificates(name, files)}

@@ -26,6 +26,7 @@ export function RestorePage({
   const shared = {
     label: t`File`,
     placeholder: t`type the path to a snapshot`,
+    isPath: true,
     proposals: snapshots,
     initial: last?.kind === 'restore' || last?.kind === 'restore-keys' ? last.file : undefined,
     hint: t`${snapshots.length > 0 ? '' : t`No snapshots of ${name} in this folder. `}To take a new one, press Esc, then s. This works as long as at least one member is left.`,

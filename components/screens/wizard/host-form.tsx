@@ -2,23 +2,23 @@ import { useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { formatHostField, HOST_FIELDS } from '../../../src/wizard/hosts.ts';
-import type { HostAnswer, HostField, ResolvedNames, WizardAction } from '../../../src/wizard/types.ts';
-import { Frame } from '../../frame.tsx';
-import { useBindings } from '../../keys.tsx';
-import { BLANK, bold, type Line, line, paragraph } from '../../lines.ts';
+import type { HostAnswer, HostField, ResolvedNames } from '../../../src/wizard/types.ts';
+import { BLANK, paragraph } from '../../lines.ts';
 import { useHostFields } from './fields.ts';
+import { QuestionFrame, type QuestionProps } from './question-frame.tsx';
 
-export interface HostFormProps {
+const WHY = t`etcd listens on the address, so it must never change. The login is used only for SSH. DNS names are added to the host’s certificates. Hosts that could fail together share a zone.`;
+
+export interface HostFormProps extends QuestionProps {
   hosts: readonly HostAnswer[];
   index: number;
   field?: HostField;
   resolvedNames: ResolvedNames;
-  dispatch(action: WizardAction): void;
-  title: Line;
   onDone(): void;
 }
 
-export function HostForm({ hosts, index, field: first, resolvedNames, dispatch, title, onDone }: HostFormProps) {
+export function HostForm(props: HostFormProps) {
+  const { hosts, index, field: first, resolvedNames, dispatch, onDone } = props;
   const { columns } = useWindowSize();
   const host = hosts[index];
   const [before] = useState(host);
@@ -36,18 +36,13 @@ export function HostForm({ hosts, index, field: first, resolvedNames, dispatch, 
     },
     onEnd: onDone,
   });
-  useBindings([{ keys: ['escape'], hint: t`back to the hosts`, run: onDone }]);
   const status = isValid ? t`Changes are saved as you type.` : t`Marked fields are not saved; the host is unchanged.`;
   return (
-    <Frame
-      title={title}
-      body={[
-        line(' ', bold(t`Host ${host?.name ?? ''}`)),
-        BLANK,
-        lines,
-        BLANK,
-        paragraph(status, columns - 4, { indent: 3, role: 'dim' }),
-      ]}
+    <QuestionFrame
+      {...props}
+      question={{ ...props.question, title: t`Host ${host?.name ?? ''}`, why: WHY }}
+      onBack={onDone}
+      lines={[lines, BLANK, paragraph(status, columns - 4, { indent: 3, role: 'dim' })]}
     />
   );
 }

@@ -168,9 +168,11 @@ function HostList(props: HostListProps): ReactNode {
 /** The line that adds hosts. Names are resolved and files are read before their hosts are added. */
 function useHostField({ state, dispatch, services, hosts, setRow }: HostListProps, active: boolean) {
   const typed = state.typed.hosts ?? '';
+  const isPath = /^(~|\.{0,2})[\\/]/.test(typed);
   const input = useTextInput({
     value: typed,
     active,
+    isPath,
     placeholder: hosts.length === 0 ? 'pi@10.0.11.1' : t`another host, or press Enter when done`,
     onChange: (text) => dispatch({ type: 'type', text }),
     // A corrected list replaces what was refused.
@@ -185,7 +187,8 @@ function useHostField({ state, dispatch, services, hosts, setRow }: HostListProp
     const names = findUnresolvedNames(text, hosts);
     // The field has one line, and an inventory may contain a password.
     const typed = text.includes('\n') ? names.join(', ') : text;
-    dispatch({ type: 'type', text: typed });
+    // The space keeps the next line apart from this one.
+    dispatch({ type: 'type', text: names.length > 0 ? `${typed} ` : typed });
     setPending(names.length > 0 ? t`resolving ${names.join(', ')}…` : t`reading the file…`);
     void lookUpHosts(text, hosts, services).then((found) => {
       setPending('');
@@ -199,5 +202,19 @@ function useHostField({ state, dispatch, services, hosts, setRow }: HostListProp
     pending ||
     (isLookup &&
       (names.length > 0 ? t`Press Enter to resolve ${names.join(', ')}.` : t`Press Enter to read this file.`));
-  return { typed, input, status, submit: () => pending === '' && add(typed) };
+  // Lines that were entered during a lookup are added after it.
+  const [isQueued, setQueued] = useState(false);
+  useEffect(() => {
+    if (!isQueued || pending !== '') return;
+    setQueued(false);
+    if (state.error === undefined && typed.endsWith(',')) add(typed);
+  });
+  const submit = () => {
+    if (pending === '') return add(typed);
+    // After a second Enter without text there is nothing to add.
+    if (/\s$/.test(typed)) return;
+    dispatch({ type: 'type', text: `${typed}, ` });
+    setQueued(true);
+  };
+  return { typed, input, status, submit };
 }

@@ -13,7 +13,12 @@ export function LineQuestion(props: QuestionProps): ReactNode {
   const standard = question.default(state.answers, state.context);
   const value =
     state.typed[question.id] ?? (state.answered.includes(question.id) ? question.format(state.answers) : '');
-  const input = useTextInput({ value, placeholder: standard, onChange: (text) => dispatch({ type: 'type', text }) });
+  const input = useTextInput({
+    value,
+    placeholder: standard,
+    isPath: question.isPath,
+    onChange: (text) => dispatch({ type: 'type', text }),
+  });
   useBindings({
     keys: ['enter'],
     hint: value !== '' || standard === '' ? t`next` : width(standard) > 30 ? t`accept` : t`use ${standard}`,

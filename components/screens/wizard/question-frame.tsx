@@ -7,6 +7,7 @@ import type { ReactNode } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { flatten } from '../../../src/base/nested.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { wrap } from '../../../src/terminal/width.ts';
 import type { Question, WizardAction, WizardState } from '../../../src/wizard/types.ts';
 import { Frame, type FrameProps, getBodyRows } from '../../frame.tsx';
 import { LEVEL, useBindings } from '../../keys.tsx';
@@ -49,7 +50,7 @@ export function QuestionFrame(props: QuestionFrameProps): ReactNode {
     startsAtTop,
   } = props;
   const { columns, rows } = useWindowSize();
-  const heading = [line(' ', bold(question.title)), BLANK];
+  const heading = [...wrap(question.title, columns - 2).map((each) => line(' ', bold(each))), BLANK];
   const lines = flatten(props.lines);
   const why = [BLANK, ...paragraph(question.why, Math.min(columns - 2, 90), { role: 'dim', indent: 1 })];
   const room = getBodyRows(rows) - heading.length - lines.length;
@@ -64,18 +65,16 @@ export function QuestionFrame(props: QuestionFrameProps): ReactNode {
     // Text fields need the letter.
     { active: !state.editing && ['choice', 'many', 'check'].includes(question.kind) },
   );
-  useBindings({
-    keys: ['escape', 'shift-tab'],
-    hint: t`back`,
-    help: t`the previous question; answers are kept`,
-    run: onBack,
-  });
+  useBindings([
+    shown && { keys: ['escape'], hint: t`hide why`, run: () => showWhy(false) },
+    { keys: ['escape', 'shift-tab'], hint: t`back`, help: t`the previous question; answers are kept`, run: onBack },
+  ]);
   // Listed after the question's own keys in the footer.
   useBindings(
     {
-      // Text fields need the letter.
-      keys: ['w', 'ctrl-y'],
-      hint: shown ? t`hide why` : t`why`,
+      // Not a letter, so that it also works in text fields.
+      keys: ['ctrl-y'],
+      hint: shown ? undefined : t`why`,
       help: t`show or hide the explanation for every question`,
       run: () => showWhy(!shown),
     },

@@ -2,7 +2,7 @@
 import { useCallback, useEffect, useRef, useState } from 'react';
 import type { ProfileFile } from '../../../src/profile/schema.ts';
 import { findUncheckedDownload, recordDownload } from '../../../src/wizard/automatic-install.ts';
-import { reduce, toDraft } from '../../../src/wizard/reducer.ts';
+import { acceptCaFile, findNewCaFile, reduce, toDraft } from '../../../src/wizard/reducer.ts';
 import { buildProfile } from '../../../src/wizard/to-profile.ts';
 import type { WizardAction, WizardDraft, WizardState } from '../../../src/wizard/types.ts';
 import type { AppServices } from '../../services.ts';
@@ -38,10 +38,17 @@ export function useWizardState(options: WizardStateOptions, start: () => WizardS
   const dispatch = useCallback(
     (action: WizardAction) => {
       const next = reduce(latest.current, action);
-      if (next.status !== 'done') {
-        latest.current = next;
-        setState(next);
-      } else if (!isSubmitted.current) {
+      const show = (shown: WizardState) => {
+        latest.current = shown;
+        setState(shown);
+      };
+      const file = findNewCaFile(latest.current, next);
+      if (file !== undefined)
+        void latestOptions.current.services.inspectCa(file).then((ca) => {
+          if (latest.current.current === 'caFile') show(acceptCaFile(latest.current, file, ca));
+        });
+      else if (next.status !== 'done') show(next);
+      else if (!isSubmitted.current) {
         isSubmitted.current = true;
         submit(latestOptions.current, next).catch((thrown: unknown) => {
           isSubmitted.current = false;
@@ -58,7 +65,8 @@ export function useWizardState(options: WizardStateOptions, start: () => WizardS
       void services.checkDownload(download).then((check) => dispatch({ type: 'seenDownload', ...check }));
   }, [services, download, dispatch]);
 
-  const { caFile } = state.answers;
+  // The file of a resumed draft may have changed.
+  const [caFile] = useState(state.answers.caFile);
   useEffect(() => {
     if (caFile !== undefined)
       void services.inspectCa(caFile).then((ca) => dispatch({ type: 'seenCa', file: caFile, ca }));

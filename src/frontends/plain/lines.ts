@@ -6,6 +6,7 @@
 import { createInterface, type Interface } from 'node:readline';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { findPathMatches } from '../../terminal/complete-path.ts';
 
 export interface LineStreams {
   input: NodeJS.ReadableStream & { isTTY?: boolean; readableEnded?: boolean; setRawMode?(on: boolean): unknown };
@@ -95,7 +96,7 @@ export class LineSource {
     const { input, output, signal, canEdit } = this.#streams;
     // A reader would wait forever: the end is reported only once.
     if (input.readableEnded) return Promise.reject(createInputEndedError());
-    const reader = createInterface({ input, output, terminal: canEdit, historySize: 0 });
+    const reader = createInterface({ input, output, terminal: canEdit, historySize: 0, completer: completePath });
     return new Promise<string>((resolve, reject) => {
       const lines: string[] = [];
       const closeAnd = (finish: () => void) => {
@@ -164,6 +165,12 @@ export class LineSource {
       poll();
     });
   }
+}
+
+/** Like a shell, Tab completes a path at any prompt. */
+function completePath(line: string): [names: string[], typed: string] {
+  const { names, typed } = findPathMatches(line);
+  return [names, typed];
 }
 
 /** Reads up to Enter. Ctrl-C interrupts, Backspace deletes a character, Ctrl-U the line. */

@@ -10,7 +10,16 @@ import { wrap } from '../../terminal/width.ts';
 import { findUncheckedDownload } from '../../wizard/automatic-install.ts';
 import { listChosen, listOptional, parseNumbers } from '../../wizard/multi-select.ts';
 import { normalizeAnswer } from '../../wizard/questions/common.ts';
-import { getMessage, getQuestion, listReviewRows, reduce, startWizard, toDraft } from '../../wizard/reducer.ts';
+import {
+  acceptCaFile,
+  findNewCaFile,
+  getMessage,
+  getQuestion,
+  listReviewRows,
+  reduce,
+  startWizard,
+  toDraft,
+} from '../../wizard/reducer.ts';
 import { listHints } from '../../wizard/review.ts';
 import { listSteps } from '../../wizard/sequence.ts';
 import type { Answers, WizardDraft, WizardState } from '../../wizard/types.ts';
@@ -134,16 +143,16 @@ async function askText(prompter: Prompter, state: WizardState): Promise<WizardSt
   return after;
 }
 
-/** Later questions depend on the CA certificate, so it is inspected as soon as its file is known. */
 async function inspectNamedCa(
   prompter: Prompter,
   after: WizardState,
   before: WizardState,
   options: PlainWizardOptions,
 ): Promise<WizardState> {
-  const file = after.answers.caFile;
-  if (file === undefined || file === before.answers.caFile) return after;
-  const updated = reduce(after, { type: 'seenCa', file, ca: await options.inspectCa(file) });
+  const file = findNewCaFile(before, after);
+  if (file === undefined) return after;
+  const updated = acceptCaFile(before, file, await options.inspectCa(file));
+  if (updated.error !== undefined) return printError(prompter, updated);
   const message = getMessage(updated);
   if (message !== undefined) prompter.printText(`▲ ${message}`);
   return updated;

@@ -2,7 +2,7 @@
 import { t } from '../../base/language.ts';
 import { usesStaticPods } from '../../profile/kubeadm.ts';
 import { canIssueIntermediate, hasCaKey, isCaBundle, readCaUse } from '../ca-capabilities.ts';
-import { normalizePath, validatePath } from '../file-paths.ts';
+import { PATH_QUESTION, parsePath, validatePath } from '../file-paths.ts';
 import { findChosenCa, formatCaSource, listFoundCaChoices, listOfferedCas, parseCaSource } from '../found-ca.ts';
 import type { Answers, ProfilePart, QuestionEntry } from '../types.ts';
 
@@ -56,14 +56,15 @@ export const AUTHORITY: readonly QuestionEntry[] = [
   {
     id: 'caFile',
     kind: 'text',
+    ...PATH_QUESTION,
     title: t`Where is the CA certificate?`,
     label: t`CA certificate`,
     why: t`The certificate is the public half of the CA. Members and clients get a copy so they know which signatures to trust. Supported formats are PEM, DER and PKCS#12 (.p12 or .pfx, which may also contain the key). The file is not modified. If you do not have one, go back and choose self-signed to have the wizard create a CA.`,
     hint: ({ caSeen }) =>
-      caSeen === undefined ? t`the full path on this computer, such as ~/ca/ca.crt` : t`found: ${caSeen.name}`,
+      caSeen === undefined ? t`a file on this computer, such as ~/ca/ca.crt` : t`found: ${caSeen.name}`,
     when: isExisting,
     validate: (text) => validatePath(text, '~/ca/ca.crt'),
-    parse: (text) => ({ caFile: normalizePath(text) }),
+    parse: (text) => ({ caFile: parsePath(text) }),
     profileField: 'ca.existing.certFile',
   },
   {
@@ -92,11 +93,12 @@ export const AUTHORITY: readonly QuestionEntry[] = [
   {
     id: 'caKey',
     kind: 'text',
+    ...PATH_QUESTION,
     title: t`Where is the CA key?`,
     label: t`CA key file`,
     why: t`This key signs the certificates. It is read only when needed, kept in memory and never copied to the profile or a host. If it has a passphrase, you are prompted at that point. All common formats are supported: PKCS#8, PKCS#1 and SEC1, encrypted or not.`,
     hint: ({ caFile, caSeen }) => {
-      if (caSeen?.keyFile === undefined) return t`the full path on this computer`;
+      if (caSeen?.keyFile === undefined) return t`a file on this computer`;
       return caSeen.keyFile === caFile
         ? t`the certificate file also contains the key`
         : t`the file next to the certificate`;
@@ -105,22 +107,23 @@ export const AUTHORITY: readonly QuestionEntry[] = [
     default: ({ caFile = '', caSeen }) => caSeen?.keyFile ?? guessKeyFile(caFile),
     validate: (text, { caFile, caSeen }) =>
       validatePath(text, '~/ca/ca.key') ??
-      (normalizePath(text) === caFile && caSeen?.keyFile !== caFile
+      (parsePath(text) === caFile && caSeen?.keyFile !== caFile
         ? t`That is the certificate; the key is usually in a separate file.`
         : undefined),
-    parse: (text) => ({ caKey: normalizePath(text) }),
+    parse: (text) => ({ caKey: parsePath(text) }),
     profileField: 'ca.existing.keyFile',
   },
   {
     id: 'caChain',
     kind: 'text',
+    ...PATH_QUESTION,
     title: t`Do you have a CA chain file?`,
     label: t`Chain`,
     why: t`This CA was signed by another one. Members trust only the CA that signs their certificates, so etcd itself needs nothing more. But some clients verify the full chain up to the root and also need the parent CAs. Leave this blank if your file already contains them or if you use only etcd’s own tools.`,
     hint: () => t`usually not needed: press Enter to skip`,
     when: (answers) => isExisting(answers) && !isCaBundle(answers) && answers.caSeen?.selfSigned === false,
     validate: (text) => (text.trim() === '' ? undefined : validatePath(text, '~/ca/chain.pem')),
-    parse: (text) => ({ caChain: normalizePath(text) }),
+    parse: (text) => ({ caChain: parsePath(text) }),
     profileField: 'ca.existing.chainFile',
   },
   {

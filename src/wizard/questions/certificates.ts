@@ -56,11 +56,13 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
         {
           value: 'usual',
           label: t`yes, defaults`,
+          summary: t`default`,
           detail: isVault ? t`5 years or the role’s limit; ${clients}.` : t`P-256 keys, valid for 5 years, ${clients}.`,
         },
         {
           value: 'own',
           label: t`no, customize`,
+          summary: t`custom`,
           detail: isVault
             ? t`Validity, clients and other names; Vault sets the key type.`
             : t`Key type, validity, clients and other names.`,
@@ -68,6 +70,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
         {
           value: 'renewed',
           label: t`yes, and renew automatically`,
+          summary: t`default, renewed automatically`,
           detail: t`Defaults, plus a user timer on this computer that renews them.`,
         },
       ];

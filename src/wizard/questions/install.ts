@@ -75,6 +75,7 @@ export const INSTALL: readonly QuestionEntry[] = [
   {
     id: 'archives',
     kind: 'list',
+    isPath: true,
     title: t`Which etcd version should the hosts get?`,
     label: t`Release`,
     why: t`Type a version, and this computer downloads the official release for each architecture your hosts use. Or specify your own archives by path or URL, one per architecture. If a file name does not include the architecture, add it as a prefix: arm64=~/etcd.tar.gz. Every archive is verified against the SHA256SUMS file next to it, both on this computer and on the host.`,

@@ -19,11 +19,24 @@ export const NAMES: readonly QuestionEntry[] = [
     title: t`How should members find each other?`,
     label: t`Addressing`,
     why: t`Every member advertises a URL to clients and other members, and its certificates are issued for that URL. IP addresses have no dependencies. DNS names let you change an address later without new certificates, but etcd then needs your DNS server every time it starts. Names ending in .local do not work because etcd does not use mDNS.`,
-    hint: () => t`by IP address: etcd starts with no dependencies`,
+    hint: ({ hosts = [] }) =>
+      guessAddressing(hosts) === 'dns'
+        ? t`by DNS name: every host has one`
+        : t`by IP address: etcd starts with no dependencies`,
     default: ({ hosts = [] }) => guessAddressing(hosts),
     choices: () => [
-      { value: 'ip', label: t`by IP address`, detail: t`No DNS needed; the addresses must never change.` },
-      { value: 'dns', label: t`by DNS name`, detail: t`Needs a DNS server that every host can reach, even at boot.` },
+      {
+        value: 'ip',
+        label: t`by IP address`,
+        summary: 'IP',
+        detail: t`No DNS needed; the addresses must never change.`,
+      },
+      {
+        value: 'dns',
+        label: t`by DNS name`,
+        summary: 'DNS',
+        detail: t`Needs a DNS server that every host can reach, even at boot.`,
+      },
     ],
     toProfile: ({ addressing = 'ip' }) => ({ addressing }),
     fromProfile: ({ addressing }, { hosts = [] }) => ({ addressing: addressing ?? guessAddressing(hosts) }),

@@ -2,7 +2,7 @@
 
 import { t } from '../../base/language.ts';
 import { readCaUse } from '../ca-capabilities.ts';
-import { normalizePath, validatePath } from '../file-paths.ts';
+import { PATH_QUESTION, parsePath, validatePath } from '../file-paths.ts';
 import type { Answers, QuestionEntry } from '../types.ts';
 import {
   isPlainHttp,
@@ -119,13 +119,14 @@ export const VAULT: readonly QuestionEntry[] = [
   {
     id: 'vaultCa',
     kind: 'text',
+    ...PATH_QUESTION,
     title: t`Which CA signed Vault’s own certificate?`,
     label: t`Vault’s CA`,
     why: t`Before sending any secret, the wizard verifies Vault’s identity. In a homelab, Vault’s certificate usually comes from a private CA that this computer does not trust by default. In that case, specify the CA’s certificate file. Otherwise, only public CAs are trusted.`,
     hint: () => t`the path to its certificate; press Enter to skip if it is a public CA`,
     when: (answers) => isVault(answers) && !isPlainHttp(answers.vaultAddress),
     validate: (text) => (text.trim() === '' ? undefined : validatePath(text, '~/ca/vault-ca.pem')),
-    parse: (text) => ({ vaultCa: normalizePath(text) }),
+    parse: (text) => ({ vaultCa: parsePath(text) }),
     profileField: 'ca.vault.caFile',
   },
   {

@@ -1,5 +1,6 @@
 /** The wizard's CA questions on screen: keys, secret prompts and the CA check. */
 
+import { resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { AuthorityProbe } from '../../../components/services.ts';
 import type { Answers, QuestionId } from '../../../src/wizard/types.ts';
@@ -59,6 +60,18 @@ describe('an existing CA in the wizard', () => {
     expect(services.saved).toMatchObject([{ name: 'lab', ca }]);
     expect(services.probed).toMatchObject([{ name: 'lab', ca }]);
     expect(onSaved.mock.calls[0]?.[1]).toBe(false);
+  });
+
+  test('refuses a key as the certificate, and proposes the key that belongs to a corrected path', async () => {
+    const inspectCa = async (file: string) => (file.endsWith('.key') ? ('key' as const) : undefined);
+    const screen = draw(at('caSource', {}, { cluster: { inspectCa } }).tree);
+    await answerQuestions(screen, { caSource: 'existing' }, 'caFile');
+    await screen.press('/pki/home.key', KEY.enter);
+    await screen.shows(/❯ \/pki\/home\.key\s+✗ This file is a private key/);
+    await answerQuestions(screen, { caFile: '/pki/hmoe.crt' }, 'caUse');
+    await returnToQuestion(screen, 'caFile');
+    await answerQuestions(screen, { caFile: 'pki/home.crt' }, 'caKey');
+    await screen.shows(`❯ ${resolve('pki/home.key').slice(0, 70)}`);
   });
 
   test('is offered and used from the host on which a connection test finds it', async () => {

@@ -156,6 +156,21 @@ describe('the list of hosts', () => {
     await shows('5 members');
   });
 
+  test.each([
+    ['at once', ['nuc1.lan\rnuc2.lan\r\rnuc3.lan\r']],
+    ['key by key', ['nuc1.lan', KEY.enter, 'nuc2.lan', KEY.enter, 'nuc3.lan', KEY.enter]],
+  ])('keeps names apart that are pasted without markers and arrive %s', async (_how, keys) => {
+    const resolveNames = async ([name = '']: readonly string[]) => {
+      await new Promise((resolve) => setTimeout(resolve, 200));
+      return { [name]: [`10.0.${name[3]}1.1`] };
+    };
+    const { shows, press, state } = drawWithHosts('hosts', [], { cluster: { resolveNames } });
+    await shows('Which hosts');
+    await press(...keys);
+    await shows(/another host.*3 members/s);
+    expect(state().answers.hosts?.map(({ name }) => name)).toEqual(['nuc1', 'nuc2', 'nuc3']);
+  });
+
   test('reads hosts from a file', async () => {
     const readHostFile = async () => ({ text: '10.0.11.1\n10.0.21.1\n' });
     const { shows, press } = drawWithHosts('hosts', [], { cluster: { readHostFile } });

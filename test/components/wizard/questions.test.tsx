@@ -33,7 +33,7 @@ test.each<[string, QuestionId, essential: string, Answers?]>([
 
 describe('the explanation of a question', () => {
   test.each<[QuestionId, key: string, field: string]>([
-    ['topology', 'w', '❯ external'],
+    ['topology', CTRL_Y, '❯ external'],
     ['name', CTRL_Y, '❯ lab'],
     ['hosts', CTRL_Y, '❯ +'],
   ])('is toggled at %s by %j, and leaves the field visible in a small window', async (id, key, field) => {
@@ -50,9 +50,18 @@ describe('the explanation of a question', () => {
   test('stays open for the next questions', async () => {
     const screen = open('hosts');
     await screen.shows('^Y why');
-    await screen.press('w', KEY.backspace, CTRL_Y);
+    await screen.press(CTRL_Y);
     await answerQuestions(screen, {}, 'topology');
-    await screen.shows('w hide why');
+    await screen.shows('esc hide why');
+  });
+
+  test('is closed by Esc, which goes back only after that', async () => {
+    const screen = open('topology');
+    await screen.shows('^Y why');
+    await screen.press(CTRL_Y, KEY.escape);
+    await screen.shows(/❯ external.*esc back.*\^Y why/s);
+    await screen.press(KEY.escape);
+    await screen.shows('Which hosts');
   });
 });
 
@@ -63,6 +72,18 @@ test('the diagram follows the selected choice without moving the layout', async 
   await screen.press(KEY.down);
   await screen.shows('│ API server │');
   expect(screen.lines()).toHaveLength(height);
+});
+
+test('the topology diagrams and their sentences show the hosts that were entered', async () => {
+  const topology = QUESTIONS.find(({ id }) => id === 'topology');
+  const named = (prefix: string, length: number) => Array.from({ length }, (_, index) => `${prefix}${index + 1}`);
+  const lists = [['attic'], named('nuc', 2), named('raspberrypi-rack-', 3), named('node', 5), named('etcd-', 9)];
+  const rows = lists.flatMap((names) => {
+    const choices = topology?.choices?.({ hosts: names.map((name) => host(name, '10.0.0.1')) }) ?? [];
+    for (const row of choices.flatMap(({ picture = [] }) => picture)) expect(row.length).toBeLessThanOrEqual(56);
+    return choices.flatMap(({ picture = [], failure }) => [...picture, failure, '']);
+  });
+  await expect(rows.join('\n')).toMatchFileSnapshot('topology-pictures.txt');
 });
 
 test('diagrams are at most 50 columns wide and have an ASCII form', () => {

@@ -36,9 +36,9 @@ it('asks for what it does not know of a new CA, and names the flag where it cann
   const rotate = 'certs rotate-ca ./lab.yaml --to existing --dry-run';
   const shown = [
     await cluster.show(rotate),
-    await cluster.show(`${rotate} --ca-file none.crt`),
+    await cluster.show(`${rotate} --ca-file ca/`),
     await cluster.show(`${rotate} --yes`, { isTyped: true }),
-    await cluster.show(rotate, { isTyped: true, input: 'none.crt\n' }),
+    await cluster.show(rotate, { isTyped: true, input: 'ca/\n' }),
   ];
   await expect(shown.join('\n')).toMatchFileSnapshot('rotate-asked.txt');
 });

@@ -73,7 +73,7 @@ describe('single keys of a snapshot', () => {
   test('come back with one key press if they were deleted', async () => {
     const screen = await openCluster({}, 'b', ...TO_RESTORE);
     await screen.shows('❯ 2026-12-20');
-    await screen.press(KEY.tab);
+    await screen.press('\x14');
     await screen.matchesSnapshot('❯ everything deleted here   1 key');
     await screen.press(KEY.enter);
     await screen.shows('Plan for homelab');
@@ -114,7 +114,7 @@ describe('single keys of a snapshot', () => {
     const openSnapshot = async () => ({ table: new Map(), problem: 'The keys of homelab cannot be read now.' });
     const screen = await openCluster({ services: { openSnapshot } }, 'b', ...TO_RESTORE);
     await screen.shows('❯ 2026-12-20');
-    await screen.press(KEY.tab);
+    await screen.press('\x14');
     await screen.shows('It contains no keys.');
     expect(screen.text()).toContain('The keys of homelab cannot be read now.');
   });
@@ -127,7 +127,7 @@ describe('single keys of a snapshot', () => {
       ...TO_RESTORE,
     );
     await screen.shows('revision 1234');
-    await screen.press(KEY.tab);
+    await screen.press('\x14');
     return screen;
   }
 
@@ -143,7 +143,7 @@ describe('single keys of a snapshot', () => {
     await screen.shows(' 2 more not shown');
   });
 
-  test('say why the snapshot cannot be read', () => expectLoadError('openSnapshot', 'b', ...TO_RESTORE, KEY.tab));
+  test('say why the snapshot cannot be read', () => expectLoadError('openSnapshot', 'b', ...TO_RESTORE, '\x14'));
 });
 
 describe('copies of snapshots', () => {
