@@ -9,7 +9,6 @@ import { findQuestion } from '../../src/wizard/sequence.ts';
 import { buildProfile } from '../../src/wizard/to-profile.ts';
 import type { Answers, QuestionId } from '../../src/wizard/types.ts';
 import { validateVaultAddress } from '../../src/wizard/vault-fields.ts';
-import { pretendPlatform } from '../setup/platform.ts';
 import { AT_CA, NO_CONTEXT, startAtCa } from './authority-scenarios.ts';
 import { host, next, play } from './walk.ts';
 

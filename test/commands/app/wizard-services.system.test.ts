@@ -144,5 +144,5 @@ describe('RememberedSecrets', () => {
 
 it('inspectCaFile finds a key file that only root may read', async () => {
   chmodSync(join(home, 'ca.key'), 0);
-  expect((await inspectCaFile({ environment: { HOME: home } }, '~/ca.crt'))?.keyFile).toBe('~/ca.key');
+  expect(await inspectCaFile({ environment: { HOME: home } }, '~/ca.crt')).toHaveProperty('keyFile', '~/ca.key');
 });
