@@ -56,6 +56,8 @@ export type HostProbe =
       next: string[];
       /** The host is reachable but refused the login; another user may work. */
       refusesLogin?: boolean;
+      /** No SSH server answered. */
+      isUnreachable?: boolean;
     };
 
 export interface AuthorityProbe {
@@ -157,6 +159,7 @@ export interface AppServices {
     interaction: Interaction,
     signal: AbortSignal,
     onLost?: (probe: HostProbe) => void,
+    onWait?: (reason: string) => void,
   ): Promise<HostProbe>;
   /** Hosts from ~/.ssh/config and known_hosts. Never rejects. */
   findImportableHosts(): Promise<ImportableHosts>;

@@ -9,10 +9,11 @@ import { wrapClient } from './channel.ts';
 import type { Session } from './connection.ts';
 import { HostKeys } from './host-keys.ts';
 import { Identities } from './identities.ts';
+import { createLocalConnection } from './local.ts';
 import { type AcceptedSecrets, PromptQueue } from './prompter.ts';
 import { SshTransport } from './ssh.ts';
 import type { ProgramLogin } from './ssh-program.ts';
-import { resolveTarget, type SshTarget, type TargetOptions } from './ssh-target.ts';
+import { isOwnLogin, resolveTarget, type SshTarget, type TargetOptions } from './ssh-target.ts';
 import type { ConnectQuestions, Transport } from './transport.ts';
 
 export interface ConnectOptions extends TargetOptions {
@@ -140,7 +141,9 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
     try {
       const target = await (resolving ?? resolveTarget(name, address, ssh, options));
       report(name, 'connecting', `${target.user}@${target.hostname}`);
-      return await openByAnyKey(host, target);
+      if (!isOwnLogin(target, options)) return await openByAnyKey(host, target);
+      report(name, 'connected', t`this computer`);
+      return new SshTransport(createLocalConnection(), target, { prompter, sudoPassword, onClose: async () => {} });
     } catch (thrown) {
       const error = asWizardError(thrown);
       report(name, 'failed', error.message);

@@ -1,11 +1,13 @@
-/** Transport to this machine, for `try` and for profiles that name it. */
+/** Runs commands on this computer: for `try`, local checks, and a member that runs here. */
 
 import { spawn } from 'node:child_process';
+import { EventEmitter } from 'node:events';
 import { WizardError } from '../base/errors.ts';
 import type { Privilege } from '../base/facts.ts';
 import { t } from '../base/language.ts';
 import { quoteAll } from '../base/quote.ts';
 import { isWindows } from '../base/system.ts';
+import type { SshConnection } from './channel.ts';
 import { type RunningCommand, runCommand } from './command.ts';
 import { dialDirectly } from './dial.ts';
 import { buildCommandLine } from './privilege.ts';
@@ -57,6 +59,36 @@ export function createLocalTransport(host: string): Transport {
   return transport;
 }
 
+/** Replaces the SSH connection to a member on this computer, so that sudo and its password work as on any other host. */
+export function createLocalConnection(): SshConnection {
+  const events = new EventEmitter();
+  const running = new Set<RunningCommand>();
+  const end = () => {
+    for (const command of running) void command.stop();
+    events.emit('close');
+  };
+  return {
+    async start(line) {
+      const started = start(line);
+      const stop = () => {
+        // A command under sudo cannot be signaled. It ends when its pipes break.
+        for (const pipe of [started.stdin, started.stdout, started.stderr]) pipe.destroy();
+        started.stop().catch(() => undefined);
+      };
+      const command = { ...started, stop };
+      const forget = () => running.delete(command);
+      running.add(command);
+      started.ended.then(forget, forget);
+      return command;
+    },
+    dial: (address, port, timeoutMs, signal) => dialDirectly(address, port, { timeoutMs, signal }),
+    onError: () => undefined,
+    onClose: (listener) => void events.once('close', listener),
+    end,
+    destroy: end,
+  };
+}
+
 /** Without a change of account the script keeps the PATH that started this program. Debian leaves the sbin folders out of it. */
 const buildOwnCommandLine = (script: string, args: readonly string[] = []): string =>
   `PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin; exec ${quoteAll(['sh', '-c', script, 'sh', ...args])}`;
@@ -71,7 +103,7 @@ async function probe(host: string, { signal, timeoutMs }: ExecOptions): Promise<
   return code === 10 ? 'sudo' : code === 11 ? 'doas' : 'none';
 }
 
-function start(line: string): RunningCommand {
+function start(line: string): RunningCommand & { stop(): Promise<void> } {
   // Its own process group, so that everything that the script started can be ended together.
   const child = spawn('sh', ['-c', line], { detached: true, env: buildChildEnvironment(), cwd: '/', stdio: 'pipe' });
   // A command that does not read all input closes the pipe. Its exit status decides.

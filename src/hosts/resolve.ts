@@ -1,4 +1,6 @@
 import { lookup } from 'node:dns/promises';
+import { hostname } from 'node:os';
+import { listOwnAddresses } from './own-addresses.ts';
 
 /** A resolver may take 30 seconds to report a failure. */
 const LOOKUP_TIMEOUT_MS = 4_000;
@@ -14,4 +16,12 @@ export async function resolveAddresses(name: string): Promise<string[]> {
     () => [], // unknown name or no resolver
   );
   return Promise.race([asked, late]).finally(() => clearTimeout(timer));
+}
+
+/** The addresses at which other hosts reach a host. This computer's own names usually resolve to loopback addresses. */
+export async function resolveHostAddresses(name: string): Promise<string[]> {
+  if (name.toLowerCase() === 'localhost') return listOwnAddresses();
+  const found = await resolveAddresses(name);
+  const isOwnName = name.toLowerCase() === hostname().toLowerCase().split('.')[0];
+  return isOwnName ? [...found, ...listOwnAddresses()] : found;
 }

@@ -8,6 +8,7 @@ import { t } from '../base/language.ts';
 import { quoteAll } from '../base/quote.ts';
 import { isWindows } from '../base/system.ts';
 import type { SshSettings } from '../profile/schema.ts';
+import { listOwnAddresses } from './own-addresses.ts';
 import { readSshConfig, splitPaths } from './ssh-config.ts';
 
 export interface IdentityFile {
@@ -47,6 +48,13 @@ export interface SshTarget {
 export interface TargetOptions {
   environment: NodeJS.ProcessEnv;
 }
+
+/** Logging in would only lead to this computer and the current user, so no SSH server, host key or password is needed. */
+export const isOwnLogin = ({ hostname, port, user, jump }: SshTarget, { environment }: TargetOptions): boolean =>
+  port === 22 &&
+  jump.length === 0 &&
+  listOwnAddresses().includes(hostname) &&
+  user === (environment.USER ?? userInfo().username);
 
 /** ssh tries these without any configuration. */
 export const DEFAULT_KEYS = ['id_ed25519', 'id_ecdsa', 'id_rsa'] as const;

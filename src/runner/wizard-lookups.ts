@@ -17,8 +17,8 @@ export const createWizardLookups = (io: CommandIo): Lookups => ({
   checkDownload: async (version) => (await import('../engine/archive/newest-release.ts')).checkDownload(version, io),
   readHostFile: async (path) => (await import('./host-file.ts')).readHostFile(path, io.environment.HOME || undefined),
   async resolveNames(names) {
-    const { resolveAddresses } = await import('../hosts/resolve.ts');
-    const found = names.map(async (name) => [name.toLowerCase(), await resolveAddresses(name)] as const);
+    const { resolveHostAddresses } = await import('../hosts/resolve.ts');
+    const found = names.map(async (name) => [name.toLowerCase(), await resolveHostAddresses(name)] as const);
     return Object.fromEntries(await Promise.all(found));
   },
 });

@@ -75,7 +75,12 @@ function addEntries(
   const hasLines = new Set(entries.map(({ line }) => line)).size > 1;
   for (const [index, { host, text = '', line }] of entries.entries()) {
     const login = text === '' ? undefined : hosts.at(-1)?.ssh.user;
-    const outcome = 'problem' in host ? fail(host.problem) : toHostAnswer(host, hosts, resolved, login);
+    const outcome =
+      'problem' in host
+        ? fail(host.problem)
+        : text !== '' && isThisComputer(host)
+          ? toOwnHost(host, hosts, resolved)
+          : toHostAnswer(host, hosts, resolved, login);
     if (outcome.ok) {
       hosts.push(outcome.value);
       continue;
@@ -89,6 +94,23 @@ function addEntries(
     });
   }
   return { hosts, failed, ...(note !== undefined && { note }) };
+}
+
+/** The name under which this computer's network addresses are looked up. */
+export const THIS_COMPUTER = 'localhost';
+
+/** With a port or a bastion, a loopback address leads to another computer. */
+const isThisComputer = ({ address, ssh }: ListedHost): boolean =>
+  /^(localhost|127\.0\.[01]\.1|::1)$/i.test(address) && ssh?.port === undefined && ssh?.jump === undefined;
+
+/** It keeps the current user instead of taking the login of the host before it. */
+function toOwnHost(host: ListedHost, hosts: readonly HostAnswer[], resolved: ResolvedNames): Result<HostAnswer> {
+  const found = resolved[THIS_COMPUTER];
+  if (found === undefined) return { ok: false, message: validateAddress(host.address) ?? '', name: THIS_COMPUTER };
+  const address = pickReachableAddress(found);
+  if (address === undefined) return fail(t`This computer cannot be a host: it needs Linux and a network address.`);
+  const name = host.name?.toLowerCase() === THIS_COMPUTER ? undefined : host.name;
+  return toHostAnswer({ ...host, name, address }, hosts, resolved, undefined);
 }
 
 function toHostAnswer(

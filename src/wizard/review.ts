@@ -9,6 +9,7 @@ import { findBetterRelease, listInstallHints } from './automatic-install.ts';
 import { canIssueIntermediate, hasCaKey } from './ca-capabilities.ts';
 import { findConsumersWithoutClient, listConsumers } from './consumers.ts';
 import { findChosenCa } from './found-ca.ts';
+import { describeLocalNames } from './questions/names.ts';
 import { listSanHints } from './sans.ts';
 import type { Answers, Hint } from './types.ts';
 import { isPlainHttp } from './vault-fields.ts';
@@ -30,14 +31,13 @@ export const listHints = (answers: Answers): Hint[] => [
   ...listSanHints(answers).map(({ severity, text }) => ({ severity, text })),
 ];
 
-function listHostHints({ hosts = [], addressing }: Answers): Hint[] {
-  const local = hosts.flatMap((each) => each.dnsNames).filter((name) => name.toLowerCase().endsWith('.local'));
+function listHostHints(answers: Answers): Hint[] {
+  const { hosts = [] } = answers;
+  const local = describeLocalNames(answers);
   const even = describeEvenCount(hosts.length);
   const zones = findCriticalZones(hosts);
   return flatten([
-    addressing === 'dns' &&
-      local.length > 0 &&
-      warn(t`${local.join(', ')}: etcd does not use mDNS, so .local names work only if a DNS server resolves them.`),
+    local !== undefined && warn(local),
     hosts.length === 2 && warn(t`2 members are less reliable than 1: if either is down, all writes fail. Use 1 or 3.`),
     even !== undefined && note(even),
     hosts.length > 7 &&

@@ -164,3 +164,16 @@ it('a host that refuses the login stays in the list, and can be edited', async (
     ]
   `);
 });
+
+it.each([
+  ['retried and removed', ['', '', '', '2', ''], ['pi1'], 2],
+  ['kept', ['', '3'], ['pi1', 'pi2'], 1],
+])('a host that is not responding is %s', async (_outcome, answers, names, checks) => {
+  const { text, profile } = await walkWizard(
+    { hosts: ['10.0.0.1 10.0.0.2', ...answers] },
+    { listFailed: (hosts) => hosts.slice(1).map((host) => ({ host, isUnreachable: true })) },
+  );
+  expect(text).toContain('pi2 is not responding: retry, remove it, or continue?');
+  expect(text.match(/Checking pi2/g)).toHaveLength(checks);
+  expect(profile.hosts.map(({ name }) => name)).toEqual(names);
+});

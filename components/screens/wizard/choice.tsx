@@ -101,7 +101,7 @@ function renderHead({ isRequired }: Choice, selected: boolean, checked: boolean 
 }
 
 /** Details are beside the names if they fit, otherwise below. */
-function renderOptions(options: readonly Option[], cells: number): Rows {
+export function renderOptions(options: readonly Option[], cells: number): Rows {
   const label = Math.max(0, ...options.map(({ name }) => width(name))) + 3;
   const isBeside = options.every(({ head, detail }) => width(head) + label + width(detail) < cells);
   return options.map(({ head, name, detail }) =>

@@ -3,9 +3,11 @@
 import { t } from '../../../src/base/language.ts';
 import { flatten } from '../../../src/base/nested.ts';
 import type { WindowSize } from '../../../src/terminal/ink.ts';
+import { wrap } from '../../../src/terminal/width.ts';
 import { formatLogin } from '../../../src/wizard/hosts.ts';
 import type { suggestHosts } from '../../../src/wizard/import.ts';
-import type { HostAnswer } from '../../../src/wizard/types.ts';
+import { describeAddressing, describeLocalNames } from '../../../src/wizard/questions/names.ts';
+import type { Answers, HostAnswer } from '../../../src/wizard/types.ts';
 import { fitsTallWindow } from '../../frame.tsx';
 import {
   bad,
@@ -14,6 +16,7 @@ import {
   fitWidth,
   type Line,
   line,
+  notice,
   ok,
   paragraph,
   type Rows,
@@ -26,6 +29,8 @@ import {
 } from '../../lines.ts';
 import type { ProbeState, Probes } from './probes.ts';
 
+const MAX_NAME_CELLS = 24;
+
 /** @param row the selected host */
 export function renderHosts(
   hosts: readonly HostAnswer[],
@@ -35,6 +40,7 @@ export function renderHosts(
 ): Rows {
   const name = Math.min(20, Math.max(6, ...hosts.map((each) => width(each.name))));
   const address = Math.max(10, ...hosts.map((each) => width(formatLogin(each)))) + 2;
+  const dnsName = Math.min(MAX_NAME_CELLS, Math.max(0, ...hosts.map((each) => width(each.dnsNames[0] ?? ''))));
   const zone = Math.min(12, Math.max(0, ...hosts.map((each) => width(each.zone ?? ''))));
   const isOnlyFailure = hosts.filter((each) => probes.get(each)?.state === 'failed').length === 1;
   const renderHost = (each: HostAnswer, index: number, isOpen: boolean) => {
@@ -46,6 +52,7 @@ export function renderHosts(
       fitWidth(isChosen ? bold(each.name) : each.name, name),
       '  ',
       fitWidth(formatLogin(each), address),
+      dnsName > 0 && line(fitWidth(each.dnsNames[0] ?? '', dnsName), '  '),
       zone > 0 && line(fitWidth(dim(each.zone ?? ''), zone), '  '),
     );
     const found = renderProbe(probe);
@@ -62,6 +69,24 @@ export function renderHosts(
   return fitsTallWindow(open.length, rows) ? open : hosts.map((each, index) => renderHost(each, index, false));
 }
 
+export function renderNamesRow(answers: Answers, isChosen: boolean, columns: number): Rows {
+  const head = line(' ', renderPointer(isChosen), isChosen ? bold(t`DNS names`) : t`DNS names`, '  ');
+  const [first, ...more] = wrap(describeAddressing(answers), Math.max(10, columns - width(head) - 1));
+  const warning = describeLocalNames(answers);
+  return [
+    line(head, dim(first ?? '')),
+    more.map((text) => line(' '.repeat(width(head)), dim(text))),
+    warning !== undefined && notice('warn', warning, columns - 2, 5),
+  ];
+}
+
+/** Why each of these hosts failed, and what to do about the first one. */
+export const renderFailures = (hosts: readonly HostAnswer[], probes: Probes, columns: number): Rows =>
+  hosts.map((host, index) => [
+    line('   ', host.name, '  ', formatLogin(host), '  ', renderProbe(probes.get(host))),
+    renderProbeDetails(probes.get(host), index === 0, true, columns),
+  ]);
+
 /** One line: all hosts with their sources if that fits, otherwise as many names as fit. */
 export function renderSuggestions(hosts: ReturnType<typeof suggestHosts>, cells: number): Line {
   const names = hosts.map(({ label }) => label);
@@ -76,7 +101,8 @@ export function renderSuggestions(hosts: ReturnType<typeof suggestHosts>, cells:
 function renderProbe(probe: ProbeState | undefined): Span {
   if (probe?.state === 'running' && probe.asks !== undefined)
     return warn(`▲ ${probe.asks === 'host-key' ? t`unknown host key: press Enter` : t`needs a password: press Enter`}`);
-  if (probe === undefined || probe.state === 'running') return dim(t`${spinner} connecting`);
+  if (probe === undefined || probe.state === 'running')
+    return dim(t`${spinner} connecting: ${probe?.reason ?? t`waiting for SSH to respond`}`);
   if (probe.state === 'failed') return bad(`✗ ${probe.what}`);
   return probe.warnings.length > 0 ? warn(`▲ ${probe.summary}`) : ok(`● ${probe.summary}`);
 }
@@ -102,12 +128,13 @@ function renderProbeDetails(
   ];
 }
 
-/** DNS names, and further addresses that clients may use. */
+/** DNS names that do not fit into the row, and further addresses that clients may use. */
 function renderAddresses({ address, dnsNames, addresses = [] }: HostAnswer, columns: number): Rows {
   const further = addresses.filter((each) => each.address.toLowerCase() !== address.toLowerCase());
   const also = further.map((each) => `${each.address} (${each.interface})`).join(', ');
   return [
-    dnsNames.length > 0 && line('     ', dim(dnsNames.join(' '))),
+    (dnsNames.length > 1 || width(dnsNames[0] ?? '') > MAX_NAME_CELLS) &&
+      paragraph(dnsNames.join(' '), columns - 2, { indent: 5, role: 'dim' }),
     also !== '' && paragraph(t`also has ${also}`, columns - 7, { indent: 5, role: 'dim' }),
   ];
 }

@@ -3,7 +3,7 @@
 import { type ReactNode, useEffect, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
-import { findUnresolvedNames } from '../../../src/wizard/host-lines.ts';
+import { findUnresolvedNames, THIS_COMPUTER } from '../../../src/wizard/host-lines.ts';
 import { lookUpHosts, needsLookup } from '../../../src/wizard/host-lookups.ts';
 import { type ImportableHosts, suggestHosts } from '../../../src/wizard/import.ts';
 import type { HostAnswer, HostField, ResolvedNames } from '../../../src/wizard/types.ts';
@@ -14,8 +14,9 @@ import { useLoaded } from '../../use-loaded.ts';
 import { useTextInput } from '../../widgets/text-input.ts';
 import { renderMessage } from './common.ts';
 import { HostForm } from './host-form.tsx';
-import { renderHosts, renderSuggestions } from './host-rows.ts';
+import { renderHosts, renderNamesRow, renderSuggestions } from './host-rows.ts';
 import { ImportList } from './import-list.tsx';
+import { HostNames } from './names.tsx';
 import type { Probes } from './probes.ts';
 import { QuestionFrame, type QuestionProps } from './question-frame.tsx';
 
@@ -32,6 +33,7 @@ export function HostsQuestion(props: HostsProps): ReactNode {
   const hosts = state.answers.hosts ?? [];
   const [editing, setEditing] = useState<{ index: number; field?: HostField }>();
   const [importing, setImporting] = useState(false);
+  const [isNaming, setNaming] = useState(false);
   const known = useLoaded(services.findImportableHosts).value;
   // The line to add hosts is the last row and initially selected.
   const [row, setRow] = useState(Number.POSITIVE_INFINITY);
@@ -51,6 +53,7 @@ export function HostsQuestion(props: HostsProps): ReactNode {
         }}
       />
     );
+  if (isNaming) return <HostNames {...props} onDone={() => setNaming(false)} />;
   if (editing !== undefined && hosts[editing.index] !== undefined)
     return <HostForm {...props} hosts={hosts} {...editing} onDone={() => setEditing(undefined)} />;
   return (
@@ -62,19 +65,26 @@ export function HostsQuestion(props: HostsProps): ReactNode {
       setRow={setRow}
       onEdit={(index, field) => setEditing({ index, field })}
       onImport={() => setImporting(true)}
+      onNames={() => {
+        setRow(Number.POSITIVE_INFINITY);
+        setNaming(true);
+      }}
     />
   );
 }
+
+const NAMES_ROW = -1;
 
 interface HostListProps extends HostsProps {
   hosts: readonly HostAnswer[];
   /** Hosts that this computer knows. */
   known: ImportableHosts | undefined;
-  /** Selected row; after the last host: the line to add one. */
+  /** Selected row; after the last host: the line to add one; NAMES_ROW: the DNS names below it. */
   selected: number;
   setRow(row: number): void;
   onEdit(index: number, field?: HostField): void;
   onImport(): void;
+  onNames(): void;
 }
 
 function HostList(props: HostListProps): ReactNode {
@@ -93,7 +103,10 @@ function HostList(props: HostListProps): ReactNode {
   const suggested = known === undefined || !isAdding ? [] : suggestHosts(known, hosts, typed);
   const [first] = typed === '' ? [] : suggested;
   const toImport = { hint: t`import`, help: t`pick from known hosts`, run: onImport };
-  const move = (by: number) => setRow(Math.max(0, Math.min(hosts.length, row + by)));
+  const move = (by: number) => {
+    const to = (row === NAMES_ROW ? hosts.length + 1 : row) + by;
+    setRow(to > hosts.length && hosts.length > 0 ? NAMES_ROW : Math.max(0, to));
+  };
   useBindings([
     isAdding && [
       typed.trim() !== ''
@@ -110,6 +123,7 @@ function HostList(props: HostListProps): ReactNode {
             },
           },
     ],
+    row === NAMES_ROW && { keys: ['enter', 'e'], hint: t`edit`, run: props.onNames },
     host !== undefined && [
       { keys: ['i'], ...toImport },
       {
@@ -136,7 +150,7 @@ function HostList(props: HostListProps): ReactNode {
     hosts.length > 0 && {
       keys: ['up'],
       label: '↑↓',
-      hint: isAdding ? t`host list` : t`move`,
+      hint: t`move`,
       help: t`up to the list, to edit or remove hosts`,
       run: () => move(-1),
     },
@@ -154,6 +168,7 @@ function HostList(props: HostListProps): ReactNode {
           accent('+ '),
           isAdding ? input.field(columns - 6) : dim(typed === '' ? t`add a host` : typed),
         ),
+        hosts.length > 0 && renderNamesRow(state.answers, row === NAMES_ROW, columns),
         BLANK,
         state.notice !== undefined && notice('warn', state.notice, columns - 4, 3),
         status === false
@@ -201,7 +216,11 @@ function useHostField({ state, dispatch, services, hosts, setRow }: HostListProp
   const status =
     pending ||
     (isLookup &&
-      (names.length > 0 ? t`Press Enter to resolve ${names.join(', ')}.` : t`Press Enter to read this file.`));
+      (names.join() === THIS_COMPUTER
+        ? t`Press Enter to add this computer.`
+        : names.length > 0
+          ? t`Press Enter to resolve ${names.join(', ')}.`
+          : t`Press Enter to read this file.`));
   // Lines that were entered during a lookup are added after it.
   const [isQueued, setQueued] = useState(false);
   useEffect(() => {

@@ -1,10 +1,13 @@
 /** Logs in to the wizard's hosts. Their prompts are answered in one go, after the user has completed the list. */
 import { useEffect, useState } from 'react';
+import { listFailedHosts, removeFailed } from '../../../src/wizard/failed-hosts.ts';
 import { formatOtherUser, toProfileHost } from '../../../src/wizard/hosts.ts';
 import type { HostAnswer, WizardAction } from '../../../src/wizard/types.ts';
 import type { PromptQueue } from '../../prompt-queue.ts';
 import type { AppServices } from '../../services.ts';
 import { useProbes } from './probes.ts';
+
+export type Logins = ReturnType<typeof useLogins>;
 
 export function useLogins(
   services: AppServices,
@@ -23,7 +26,14 @@ export function useLogins(
   const [notice, setNotice] = useState('');
   // A probe starts a moment after its host was added or changed.
   const isConnecting = hosts.some((each) => (probes.get(each)?.state ?? 'running') === 'running');
-  const failed = hosts.filter((each) => probes.get(each)?.state === 'failed');
+  const failed = listFailedHosts(hosts, probes.get);
+  /** The list is complete, and the user decides about the hosts that failed. */
+  const [isDeciding, setDeciding] = useState(false);
+  const proceed = () => (failed.length > 0 ? setDeciding(true) : dispatch({ type: 'next' }));
+  const retry = () => {
+    for (const { host } of failed) probes.restart(host);
+    setWaiting(true);
+  };
 
   // biome-ignore lint/correctness/useExhaustiveDependencies: runs when the last probe has ended
   useEffect(() => {
@@ -31,23 +41,37 @@ export function useLogins(
     const { consent } = prompts;
     if (isWaiting && !hasRetried && consent?.isForAll && failed.length > 0 && failed.length < hosts.length) {
       setRetried(true);
-      failed.forEach(probes.restart);
+      retry();
       return;
     }
     setRetried(false);
-    if (isWaiting && failed.length === 0) dispatch({ type: 'next' });
+    if (isWaiting) proceed();
     setWaiting(false);
     prompts.consent = undefined;
     if (consent?.usesKey) void services.installLoginKey(hosts.map(toProfileHost), prompts.interaction).then(setNotice);
   }, [isWaiting, isConnecting, hasRetried]);
 
   return {
+    hosts,
     probes,
+    failed,
+    isDeciding,
     isWaiting,
     notice,
     /** Continues with the next question, at once or when all hosts have accepted the login. */
-    finish: () => (isConnecting ? setWaiting(true) : dispatch({ type: 'next' })),
-    stopWaiting: () => setWaiting(false),
+    finish: () => (isConnecting ? setWaiting(true) : proceed()),
+    /** Returns to the list. */
+    cancel(): void {
+      setWaiting(false);
+      setDeciding(false);
+    },
+    /** @param choice a value of `askAboutFailed` */
+    decide(choice: string | undefined): void {
+      setDeciding(false);
+      if (choice === 'retry') retry();
+      else if (choice === 'remove') removeFailed(hosts, failed).forEach(dispatch);
+      else dispatch({ type: 'next' });
+    },
     /** Applies to all hosts that have not accepted the present user. */
     changeUser(user: string): void {
       for (const [index, host] of hosts.entries()) {

@@ -1,7 +1,8 @@
 import type { ReactNode } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
-import type { ResolvedNames } from '../../../src/wizard/types.ts';
+import { findQuestion } from '../../../src/wizard/sequence.ts';
+import type { ResolvedNames, WizardAction } from '../../../src/wizard/types.ts';
 import { renderBelow } from './common.ts';
 import { useHostFields } from './fields.ts';
 import { QuestionFrame, type QuestionProps } from './question-frame.tsx';
@@ -41,4 +42,23 @@ export function NamesQuestion(props: QuestionProps & { resolvedNames: ResolvedNa
     },
   );
   return <QuestionFrame {...props} lines={[lines, renderBelow(props, columns)]} />;
+}
+
+/** The same fields, opened from the host list. Names are optional there. Once all hosts have one, the user can choose to use them. */
+export function HostNames({
+  onDone,
+  ...props
+}: QuestionProps & { resolvedNames: ResolvedNames; onDone(): void }): ReactNode {
+  const hasAll = props.state.answers.hosts?.every(({ dnsNames }) => dnsNames.length > 0);
+  const dispatch = (action: WizardAction) => {
+    if (action.type === 'editHost') props.dispatch(action);
+    if (action.type !== 'next') return;
+    onDone();
+    if (hasAll) props.dispatch({ type: 'edit', id: 'addressing' });
+  };
+  const question = {
+    ...(findQuestion('names') ?? props.question),
+    hint: () => t`optional; separate several names with spaces`,
+  };
+  return <NamesQuestion {...props} question={question} message={undefined} dispatch={dispatch} onBack={onDone} />;
 }

@@ -9,8 +9,8 @@ import type { Prompt, PromptQueue } from '../../prompt-queue.ts';
 import type { AppServices, HostProbe } from '../../services.ts';
 import { useLatest } from '../../use-latest.ts';
 
-/** `asks` is the prompt that the test is waiting for. */
-export type ProbeState = HostProbe | { state: 'running'; asks?: Prompt['kind'] | undefined };
+/** What a running test is waiting for: the answer to a prompt (`asks`), or the host (`reason`). */
+export type ProbeState = HostProbe | { state: 'running'; asks?: Prompt['kind'] | undefined; reason?: string };
 
 export type Probes = ReturnType<typeof useProbes>;
 
@@ -36,7 +36,8 @@ export function useProbes(
     };
     // Keep the connection open to notice when the host is unplugged.
     const interaction = prompts.createInteraction(controller.signal, (asks) => show({ state: 'running', asks }));
-    void services.probeHost(toProfileHost(host), interaction, controller.signal, show).then((probe) => {
+    const onWait = (reason: string) => show({ state: 'running', reason });
+    void services.probeHost(toProfileHost(host), interaction, controller.signal, show, onWait).then((probe) => {
       if (controller.signal.aborted) return;
       show(probe);
       // After a failed test, earlier results stay valid.

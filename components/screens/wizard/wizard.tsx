@@ -8,7 +8,7 @@ import { acceptDefaults } from '../../../src/wizard/sequence.ts';
 import type { Question, WizardContext, WizardDraft } from '../../../src/wizard/types.ts';
 import { Frame } from '../../frame.tsx';
 import { LEVEL, useBindings } from '../../keys.tsx';
-import { bold, dim, line, paragraph, spinner } from '../../lines.ts';
+import { bold, dim, line } from '../../lines.ts';
 import { type PromptQueue, usePrompt } from '../../prompt-queue.ts';
 import { renderSteps, type StepName } from '../../steps.ts';
 import { useLoaded } from '../../use-loaded.ts';
@@ -17,6 +17,7 @@ import { PromptScreen } from '../prompt-screen.tsx';
 import { CheckQuestion } from './check.tsx';
 import { type CaCheck, useCaCheck } from './check-state.ts';
 import { ChoiceQuestion } from './choice.tsx';
+import { ConnectingScreen, FailedHostsQuestion } from './connecting.tsx';
 import { type HostsProps, HostsQuestion } from './hosts.tsx';
 import { LineQuestion } from './line.tsx';
 import { useLogins } from './logins.ts';
@@ -82,24 +83,23 @@ function WizardQuestions(props: WizardProps & { context: WizardContext; draft: W
         run: startOver,
       },
     ],
-    { active: error === undefined && !logins.isWaiting, level: LEVEL.seldom },
+    { active: error === undefined && !logins.isWaiting && !logins.isDeciding, level: LEVEL.seldom },
   );
 
   if (error !== undefined) return <ErrorScreen error={error} onBack={dismissError} />;
   // The CA check has nothing else to show while it waits for an answer.
   if ((logins.isWaiting || question.kind === 'check') && prompt !== undefined)
     return <PromptScreen prompt={prompt} consent={{ isForAll: true, usesKey: true }} onUser={logins.changeUser} />;
-  if (logins.isWaiting) return <ConnectingScreen onBack={logins.stopWaiting} />;
   const title =
     settingsOf === undefined
       ? renderSteps(hosts.length === 0 ? 'hosts' : getStep(question), columns - 2)
       : line(bold(settingsOf), dim(t`   settings`));
+  if (logins.isWaiting) return <ConnectingScreen title={title} logins={logins} />;
   // The topology is the first question after the logins.
   const notice = question.id === 'topology' ? logins.notice : '';
-  return renderQuestion(
-    { state, question, dispatch, onBack, title, message: getMessage(state), notice, isWhyShown, showWhy },
-    { services, probes: logins.probes, resolvedNames, check, onDone: logins.finish },
-  );
+  const shared = { state, question, dispatch, onBack, title, message: getMessage(state), notice, isWhyShown, showWhy };
+  if (logins.isDeciding) return <FailedHostsQuestion {...shared} logins={logins} />;
+  return renderQuestion(shared, { services, probes: logins.probes, resolvedNames, check, onDone: logins.finish });
 }
 
 function renderQuestion(
@@ -135,17 +135,3 @@ function renderQuestion(
 /** Questions that are only reached from the settings count as the plan step. */
 const getStep = ({ id, step }: Question): StepName =>
   id === 'hosts' || id === 'topology' ? id : step === 'authority' || step === 'certificates' ? 'certificates' : 'plan';
-
-/** Has no text field, so that a password that is typed too early is not shown. */
-function ConnectingScreen({ onBack }: { onBack(): void }): ReactNode {
-  const { columns } = useWindowSize();
-  useBindings({ keys: ['escape'], hint: t`back`, run: onBack });
-  return (
-    <Frame
-      title={line(bold(t`Connecting`))}
-      body={paragraph(t`${spinner} Any prompts from the hosts will appear here.`, columns - 2, {
-        indent: 1,
-      })}
-    />
-  );
-}

@@ -2,11 +2,13 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { isIPv4 } from 'node:net';
-import { networkInterfaces } from 'node:os';
+import { hostname, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { t } from '../../base/language.ts';
 import { splitLines } from '../../base/system.ts';
+import { listOwnAddresses } from '../../hosts/own-addresses.ts';
 import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
+import { pickReachableAddress } from '../../wizard/host-lines.ts';
 import type { ImportableHost } from '../../wizard/import.ts';
 
 /** Files that block advertisements have 100,000 lines, all with the same few addresses. */
@@ -18,11 +20,16 @@ const RASPBERRY_PI = /^(?:28:cd:c1|2c:cf:67|b8:27:eb|d8:3a:dd|dc:a6:32|e4:5f:01)
 /** No other host can reach them, or all hosts are meant. */
 const NO_HOST = /^(?:0|127|169\.254|22[4-9]|2[3-5]\d)\./;
 
-/** @returns the hosts of /etc/hosts, then Raspberry Pis nearby, then all other neighbours */
+/** @returns the hosts of /etc/hosts, then Raspberry Pis nearby, then all other neighbors, then this computer */
 export async function listNearbyHosts(environment: NodeJS.ProcessEnv): Promise<ImportableHost[]> {
   const [named, neighbours] = await Promise.all([readHostsFile(environment), readNeighbours()]);
   const own = new Set(Object.values(networkInterfaces()).flatMap((all) => (all ?? []).map(({ address }) => address)));
-  return [...parseHostsFile(named), ...parseNeighbours(neighbours)].filter(({ host }) => !own.has(host.address));
+  const others = [...parseHostsFile(named), ...parseNeighbours(neighbours)].filter(
+    ({ host }) => !own.has(host.address),
+  );
+  const address = pickReachableAddress(listOwnAddresses());
+  if (address === undefined) return others;
+  return [...others, { from: hostname(), model: t`this computer`, host: { name: '', address, dnsNames: [], ssh: {} } }];
 }
 
 export function parseHostsFile(text: string): ImportableHost[] {

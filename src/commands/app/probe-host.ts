@@ -10,6 +10,7 @@ import { quote } from '../../base/quote.ts';
 import { getGoArch } from '../../etcd/arch.ts';
 import { findEtcdSource } from '../../etcd/packages.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import { INTERNAL_INTERFACE, listOwnAddresses } from '../../hosts/own-addresses.ts';
 import { getRootAccessCommand } from '../../hosts/service-commands.ts';
 import type { ConnectQuestions } from '../../hosts/transport.ts';
 import { isPackageDefault } from '../../plan/foreign-etcd.ts';
@@ -29,6 +30,7 @@ const KEEPALIVE_MS = 2_000;
 /**
  * @param onLost absent: disconnects after the test. Otherwise the connection stays open until the signal aborts, and this
  *   is called if it ends earlier, because the host was unplugged or shut down
+ * @param onWait called with what the test is waiting for
  * @throws WizardError if the host cannot be reached or inspected
  */
 export async function probeHost(
@@ -37,6 +39,7 @@ export async function probeHost(
   questions: ConnectQuestions,
   signal: AbortSignal,
   onLost?: () => void,
+  onWait?: (reason: string) => void,
 ): Promise<HostProbe> {
   const { openTransport } = await import('../../hosts/connect.ts');
   const { gatherFacts } = await import('../../hosts/facts.ts');
@@ -45,11 +48,13 @@ export async function probeHost(
   const transport = await openTransport(hostSchema.parse(host), {
     ...buildConnectOptions(io, questions, signal),
     keepaliveMs: KEEPALIVE_MS,
+    onWait: (_host, reason) => onWait?.(reason),
     onEnd: () => {
       ended = true;
       if (watching && !signal.aborted) onLost?.();
     },
   });
+  onWait?.(t`checking the system`);
   try {
     const facts = await gatherFacts(
       transport,
@@ -63,7 +68,9 @@ export async function probeHost(
     if (watching) signal.addEventListener('abort', () => void transport.close(), { once: true });
     return {
       state: 'ok',
-      summary: formatSummary(facts),
+      summary: listOwnAddresses().includes(host.address)
+        ? t`this computer: ${formatSummary(facts)}`
+        : formatSummary(facts),
       warnings: listWarnings(facts, host.address),
       arch: cleanLine(getGoArch(facts)),
       addresses: listReachableAddresses(facts),
@@ -93,10 +100,6 @@ const shortenOsName = (name: string): string =>
   cleanLine(name)
     .replace(' GNU/Linux', '')
     .replace(/ \([^)]*\)$/, '');
-
-/** Interfaces of containers and virtual machines, unreachable from other hosts. */
-const INTERNAL_INTERFACE =
-  /^(lo|docker|br-|veth|cni|cbr|flannel|cali|cilium|kube|nodelocaldns|tunl|virbr|vxlan|weave|lxc|lxd|podman)/;
 
 /** Addresses that other hosts can reach. Temporary IPv6 addresses are left out unless etcd listens on them. */
 function listReachableAddresses(facts: HostFacts): HostAddress[] {

@@ -9,10 +9,10 @@ export const createProbeServices = (
   io: CommandIo,
   remembered: RememberedSecrets,
 ): Pick<AppServices, 'probeHost' | 'probeAuthority'> => ({
-  async probeHost(host, interaction, signal, onLost): Promise<HostProbe> {
+  async probeHost(host, interaction, signal, onLost, onWait): Promise<HostProbe> {
     try {
       const { probeHost } = await import('./probe-host.ts');
-      return await probeHost(io, host, interaction, signal, onLost && (() => onLost(CONNECTION_LOST)));
+      return await probeHost(io, host, interaction, signal, onLost && (() => onLost(CONNECTION_LOST)), onWait);
     } catch (thrown) {
       return toFailedProbe(asWizardError(thrown));
     }
@@ -40,6 +40,7 @@ const CONNECTION_LOST: HostProbe = {
   what: t`connection lost`,
   why: t`The host is unplugged or powered off, or the network is down. You can continue in the meantime.`,
   next: [],
+  isUnreachable: true,
 };
 
 /** Leaves out the host's name and address, which are shown next to it. */
@@ -49,4 +50,5 @@ const toFailedProbe = ({ code, message, why, next, step }: WizardError): HostPro
   why,
   next: [...next],
   refusesLogin: code === 'authentication',
+  isUnreachable: code === 'connect',
 });

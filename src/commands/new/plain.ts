@@ -15,7 +15,8 @@ import { createInteraction } from '../../frontends/run.ts';
 import { formatError } from '../../frontends/text.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { wrapLines } from '../../terminal/plain-lines.ts';
-import { toProfileHost } from '../../wizard/hosts.ts';
+import { listFailedHosts } from '../../wizard/failed-hosts.ts';
+import { getProbeKey, toProfileHost } from '../../wizard/hosts.ts';
 import { listAskedQuestions } from '../../wizard/sequence.ts';
 import { buildProfile } from '../../wizard/to-profile.ts';
 import type { Answers, WizardDraft } from '../../wizard/types.ts';
@@ -38,14 +39,17 @@ export async function runPlainWizard(
   const prompter = createPrompter(io);
   const interaction = await createInteraction(io);
   const context = await services.loadWizardContext();
+  const probes = new Map<string, HostProbe>();
   const answers = await askWizardQuestions(prompter, {
     ...services,
     context: { ...context, takenNames: context.takenNames.filter((name) => name !== before) },
     ...(preset === undefined ? { draft: await services.loadDraft() } : { preset }),
+    // Scripts that pipe their answers are asked nothing more.
+    listFailed: (hosts) => (io.interactive ? listFailedHosts(hosts, (host) => probes.get(getProbeKey(host))) : []),
     probeHost: async (host) => {
       const probe = await services.probeHost(toProfileHost(host), interaction, io.signal);
       const lines = wrapLines(formatProbe(host.name, probe), prompter.cells);
-      // Scripts that pipe their answers are asked nothing more.
+      probes.set(getProbeKey(host), probe);
       if (probe.state === 'failed') return { lines, refusesLogin: io.interactive && probe.refusesLogin };
       const { ca, arch, addresses, etcd } = probe;
       return {

@@ -4,6 +4,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { describeDnsMismatch } from '../../wizard/dns-mismatch.ts';
+import { askAboutFailed, removeFailed } from '../../wizard/failed-hosts.ts';
 import { isListStart } from '../../wizard/host-lists/read.ts';
 import { lookUpHosts, needsLookup } from '../../wizard/host-lookups.ts';
 import { formatHost, formatHostField, formatOtherUser, getProbeKey, HOST_FIELDS } from '../../wizard/hosts.ts';
@@ -56,7 +57,7 @@ export async function askHosts(
   if (typed === 'i') return askImports(prompter, state, options);
   const jump = handleShortcut(prompter, state, typed, rejected);
   if (jump !== undefined) return jump;
-  if (typed === '') return printError(prompter, reduce(state, { type: 'next', text: '' }));
+  if (typed === '') return finishHosts(prompter, state, options);
   const text = isListStart(typed) ? [typed, ...prompter.takePasted()].join('\n') : typed;
   const found = needsLookup(text, hosts) ? await lookUpHosts(text, hosts, options) : {};
   const added = dropRepeated(
@@ -66,6 +67,21 @@ export async function askHosts(
   );
   if (added.notice !== undefined) prompter.printText(`▲ ${added.notice}`);
   return probeHosts(prompter, added, (added.answers.hosts ?? []).slice(hosts.length), options);
+}
+
+/** Asks about hosts whose connection test failed before it continues. */
+async function finishHosts(prompter: Prompter, state: WizardState, options: PlainWizardOptions): Promise<WizardState> {
+  const hosts = state.answers.hosts ?? [];
+  const failed = options.listFailed?.(hosts) ?? [];
+  const next = () => printError(prompter, reduce(state, { type: 'next', text: '' }));
+  if (failed.length === 0) return next();
+  const { title, choices } = askAboutFailed(failed);
+  prompter.printText(title);
+  const choice = await prompter.choose(t`Number`, choices, 'retry');
+  if (choice === 'continue') return next();
+  if (choice === 'remove') return removeFailed(hosts, failed).reduce(reduce, state);
+  const again = failed.map(({ host }) => host);
+  return choice === 'retry' ? probeHosts(prompter, state, again, options) : state;
 }
 
 /** Tests hosts one after the other and stores the results. */

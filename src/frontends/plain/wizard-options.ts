@@ -1,5 +1,6 @@
 /** What the plain-text wizard starts from, and the checks it can run. */
 import type { AppServices } from '../../../components/services.ts';
+import type { FailedHost } from '../../wizard/failed-hosts.ts';
 import type { Answers, HostAnswer, WizardContext, WizardDraft } from '../../wizard/types.ts';
 
 export interface PlainWizardOptions
@@ -18,6 +19,8 @@ export interface PlainWizardOptions
   ): Promise<
     { lines: string[]; refusesLogin?: boolean | undefined } & Pick<HostAnswer, 'ca' | 'arch' | 'addresses' | 'etcd'>
   >;
+  /** Those whose last connection test failed. Absent: the wizard does not ask about them. */
+  listFailed?(hosts: readonly HostAnswer[]): FailedHost[];
   /** Output of the CA check. */
   checkCa(answers: Answers): Promise<string[]>;
 }

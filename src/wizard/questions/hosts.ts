@@ -20,7 +20,7 @@ export const HOSTS: readonly QuestionEntry[] = [
     hint: ({ hosts }) =>
       hosts?.length
         ? describeFaultTolerance(hosts)
-        : t`one per line, such as pi@10.0.11.1, or paste a list in any format`,
+        : t`one per line, such as pi@10.0.11.1 or localhost, or paste any list`,
     validate: (text, { hosts = [] }) => {
       const problem = describeFailures(parseHosts(text, hosts).failed);
       if (problem !== undefined) return problem;

@@ -1,3 +1,4 @@
+import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { HostAnswer, QuestionEntry } from '../types.ts';
 
@@ -9,6 +10,26 @@ declare module '../types.ts' {
 
 const guessAddressing = (hosts: readonly HostAnswer[]): 'ip' | 'dns' =>
   hosts.length > 0 && hosts.every(({ dnsNames }) => dnsNames.length > 0) ? 'dns' : 'ip';
+
+/** Which hosts lack a DNS name, and whether members will use names or addresses. */
+export function describeAddressing({ hosts = [], addressing = guessAddressing(hosts) }: Answers): string {
+  const without = hosts.filter(({ dnsNames }) => dnsNames.length === 0).map(({ name }) => name);
+  if (without.length === 0)
+    return addressing === 'dns' ? t`members use these names` : t`in certificates only; members use IP addresses`;
+  const missing = without.length > 3 ? formatCount(without.length, 'host') : without.join(', ');
+  if (addressing === 'dns') return t`missing for ${missing}; members use DNS names`;
+  return without.length === hosts.length
+    ? t`none; members use IP addresses`
+    : t`none for ${missing}; members use IP addresses`;
+}
+
+/** Undefined unless members would use names that only mDNS may resolve. */
+export function describeLocalNames({ hosts = [], addressing = guessAddressing(hosts) }: Answers): string | undefined {
+  const local = hosts.flatMap((each) => each.dnsNames).filter((name) => name.toLowerCase().endsWith('.local'));
+  return addressing === 'dns' && local.length > 0
+    ? t`${local.join(', ')}: etcd does not use mDNS, so .local names work only if a DNS server resolves them.`
+    : undefined;
+}
 
 const getAnnouncedName = ({ dnsNames }: Pick<HostAnswer, 'dnsNames'>): string | undefined => dnsNames[0]?.toLowerCase();
 

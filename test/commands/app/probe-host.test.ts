@@ -90,6 +90,7 @@ it('tells the app of a watched host that is unplugged', async () => {
     what: 'connection lost',
     why: 'The host is unplugged or powered off, or the network is down. You can continue in the meantime.',
     next: [],
+    isUnreachable: true,
   });
 });
 

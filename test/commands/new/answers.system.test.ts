@@ -25,6 +25,7 @@ describe.skipIf(!hasTerminal)('new with preset answers in a terminal', () => {
       'new --answers open.yaml',
       [/host 1> /, ['10.0.31.1', 'Enter']],
       [/host 2> /, ['Enter']],
+      [/pi1 is not responding[\s\S]*Number/, ['3', 'Enter']],
       [/Enter to accept/, ['q', 'Enter']],
     );
     expect(code).toBe('0');
@@ -39,6 +40,7 @@ describe.skipIf(!hasTerminal)('new with preset answers in a terminal', () => {
       'new --answers open.yaml --name barn',
       [/Which hosts will run etcd/, ['10.0.41.1', 'Enter']],
       [/cannot connect/, ['Enter']],
+      [/pi1 is not responding/, ['Up', 'Enter']],
       [/❯ Show the plan/, ['C-c']],
     );
     expect(code).toBe('130');

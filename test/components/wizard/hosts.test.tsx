@@ -32,7 +32,7 @@ describe('the list of hosts', () => {
     await screen.press(KEY.up);
     await screen.matchesSnapshot('ssh pi@10.0.11.9');
     await screen.press(KEY.up);
-    await screen.shows(/pi2\.home\s+also has 192\.168\.1\.7 \(wlan0\)/);
+    await screen.shows(/❯ pi2.*pi2\.home[^❯]*also has 192\.168\.1\.7 \(wlan0\)/);
   });
 
   test('keeps a long name apart from the address beside it', async () => {
@@ -106,6 +106,31 @@ describe('the list of hosts', () => {
     await press('nowhere.home', KEY.enter);
     await shows('does not resolve');
     await shows('+ nowhere.home');
+  });
+
+  test('takes DNS names for hosts that were entered by address, and says which of them members use', async () => {
+    const { press, shows } = drawWithHosts('hosts', HOSTS.slice(0, 2));
+    await shows('DNS names  none; members use IP addresses');
+    await press(KEY.down, KEY.enter, 'one.lan', KEY.enter, KEY.enter);
+    await shows(/pi@10\.0\.11\.1 +one\.lan.*none for pi2; members use IP addresses/s);
+    await press(KEY.down, KEY.enter, KEY.enter, 'two.lan', KEY.enter);
+    await shows('❯ by DNS name');
+    await press(KEY.escape);
+    await shows('members use these names');
+    await press(KEY.down, KEY.enter, KEY.enter, KEY.enter, KEY.up, KEY.enter);
+    await shows('in certificates only; members use IP addresses');
+  });
+
+  test.each(['localhost', '127.0.0.1'])('adds this computer with its network address for %s', async (typed) => {
+    const names = { localhost: ['fe80::1', '10.0.21.2'] };
+    const { press, shows, state } = drawWithHosts('hosts', HOSTS.slice(0, 1), { names });
+    await shows('Which hosts');
+    await press(typed);
+    await shows('Press Enter to add this computer.');
+    await press(KEY.enter);
+    await shows('2 members');
+    expect(state().answers.hosts?.[1]).toMatchObject({ name: 'pi2', address: '10.0.21.2' });
+    expect(state().answers.hosts?.[1]?.ssh).toEqual({});
   });
 
   test('reports a disconnected host without interrupting the user’s input', async () => {

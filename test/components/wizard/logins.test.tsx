@@ -2,7 +2,6 @@
 
 import { describe, expect, test, vi } from 'vitest';
 import type { AppServices, HostProbe } from '../../../components/services.ts';
-import { host } from '../../wizard/walk.ts';
 import { waitForQuestion } from '../answer-questions.ts';
 import { holdCalls, KEY, settle, waitFor } from '../draw.tsx';
 import { drawWithHosts, HOSTS } from '../wizard-at.tsx';
@@ -18,17 +17,45 @@ describe('logging in', () => {
     expect(await waitForQuestion(screen, 'hosts')).toMatchObject({ id: 'topology' });
   });
 
-  test('stays on the hosts if one of them fails', async () => {
-    const screen = drawWithHosts('hosts', [...HOSTS, host('pi4', '10.0.41.9')], { asks: true });
-    await screen.shows('unknown host key: press Enter');
-    await screen.press(KEY.enter);
-    await screen.shows('y they match');
-    await screen.press('y');
-    await screen.shows('✗ connection refused');
-    expect(await waitForQuestion(screen)).toMatchObject({ id: 'hosts' });
-    // The user may go on without it; the plan checks again.
-    await screen.press(KEY.enter);
-    expect(await waitForQuestion(screen, 'hosts')).toMatchObject({ id: 'topology' });
+  describe('to a host that is off', () => {
+    async function ask() {
+      const off = new Set(['pi3']);
+      const probeHost: AppServices['probeHost'] = async ({ name }) => {
+        await new Promise((resolve) => setTimeout(resolve, 1000));
+        return off.has(name)
+          ? { state: 'failed', what: 'cannot connect', why: 'It is off.', next: ['ping pi3'], isUnreachable: true }
+          : { state: 'ok', summary: 'Debian', warnings: [] };
+      };
+      const screen = drawWithHosts('hosts', HOSTS, { cluster: { probeHost } });
+      await screen.shows(/pi3 .*waiting for SSH/);
+      await screen.press(KEY.enter);
+      await screen.shows('pi3 is not responding: retry, remove it, or continue?');
+      return { ...screen, off };
+    }
+
+    test('is retried on Enter until it works', async () => {
+      const screen = await ask();
+      await screen.matchesSnapshot('❯ retry');
+      await screen.press(KEY.enter);
+      await screen.shows('waiting for SSH');
+      await screen.shows('❯ retry');
+      screen.off.clear();
+      await screen.press(KEY.enter);
+      expect(await waitForQuestion(screen)).toMatchObject({ id: 'topology' });
+    });
+
+    test('can be given up by removing the host', async () => {
+      const screen = await ask();
+      await screen.press(KEY.down, KEY.enter);
+      await screen.shows('2 members');
+    });
+
+    test('can be postponed, also after going back to the list', async () => {
+      const screen = await ask();
+      await screen.press(KEY.escape, KEY.enter, KEY.up, KEY.enter);
+      expect(await waitForQuestion(screen)).toMatchObject({ id: 'topology' });
+      expect(screen.state().answers.hosts).toHaveLength(3);
+    });
   });
 
   test('removing a host also removes its host key prompt', async () => {
@@ -165,7 +192,7 @@ describe('a connection test', () => {
     for (const [index, { resolve }] of calls.entries()) resolve(index === 0 ? first : FAILED);
     await settle();
     for (const { resolve } of calls.slice(3)) resolve(FAILED);
-    await shows('Which hosts');
+    await shows('or continue?');
     expect(calls.slice(3).map(({ args }) => args[0].name)).toEqual(repeated);
   });
 

@@ -1,0 +1,22 @@
+/** This computer's network addresses, for a cluster in which it is one of the hosts. */
+import { readFileSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
+
+/** Interfaces of containers and virtual machines, unreachable from other hosts. */
+export const INTERNAL_INTERFACE =
+  /^(lo|docker|br-|veth|cni|cbr|flannel|cali|cilium|kube|nodelocaldns|tunl|virbr|vxlan|weave|lxc|lxd|podman)/;
+
+/** Those of the default route's interface come first. Empty where this computer cannot be a host. */
+export function listOwnAddresses(): string[] {
+  if (process.platform !== 'linux') return [];
+  try {
+    const [, main] = /^(\S+)\t0{8}\t/m.exec(readFileSync('/proc/net/route', 'utf8')) ?? [];
+    return Object.entries(networkInterfaces())
+      .filter(([device]) => !INTERNAL_INTERFACE.test(device))
+      .sort(([one], [other]) => Number(other === main) - Number(one === main))
+      .flatMap(([, all = []]) => all.map(({ address }) => address));
+  } catch {
+    // A sandbox may hide the network's configuration.
+    return [];
+  }
+}
