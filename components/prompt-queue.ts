@@ -1,6 +1,8 @@
 /** Queues the prompts of a run and shows one at a time. Answers are passed on and never stored. */
 import { useSyncExternalStore } from 'react';
 import { registerSecret } from '../src/base/secrets/known.ts';
+import { formatKeyNotice } from '../src/hosts/key-notice.ts';
+import type { KeyInstallation } from '../src/hosts/transport.ts';
 import type { Interaction, PlanChange } from '../src/plan/interaction.ts';
 import type { Plan } from '../src/plan/types.ts';
 
@@ -14,14 +16,18 @@ export type Prompt =
   /** The keys of all hosts that are waiting for an answer. */
   | { kind: 'host-key'; keys: HostKey[]; answer(accepted: boolean): void }
   | { kind: 'credentials'; target: Credentials; answer(accepted: boolean): void }
-  | { kind: 'secret'; secret: Secret; answer(text: string | undefined, consent?: PasswordConsent): void };
+  | {
+      kind: 'secret';
+      secret: Secret;
+      /** The default for installing the user's SSH key; absent where a key would not help. */
+      usesKey?: boolean;
+      answer(text: string | undefined, consent?: PasswordConsent, usesKey?: boolean): void;
+    };
 
 /** What the user agreed to while typing a password. */
 export interface PasswordConsent {
   /** The password is tried on the other hosts, too. */
   isForAll: boolean;
-  /** Puts the user's SSH key on the hosts; absent where that is not offered. */
-  usesKey?: boolean;
 }
 
 /** Natural sort order: pi2 before pi10. */
@@ -30,8 +36,11 @@ const compareNames = (one: string, other: string): number => one.localeCompare(o
 export class PromptQueue {
   #open: Prompt[] = [];
   #shown: Prompt | undefined;
-  /** Given with a password, for the other hosts of the same cluster. Must be cleared before another one is reached. */
+  /** Given with a password, for the other hosts of the same cluster. */
   consent: PasswordConsent | undefined;
+  /** The user's last choice, which is the default for the next host. */
+  #usesKey = true;
+  #keyResults: KeyInstallation[] = [];
   readonly #listeners = new Set<() => void>();
 
   readonly interaction = this.createInteraction();
@@ -58,19 +67,36 @@ export class PromptQueue {
       sendCredentials: (target) => ask((answer) => ({ kind: 'credentials', target, answer })),
       secret: async (secret) => {
         // An empty answer takes the password that another host has accepted.
-        if (secret.mayBeEmpty && this.consent?.isForAll) return '';
-        const typed = await ask<string | undefined>((answer) => ({
-          kind: 'secret',
-          secret,
-          answer: (text, consent) => {
-            if (text !== undefined && consent !== undefined) this.consent = { ...this.consent, ...consent };
-            answer(text);
-          },
-        }));
+        const typed =
+          secret.mayBeEmpty && this.consent?.isForAll
+            ? ''
+            : await ask<string | undefined>((answer) => ({
+                kind: 'secret',
+                secret,
+                ...(secret.answerKeyOffer && { usesKey: this.#usesKey }),
+                answer: (text, consent, usesKey) => {
+                  if (text !== undefined) this.consent = consent ?? this.consent;
+                  this.#usesKey = usesKey ?? this.#usesKey;
+                  answer(text);
+                },
+              }));
+        const usesKey = typed !== undefined && this.#usesKey;
+        secret.answerKeyOffer?.(usesKey ? (result) => this.#keyResults.push(result) : undefined);
         registerSecret(typed);
         return typed;
       },
     };
+  }
+
+  /** Where the user's SSH key was installed since the last reset; '' if nowhere. */
+  get keyNotice(): string {
+    return formatKeyNotice(this.#keyResults);
+  }
+
+  /** Call before another cluster is reached: a password must not be tried on its hosts. */
+  reset(): void {
+    this.consent = undefined;
+    this.#keyResults = [];
   }
 
   current = (): Prompt | undefined => this.#shown;

@@ -60,8 +60,7 @@ export class Router {
 
   show(place: Place): void {
     this.hasDraft = false;
-    // A password must not reach the hosts of another cluster.
-    this.prompts.consent = undefined;
+    this.prompts.reset();
     this.place = place;
     this.render(place.screen);
   }

@@ -177,8 +177,6 @@ export interface AppServices {
    * be sent there. Never rejects.
    */
   probeAuthority(profile: ProfileFile, interaction: Interaction, signal: AbortSignal): Promise<AuthorityProbe>;
-  /** Puts the user's SSH key on hosts that took a password, and makes one if there is none. Never rejects. @returns what was done */
-  installLoginKey(hosts: ProfileFile['hosts'], interaction: Interaction): Promise<string>;
   /** Sets up automatic renewal on this computer. Never rejects. @returns lines for the summary */
   setUpTimer(name: string): Promise<string[]>;
   /** @returns what was removed @throws WizardError */

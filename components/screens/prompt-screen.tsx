@@ -18,7 +18,7 @@ export interface PromptScreenProps {
   prompt: Prompt;
   /** Declines the plan to go back to a question; absent if that is not possible from here. */
   onChange?: (to: QuestionId) => void;
-  /** The options that are offered with a password, and their defaults. */
+  /** Offers to try a password on the other hosts, with this default. */
   consent?: PasswordConsent;
   /** Logs in as another user; absent if that is not possible from here. */
   onUser?: (user: string) => void;
@@ -95,37 +95,37 @@ interface SecretScreenProps {
   onUser: PromptScreenProps['onUser'];
 }
 
-/** A key replaces the password of a login, not that of sudo. */
-function getConsent(kind: string, { isForAll, usesKey }: PasswordConsent): PasswordConsent | undefined {
-  if (kind === 'sudo-password') return { isForAll };
-  return kind === 'ssh-password' ? { isForAll, usesKey } : undefined;
-}
-
-function SecretScreen({ question: { secret, answer }, offered, onUser }: SecretScreenProps): ReactNode {
+function SecretScreen({ question, offered, onUser }: SecretScreenProps): ReactNode {
+  const { secret, answer } = question;
+  const isPassword = secret.kind === 'ssh-password' || secret.kind === 'sudo-password';
   const { columns } = useWindowSize();
   const [text, setText] = useState('');
-  const [consent, setConsent] = useState(offered && getConsent(secret.kind, offered));
+  const [consent, setConsent] = useState(isPassword ? offered : undefined);
+  const [usesKey, setUsesKey] = useState(question.usesKey);
+  const [wasEmpty, setWasEmpty] = useState(false);
   const [asksUser, setAsksUser] = useState(false);
   const active = !asksUser;
   const input = useTextInput({ value: text, onChange: setText, mask: '•', level: LEVEL.question, active });
+  const submit = () => {
+    if (text === '' && isPassword && !secret.mayBeEmpty) setWasEmpty(true);
+    else answer(text, consent, usesKey);
+  };
   const mark = (isOn: boolean) => (isOn ? ok('[x] ') : '[ ] ');
   useBindings(
     [
-      { keys: ['enter'], hint: t`continue`, run: () => answer(text, consent) },
-      consent !== undefined && [
-        consent.usesKey !== undefined && {
-          keys: ['tab'],
-          hint: consent.usesKey ? t`no key` : t`use a key`,
-          help: t`whether to install your SSH key on the hosts`,
-          run: () => setConsent({ ...consent, usesKey: !consent.usesKey }),
-        },
-        {
-          keys: ['ctrl-o'],
-          hint: consent.isForAll ? t`this host only` : t`all hosts`,
-          help: t`whether to try the password on the other hosts`,
-          run: () => setConsent({ ...consent, isForAll: !consent.isForAll }),
-        },
-      ],
+      { keys: ['enter'], hint: t`continue`, run: submit },
+      usesKey !== undefined && {
+        keys: ['tab'],
+        hint: usesKey ? t`no key` : t`use a key`,
+        help: t`whether to install your SSH key on the hosts`,
+        run: () => setUsesKey(!usesKey),
+      },
+      consent !== undefined && {
+        keys: ['ctrl-o'],
+        hint: consent.isForAll ? t`this host only` : t`all hosts`,
+        help: t`whether to try the password on the other hosts`,
+        run: () => setConsent({ isForAll: !consent.isForAll }),
+      },
       secret.kind === 'ssh-password' &&
         onUser !== undefined && {
           keys: ['ctrl-n'],
@@ -146,13 +146,10 @@ function SecretScreen({ question: { secret, answer }, offered, onUser }: SecretS
         paragraph(secret.prompt, columns - 2, { indent: 1 }),
         BLANK,
         line('   ', input.field(columns - 4)),
-        BLANK,
-        consent !== undefined && [
-          line('   ', mark(consent.isForAll), t`also try it on the other hosts`),
-          consent.usesKey !== undefined &&
-            line('   ', mark(consent.usesKey), t`use a key from now on instead of a password`),
-          BLANK,
-        ],
+        wasEmpty && text === '' ? line('   ', warn(t`Type the password, or press Esc to skip this host.`)) : BLANK,
+        consent !== undefined && line('   ', mark(consent.isForAll), t`also try it on the other hosts`),
+        usesKey !== undefined && line('   ', mark(usesKey), t`use a key from now on instead of a password`),
+        (consent !== undefined || usesKey !== undefined) && BLANK,
         paragraph(t`It is kept only in memory, until the wizard exits.`, columns - 2, {
           role: 'dim',
           indent: 1,

@@ -168,11 +168,12 @@ export class Login {
   }
 
   async #askPassword(): Promise<string | undefined> {
-    const { user, host } = this.#target;
+    const { user, host, answerKeyOffer } = this.#target;
     const question = {
       id: this.#passwordId,
       kind: 'ssh-password' as const,
       prompt: t`Password for ${user} on ${host} (${formatEndpoint(this.#target)})`,
+      ...(answerKeyOffer && this.#methods.includes('publickey') && { answerKeyOffer }),
     };
     this.#password = await this.#pauseTimeout(async () => {
       if (!this.#isPasswordPreset) await this.#waitForTurn();

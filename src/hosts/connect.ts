@@ -10,11 +10,12 @@ import type { Session } from './connection.ts';
 import { HostKeys } from './host-keys.ts';
 import { Identities } from './identities.ts';
 import { createLocalConnection } from './local.ts';
+import { installLoginKey } from './login-key.ts';
 import { type AcceptedSecrets, PromptQueue } from './prompter.ts';
 import { SshTransport } from './ssh.ts';
 import type { ProgramLogin } from './ssh-program.ts';
 import { isOwnLogin, resolveTarget, type SshTarget, type TargetOptions } from './ssh-target.ts';
-import type { ConnectQuestions, Transport } from './transport.ts';
+import type { AnswerKeyOffer, ConnectQuestions, Transport } from './transport.ts';
 
 export interface ConnectOptions extends TargetOptions {
   questions: ConnectQuestions;
@@ -88,10 +89,17 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
   const bastions = new BastionPool(session);
 
   const open = async (name: string, target: SshTarget): Promise<SshTransport> => {
-    const { client, release } = await bastions.connect(target, await listBastions(target, options));
+    let onInstalled: Parameters<AnswerKeyOffer>[0];
+    const answerKeyOffer: AnswerKeyOffer = (answer) => {
+      onInstalled = answer;
+    };
+    const chain = await listBastions(target, options);
+    const { client, release } = await bastions.connect({ ...target, answerKeyOffer }, chain);
     report(name, 'connected', `${target.user}@${target.hostname}`);
     client.once('close', () => onEnd?.(name));
-    return new SshTransport(wrapClient(client), target, { prompter, sudoPassword, onClose: release });
+    const transport = new SshTransport(wrapClient(client), target, { prompter, sudoPassword, onClose: release });
+    onInstalled?.(await installLoginKey(transport, target, options));
+    return transport;
   };
 
   /** Tries the ssh program before it asks the user for a password. */

@@ -3,12 +3,13 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import { WizardError } from '../base/errors.ts';
+import { asWizardError, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { createQueue } from '../base/parallel.ts';
 import { quote } from '../base/quote.ts';
 import LOGIN_KEY_SCRIPT from './scripts/login-key.sh';
-import { DEFAULT_KEYS } from './ssh-target.ts';
-import type { Transport } from './transport.ts';
+import { DEFAULT_KEYS, type SshTarget } from './ssh-target.ts';
+import type { KeyInstallation, Transport } from './transport.ts';
 
 export interface LoginKey {
   path: string;
@@ -17,11 +18,39 @@ export interface LoginKey {
   isNew: boolean;
 }
 
-/** Creates `~/.ssh/id_ed25519`, as ssh-keygen does, if there is no default key. @throws WizardError `state` */
-export async function findOrCreateLoginKey(environment: NodeJS.ProcessEnv): Promise<LoginKey> {
+/** Hosts log in at once, and only one of them may generate the key. */
+const inTurn = createQueue();
+
+/** Does what ssh-copy-id does. Never rejects: without the key, the password still works. */
+export async function installLoginKey(
+  transport: Transport,
+  { identityFiles }: Pick<SshTarget, 'identityFiles'>,
+  { environment, signal }: { environment: NodeJS.ProcessEnv; signal?: AbortSignal },
+): Promise<KeyInstallation> {
+  const result: KeyInstallation = { host: transport.host };
+  try {
+    const configured = identityFiles.map(({ path }) => path);
+    const key = await inTurn(() => findOrCreateLoginKey(environment, configured));
+    if (key.isNew) result.newKey = key.path;
+    await allowLoginKey(transport, key, signal);
+  } catch (thrown) {
+    const { message, why, next } = asWizardError(thrown);
+    result.problem = why || [message, ...next].join(' ');
+  }
+  return result;
+}
+
+/**
+ * Creates `~/.ssh/id_ed25519`, as ssh-keygen does, if there is no key.
+ * @param configured keys that the login tries; they come before the default ones
+ * @throws WizardError `state`
+ */
+export async function findOrCreateLoginKey(
+  environment: NodeJS.ProcessEnv,
+  configured: readonly string[] = [],
+): Promise<LoginKey> {
   const folder = join(environment.HOME || userInfo().homedir, '.ssh');
-  for (const name of DEFAULT_KEYS) {
-    const path = join(folder, name);
+  for (const path of [...configured, ...DEFAULT_KEYS.map((name) => join(folder, name))]) {
     const isThere = existsSync(path);
     const text = isThere ? await readFile(`${path}.pub`, 'utf8').catch(() => '') : '';
     const publicKey = text.split('\n')[0]?.trim() ?? '';
@@ -60,7 +89,7 @@ export async function formatAuthorizedKey(privateKey: string, comment: string): 
 export async function allowLoginKey(
   transport: Transport,
   { publicKey }: Pick<LoginKey, 'publicKey'>,
-  signal: AbortSignal,
+  signal: AbortSignal | undefined,
 ): Promise<void> {
   const label = t`authorize your SSH key`;
   const { code, stderr } = await transport.exec(LOGIN_KEY_SCRIPT, { args: [publicKey], signal, label });

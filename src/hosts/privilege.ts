@@ -133,16 +133,8 @@ export function createSudoError({ host, user, testCommand }: Account, output: st
   return make(text === '' ? t`No reason was given.` : text, [t`Try it manually:`, testCommand]);
 }
 
-export function createPasswordError({ host, user }: Account): WizardError {
-  return new WizardError(
-    'privilege',
-    t`sudo on ${host} requires the password for ${user}, but there is no terminal to prompt for it.`,
-    {
-      host,
-      next: [
-        t`Set ETCD_WIZARD_SUDO_PASSWORD, use a terminal, or allow passwordless sudo by running this as root:`,
-        formatSudoersLine(user, 'NOPASSWD: ALL'),
-      ],
-    },
-  );
-}
+export const createPasswordError = ({ host, user }: Account): WizardError =>
+  new WizardError('privilege', t`sudo on ${host} requires the password for ${user}, but none was entered.`, {
+    host,
+    next: [t`Try again and enter the password, or set ETCD_WIZARD_SUDO_PASSWORD.`],
+  });

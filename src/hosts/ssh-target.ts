@@ -10,6 +10,7 @@ import { isWindows } from '../base/system.ts';
 import type { SshSettings } from '../profile/schema.ts';
 import { listOwnAddresses } from './own-addresses.ts';
 import { readSshConfig, splitPaths } from './ssh-config.ts';
+import type { AnswerKeyOffer } from './transport.ts';
 
 export interface IdentityFile {
   path: string;
@@ -34,6 +35,8 @@ export interface SshTarget {
   hasCertificate: boolean;
   /** Passwords are asked for only after another way to log in without them has failed. */
   prompts?: { mustWait: () => Promise<boolean>; areHeldBack: boolean };
+  /** Goes with the password prompt. Absent for bastions. */
+  answerKeyOffer?: AnswerKeyOffer;
   /** Bastions in the order of connection. */
   jump: string[];
   /** Name and port under which known_hosts is searched. */

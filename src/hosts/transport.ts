@@ -69,6 +69,18 @@ export class DialError extends Error {
   }
 }
 
+/** The result of installing the user's SSH key on one host. */
+export interface KeyInstallation {
+  host: string;
+  /** The path of the key, if it was generated for this. */
+  newKey?: string;
+  /** Why the host will keep asking for a password. */
+  problem?: string;
+}
+
+/** Accepts the offer to install the user's SSH key after the login, or declines it without an argument. */
+export type AnswerKeyOffer = (onInstalled?: (result: KeyInstallation) => void) => void;
+
 export interface ConnectQuestions {
   /** Keys of several hosts may be asked about at once, because one page shows them all. */
   groupsHostKeys?: true;
@@ -97,6 +109,8 @@ export interface ConnectQuestions {
     mayBeEmpty?: boolean;
     /** The secret is being chosen, so no earlier answer counts. */
     isNew?: true;
+    /** Present if an SSH key could replace this password. */
+    answerKeyOffer?: AnswerKeyOffer;
   }): Promise<string | undefined>;
 }
 

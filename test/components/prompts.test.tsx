@@ -1,7 +1,7 @@
 /** Prompts during a run: what they show, what answers them, and their order. */
 
 import type { ComponentProps } from 'react';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { type Prompt, PromptQueue, usePrompt } from '../../components/prompt-queue.ts';
 import { PromptScreen } from '../../components/screens/prompt-screen.tsx';
 import { hideSecrets } from '../../src/base/secrets/hide.ts';
@@ -27,11 +27,11 @@ function getShown<Kind extends Prompt['kind']>(queue: PromptQueue, kind: Kind) {
 }
 
 describe('a password prompt', () => {
-  const OFFERED = { isForAll: true, usesKey: true };
+  const OFFERED = { isForAll: true };
 
   test('never shows the password, and hides it in later output', async () => {
     const screen = open({ consent: OFFERED, onUser() {} });
-    const answer = screen.interaction.secret({ ...PASSWORD, retry: true });
+    const answer = screen.interaction.secret({ ...PASSWORD, retry: true, answerKeyOffer() {} });
     await screen.press('zq3-zq3-zq3');
     await screen.matchesSnapshot('•••••••••••');
     await screen.press(KEY.enter);
@@ -41,8 +41,7 @@ describe('a password prompt', () => {
 
   test.each([
     ['ssh-password', OFFERED, [], OFFERED],
-    ['ssh-password', OFFERED, [KEY.tab], { isForAll: true, usesKey: false }],
-    ['ssh-password', OFFERED, ['\x0f'], { isForAll: false, usesKey: true }],
+    ['ssh-password', OFFERED, ['\x0f'], { isForAll: false }],
     ['ssh-password', undefined, [], undefined],
     ['sudo-password', OFFERED, [], { isForAll: true }],
     ['ca-passphrase', OFFERED, [], undefined],
@@ -61,15 +60,26 @@ describe('a password prompt', () => {
   });
 
   test.each([
-    ['zq5-zq5', { isForAll: true }, { isForAll: true, usesKey: true }],
-    ['zq5-zq5', undefined, { isForAll: false, usesKey: true }],
-    [undefined, { isForAll: true }, { isForAll: false, usesKey: true }],
-  ])('after the password %s with %j the consent is %j', async (typed, given, expected) => {
-    const queue = new PromptQueue();
-    queue.consent = { isForAll: false, usesKey: true };
-    const answered = queue.interaction.secret(PASSWORD);
-    getShown(queue, 'secret').answer(typed, given);
-    expect([await answered, queue.consent]).toEqual([typed, expected]);
+    [['hunter22', KEY.enter], expect.any(Function)],
+    [[KEY.tab, 'hunter22', KEY.enter], undefined],
+    [[KEY.escape], undefined],
+  ])('offers the SSH key on every screen: %j', async (keys, expected) => {
+    const screen = open();
+    const answerKeyOffer = vi.fn();
+    const answer = screen.interaction.secret({ ...PASSWORD, answerKeyOffer });
+    await screen.shows('[x] use a key from now on');
+    await screen.press(...keys);
+    await answer;
+    expect(answerKeyOffer).toHaveBeenCalledExactlyOnceWith(expected);
+  });
+
+  test.each(['ssh-password', 'sudo-password'] as const)('asks again after an empty %s', async (kind) => {
+    const screen = open();
+    const answer = screen.interaction.secret({ ...PASSWORD, kind });
+    await screen.press(KEY.enter);
+    await screen.shows('Type the password, or press Esc');
+    await screen.press('hunter22', KEY.enter);
+    expect(await answer).toBe('hunter22');
   });
 
   test.each([

@@ -84,7 +84,7 @@ describe('the questions of a run', () => {
     [(person) => person.sendCredentials({ ...vault, caFile: '/etc/vault.pem' }), 'maybe', 'y'],
     [(person) => person.acceptHostKey({ ...key, type: 'ssh-ed25519' }), ''],
     [(person) => person.acceptHostKey({ ...key, type: 'ssh-rsa' }), 'y'],
-    [(person) => person.secret(secret), ''],
+    [(person) => person.secret({ ...secret, kind: 'ca-passphrase' }), ''],
     [(person) => person.secret({ ...secret, mayBeEmpty: true }), ''],
     [(person) => person.secret({ ...secret, retry: true }), 'zq8-zq8'],
   ];
@@ -98,6 +98,30 @@ describe('the questions of a run', () => {
       shown.push(`${take()}\n${JSON.stringify(typed)} gives ${JSON.stringify(result)}\n`);
     }
     await expect(shown.join('\n')).toMatchFileSnapshot('plain-terminal.txt');
+  });
+
+  it.each([
+    ['zq6-zq6', 'zq6-zq6'],
+    ['', undefined],
+  ])('ask again after an empty password: %j', async (second, expected) => {
+    const { io, answer } = open('dumb');
+    const typed = createPlainInteraction(io).secret(secret);
+    await answer('Password of pi:', '\r');
+    await answer('press Enter again to skip this host.', `${second}\r`);
+    expect(await typed).toBe(expected);
+  });
+
+  it('offer the SSH key once for all hosts', async () => {
+    const { io, answer, take } = open('dumb');
+    const person = createPlainInteraction(io);
+    const login = (host: string) =>
+      person.secret({ ...secret, prompt: host, answerKeyOffer: (report) => report?.({ host }) });
+    const typed = Promise.all([login('pi1'), login('pi2')]);
+    await answer('pi1:', 'zq6-zq6\r');
+    await answer('Use an SSH key from now on', '\n');
+    await answer('pi2:', 'zq6-zq6\r');
+    await typed;
+    await expect.poll(take).toContain('Your SSH key is installed on pi2.');
   });
 
   it('come one at a time, also after one that failed', async () => {

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { allowLoginKey, findOrCreateLoginKey, formatAuthorizedKey } from '../../src/hosts/login-key.ts';
+import { formatKeyNotice } from '../../src/hosts/key-notice.ts';
+import { findOrCreateLoginKey, formatAuthorizedKey, installLoginKey } from '../../src/hosts/login-key.ts';
 import { fakeTransport } from '../support/fake-transport.ts';
 
 test('is made again if it cannot be read, as some keys that ssh2 generates', async () => {
@@ -23,20 +24,22 @@ test('is made again if it cannot be read, as some keys that ssh2 generates', asy
   await expect(formatAuthorizedKey('broken', '')).rejects.toThrow('Unsupported key format');
 });
 
-test('is installed on a host, or the first line of the host’s error is reported', async () => {
-  const allow = (answer: { code?: number; stderr?: string }) =>
-    allowLoginKey(
-      fakeTransport('pi1', () => answer),
-      { publicKey: 'ssh-ed25519 AAAA' },
-      new AbortController().signal,
-    );
-  await expect(allow({})).resolves.toBeUndefined();
-  await expect(allow({ code: 1, stderr: '\nNo space left on device\nmore\n' })).rejects.toMatchObject({
-    message: 'Could not copy your SSH key to pi1.',
-    code: 'state',
-    host: 'pi1',
-    why: 'No space left on device',
-  });
+test('is generated once for hosts that log in together, and a host that refuses it is named', async () => {
+  const home = mkdtempSync(join(tmpdir(), 'login-key-'));
+  onTestFinished(() => rmSync(home, { recursive: true, force: true }));
+  const answers = { pi1: {}, pi2: { code: 1, stderr: '\nNo space left on device\nmore\n' }, pi3: {} };
+  const results = await Promise.all(
+    Object.entries(answers).map(([host, answer]) =>
+      installLoginKey(
+        fakeTransport(host, () => answer),
+        { identityFiles: [] },
+        { environment: { HOME: home } },
+      ),
+    ),
+  );
+  expect(formatKeyNotice(results)).toBe(
+    `Could not install your SSH key on pi2, so a password is still required. No space left on device. Your SSH key is installed on pi1 and pi3. New key: ${join(home, '.ssh/id_ed25519')}.`,
+  );
 });
 
 test('is not replaced if its public half is missing; the command for that has the path in quotes', async () => {

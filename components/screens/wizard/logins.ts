@@ -1,7 +1,7 @@
 /** Logs in to the wizard's hosts. Their prompts are answered in one go, after the user has completed the list. */
 import { useEffect, useState } from 'react';
 import { listFailedHosts, removeFailed } from '../../../src/wizard/failed-hosts.ts';
-import { formatOtherUser, toProfileHost } from '../../../src/wizard/hosts.ts';
+import { formatOtherUser } from '../../../src/wizard/hosts.ts';
 import type { HostAnswer, WizardAction } from '../../../src/wizard/types.ts';
 import type { PromptQueue } from '../../prompt-queue.ts';
 import type { AppServices } from '../../services.ts';
@@ -22,8 +22,6 @@ export function useLogins(
   const [isWaiting, setWaiting] = useState(false);
   /** Hosts that refused the login are retried once with a password that another host has accepted. */
   const [hasRetried, setRetried] = useState(false);
-  /** The result of installing the user's SSH key. */
-  const [notice, setNotice] = useState('');
   // A probe starts a moment after its host was added or changed.
   const isConnecting = hosts.some((each) => (probes.get(each)?.state ?? 'running') === 'running');
   const failed = listFailedHosts(hosts, probes.get);
@@ -48,7 +46,6 @@ export function useLogins(
     if (isWaiting) proceed();
     setWaiting(false);
     prompts.consent = undefined;
-    if (consent?.usesKey) void services.installLoginKey(hosts.map(toProfileHost), prompts.interaction).then(setNotice);
   }, [isWaiting, isConnecting, hasRetried]);
 
   return {
@@ -57,7 +54,7 @@ export function useLogins(
     failed,
     isDeciding,
     isWaiting,
-    notice,
+    notice: prompts.keyNotice,
     /** Continues with the next question, at once or when all hosts have accepted the login. */
     finish: () => (isConnecting ? setWaiting(true) : proceed()),
     /** Returns to the list. */

@@ -89,7 +89,7 @@ function WizardQuestions(props: WizardProps & { context: WizardContext; draft: W
   if (error !== undefined) return <ErrorScreen error={error} onBack={dismissError} />;
   // The CA check has nothing else to show while it waits for an answer.
   if ((logins.isWaiting || question.kind === 'check') && prompt !== undefined)
-    return <PromptScreen prompt={prompt} consent={{ isForAll: true, usesKey: true }} onUser={logins.changeUser} />;
+    return <PromptScreen prompt={prompt} consent={{ isForAll: true }} onUser={logins.changeUser} />;
   const title =
     settingsOf === undefined
       ? renderSteps(hosts.length === 0 ? 'hosts' : getStep(question), columns - 2)

@@ -88,8 +88,6 @@ export function createAppServices(io: CommandIo): DisposableServices {
       const { listImportableHosts } = await import('./importable.ts');
       return listImportableHosts(io);
     },
-    installLoginKey: async (hosts, interaction) =>
-      (await import('./login-key.ts')).installLoginKey(io, hosts, interaction),
     operate: (name, operation, run) =>
       runToOutcome(run.emit, () =>
         operate(io, name, operation, { ...run, interaction: remembered.wrap(run.interaction) }),

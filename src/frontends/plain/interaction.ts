@@ -4,6 +4,8 @@ import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { createQueue } from '../../base/parallel.ts';
 import { parseYesNo } from '../../base/yes-no.ts';
+import { formatKeyNotice } from '../../hosts/key-notice.ts';
+import type { KeyInstallation } from '../../hosts/transport.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import type { Plan } from '../../plan/types.ts';
 import { createPrompter, type Prompter } from './prompter.ts';
@@ -27,6 +29,8 @@ async function confirmPlan(prompter: Prompter, question: string, plan: Plan): Pr
 export function createPlainInteraction(io: Parameters<typeof createPrompter>[0]): Interaction {
   const prompter = createPrompter(io);
   const enqueue = createQueue();
+  /** Asked once, for all hosts. */
+  let usesKey: boolean | undefined;
   return {
     readsPlans: true,
     acceptPlan(plan, changed) {
@@ -58,12 +62,32 @@ export function createPlainInteraction(io: Parameters<typeof createPrompter>[0])
         if (caFile !== undefined) prompter.printText(t`It is verified with the CA in ${cleanLine(caFile)}.`);
         return prompter.confirm(t`Send ${cleanLine(what)} to ${cleanLine(address)}?`, false);
       }),
-    secret(question) {
-      return enqueue(async () => {
-        if (question.retry) prompter.print(t`That was not accepted; try again.`);
-        const typed = await prompter.secret(question.prompt.replace(/:?\s*$/, ':'));
-        return typed === '' && !question.mayBeEmpty ? undefined : typed;
-      });
-    },
+    secret: (question) =>
+      enqueue(async () => {
+        const typed = await askSecret(prompter, question);
+        // --yes promises a run without confirmations, and does not cover the key.
+        if (typed !== undefined && question.answerKeyOffer && !io.flags?.yes) {
+          usesKey ??= await prompter.confirm(t`Use an SSH key from now on instead of a password?`, true);
+          // Queued, because the prompt of the next host may be open.
+          const report = (result: KeyInstallation) =>
+            void enqueue(async () => prompter.printText(formatKeyNotice([result])));
+          question.answerKeyOffer(usesKey ? report : undefined);
+        }
+        return typed;
+      }),
   };
+}
+
+/** @returns undefined if the user skips it */
+async function askSecret(
+  prompter: Prompter,
+  { kind, prompt, retry, mayBeEmpty }: Parameters<Interaction['secret']>[0],
+): Promise<string | undefined> {
+  const ask = () => prompter.secret(prompt.replace(/:?\s*$/, ':'));
+  if (retry) prompter.print(t`That was not accepted; try again.`);
+  const typed = await ask();
+  if (typed !== '' || mayBeEmpty) return typed;
+  if (kind !== 'ssh-password' && kind !== 'sudo-password') return undefined;
+  prompter.printText(t`Type the password, or press Enter again to skip this host.`);
+  return (await ask()) || undefined;
 }

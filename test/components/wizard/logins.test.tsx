@@ -1,7 +1,8 @@
 /** The wizard connects to the hosts: host keys, passwords and the user's SSH key. */
 
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { AppServices, HostProbe } from '../../../components/services.ts';
+import type { AnswerKeyOffer } from '../../../src/hosts/transport.ts';
 import { waitForQuestion } from '../answer-questions.ts';
 import { holdCalls, KEY, settle, waitFor } from '../draw.tsx';
 import { drawWithHosts, HOSTS } from '../wizard-at.tsx';
@@ -71,22 +72,26 @@ describe('logging in', () => {
   function withPasswords() {
     const tried: string[] = [];
     let turn = Promise.resolve(true);
-    const installLoginKey = vi.fn(async () => 'You can now log in to these hosts with your SSH key.');
+    const withKey: string[] = [];
     const probeHost: AppServices['probeHost'] = async ({ name }, interaction) => {
       turn = turn.then(async () => {
         const secret = { id: name, kind: 'ssh-password' as const, prompt: `Password of pi on ${name}`, retry: false };
         const isKnown = tried.some((each) => each !== 'none');
-        tried.push((await interaction.secret({ ...secret, mayBeEmpty: isKnown })) ?? 'none');
+        const answerKeyOffer: AnswerKeyOffer = (onInstalled) => {
+          if (onInstalled) withKey.push(name);
+          onInstalled?.({ host: name });
+        };
+        tried.push((await interaction.secret({ ...secret, mayBeEmpty: isKnown, answerKeyOffer })) ?? 'none');
         return tried.at(-1) !== 'none';
       });
       if (!(await turn)) return { state: 'failed', what: `${name} does not let pi in.`, next: [] };
       return { state: 'ok', summary: 'Raspberry Pi OS', arch: 'arm64', warnings: [] };
     };
-    return { tried, installLoginKey, options: { cluster: { probeHost, installLoginKey } } };
+    return { tried, withKey, options: { cluster: { probeHost } } };
   }
 
   test('tries one password on all hosts with consent, and then puts the user’s SSH key on them', async () => {
-    const { tried, installLoginKey, options } = withPasswords();
+    const { tried, options } = withPasswords();
     const screen = drawWithHosts('hosts', HOSTS, options);
     await screen.shows('needs a password: press Enter');
     await screen.press(KEY.enter);
@@ -95,12 +100,7 @@ describe('logging in', () => {
     expect(await waitForQuestion(screen, 'hosts')).toMatchObject({ id: 'topology' });
     // Empty: the password that the first host took.
     expect(tried).toEqual(['hunter22', '', '']);
-    expect(installLoginKey).toHaveBeenCalledTimes(1);
-    expect(installLoginKey).toHaveBeenCalledWith(
-      HOSTS.map(({ name }) => expect.objectContaining({ name })),
-      expect.anything(),
-    );
-    await screen.shows('You can now log in to these hosts with your SSH key.');
+    await screen.shows('Your SSH key is installed on pi1, pi2 and pi3.');
     expect(JSON.stringify(screen.services.drafts)).not.toContain('hunter22');
   });
 
@@ -137,17 +137,17 @@ describe('logging in', () => {
   });
 
   test('asks for each password and installs no key if the user does not agree', async () => {
-    const { tried, installLoginKey, options } = withPasswords();
+    const { tried, withKey, options } = withPasswords();
     const screen = drawWithHosts('hosts', HOSTS.slice(0, 2), options);
     await screen.shows('needs a password: press Enter');
     await screen.press(KEY.enter);
     await screen.shows('Password of pi on pi1');
     await screen.press(KEY.tab, '\x0f', 'hunter33', KEY.enter);
     await screen.shows('Password of pi on pi2');
-    await screen.press(KEY.tab, '\x0f', 'hunter44', KEY.enter);
+    await screen.press('\x0f', 'hunter44', KEY.enter);
     expect(await waitForQuestion(screen, 'hosts')).toMatchObject({ id: 'topology' });
     expect(tried).toEqual(['hunter33', 'hunter44']);
-    expect(installLoginKey).not.toHaveBeenCalled();
+    expect(withKey).toEqual([]);
   });
 });
 

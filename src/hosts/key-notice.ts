@@ -1,0 +1,19 @@
+import { formatList } from '../base/format.ts';
+import { t } from '../base/language.ts';
+import type { KeyInstallation } from './transport.ts';
+
+/** Reports where the user's SSH key was installed, failures first. @returns '' without results */
+export function formatKeyNotice(results: readonly KeyInstallation[]): string {
+  const list = (some: readonly KeyInstallation[]) => formatList(some.map(({ host }) => host).sort());
+  const failed = results.filter(({ problem }) => problem !== undefined);
+  const installed = results.filter(({ problem }) => problem === undefined);
+  const { newKey } = results.find((each) => each.newKey !== undefined) ?? {};
+  return [
+    failed.length > 0 && t`Could not install your SSH key on ${list(failed)}, so a password is still required.`,
+    failed[0]?.problem?.replace(/\.?$/, '.'),
+    installed.length > 0 && t`Your SSH key is installed on ${list(installed)}.`,
+    newKey !== undefined && t`New key: ${newKey}.`,
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
