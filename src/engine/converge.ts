@@ -227,13 +227,15 @@ async function verify({ options, members, stamp }: Run, applied: Applied): Promi
   const concluded = await conclude(options, plan, stamp);
   await options.state.journal({ at: new Date(options.now()).toISOString(), action: 'proof', state: 'done' });
   const advice = await adviseClients(options, members, formerUrls);
-  return { outcome: 'healthy', plan, summary: [...summary, ...advice, ...concluded] };
+  const headline = options.operation.headline?.(plan);
+  return { outcome: 'healthy', plan, summary: [...(headline ? [headline] : []), ...summary, ...advice, ...concluded] };
 }
 
 /** A plan without actions needs neither a confirmation nor a lock. */
 async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Promise<ConvergeResult> {
+  const { unchangedHeadline = t`Nothing to do: the hosts match the profile.` } = options.operation;
   await options.operation.beforeVerification?.(options, plan);
-  const summary = plan.removal ? [] : await verifyRun(options, members, true);
+  const summary = plan.removal ? [] : [unchangedHeadline, ...(await verifyRun(options, members, true))];
   // The run that applied the plan may have been killed before it recorded the result.
   await recordDecisions(options, plan);
   return { outcome: 'nothing-to-do', plan, summary: [...summary, ...(await conclude(options, plan, stamp))] };

@@ -106,6 +106,10 @@ export interface Operation {
   beforeRound?(context: ApplyContext, round: number): Promise<void>;
   /** All steps are done, in this run or an earlier one. */
   beforeVerification?(run: ConvergeOptions, plan: Plan): Promise<void>;
+  /** What it achieved, as the first line of its summary. Default: the state of the cluster. */
+  headline?(plan: Plan): string | undefined;
+  /** The headline if there was nothing to do. */
+  unchangedHeadline?: string;
   /** After everything is done and verified. @returns what the user should know */
   conclude?(run: ConvergeOptions, plan: Plan): Promise<string[]>;
 }

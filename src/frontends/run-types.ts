@@ -3,7 +3,7 @@ import type { RunContext } from '../plan/interaction.ts';
 
 export interface RunEnd {
   outcome: 'healthy' | 'saved' | 'removed' | 'nothing-to-do' | 'declined';
-  /** Printed after the run: what was done and what to do next. */
+  /** Printed after the run. The first line is its headline: what was achieved. Details and next steps follow. */
   summary: string[];
 }
 

@@ -48,7 +48,8 @@ export async function runWithFrontend(io: CommandIo, title: string, start: Start
     const end = await openRun(io, title, (run) =>
       recorded({ ...run, interaction: answerFromFlags(io, run.interaction) }),
     );
-    for (const line of end.summary) io.out(cleanLine(line));
+    const { markHeadline } = await import('./text.ts');
+    for (const line of end.outcome === 'declined' ? end.summary : markHeadline(end.summary)) io.out(cleanLine(line));
     return end;
   }
   const { createEventPrinter } = await import('./event-printer.ts');

@@ -34,12 +34,10 @@ export function formatError(error: WizardError, cells = Number.POSITIVE_INFINITY
 
 const indent = (lines: readonly string[], by: string): string[] => lines.map((line) => `${by}${line}`);
 
-/** `%` stands for the duration. */
-const OUTCOMES: Record<Extract<RunEvent, { type: 'finished' }>['outcome'], string> = {
-  healthy: t`● healthy in %`,
-  saved: t`● saved in %`,
-  removed: t`● taken down in %`,
-  'nothing-to-do': t`● nothing to do; checked in %`,
+type Finished = Extract<RunEvent, { type: 'finished' }>;
+
+/** Outcomes without a result of their own. `%` stands for the duration. */
+const OUTCOMES: Partial<Record<Finished['outcome'], string>> = {
   declined: t`· declined: nothing was changed`,
   waiting: t`· waiting for certificates, after %`,
   failed: t`✗ failed after %`,
@@ -80,12 +78,20 @@ function describeEvent(event: RunEvent, titles: ReadonlyMap<string, string>, ver
       return [`${word} ${event.what} ${formatPlace(event.from)} → ${event.to}${detail}`];
     }
     case 'finished':
-      return [OUTCOMES[event.outcome].replace('%', formatDuration(event.elapsedMs)), ...event.summary];
+      return formatEnd(event);
     default:
       // The plan has its own renderer.
       return [];
   }
 }
+
+function formatEnd({ outcome, elapsedMs, summary }: Finished): string[] {
+  const status = OUTCOMES[outcome]?.replace('%', formatDuration(elapsedMs));
+  return status === undefined ? markHeadline(summary) : [status, ...summary];
+}
+
+/** The summary of a successful run. */
+export const markHeadline = ([headline = t`Done.`, ...rest]: readonly string[]): string[] => [`✓ ${headline}`, ...rest];
 
 export function formatHealth(health: ClusterHealth): string[] {
   const rows = health.members.map(toHealthRow);

@@ -101,14 +101,15 @@ export const describeRotation = (
   ...indentCommands(listOpenSteps(profile, rotation, profileArg)),
 ];
 
-/** After a phase has passed its verification. @returns lines, with commands indented by two blanks */
-export const describeDone = (profile: Clients, phase: Phase, profileArg: string): string[] =>
+/** After a phase has passed its verification. */
+export const describeDone = (phase: Phase): string =>
   phase === 'removal'
-    ? [t`The CA has been rotated. ${TEXTS.removal.done}`]
-    : [
-        t`CA rotation ${formatPhase(phase)} is complete. ${TEXTS[phase].done}`,
-        ...indentCommands(listOpenSteps(profile, { phase, verified: true }, profileArg)),
-      ];
+    ? t`The CA has been rotated. ${TEXTS.removal.done}`
+    : t`CA rotation ${formatPhase(phase)} is complete. ${TEXTS[phase].done}`;
+
+/** @returns lines, with commands indented by two blanks */
+export const listStepsAfter = (profile: Clients, phase: Phase, profileArg: string): string[] =>
+  phase === 'removal' ? [] : ['', ...indentCommands(listOpenSteps(profile, { phase, verified: true }, profileArg))];
 
 const indentCommands = (lines: readonly string[]): string[] =>
   lines.map((line) => (line.startsWith('etcd-wizard ') ? `  ${line}` : line));

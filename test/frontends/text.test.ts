@@ -83,7 +83,7 @@ describe('run event output', () => {
     [{ type: 'note', text: 'one\ntwo' }, ['one', 'two']],
     [
       { type: 'finished', outcome: 'healthy', elapsedMs: 2000, summary: ['3 members'] },
-      ['● healthy in 2.0 s', '3 members'],
+      ['✓ 3 members'],
     ],
     [{ type: 'finished', outcome: 'declined', elapsedMs: 0, summary: [] }, ['· declined: nothing was changed']],
   ])('prints %j', (event, lines, verbose = lines) => {
@@ -109,7 +109,7 @@ describe('run event output', () => {
     for (const event of [wait, wait, { ...wait, reason: 'still none' }, wait]) emit(event);
     emit({ type: 'finished', outcome: 'healthy', elapsedMs: 1, summary: [] });
     expect(err).toHaveLength(3);
-    expect(out).toEqual(['● healthy in 0.0 s']);
+    expect(out).toEqual(['✓ Done.']);
   });
 
   it('prints one JSON line per event with --json', () => {

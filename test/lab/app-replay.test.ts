@@ -100,7 +100,7 @@ describe('replay in a terminal', () => {
     );
     await screen.type(`$EW replay cluster.yaml${REPORT_END}`);
     await expectPrompt(screen, 0);
-    expect(await screen.text()).toMatch(/nothing to do/);
+    expect(await screen.text()).toContain('✓ Nothing to do');
   });
 
   it('releases the locks, prints the command to resume and exits with 130 on Ctrl-C', async () => {

@@ -90,7 +90,7 @@ describeVault('the CA of a running cluster', () => {
         expect(await pids(), 'new certificates need no restart').toEqual(restarted);
         expect((await readCertificates()).filter((text, index) => text === before[index])).toEqual([]);
         await exportClient('root');
-        expect(await rotate()).toMatch(/old CA is refused by every member[\s\S]*The CA has been rotated/);
+        expect(await rotate()).toMatch(/The CA has been rotated[\s\S]*old CA is refused by every member/);
         expect(await readCa()).not.toContain(former.trim());
       }
     });

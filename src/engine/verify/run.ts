@@ -93,8 +93,10 @@ export async function verifyRun(
     const { verifyBoot } = await import('./boot.ts');
     await verifyBoot(options, transports);
   }
+  // Details of the verification would bury the result of an operation that is not about certificates.
+  const isBrief = options.operation.headline !== undefined && renews === undefined;
   return [
-    ...formatSummary(profile, proof, readOnly),
+    ...formatSummary(profile, proof, readOnly, isBrief),
     ...(await verifyPhase(options, transports)),
     ...(await verifyRevocation(options, transports)),
     ...(off.length > 0

@@ -7,8 +7,11 @@ import { HEALTH_STATES } from '../../health/status.ts';
 import type { Proof } from '../../health/verify-cluster.ts';
 import type { Profile } from '../../profile/schema.ts';
 
-/** @param readOnly the run had nothing to do, so nothing was written */
-export function formatSummary(profile: Profile, { health, results, routes }: Proof, readOnly: boolean): string[] {
+/**
+ * @param readOnly the run had nothing to do, so nothing was written
+ * @param isBrief only the state of the cluster, and what could not be checked
+ */
+export function formatSummary(profile: Profile, { health, results, routes }: Proof, readOnly: boolean, isBrief = false): string[] {
   const handshakes = results.filter(({ what, outcome }) => what === 'handshake' && outcome === 'ok').length;
   const peers = results.filter(({ what, outcome }) => what === 'peer' && outcome === 'ok').length;
   const fromHosts = results.some(({ from, outcome }) => from !== 'controller' && outcome === 'ok');
@@ -17,14 +20,17 @@ export function formatSummary(profile: Profile, { health, results, routes }: Pro
   const each = health.members.some(({ role }) => role === 'learner') ? t`each voting member` : t`each member`;
   const days = health.members.flatMap(({ daysLeft }) => daysLeft ?? []);
   const versions = [...new Set(health.members.flatMap(({ sample }) => sample.version ?? []))];
+  const state = t`${profile.name} is ${HEALTH_STATES[health.state]}: ${health.quorum}${health.leader ? t`, leader ${health.leader}` : ''}${versions.length > 0 ? t`, etcd ${formatList(versions)}` : ''}.`;
+  const gaps = listUnchecked(
+    unchecked,
+    profile.hosts.map(({ name }) => name),
+  );
+  if (isBrief) return [state, ...gaps];
   return [
-    t`${profile.name} is ${HEALTH_STATES[health.state]}: ${health.quorum}${health.leader ? t`, leader ${health.leader}` : ''}${versions.length > 0 ? t`, etcd ${formatList(versions)}` : ''}.`,
+    state,
     t`Verified: ${formatCount(handshakes, 'TLS handshake')} with the client certificate ${fromHosts ? t`from this computer and the hosts` : t`from this computer`}${peers > 0 ? t`, plus ${peers} on the peer ports` : ''}; ${readOnly ? t`a read` : t`a write, a read and a delete`} through ${each}.`,
     ...detours.map(([name, route]) => t`${name} was reached ${route}: this computer has no route to it.`),
-    ...listUnchecked(
-      unchecked,
-      profile.hosts.map(({ name }) => name),
-    ),
+    ...gaps,
     ...(days.length > 0 ? [t`The first certificate expires in ${formatCount(Math.min(...days), 'day')}.`] : []),
   ];
 }

@@ -56,10 +56,11 @@ export async function buildRequest(
         ? [t`Add this line to the file, then run the same command again:`, `notify: ${JSON.stringify(file.notify)}`]
         : [t`Remove "notify" from the file, then apply the profile:`, `etcd-wizard replay ${quote(reference)}`]),
     ]);
+  const headline = profile.notify === undefined ? t`Alerts are off.` : t`Alerts are on.`;
   const request: OperationRequest = {
     profile: { ...loaded, profile },
     profileName: reference,
-    operation: { allowed: {}, journal: { kind: 'alerts' } },
+    operation: { allowed: {}, journal: { kind: 'alerts' }, headline: () => headline, unchangedHeadline: headline },
     ...(loaded.stored && { edit: { apply, when: 'planned' } }),
   };
   const { notify } = profile;

@@ -306,7 +306,12 @@ class SpaceWork {
 
 function describeGain(before: ClusterHealth, after: ClusterHealth): string[] {
   const hasAlarm = ({ members }: ClusterHealth) => members.some(({ sample }) => sample.alarms.length > 0);
+  const getSize = ({ members }: ClusterHealth) => members.reduce((sum, { sample }) => sum + (sample.dbBytes ?? 0), 0);
+  // A member that did not answer both times would distort the total.
+  const isComparable = [before, after].every(({ members }) => members.every(({ sample }) => sample.dbBytes));
+  const gain = isComparable ? getSize(before) - getSize(after) : 0;
   return [
+    gain > 0 ? t`Reclaimed ${formatBytes(gain)} of disk space.` : t`Database cleanup finished.`,
     ...after.members.map(({ name, sample: { dbBytes: bytes = 0 } }) => {
       const { dbBytes: earlier = 0 } = before.members.find((each) => each.name === name)?.sample ?? {};
       return bytes < earlier

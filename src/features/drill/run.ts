@@ -35,6 +35,10 @@ function createDrill(command: string): Operation {
       'drill-restore': (context, action) => tryRestore(context, action, report),
       'drill-pause': (context, action) => pauseMember(context, action, report),
     },
+    headline() {
+      const writes = report.outages.reduce((sum, { count }) => sum + count, 0);
+      return t`Drill passed: ${formatCount(writes, 'key')} written during the test, none lost.`;
+    },
     async conclude({ state, now }) {
       await saveLastDrill(state, now());
       return formatReport(report);
@@ -52,7 +56,6 @@ const COMPARISONS = {
 };
 
 export function formatReport({ renewal, restores, outages }: DrillReport): string[] {
-  const writes = outages.reduce((sum, { count }) => sum + count, 0);
   return [
     t`Drill results:`,
     renewal === 'by-hand'
@@ -69,6 +72,5 @@ export function formatReport({ renewal, restores, outages }: DrillReport): strin
     ...outages.map(
       ({ host, pauseMs }) => `  ${t`With ${host} down, client writes paused for ${formatSeconds(pauseMs)}.`}`,
     ),
-    `  ${t`${formatCount(writes, 'key')} written during the test, none lost.`}`,
   ];
 }

@@ -1,5 +1,6 @@
 /** The operations that change a cluster's members. */
 
+import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import type { Operation } from '../../engine/options.ts';
 import type { UnfinishedOperation } from '../../plan/controller-state.ts';
@@ -38,8 +39,15 @@ export function createMemberChange(request: MemberChange): Operation {
       return { ...run, profile: { ...run.profile, hosts }, operation: createMemberChange({ ...request, ...decided }) };
     },
     steps: MEMBER_STEPS,
+    headline: ({ cluster }) => describeChange(cluster, leaves?.name, joins),
     conclude: async ({ profile }) => (leaves ? adviseLogins(profile, leaves.name) : []),
   };
+}
+
+function describeChange(cluster: string, left: string | undefined, joined: string | undefined): string {
+  if (joined === undefined) return t`${left} was removed from ${cluster}.`;
+  if (left === undefined) return t`${joined} joined ${cluster}.`;
+  return left === joined ? t`${joined} rejoined ${cluster} as a new member.` : t`${joined} replaced ${left} in ${cluster}.`;
 }
 
 /** Members keep their data and get the peer URLs of the profile. */
@@ -51,6 +59,7 @@ export const createMemberUpdate = (request: Pick<MemberChange, 'command' | 'form
   journal: { kind: 'addresses', members: [], decided: { formerUrls: request.formerUrls } },
   open: async (state) => createMemberUpdate(continueChange(request, await state.operations.read())),
   steps: { 'old-address': setOldAddress },
+  headline: ({ cluster }) => t`The member addresses of ${cluster} were updated.`,
 });
 
 /**

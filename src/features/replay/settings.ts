@@ -24,5 +24,10 @@ export async function buildRequest(
     throw new WizardError('bad-input', t`These settings are incompatible.`, {
       why: parsed.problems.map(({ field, expected }) => t`${field}: expected ${expected}.`).join('\n'),
     });
-  return { profile: { ...loaded, profile: parsed.profile }, profileName: reference, edit: { apply, when: 'planned' } };
+  return {
+    profile: { ...loaded, profile: parsed.profile },
+    profileName: reference,
+    edit: { apply, when: 'planned' },
+    operation: { allowed: {}, headline: () => t`The new settings are applied.` },
+  };
 }

@@ -1,5 +1,6 @@
 /** `restart`: all members, one after another, the leader last. Nothing else changes on their hosts. */
 
+import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import type { CommandIo } from '../../frontends/io.ts';
@@ -51,5 +52,6 @@ export const buildRequest = async (
     journal: { kind: 'restart' },
     allowed: { postpones: true },
     plan: RESTART,
+    headline: ({ actions }) => t`Restarted ${formatCount(actions.length, 'member')}.`,
   },
 });

@@ -79,7 +79,8 @@ export async function saveInto(
     const from = { profile, profileName: reference, state, emit, signal };
     return takeSnapshot(from, new Map(reached), { folder, folderOption: '--to' });
   });
-  return { outcome: 'saved', file: saved.file, summary: describeSaved(saved, { profile: path, state: state.folder }) };
+  const summary = [t`Snapshot saved.`, ...describeSaved(saved, { profile: path, state: state.folder })];
+  return { outcome: 'saved', file: saved.file, summary };
 }
 
 /** @param places what else a restore may need @returns lines, with commands and paths indented by two blanks */

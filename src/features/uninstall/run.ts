@@ -4,9 +4,11 @@ import { WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
+import { unique } from '../../base/unique.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { DECLINED } from '../../frontends/run-types.ts';
 import { inspectCertificate } from '../../pki/certificate.ts';
+import type { Action } from '../../plan/types.ts';
 import { getSnapshotFolder } from '../../profile/snapshots-schema.ts';
 import { type LoadedProfile, ProfileStore } from '../../profile/store.ts';
 import { adviseLogins } from '../../runner/advise-logins.ts';
@@ -58,7 +60,7 @@ export async function buildRequest(
       allowed: {},
       plan: { replace: (cluster) => planUninstall(cluster, { installedOn, removesPackages }) },
       begin: ({ state }) => state.saveUninstall(command),
-      async conclude({ state }, { findings }) {
+      async conclude({ state }, { findings, actions }) {
         // A host that was off still has its member, which must not meet the next cluster.
         const left = findings.flatMap(({ id, hosts }) => (id === 'unreachable' ? hosts : []));
         if (left.length > 0)
@@ -69,14 +71,25 @@ export async function buildRequest(
         await state.forgetCluster();
         await forgetDecisions(io, loaded, (await state.read()).ca.client?.certificatePem);
         return [
-          t`${name} was uninstalled. Its data remains on the hosts in ${`/var/backups/etcd-wizard/${name}`}.`,
+          ...describeRemoval(name, actions),
           ...(await adviseLogins(loaded.profile)),
-          ...listNextSteps(loaded, reference, takenOver),
+          ...listNextSteps(loaded, reference, takenOver, actions),
         ];
       },
     },
   };
   return request;
+}
+
+/** Reinstalled hosts have nothing to keep, so only what this run moved aside is named. */
+function describeRemoval(name: string, actions: readonly Action[]): string[] {
+  if (actions.length === 0) return [t`${name} is no longer installed on any host.`];
+  const hosts = unique(actions.filter(({ kind }) => kind === 'move-aside').map(({ host }) => host));
+  const folder = `/var/backups/etcd-wizard/${name}`;
+  return [
+    t`${name} was uninstalled.`,
+    ...(hosts.length > 0 ? [t`Its files and any data remain in ${folder} on ${formatList(hosts)}.`] : []),
+  ];
 }
 
 /**
@@ -97,8 +110,10 @@ function listNextSteps(
   { stored, path, file, profile }: LoadedProfile,
   reference: string,
   takenOver: readonly string[],
+  actions: readonly Action[],
 ): string[] {
   const { snapshots } = profile;
+  const savers = actions.filter(({ id }) => id.startsWith('host-snapshots-end:')).map(({ host }) => host);
   const former = profile.hosts.filter(({ name }) => takenOver.includes(name));
   return [
     ...(former.length > 0
@@ -107,7 +122,7 @@ function listNextSteps(
           '  sudo systemctl enable --now etcd',
         ]
       : []),
-    ...(snapshots ? [t`Existing snapshots remain on the hosts in ${getSnapshotFolder(profile.name, snapshots)}.`] : []),
+    ...(snapshots && savers.length > 0 ? [t`Existing snapshots remain in ${getSnapshotFolder(profile.name, snapshots)} on ${formatList(savers)}.`] : []),
     ...(snapshots?.copies
       ? [
           t`The copies in ${snapshots.copies.to} also remain. Their password is in the cluster’s folder on this computer.`,

@@ -10,6 +10,7 @@ import { findOldest } from '../../etcd/next-releases.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
 import type { RunContext } from '../../plan/interaction.ts';
+import type { Plan } from '../../plan/types.ts';
 import { readProfile } from '../../profile/read.ts';
 import { writeProfile } from '../../profile/rewrite.ts';
 import type { ProfileFile } from '../../profile/schema.ts';
@@ -63,6 +64,7 @@ function toRelease(
         command,
         allowed: { packages: 'upgrade', savesSnapshot: true, interrupts: true },
         journal: { kind: 'packages' },
+        unchangedHeadline: t`No newer etcd package is available on the hosts.`,
       },
     };
   if (etcd.install !== 'archive' && !isPackage)
@@ -104,7 +106,12 @@ function toRelease(
 export const getUpgradeFolder = (io: Pick<CommandIo, 'paths'>, cluster: string): string =>
   join(new ClusterState(io.paths.state, cluster).folder, 'snapshots');
 
-const NO_PACKAGE = t`No newer etcd package is available on the hosts. Running "sudo apt-get update" on them or upgrading the distribution may provide one.`;
+const PACKAGE_HINT = t`Running "sudo apt-get update" on the hosts or upgrading their distribution may provide a newer package.`;
+
+function describeUpgrade({ cluster, actions }: Plan): string | undefined {
+  const [version] = actions.flatMap((action) => (action.kind === 'start' || action.kind === 'restart' ? (action.version ?? []) : []));
+  return version && t`${cluster} now runs etcd ${version}.`;
+}
 
 async function upgradeWith(
   io: CommandIo,
@@ -121,7 +128,7 @@ async function upgradeWith(
     saved ??= (await takeSnapshot(run, transports, place)).file;
   };
   try {
-    const upgrade = { ...request, operation: { ...request.operation, begin } };
+    const upgrade = { ...request, operation: { ...request.operation, begin, headline: describeUpgrade } };
     const { outcome, summary, plan } = await converge(upgrade, run);
     if (outcome === 'nothing-to-do' && isPackage) {
       const { better } = rateRelease(findOldest(plan.resolved.versions) ?? '');
@@ -129,7 +136,7 @@ async function upgradeWith(
         t`To use an upstream etcd release instead:`,
         `  etcd-wizard upgrade ${quote(request.profileName)} --to ${better}`,
       ];
-      return { outcome, summary: [...summary, NO_PACKAGE, ...(better === undefined ? [] : offer)] };
+      return { outcome, summary: [...summary, PACKAGE_HINT, ...(better === undefined ? [] : offer)] };
     }
     return { outcome, summary: [...summary, ...(saved ? [t`Pre-upgrade snapshot:`, `  ${saved}`] : [])] };
   } catch (thrown) {

@@ -41,15 +41,13 @@ it('a drill reports what it has shown, with the shortest of breaks', () => {
     '  pi2 can restore the data: revision 7, in 1.3 s.',
     '    Not compared with the cluster, which has no checksum for that revision. This is normal after a compaction.',
     '  With pi2 down, client writes paused for 0.0 s.',
-    '  1 key written during the test, none lost.',
   ]);
   const saved = { ...restored, at: Date.UTC(2026, 0, 2) };
-  const [, renewal, snapshot, ...more] = formatReport({
+  const [, renewal, snapshot] = formatReport({
     renewal: 'works',
     restores: [saved],
     outages: [outage, outage],
   });
   expect(renewal).toBe('  All certificates can be renewed.');
   expect(snapshot).toMatch(/^ {2}pi2 can restore its snapshot from .*2026.*: revision 7, in 1\.3 s\.$/);
-  expect(more.at(-1)).toBe('  2 keys written during the test, none lost.');
 });

@@ -90,7 +90,7 @@ it('brings back the keys that are wanted, and can undo that', async () => {
   await restore('--prefix other --dry-run', 0, 'These keys in lab already match the snapshot.');
   await restore('--prefix app/ --dry-run', 2, '1 no longer in the cluster: app/a. 1 overwriting newer values: app/b.');
   await restore('--prefix app/ --dry-run --json', 2, '{"type":"plan"');
-  await restore('--prefix app/ --deleted --without-lease --yes', 0, 'Restored 1 key of 1.');
+  await restore('--prefix app/ --deleted --without-lease --yes', 0, 'Restored 1 key.');
   expect(cluster.lastChanges).toBe('pi1: put app/a\n');
   const undo = "snapshot restore-keys ./lab.yaml ~/.local/state/etcd-wizard/lab/replaced-keys/TIME.json --prefix ''";
   await restore('--key app/b --yes', 0, `To restore those: etcd-wizard ${undo}`);

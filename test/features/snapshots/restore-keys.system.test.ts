@@ -84,7 +84,7 @@ describe.each(versions)('with etcd %s', { timeout: 120_000 }, (version) => {
     it('come back where the cluster has none, and leave later values alone', async () => {
       const { code, text } = await restore('--prefix', '', '--deleted');
       expect(code, text).toBe(0);
-      expect(text).toContain('Restored 3 keys of 3.');
+      expect(text).toContain('Restored 3 keys.');
       expect(await read('app/deleted')).toBe('back again');
       expect(await read('app/changed')).toBe('second');
       expect(await read('app/vanished')).toBeUndefined();

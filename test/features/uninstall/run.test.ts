@@ -47,15 +47,20 @@ describe('after the run', () => {
     { id: 'unreachable', hosts: ['pi2'] },
     { id: 'other', hosts: ['pi1'] },
   ];
-  async function conclude(more: string, { isOwn = false, findings = [] as object[] } = {}) {
+  const REMOVAL = [
+    { kind: 'mend', id: 'host-snapshots-end:pi1', host: 'pi1' },
+    { kind: 'move-aside', id: 'move-aside:pi1:/var/lib/etcd/lab', host: 'pi1' },
+  ];
+  async function conclude(more: string, { isOwn = false, findings = [] as object[], actions = REMOVAL } = {}) {
     await state.saveResolved({ token: 'lab-1', versions: {} });
     const { operation, profile } = await build({ confirm: 'lab' }, more, isOwn);
-    const summary = await operation?.conclude?.({ state } as never, { findings } as never);
+    const summary = await operation?.conclude?.({ state } as never, { findings, actions } as never);
     const { etcd, ca } = (await openProfile(home, isOwn ? profile.path : 'lab')).file;
     return { summary, profile: { etcd, ca }, token: (await state.read()).resolved?.token };
   }
 
   it.each<[string, string, Parameters<typeof conclude>[1], string]>([
+    ['the hosts that keep its data', TOKEN, {}, 'remain in /var/backups/etcd-wizard/lab on pi1.'],
     ['how to build it again', TOKEN, {}, 'The profile and CA remain on this computer.'],
     ['how to go on while a host is off', TOKEN, { findings: OFF }, 'lab was uninstalled, except on pi2.'],
     ['the token in the user’s own file', TOKEN, { isOwn: true }, 'Remove the "token" line under etcd from'],
@@ -63,7 +68,7 @@ describe('after the run', () => {
       'the snapshots that stay',
       'snapshots: { every: 1d }',
       { isOwn: true },
-      'remain on the hosts in /var/backups/etcd-snapshots/lab.',
+      'remain in /var/backups/etcd-snapshots/lab on pi1.',
     ],
     [
       'the copies that stay',
@@ -81,6 +86,12 @@ describe('after the run', () => {
     expect((await conclude(more, options)).summary).toContainEqual(expect.stringContaining(text));
   });
 
+  it('the summary names no backups on hosts that had nothing installed', async () => {
+    const { summary = [] } = await conclude('snapshots: { every: 1d }', { actions: [] });
+    expect(summary[0]).toBe('lab is no longer installed on any host.');
+    expect(summary.join()).not.toContain('/var/backups');
+  });
+
   it('the token is forgotten once all hosts are done', async () => {
     const { profile, token } = await conclude('etcd: { token: lab-1, clientPort: 12379 }');
     expect([profile.etcd, token]).toEqual([{ clientPort: 12379 }, undefined]);
@@ -92,7 +103,7 @@ describe('after the run', () => {
 
   it('names the hosts whose etcd was stopped for it', async () => {
     await state.journal({ action: 'stop-foreign:pi2:etcd', state: 'done' });
-    expect((await conclude('')).summary?.slice(1, 3)).toEqual([
+    expect((await conclude('')).summary?.slice(2, 4)).toEqual([
       'Another etcd previously ran on pi2. If its data was not moved aside, run this there to start it again:',
       '  sudo systemctl enable --now etcd',
     ]);

@@ -31,7 +31,7 @@ describe('an upgrade', () => {
   const putBack: FakeEnd = async (_, { interaction }) =>
     expect(await interaction.acceptPlan({} as never, false)).toBe(true);
 
-  const NONE_LATER = expect.stringContaining('No newer etcd package is available on the hosts.');
+  const NONE_LATER = expect.stringContaining('may provide a newer package.');
 
   it.each<[string, string, UpgradeOptions, FakeEnd, unknown[]]>([
     ['of packages that succeeds', '', {}, 'healthy', ['(its summary)']],

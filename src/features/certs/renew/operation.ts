@@ -63,5 +63,7 @@ export const createRenewal = (profileName: string, renews: 'due' | 'all'): Opera
   journal: { kind: 'renewal' },
   beginsAnew: renews === 'all',
   isGradual: true,
+  headline: () => t`Certificates renewed.`,
+  unchangedHeadline: t`No certificate is due for renewal.`,
   conclude: async (_, plan) => (plan.actions.length === 0 ? [] : listRenewalSteps(plan, quote(profileName))),
 });

@@ -96,6 +96,7 @@ export async function buildRequest(
     ]),
     allowed: {},
     journal: { kind: 'revocation', decided: { client } },
+    headline: () => t`The revocation for ${client} is in effect.`,
     async open(present) {
       present.revocation = { certificates };
       return operation;

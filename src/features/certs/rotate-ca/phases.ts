@@ -1,5 +1,6 @@
 /** The phases of a change of CAs, as runs bring them about. */
 
+import { describeDone } from '../../../plan/rotation-phases.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
@@ -24,11 +25,14 @@ export interface RotationStep {
 
 /** @param command runs it again */
 export const createPhase = (step: RotationStep, command: string): Operation => {
+  const headline = describeDone(step.rotation.phase);
   const operation: Operation = {
     command,
     allowed: {},
     hasOwnRecord: true,
     isGradual: true,
+    headline: () => headline,
+    unchangedHeadline: headline,
     async open(state) {
       if (step.begins) state.cas.next = step.rotation;
       return operation;

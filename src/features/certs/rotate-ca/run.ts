@@ -7,7 +7,7 @@ import { quote } from '../../../base/quote.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import type { RunEnd } from '../../../frontends/run-types.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
-import { describeDone } from '../../../plan/rotation-phases.ts';
+import { listStepsAfter } from '../../../plan/rotation-phases.ts';
 import { hasOwnAuthority } from '../../../profile/authority.ts';
 import { readProfile } from '../../../profile/read.ts';
 import { writeProfile } from '../../../profile/rewrite.ts';
@@ -61,7 +61,7 @@ export async function rotate(
     const { rotation } = request.step;
     done = {
       outcome,
-      summary: [...summary, '', ...describeDone(request.profile.profile, rotation.phase, quote(name))],
+      summary: [...summary, ...listStepsAfter(request.profile.profile, rotation.phase, quote(name))],
     };
     if (!goesOn || rotation.phase === 'removal') return done;
     run.emit({ type: 'note', text: done.summary.join('\n') });

@@ -6,6 +6,7 @@ import { getTransport } from '../../../engine/apply/context.ts';
 import { MOVE_MS } from '../../../engine/apply/host-actions.ts';
 import { runScript } from '../../../engine/apply/run-script.ts';
 import type { ApplyContext, ConvergeOptions, Operation } from '../../../engine/options.ts';
+import { formatMoment } from '../../../etcd/snapshot-file.ts';
 import type { RestoreRecord, RevokedCertificate } from '../../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../../plan/types.ts';
 import { getLayout } from '../../../runtimes/index.ts';
@@ -54,7 +55,11 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
     if (round > 1) await commit(context, context.plan, restore);
   },
   beforeVerification: (run, plan) => commit(run, plan, restore),
+  headline: () => describeRestored(restore),
 });
+
+const describeRestored = ({ revision, at }: RestoreRequest): string =>
+  t`The data was restored to revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}.`;
 
 /** All members run with the new data. What is left (users, timers) is a replay's work, and must block no other command if it fails. */
 async function commit(

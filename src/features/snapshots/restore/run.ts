@@ -108,7 +108,7 @@ export async function buildRequest(
         restore.isNamed = true;
       }
       const { outcome, summary } = await converge(request, run);
-      return { outcome, summary: [...summary, ...(outcome === 'healthy' ? describeRestored(restore) : [])] };
+      return { outcome, summary: [...summary, ...(outcome === 'healthy' ? listNextSteps(restore) : [])] };
     },
   };
 }
@@ -197,8 +197,7 @@ async function askCluster<T>(
 const describeLoss = (name: string, { revision, at }: RestoreRequest): string =>
   t`${name} is working. A restore resets its data to revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}: every later change is lost.`;
 
-const describeRestored = ({ kubernetes, revision, at }: RestoreRequest): string[] => [
-  t`The data was restored to revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}.`,
+const listNextSteps = ({ kubernetes }: RestoreRequest): string[] => [
   t`On each host, the previous data is next to the new data, in a directory with ".before-" in its name. Delete it when you no longer need it.`,
   ...(kubernetes
     ? [

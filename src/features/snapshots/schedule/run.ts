@@ -7,6 +7,7 @@ import { REPLAY } from '../../../engine/options.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import type { RunEnd } from '../../../frontends/run-types.ts';
 import type { ProfileFile } from '../../../profile/schema.ts';
+import type { SnapshotSettings } from '../../../profile/snapshots-schema.ts';
 import type { LoadedProfile } from '../../../profile/store.ts';
 import { createOwnFileError, parseChangedProfile } from '../../../runner/profile-edit.ts';
 import type { OperationRequest } from '../../../runner/run.ts';
@@ -46,7 +47,10 @@ export async function buildRequest(
       `etcd-wizard replay ${quote(reference)}`,
     ]);
   if (to !== undefined && to !== loaded.file.snapshots?.copies?.to) await checkCopyAccount(profile, io.environment);
+  const headline = describeSchedule(profile.snapshots, to);
+  const scheduling = { ...REPLAY, headline: () => headline, unchangedHeadline: headline };
   const request: OperationRequest = {
+    operation: scheduling,
     profile: { ...loaded, profile },
     profileName: reference,
     edit: { apply, when: 'planned' },
@@ -64,7 +68,7 @@ export async function buildRequest(
       const isKnown = loaded.file.snapshots !== undefined;
       const place = { profile, to: copies.to, alias, isKnown, options };
       return withCopyAccess(io, place, run, async ({ secrets, file: password, grant }) => {
-        const operation = { ...REPLAY, begin: grant };
+        const operation = { ...scheduling, begin: grant };
         const end = await converge({ ...request, copySecrets: secrets, operation }, run);
         // The place may have lost the hosts' key.
         if (end.outcome === 'nothing-to-do') await grant();
@@ -74,6 +78,13 @@ export async function buildRequest(
     },
   };
   return request;
+}
+
+/** @param copyTo the place for off-site copies, if the user has just set it */
+function describeSchedule(snapshots: SnapshotSettings | undefined, copyTo: string | undefined): string {
+  if (snapshots === undefined) return t`Scheduled backups are off.`;
+  if (copyTo !== undefined) return snapshots.copies ? t`Off-site copies are on.` : t`Off-site copies are off.`;
+  return snapshots.every === '1d' ? t`Daily backups are on.` : t`Backups are on, every ${snapshots.every}.`;
 }
 
 const FLAGS: Readonly<Record<string, string>> = {

@@ -106,7 +106,7 @@ it('counts keys as written whose answer was lost, and sends only the last page a
   );
   const { ask } = request;
   request.ask = (work, change) => retryChange(() => ask(work), change ?? {});
-  expect(await restore()).toMatchObject({ summary: ['Restored 1002 keys of 1002.'] });
+  expect(await restore()).toMatchObject({ summary: ['Restored 1002 keys.'] });
   expect(calls).toHaveLength(1004);
 });
 

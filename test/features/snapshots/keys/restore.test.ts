@@ -134,7 +134,7 @@ describe('restoring keys', () => {
     const before = cluster.written.length;
     expect(before).toBeLessThan(1500);
     const next = await run(snapshot, cluster);
-    expect(next.result.summary).toEqual([`Restored ${1500 - before} keys of ${1500 - before}.`]);
+    expect(next.result.summary).toEqual([`Restored ${1500 - before} keys.`]);
     expect(cluster.present.size).toBe(1500);
     expect((await run(snapshot, cluster)).result.outcome).toBe('nothing-to-do');
   });
