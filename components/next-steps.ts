@@ -1,6 +1,6 @@
 /** What the screen offers after the first run of a cluster. */
 import { t } from '../src/base/language.ts';
-import type { NextStep } from './screens/run-screen.tsx';
+import type { NextStep } from './screens/run-success.ts';
 import type { RunResult } from './services.ts';
 
 const STEPS: readonly (readonly [id: string, key: string, title: string])[] = [

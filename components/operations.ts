@@ -6,8 +6,11 @@ import type { DoctorReport } from './doctor-services.ts';
 
 /** The options of each kind of operation. A feature adds its kinds with `declare module`. */
 export interface Operations {
-  /** renew: only certificates, those that are due or all. fixes: findings to fix beyond the cluster's own files. */
-  replay: { renew?: 'due' | 'all'; fixes?: DoctorReport };
+  /**
+   * renew: only certificates, those that are due or all. fixes: findings to fix beyond the cluster's own files.
+   * downloadProblem: why the wizard could not download a newer etcd.
+   */
+  replay: { renew?: 'due' | 'all'; fixes?: DoctorReport; downloadProblem?: string };
   /** Applied to the profile once the plan is accepted. */
   settings: { apply(file: ProfileFile): ProfileFile };
 }
@@ -35,6 +38,8 @@ export interface OpenedSnapshot {
 export interface Upgrades {
   /** Absent if the hosts' package manager decides. */
   present?: string;
+  /** What is wrong with the version of the hosts' package, if one of the releases fixes it. */
+  problem?: string;
   /** Versions, the recommended one first. */
   releases: Proposal[];
   /** The folder of local archives. If set, only their versions are proposed. */

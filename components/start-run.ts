@@ -4,16 +4,16 @@ import type { PromptQueue } from './prompt-queue.ts';
 import type { RunScreenProps } from './screens/run-screen.tsx';
 import type { AppServices, RunResult } from './services.ts';
 
-const REPLAY = { kind: 'replay' } as const;
-
 export const startRun =
   (
     services: AppServices,
     { interaction }: PromptQueue,
     name: string,
-    { operation = REPLAY, draft, pane }: RunOptions,
+    { draft, pane, ...options }: RunOptions,
   ): RunScreenProps['start'] =>
   async (emit, signal) => {
+    const { downloadProblem } = draft?.answers ?? {};
+    const { operation = { kind: 'replay', ...(downloadProblem && { downloadProblem }) } } = options;
     const run = { interaction, emit, signal };
     if (pane !== undefined) return services.fixEmbedded(operation, run);
     const result = await services.operate(name, operation, run);

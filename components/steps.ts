@@ -13,8 +13,8 @@ const STEPS: readonly (readonly [StepName, string])[] = [
 ];
 
 /** Marks replace the numbers to keep the width constant. A narrow window only shows the current step. */
-export function renderSteps(now: StepName, cells: number): Line {
-  const at = STEPS.findIndex(([name]) => name === now);
+export function renderSteps(now: StepName | 'done', cells: number): Line {
+  const at = now === 'done' ? STEPS.length : STEPS.findIndex(([name]) => name === now);
   const rowOf = (gap: string) =>
     line(
       ...STEPS.flatMap(([, title], index) => [
@@ -23,9 +23,15 @@ export function renderSteps(now: StepName, cells: number): Line {
         index === at ? bold(` ${title}`, 'accent') : dim(` ${title}`),
       ]),
     );
+  // The last step stays the current one in a narrow window.
+  const shown = Math.min(at, STEPS.length - 1);
   const named = line(bold(t`New cluster`), '   ', rowOf('   '));
   return (
     [named, rowOf('   '), rowOf('  ')].find((each) => width(each) <= cells) ??
-    line(bold(t`New cluster`), dim(t`   step ${at + 1} of ${STEPS.length}: `), bold(STEPS[at]?.[1] ?? '', 'accent'))
+    line(
+      bold(t`New cluster`),
+      dim(t`   step ${shown + 1} of ${STEPS.length}: `),
+      bold(STEPS[shown]?.[1] ?? '', 'accent'),
+    )
   );
 }

@@ -1,20 +1,21 @@
-/**
- * Renders a plan: what stops it, then the actions, grouped if several hosts have the same one, then the warnings, then
- * the notes, whose remedies open like the details of an action.
- */
+/** Renders a plan: what stops it, then its steps, then warnings and notes, which are one line until they are opened. */
 
 import { formatCount } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
+import { unique } from '../../src/base/unique.ts';
 import type { PreflightFinding } from '../../src/plan/finding.ts';
-import { formatPlace, groupSimilarActions, selectFindings } from '../../src/plan/groups.ts';
+import { formatPlace, groupByPhase, groupSimilarActions, selectFindings } from '../../src/plan/groups.ts';
 import type { PlanChange } from '../../src/plan/interaction.ts';
+import { isVerified, PHASE_NAMES, VERIFICATION } from '../../src/plan/phases.ts';
 import type { formatActionDiff } from '../../src/plan/render.ts';
 import type { Action, FileChange, Plan } from '../../src/plan/types.ts';
-import { fitsTallWindow } from '../frame.tsx';
+import { wrap } from '../../src/terminal/width.ts';
 import {
   BLANK,
   bad,
+  bold,
+  cut,
   dim,
   fitWidth,
   type Line,
@@ -29,7 +30,6 @@ import {
   warn,
   width,
 } from '../lines.ts';
-import { getPhase } from './run-progress.ts';
 
 /** A function of plan/render.ts, which is loaded when the user first opens details. */
 export type FormatDetails = typeof formatActionDiff;
@@ -44,110 +44,136 @@ export interface PlanEntry {
 interface Group {
   label: string;
   title: string;
-  hosts: string[];
   actions: Action[];
 }
 
 export interface PlanRows {
   stops: Rows;
+  steps: PlanEntry[];
   warnings: PlanEntry[];
-  others: PlanEntry[];
-  /** Warnings that the user has accepted before. */
-  accepted: number;
-}
-
-/** Includes reasons and remedies in the list if the window has room for all of them. */
-export function renderPlan(plan: Plan, cells: number, rows: number): PlanRows {
-  const open = renderEntries(plan, cells, true);
-  const lines = flatten([open.stops, [...open.warnings, ...open.others].map((entry) => entry.lines)]);
-  return fitsTallWindow(lines.length, rows) ? open : renderEntries(plan, cells, false);
-}
-
-function renderEntries(plan: Plan, cells: number, isOpen: boolean): PlanRows {
-  const groups = plan.state === 'new' ? summarize(groupActions(plan)) : groupActions(plan);
-  const hostCells = Math.min(24, Math.max(8, ...groups.map(({ label }) => width(label))));
-  const { shown, accepted } = selectFindings(plan.findings);
-  const of = (wanted: PreflightFinding['severity']) => shown.filter(({ severity }) => severity === wanted);
-  const stops = of('stop');
-  const fold = (finding: PreflightFinding): PlanEntry =>
-    renderEntry(isOpen ? finding : { ...finding, why: '', remedy: [] }, finding, cells);
-  return {
-    accepted,
-    stops: stops.length > 0 && [stops.map((finding) => renderFinding(finding, cells)), BLANK],
-    // What needs a decision comes before what will be done.
-    warnings: of('warn').map((finding) => renderEntry(isOpen ? finding : { ...finding, remedy: [] }, finding, cells)),
-    others: [
-      ...groups.flatMap((group) => renderGroup(group, hostCells, cells, plan.state !== 'new')),
-      ...of('note').map(fold),
-    ],
-  };
+  notes: PlanEntry[];
 }
 
 /** Blank and pointer before each entry. */
 const POINTER_CELLS = 3;
 
-const renderEntry = (shown: PreflightFinding, whole: PreflightFinding, cells: number): PlanEntry => ({
-  lines: flatten(renderFinding(shown, cells - POINTER_CELLS, 0)),
-  details: (wide) => flatten(renderFinding(whole, wide)),
-});
-
-function groupActions({ actions }: Plan): Group[] {
-  const members = new Set(actions.map(({ host }) => host).filter((host) => host !== 'controller'));
-  return groupSimilarActions(actions).map((alike) => {
-    const hosts = [...new Set(alike.map(({ host }) => host))];
-    const everywhere = hosts.length > 1 && hosts.length === members.size;
-    return {
-      label: everywhere ? t`all hosts` : hosts.map(formatPlace).join(' '),
-      title: alike[0]?.title ?? '',
-      hosts,
-      actions: alike,
-    };
-  });
-}
-
-/** Summarizes the plan of a new cluster, whose hosts all get the same. The details list each file. */
-function summarize(groups: readonly Group[]): Group[] {
-  const merged: Group[] = [];
-  for (const group of groups) {
-    const phase = getPhase(group.actions[0] ?? { kind: '' });
-    const before = merged.at(-1);
-    const isSamePlace = before?.label === group.label;
-    const last = getPhase(before?.actions[0] ?? { kind: '' });
-    if (phase === 'files') merged.push({ ...group, title: t`write etcd’s certificates, config and service` });
-    else if (before !== undefined && isSamePlace && phase === 'ca' && last === 'ca')
-      merged.splice(-1, 1, {
-        ...before,
-        title:
-          before.actions[0]?.kind === 'mint-ca'
-            ? t`create the cluster’s CA and your client certificate`
-            : `${before.title}; ${group.title}`,
-        actions: [...before.actions, ...group.actions],
-      });
-    else if (phase === 'start')
-      merged.splice(last === 'disk' && isSamePlace ? -1 : merged.length, 1, {
-        ...group,
-        title: t`start all members, then test every connection, a write and a read`,
-        actions: [...(last === 'disk' && isSamePlace && before !== undefined ? before.actions : []), ...group.actions],
-      });
-    else merged.push(group);
-  }
-  return merged;
+/** @param rows the height in which the steps of a new cluster have to fit */
+export function renderPlan(plan: Plan, cells: number, rows: number): PlanRows {
+  const shown = selectFindings(plan.findings);
+  const of = (wanted: PreflightFinding['severity']) => shown.filter(({ severity }) => severity === wanted);
+  const stops = of('stop');
+  return {
+    stops: stops.length > 0 && [stops.map((finding) => renderFinding(finding, cells)), BLANK],
+    steps: plan.state === 'new' && !plan.removal ? renderSetup(plan, cells, rows) : renderChanges(plan, cells),
+    warnings: of('warn').map((finding) => foldFinding(finding, cells)),
+    notes: of('note').map((finding) => foldFinding(finding, cells)),
+  };
 }
 
 const SEVERITIES = { stop: 'bad', warn: 'warn', note: 'note' } as const;
 
-const renderFinding = ({ severity, what, why, remedy }: PreflightFinding, cells: number, indent = 1): Rows => [
-  notice(SEVERITIES[severity], `${severity === 'stop' ? t`blocked: ` : ''}${what}`, cells - 2, indent),
-  why !== '' && paragraph(why, cells - 4, { indent: indent + 2, role: 'dim' }),
-  remedy.map((each) => renderStep(each, cells, indent + 2)),
+/** The hosts that share a finding stay visible at the end of its line. */
+function foldFinding(finding: PreflightFinding, cells: number): PlanEntry {
+  const { severity, what, hosts } = finding;
+  const room = cells - POINTER_CELLS - 1;
+  const [whole = BLANK] = notice(SEVERITIES[severity], what, Number.POSITIVE_INFINITY, 0);
+  const names = ` (${hosts.join(', ')})`;
+  const end = what.slice(0, -1).endsWith(names) && width(names) < room / 2 ? names : '';
+  const shown = width(whole) <= room ? whole : line(cut(whole, room - width(end)), span(end, whole.spans.at(-1)?.role));
+  return { lines: [shown], details: (wide) => flatten(renderFinding(finding, wide)) };
+}
+
+const renderFinding = ({ severity, what, why, remedy }: PreflightFinding, cells: number): Rows => [
+  notice(SEVERITIES[severity], `${severity === 'stop' ? t`blocked: ` : ''}${what}`, cells - 2),
+  why !== '' && paragraph(why, cells - 4, { indent: 3, role: 'dim' }),
+  remedy.map((each) => renderStep(each, cells, 3)),
 ];
 
-function renderGroup(
-  { label, title: words, hosts, actions }: Group,
-  hostCells: number,
-  cells: number,
-  listsFiles: boolean,
-): PlanEntry[] {
+const listHosts = (actions: readonly Action[]): string[] => unique(actions.map(({ host }) => host));
+const countMembers = ({ actions }: Plan): number => listHosts(actions).filter((host) => host !== 'controller').length;
+
+/** The steps of a new cluster, labeled like the columns of its run. The details list each file. */
+function renderSetup(plan: Plan, cells: number, rows: number): PlanEntry[] {
+  const phases = groupByPhase(plan).map(({ phase, groups }) => ({ phase, steps: summarize(plan, groups) }));
+  if (phases.length > 0 && isVerified(plan))
+    phases.push({ phase: 'verify', steps: [{ title: VERIFICATION, actions: [] }] });
+  const names = phases.map(({ phase }) => PHASE_NAMES[phase]);
+  // A narrow window has one word of a label on each line.
+  const labelCells = Math.max(0, ...(cells < 72 ? names.flatMap((name) => name.split(' ')) : names).map(width));
+  const room = cells - POINTER_CELLS - labelCells - 3;
+  const render = (isCut: boolean) =>
+    phases.flatMap(({ phase, steps }) => {
+      const label = wrap(PHASE_NAMES[phase], labelCells);
+      return steps.map(({ title, actions }, index): PlanEntry => {
+        const texts = isCut ? [cut(line(title), room)] : paragraph(title, room);
+        const height = Math.max(texts.length, index === steps.length - 1 ? label.length : 0);
+        const lines = Array.from({ length: height }, (_, row) =>
+          line(fitWidth(bold(label.shift() ?? ''), labelCells), '  ', texts[row]),
+        );
+        return { lines, details: actions.length > 0 ? listDetails(actions) : explainVerification };
+      });
+    });
+  const whole = render(false);
+  return whole.flatMap(({ lines }) => lines).length <= rows ? whole : render(true);
+}
+
+const explainVerification = (cells: number): Line[] =>
+  paragraph(
+    t`This computer and every host connect to each member over TLS. Then a test key is written, read and deleted through each member.`,
+    cells - 2,
+    { indent: 1 },
+  );
+
+/** Merges routine actions into the step before them, and names hosts only where they differ. */
+function summarize(plan: Plan, groups: readonly Action[][]): Omit<Group, 'label'>[] {
+  const steps: Omit<Group, 'label'>[] = [];
+  for (const actions of groups) {
+    const [first] = actions;
+    if (first === undefined) continue;
+    const hosts = listHosts(actions);
+    const title = SETUP_TITLES[first.kind] ?? first.title;
+    const isForAll = first.host === 'controller' || hosts.length === countMembers(plan);
+    const same = first.kind === 'measure-disk' ? steps.at(-1) : steps.find((step) => step.title === title);
+    if (same !== undefined) same.actions.push(...actions);
+    else
+      steps.push({
+        title: isForAll || first.kind in SETUP_TITLES ? title : `${title} (${hosts.join(', ')})`,
+        actions: [...actions],
+      });
+  }
+  return steps;
+}
+
+const SETUP_TITLES: Partial<Record<Action['kind'], string>> = {
+  'issue-client': t`issue certificates for the hosts and clients`,
+  files: t`copy certificates, config and service to the hosts`,
+  start: t`start etcd and wait for a leader`,
+};
+
+/** The steps of an existing cluster in the order in which they run, labeled with their hosts. */
+function renderChanges(plan: Plan, cells: number): PlanEntry[] {
+  const groups = groupSimilarActions(plan.actions).map((actions): Group => {
+    const hosts = listHosts(actions);
+    const isForAll = hosts.length > 1 && hosts.length === countMembers(plan);
+    return {
+      label: isForAll ? t`all hosts` : hosts.map(formatPlace).join(' '),
+      title: actions[0]?.title ?? '',
+      actions,
+    };
+  });
+  const hostCells = Math.min(24, Math.max(8, ...groups.map(({ label }) => width(label))));
+  return groups.flatMap((group) => renderGroup(group, hostCells, cells));
+}
+
+const listDetails =
+  (actions: readonly Action[]): PlanEntry['details'] =>
+  (cells, format) =>
+    renderDetails(
+      actions.flatMap((action) => [...format(action), '']),
+      cells,
+    );
+
+function renderGroup({ label, title: words, actions }: Group, hostCells: number, cells: number): PlanEntry[] {
   const files = actions.flatMap((action) =>
     action.kind === 'files' ? action.files.map((file) => ({ file, action })) : [],
   );
@@ -159,20 +185,16 @@ function renderGroup(
   if (count !== undefined) titles.splice(-1, 1, ...(width(end) <= room ? [end] : [line(titles.at(-1)), line(count)]));
   const head: PlanEntry = {
     lines: titles.map((title, row) => line(fitWidth(span(row === 0 ? label : ''), hostCells), '  ', title)),
-    details: (wide, format) =>
-      renderDetails(
-        actions.flatMap((action) => [...format(action), '']),
-        wide,
-      ),
+    details: listDetails(actions),
   };
   // Only files with public content can be opened.
-  const shown = files.filter(({ file }) => listsFiles && file.content.kind === 'text');
+  const shown = files.filter(({ file }) => file.content.kind === 'text');
   return [
     head,
     ...shown.map(({ file, action }) => ({
       lines: [
         line(
-          fitWidth(dim(hosts.length > 1 ? action.host : ''), hostCells),
+          fitWidth(dim(listHosts(actions).length > 1 ? action.host : ''), hostCells),
           '    ',
           file.path,
           dim(`   ${CHANGE_LABELS[file.change]}${file.reason === undefined ? '' : `: ${file.reason}`}`),

@@ -1,21 +1,20 @@
 /** Shows a plan and asks for confirmation. */
 
 import { type ReactNode, useState } from 'react';
-import { formatList } from '../../src/base/format.ts';
+import { formatCount, formatList } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
 import { unique } from '../../src/base/unique.ts';
-import { formatAccepted } from '../../src/plan/groups.ts';
 import type { Plan } from '../../src/plan/types.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
-import { Frame } from '../frame.tsx';
+import { Frame, getBodyRows } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
-import { accent, BLANK, bold, dim, type Line, line, paragraph, type Rows, renderPointer, warn } from '../lines.ts';
+import { accent, BLANK, bold, dim, type Line, line, type Rows, renderPointer, warn } from '../lines.ts';
 import type { Prompt } from '../prompt-queue.ts';
 import { renderSteps } from '../steps.ts';
 import { useReadingDelay } from '../widgets/reading-delay.ts';
 import { useSelect } from '../widgets/select.ts';
-import { type FormatDetails, renderPlan, renderPlanState } from './plan-lines.ts';
+import { type FormatDetails, type PlanEntry, renderPlan, renderPlanState } from './plan-lines.ts';
 
 /** The title names at most this many hosts. */
 const MAX_NAMED = 5;
@@ -30,8 +29,10 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
   const { plan, answer } = prompt;
   const { columns, rows } = useWindowSize();
   const readable = useReadingDelay();
-  const { stops, warnings, others, accepted } = renderPlan(plan, columns, rows);
-  const entries = [...warnings, ...others];
+  // The confirmation and the step bar take two rows each.
+  const room = getBodyRows(rows) - (onChange === undefined ? 2 : 4);
+  const { stops, steps, warnings, notes } = renderPlan(plan, columns, room);
+  const entries = [...steps, ...warnings, ...notes];
   const { details, open, close } = useDetails();
   const [chosen, choose] = useSelect({
     count: entries.length,
@@ -109,19 +110,30 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
         stops,
         plan.actions.length === 0 && line('   ', dim(t`nothing to do`)),
         entries.map(({ lines }, index) => [
-          index === warnings.length && index > 0 && BLANK,
+          index === steps.length && index > 0 && BLANK,
           lines.map((each, row) => line(' ', renderPointer(index === chosen && row === 0), each)),
         ]),
       ]}
       startsAtTop={chosen === 0}
       tail={[
         BLANK,
-        accepted > 0 && paragraph(formatAccepted(accepted), columns - 2, { indent: 1, role: 'dim' }),
+        chosen < steps.length && renderHiddenWarnings(steps, warnings, room),
         isBlocked ? line(' ', warn(t`Fix this first.`)) : readable ? renderConfirmation(plan) : line(),
       ]}
-      about={t`These steps, and only these, will run in this order. Nothing has been applied yet. Press Enter to see the exact commands or a file’s diff.`}
+      about={t`These steps, and only these, will run in this order. Nothing has been applied yet. Press Enter to see the exact commands, a file’s diff or what to do about a warning.`}
     />
   );
+}
+
+/** A long list of steps pushes the warnings out of sight, and nobody should confirm without seeing them. */
+function renderHiddenWarnings(steps: readonly PlanEntry[], warnings: readonly PlanEntry[], room: number): Rows {
+  const [first] = warnings;
+  if (first === undefined || steps.flatMap(({ lines }) => lines).length + 1 + warnings.length <= room) return [];
+  return [
+    line(' ', first.lines[0]),
+    warnings.length > 1 &&
+      line(' ', warn(t`▲ ${formatCount(warnings.length, 'warning')} in all, listed below the steps`)),
+  ];
 }
 
 /** `details` is defined while an entry is open. Its formatter is loaded on first use, to keep startup fast. */

@@ -1,7 +1,10 @@
 /** Renders a run: a row for each host, a column for each step, and what each host waits for. */
 
+import { formatCount } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
 import { formatPlace } from '../../src/plan/groups.ts';
+import { PHASE_NAMES, PHASES } from '../../src/plan/phases.ts';
+import type { Phase } from '../../src/plan/types.ts';
 import { formatClock, formatDuration } from '../../src/terminal/units.ts';
 import { wrap } from '../../src/terminal/width.ts';
 import {
@@ -14,6 +17,7 @@ import {
   justify,
   type Line,
   line,
+  notice,
   ok,
   paragraph,
   type Rows,
@@ -27,17 +31,7 @@ import {
 import { renderProgressBar } from '../widgets/meters.ts';
 import { renderTable } from '../widgets/table.ts';
 import { renderHostFailures } from './run-failure.ts';
-import { type Cell, type HostRow, type LogEntry, PHASES, type Phase, type RunProgress } from './run-progress.ts';
-
-const PHASE_NAMES: Record<Phase, string> = {
-  connect: t`connect`,
-  facts: t`facts`,
-  ca: t`CA`,
-  prepare: t`prepare`,
-  files: t`files`,
-  disk: t`disk`,
-  start: t`start`,
-};
+import { type Cell, type HostRow, isSuccess, type LogEntry, type RunProgress } from './run-progress.ts';
 
 export interface RunView {
   title: string;
@@ -62,6 +56,8 @@ export function renderRunTitle({ title, progress, elapsedMs, cells }: RunView): 
 
 /** Fits "✓ 2:05 min". */
 const TIMED_CELLS = 10;
+/** Durations appear in windows of at least this width. */
+const TIMED_FROM = 100;
 
 /** @param end final status; it precedes the notes to stay visible in a small window */
 export function renderRunBody(view: RunView, end?: Rows): Rows {
@@ -74,29 +70,10 @@ export function renderRunBody(view: RunView, end?: Rows): Rows {
       Number(b.host === 'controller') - Number(a.host === 'controller') ||
       a.host.localeCompare(b.host, 'en', { numeric: true }),
   );
-  const phases = PHASES.filter((phase) => hosts.some((row) => row.cells.has(phase)));
-  const name = Math.min(20, Math.max(4, ...hosts.map((row) => width(formatPlace(row.host))))) + 2;
-  const isTimed = 3 + name + phases.length * (TIMED_CELLS + 2) <= cells;
-  /** "⠙ 1/3" needs space if a host has several actions in one step. */
-  const getCountCells = (phase: Phase) => (hosts.some((row) => (row.cells.get(phase)?.total ?? 0) > 1) ? 5 : 1);
+  const name = getNameCells(hosts) + 2;
   const busy = hosts.filter(({ failed, activity }) => failed === undefined && activity !== undefined);
   return [
-    renderTable({
-      cells,
-      columns: [
-        { title: '', drop: 0, max: 20 },
-        // A narrow window has no space for the first steps once others follow.
-        ...phases.map((phase) => ({
-          title: PHASE_NAMES[phase],
-          drop: phase === 'connect' || phase === 'facts' ? 1 : 0,
-          min: isTimed ? TIMED_CELLS : getCountCells(phase),
-        })),
-      ],
-      rows: hosts.map((row) => [
-        formatPlace(row.host),
-        ...phases.map((phase) => renderCell(row.cells.get(phase), view, isTimed)),
-      ]),
-    }),
+    renderPhases(foldController(hosts), view),
     progress.outcome === undefined &&
       (busy.length > 0 || !view.isStopping) && [
         BLANK,
@@ -104,17 +81,67 @@ export function renderRunBody(view: RunView, end?: Rows): Rows {
           ? line('   ', dim(describeIdle(progress)))
           : busy.map((row) => renderActivity(row, name, view)),
       ],
-    renderProof(view),
+    !isSuccess(progress.outcome) && renderProof(view),
     !view.isErrorShown && renderHostFailures(hosts, cells),
     end,
     renderNotes(view),
   ];
 }
 
+const getNameCells = (hosts: readonly HostRow[]): number =>
+  Math.min(20, Math.max(3, ...hosts.map((row) => width(formatPlace(row.host)))));
+
+/** This computer generates certificates on behalf of the hosts, so its progress is shown in their rows. */
+function foldController(hosts: readonly HostRow[]): readonly HostRow[] {
+  const own = hosts.find(({ host }) => host === 'controller')?.cells;
+  const members = hosts.filter(({ host }) => host !== 'controller');
+  const [phase = 'certificates', ...others] = own?.keys() ?? [];
+  if (members.length === 0 || others.length > 0 || (phase !== 'certificates' && phase !== 'renewal')) return hosts;
+  return members.map((row) => {
+    const cell =
+      row.cells.get(phase) ?? own?.get(phase) ?? (row.getsCertificates ? row.cells.get('distribute') : undefined);
+    return cell === undefined ? row : { ...row, cells: new Map(row.cells).set(phase, cell) };
+  });
+}
+
+function renderPhases(hosts: readonly HostRow[], view: RunView): Line[] {
+  const phases = PHASES.filter((phase) => hosts.some((row) => row.cells.has(phase)));
+  const name = getNameCells(hosts);
+  /** "⠙ 1/3" needs space if a host has several actions in one step. */
+  const getCountCells = (phase: Phase) => (hosts.some((row) => (row.cells.get(phase)?.total ?? 0) > 1) ? 5 : 1);
+  const fits = (min: (phase: Phase) => number) =>
+    phases.reduce((sum, phase) => sum + 2 + Math.max(min(phase), width(PHASE_NAMES[phase])), 3 + name) < view.cells;
+  const isTimed = view.cells >= TIMED_FROM && fits(() => TIMED_CELLS);
+  // In a narrow window, the last word of a title moves to a second line.
+  const titles = phases.map((phase) =>
+    fits(getCountCells) ? [PHASE_NAMES[phase]] : PHASE_NAMES[phase].split(/ (?=\S+$)/),
+  );
+  return renderTable({
+    cells: view.cells,
+    columns: [
+      { title: '', drop: 0, max: 20 },
+      ...phases.map((phase, index) => ({
+        title: titles[index]?.[0] ?? '',
+        drop: phase === 'connect' ? 1 : 0,
+        min: isTimed ? TIMED_CELLS : getCountCells(phase),
+      })),
+    ],
+    rows: [
+      ...(titles.some(({ length }) => length > 1) ? [['', ...titles.map(([, rest = '']) => dim(rest))]] : []),
+      ...hosts.map((row) => [
+        formatPlace(row.host),
+        ...phases.map((phase) => renderCell(row.cells.get(phase), view, isTimed)),
+      ]),
+    ],
+  });
+}
+
 function describeIdle({ hosts, plan, isUnchanged }: RunProgress): string {
   if (plan === undefined) return t`checking the hosts…`;
   if (isUnchanged) return t`locking and rechecking the hosts…`;
-  const isWaiting = hosts.some(({ cells }) => [...cells.values()].some(({ state }) => state === 'pending'));
+  const isWaiting = hosts.some(({ cells }) =>
+    [...cells].some(([phase, { state }]) => phase !== 'verify' && state === 'pending'),
+  );
   return isWaiting ? t`getting ready…` : t`verifying connections to every member…`;
 }
 
@@ -160,27 +187,38 @@ function renderCell(cell: Cell | undefined, { progress }: RunView, isTimed: bool
   }
 }
 
-function renderProof({ progress }: RunView): Rows {
-  const { ok: good, failed, unchecked } = progress.proofs;
-  const result = line(
-    '   ',
-    dim(t`checks  `),
-    ok(t`✓ ${good} passed`),
-    failed > 0 && bad(t`   ✗ ${failed} failed`),
-    unchecked > 0 && warn(t`   ▲ ${unchecked} not checked`),
+/** What the verification has checked so far. */
+export function renderProof({ progress, cells }: RunView): Rows {
+  const proofs = [...progress.proofs.values()];
+  const count = (outcome: string, ...kinds: string[]) =>
+    proofs.filter((each) => each.outcome === outcome && (kinds.length === 0 || kinds.includes(each.what))).length;
+  const [connections, writes, reads] = [count('ok', 'handshake', 'peer'), count('ok', 'write'), count('ok', 'read')];
+  const passed = [
+    connections > 0 && formatCount(connections, 'TLS connection'),
+    writes > 0 && formatCount(writes, 'write'),
+    reads > 0 && formatCount(reads, 'read'),
+  ].filter(Boolean);
+  const [failed, unchecked] = [count('failed'), count('unchecked')];
+  return (
+    proofs.length > 0 && [
+      BLANK,
+      passed.length > 0 && notice('ok', t`verified: ${passed.join(', ')}`, cells - 2, 3),
+      failed > 0 && notice('bad', t`${formatCount(failed, 'check')} failed`, cells - 2, 3),
+      unchecked > 0 && notice('warn', t`${formatCount(unchecked, 'connection')} not checked`, cells - 2, 3),
+    ]
   );
-  return good + failed + unchecked > 0 && [BLANK, result];
 }
 
 export function renderRunStatus({ progress, isStopping, isErrorShown, cells, elapsedMs }: RunView): Rows {
   const { outcome } = progress;
   if (outcome === 'failed' && isErrorShown) return BLANK;
   if (outcome !== undefined) {
+    const done = ok(t`✓ done in ${formatClock(elapsedMs)}`);
     const texts: Record<typeof outcome, Span> = {
-      healthy: ok(t`✓ done in ${formatClock(elapsedMs)}: all members are up and verified`),
-      saved: ok(t`✓ done in ${formatClock(elapsedMs)}: snapshot saved`),
-      removed: ok(t`✓ done in ${formatClock(elapsedMs)}: cluster taken down`),
-      'nothing-to-do': ok(t`✓ nothing to do: the hosts match the profile`),
+      healthy: done,
+      saved: done,
+      removed: done,
+      'nothing-to-do': done,
       declined: dim(t`nothing was changed`),
       waiting: warn(t`· waiting for signed certificates from the external CA`),
       failed: bad(t`✗ run failed`),

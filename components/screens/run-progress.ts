@@ -1,31 +1,14 @@
 /** Progress of a run, collected from its events. */
 import { t } from '../../src/base/language.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
-import type { Plan } from '../../src/plan/types.ts';
+import { getPhase, issuesCertificates, isVerified } from '../../src/plan/phases.ts';
+import type { Phase, Plan } from '../../src/plan/types.ts';
 import { formatDuration } from '../../src/terminal/units.ts';
 
-/** Columns of the run screen in chronological order. */
-export const PHASES = ['connect', 'facts', 'ca', 'prepare', 'files', 'disk', 'start'] as const;
-export type Phase = (typeof PHASES)[number];
-
-/** All other actions prepare the host. */
-const PHASE_OF: Partial<Record<string, Phase>> = {
-  'mint-ca': 'ca',
-  'rotate-ca': 'ca',
-  'adopt-ca': 'ca',
-  'issue-client': 'ca',
-  'import-client': 'ca',
-  'measure-disk': 'disk',
-  files: 'files',
-  start: 'start',
-  restart: 'start',
-};
-
-export const getPhase = ({ kind, column }: { kind: string; column?: Phase }): Phase =>
-  column ?? PHASE_OF[kind] ?? 'prepare';
 /** Outcomes that leave nothing to be done. */
-const DONE: readonly string[] = ['healthy', 'saved', 'removed', 'nothing-to-do'];
-const isWork = (phase: Phase): boolean => phase !== 'connect' && phase !== 'facts';
+export const isSuccess = (outcome: string | undefined): boolean =>
+  ['healthy', 'saved', 'removed', 'nothing-to-do'].includes(outcome ?? '');
+const isWork = (phase: Phase): boolean => phase !== 'connect' && phase !== 'verify';
 
 export interface Cell {
   total: number;
@@ -40,12 +23,18 @@ export interface HostRow {
   cells: Map<Phase, Cell>;
   /** Started actions that have not finished; some run in parallel. */
   running: { id: string; title: string; since: number }[];
+  /** Its facts were read, so it takes part in the final verification. */
+  isInspected?: true;
+  /** It gets new certificates, which are generated as they are distributed. */
+  getsCertificates?: boolean;
   /** What it is doing or waiting for, and since when. */
   activity?: { text: string; since: number };
   failed?: string;
   /** Last output before the failure. */
   output: string[];
 }
+
+type Proof = Extract<RunEvent, { type: 'proof' }>;
 
 export interface LogEntry {
   host: string;
@@ -65,7 +54,8 @@ export class RunProgress {
   readonly hosts: HostRow[] = [];
   readonly log: LogEntry[] = [];
   readonly notes: string[] = [];
-  readonly proofs = { ok: 0, failed: 0, unchecked: 0 };
+  /** The latest result of each check: the verification is repeated after an election. */
+  readonly proofs = new Map<string, Proof>();
   plan: Plan | undefined;
   outcome: Extract<RunEvent, { type: 'finished' }>['outcome'] | undefined;
   /** Progress as reported by a run that has no plan. */
@@ -89,13 +79,9 @@ export class RunProgress {
         this.#share = event.share ?? this.#share;
         break;
       }
-      case 'proof': {
-        const { from, to, what, outcome, detail } = event;
-        this.proofs[outcome]++;
-        if (outcome === 'failed')
-          this.notes.push(t`check from ${from} to ${to}: ${what} failed${formatDetail(detail)}`);
+      case 'proof':
+        this.#applyProof(event);
         break;
-      }
       case 'log':
         this.#addToLog(event);
         break;
@@ -103,7 +89,7 @@ export class RunProgress {
         this.notes.push(event.text);
         break;
       case 'finished':
-        this.outcome = event.outcome;
+        this.#finish(event.outcome);
     }
   }
 
@@ -116,7 +102,7 @@ export class RunProgress {
 
   /** Progress from 0 to 1, including the verification. */
   get share(): number {
-    if (this.outcome !== undefined && DONE.includes(this.outcome)) return 1;
+    if (isSuccess(this.outcome)) return 1;
     if (this.#share !== undefined) return this.#share;
     const part = (isCounted: (phase: Phase) => boolean) => {
       const cells = this.hosts.flatMap((row) =>
@@ -126,7 +112,7 @@ export class RunProgress {
       return total === 0 ? 0 : cells.reduce((sum, { done }) => sum + done, 0) / total;
     };
     // Connecting counts as a tenth, because the remaining work is unknown before the plan. So does the verification.
-    return this.plan === undefined ? 0.1 * part((phase) => !isWork(phase)) : 0.1 + 0.8 * part(isWork);
+    return this.plan === undefined ? 0.1 * part((phase) => phase === 'connect') : 0.1 + 0.8 * part(isWork);
   }
 
   #row(host: string): HostRow {
@@ -140,20 +126,44 @@ export class RunProgress {
   #applyHost({ host, state, detail }: Extract<RunEvent, { type: 'host' }>, now: number): void {
     const row = this.#row(host);
     const cell = ({ connecting: 'running', connected: 'done', facts: 'done', failed: 'failed' } as const)[state];
-    row.cells.set(state === 'facts' ? 'facts' : 'connect', { total: 1, done: cell === 'done' ? 1 : 0, state: cell });
+    row.cells.set('connect', { total: 1, done: cell === 'done' ? 1 : 0, state: cell });
     row.activity =
       state === 'connecting' ? { text: detail ?? t`connecting`, since: row.activity?.since ?? now } : undefined;
+    if (state === 'facts') row.isInspected = true;
     if (state === 'failed') row.failed = detail ?? t`could not be reached`;
   }
 
   #applyPlan(plan: Plan): void {
     this.plan = plan;
     // A changed plan replaces the first one.
-    for (const { cells } of this.hosts) for (const phase of cells.keys()) if (isWork(phase)) cells.delete(phase);
+    for (const row of this.hosts) {
+      for (const phase of row.cells.keys()) if (phase !== 'connect') row.cells.delete(phase);
+      if (row.isInspected && isVerified(plan)) row.cells.set('verify', { total: 1, done: 0, state: 'pending' });
+      row.getsCertificates = plan.actions.some((action) => action.host === row.host && issuesCertificates(action));
+    }
     for (const action of plan.actions) {
       const { cells } = this.#row(action.host);
-      const total = (cells.get(getPhase(action))?.total ?? 0) + 1;
-      cells.set(getPhase(action), { total, done: 0, state: 'pending' });
+      const phase = getPhase(plan, action);
+      cells.set(phase, { total: (cells.get(phase)?.total ?? 0) + 1, done: 0, state: 'pending' });
+    }
+  }
+
+  #applyProof(proof: Proof): void {
+    const { from, to, what, outcome, detail } = proof;
+    this.proofs.set(`${what} ${from} ${to}`, proof);
+    const hasFailed = [...this.proofs.values()].some((each) => each.to === to && each.outcome === 'failed');
+    this.#row(to).cells.set('verify', { total: 1, done: 0, state: hasFailed ? 'failed' : 'running' });
+    const result = { ok: t`passed`, failed: t`failed`, unchecked: t`skipped` }[outcome];
+    this.#addToLog({ host: from, stream: 'end', line: `${result}: ${what} → ${to}${formatDetail(detail)}` });
+    if (outcome === 'failed') this.notes.push(t`check from ${from} to ${to}: ${what} failed${formatDetail(detail)}`);
+  }
+
+  #finish(outcome: RunProgress['outcome']): void {
+    this.outcome = outcome;
+    if (!isSuccess(outcome) && outcome !== 'waiting') return;
+    for (const { cells } of this.hosts) {
+      const cell = cells.get('verify');
+      if (cell !== undefined) cell.state = cell.state === 'pending' ? 'skipped' : 'done';
     }
   }
 
@@ -162,7 +172,7 @@ export class RunProgress {
     const row = this.#row(event.host);
     const planned = this.plan?.actions.find((action) => action.id === id);
     const title = planned?.title ?? kind;
-    const phase = getPhase({ kind, column: planned?.column });
+    const phase = this.plan && planned ? getPhase(this.plan, planned) : 'apply';
     const cell: Cell = row.cells.get(phase) ?? { total: 1, done: 0, state: 'pending' };
     row.cells.set(phase, cell);
     row.running = row.running.filter((each) => each.id !== id);

@@ -8,14 +8,16 @@ import { useTicker, useWindowSize } from '../../src/terminal/ink.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, LEVEL, useBindings } from '../keys.tsx';
-import { accent, BLANK, bold, dim, type Line, line, paragraph, type Rows } from '../lines.ts';
+import { BLANK, bold, dim, line, paragraph, type Rows } from '../lines.ts';
 import { type PromptQueue, usePrompt } from '../prompt-queue.ts';
 import type { RunResult } from '../services.ts';
+import { renderSteps } from '../steps.ts';
 import { useAbort } from '../use-abort.ts';
 import { PromptScreen } from './prompt-screen.tsx';
 import { buildFailureBindings, type FailureActions, RETRYABLE, renderSummary } from './run-failure.ts';
 import { type RunView, renderLog, renderRunBody, renderRunStatus, renderRunTitle } from './run-lines.ts';
-import { RunProgress } from './run-progress.ts';
+import { isSuccess, RunProgress } from './run-progress.ts';
+import { type NextStep, renderSuccess } from './run-success.ts';
 
 export interface RunScreenProps extends FailureActions {
   title: string;
@@ -28,12 +30,6 @@ export interface RunScreenProps extends FailureActions {
   shouldClose?(result: RunResult): boolean;
   /** Replaces the summary once the cluster is healthy. The summary is printed in the terminal. */
   next?: readonly NextStep[] | undefined;
-}
-
-export interface NextStep {
-  key: string;
-  title: string;
-  run(result: RunResult): void;
 }
 
 const STOP_QUESTION = t`Stop cleanly? Current steps finish safely and progress is kept: the next run resumes from there.`;
@@ -118,12 +114,15 @@ export function RunScreen(props: RunScreenProps): ReactNode {
   return (
     <Frame
       key="run"
-      title={renderRunTitle(view)}
+      title={[
+        canChange && [renderSteps(isSuccess(result?.outcome) ? 'done' : 'start', columns - 2), BLANK],
+        renderRunTitle(view),
+      ]}
       body={
         result === undefined
           ? renderRunBody(view)
-          : result.outcome === 'healthy' && next.length > 0
-            ? renderRunBody(view, [status, BLANK, renderNextSteps(next), BLANK])
+          : isSuccess(result.outcome)
+            ? renderSuccess(view, result, result.outcome === 'healthy' ? next : [])
             : [renderRunBody(view, status), renderSummary(result.summary, columns)]
       }
       tail={result === undefined && [status, stopPrompt]}
@@ -161,9 +160,6 @@ function buildResultBindings(props: RunScreenProps, result: RunResult, isUnchang
     },
   ];
 }
-
-const renderNextSteps = (steps: readonly NextStep[]): Line[] =>
-  steps.map(({ key, title }) => line('   ', accent(key), '  ', title));
 
 /** @param waiting a prompt is open; the clock stops meanwhile */
 function useRun(start: RunScreenProps['start'], stop: AbortController, waiting: boolean) {

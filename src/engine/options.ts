@@ -47,6 +47,7 @@ export interface ConvergeOptions extends JobSecrets {
   isUnsaved?: boolean;
   takeOver: string[];
   newCaPassphrase?: string;
+  downloadProblem?: PlanInput['downloadProblem'];
   /** Absent for an embedded cluster, which has no hosts. */
   jobs?: readonly HostJob[];
   journalKinds?: JournalKinds;

@@ -70,6 +70,7 @@ export async function createPlanner(
         now: options.now(),
         freshToken,
         takeOver,
+        downloadProblem: options.downloadProblem,
         allowed,
         embedded,
         jobs,

@@ -9,7 +9,7 @@ export interface PreflightFinding {
   why: string;
   /** What to do, a line each; commands on lines of their own. */
   remedy: string[];
-  /** A warning of an earlier plan, which the user has accepted. Texts and screens only count it. */
+  /** A warning of an earlier plan, which the user has accepted. Only JSON and `--diff` repeat it. */
   isAccepted?: true;
 }
 

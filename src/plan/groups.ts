@@ -1,10 +1,12 @@
 /** Groups actions and findings that are the same on several hosts. */
-import { formatCount, formatList } from '../base/format.ts';
+import { capitalize } from '../base/format.ts';
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
+import { unique } from '../base/unique.ts';
 import type { PreflightFinding } from './finding.ts';
 import { LAST_ROUND } from './host-jobs.ts';
-import type { Action } from './types.ts';
+import { getPhase, PHASES } from './phases.ts';
+import type { Action, Phase, Plan } from './types.ts';
 
 /** A member's name, or "this machine" for the controller. */
 export const formatPlace = (host: string): string => (host === 'controller' ? t`this computer` : host);
@@ -41,27 +43,40 @@ function sortByHost(groups: Action[][], order: ReadonlyMap<Action, number>): Act
   return sorted;
 }
 
-/** @returns what a plan shows, and how many warnings it leaves out because the user has accepted them before */
-export function selectFindings(findings: readonly PreflightFinding[]): { shown: PreflightFinding[]; accepted: number } {
-  const shown = findings.filter(({ isAccepted }) => !isAccepted);
-  return { shown: groupSimilarFindings(shown), accepted: findings.length - shown.length };
+/** The same groups by phase, for a new cluster, whose hosts go through the phases together. */
+export function groupByPhase(plan: Plan): { phase: Phase; groups: Action[][] }[] {
+  const all = groupSimilarActions(plan.actions);
+  return PHASES.map((phase) => ({
+    phase,
+    groups: all.filter(([first]) => first !== undefined && getPhase(plan, first) === phase),
+  })).filter(({ groups }) => groups.length > 0);
 }
 
-/** Hosts with the same finding share one, which names the others at the end of its first sentence. */
+/** @param withAccepted includes the warnings that the user has accepted with an earlier plan */
+export const selectFindings = (findings: readonly PreflightFinding[], withAccepted = false): PreflightFinding[] =>
+  groupSimilarFindings(findings.filter(({ isAccepted }) => withAccepted || !isAccepted));
+
+/** A whole word, which may be a host's name. */
+const WORD = /[\w-]+(?:\.[\w-]+)*/g;
+
+/** Hosts with the same finding share one. Its reason and remedy are those of the first host. */
 function groupSimilarFindings(findings: readonly PreflightFinding[]): PreflightFinding[] {
   const groups = groupBy(findings, ({ id, severity, what, why, remedy, hosts }) =>
-    [id, severity, what, why, ...remedy]
-      .join('\n')
-      .replace(/[\w-]+(?:\.[\w-]+)*/g, (word) => (hosts.includes(word) ? '' : word)),
+    [id, severity, what, why, ...remedy].join('\n').replace(WORD, (word) => (hosts.includes(word) ? '' : word)),
   );
   return [...groups.values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
-    const more = others.flatMap(({ hosts }) => hosts);
-    const what = more.length === 0 ? first.what : t`${first.what} Also applies to ${formatList(more)}.`;
-    return [{ ...first, what, hosts: [...first.hosts, ...more] }];
+    const hosts = unique([first, ...others].flatMap((each) => each.hosts));
+    return hosts.length === first.hosts.length ? first : { ...first, what: nameHosts(first, hosts), hosts };
   });
 }
 
-/** Counts the warnings that the user accepted earlier. */
-export const formatAccepted = (count: number): string =>
-  t`${formatCount(count, 'warning')} that you accepted in earlier plans not shown`;
+/** "pi1 has a slow disk." becomes "The host has a slow disk (pi1, pi2)." */
+function nameHosts({ what, hosts: named }: PreflightFinding, hosts: readonly string[]): string {
+  const general = what.replace(WORD, (word, at: number) => {
+    const isInPath = /[/@]/.test(what.charAt(at - 1) + what.charAt(at + word.length));
+    if (named.length > 1 || word !== named[0] || isInPath) return word;
+    return at === 0 ? capitalize(t`the host`) : t`the host`;
+  });
+  return general.replace(/[.。]?$/, (end) => ` (${hosts.join(', ')})${end}`);
+}

@@ -40,6 +40,8 @@ export interface PlanInput extends JobInput {
   /** A new cluster token, for clusters that have none yet. */
   freshToken: string;
   takeOver: string[];
+  /** Why the wizard could not download a newer etcd than the hosts' package. */
+  downloadProblem?: string;
   /** `try`: members are processes of the current user, without root and service manager. */
   embedded?: Embedded;
   /** Reads all certificates of a PEM text, in order. @throws for an unreadable one */

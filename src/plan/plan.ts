@@ -175,20 +175,23 @@ function planController(cluster: ClusterView, requests: RequestPlan | undefined)
     });
     return [...adopt, ...rest];
   }
-  const below =
-    input.profile.ca.source === 'self-signed' ? '' : t` under "${input.authority?.name ?? t`the existing CA`}"`;
+  const parent = input.profile.ca.source === 'self-signed' ? undefined : (input.authority?.name ?? t`the existing CA`);
   const mint = planAction('mint-ca', 'controller', {
     id: 'mint-ca',
     anchors: missing,
-    title:
-      missing.length > 1
-        ? t`create two CAs${below}: one for clients and servers, one for peers`
-        : missing[0] === 'peer'
-          ? t`create a peer CA${below}`
-          : t`create a CA${below}`,
-    why: t`${input.profile.name} has none yet; ${missing.length > 1 ? t`their keys stay` : t`its key stays`} on this computer.${below && t` Members trust nothing else: certificates signed directly by the parent CA are rejected.`}`,
+    title: describeNewCas(missing, parent),
+    why: t`${input.profile.name} has none yet; ${missing.length > 1 ? t`their keys stay` : t`its key stays`} on this computer.${parent ? t` Members trust nothing else: certificates signed directly by the parent CA are rejected.` : ''}`,
   });
   return [...mint, ...rest];
+}
+
+/** @param parent the CA that signs them; absent if they are self-signed */
+function describeNewCas(anchors: readonly string[], parent: string | undefined): string {
+  if (anchors.length > 1)
+    return parent ? t`create client and peer CAs signed by "${parent}"` : t`create self-signed client and peer CAs`;
+  if (anchors[0] === 'peer')
+    return parent ? t`create a peer CA signed by "${parent}"` : t`create a self-signed peer CA`;
+  return parent ? t`create a CA signed by "${parent}"` : t`create a self-signed CA`;
 }
 
 const planClients = (cluster: ClusterView): Action[] =>

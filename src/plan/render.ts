@@ -4,11 +4,12 @@ import { createTwoFilesPatch } from 'diff';
 import { formatCertificate } from '../base/certificate-name.ts';
 import { cleanLine } from '../base/clean.ts';
 import { formatMode } from '../base/file-mode.ts';
-import { formatCount } from '../base/format.ts';
+import { capitalize, formatCount } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import type { LeafSpec } from '../pki/types.ts';
 import type { PreflightFinding } from './finding.ts';
-import { formatAccepted, formatPlace, groupSimilarActions, selectFindings } from './groups.ts';
+import { formatPlace, groupByPhase, groupSimilarActions, selectFindings } from './groups.ts';
+import { isVerified, PHASE_NAMES, VERIFICATION } from './phases.ts';
 import type { Action, FileChange, Plan } from './types.ts';
 
 const SEVERITY: Record<PreflightFinding['severity'], string> = { stop: t`STOP`, warn: t`WARNING`, note: t`note` };
@@ -17,11 +18,11 @@ const SEVERITIES = ['stop', 'warn', 'note'] as const;
 
 /**
  * The actions, with hosts that do the same on one line, then warnings, then notes.
- * @param diff adds the changes of every action, file by file
+ * @param diff adds the changes of every action, file by file, and the warnings that were accepted before
  */
 export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}): string[] {
   const stops = plan.findings.filter(({ severity }) => severity === 'stop').length;
-  const { shown, accepted } = selectFindings(plan.findings);
+  const shown = selectFindings(plan.findings, diff);
   const findings = SEVERITIES.flatMap((severity) => shown.filter((each) => each.severity === severity))
     .flatMap(formatFinding)
     .map(cleanLine);
@@ -37,18 +38,29 @@ export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}
             ? t`nothing of it is installed on any host.`
             : t`nothing to do, the hosts match the profile.`,
     );
-  const rows = toRows(plan.actions);
-  const width = Math.min(24, Math.max(...rows.map(({ hosts }) => hosts.length)));
   return [
     t`Plan for ${plan.cluster}: not applied yet`,
-    ...rows.flatMap(({ hosts, title, count, reasons }) => [
-      cleanLine(`  ${hosts.padEnd(width)}  ${title}${count === '' ? '' : `  (${count})`}`),
-      // The reasons matter only for an existing cluster: in a new one everything is new.
-      ...(plan.state === 'new' ? [] : reasons.map((reason) => cleanLine(`  ${' '.repeat(width)}    ${reason}`))),
-    ]),
+    ...formatSteps(plan).map(cleanLine),
     ...(findings.length > 0 ? ['', ...findings] : []),
-    ...(accepted > 0 ? [formatAccepted(accepted)] : []),
     ...(diff ? plan.actions.flatMap((action) => ['', ...formatActionDiff(action)]) : []),
+  ];
+}
+
+/** A new cluster has its steps under the names of their phases, and needs no reasons: everything is new. */
+function formatSteps(plan: Plan): string[] {
+  const rows = toRows(groupSimilarActions(plan.actions));
+  const width = Math.min(24, Math.max(...rows.map(({ hosts }) => hosts.length)));
+  const format = ({ hosts, title, count }: Row) =>
+    `  ${hosts.padEnd(width)}  ${title}${count === '' ? '' : `  (${count})`}`;
+  if (plan.state !== 'new' || plan.removal)
+    return rows.flatMap((row) => [format(row), ...row.reasons.map((reason) => `  ${' '.repeat(width)}    ${reason}`)]);
+  const verification = { hosts: t`all hosts`, title: VERIFICATION, count: '', reasons: [] };
+  return [
+    ...groupByPhase(plan).flatMap(({ phase, groups }) => [
+      capitalize(PHASE_NAMES[phase]),
+      ...toRows(groups).map(format),
+    ]),
+    ...(isVerified(plan) ? [capitalize(PHASE_NAMES.verify), format(verification)] : []),
   ];
 }
 
@@ -71,8 +83,8 @@ interface Row {
   reasons: string[];
 }
 
-function toRows(actions: readonly Action[]): Row[] {
-  return groupSimilarActions(actions).map((same) => {
+function toRows(groups: readonly Action[][]): Row[] {
+  return groups.map((same) => {
     const files = same.reduce((sum, action) => sum + (action.kind === 'files' ? action.files.length : 0), 0);
     return {
       hosts: [...new Set(same.map(({ host }) => formatPlace(host)))].join(' '),

@@ -49,9 +49,16 @@ interface ActionBase {
   commands: string[];
   /** Actions of a round begin when those of lower rounds are done and the cluster is healthy. Default: 1, the only round of most plans. */
   round?: number;
-  /** Its column on the run screen, for a feature's own kinds. Default: `prepare`. Not part of the JSON. */
-  column?: 'ca' | 'start';
+  /** Its column on the run screen, where its kind does not decide that. Not part of the JSON. */
+  column?: Phase;
 }
+
+/** A column of the run screen. */
+export type Phase =
+  | ('connect' | 'certificates' | 'distribute' | 'start' | 'verify')
+  | ('install' | 'apply' | 'restart' | 'users' | 'schedule')
+  | ('join' | 'leave' | 'stop' | 'remove' | 'restore')
+  | ('compact' | 'defragment' | 'renewal' | 'failover');
 
 export type Action = ActionBase &
   (

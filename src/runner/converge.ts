@@ -21,7 +21,9 @@ import { type AccessOptions, buildConnectOptions } from './connect-options.ts';
 
 /** A run as it is asked for: a replay, unless it names another operation. */
 export interface ConvergeRequest
-  extends Partial<Pick<ConvergeOptions, 'operation' | 'dryRun' | 'takeOver' | 'newCaPassphrase' | 'onPlanned'>>,
+  extends Partial<
+      Pick<ConvergeOptions, 'operation' | 'dryRun' | 'takeOver' | 'newCaPassphrase' | 'downloadProblem' | 'onPlanned'>
+    >,
     JobSecrets {
   profile: LoadedProfile;
   /** As typed by the user. */

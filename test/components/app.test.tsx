@@ -68,7 +68,7 @@ describe('setting up a cluster', () => {
     await press(KEY.enter);
     await shows('3 of 3 up');
     await press('q');
-    expect(onExit.mock.calls[0]?.[0].messages.join('\n')).toContain('homelab is up: 3 members');
+    expect(onExit.mock.calls[0]?.[0].messages.join('\n')).toContain('homelab is healthy: 3 of 3 up');
   });
 
   test('offers the next steps once the cluster is healthy, and returns home from its page', async () => {
@@ -85,7 +85,7 @@ describe('setting up a cluster', () => {
   test('leaves for a shell on e and prints the summary of the run', async () => {
     const { press, onExit } = await setUp();
     await press('e');
-    const messages = expect.arrayContaining([expect.stringContaining('homelab is up')]);
+    const messages = expect.arrayContaining([expect.stringContaining('homelab is healthy')]);
     expect(onExit.mock.calls).toEqual([[{ messages, aside: { run: 'shell', name: 'homelab' } }]]);
   });
 
@@ -273,7 +273,7 @@ describe('an interruption', () => {
     await press('a');
     await shows('Press y');
     await press('y');
-    await shows('files');
+    await shows('distribute');
     await press(KEY.ctrlC);
     expect(interruption.signal.aborted).toBe(true);
     await waitFor(() => expect(onExit.mock.calls[0]?.[0].messages.join('\n')).toContain('etcd-wizard replay homelab'));

@@ -39,7 +39,7 @@ const SCREENS: readonly [name: string, shows: RegExp, act: (newcomer: Newcomer) 
   ['topology', /● Topology/, () => [ENTER]],
   ['certificates', /● CA/, () => [ENTER]],
 ];
-const HEALTHY = /done in .*: all members are up/;
+const HEALTHY = /✓ \S+ is healthy: /;
 
 /** The keys are listed below the last blank line. */
 function countWords(frame: string): number {

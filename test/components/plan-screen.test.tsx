@@ -3,13 +3,14 @@
 import { describe, expect, test, vi } from 'vitest';
 import { renderPlan } from '../../components/screens/plan-lines.ts';
 import { PromptScreen } from '../../components/screens/prompt-screen.tsx';
-import { note, stop } from '../../src/plan/finding.ts';
+import { note, stop, warn } from '../../src/plan/finding.ts';
+import { formatActionDiff } from '../../src/plan/render.ts';
 import type { Plan } from '../../src/plan/types.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
 import { SITUATIONS } from '../plan/situations.ts';
 import { fakePlan } from '../terminal/fixtures/services.ts';
 import { draw, KEY, settle } from './draw.tsx';
-import { expectWithin } from './rows.ts';
+import { expectWithin, joinRows } from './rows.ts';
 
 function plan(size = { columns: 80, rows: 24 }, onChange?: (to: QuestionId) => void, more: Partial<Plan> = {}) {
   const answer = vi.fn();
@@ -24,18 +25,18 @@ function plan(size = { columns: 80, rows: 24 }, onChange?: (to: QuestionId) => v
 }
 
 describe('the plan screen', () => {
-  test('summarizes a new cluster below its warnings, with every file in the details', async () => {
+  test('summarizes a new cluster above its warnings, with every file in the details', async () => {
     const screen = plan(undefined, () => {});
     await screen.shows('y apply');
     await screen.matchesSnapshot('homelab on pi1, pi2 and pi3');
-    await screen.press(KEY.end, KEY.up, 'd');
+    await screen.press(KEY.down, KEY.down, 'd');
     await screen.shows('/etc/etcd/ssl/server-key.pem');
   });
 
   test('shows each change of a running cluster, and steps through their details', async () => {
     const screen = plan(undefined, undefined, { state: 'running' });
     await screen.matchesSnapshot('Press y to apply');
-    await screen.press(KEY.down, KEY.down, KEY.down, 'd');
+    await screen.press(KEY.down, KEY.down, 'd');
     await screen.matchesSnapshot('private key');
     await screen.press(KEY.right);
     await screen.shows('+ETCD_NAME="pi1"');
@@ -80,7 +81,7 @@ describe('the plan screen', () => {
     await screen.shows('the hosts have changed: review the new plan');
   });
 
-  test('shows a finding of several hosts once, and counts accepted warnings', async () => {
+  test('shows a finding of several hosts once, and no accepted warnings', async () => {
     const findings = ['pi1', 'pi2', 'pi3'].map((host) =>
       note('clock', [host], { what: `The clock of ${host} is slow.`, why: 'It drifts.' }),
     );
@@ -90,9 +91,7 @@ describe('the plan screen', () => {
       isAccepted: true,
     } as const;
     const screen = plan(undefined, undefined, { findings: [...findings, accepted] });
-    await screen.fits('The clock of pi1 is slow.');
-    expect(screen.words()).toContain('Also applies to pi2 and pi3.');
-    expect(screen.words()).toMatch(/accepted/);
+    await screen.fits('The clock of the host is slow (pi1, pi2, pi3).');
     expect(screen.text().match(/is slow|It is old/g)).toHaveLength(1);
   });
 
@@ -166,6 +165,7 @@ describe('the plan screen', () => {
     if (first === undefined) throw new Error('no action');
     const title = 'create two CAs: one for clients and servers, one for peers';
     const { shows, press, text } = plan({ columns: 60, rows: 20 }, undefined, {
+      state: 'running',
       actions: [{ ...first, title }],
       findings: [],
     });
@@ -174,14 +174,24 @@ describe('the plan screen', () => {
     expect(text().replace(/\s+/g, ' ')).toContain(title);
   });
 
-  test.each([
-    ['with their remedies in a tall window', 3, 40, true],
-    ['folded where not all have room', 30, 40, false],
-    ['folded in a usual window', 3, 24, false],
-  ])('shows notes %s', async (_how, count, rows, isOpen) => {
-    const { shows, text } = plan({ columns: 120, rows }, undefined, { findings: findings.slice(0, count) });
-    await shows('Finding 0.');
-    expect(text().includes('sudo true')).toBe(isOpen);
+  const warnings = ['pi1', 'pi2', 'pi3'].map((host) =>
+    warn('card', [host], {
+      what: `${host} stores its data on ${'a very '.repeat(12)}slow card.`,
+      why: 'It wears out.',
+    }),
+  );
+
+  test('keeps a warning to one line with its hosts until it is opened', async () => {
+    const { shows, press, text } = plan({ columns: 80, rows: 40 }, undefined, { findings: warnings });
+    await shows('y apply');
+    expect(text()).toMatch(/verify .*\n\n +▲ The host stores .*… \(pi1, pi2, pi3\)\n\n/);
+    await press(KEY.end, KEY.enter);
+    await shows('It wears out.');
+  });
+
+  test('keeps a warning in sight if the steps fill the window', async () => {
+    const { actions } = fakePlan(Array.from({ length: 30 }, (_, index) => `host${index}`));
+    await plan(undefined, undefined, { state: 'running', actions, findings: warnings }).fits('▲ The host stores');
   });
 
   test('opens no details of an empty plan', async () => {
@@ -200,10 +210,12 @@ test.each(Object.entries(SITUATIONS))(
       [60, 20],
       [120, 100],
     ] as const) {
-      const { stops, warnings, others } = renderPlan(plan, cells, rows);
-      const text = expectWithin([stops, [...warnings, ...others].map(({ lines }) => lines)], cells);
-      for (const { what } of plan.findings) expect(text).toContain(what);
-      expect(others.length).toBeGreaterThan(0);
+      const { stops, steps, warnings, notes } = renderPlan(plan, cells, rows);
+      const folded = [...warnings, ...notes];
+      expectWithin([stops, [...steps, ...folded].map(({ lines }) => lines)], cells);
+      const opened = joinRows([stops, folded.map(({ details }) => details(1000, formatActionDiff))]);
+      for (const { what } of plan.findings) expect(opened).toContain(what);
+      expect(steps.length).toBeGreaterThan(0);
     }
   },
 );

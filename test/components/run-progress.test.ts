@@ -12,6 +12,7 @@ import {
 import { RunProgress } from '../../components/screens/run-progress.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import type { Action } from '../../src/plan/types.ts';
+import { SITUATIONS } from '../plan/situations.ts';
 import { fakePlan } from '../terminal/fixtures/services.ts';
 import { expectWithin, joinRows } from './rows.ts';
 
@@ -36,11 +37,15 @@ const log = (host: string, stream: 'command' | 'stdout' | 'stderr', line: string
   line,
 });
 
-const proof = (outcome: 'ok' | 'failed' | 'unchecked', detail?: string): RunEvent => ({
+const proof = (
+  outcome: 'ok' | 'failed' | 'unchecked',
+  detail?: string,
+  what: 'peer' | 'write' | 'read' = 'peer',
+): RunEvent => ({
   type: 'proof',
   from: 'pi2',
   to: 'pi10',
-  what: 'peer',
+  what,
   outcome,
   ...(detail !== undefined && { detail }),
 });
@@ -89,7 +94,7 @@ const FAILED: RunEvent[] = [
   ...['etcd.conf', 'ssl/', 'ssl/ca.pem', 'ssl/server.pem'].map((name) => log('pi10', 'stdout', `etc/etcd/${name}`)),
   log('pi10', 'stderr', 'tar: No space left on device'),
   step('files:pi10', 'files', 'failed', { detail: 'The disk is full.', elapsedMs: 1500 }),
-  ...[proof('ok'), proof('failed', 'connection refused'), proof('failed'), proof('unchecked')],
+  ...[proof('ok'), proof('failed', 'connection refused', 'write'), proof('unchecked', undefined, 'read')],
   { type: 'note', text: 'The disk of pi10 is full.\nFree some space, then run it again.' },
   end('failed'),
 ];
@@ -109,11 +114,7 @@ describe('a run', () => {
     ['works and waits', WORKING, 'waiting for a leader', { now: 12_400 }],
     ['is stopping', WORKING, 'Stopping', { isStopping: true }],
     ['has failed', FAILED, 'The disk is full.'],
-    [
-      'is healthy',
-      [...planned, proof('ok'), { type: 'note', text: 'Slow disks.' }, end('healthy')],
-      ': all members are up',
-    ],
+    ['is verifying', [...planned, proof('ok'), proof('ok', undefined, 'write')], 'verified: 1 TLS connection, 1 write'],
   ])('that %s says so at every width', (_state, events, essential, more) => {
     expect(joinRows(render(play(events, more)))).toMatchSnapshot();
     for (const cells of [60, 130])
@@ -121,13 +122,29 @@ describe('a run', () => {
   });
 
   test.each([
-    ['saved', '✓ done in 1:02: snapshot saved'],
-    ['removed', '✓ done in 1:02: cluster taken down'],
-    ['nothing-to-do', '✓ nothing to do: the hosts match the profile'],
+    ['saved', '✓ done in 1:02'],
     ['declined', 'nothing was changed'],
     ['waiting', '· waiting for signed certificates from the external CA'],
   ] as const)('that ends as "%s" says "%s"', (outcome, expected) => {
     expect(joinRows(renderRunStatus(play([end(outcome)]))).trim()).toBe(expected);
+  });
+
+  test('names the steps of a new cluster in full, even at 60 columns', () => {
+    expect(show(WORKING)).toMatch(/connect +generate certificates +distribute +start +verify\n +pi2 /);
+    expect(show(WORKING, { cells: 60 })).toMatch(/connect +generate +distribute +start +verify\n +certificates\n/);
+  });
+
+  test.each([
+    ['a restart', /connect +restart +verify/],
+    ['a restore', /connect +stop +restore +distribute +start +verify/],
+    ['an end', /connect +stop +remove\n/],
+  ])('names the steps of %s', (situation, columns) => {
+    const plan = SITUATIONS[situation]?.() ?? fakePlan();
+    expect(show([at('pi1', 'facts'), { type: 'plan', plan }])).toMatch(columns);
+  });
+
+  test('forgets a failed check that passes when it is repeated', () => {
+    expect(show([...planned, proof('failed'), proof('ok')])).not.toContain('✗');
   });
 
   test('explains the spinner between steps, but not after the end', () => {

@@ -124,6 +124,20 @@ describe('a finished run', () => {
     expect(run.onDone).toHaveBeenCalledWith({ outcome, summary: ['That was it.'] });
   });
 
+  test('leads with what it achieved, above the table', async () => {
+    const run = await startRun();
+    run.end('healthy', ['Daily backups are on.', 'homelab is healthy.']);
+    await run.fits('✓ Daily backups are on.');
+    expect(run.words()).toMatch(/✓ Daily backups are on\. homelab is healthy\. .*pi1/);
+  });
+
+  test('keeps the step bar of a new cluster, with every step done', async () => {
+    const run = await startRun(undefined, { canChange: true });
+    await run.fits('✓ Plan   ● Set up');
+    run.end('healthy', ['homelab is healthy.']);
+    await run.shows('✓ Plan   ✓ Set up');
+  });
+
   test('wraps a long line of its summary below its own beginning', async () => {
     const run = await startRun({ columns: 60, rows: 24 });
     run.end('failed', ['To go on:', '  etcd-wizard replay homelab', `  ${'and then some more '.repeat(4)}`]);

@@ -81,10 +81,7 @@ describe('run event output', () => {
       ['· unchecked peer pi1 → pi2: forwarding forbidden'],
     ],
     [{ type: 'note', text: 'one\ntwo' }, ['one', 'two']],
-    [
-      { type: 'finished', outcome: 'healthy', elapsedMs: 2000, summary: ['3 members'] },
-      ['✓ 3 members'],
-    ],
+    [{ type: 'finished', outcome: 'healthy', elapsedMs: 2000, summary: ['3 members'] }, ['✓ 3 members']],
     [{ type: 'finished', outcome: 'declined', elapsedMs: 0, summary: [] }, ['· declined: nothing was changed']],
   ])('prints %j', (event, lines, verbose = lines) => {
     expect(formatEvent(event, titles)).toEqual(lines);

@@ -67,7 +67,7 @@ describe('wizard with an existing CA', () => {
     // The passphrase is not asked for again.
     await screen.shows(/homelab on pi1, pi2 and pi3[\s\S]*y apply/);
     await screen.press('y');
-    await screen.shows(/100 %[\s\S]*done in \S+: all members are up and verified/, 90_000);
+    await screen.shows(/100 %[\s\S]*✓ \S+ is healthy: /, 90_000);
     await screen.press('Enter');
     await screen.shows(/homelab +● healthy +3 of 3 up, tolerates 1 failure/);
     await screen.press('q');

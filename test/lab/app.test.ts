@@ -83,7 +83,7 @@ describe('wizard', () => {
     await screen.press('Enter');
     await screen.shows(/homelab[\s\S]*y apply/);
     await screen.press('y');
-    await screen.shows(/100 %[\s\S]*done in \S+: all members are up and verified/, 90_000);
+    await screen.shows(/100 %[\s\S]*✓ \S+ is healthy: /, 90_000);
     await screen.press('Enter');
     await screen.shows(/homelab +● healthy +3 of 3 up, tolerates 1 failure/);
     await screen.press('q');

@@ -46,7 +46,7 @@ describe.skipIf((labObstacle() ?? arm64Obstacle()) !== undefined)('the arm64 exe
         }
         await screen.shows(/homelab on pi1, pi2 and pi3[\s\S]*y apply/, 2 * MINUTE);
         await screen.press('y');
-        await screen.shows(/done in \S+: all members are up and verified/, 5 * MINUTE);
+        await screen.shows(/✓ \S+ is healthy: /, 5 * MINUTE);
       } finally {
         await screen.close();
       }

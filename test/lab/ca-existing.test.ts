@@ -157,7 +157,7 @@ describe('guide 003 with an intermediate CA, its chain and its encrypted key', (
     expect(plan.stdout).toContain('trust Home Servers CA');
     // Of the CA nothing is warned; Debian 12's etcd is too old for the kubeadm that the profile names.
     expect(plan.stdout.match(/^WARNING.*$/gm)).toEqual([
-      expect.stringContaining('etcd 3.4.23, which the cluster will run'),
+      expect.stringContaining('etcd 3.4.23 is end-of-life. It is already installed'),
       expect.stringContaining('which kubeadm rejects in Kubernetes'),
     ]);
     const watch = lab.controller.exec('sh', [
@@ -252,11 +252,9 @@ describe('separate etcd CAs below an existing root', () => {
     );
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
-    expect(replay.stdout).toContain(
-      'create two CAs under "Homelab Root CA": one for clients and servers, one for peers',
-    );
+    expect(replay.stdout).toContain('create client and peer CAs signed by "Homelab Root CA"');
     // Only of Debian 12's old etcd.
-    expect(replay.stdout.match(/^WARNING.*$/gm)).toEqual([expect.stringContaining('which the cluster will run')]);
+    expect(replay.stdout.match(/^WARNING.*$/gm)).toEqual([expect.stringContaining('is end-of-life')]);
     for (const name of ['ca.pem', 'peer-ca.pem'])
       expect(await openssl('verify', '-CAfile', 'homelab-root.pem', statePath(name))).toContain('OK');
     expect(await lab.host(0).read('/etc/etcd/ssl/ca.pem')).not.toBe(

@@ -180,7 +180,7 @@ describe('certificates of a running cluster', () => {
       await screen.shows(/Plan for homelab[\s\S]*y apply/);
       expect(await fingerprints()).toEqual(before);
       await screen.press('y');
-      await screen.shows(/done in \S+: /, 60_000);
+      await screen.shows(/✓ Certificates renewed\./, 60_000);
       await screen.press('Enter');
       await screen.shows(/as installed from this computer[\s\S]*pi1 +server +✓ \d{4} days/);
       expect(await screen.visible()).not.toContain('due:');

@@ -40,7 +40,7 @@ describe.each(Object.entries(LOCALES))('in the language %s', (language, LANG) =>
     // The key, too: the words alone may be part of a title.
     await screen.shows(new RegExp(`y ${texts.apply}`), 60_000);
     await screen.press('y');
-    await shows('✓ done in {0}: all members are up and verified', 90_000);
+    await shows('schedule daily backups', 90_000);
     await screen.press('Enter');
     await shows('healthy');
     await screen.press('q');

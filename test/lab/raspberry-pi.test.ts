@@ -74,7 +74,7 @@ it('the app builds a cluster that is healthy after a reboot of all hosts', async
   await release();
   await screen.shows(/first steps are done[\s\S]*y apply/, 120_000);
   await screen.press('y');
-  await screen.shows(/done in \S+: all members are up and verified/, 120_000);
+  await screen.shows(/✓ \S+ is healthy: /, 120_000);
   await screen.press('Enter');
   await screen.shows(/homelab +● healthy +3 of 3 up/);
   await screen.press('q');

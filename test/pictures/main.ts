@@ -77,7 +77,7 @@ try {
   await answer();
   await screen.shows(/[3-9]\d %/);
   await take('progress');
-  await next(/done in \S+: all members are up and verified/);
+  await next(/✓ \S+ is healthy: /);
   await screen.shows(/● healthy/);
   await sleep(9000);
   await take('health');

@@ -83,11 +83,11 @@ describe('a CA that etcd-wizard did not make', () => {
     const [mint] = planOf(newWorld({ ca: INTERMEDIATE })).actions;
     expect(mint).toMatchObject({
       kind: 'mint-ca',
-      title: 'create two CAs under "Home Root CA": one for clients and servers, one for peers',
+      title: 'create client and peer CAs signed by "Home Root CA"',
     });
     expect(mint?.why).toContain('are rejected');
     const [one] = planOf(newWorld({ ca: { ...INTERMEDIATE, peers: 'same' } })).actions;
-    expect(one?.title).toBe('create a CA under "Home Root CA"');
+    expect(one?.title).toBe('create a CA signed by "Home Root CA"');
   });
 
   it('is examined when the profile names another one, also if nothing is signed', () => {

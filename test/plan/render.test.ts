@@ -9,11 +9,16 @@ describe('the printed plan', () => {
   it('shows hosts with the same step on one line', () => {
     expect(formatPlan(planCluster(newWorld().input))).toEqual([
       'Plan for homelab: not applied yet',
-      '  this computer  create two CAs: one for clients and servers, one for peers',
+      'Generate certificates',
+      '  this computer  create self-signed client and peer CAs',
       '  this computer  issue the client certificate root',
+      'Distribute',
       '  pi1 pi2 pi3    write certificates and keys in /etc/etcd/ssl, /etc/etcd/etcd.conf, /etc/systemd/system/etcd.service  (30 files)',
       '  pi1 pi2 pi3    measure disk speed in /var/lib/etcd/homelab',
+      'Start',
       '  pi1 pi2 pi3    start the member together with the others',
+      'Verify',
+      '  all hosts      test every TLS connection, a write and a read',
     ]);
   });
 

@@ -25,8 +25,7 @@ const warning = (host: string, what = `${host} keeps its data in memory.`): Pref
 });
 const show = async (...findings: PreflightFinding[]) => {
   const plan = await new AcceptedWarnings(file).mark({ findings });
-  const { shown, accepted } = selectFindings(plan.findings);
-  return [...shown.map(({ what }) => what), accepted];
+  return selectFindings(plan.findings).map(({ what }) => what);
 };
 
 it('leaves out what was accepted, and shows other hosts, other words and what stops', async () => {
@@ -36,14 +35,13 @@ it('leaves out what was accepted, and shows other hosts, other words and what st
     'pi2 keeps its data in memory.',
     'pi1 is slow.',
     'pi1 keeps its data in memory.',
-    1,
   ]);
 });
 
 it('shows everything without a usable file, and rewrites it', async () => {
   await writeFile(file, '{"half');
-  expect(await show(warning('pi1'))).toEqual(['pi1 keeps its data in memory.', 0]);
+  expect(await show(warning('pi1'))).toEqual(['pi1 keeps its data in memory.']);
   await new AcceptedWarnings(file).add([warning('pi1')]);
   expect(JSON.parse(await readFile(file, 'utf8'))).toHaveLength(1);
-  expect(await show(warning('pi1'))).toEqual([1]);
+  expect(await show(warning('pi1'))).toEqual([]);
 });

@@ -196,8 +196,8 @@ test.each([
   type(...last);
   await shows('y apply');
   type('y');
-  await shows(/done in .*: all members are up/);
+  await shows(/✓ \S+ is healthy: /);
   type('C-c');
   await shows('status 130');
-  expect(history()).toContain('homelab is up');
+  expect(history()).toContain('homelab is healthy');
 });

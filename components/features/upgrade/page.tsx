@@ -15,24 +15,24 @@ export function UpgradePage({ name, services, message, last, onOperate, onBack }
   const { value: upgrades, error } = useLoaded(() => services.listUpgrades(name));
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
   if (upgrades === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
-  const { present, releases, folder } = upgrades;
+  const { present, releases, folder, problem } = upgrades;
   const title = line(bold(name), dim(t`   upgrade etcd`));
+  const latestPackage = {
+    title: t`Latest package`,
+    detail: t`the newest version the hosts can install`,
+    run: () => onOperate({ kind: 'upgrade' }),
+  };
+  const official = releases.map(({ value }, index) => ({
+    title: problem !== undefined && index === 0 ? t`etcd ${value} (recommended)` : `etcd ${value}`,
+    detail: t`official release, downloaded by this computer`,
+    run: () => onOperate({ kind: 'upgrade', to: value }),
+  }));
   if (present === undefined)
     return (
       <MenuScreen
         title={title}
-        entries={[
-          {
-            title: t`Latest package`,
-            detail: t`the newest version the hosts can install`,
-            run: () => onOperate({ kind: 'upgrade' }),
-          },
-          ...releases.map(({ value }) => ({
-            title: `etcd ${value}`,
-            detail: t`official release, downloaded by this computer`,
-            run: () => onOperate({ kind: 'upgrade', to: value }),
-          })),
-        ]}
+        // Distributions rarely move to a newer etcd, so their package would leave the problem in place.
+        entries={problem === undefined ? [latestPackage, ...official] : [...official, latestPackage]}
         message={message}
         about={t`Each host’s package manager determines the latest version. ${ABOUT}`}
         onBack={onBack}

@@ -46,7 +46,7 @@ export async function createFromAnswers(given: CommandIo, options: NewOptions): 
   if (io.flags.json) io.out(formatJsonLine({ type: 'saved', name: profile.name, path }));
   else io.err(t`Saved as ${path}`);
   if (needsVaultSetup(answers)) throw createVaultSetupError(profile.name);
-  const code = await replayOperation.run(io, profile.name, options);
+  const code = await replayOperation.run(io, profile.name, { ...options, downloadProblem: answers.downloadProblem });
   if (answers.certificates === 'renewed') await setUpTimer(io, profile.name, options);
   return code;
 }

@@ -98,12 +98,12 @@ async function replayUntilDone(
   prompter: Prompter,
   name: string,
   access: AccessOptions,
-  { certificates }: Answers,
+  { certificates, downloadProblem }: Answers,
 ): Promise<number | 'change'> {
   for (let mayChange = true; ; ) {
     let code: number = EXIT.ok;
     try {
-      const { outcome } = await replayOperation.perform(io, name, access);
+      const { outcome } = await replayOperation.perform(io, name, { ...access, downloadProblem });
       if (outcome !== 'declined') {
         if (certificates === 'renewed') await setUpTimer(io, name, access);
         return code;

@@ -11,7 +11,12 @@ import type { Profile } from '../../profile/schema.ts';
  * @param readOnly the run had nothing to do, so nothing was written
  * @param isBrief only the state of the cluster, and what could not be checked
  */
-export function formatSummary(profile: Profile, { health, results, routes }: Proof, readOnly: boolean, isBrief = false): string[] {
+export function formatSummary(
+  profile: Profile,
+  { health, results, routes }: Proof,
+  readOnly: boolean,
+  isBrief = false,
+): string[] {
   const handshakes = results.filter(({ what, outcome }) => what === 'handshake' && outcome === 'ok').length;
   const peers = results.filter(({ what, outcome }) => what === 'peer' && outcome === 'ok').length;
   const fromHosts = results.some(({ from, outcome }) => from !== 'controller' && outcome === 'ok');

@@ -88,6 +88,7 @@ export function planSpace(input: SpaceInput, isCompacted: boolean): Plan {
       ...(compacts
         ? planAction('mend', place, {
             id: 'compact',
+            column: 'compact',
             title: isFull ? t`delete all old revisions` : t`delete old revisions, keeping the last ${KEPT_CHANGES}`,
             why: t`Current values are kept. Clients that read old revisions must start over.`,
             commands: [quoteAll(['etcdctl', 'compact', String(chosen), '--physical'])],
@@ -96,6 +97,7 @@ export function planSpace(input: SpaceInput, isCompacted: boolean): Plan {
       ...swollen.flatMap(({ name, url, sample }) =>
         planAction('mend', name, {
           id: `defragment:${name}`,
+          column: 'defragment',
           title: t`defragment the database if that frees enough space`,
           why: t`Its size is ${formatBytes(sample.dbBytes ?? 0)}. The member does not respond during this step: seconds per GB, or a minute or more on an SD card.`,
           commands: [quoteAll(['etcdctl', '--endpoints', url, 'defrag'])],

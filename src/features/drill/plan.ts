@@ -64,14 +64,14 @@ export const DRILL: OperationPlan = {
 
 function planRenewal({ hosts, input: { profile } }: ClusterView): Action[] {
   const own = planAction('drill-renewal', 'controller', {
-    column: 'ca',
+    column: 'renewal',
     title: t`test whether all certificates can be renewed`,
     why: t`Without renewal, the cluster fails when the first one expires. Nothing is replaced.`,
   });
   if (!profile.ca.vault?.renewOnHosts) return own;
   return hosts.flatMap(({ name }) =>
     planAction('drill-renewal', name, {
-      column: 'ca',
+      column: 'renewal',
       title: t`log in to Vault from the host, as a certificate renewal would`,
       why: t`Without this login, its certificates expire. Nothing is replaced.`,
     }),
@@ -81,6 +81,7 @@ function planRenewal({ hosts, input: { profile } }: ClusterView): Action[] {
 function planRestore({ name, facts, version = '' }: HostView): Action[] {
   const saved = readHostSnapshot(facts.files[SNAPSHOTS.result]?.content);
   return planAction('drill-restore', name, {
+    column: 'restore',
     title: saved
       ? t`restore its snapshot from ${formatMoment(new Date(saved.at))} into a temporary member`
       : t`restore a snapshot of the current data into a temporary member`,
@@ -95,7 +96,7 @@ function planPause({ hosts, input: { observed } }: ClusterView, { name }: HostVi
   // A single one is missed from the first moment on.
   const seconds = hosts.length === 1 ? 0 : PAUSE_SECONDS;
   return planAction('drill-pause', name, {
-    column: 'start',
+    column: 'failover',
     title:
       seconds === 0
         ? t`restart etcd while a client is writing`

@@ -47,7 +47,9 @@ export function createMemberChange(request: MemberChange): Operation {
 function describeChange(cluster: string, left: string | undefined, joined: string | undefined): string {
   if (joined === undefined) return t`${left} was removed from ${cluster}.`;
   if (left === undefined) return t`${joined} joined ${cluster}.`;
-  return left === joined ? t`${joined} rejoined ${cluster} as a new member.` : t`${joined} replaced ${left} in ${cluster}.`;
+  return left === joined
+    ? t`${joined} rejoined ${cluster} as a new member.`
+    : t`${joined} replaced ${left} in ${cluster}.`;
 }
 
 /** Members keep their data and get the peer URLs of the profile. */

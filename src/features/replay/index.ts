@@ -20,7 +20,13 @@ export const replay: Feature = {
   ],
   operations: {
     replay: {
-      start: async (io, name, operation, run) => replayOperation.start(io, name, await getFix(operation), run),
+      start: async (io, name, operation, run) =>
+        replayOperation.start(
+          io,
+          name,
+          { ...(await getFix(operation)), downloadProblem: operation.downloadProblem },
+          run,
+        ),
     },
     settings: { start: settingsOperation.start },
   },

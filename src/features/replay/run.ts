@@ -20,6 +20,8 @@ import { createFix, type Fix } from './repair.ts';
 export interface ReplayOptions extends AccessOptions, Fix {
   takeOver?: string[];
   encryptCa?: boolean;
+  /** From the wizard: why it could not download a newer etcd. */
+  downloadProblem?: string;
 }
 
 /** @throws WizardError `usage` for a host of --take-over that is not in the profile */
@@ -29,7 +31,7 @@ export async function buildRequest(
   reference: string,
   options: ReplayOptions,
 ): Promise<OperationRequest> {
-  const { takeOver = [], encryptCa, remediation } = options;
+  const { takeOver = [], encryptCa, remediation, downloadProblem } = options;
   const { profile } = loaded;
   assertHostsKnown(profile, takeOver);
   const request = { profile: loaded, profileName: reference, takeOver, operation: createFix(reference, options) };
@@ -39,7 +41,7 @@ export async function buildRequest(
       const newCaPassphrase = encryptCa ? await readNewPassphrase(io, profile.name, run) : undefined;
       const replay = async (by: RunContext): Promise<RunEnd> => {
         const { bootstrappedAt } = await new ClusterState(io.paths.state, profile.name).read();
-        const { outcome, summary } = await converge({ ...request, newCaPassphrase }, by);
+        const { outcome, summary } = await converge({ ...request, newCaPassphrase, downloadProblem }, by);
         // The next steps are shown after the first run only.
         if (outcome !== 'healthy' || bootstrappedAt !== undefined) return { outcome, summary };
         const { listNextSteps } = await import('./next-steps.ts');

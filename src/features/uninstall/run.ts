@@ -122,7 +122,9 @@ function listNextSteps(
           '  sudo systemctl enable --now etcd',
         ]
       : []),
-    ...(snapshots && savers.length > 0 ? [t`Existing snapshots remain in ${getSnapshotFolder(profile.name, snapshots)} on ${formatList(savers)}.`] : []),
+    ...(snapshots && savers.length > 0
+      ? [t`Existing snapshots remain in ${getSnapshotFolder(profile.name, snapshots)} on ${formatList(savers)}.`]
+      : []),
     ...(snapshots?.copies
       ? [
           t`The copies in ${snapshots.copies.to} also remain. Their password is in the cluster’s folder on this computer.`,

@@ -3,10 +3,19 @@ import type { MenuTools } from '../../runner/feature.ts';
 import { chooseOrType } from '../../runner/menu-prompts.ts';
 import { upgradeOperation } from './operations.ts';
 
-/** Runs `upgrade` with a release that is proposed or typed. Packages need none. */
+const PACKAGE = 'package';
+
+/** Runs `upgrade` with a release that is proposed or typed. Packages need none, unless their version has a problem. */
 export async function upgradeWithPrompts({ io, services, prompter }: MenuTools, name: string): Promise<void> {
-  const { present, releases } = await services.listUpgrades(name);
-  const question = t`${name} runs etcd ${present}. Upgrade to? Enter a number or version`;
-  const to = present === undefined ? undefined : await chooseOrType(prompter, question, releases);
-  if (present === undefined || to !== undefined) await upgradeOperation.run(io, name, { to, archive: [] });
+  const { present, releases, problem } = await services.listUpgrades(name);
+  const to =
+    present !== undefined
+      ? await chooseOrType(prompter, t`${name} runs etcd ${present}. Upgrade to? Enter a number or version`, releases)
+      : problem === undefined
+        ? PACKAGE
+        : await chooseOrType(prompter, t`${problem} Upgrade to? Enter a number or version`, [
+            ...releases,
+            { value: PACKAGE, text: t`Latest package` },
+          ]);
+  if (to !== undefined) await upgradeOperation.run(io, name, { to: to === PACKAGE ? undefined : to, archive: [] });
 }

@@ -5,7 +5,7 @@ import { dirname, resolve } from 'node:path';
 import type { Upgrades } from '../../../components/operations.ts';
 import { t } from '../../base/language.ts';
 import { findNewestRelease } from '../../engine/archive/newest-release.ts';
-import { rateRelease } from '../../etcd/known-faults.ts';
+import { describeRating, rateRelease } from '../../etcd/known-faults.ts';
 import { findOldest, listNextReleases } from '../../etcd/next-releases.ts';
 import { parseReleaseName } from '../../etcd/release.ts';
 import { LATEST_RELEASES } from '../../etcd/release-table.ts';
@@ -30,7 +30,8 @@ export async function listUpgrades(io: CommandIo, name: string): Promise<Upgrade
     const { resolved } = await new ClusterState(io.paths.state, loaded.profile.name).read();
     const oldest = findOldest(resolved?.versions);
     const next = oldest === undefined ? [] : listNextReleases(oldest, await listPublished(io, oldest));
-    return { releases: next.map((value) => ({ value, text: value })) };
+    const problem = oldest !== undefined && next.length > 0 ? describeRating(rateRelease(oldest)) : undefined;
+    return { releases: next.map((value) => ({ value, text: value })), ...(problem && { problem }) };
   }
   const places = archives.flatMap(({ path, arch }) =>
     path === undefined ? [] : { arch, folder: dirname(resolve(expandHome(path, io.environment.HOME || undefined))) },

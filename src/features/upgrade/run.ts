@@ -109,7 +109,9 @@ export const getUpgradeFolder = (io: Pick<CommandIo, 'paths'>, cluster: string):
 const PACKAGE_HINT = t`Running "sudo apt-get update" on the hosts or upgrading their distribution may provide a newer package.`;
 
 function describeUpgrade({ cluster, actions }: Plan): string | undefined {
-  const [version] = actions.flatMap((action) => (action.kind === 'start' || action.kind === 'restart' ? (action.version ?? []) : []));
+  const [version] = actions.flatMap((action) =>
+    action.kind === 'start' || action.kind === 'restart' ? (action.version ?? []) : [],
+  );
   return version && t`${cluster} now runs etcd ${version}.`;
 }
 

@@ -2,54 +2,68 @@
 import { formatList } from '../../base/format.ts';
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
-import { describeRating } from '../../etcd/known-faults.ts';
+import { isReleasedArch } from '../../etcd/arch.ts';
+import { describeRating, type ReleaseRating } from '../../etcd/known-faults.ts';
 import { NEW_CLUSTER_RELEASE, rateForNewCluster } from '../../etcd/new-cluster-release.ts';
 import { note, warn } from '../finding.ts';
-import type { HostView } from '../view.ts';
+import { formatUpgradeCommand } from '../upgrade-command.ts';
+import type { ClusterView, HostView } from '../view.ts';
 import type { Check } from './check.ts';
 
 /** A new cluster also runs an etcd that is already installed, so its faults count, too. */
-const hasInstalled = ({ needsPackage, archive, runtime, version }: HostView): boolean =>
-  !needsPackage && archive === undefined && !runtime.runsImage && version !== undefined;
+const hasInstalled = ({ needsPackage, archive, runtime }: HostView): boolean =>
+  !needsPackage && archive === undefined && !runtime.runsImage;
 
-export const checkPackageRelease: Check = ({ input, hosts, state, profileArg }) => {
+export const checkPackageRelease: Check = (cluster) => {
+  const { input, hosts, state } = cluster;
   if (input.allowed.renews !== undefined) return [];
-  const { length: count } = input.profile.hosts;
-  const remedy = [
+  const affected = hosts.filter(
+    (view) => view.version !== undefined && (view.needsPackage || (state === 'new' && hasInstalled(view))),
+  );
+  return [...groupBy(affected, ({ version = '' }) => version)].map(([version, members]) => {
+    const rating = rateForNewCluster(version, input.profile.hosts.length);
+    if (!rating.isRecommended) return warnOfRelease(cluster, members, rating);
+    const getting = members.filter(({ needsPackage }) => needsPackage);
+    return (
+      getting.length > 0 &&
+      note('package-release', getting, {
+        what: t`${formatList(getting, t`gets`, t`get`)} etcd ${version} from the distribution’s package.`,
+        why: t`This version has no known bugs that affect this cluster.`,
+      })
+    );
+  });
+};
+
+/** Says what is wrong with the version, why the hosts get no newer one, and how to get one. */
+function warnOfRelease(cluster: ClusterView, members: readonly HostView[], rating: ReleaseRating) {
+  const { input, hosts, state, profileArg } = cluster;
+  const { version, ended, better } = rating;
+  const label = members.length < hosts.length ? `${version} (${members.map(({ name }) => name).join(', ')})` : version;
+  const problem = ended === undefined ? t`etcd ${label} has known bugs.` : t`etcd ${label} is end-of-life.`;
+  const harm = describeRating(rating) ?? '';
+  const report = (cause: string, why: string, remedy: string[]) =>
+    warn('package-release', members, { what: `${problem} ${cause}`, why, remedy });
+  if (members.some(({ goArch }) => !isReleasedArch(goArch)))
+    return report(t`These hosts can only use the distribution’s package.`, harm, [
+      t`Official etcd releases are 64-bit only. For a newer version, install a 64-bit or newer operating system.`,
+    ]);
+  const command = better && formatUpgradeCommand(input.profile, profileArg, better);
+  const later = command ? [t`To upgrade after this run, press u on the cluster’s page or run:`, command] : [];
+  if (input.downloadProblem)
+    return report(t`A newer version could not be downloaded.`, `${harm} ${input.downloadProblem}`, [
+      t`You can continue now and upgrade once this computer has internet access.`,
+      ...later,
+      t`Or copy an etcd ${NEW_CLUSTER_RELEASE} archive and its SHA256SUMS file to this computer, and select it under "etcd source" in the settings.`,
+    ]);
+  const instead = [
     t`For a better version, set this in the profile. This computer downloads it, so the hosts need no internet access:`,
     `etcd: { install: archive, version: "${NEW_CLUSTER_RELEASE}" }`,
   ];
-  const getting = hosts.filter(({ needsPackage, version }) => needsPackage && version !== undefined);
-  const having = state === 'new' ? hosts.filter(hasInstalled) : [];
-  return [
-    ...[...groupBy(getting, ({ version = '' }) => version)].map(([version, members]) => {
-      const rating = rateForNewCluster(version, count);
-      const what = t`${formatList(members, t`gets`, t`get`)} etcd ${version} from the distribution’s package.`;
-      if (rating.isRecommended)
-        return note('package-release', members, {
-          what,
-          why: t`This version has no known bugs that affect this cluster.`,
-        });
-      const upgrade = rating.better && [
-        t`To upgrade all members to a better version afterward:`,
-        `etcd-wizard upgrade ${profileArg} --to ${rating.better}`,
-      ];
-      return warn('package-release', members, {
-        what,
-        why: describeRating(rating) ?? '',
-        remedy: state === 'new' ? remedy : upgrade || [],
-      });
-    }),
-    ...[...groupBy(having, ({ version = '' }) => version)].map(([version, members]) => {
-      const why = describeRating(rateForNewCluster(version, count));
-      return (
-        why !== undefined &&
-        warn('package-release', members, {
-          what: t`${formatList(members, t`has`, t`have`)} etcd ${version}, which the cluster will run.`,
-          why,
-          remedy,
-        })
-      );
-    }),
-  ];
-};
+  return report(
+    members.some(({ needsPackage }) => needsPackage)
+      ? t`It comes from the distribution’s package.`
+      : t`It is already installed and will be used.`,
+    harm,
+    state === 'new' ? [...instead, ...later] : later,
+  );
+}

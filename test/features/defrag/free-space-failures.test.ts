@@ -38,7 +38,10 @@ it('reads the size back instead of repeating a defragmentation whose answer was 
       return 'request timed out';
     },
   });
-  expect({ sent, ...result }).toMatchObject({ sent: 1, summary: ['m1: 1.0 GiB before, 1 MiB now.'] });
+  expect({ sent, ...result }).toMatchObject({
+    sent: 1,
+    summary: ['Reclaimed 1023 MiB of disk space.', 'm1: 1.0 GiB before, 1 MiB now.'],
+  });
 });
 
 it('advises a restart after the disk filled up, and does not try again', async () => {

@@ -63,7 +63,11 @@ describe('freeSpace', () => {
     ]);
     expect(result).toEqual({
       outcome: 'healthy',
-      summary: [...['m1', 'm2'].map((name) => `${name}: 1.0 GiB before, 128 MiB now.`), 'new: 1.0 GiB, unchanged.'],
+      summary: [
+        'Reclaimed 1.8 GiB of disk space.',
+        ...['m1', 'm2'].map((name) => `${name}: 1.0 GiB before, 128 MiB now.`),
+        'new: 1.0 GiB, unchanged.',
+      ],
     });
     expect(events.filter(({ type }) => type === 'defragmented')).toEqual(
       ['m1', 'm2'].map((host) => ({ type: 'defragmented', host, before: GIB, after: GIB / 8 })),
@@ -76,7 +80,12 @@ describe('freeSpace', () => {
     expect(states).toEqual(['compact done', 'defragment:m1 skipped too little space to reclaim', 'defragment:m2 done']);
     expect(calls).not.toContain('m1 defragment');
     expect(result).toMatchObject({
-      summary: ['m1: 512 MiB, unchanged.', 'm2: 1.0 GiB before, 128 MiB now.', 'new: 1.0 GiB, unchanged.'],
+      summary: [
+        'Reclaimed 896 MiB of disk space.',
+        'm1: 512 MiB, unchanged.',
+        'm2: 1.0 GiB before, 128 MiB now.',
+        'new: 1.0 GiB, unchanged.',
+      ],
     });
   });
 

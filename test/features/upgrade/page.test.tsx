@@ -34,6 +34,14 @@ describe('the upgrade page', () => {
     expect(screen.operations()).toEqual([operation]);
   });
 
+  test('preselects the release that replaces an end-of-life package', async () => {
+    const listUpgrades = async () => ({ releases: [{ value: '3.5.33', text: '' }], problem: 'It is end-of-life.' });
+    const screen = await openCluster({ services: { listUpgrades } }, 'u');
+    await screen.fits('❯ etcd 3.5.33 (recommended)');
+    await screen.press(KEY.enter);
+    expect(screen.operations()).toEqual([{ kind: 'upgrade', to: '3.5.33' }]);
+  });
+
   test.each(['resolve', 'reject'] as const)(
     'ignores a check that ends by %s after the field has changed',
     async (end) => {

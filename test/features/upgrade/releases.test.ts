@@ -32,6 +32,7 @@ const archives = (folder: string, version: string) => ({
 it('offers packages by the oldest version that a member runs', async () => {
   expect(await offer('packaged', { install: 'package' }, { pi1: '3.5.33', pi2: '3.5.16' })).toEqual({
     releases: ['3.5.36'],
+    problem: expect.stringContaining('etcd 3.5.16: '),
   });
 });
 

@@ -1,6 +1,5 @@
 /** The phases of a change of CAs, as runs bring them about. */
 
-import { describeDone } from '../../../plan/rotation-phases.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
@@ -8,6 +7,7 @@ import { quote } from '../../../base/quote.ts';
 import type { ConvergeOptions, Operation } from '../../../engine/options.ts';
 import type { Anchor, IssuedLeaf } from '../../../pki/types.ts';
 import { ROTATION_PHASES, type Rotation } from '../../../plan/controller-state.ts';
+import { describeDone } from '../../../plan/rotation-phases.ts';
 import { readClientCredentials } from '../../../state/cluster.ts';
 
 /** The phase to bring about. */

@@ -151,7 +151,8 @@ export class KeysWriter {
 
   /** @returns the summary @throws WizardError `partly-applied` if some keys were not written */
   finish(): string[] {
-    if (this.#refused.size === 0) return [t`Restored ${formatCount(this.#written.size, 'key')}.`, ...this.#describeUndo()];
+    if (this.#refused.size === 0)
+      return [t`Restored ${formatCount(this.#written.size, 'key')}.`, ...this.#describeUndo()];
     const reasons = [...new Set(this.#refused.values())].slice(0, 3).join(' ');
     throw this.#createError(
       t`Not written: ${formatSomeKeys([...this.#refused.keys()], abbreviateKey)}. ${reasons}`,

@@ -1,0 +1,27 @@
+/** A run that succeeded: what it achieved comes first, the table of its steps last. */
+
+import { accent, BLANK, bold, line, paragraph, type Rows, toText } from '../lines.ts';
+import type { RunResult } from '../services.ts';
+import { renderSummary } from './run-failure.ts';
+import { type RunView, renderProof, renderRunBody } from './run-lines.ts';
+
+export interface NextStep {
+  key: string;
+  title: string;
+  run(result: RunResult): void;
+}
+
+/** @param next replaces the details of the summary, which are printed in the terminal later */
+export function renderSuccess(view: RunView, { summary }: RunResult, next: readonly NextStep[]): Rows {
+  const [headline, ...details] = summary;
+  // A command prints its summary after the screen has closed.
+  if (headline === undefined) return renderRunBody(view);
+  return [
+    paragraph(headline, view.cells - 2, { indent: 1, mark: '✓' }).map((each) => line(bold(toText(each), 'ok'))),
+    next.length > 0
+      ? [BLANK, next.map(({ key, title }) => line('   ', accent(key), '  ', title))]
+      : renderSummary(details, view.cells),
+    view.progress.hosts.length > 0 && BLANK,
+    renderRunBody(view, next.length > 0 && renderProof(view)),
+  ];
+}

@@ -1,0 +1,74 @@
+/** The phases of a run, in the words that its plan and its progress table share. */
+import { t } from '../base/language.ts';
+import { LAST_ROUND } from './host-jobs.ts';
+import type { Action, Phase, Plan } from './types.ts';
+
+/** In chronological order. */
+export const PHASE_NAMES: Record<Phase, string> = {
+  connect: t`connect`,
+  renewal: t`test renewal`,
+  certificates: t`generate certificates`,
+  leave: t`leave`,
+  stop: t`stop`,
+  install: t`install`,
+  restore: t`restore`,
+  remove: t`remove`,
+  compact: t`compact`,
+  defragment: t`defragment`,
+  apply: t`apply`,
+  distribute: t`distribute`,
+  join: t`join`,
+  start: t`start`,
+  restart: t`restart`,
+  failover: t`test failover`,
+  users: t`set up users`,
+  schedule: t`schedule`,
+  verify: t`verify`,
+};
+
+export const PHASES = Object.keys(PHASE_NAMES) as Phase[];
+
+const PHASE_OF: Partial<Record<Action['kind'], Phase>> = {
+  'mint-ca': 'certificates',
+  'rotate-ca': 'certificates',
+  'adopt-ca': 'certificates',
+  'issue-client': 'certificates',
+  'import-client': 'certificates',
+  request: 'certificates',
+  'member-remove': 'leave',
+  'stop-foreign': 'stop',
+  'install-package': 'install',
+  'send-archive': 'install',
+  'switch-etcd': 'install',
+  'ensure-user': 'install',
+  'snapshot-restore': 'restore',
+  'snapshot-place': 'restore',
+  files: 'distribute',
+  'member-add': 'join',
+  'member-promote': 'join',
+  start: 'start',
+  users: 'users',
+};
+
+export function getPhase(plan: Plan, action: Action): Phase {
+  const has = (kind: Action['kind']) => plan.actions.some((each) => each.kind === kind);
+  if (action.kind === 'restart') return action.wasRunning ? 'restart' : 'start';
+  const own = action.column ?? PHASE_OF[action.kind];
+  if (plan.removal) return own === 'stop' ? own : 'remove';
+  if (own === undefined && action.kind !== 'mend' && (action.round === LAST_ROUND || action.kind === 'install-tools'))
+    return 'schedule';
+  if (has('snapshot-place')) return own ?? 'restore';
+  // Everything that prepares a new member is one step.
+  if (plan.state === 'new' || has('member-add'))
+    return own === undefined || own === 'stop' || own === 'install' ? 'distribute' : own;
+  return own ?? (has('member-remove') ? 'leave' : 'apply');
+}
+
+/** The run ends with a verification of the cluster. */
+export const isVerified = ({ removal, waiting, unfinished }: Plan): boolean => !(removal || waiting || unfinished);
+
+export const VERIFICATION = t`test every TLS connection, a write and a read`;
+
+export const issuesCertificates = (action: Action): boolean =>
+  action.kind === 'files' &&
+  action.files.some(({ content, change }) => content.kind === 'certificate' && change !== 'mode');
