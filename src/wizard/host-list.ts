@@ -1,3 +1,4 @@
+import { formatCount } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { describeFailures, parseHosts } from './host-lines.ts';
 import { editHost } from './hosts.ts';
@@ -26,7 +27,7 @@ export function changeHosts(
         action.resolved === undefined ? '' : getTypedSince(state.typed.hosts ?? '', action.typed ?? action.text);
       const lines = [...failed.map((each) => each.line), later].filter((each) => each !== '');
       const others = failed.filter(({ line }) => line !== '').length - 1;
-      const more = others > 0 ? t` ${others} more ${others === 1 ? t`remains` : t`remain`} on the line.` : '';
+      const more = others > 0 ? t` Left to fix after that: ${formatCount(others, 'host')}.` : '';
       const problem = describeFailures(failed);
       return {
         ...set(all, { typed: { ...state.typed, hosts: lines.join(', ') } }),

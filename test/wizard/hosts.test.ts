@@ -169,7 +169,7 @@ describe('the host field', () => {
     expect(state.answers.hosts?.map(({ address }) => address)).toEqual(['10.0.0.1', '10.0.0.2']);
     expect(state.typed.hosts).toBe('10.0.0.999, !?');
     expect(getMessage(state)).toBe(
-      'Line 2: invalid IPv4 address: expected four numbers from 0 to 255. 1 more remains on the line.',
+      'Line 2: invalid IPv4 address: expected four numbers from 0 to 255. Left to fix after that: 1 host.',
     );
   });
 

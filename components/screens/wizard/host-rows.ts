@@ -60,7 +60,7 @@ export function renderHosts(
     const short = { ...found, text: found.text.replace(/, clock [+−]0\.\d s/, '') };
     const fitting = [found, short].find((one) => width(left) + width(one) <= columns);
     return [
-      fitting === undefined ? [left, line('     ', found)] : line(left, fitting),
+      fitting === undefined ? [left, line('     ', width(found) + 5 <= columns ? found : short)] : line(left, fitting),
       isChosen && renderAddresses(each, columns),
       renderProbeDetails(probe, isOpen || isChosen, isOpen || isChosen || isOnlyFailure, columns),
     ];

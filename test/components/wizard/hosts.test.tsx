@@ -150,7 +150,7 @@ describe('the list of hosts', () => {
     const { press, shows, state } = drawWithHosts('hosts', []);
     await shows('Which hosts');
     await press('\x1b[200~10.0.0.1\n10.0.0.1\n10.0.0.\x07\n10.0.0.2\n\x1b[201~');
-    await shows('1 more remains');
+    await shows(/after\s+that:\s+1\s+host/);
     expect(state().answers.hosts?.map(({ address }) => address)).toEqual(['10.0.0.1', '10.0.0.2']);
     await press(KEY.clear, `\x1b[200~${'x'.repeat(10_000)}\x1b[201~`);
     await shows('is too long for a host');
