@@ -73,7 +73,7 @@ export function createLocalConnection(): SshConnection {
       const stop = () => {
         // A command under sudo cannot be signaled. It ends when its pipes break.
         for (const pipe of [started.stdin, started.stdout, started.stderr]) pipe.destroy();
-        started.stop().catch(() => undefined);
+        Promise.resolve(started.stop()).catch(() => undefined);
       };
       const command = { ...started, stop };
       const forget = () => running.delete(command);
@@ -103,7 +103,7 @@ async function probe(host: string, { signal, timeoutMs }: ExecOptions): Promise<
   return code === 10 ? 'sudo' : code === 11 ? 'doas' : 'none';
 }
 
-function start(line: string): RunningCommand & { stop(): Promise<void> } {
+function start(line: string): RunningCommand {
   // Its own process group, so that everything that the script started can be ended together.
   const child = spawn('sh', ['-c', line], { detached: true, env: buildChildEnvironment(), cwd: '/', stdio: 'pipe' });
   // A command that does not read all input closes the pipe. Its exit status decides.

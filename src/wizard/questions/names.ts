@@ -1,6 +1,6 @@
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import type { HostAnswer, QuestionEntry } from '../types.ts';
+import type { Answers, HostAnswer, QuestionEntry } from '../types.ts';
 
 declare module '../types.ts' {
   interface Answers {
