@@ -10,12 +10,13 @@ export interface Action<Id extends string = string> {
   detail: string;
 }
 
-export type HomeAction = 'new' | 'try' | 'troubleshoot' | 'adopt';
+export type HomeAction = 'new' | 'try' | 'troubleshoot' | 'adopt' | 'import';
 export const HOME_ACTIONS: readonly Action<HomeAction>[] = [
   { id: 'new', key: 'n', title: t`New cluster`, detail: t`one host is enough to start, three are better` },
   { id: 'try', title: t`Try it here`, detail: t`a real sandbox cluster on this computer` },
   { id: 'troubleshoot', key: 'd', title: t`Troubleshoot`, detail: t`paste an error here or anywhere on this screen` },
-  { id: 'adopt', title: t`Adopt a cluster`, detail: t`one that is already running` },
+  { id: 'adopt', title: t`Adopt a cluster`, detail: t`manage etcd that was set up another way` },
+  { id: 'import', title: t`Import`, detail: t`a cluster exported from another computer` },
 ];
 
 /** An entry in the menu of a saved cluster. Features provide them. */

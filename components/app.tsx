@@ -4,7 +4,7 @@ import { Keys } from './keys.tsx';
 import { type Destination, findStart } from './navigate.ts';
 import { type AppOptions, Router } from './router.tsx';
 import { openDoctor, openHealth, startEmbedded } from './routes/health.tsx';
-import { openAdopt, openForget, openPage } from './routes/home.tsx';
+import { openAdopt, openForget, openImport, openPage } from './routes/home.tsx';
 import { openClone, openRun, openWizard } from './routes/setup.tsx';
 import { useAbort } from './use-abort.ts';
 import { withDraft } from './wizard-services.ts';
@@ -37,6 +37,7 @@ function route(app: Router, next: Destination): void {
   else if (next.to === 'wizard') openWizard(app, next.draft && withDraft(app.services, next.draft));
   else if (next.to === 'try') startEmbedded(app, next);
   else if (next.to === 'adopt') openAdopt(app);
+  else if (next.to === 'import') openImport(app);
   else if (next.to === 'clone') openClone(app, next.name);
   else if (next.to === 'forget') openForget(app, next.name);
   else app.exit({ aside: next.aside });

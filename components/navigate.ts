@@ -17,6 +17,7 @@ export type Destination =
   | { to: 'wizard'; draft?: WizardDraft | undefined }
   | { to: 'try'; members: number; fault?: PracticeFault | undefined; leaveAfter: boolean }
   | { to: 'adopt' }
+  | { to: 'import' }
   | { to: 'clone'; name: string }
   | { to: 'forget'; name: string }
   /** Out of the app, which opens again afterwards. */
@@ -44,6 +45,7 @@ const HOME: Record<HomeAction, Destination> = {
   try: { to: 'try', members: 3, leaveAfter: false },
   troubleshoot: { to: 'doctor', start: { at: 'choose' } },
   adopt: { to: 'adopt' },
+  import: { to: 'import' },
 };
 export const followHomeAction = (action: HomeAction): Destination => HOME[action];
 
@@ -63,6 +65,8 @@ export function followAction(
       return { to: 'health', name };
     case 'diagnose':
       return { to: 'doctor', start: { at: 'look', target: { profile: name } } };
+    case 'import':
+      return { to: 'import' };
     case 'clone':
       return { to: 'clone', name };
     case 'delete':

@@ -110,7 +110,18 @@ export interface CertificateFacts {
 }
 
 /** Written files and a command to test them, or an existing file with other content that was not replaced. */
-export type SaveResult = { files: string[]; testCommand?: string } | { existing: string };
+export type SaveResult = { files: string[]; testCommand?: string; notes?: string[] } | { existing: string };
+
+/** A profile from a file. Nothing of it is saved yet. */
+export interface PendingImport {
+  name: string;
+  /** What it would contact, run and write to; entries are indented. */
+  access: string[];
+  /** A question that needs its own answer. */
+  consent?: string;
+  /** @returns the profile's path @throws WizardError */
+  save(): Promise<string>;
+}
 
 /** The user's input that locates a running cluster. */
 export interface ClusterLogin {
@@ -216,6 +227,12 @@ export interface AppServices {
   renderHandoff(name: string, kind: HandoffKind, format: string, check: boolean): Promise<Rendered>;
   /** Only the owner can read the file. @throws WizardError */
   saveText(file: string, text: string, replace: boolean): Promise<SaveResult>;
+  /** Exported clusters in the usual folders. Never rejects. */
+  findPacks(): Promise<Proposal[]>;
+  /** @returns for a pack, the function that opens it @throws WizardError */
+  readImport(file: string): Promise<PendingImport | ((passphrase: string) => Promise<PendingImport>)>;
+  /** @returns the function that writes the pack @throws WizardError if this computer has no state to export */
+  prepareExport(name: string): Promise<(file: string, passphrase: string, replace: boolean) => Promise<SaveResult>>;
   openHealth(name: string): Promise<HealthSource>;
   /** Quick check for the home screen, without prompts or SSH. Never rejects. */
   checkStatus(name: string, signal: AbortSignal): Promise<ProfileStatus>;

@@ -1,5 +1,6 @@
 /** Routes to the home screen and a cluster's pages, and those that add or delete a saved cluster. */
 import { t } from '../../src/base/language.ts';
+import type { ProfileStatus } from '../../src/health/status.ts';
 import { describeDeletion } from '../../src/wizard/profile-text.ts';
 import { followHomeAction } from '../navigate.ts';
 import type { OpenPage } from '../places.ts';
@@ -7,6 +8,8 @@ import type { Router } from '../router.tsx';
 import { Adopt } from '../screens/adopt.tsx';
 import { ClusterScreens } from '../screens/cluster.tsx';
 import { Home } from '../screens/home.tsx';
+import { getOpenAction } from '../screens/home-lines.ts';
+import { Import } from '../screens/import.tsx';
 import { openHealth } from './health.tsx';
 
 /** @param page undefined for the home screen */
@@ -44,9 +47,9 @@ export function openPage(app: Router, page: OpenPage | undefined, message?: stri
   app.show({ screen });
 }
 
-/** Opens the cluster's health pane, or the home screen if it was never set up or is unreachable. */
+/** Opens the cluster's health pane, or the home screen if it has no health to show. */
 function openCluster(app: Router, name: string): void {
-  if (app.memory.statuses.get(name)?.state === 'new' || app.memory.unopened.has(name)) openPage(app, undefined);
+  if (getOpenAction(app.memory.statuses.get(name)) !== 'health' || app.memory.unopened.has(name)) openPage(app, undefined);
   else openHealth(app, name);
 }
 
@@ -59,6 +62,20 @@ export function openAdopt(app: Router): void {
   app.show({
     screen: <Adopt services={app.services} prompts={app.prompts} onAdopted={onAdopted} onBack={app.goBack} />,
   });
+}
+
+export function openImport(app: Router): void {
+  const { services, memory } = app;
+  const onImported = (name: string, status: ProfileStatus) => {
+    memory.forget(name);
+    memory.statuses.set(name, status);
+    memory.chosen = name;
+    const message = t`Imported ${name}.`;
+    const action = getOpenAction(status);
+    if (action === 'health') openHealth(app, name, { message });
+    else openPage(app, action === 'replay' ? undefined : { name, page: action }, message);
+  };
+  app.show({ screen: <Import {...{ services, onImported }} onBack={app.goBack} /> });
 }
 
 export function openForget(app: Router, name: string): void {

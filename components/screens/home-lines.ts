@@ -33,7 +33,17 @@ const STATES: Record<ProfileStatus['state'], { word: string; symbol: string; rol
   'no-quorum': { word: t`no quorum`, symbol: '✗', role: 'bad' },
   unknown: { word: t`unknown`, symbol: '▲', role: 'warn' },
   new: { word: t`new`, symbol: '○', role: 'dim' },
+  elsewhere: { word: t`imported`, symbol: '▲', role: 'warn' },
 };
+
+/** What opening a cluster leads to. */
+export function getOpenAction(status: ProfileStatus | undefined): 'replay' | 'missing-state' | 'health' {
+  if (status?.state === 'elsewhere') return 'missing-state';
+  return status?.state === 'new' ? 'replay' : 'health';
+}
+
+export const explainMissingState = (name: string): string =>
+  t`${name} was set up from another computer, and its certificates are still there. On that computer, open the cluster’s Profile page and choose Export with state. Then copy the file to this computer and choose Import.`;
 
 /** Below this width only the most important value is shown. */
 const NARROW = 72;
@@ -128,6 +138,7 @@ export function describeCluster({ hosts, topology, status }: SavedCluster): stri
 
 function describeNextKey(status: ProfileStatus | undefined): string[] {
   if (status?.state === 'unknown') return [t`Enter opens the live view, over SSH if needed`];
+  if (status?.state === 'elsewhere') return [t`set up from another computer; Enter shows what to do`];
   return status?.state === 'new' ? [t`Enter shows the plan, then sets it up`] : [];
 }
 

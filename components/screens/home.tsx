@@ -12,6 +12,7 @@ import { useLoaded } from '../use-loaded.ts';
 import { useSelect } from '../widgets/select.ts';
 import {
   getDetailRows,
+  getOpenAction,
   renderClusters,
   renderSavedHeading,
   renderSelectedCluster,
@@ -32,10 +33,9 @@ export interface HomeProps {
 }
 
 /** What Enter does with a cluster; undefined for a damaged profile. */
-const getDefaultAction = ({ status, problem }: SavedCluster): 'replay' | 'health' | undefined =>
-  problem === undefined ? (status?.state === 'new' ? 'replay' : 'health') : undefined;
+const getDefaultAction = ({ status, problem }: SavedCluster) => (problem === undefined ? getOpenAction(status) : undefined);
 
-const VERBS = { replay: t`set up`, health: t`open` };
+const VERBS = { replay: t`set up`, health: t`open`, 'missing-state': t`open` };
 
 /** The most urgent state first. */
 const URGENCY: readonly (ProfileStatus['state'] | undefined)[] = ['no-quorum', 'degraded', 'unknown'];
@@ -129,7 +129,7 @@ const HINTS: Partial<Record<string, string>> = { diagnose: t`diagnose`, shell: t
 
 /** A damaged profile can only be edited or forgotten. */
 const ON_DAMAGED = ['settings', 'delete'];
-/** Before the first run there is nothing else to act on. */
+/** Without certificates there is nothing else to act on. */
 const ON_NEW = ['replay', 'settings', 'delete'];
 
 function buildClusterBindings(
@@ -137,7 +137,7 @@ function buildClusterBindings(
   { problem, status }: SavedCluster,
   run: (id: string) => void,
 ): Nested<Binding> {
-  const works = problem !== undefined ? ON_DAMAGED : status?.state === 'new' ? ON_NEW : undefined;
+  const works = problem !== undefined ? ON_DAMAGED : getOpenAction(status) === 'health' ? undefined : ON_NEW;
   return [
     actions
       .filter(({ id }) => works?.includes(id) ?? true)

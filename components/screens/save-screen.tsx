@@ -2,6 +2,7 @@
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
+import { nameProgram } from '../../src/base/program-name.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
@@ -93,6 +94,7 @@ export function SaveScreen(props: SaveScreenProps): ReactNode {
         saved.files.map((file) => ({ text: `   ${file}` })),
         BLANK,
         paragraph(permissions, columns - 2, { indent: 1 }),
+        saved.notes?.map((note) => (note.startsWith('  ') ? { text: ` ${nameProgram(note)}` } : paragraph(note, columns - 2, { indent: 1 }))),
         saved.testCommand !== undefined && [BLANK, line(' ', t`Try it:`), { text: saved.testCommand }],
       ]}
       keys={{ keys: ['enter', 'escape', 'q'], hint: t`back`, run: onDone }}

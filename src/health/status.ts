@@ -8,9 +8,10 @@ import type { ClusterHealth, MemberHealth, Sample } from './types.ts';
 export interface ProfileStatus {
   /**
    * `new`: never started, as far as this machine knows. `unknown`: not sampled, or without result.
+   * `elsewhere`: set up from another computer, which has the certificates.
    * The others are those of {@link ClusterHealth}.
    */
-  state: 'healthy' | 'degraded' | 'no-quorum' | 'unknown' | 'new';
+  state: 'healthy' | 'degraded' | 'no-quorum' | 'unknown' | 'new' | 'elsewhere';
   /** Fits 24 columns: "3 of 3 up"; what is missing where it is new; why nothing is known. */
   text: string;
   /** Voting members that answered, their total, and how many more may fail; absent if unknown. */

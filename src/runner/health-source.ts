@@ -10,8 +10,10 @@ import { getQuota } from '../health/database-size.ts';
 import { createSizeRecorder } from '../health/size-log.ts';
 import type { HealthSource } from '../health/types.ts';
 import type { Transport } from '../hosts/transport.ts';
+import { adviseOnImport, isSetUpElsewhere } from '../plan/other-computer.ts';
 import { listUnfinished } from '../plan/unfinished.ts';
 import { formatUpgradeCommand } from '../plan/upgrade-command.ts';
+import { hasOwnAuthority } from '../profile/authority.ts';
 import { hasLimitedClients } from '../profile/client-access.ts';
 import type { Profile } from '../profile/schema.ts';
 import { ClusterState, readMemberAccess } from '../state/cluster.ts';
@@ -30,9 +32,12 @@ export async function openProfileHealth(
   const state = new ClusterState(io.paths.state, profile.name);
   const access = await readClientState(() => readMemberAccess(profile, state));
   if (!access) {
+    const needsImport = hasOwnAuthority(profile) && isSetUpElsewhere(profile, await readClientState(() => state.read()));
     throw new WizardError('not-looked', t`This computer has no client certificate for ${profile.name}.`, {
-      why: t`etcd responds only to clients that present one. A replay issues it on the computer where the replay runs.`,
-      next: [`etcd-wizard replay ${profileArg}`],
+      why: needsImport
+        ? t`The cluster was set up from another computer, which has its CA and client certificates.`
+        : t`etcd responds only to clients that present one. A replay issues it on the computer where the replay runs.`,
+      next: needsImport ? adviseOnImport(profile.name) : [`etcd-wizard replay ${profileArg}`],
     });
   }
   const { createHealthSource } = await import('../health/watch.ts');

@@ -34,5 +34,6 @@ export async function saveWithPrompts(
   }
   if ('existing' in saved) return;
   prompter.print(t`Written:`, ...saved.files.map((file) => `  ${file}`));
+  for (const note of saved.notes ?? []) (note.startsWith('  ') ? prompter.print : prompter.printText)(note);
   if (saved.testCommand !== undefined) prompter.print(t`Try it:`, `  ${saved.testCommand}`);
 }

@@ -8,7 +8,7 @@ const open = async () => {
   const services = fakeServices({ pace: 1, profiles: [{ name: 'garage', hosts: 3, topology: 'external' }] });
   const drawing = drawApp(services);
   await drawing.shows('garage');
-  await drawing.press(KEY.up, KEY.enter);
+  await drawing.press(KEY.up, KEY.up, KEY.enter);
   await drawing.shows('Any one of its hosts');
   return drawing;
 };

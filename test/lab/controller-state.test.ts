@@ -99,9 +99,7 @@ describe('controller state folder', () => {
     const stopped = await replay(other, '--yes');
     expect(stopped, stopped.stdout).toMatchObject({ code: 1 });
     expect(stopped.stderr).toContain('pi1, pi2 and pi3 hold homelab’s CAs, which this computer does not have.');
-    expect(stopped.stderr).toContain(
-      'scp -rp THAT-MACHINE:.local/state/etcd-wizard/homelab ~/.local/state/etcd-wizard/',
-    );
+    expect(stopped.stderr).toContain('etcd-wizard profile export homelab --with-state');
     expect(await other.exec('ls', ['.local/state/etcd-wizard/homelab'])).not.toMatchObject({ code: 0 });
     await cp(folder(mine), folder(other), { recursive: true });
     await expectNothingToDo(other);

@@ -1,9 +1,11 @@
 import type { Pages } from '../../feature.ts';
+import { MissingState } from './missing-state.tsx';
 import { ProfilePage } from './page.tsx';
 import { Settings } from './settings.tsx';
 
 export const profile: Pages = {
   profile: ({ onAction, ...props }) => <ProfilePage {...props} onEdit={() => onAction('edit')} />,
+  'missing-state': MissingState,
   settings: ({ onOperate, ...props }) => (
     <Settings {...props} onChange={(apply) => onOperate({ kind: 'settings', apply })} />
   ),

@@ -4,12 +4,12 @@ import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { nameProgram } from '../../../src/base/program-name.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
-import { BLANK, bold, dim, line } from '../../lines.ts';
+import { BLANK, bold, dim, line, paragraph } from '../../lines.ts';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
-import { SaveScreen } from '../../screens/save-screen.tsx';
 import { TextPage, toCommandLine, toPageText } from '../../screens/text-page.tsx';
 import type { ClusterPageProps } from '../../services.ts';
 import { useLoaded } from '../../use-loaded.ts';
+import { Export } from './export.tsx';
 
 export interface ProfilePageProps extends ClusterPageProps {
   /** Opens the user's editor. */
@@ -22,21 +22,11 @@ export function ProfilePage({ name, services, onEdit, onBack }: ProfilePageProps
   const { columns } = useWindowSize();
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
   if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
-  if (saving)
-    return (
-      <SaveScreen
-        title={t`Export profile ${name}`}
-        description={t`Copies the profile, including comments, for another computer or a repository. It contains no secrets. On the other computer, run: etcd-wizard profile import FILE`}
-        label={t`File`}
-        initial={`./${name}.yaml`}
-        save={(file, replace) => services.saveText(file, saved.text, replace)}
-        permissions={t`Only you can read it (0600).`}
-        onDone={() => setSaving(false)}
-      />
-    );
+  if (saving) return <Export {...{ name, services }} text={saved.text} onBack={() => setSaving(false)} />;
   return (
     <TextPage
       title={line(bold(name), dim(t`   profile`))}
+      head={[paragraph(t`To use this cluster on another computer, press s.`, columns - 2, { indent: 1, role: 'dim' }), BLANK]}
       body={[
         toPageText(saved.text),
         BLANK,
@@ -47,7 +37,7 @@ export function ProfilePage({ name, services, onEdit, onBack }: ProfilePageProps
       ]}
       keys={[
         { keys: ['c'], hint: t`edit`, help: t`open it in your editor ($EDITOR)`, run: onEdit },
-        { keys: ['s'], hint: t`save a copy`, help: t`copy to a file; asks for the path`, run: () => setSaving(true) },
+        { keys: ['s'], hint: t`export`, help: t`save it to a file, with or without its state`, run: () => setSaving(true) },
         { keys: ['escape', 'q'], hint: t`back`, run: onBack },
       ]}
       about={t`Your saved answers for this cluster. If you edit the file, "etcd-wizard plan" shows what would change and a replay applies it. It never contains passwords or keys.`}

@@ -1,11 +1,11 @@
 /** The app as numbered menus. They offer what its screens do, and run the same functions as the commands. */
 
 import { HOME_ACTIONS, type HomeAction } from '../../../components/actions.ts';
-import { describeCluster, formatState, type SavedCluster } from '../../../components/screens/home-lines.ts';
+import { describeCluster, explainMissingState, formatState, type SavedCluster } from '../../../components/screens/home-lines.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { type PlainMenuEntry, runHealthPrompt, runMenu } from '../../frontends/plain/menu.ts';
+import { type Menu, type PlainMenuEntry, runHealthPrompt, runMenu } from '../../frontends/plain/menu.ts';
 import { createPrompter } from '../../frontends/plain/prompter.ts';
 import { formatDraftName } from '../../frontends/plain/wizard.ts';
 import type { MenuTools, MenuWork } from '../../runner/feature.ts';
@@ -31,20 +31,14 @@ export async function openMenu(io: CommandIo): Promise<boolean> {
 
 async function listHomeEntries(tools: AppTools): Promise<PlainMenuEntry[]> {
   const { io, services, prompter } = tools;
-  const saved = await services.listProfiles();
-  if (saved.length > 0) prompter.print('', t`Checking saved clusters…`);
-  const clusters = await Promise.all(
-    saved.map(
-      async (each): Promise<SavedCluster> =>
-        each.problem === undefined ? { ...each, status: await services.checkStatus(each.name, io.signal) } : each,
-    ),
-  );
+  const clusters = await checkClusters(tools);
   const draft = await services.loadDraft();
   const works: Record<HomeAction, MenuWork> = {
     new: { run: async () => (await import('../new/plain.ts')).runPlainWizard(io, {}) },
     try: { run: () => runEmbeddedCluster(tools) },
     troubleshoot: { menu: { title: t`Troubleshoot`, entries: () => listDoctorEntries(tools) } },
     adopt: { run: async () => (await import('../../features/adopt/run.ts')).adoptWithPrompts(io, prompter) },
+    import: buildImportWork(tools),
   };
   const [create, ...others] = HOME_ACTIONS.map(
     ({ id, title, detail }): PlainMenuEntry => ({
@@ -61,25 +55,51 @@ async function listHomeEntries(tools: AppTools): Promise<PlainMenuEntry[]> {
   // Answers that come through a pipe choose by these numbers, so that the order stays.
   return [
     ...(create === undefined ? [] : [create]),
-    ...clusters.map((cluster): PlainMenuEntry => {
-      const { name, status } = cluster;
-      const label = `${name}: ${status === undefined ? t`its settings are invalid` : formatState(status)}`;
-      return {
-        name,
-        label,
-        ...(status && { detail: [...describeCluster(cluster), status.remark].filter(Boolean).join('; ') }),
-        menu: {
-          title: label,
-          entries: async () => {
-            // Deleting the profile closes its menu.
-            const isSaved = (await services.listProfiles()).some((each) => each.name === name);
-            return isSaved ? listClusterEntries(tools, cluster) : [];
-          },
-        },
-      };
-    }),
+    ...clusters.map((cluster) => buildClusterEntry(tools, cluster)),
     ...others,
   ];
+}
+
+async function checkClusters({ io, services, prompter }: MenuTools, only?: string): Promise<SavedCluster[]> {
+  const saved = (await services.listProfiles()).filter(({ name }) => name === (only ?? name));
+  if (saved.length > 0) prompter.print('', t`Checking saved clusters…`);
+  return Promise.all(
+    saved.map(async (each) =>
+      each.problem === undefined ? { ...each, status: await services.checkStatus(each.name, io.signal) } : each,
+    ),
+  );
+}
+
+function buildClusterEntry(tools: MenuTools, cluster: SavedCluster): PlainMenuEntry {
+  const { name, status } = cluster;
+  const label = `${name}: ${status === undefined ? t`its settings are invalid` : formatState(status)}`;
+  return {
+    name,
+    label,
+    ...(status && { detail: [...describeCluster(cluster), status.remark].filter(Boolean).join('; ') }),
+    run: async () => status?.state === 'elsewhere' && tools.prompter.printText(explainMissingState(name)),
+    menu: {
+      title: label,
+      entries: async () => {
+        // Deleting the profile closes its menu.
+        const isSaved = (await tools.services.listProfiles()).some((each) => each.name === name);
+        return isSaved ? listClusterEntries(tools, cluster) : [];
+      },
+    },
+  };
+}
+
+/** Opens the cluster's menu after its import. */
+function buildImportWork(tools: MenuTools): MenuWork {
+  const menu: Menu = { title: '', entries: () => [] };
+  const run = async () => {
+    const name = await (await import('../../features/profile/menu.ts')).importWithPrompts(tools);
+    const [cluster] = name === undefined ? [] : await checkClusters(tools, name);
+    const entry = cluster && buildClusterEntry(tools, cluster);
+    await entry?.run?.();
+    Object.assign(menu, entry?.menu);
+  };
+  return { run, menu };
 }
 
 function listClusterEntries(tools: MenuTools, { name, problem }: SavedCluster): PlainMenuEntry[] {

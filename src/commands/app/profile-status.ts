@@ -9,6 +9,7 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { findFirstExpiry, type ProfileStatus, summarizeStatus } from '../../health/status.ts';
 import { sampleCluster } from '../../health/wait.ts';
 import { buildExpiryTable } from '../../plan/expiry-table.ts';
+import { isSetUpElsewhere } from '../../plan/other-computer.ts';
 import { formatUnfinished, listUnfinished } from '../../plan/unfinished.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { ClusterState, readMemberAccess } from '../../state/cluster.ts';
@@ -41,6 +42,7 @@ export async function readProfileStatus(
     const isTakenDown = !everUp && resolved !== undefined && resolved.token === undefined;
     if (access === undefined) {
       if (everUp) return { state: 'unknown', text: t`no local client certificate`, ...known };
+      if (isSetUpElsewhere(profile, state)) return { state: 'elsewhere', text: t`needs its certificates` };
       const isWaiting = Object.keys(state.requests ?? {}).length > 0;
       return { state: 'new', text: isWaiting ? t`awaiting signatures` : t`not set up yet`, ...known };
     }

@@ -6,6 +6,7 @@ import { asWizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { RememberedSecrets } from '../../ca/remembered-secrets.ts';
 import { createCertificateServices } from '../../features/certs/services.ts';
+import { createTransferServices } from '../../features/profile/services.ts';
 import { getFix } from '../../features/replay/requested-fix.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Emit } from '../../plan/events.ts';
@@ -40,6 +41,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
     ...createWizardLookups(io),
     ...createProbeServices(io, remembered),
     ...createCertificateServices(io),
+    ...createTransferServices(io),
     ...createPageServices(io),
     clusterActions: CLUSTER_MENU,
     isStopping: () => stopping > 0,

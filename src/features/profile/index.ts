@@ -11,7 +11,7 @@ export const profile: Feature = {
       id: 'profile',
       position: 7,
       title: t`Profile`,
-      detail: t`view or export your saved answers`,
+      detail: t`view it, or export it for another computer`,
       plain: (tools, name) => ({
         menu: {
           title: t`Profile ${name}`,

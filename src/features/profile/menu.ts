@@ -3,7 +3,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import type { PlainMenuEntry } from '../../frontends/plain/menu.ts';
 import type { MenuTools } from '../../runner/feature.ts';
-import { saveWithPrompts } from '../../runner/menu-prompts.ts';
+import { chooseOrType, saveWithPrompts } from '../../runner/menu-prompts.ts';
 import { describeDeletion } from '../../wizard/profile-text.ts';
 
 export const listProfileEntries = ({ io, services, prompter }: MenuTools, name: string): PlainMenuEntry[] => [
@@ -19,7 +19,7 @@ export const listProfileEntries = ({ io, services, prompter }: MenuTools, name: 
   },
   {
     label: t`Export`,
-    detail: t`copy it to a file`,
+    detail: t`copy only the profile, without secrets`,
     run: async () => {
       const { text } = await services.loadProfile(name);
       await saveWithPrompts(prompter, t`File`, `./${name}.yaml`, (file, replace) =>
@@ -27,7 +27,37 @@ export const listProfileEntries = ({ io, services, prompter }: MenuTools, name: 
       );
     },
   },
+  {
+    label: t`Export with state`,
+    detail: t`for another computer: adds the CA and client certificates, encrypted`,
+    run: async () => {
+      const write = await services.prepareExport(name);
+      const passphrase = await (await import('./pack.ts')).promptPassphrase(prompter, true);
+      await saveWithPrompts(prompter, t`File`, `./${name}.etcd-wizard`, (file, replace) =>
+        write(file, passphrase, replace),
+      );
+    },
+  },
 ];
+
+/** @returns the name of the imported cluster; undefined if the user went back */
+export async function importWithPrompts({ services, prompter }: MenuTools): Promise<string | undefined> {
+  const packs = await services.findPacks();
+  const file = await chooseOrType(prompter, packs.length > 0 ? t`Which file? Number or path` : t`File`, packs);
+  if (file === undefined) return undefined;
+  const read = await services.readImport(file);
+  const { name, access, consent, save } =
+    typeof read === 'function' ? await read(await (await import('./pack.ts')).promptPassphrase(prompter, false)) : read;
+  prompter.print(...access);
+  for (const question of [consent ?? [], t`Import ${name}?`].flat())
+    if (!(await prompter.confirm(question, false))) {
+      prompter.print(t`Nothing was changed.`);
+      return undefined;
+    }
+  await save();
+  prompter.print(t`Imported ${name}.`);
+  return name;
+}
 
 export async function removeProfile({ services, prompter }: MenuTools, name: string): Promise<void> {
   const { what, question } = describeDeletion(name);

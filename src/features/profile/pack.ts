@@ -3,12 +3,15 @@
 import { basename, join } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
+import { formatStamp } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { checkNewPassphrase } from '../../base/secrets/new-passphrase.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { createPrompter } from '../../frontends/plain/prompter.ts';
+import { createPrompter, type Prompter } from '../../frontends/plain/prompter.ts';
+import { isUnknownHere } from '../../plan/other-computer.ts';
+import { hasOwnAuthority } from '../../profile/authority.ts';
 import { needsSecret } from '../../profile/notify-services.ts';
 import { readProfile } from '../../profile/read.ts';
 import type { Profile } from '../../profile/schema.ts';
@@ -33,12 +36,16 @@ export interface OpenedCluster {
   text: string;
   /** What is taken over of its state, in the order in which it is written. */
   files: StateFiles;
+  /** The same cluster's profile, which is on this computer without its state. */
+  saved?: LoadedProfile;
 }
 
 /** @throws WizardError `no-terminal` without a terminal; `bad-input` if the two entries differ */
 export async function askPassphrase(io: PackIo, file: string | undefined, isNew: boolean): Promise<string> {
-  const check = isNew ? checkNewPassphrase : (given: string) => given;
-  if (file !== undefined) return check(await readSecretFile(file));
+  if (file !== undefined) {
+    const passphrase = await readSecretFile(file);
+    return isNew ? checkNewPassphrase(passphrase) : passphrase;
+  }
   if (!io.interactive || io.flags.json)
     throw new WizardError('no-terminal', t`A passphrase is required.`, {
       why: t`The file contains the CA key.`,
@@ -46,47 +53,70 @@ export async function askPassphrase(io: PackIo, file: string | undefined, isNew:
     });
   const prompter = createPrompter(io);
   try {
-    const passphrase = await prompter.secret(isNew ? t`New passphrase for the file:` : t`Passphrase for the file:`);
-    if (passphrase === '') throw new WizardError('bad-input', t`The passphrase is empty. Nothing was written.`);
-    check(passphrase);
-    if (isNew && (await prompter.secret(t`Confirm passphrase:`)) !== passphrase)
-      throw new WizardError('bad-input', t`The passphrases do not match. Nothing was written.`);
-    return passphrase;
+    return await promptPassphrase(prompter, isNew);
   } finally {
     prompter.close();
   }
 }
 
+/** @throws WizardError `bad-input` if it is empty, or a new one is weak or mistyped */
+export async function promptPassphrase(prompter: Prompter, isNew: boolean): Promise<string> {
+  const passphrase = await prompter.secret(isNew ? t`New passphrase for the file:` : t`Passphrase for the file:`);
+  if (passphrase === '') throw new WizardError('bad-input', t`The passphrase is empty. Nothing was written.`);
+  if (!isNew) return passphrase;
+  checkNewPassphrase(passphrase);
+  if ((await prompter.secret(t`Confirm passphrase:`)) !== passphrase)
+    throw new WizardError('bad-input', t`The passphrases do not match. Nothing was written.`);
+  return passphrase;
+}
+
+/**
+ * @returns a function that writes the pack to an absolute path, and returns what the other computer needs
+ * @throws WizardError `bad-input` if there is no state to pack
+ */
+export async function preparePack({ paths }: Pick<CommandIo, 'paths'>, { profile, text }: LoadedProfile) {
+  const { name, notify } = profile;
+  const state = new ClusterState(paths.state, name);
+  const files = await readStateFiles(state.folder, name);
+  // Earlier versions left it on the hosts only.
+  const lacksSecret = notify && needsSecret(notify) !== 'no' && (await state.notifySecret.read(profile)) === undefined;
+  return async (target: string, passphrase: string): Promise<string[]> => {
+    await writeAtomic(target, await sealCluster({ name, profile: text, files }, passphrase), 0o600);
+    await recordPack(state, profile);
+    return [
+      ...(lacksSecret
+        ? [
+            t`The pack does not include the alert service’s secret. To add it, run "etcd-wizard notify ${name}" and export again.`,
+          ]
+        : []),
+      hasOwnAuthority(profile)
+        ? t`It contains the profile, the CA and its key, and the client certificates.`
+        : t`It contains the profile and the client certificates. Issuing new ones also requires access to your CA.`,
+      t`The other computer needs etcd-wizard, this file, the passphrase and its own SSH login to the hosts. There, choose Import on the home screen, or run:`,
+      `  etcd-wizard profile import ${quote(basename(target))}`,
+    ];
+  };
+}
+
 /** Also reports the file. @param target absolute */
 export async function writePacked(
   io: Pick<CommandIo, 'flags' | 'paths' | 'out' | 'err'>,
-  { profile, text }: LoadedProfile,
+  loaded: LoadedProfile,
   target: string,
   passphrase: string,
 ): Promise<void> {
-  const { name } = profile;
-  const state = new ClusterState(io.paths.state, name);
-  const files = await readStateFiles(state.folder, name);
-  await writeAtomic(target, await sealCluster({ name, profile: text, files }, passphrase), 0o600);
-  await recordPack(state, profile);
-  // Earlier versions left it on the hosts only.
-  if (profile.notify && needsSecret(profile.notify) !== 'no' && (await state.notifySecret.read(profile)) === undefined)
-    io.err(
-      t`The pack does not include the alert service’s secret. To add it, run "etcd-wizard notify ${name}" and export again.`,
-    );
-  if (io.flags.json) return io.out(formatJsonLine({ path: target }));
-  io.out(target);
-  io.err(t`It contains the profile, the CA and its key, and the client certificates. On another computer, run:`);
-  io.err(`  etcd-wizard profile import ${quote(basename(target))}`);
+  const notes = await (await preparePack(io, loaded))(target, passphrase);
+  io.out(io.flags.json ? formatJsonLine({ path: target }) : target);
+  for (const note of notes) io.err(note);
 }
 
 /** @throws WizardError `bad-input` if it cannot be opened or is damaged, or a profile or a CA of its name is here; `bad-profile` */
 export async function openPacked(
-  io: PackIo,
+  io: Pick<PackIo, 'paths'>,
   store: ProfileStore,
-  { bytes, path, passphraseFile }: { bytes: Buffer; path: string; passphraseFile: string | undefined },
+  { bytes, path, passphrase }: { bytes: Buffer; path: string; passphrase: string },
 ): Promise<OpenedCluster> {
-  const packed = await openCluster(bytes, await askPassphrase(io, passphraseFile, false));
+  const packed = await openCluster(bytes, passphrase);
   if (packed === undefined)
     throw new WizardError('bad-input', t`${path} could not be opened.`, {
       why: t`The passphrase is wrong, or the file is damaged.`,
@@ -101,26 +131,36 @@ export async function openPacked(
         why: t`etcd-wizard never writes such a file, so it has been modified. Nothing was saved.`,
       },
     );
-  if (await store.has(name))
+  const state = new ClusterState(io.paths.state, name);
+  const saved = (await store.has(name)) ? await store.load(name) : undefined;
+  // A profile that was imported without its state must not keep the state out.
+  if (saved && !(isSameCluster(saved.profile, profile) && isUnknownHere(await state.read())))
     throw new WizardError('bad-input', t`A saved profile named ${name} already exists.`, {
       why: t`Overwriting a profile would permanently lose what it records about its cluster. Nothing was changed.`,
     });
-  const { folder } = new ClusterState(io.paths.state, name);
+  const { folder } = state;
   if ((await readIfExists(join(folder, 'ca.pem'))) !== undefined)
     throw new WizardError('bad-input', t`A cluster named ${name} already exists on this computer.`, {
       why: t`Its CA is in ${folder}. Nothing was changed.`,
     });
-  return { name, profile, text: packed.profile, files: selectFiles(packed.files, name, path) };
+  return { name, profile, text: packed.profile, files: selectFiles(packed.files, name, path), saved };
 }
+
+const listAddresses = ({ hosts }: Profile): string => `${hosts.map(({ address }) => address).sort()}`;
+
+const isSameCluster = (one: Profile, other: Profile): boolean =>
+  (one.etcd.token !== undefined && one.etcd.token === other.etcd.token) || listAddresses(one) === listAddresses(other);
 
 /** @returns the profile's path */
 export async function savePacked(
   io: Pick<PackIo, 'paths'>,
   store: ProfileStore,
-  { name, profile, text, files }: OpenedCluster,
+  { name, profile, text, files, saved }: OpenedCluster,
   source: string,
 ): Promise<string> {
   const state = new ClusterState(io.paths.state, name);
+  if (saved && saved.text !== text) await writeAtomic(`${saved.path}.${formatStamp(Date.now())}`, saved.text, 0o600);
+  if (saved) await store.delete(name);
   for (const [path, content] of Object.entries(files)) await writeAtomic(join(state.folder, path), content, 0o600);
   await recordPack(state, profile, { isImported: true });
   // The profile last: without it an interrupted import has left nothing that counts.

@@ -11,7 +11,7 @@ import type { OpenedCluster } from './pack.ts';
 import { formatHost, listAuthority } from './reach.ts';
 
 /** `isOther`: until a change of CAs is over, another CA signs than the profile's. */
-export function describeState({ profile, files }: OpenedCluster): { lines: string[]; isOther: boolean } {
+export function describeState({ profile, text, files, saved }: OpenedCluster): { lines: string[]; isOther: boolean } {
   const record = files['rotation.json']?.toString();
   const rotation = record === undefined ? undefined : (JSON.parse(record) as Rotation);
   const { ca } = withSigningCa(profile, rotation);
@@ -38,6 +38,9 @@ export function describeState({ profile, files }: OpenedCluster): { lines: strin
     // For a webhook this is the address, which the profile does not have.
     ...(NOTIFY_SECRET_FILE in files
       ? [t`The file includes the login or webhook URL for alerts. Whoever created it may receive them.`]
+      : []),
+    ...(saved && saved.text !== text
+      ? [t`It replaces your saved profile for this cluster. A copy is kept next to ${saved.path}.`]
       : []),
   ];
   return { lines: lines.map(cleanLine), isOther };

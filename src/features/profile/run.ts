@@ -6,19 +6,15 @@ import { clean, cleanLine } from '../../base/clean.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { readRegularFile } from '../../base/regular-file.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { formatTable } from '../../frontends/text.ts';
 import { formatValue, HIDDEN_VALUE } from '../../profile/format-value.ts';
 import { type CheckedProfile, checkProfile, formatProblem } from '../../profile/read.ts';
-import { refuseSecrets } from '../../profile/secret-fields.ts';
-import { isPath, type LoadedProfile, ProfileStore } from '../../profile/store.ts';
+import { type LoadedProfile, ProfileStore } from '../../profile/store.ts';
 import { confirmAction, reportDeclined } from '../../runner/confirm.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
-import { explainOtherPack, isPacked, MAX_PACKED_BYTES } from '../../state/pack.ts';
 import { describeDeletion } from '../../wizard/profile-text.ts';
-import { listReach } from './reach.ts';
 
 /** What these commands need of a {@link CommandIo}. */
 export type ProfileIo = Pick<
@@ -124,42 +120,20 @@ export async function importProfile(
   file: string,
   options: { name?: string; passphraseFile?: string } = {},
 ): Promise<number> {
-  const store = openStore(io);
-  // What cannot be read is explained below.
-  const { bytes } = await readRegularFile(file, MAX_PACKED_BYTES).catch(() => ({ bytes: undefined }));
-  if (bytes && isPacked(bytes)) return importPackedFile(io, store, { bytes, path: file, ...options });
-  const why = bytes && explainOtherPack(bytes);
-  if (why !== undefined) throw new WizardError('bad-input', t`${cleanLine(file)} cannot be unpacked.`, { why });
-  const loaded = await store.load(isPath(file) ? file : `./${file}`);
-  refuseSecrets(loaded.file);
-  const name = options.name ?? loaded.profile.name;
-  store.path(name);
-  for (const line of listReach(loaded)) io.err(line);
+  const read = await (await import('./import.ts')).readImport(io, file, options.name);
+  const { name, access, consent, advice, save } =
+    typeof read === 'function'
+      ? await read(await (await import('./pack.ts')).askPassphrase(io, options.passphraseFile, false))
+      : read;
+  for (const line of access) io.err(line);
+  if (consent !== undefined && !(await confirmAction(io, consent))) return reportDeclined(io);
   if (!(await confirmAction(io, t`Save it as ${name}?`))) return reportDeclined(io);
-  const saved = await store.saveText(loaded.text, loaded.path, name);
-  return reportSaved(io, name, saved);
-}
-
-async function importPackedFile(
-  io: ProfileIo,
-  store: ProfileStore,
-  { bytes, path, name, passphraseFile }: { bytes: Buffer; path: string; name?: string; passphraseFile?: string },
-): Promise<number> {
-  const [{ openPacked, savePacked }, { describeState }] = await Promise.all([
-    import('./pack.ts'),
-    import('./packed-state.ts'),
-  ]);
-  const packed = await openPacked(io, store, { bytes, path, passphraseFile });
-  if (name !== undefined && name !== packed.name)
-    throw new WizardError('usage', t`This cluster must keep the name ${packed.name}.`, {
-      why: t`Its hosts know it by that name. Nothing was saved.`,
-      next: [t`Omit --name.`],
-    });
-  const { lines, isOther } = describeState(packed);
-  for (const line of [...listReach({ profile: packed.profile, path }), ...lines]) io.err(line);
-  if (isOther && !(await confirmAction(io, t`Allow that CA to sign until then?`))) return reportDeclined(io);
-  if (!(await confirmAction(io, t`Save it as ${packed.name}?`))) return reportDeclined(io);
-  return reportSaved(io, packed.name, await savePacked(io, store, packed, path));
+  const path = await save();
+  if (advice.length === 0 || io.flags.json) return reportSaved(io, name, path);
+  io.out(t`Saved ${path}`);
+  io.err(t`This computer still needs the cluster’s CA and client certificates.`);
+  for (const line of advice) io.err(`  ${line}`);
+  return EXIT.ok;
 }
 
 /** @returns 0 */

@@ -3,7 +3,6 @@
  * host has one.
  */
 
-import { posix } from 'node:path';
 import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
@@ -14,6 +13,7 @@ import { hasOwnAuthority } from '../../profile/authority.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { checkClientCertificates, checkHostCertificates, isDue } from '../certificates.ts';
 import { type Findings, type PreflightFinding, stop, warn } from '../finding.ts';
+import { adviseOnImport, isUnknownHere } from '../other-computer.ts';
 import { canSign } from '../rotation.ts';
 import { type ClusterView, type HostView, tryInspect } from '../view.ts';
 import { findCaHolders, findHostsWithUnknownCa, hasOwnToken, isOwnName } from './ca-holders.ts';
@@ -95,13 +95,9 @@ const getCaField = ({ ca }: Profile): string => (ca.source === 'vault' ? 'ca.vau
 /** XDG's default; the user may have changed it. */
 const getStateFolder = ({ name }: Profile): string => `~/.local/state/etcd-wizard/${name}`;
 
-function adviseOnRestore({ input: { profile } }: ClusterView): string[] {
+function adviseOnRestore({ input: { profile, state } }: ClusterView): string[] {
   if (!hasOwnAuthority(profile)) return [t`Restore the CA that the cluster trusts (${getCaField(profile)}).`];
-  const folder = getStateFolder(profile);
-  return [
-    t`Copy ${folder} from the computer that created the cluster, then run the same command again:`,
-    `mkdir -p ${posix.dirname(folder)} && scp -rp THAT-MACHINE:${folder.slice(2)} ${posix.dirname(folder)}/`,
-  ];
+  return adviseOnImport(profile.name, isUnknownHere(state) ? undefined : getStateFolder(profile));
 }
 
 /** Each CA gets one finding at most. A check returns undefined to pass on to the next one. */

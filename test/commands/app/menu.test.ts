@@ -90,10 +90,10 @@ describe('etcd-wizard --plain with piped input', () => {
     // Later features test their own numbers.
     const menus = [...new Set(titles)].flatMap((each) => each?.replace(/(?<=Open a shell, ).*(?=back)/, '…, ') ?? []);
     expect(menus).toEqual([
-      'New cluster, homelab: new, not set up yet, Try it here, Troubleshoot, Adopt a cluster, quit',
+      'New cluster, homelab: new, not set up yet, Try it here, Troubleshoot, Adopt a cluster, Import, quit',
       'Health, Apply settings, Troubleshoot, Certificates, Connect a client, Members, Profile, Clone, Forget, Take a snapshot, Restore a snapshot, Upgrade, Uninstall, Reclaim space, Settings, Backups, Open a shell, …, back',
       'List, Renew due, Renew all, Export, Requests, Remind me, Revoke, back',
-      'Show, Path, Export, back',
+      'Show, Path, Export, Export with state, back',
       'etcdctl, kubeadm, k3s, prometheus, dns, patroni, back',
       'env, profile, flags, powershell, back',
       'v1beta4, v1beta3, apiserver, back',

@@ -130,7 +130,7 @@ describe('the state on the home screen', () => {
         "new | setup incomplete | ",
         "new | setup incomplete | ",
         "new | taken down | ",
-        "no-quorum | 0 of 2 up, quorum lost: 2 needed | certificate for client root",
+        "no-quorum | 0 of 2 up | certificate for client root",
         "unknown | no local client certificate | the CA",
         "new | not set up yet | the CA",
       ]

@@ -12,11 +12,32 @@ describe('the profile page', () => {
   test('exports the profile with its comments', async () => {
     const saveText = vi.fn(fakeCluster().saveText);
     const screen = await openCluster({ cluster: { saveText } }, ...toEntry('profile'), 's');
+    await screen.matchesSnapshot('❯ Export with state');
+    await screen.press(KEY.down, KEY.enter);
     await screen.shows('File: ./homelab.yaml');
     await screen.press(' ', KEY.enter);
     await screen.shows('✓ Saved.');
     expect(saveText.mock.calls[0]?.[0]).toBe('./homelab.yaml');
     expect(saveText.mock.calls[0]?.[1]).toContain('# the one in the cupboard');
+  });
+
+  test('exports the state under a strong passphrase that was typed twice', async () => {
+    const write = vi.fn(async (file: string) => ({ files: [file], notes: ['Bring an SSH login.', '  run this'] }));
+    const screen = await openCluster({ cluster: { prepareExport: async () => write } }, ...toEntry('profile'), 's');
+    const type = async (text: string, next: string) => {
+      await screen.press(text, KEY.enter);
+      await screen.shows(next);
+    };
+    await screen.press(KEY.enter);
+    await screen.matchesSnapshot('New passphrase:');
+    await type('abc', 'too easy to guess');
+    await type('plum tree swing', 'Confirm passphrase:');
+    await type('plum tree swung', 'do not match');
+    await type('plum tree swing', 'Confirm passphrase:');
+    await type('plum tree swing', 'File: ./homelab.etcd-wizard');
+    await screen.press(KEY.enter);
+    await screen.shows(/✓ Saved\..*Bring an SSH login\.\s+run this/s);
+    expect(write.mock.calls).toEqual([['./homelab.etcd-wizard', 'plum tree swing', false]]);
   });
 
   test('shows the profile as it is saved', async () => {

@@ -1,0 +1,104 @@
+/** Imports a cluster from a file: asks for the file and its passphrase, then shows what it would access. */
+
+import { type ReactNode, useState } from 'react';
+import { t } from '../../src/base/language.ts';
+import type { ProfileStatus } from '../../src/health/status.ts';
+import { useWindowSize } from '../../src/terminal/ink.ts';
+import { Frame } from '../frame.tsx';
+import { useBindings } from '../keys.tsx';
+import { BLANK, bold, dim, type Line, line, paragraph, spinner } from '../lines.ts';
+import type { AppServices, PendingImport } from '../services.ts';
+import { useLoaded } from '../use-loaded.ts';
+import { useReadingDelay } from '../widgets/reading-delay.ts';
+import { ErrorScreen, LoadingScreen } from './message-screens.tsx';
+import { PassphraseScreen } from './passphrase-screen.tsx';
+import { ProposalScreen } from './proposal-screen.tsx';
+
+export interface ImportProps {
+  services: Pick<AppServices, 'findPacks' | 'readImport' | 'checkStatus'>;
+  onImported(name: string, status: ProfileStatus): void;
+  onBack(): void;
+}
+
+const TITLE = t`Import a cluster`;
+
+export function Import({ services, onImported, onBack }: ImportProps): ReactNode {
+  const packs = useLoaded(services.findPacks).value;
+  const [{ file, read }, setOpened] = useState<{ file?: string; read?: Awaited<ReturnType<AppServices['readImport']>> }>({});
+  const close = () => setOpened({ file });
+  if (packs === undefined) return <LoadingScreen name={TITLE} what={t`looking for files`} onBack={onBack} />;
+  if (read === undefined)
+    return (
+      <ProposalScreen
+        title={line(bold(TITLE))}
+        description={t`Choose a file that was exported on another computer: NAME.etcd-wizard, or a plain profile (NAME.yaml).`}
+        label={t`File`}
+        placeholder={t`type a path`}
+        proposals={packs}
+        initial={file}
+        hint={t`No file yet? On the other computer, open the cluster’s Profile page and choose Export with state.`}
+        about={t`A path on this computer; ~/ is your home folder. You can review what it would access before it is saved.`}
+        verb={t`open`}
+        check={async (path) => setOpened({ file: path, read: await services.readImport(path) })}
+        onDone={() => {}}
+        onBack={() => onBack()}
+      />
+    );
+  if (typeof read === 'function')
+    return (
+      <PassphraseScreen
+        title={line(bold(TITLE))}
+        description={t`${file} is encrypted. Enter the passphrase that was chosen for the export.`}
+        label={t`Passphrase`}
+        onEnter={async (passphrase) => setOpened({ file, read: await read(passphrase) })}
+        onBack={close}
+      />
+    );
+  const save = async () => {
+    await read.save();
+    onImported(read.name, await services.checkStatus(read.name, new AbortController().signal));
+  };
+  return <Review pending={read} onSave={save} onBack={close} />;
+}
+
+interface ReviewProps {
+  pending: PendingImport;
+  onSave(): Promise<void>;
+  onBack(): void;
+}
+
+function Review({ pending: { name, access, consent }, onSave, onBack }: ReviewProps): ReactNode {
+  const { columns } = useWindowSize();
+  const [open, setOpen] = useState(consent);
+  const [{ isSaving, error }, setState] = useState<{ isSaving?: true; error?: unknown }>({});
+  const isReadable = useReadingDelay();
+  const save = () => {
+    setState({ isSaving: true });
+    onSave().catch((thrown: unknown) => setState({ error: thrown }));
+  };
+  useBindings(
+    !isSaving && [
+      isReadable &&
+        (open === undefined
+          ? { keys: ['y'], hint: t`import`, run: save }
+          : { keys: ['y'], hint: t`allow`, run: () => setOpen(undefined) }),
+      { keys: ['escape', 'n', 'q'], hint: t`back`, run: onBack },
+    ],
+  );
+  if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
+  const question = open ?? t`Import ${name}? Do this only if you trust the file. No host is changed.`;
+  return (
+    <Frame
+      title={line(bold(TITLE), dim(`   ${name}`))}
+      body={access.map((text) => renderAccess(text, columns))}
+      tail={[BLANK, paragraph(isSaving ? t`${spinner} importing…` : question, columns - 2, { indent: 1 })]}
+      about={t`Everything that this profile makes etcd-wizard contact, run or write to. Check that these are your hosts.`}
+    />
+  );
+}
+
+/** An entry wraps below its value, so that nothing of it is cut off. */
+function renderAccess(text: string, columns: number): Line[] {
+  const [, mark, value] = /^ {2}(.{10}) (\S.*)$/.exec(text) ?? [];
+  return paragraph(value ?? text.trim(), columns - 1, { indent: text.startsWith(' ') ? 3 : 1, mark });
+}

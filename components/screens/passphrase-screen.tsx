@@ -1,0 +1,51 @@
+/** Asks for the passphrase of an exported cluster. */
+
+import { type ReactNode, useState } from 'react';
+import { t } from '../../src/base/language.ts';
+import { useWindowSize } from '../../src/terminal/ink.ts';
+import { Frame } from '../frame.tsx';
+import { LEVEL, useBindings } from '../keys.tsx';
+import { BLANK, dim, type Line, line, paragraph, renderError, spinner, width } from '../lines.ts';
+import { useTextInput } from '../widgets/text-input.ts';
+
+export interface PassphraseScreenProps {
+  title: Line;
+  description: string;
+  label: string;
+  /** A rejection is shown below the field, which is then empty again. */
+  onEnter(passphrase: string): Promise<void>;
+  onBack(): void;
+}
+
+export function PassphraseScreen({ title, description, label, onEnter, onBack }: PassphraseScreenProps): ReactNode {
+  const { columns } = useWindowSize();
+  const [value, setValue] = useState('');
+  const [{ isBusy, error }, setState] = useState<{ isBusy?: true; error?: unknown }>({});
+  const { field } = useTextInput({ value, mask: '*', onChange: setValue });
+  const submit = () => {
+    setValue('');
+    setState({ isBusy: true });
+    onEnter(value).then(
+      () => setState({}),
+      (thrown: unknown) => setState({ error: thrown }),
+    );
+  };
+  useBindings(
+    !isBusy && [
+      value !== '' && { keys: ['enter'], hint: t`continue`, run: submit },
+      { keys: ['escape'], hint: t`back`, run: onBack },
+    ],
+    { level: LEVEL.widget },
+  );
+  return (
+    <Frame
+      title={title}
+      body={[
+        paragraph(description, columns - 2, { indent: 1 }),
+        BLANK,
+        line(' ', dim(`${label}: `), isBusy ? dim(spinner) : field(columns - width(label) - 4)),
+        error !== undefined && [BLANK, renderError(error, columns)],
+      ]}
+    />
+  );
+}

@@ -1,0 +1,79 @@
+/** Reads a plain or packed profile for the command, the plain-text menu and the app. */
+
+import type { PendingImport } from '../../../components/services.ts';
+import { cleanLine } from '../../base/clean.ts';
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { readRegularFile } from '../../base/regular-file.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { adviseOnImport, isSetUpElsewhere } from '../../plan/other-computer.ts';
+import { hasOwnAuthority } from '../../profile/authority.ts';
+import { refuseSecrets } from '../../profile/secret-fields.ts';
+import { isPath, ProfileStore } from '../../profile/store.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { explainOtherPack, isPacked, MAX_PACKED_BYTES } from '../../state/pack.ts';
+import { listReach } from './reach.ts';
+
+type ImportIo = Pick<CommandIo, 'paths'>;
+
+export interface ReadImport extends PendingImport {
+  /** What to do because the profile came without its state. */
+  advice: string[];
+}
+
+/**
+ * Saves nothing.
+ * @param name replaces the profile's name
+ * @returns for a pack, the function that opens it with a passphrase
+ */
+export async function readImport(
+  io: ImportIo,
+  file: string,
+  name?: string,
+): Promise<ReadImport | ((passphrase: string) => Promise<ReadImport>)> {
+  const store = new ProfileStore(io.paths.config);
+  // What cannot be read is explained below.
+  const { bytes } = await readRegularFile(file, MAX_PACKED_BYTES).catch(() => ({ bytes: undefined }));
+  if (bytes && isPacked(bytes)) return (passphrase) => unpack(io, store, { bytes, path: file, passphrase }, name);
+  const why = bytes && explainOtherPack(bytes);
+  if (why !== undefined) throw new WizardError('bad-input', t`${cleanLine(file)} cannot be unpacked.`, { why });
+  const loaded = await store.load(isPath(file) ? file : `./${file}`);
+  refuseSecrets(loaded.file);
+  const { profile } = loaded;
+  const target = name ?? profile.name;
+  store.path(target);
+  const lacksCa =
+    hasOwnAuthority(profile) && isSetUpElsewhere(profile, await new ClusterState(io.paths.state, target).read());
+  return {
+    name: target,
+    access: listReach(loaded),
+    advice: lacksCa ? adviseOnImport(profile.name) : [],
+    save: () => store.saveText(loaded.text, loaded.path, target),
+  };
+}
+
+async function unpack(
+  io: ImportIo,
+  store: ProfileStore,
+  file: { bytes: Buffer; path: string; passphrase: string },
+  name: string | undefined,
+): Promise<ReadImport> {
+  const [{ openPacked, savePacked }, { describeState }] = await Promise.all([
+    import('./pack.ts'),
+    import('./packed-state.ts'),
+  ]);
+  const packed = await openPacked(io, store, file);
+  if (name !== undefined && name !== packed.name)
+    throw new WizardError('usage', t`This cluster must keep the name ${packed.name}.`, {
+      why: t`Its hosts know it by that name. Nothing was saved.`,
+      next: [t`Omit --name.`],
+    });
+  const { lines, isOther } = describeState(packed);
+  return {
+    name: packed.name,
+    access: [...listReach({ profile: packed.profile, path: file.path }), ...lines],
+    ...(isOther && { consent: t`Allow that CA to sign until then?` }),
+    advice: [],
+    save: () => savePacked(io, store, packed, file.path),
+  };
+}

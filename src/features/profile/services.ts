@@ -1,0 +1,45 @@
+/** What the app and the plain-text menu call to move a cluster between computers. */
+import { readdir } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import type { AppServices } from '../../../components/services.ts';
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { readIfExists } from '../../state/files.ts';
+import { expandHome } from '../../state/paths.ts';
+
+/** Where a copied file usually ends up. */
+const FOLDERS = ['.', '~', '~/Downloads'];
+
+export function createTransferServices(io: CommandIo): Pick<AppServices, 'findPacks' | 'readImport' | 'prepareExport'> {
+  const expand = (path: string) => expandHome(path, io.environment.HOME || undefined);
+  const openStore = async () => new (await import('../../profile/store.ts')).ProfileStore(io.paths.config);
+  return {
+    async findPacks() {
+      const found = new Map<string, string>();
+      for (const folder of FOLDERS)
+        for (const name of await readdir(expand(folder)).catch(() => []))
+          if (/^[^.].*\.etcd-wizard$/.test(name)) found.set(resolve(join(expand(folder), name)), `${folder}/${name}`);
+      return [...found.values()].map((value) => ({ value, text: value }));
+    },
+    async readImport(file) {
+      const read = await (await import('./import.ts')).readImport(io, expand(file));
+      if (typeof read === 'function' || !(await (await openStore()).has(read.name))) return read;
+      throw new WizardError('bad-input', t`A saved profile named ${read.name} already exists.`, {
+        next: [
+          t`Forget that cluster first, or import this one under another name:`,
+          `etcd-wizard profile import ${quote(expand(file))} --name NAME`,
+        ],
+      });
+    },
+    async prepareExport(name) {
+      const write = await (await import('./pack.ts')).preparePack(io, await (await openStore()).load(name));
+      return async (file, passphrase, replace) => {
+        const target = resolve(expand(file));
+        if (!replace && (await readIfExists(target)) !== undefined) return { existing: target };
+        return { files: [target], notes: await write(target, passphrase) };
+      };
+    },
+  };
+}

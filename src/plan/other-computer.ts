@@ -1,0 +1,25 @@
+/** A cluster that was set up from another computer, and how its certificates get to this one. */
+import { t } from '../base/language.ts';
+import type { Profile } from '../profile/schema.ts';
+import type { ControllerState } from './controller-state.ts';
+
+/** A run records the token and the CA's fingerprint in the profile, and an uninstall removes the token. */
+export const wasSetUp = ({ etcd, ca }: Profile): boolean => etcd.token !== undefined && ca.fingerprint !== undefined;
+
+export const isUnknownHere = ({ ca, resolved, requests, bootstrappedAt }: ControllerState): boolean =>
+  [ca.client, resolved, requests, bootstrappedAt].every((part) => part === undefined);
+
+/** The profile came without its state. */
+export const isSetUpElsewhere = (profile: Profile, state: ControllerState): boolean =>
+  wasSetUp(profile) && isUnknownHere(state);
+
+/** @param inTheWay this computer's state folder, if it has a CA: an import never overwrites one */
+export const adviseOnImport = (name: string, inTheWay?: string): string[] => [
+  t`On the computer that set up ${name}, export it with its state:`,
+  `etcd-wizard profile export ${name} --with-state`,
+  inTheWay === undefined
+    ? t`Copy the file to this computer and import it:`
+    : t`Copy the file to this computer, move the local state aside and import it:`,
+  ...(inTheWay === undefined ? [] : [`mv ${inTheWay} ${inTheWay}.old`]),
+  `etcd-wizard profile import ${name}.etcd-wizard`,
+];
