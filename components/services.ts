@@ -22,6 +22,7 @@ import type {
 } from '../src/wizard/types.ts';
 import type { ClusterAction } from './actions.ts';
 import type { DoctorServices } from './doctor-services.ts';
+import type { BackupFact } from './features/snapshots/actions.ts';
 import type { AppOperation, OpenedSnapshot, Proposal, Upgrades } from './operations.ts';
 
 export interface SavedProfile {
@@ -198,6 +199,8 @@ export interface AppServices {
   operate(name: string, operation: AppOperation, run: RunContext): Promise<RunResult>;
   /** Paths in the present folder and from before upgrades, the newest first. Never rejects. */
   listSnapshots(name: string): Promise<Proposal[]>;
+  /** Asks the hosts without prompts. @throws WizardError */
+  readLastBackup(name: string): Promise<BackupFact[]>;
   /** Reads its keys, and compares them with the cluster's. @throws WizardError for a file that is no snapshot */
   openSnapshot(name: string, file: string): Promise<OpenedSnapshot>;
   /** Quick checks before the operation starts. @throws WizardError if the operation would be refused */

@@ -49,7 +49,8 @@ export function openPage(app: Router, page: OpenPage | undefined, message?: stri
 
 /** Opens the cluster's health pane, or the home screen if it has no health to show. */
 function openCluster(app: Router, name: string): void {
-  if (getOpenAction(app.memory.statuses.get(name)) !== 'health' || app.memory.unopened.has(name)) openPage(app, undefined);
+  if (getOpenAction(app.memory.statuses.get(name)) !== 'health' || app.memory.unopened.has(name))
+    openPage(app, undefined);
   else openHealth(app, name);
 }
 

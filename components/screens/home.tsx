@@ -33,7 +33,8 @@ export interface HomeProps {
 }
 
 /** What Enter does with a cluster; undefined for a damaged profile. */
-const getDefaultAction = ({ status, problem }: SavedCluster) => (problem === undefined ? getOpenAction(status) : undefined);
+const getDefaultAction = ({ status, problem }: SavedCluster) =>
+  problem === undefined ? getOpenAction(status) : undefined;
 
 const VERBS = { replay: t`set up`, health: t`open`, 'missing-state': t`open` };
 

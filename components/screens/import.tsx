@@ -24,7 +24,10 @@ const TITLE = t`Import a cluster`;
 
 export function Import({ services, onImported, onBack }: ImportProps): ReactNode {
   const packs = useLoaded(services.findPacks).value;
-  const [{ file, read }, setOpened] = useState<{ file?: string; read?: Awaited<ReturnType<AppServices['readImport']>> }>({});
+  const [{ file, read }, setOpened] = useState<{
+    file?: string;
+    read?: Awaited<ReturnType<AppServices['readImport']>>;
+  }>({});
   const close = () => setOpened({ file });
   if (packs === undefined) return <LoadingScreen name={TITLE} what={t`looking for files`} onBack={onBack} />;
   if (read === undefined)
@@ -34,6 +37,7 @@ export function Import({ services, onImported, onBack }: ImportProps): ReactNode
         description={t`Choose a file that was exported on another computer: NAME.etcd-wizard, or a plain profile (NAME.yaml).`}
         label={t`File`}
         placeholder={t`type a path`}
+        isPath
         proposals={packs}
         initial={file}
         hint={t`No file yet? On the other computer, open the cluster’s Profile page and choose Export with state.`}

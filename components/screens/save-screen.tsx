@@ -94,7 +94,9 @@ export function SaveScreen(props: SaveScreenProps): ReactNode {
         saved.files.map((file) => ({ text: `   ${file}` })),
         BLANK,
         paragraph(permissions, columns - 2, { indent: 1 }),
-        saved.notes?.map((note) => (note.startsWith('  ') ? { text: ` ${nameProgram(note)}` } : paragraph(note, columns - 2, { indent: 1 }))),
+        saved.notes?.map((note) =>
+          note.startsWith('  ') ? { text: ` ${nameProgram(note)}` } : paragraph(note, columns - 2, { indent: 1 }),
+        ),
         saved.testCommand !== undefined && [BLANK, line(' ', t`Try it:`), { text: saved.testCommand }],
       ]}
       keys={{ keys: ['enter', 'escape', 'q'], hint: t`back`, run: onDone }}

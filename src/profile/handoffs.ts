@@ -54,6 +54,8 @@ export interface HandoffInput<Kind extends HandoffKind = HandoffKind> {
 export interface Rendered {
   content: string;
   notes: string[];
+  /** Why the client will not work with this cluster. It is shown before everything else. */
+  warning?: { text: string; isUpgradable: boolean };
   /** A file that belongs to these settings alone: --install writes it, too. */
   file?: { path: string; content: string; isSecret?: boolean };
 }

@@ -32,7 +32,8 @@ export async function openProfileHealth(
   const state = new ClusterState(io.paths.state, profile.name);
   const access = await readClientState(() => readMemberAccess(profile, state));
   if (!access) {
-    const needsImport = hasOwnAuthority(profile) && isSetUpElsewhere(profile, await readClientState(() => state.read()));
+    const needsImport =
+      hasOwnAuthority(profile) && isSetUpElsewhere(profile, await readClientState(() => state.read()));
     throw new WizardError('not-looked', t`This computer has no client certificate for ${profile.name}.`, {
       why: needsImport
         ? t`The cluster was set up from another computer, which has its CA and client certificates.`

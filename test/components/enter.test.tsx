@@ -1,7 +1,7 @@
 /** Enter continues or opens the selection. Whatever deletes or replaces something has a key of its own. */
 
 import { expect, test, vi } from 'vitest';
-import { BACKUP_ACTIONS } from '../../components/features/snapshots/actions.ts';
+import { listBackupActions } from '../../components/features/snapshots/actions.ts';
 import type { AppServices } from '../../components/services.ts';
 import { fakeCluster } from '../terminal/fixtures/cluster.ts';
 import { fakeServices } from '../terminal/fixtures/services.ts';
@@ -39,7 +39,7 @@ function open(services: Partial<AppServices> = {}) {
 
 const PAGES: (readonly [title: string, keys: readonly string[]])[] = [
   ...MENU_ACTIONS.map(({ id, key, title }) => [title, key === undefined ? ['o', ...toEntry(id)] : [key]] as const),
-  ...BACKUP_ACTIONS.map(({ title }, row) => [title, ['b', ...Array<string>(row).fill(KEY.down), KEY.enter]] as const),
+  ...listBackupActions(undefined).map(({ title }, row) => [title, ['b', ...Array<string>(row).fill(KEY.down), KEY.enter]] as const),
   ['saving a snapshot', ['s']],
   ...['s', 'i', 'r', 'n', 'x'].map((key) => [`certificates, ${key}`, ['t', key]] as const),
   ...['a', 'r', 'x'].map((key) => [`members, ${key}`, ['m', key]] as const),
@@ -63,7 +63,7 @@ test.each([
   ['a release', ['u']],
   ['a place for copies', ['b', KEY.end, KEY.enter]],
   ['a snapshot', ['b', KEY.down, KEY.down, KEY.enter]],
-  ['an exported profile', ['o', ...toEntry('profile'), 's']],
+  ['an exported profile', ['o', ...toEntry('profile'), 's', KEY.down, KEY.enter]],
   ['a reminder', ['t', 'i']],
   ['add a member', ['m', 'a']],
 ])('a field with nothing but spaces has no Enter: %s', async (_title, keys) => {

@@ -48,7 +48,10 @@ test('a pack is opened with its passphrase, reviewed, saved, and leads to the cl
 });
 
 test('a plain profile of a running cluster leads to the import of its state', async () => {
-  const screen = await openImport({}, { statuses: { homelab: { state: 'elsewhere', text: 'needs its certificates' } } });
+  const screen = await openImport(
+    {},
+    { statuses: { homelab: { state: 'elsewhere', text: 'needs its certificates' } } },
+  );
   await screen.press('homelab.yaml', KEY.enter);
   await screen.shows('y import');
   await screen.press('y');

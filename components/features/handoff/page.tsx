@@ -5,7 +5,21 @@ import { t } from '../../../src/base/language.ts';
 import { nameProgram } from '../../../src/base/program-name.ts';
 import type { HandoffKind } from '../../../src/profile/handoffs.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
-import { accent, BLANK, bold, dim, type Line, line, paragraph, renderError, spinner, width } from '../../lines.ts';
+import { UPGRADE_KEY } from '../../actions.ts';
+import type { PageProps } from '../../feature.ts';
+import {
+  accent,
+  BLANK,
+  bold,
+  dim,
+  type Line,
+  line,
+  notice,
+  paragraph,
+  renderError,
+  spinner,
+  width,
+} from '../../lines.ts';
 import { MenuScreen } from '../../screens/menu-screen.tsx';
 import { SaveScreen } from '../../screens/save-screen.tsx';
 import { TextPage, toCommandLine, toPageText } from '../../screens/text-page.tsx';
@@ -13,12 +27,12 @@ import type { ClusterPageProps } from '../../services.ts';
 import { useLoaded } from '../../use-loaded.ts';
 import { FILE_EXTENSIONS, FORMAT_DESCRIPTIONS, HANDOFF_TARGETS, type HandoffTarget } from './targets.ts';
 
-export function Handoffs({ name, services, onBack }: ClusterPageProps): ReactNode {
+export function Handoffs({ name, services, onAction, onBack }: PageProps): ReactNode {
   const [chosen, setChosen] = useState(0);
   const [open, setOpen] = useState(false);
   const consumer = HANDOFF_TARGETS[chosen];
   if (open && consumer !== undefined)
-    return <HandoffText {...{ name, services, consumer }} onBack={() => setOpen(false)} />;
+    return <HandoffText {...{ name, services, consumer, onAction }} onBack={() => setOpen(false)} />;
   return (
     <MenuScreen
       title={line(bold(name), dim(t`   connect a client`))}
@@ -37,7 +51,9 @@ export function Handoffs({ name, services, onBack }: ClusterPageProps): ReactNod
   );
 }
 
-function HandoffText({ name, services, consumer, onBack }: ClusterPageProps & { consumer: HandoffTarget }): ReactNode {
+type HandoffTextProps = ClusterPageProps & Pick<PageProps, 'onAction'> & { consumer: HandoffTarget };
+
+function HandoffText({ name, services, consumer, onAction, onBack }: HandoffTextProps): ReactNode {
   const { columns } = useWindowSize();
   const { kind, formats, title, installs } = consumer;
   const [at, setAt] = useState(0);
@@ -70,6 +86,7 @@ function HandoffText({ name, services, consumer, onBack }: ClusterPageProps & { 
     <TextPage
       title={line(bold(name), dim(t`   handoff to `), bold(title))}
       head={[
+        text?.warning && notice('warn', text.warning.text, columns - 2),
         others && renderFormats(kind, formats, format, columns),
         use === undefined
           ? line(' ', width(command) + 12 <= columns && dim(t`printed by `), command)
@@ -101,6 +118,7 @@ function HandoffText({ name, services, consumer, onBack }: ClusterPageProps & { 
         }),
       ]}
       keys={[
+        text?.warning?.isUpgradable && { keys: [UPGRADE_KEY], hint: t`upgrade`, run: () => onAction('upgrade') },
         others && [
           {
             keys: ['tab'],

@@ -26,7 +26,10 @@ export function ProfilePage({ name, services, onEdit, onBack }: ProfilePageProps
   return (
     <TextPage
       title={line(bold(name), dim(t`   profile`))}
-      head={[paragraph(t`To use this cluster on another computer, press s.`, columns - 2, { indent: 1, role: 'dim' }), BLANK]}
+      head={[
+        paragraph(t`To use this cluster on another computer, press s.`, columns - 2, { indent: 1, role: 'dim' }),
+        BLANK,
+      ]}
       body={[
         toPageText(saved.text),
         BLANK,
@@ -37,7 +40,12 @@ export function ProfilePage({ name, services, onEdit, onBack }: ProfilePageProps
       ]}
       keys={[
         { keys: ['c'], hint: t`edit`, help: t`open it in your editor ($EDITOR)`, run: onEdit },
-        { keys: ['s'], hint: t`export`, help: t`save it to a file, with or without its state`, run: () => setSaving(true) },
+        {
+          keys: ['s'],
+          hint: t`export`,
+          help: t`save it to a file, with or without its state`,
+          run: () => setSaving(true),
+        },
         { keys: ['escape', 'q'], hint: t`back`, run: onBack },
       ]}
       about={t`Your saved answers for this cluster. If you edit the file, "etcd-wizard plan" shows what would change and a replay applies it. It never contains passwords or keys.`}

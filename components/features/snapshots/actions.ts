@@ -1,13 +1,35 @@
+/** What the Backups page and its plain-text menu show. */
+import { formatCount } from '../../../src/base/format.ts';
 import { t } from '../../../src/base/language.ts';
+import type { SnapshotSettings } from '../../../src/profile/snapshots-schema.ts';
 import type { Action } from '../../actions.ts';
 
-export type BackupAction = 'save-daily' | 'copies' | 'snapshot' | 'restore' | 'restore-keys';
+export type BackupAction = 'save-daily' | 'stop-daily' | 'copies' | 'snapshot' | 'restore' | 'restore-keys';
+export type BackupFact = [severity: 'ok' | 'note' | 'warn', text: string];
 
-/** The entries of the Backups page. */
-export const BACKUP_ACTIONS: readonly Action<BackupAction>[] = [
-  { id: 'save-daily', title: t`Back up daily`, detail: t`the hosts take a snapshot every day` },
+/** Scripts choose by number, so an entry that comes and goes is last. */
+export const listBackupActions = (settings: SnapshotSettings | undefined): Action<BackupAction>[] => [
+  {
+    id: 'save-daily',
+    title: t`Back up daily`,
+    detail: settings ? t`already on; checks the setup on each host` : t`the hosts take a snapshot every day`,
+  },
   { id: 'snapshot', title: t`Back up now`, detail: t`save all data to a file in this folder` },
   { id: 'restore', title: t`Restore`, detail: t`recover the data from a snapshot file` },
   { id: 'restore-keys', title: t`Restore selected keys`, detail: t`from a snapshot; other keys are kept` },
-  { id: 'copies', title: t`Copy off-site`, detail: t`to another computer, a disk or S3` },
+  { id: 'copies', title: t`Copy off-site`, detail: settings?.copies?.to ?? t`to another computer, a disk or S3` },
+  ...(settings
+    ? [{ id: 'stop-daily' as const, title: t`Turn off`, detail: t`stop scheduled backups; snapshots are kept` }]
+    : []),
 ];
+
+export function describeSchedule(settings: SnapshotSettings | undefined): BackupFact {
+  if (settings === undefined) return ['note', t`Daily backups are off.`];
+  const kept = formatCount(settings.keep, 'snapshot');
+  return [
+    'ok',
+    settings.every === '1d'
+      ? t`Daily backups are on; each host keeps ${kept}.`
+      : t`Backups run every ${settings.every}; each host keeps ${kept}.`,
+  ];
+}

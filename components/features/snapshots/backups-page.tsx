@@ -1,16 +1,35 @@
 import type { ReactNode } from 'react';
 import { t } from '../../../src/base/language.ts';
+import { useWindowSize } from '../../../src/terminal/ink.ts';
 import type { PageProps } from '../../feature.ts';
-import { bold, dim, line } from '../../lines.ts';
+import { BLANK, bold, dim, line, notice, renderError, spinner } from '../../lines.ts';
 import { MenuScreen } from '../../screens/menu-screen.tsx';
-import { BACKUP_ACTIONS, type BackupAction } from './actions.ts';
+import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
+import { useLoaded } from '../../use-loaded.ts';
+import { type BackupAction, describeSchedule, listBackupActions } from './actions.ts';
 
-export function BackupsPage({ name, message, onAction, onOperate, onBack }: PageProps): ReactNode {
-  const choose = (id: BackupAction) => (id === 'save-daily' ? onOperate({ kind: id }) : onAction(id));
+export function BackupsPage({ name, services, message, onAction, onOperate, onBack }: PageProps): ReactNode {
+  const { columns } = useWindowSize();
+  const { value: saved, error } = useLoaded(() => services.loadProfile(name));
+  const last = useLoaded(() => services.readLastBackup(name));
+  if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
+  if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
+  const settings = saved.profile.snapshots;
+  const choose = (id: BackupAction) =>
+    id === 'save-daily' || id === 'stop-daily' ? onOperate({ kind: id }) : onAction(id);
+  const isChecking = settings !== undefined && last.value === undefined && last.error === undefined;
+  const facts = [describeSchedule(settings), ...(last.value ?? [])];
   return (
     <MenuScreen
       title={line(bold(name), dim(t`   backups`))}
-      entries={BACKUP_ACTIONS.map((action) => ({ ...action, run: () => choose(action.id) }))}
+      head={[
+        facts.map(([severity, text]) => notice(severity, text, columns - 2)),
+        isChecking && line(' ', dim(t`${spinner} checking the hosts over SSH…`)),
+        last.error !== undefined && renderError(last.error, columns),
+        BLANK,
+      ]}
+      entries={listBackupActions(settings).map((action) => ({ ...action, run: () => choose(action.id) }))}
+      initial={settings ? 1 : 0}
       message={message}
       about={t`A snapshot is a file that contains all of the cluster’s data. Nothing changes on any host until you confirm the plan.`}
       onBack={onBack}

@@ -15,7 +15,7 @@ export function CopiesPage({ name, services, message, last, onOperate, onBack }:
   return (
     <ProposalScreen
       title={line(bold(name), dim(t`   off-site copies`))}
-      description={t`The hosts take snapshots and send encrypted copies off-site, in case a fire destroys the hosts and their snapshots.`}
+      description={t`The hosts send encrypted copies of their snapshots to another location, so you can restore the data even if all hosts are lost.`}
       label={t`Location`}
       placeholder="backup@nas.home:/srv/etcd"
       proposals={

@@ -9,6 +9,7 @@ declare module '../../operations.ts' {
     /** Into the current folder. */
     'save-snapshot': NoOptions;
     'save-daily': NoOptions;
+    'stop-daily': NoOptions;
     /** Where the hosts copy their snapshots; `none` turns copies off. */
     copies: { to: string };
     restore: { file: string };
@@ -19,7 +20,7 @@ declare module '../../operations.ts' {
 
 export const snapshots: Pages = {
   backups: BackupsPage,
-  copies: CopiesPage,
-  restore: RestorePage,
-  'restore-keys': (props) => <RestorePage {...props} onlyKeys />,
+  copies: (props) => <CopiesPage {...props} onBack={() => props.onAction('backups')} />,
+  restore: (props) => <RestorePage {...props} onBack={() => props.onAction('backups')} />,
+  'restore-keys': (props) => <RestorePage {...props} onlyKeys onBack={() => props.onAction('backups')} />,
 };

@@ -1,7 +1,6 @@
 /** The keys in a snapshot, like folders: some are marked, and only these come back. */
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
-import type { FolderEntry } from '../../../src/etcd/key-folder.ts';
 import { formatKey } from '../../../src/etcd/key-text.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { Frame } from '../../frame.tsx';
@@ -37,47 +36,35 @@ function KeysList({
   const { columns } = useWindowSize();
   /** Folders that are open, with the row that was selected in each. */
   const [path, setPath] = useState<readonly { prefix: string; row: number }[]>([{ prefix: '', row: 0 }]);
-  const [marked, setMarked] = useState<ReadonlyMap<string, FolderEntry>>(new Map());
+  const [marked, setMarked] = useState<Selection>(new Map());
   const { prefix: wanted = '', row = 0 } = path.at(-1) ?? {};
   const { prefix, rows, others } = listRows(snapshot, wanted);
-  const toggle = ({ entry }: KeysRow) => {
-    if (entry === undefined) return;
-    const next = new Map(marked);
-    if (!next.delete(identify(entry))) next.set(identify(entry), entry);
-    setMarked(next);
-  };
+  const restore = (selection: Selection) => onOperate({ kind: 'restore-keys', file, ...toChoice(selection) });
   const open = (chosen: KeysRow) => {
-    const { entry } = chosen;
-    if (entry === undefined)
-      onOperate({ kind: 'restore-keys', file, keys: [], prefixes: [formatKey(prefix)], deleted: true });
-    else if (entry.isFolder) setPath([...path, { prefix: entry.name, row: 0 }]);
-    else toggle(chosen);
-  };
-  const restore = () => {
-    const entries = [...marked.values()];
-    const list = (some: readonly FolderEntry[]) => some.map((each) => formatKey(each.name));
-    onOperate({
-      ...{ kind: 'restore-keys', file },
-      keys: list(entries.filter((each) => !each.isFolder)),
-      prefixes: list(entries.filter((each) => each.isFolder)),
-    });
+    if (chosen.entry?.isFolder) setPath([...path, { prefix: chosen.entry.name, row: 0 }]);
+    else restore(marked.size > 0 ? marked : toggle(marked, chosen, prefix));
   };
   const [index] = useSelect({
     count: rows.length,
     index: row,
     onMove: (next) => setPath([...path.slice(0, -1), { prefix: wanted, row: next }]),
-    verb: (at) => (rows[at]?.entry === undefined ? t`show plan` : rows[at].entry.isFolder ? t`open` : t`select`),
+    verb: (at) => (rows[at]?.entry?.isFolder ? t`open` : t`show plan`),
     onChoose: (at) => rows[at] && open(rows[at]),
   });
   const selected = rows[index];
   useBindings([
-    selected?.entry !== undefined && {
+    selected !== undefined && {
       keys: [' '],
       hint: t`select`,
       help: t`selects a key, or all keys in a folder`,
-      run: () => toggle(selected),
+      run: () => setMarked(toggle(marked, selected, prefix)),
     },
-    marked.size > 0 && { keys: ['b'], hint: t`restore`, help: t`shows the plan for the selected keys`, run: restore },
+    marked.size > 0 && {
+      keys: ['b'],
+      hint: t`restore ${marked.size} selected`,
+      help: t`shows the plan for the selected keys`,
+      run: () => restore(marked),
+    },
     { keys: ['escape', 'left'], hint: t`back`, run: () => (path.length > 1 ? setPath(path.slice(0, -1)) : onBack()) },
   ]);
   return (
@@ -91,7 +78,7 @@ function KeysList({
       body={
         rows.length === 0
           ? line(' ', t`It contains no keys.`)
-          : rows.map((each, at) => renderRow(each, at === index, marked))
+          : rows.map((each, at) => renderRow(each, at === index, marked.has(identify(each, prefix))))
       }
       tail={others > 0 && line(' ', dim(t`${others} more not shown.`))}
       about={t`The selected keys are restored from the snapshot; all other keys are left unchanged. The plan shows what would be overwritten. Nothing changes until you review it.`}
@@ -99,18 +86,37 @@ function KeysList({
   );
 }
 
-/** A key may have the name of a folder: "a/" beside "a/b". */
-const identify = ({ name, isFolder }: FolderEntry): string => `${isFolder ? 'folder' : 'key'} ${name}`;
+/** `deleted` stands for all deleted keys below the name. */
+type Selection = ReadonlyMap<string, { kind: 'key' | 'folder' | 'deleted'; name: string }>;
 
-const renderRow = (
-  { title, detail, entry }: KeysRow,
-  isSelected: boolean,
-  marked: ReadonlyMap<string, unknown>,
-): Line =>
+const toItem = ({ entry }: KeysRow, prefix: string) =>
+  ({ kind: entry ? (entry.isFolder ? 'folder' : 'key') : 'deleted', name: entry?.name ?? prefix }) as const;
+
+/** A key may have the name of a folder: "a/" beside "a/b". */
+const identify = (row: KeysRow, prefix: string): string => Object.values(toItem(row, prefix)).join(' ');
+
+/** One restore covers either deleted keys only or all selected ones, so the two kinds of rows replace each other. */
+function toggle(marked: Selection, row: KeysRow, prefix: string): Selection {
+  const item = toItem(row, prefix);
+  const next = new Map([...marked].filter(([, { kind }]) => (kind === 'deleted') === (item.kind === 'deleted')));
+  if (!next.delete(identify(row, prefix))) next.set(identify(row, prefix), item);
+  return next;
+}
+
+function toChoice(selection: Selection) {
+  const items = [...selection.values()];
+  return {
+    keys: items.filter(({ kind }) => kind === 'key').map(({ name }) => formatKey(name)),
+    prefixes: items.filter(({ kind }) => kind !== 'key').map(({ name }) => formatKey(name)),
+    ...(items[0]?.kind === 'deleted' && { deleted: true as const }),
+  };
+}
+
+const renderRow = ({ title, detail }: KeysRow, isSelected: boolean, isMarked: boolean): Line =>
   line(
     ' ',
     renderPointer(isSelected),
-    entry === undefined ? '' : marked.has(identify(entry)) ? ok('[x] ') : '[ ] ',
+    isMarked ? ok('[x] ') : '[ ] ',
     isSelected ? bold(title) : title,
     dim(`   ${detail}`),
   );

@@ -2,6 +2,7 @@
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
+import { nameProgram } from '../../../src/base/program-name.ts';
 import type { OperationPageProps } from '../../feature.ts';
 import { bold, dim, line } from '../../lines.ts';
 import { LoadingScreen } from '../../screens/message-screens.tsx';
@@ -19,6 +20,7 @@ export function RestorePage({
   onBack,
 }: OperationPageProps & { onlyKeys?: boolean }): ReactNode {
   const { value: snapshots } = useLoaded(() => services.listSnapshots(name));
+  const isScheduled = useLoaded(() => services.loadProfile(name)).value?.profile.snapshots !== undefined;
   const [opened, setOpened] = useState<string>();
   if (opened !== undefined)
     return <KeysPage {...{ name, services, onOperate }} file={opened} onBack={() => setOpened(undefined)} />;
@@ -29,7 +31,14 @@ export function RestorePage({
     isPath: true,
     proposals: snapshots,
     initial: last?.kind === 'restore' || last?.kind === 'restore-keys' ? last.file : undefined,
-    hint: t`${snapshots.length > 0 ? '' : t`No snapshots of ${name} in this folder. `}To take a new one, press Esc, then s. This works as long as at least one member is left.`,
+    hint: [
+      snapshots.length === 0 && t`No snapshots of ${name} in this folder.`,
+      t`To take one, go back and choose Back up now; one running member is enough.`,
+      isScheduled &&
+        nameProgram(t`To download a scheduled backup from a host, run "etcd-wizard snapshot list ${name}".`),
+    ]
+      .filter(Boolean)
+      .join(' '),
     message,
     onBack,
   } satisfies Partial<ProposalScreenProps>;

@@ -1,7 +1,12 @@
 /** The app as numbered menus. They offer what its screens do, and run the same functions as the commands. */
 
 import { HOME_ACTIONS, type HomeAction } from '../../../components/actions.ts';
-import { describeCluster, explainMissingState, formatState, type SavedCluster } from '../../../components/screens/home-lines.ts';
+import {
+  describeCluster,
+  explainMissingState,
+  formatState,
+  type SavedCluster,
+} from '../../../components/screens/home-lines.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';

@@ -120,8 +120,13 @@ export function createAppServices(io: CommandIo): DisposableServices {
 /** What the pages of features read. */
 const createPageServices = (
   io: CommandIo,
-): Pick<AppServices, 'listSnapshots' | 'openSnapshot' | 'listUpgrades' | 'readRunningCluster' | 'renderHandoff'> => ({
+): Pick<
+  AppServices,
+  'listSnapshots' | 'readLastBackup' | 'openSnapshot' | 'listUpgrades' | 'readRunningCluster' | 'renderHandoff'
+> => ({
   listSnapshots: async (name) => (await import('../../features/snapshots/proposals.ts')).listSnapshots(io, name),
+  readLastBackup: async (name) =>
+    (await import('../../features/snapshots/schedule/status.ts')).readLastBackup(io, name),
   openSnapshot: async (name, file) =>
     (await import('../../features/snapshots/proposals.ts')).openSnapshot(io, name, file),
   listUpgrades: async (name) => (await import('../../features/upgrade/releases.ts')).listUpgrades(io, name),

@@ -98,12 +98,14 @@ interface Handoff extends Rendered {
 }
 
 function printHandoff(io: CommandIo, kind: HandoffKind, { format }: HandoffOptions, handoff: Handoff): number {
-  const { content, notes, bundle, checked, checkNotes = [], installed } = handoff;
+  const { content, notes, warning, bundle, checked, checkNotes = [], installed } = handoff;
   if (io.flags.json) {
     const { client, files } = bundle?.credentials ? bundle : {};
-    io.out(formatJsonLine({ kind, format, content, client, files, checked, installed, notes }));
+    const all = warning ? [warning.text, ...notes] : notes;
+    io.out(formatJsonLine({ kind, format, content, client, files, checked, installed, notes: all }));
     return EXIT.ok;
   }
+  if (warning) io.err(`▲ ${cleanLine(warning.text)}`);
   if (content !== '') io.out(clean(content), 'as-is');
   // Not on a terminal, so a shell probably evaluates it, as the notes would advise.
   const isRead = kind === 'etcdctl' && format === 'env' && !io.stdout.isTTY;
@@ -119,8 +121,8 @@ export async function renderForApp(
   options: HandoffOptions,
 ): Promise<Rendered> {
   const { profile } = await openProfile(io, name);
-  const { content, notes, checkNotes = [] } = await renderHandoff(io, profile, kind, quote(name), options);
-  return { content, notes: [...checkNotes, ...notes].map((line) => nameProgram(line)) };
+  const { content, notes, warning, checkNotes = [] } = await renderHandoff(io, profile, kind, quote(name), options);
+  return { content, warning, notes: [...checkNotes, ...notes].map((line) => nameProgram(line)) };
 }
 
 async function renderHandoff(

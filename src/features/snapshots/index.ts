@@ -33,6 +33,7 @@ export const snapshots: Feature = {
       title: t`Backups`,
       detail: t`back up now or daily, or restore`,
       plain: (tools, name) => ({
+        run: async () => (await import('./menu.ts')).printBackupStatus(tools, name),
         menu: {
           title: t`Backups of ${name}`,
           entries: async () => (await import('./menu.ts')).listBackupEntries(tools, name),

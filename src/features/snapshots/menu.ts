@@ -1,6 +1,10 @@
 /** Snapshots in the plain-text menu. */
 
-import { BACKUP_ACTIONS, type BackupAction } from '../../../components/features/snapshots/actions.ts';
+import {
+  type BackupAction,
+  describeSchedule,
+  listBackupActions,
+} from '../../../components/features/snapshots/actions.ts';
 import { listRows } from '../../../components/features/snapshots/keys-rows.ts';
 import { t } from '../../base/language.ts';
 import { formatKey, parseKey } from '../../etcd/key-text.ts';
@@ -12,15 +16,24 @@ import { scheduleOperation } from './operations.ts';
 /** No key is shown so: a backslash always begins `\\xff`. */
 const ALL_DELETED = '\\deleted';
 
-export function listBackupEntries(tools: MenuTools, name: string): PlainMenuEntry[] {
+export async function printBackupStatus({ services, prompter }: MenuTools, name: string): Promise<void> {
+  const { snapshots } = (await services.loadProfile(name)).profile;
+  prompter.printText(describeSchedule(snapshots)[1]);
+  for (const [severity, text] of await services.readLastBackup(name))
+    prompter.printText(severity === 'warn' ? `▲ ${text}` : text);
+}
+
+export async function listBackupEntries(tools: MenuTools, name: string): Promise<PlainMenuEntry[]> {
+  const { snapshots } = (await tools.services.loadProfile(name)).profile;
   const runs: Record<BackupAction, () => Promise<unknown>> = {
     'save-daily': () => scheduleOperation.run(tools.io, name, {}),
+    'stop-daily': () => scheduleOperation.run(tools.io, name, { off: true }),
     snapshot: async () => (await import('./save.ts')).saveToFile(tools.io, name, {}),
     restore: () => restoreWithPrompts(tools, name),
     'restore-keys': () => restoreKeysWithPrompts(tools, name),
     copies: () => copyWithPrompts(tools, name),
   };
-  return BACKUP_ACTIONS.map(({ id, title, detail }) => ({ label: title, detail, run: runs[id] }));
+  return listBackupActions(snapshots).map(({ id, title, detail }) => ({ label: title, detail, run: runs[id] }));
 }
 
 /** Runs `snapshot restore` with a file that is proposed or typed. */

@@ -20,6 +20,7 @@ export const operations: Feature['operations'] = {
       return settingsOperation.start(io, name, { apply: (file) => withSchedule(file, {}) }, run);
     },
   },
+  'stop-daily': { start: (io, name, _operation, run) => scheduleOperation.start(io, name, { off: true }, run) },
   copies: {
     start: (io, name, { to }, run) => scheduleOperation.start(io, name, { copyTo: to }, run),
     check: (io, name, { to }) => scheduleOperation.build(io, name, { copyTo: to }),

@@ -35,6 +35,15 @@ describe('the hand-off page', () => {
     await screen.shows('dns dnsmasq');
   });
 
+  test('leads with a warning that etcd is too old, and offers the upgrade', async () => {
+    const warning = { text: 'etcd 3.4.30 is too old.', isUpgradable: true };
+    const renderHandoff = async () => ({ content: 'line\n'.repeat(40), notes: [], warning });
+    const screen = await openCluster({ cluster: { renderHandoff } }, 'p', KEY.down, KEY.enter);
+    await screen.fits('▲ etcd 3.4.30 is too old.');
+    await screen.press('u');
+    await screen.shows('Version:');
+  });
+
   test('starts text in the first column and scrolls long lines sideways', async () => {
     const screen = await openCluster({ columns: 60, rows: 20 }, 'p', KEY.enter);
     await screen.shows('Checked from this computer: 3 of 3');

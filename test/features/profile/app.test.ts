@@ -27,7 +27,12 @@ it('a profile that came alone asks for its state, whose import keeps a copy of t
   await other.expectRun(
     '--plain',
     0,
-    ['would access:', 'lab: imported, needs its certificates', 'choose Export with state', 'profile export lab --with-state'],
+    [
+      'would access:',
+      'lab: imported, needs its certificates',
+      'choose Export with state',
+      'profile export lab --with-state',
+    ],
     typing('import', '~/lab.yaml', 'y', 'health', '<', 'q'),
   );
   const profiles = join(other.path, '.config/etcd-wizard/profiles');
@@ -46,7 +51,10 @@ it('a profile that came alone asks for its state, whose import keeps a copy of t
 it('an import leaves another cluster of the same name alone', async () => {
   const other = new Home();
   await exportTo(other);
-  await writeFile(join(other.path, 'own.yaml'), 'schemaVersion: 1\nname: lab\nhosts: [{ name: a, address: 192.0.2.7 }]\n');
+  await writeFile(
+    join(other.path, 'own.yaml'),
+    'schemaVersion: 1\nname: lab\nhosts: [{ name: a, address: 192.0.2.7 }]\n',
+  );
   await other.expectRun('profile import own.yaml --yes', 0, 'Preview the changes');
   for (const lines of [['~/lab.yaml'], ['1', PASSPHRASE]])
     await other.expectRun('--plain', 0, 'A saved profile named lab already exists.', typing('import', ...lines, 'q'));

@@ -21,6 +21,20 @@ test('the backups page starts the daily snapshots', async () => {
   expect(screen.operations()).toEqual([{ kind: 'save-daily' }]);
 });
 
+const withBackups = async (name: string) => {
+  const loaded = await fakeServices({ pace: 1 }).loadProfile(name);
+  const snapshots = { every: '1d', keep: 7, directory: '/var/backups', copies: { to: '/mnt/usb', keep: 30 } };
+  return { ...loaded, profile: { ...loaded.profile, snapshots } };
+};
+
+test('the backups page shows that they are on and when the last one ran, and turns them off', async () => {
+  const readLastBackup: AppServices['readLastBackup'] = async () => [['ok', 'Last backup: 3 hours ago.']];
+  const screen = await openCluster({ services: { loadProfile: withBackups, readLastBackup } }, 'b');
+  await screen.matchesSnapshot('Last backup: 3 hours ago.');
+  await screen.press(KEY.end, KEY.enter);
+  expect(screen.operations()).toEqual([{ kind: 'stop-daily' }]);
+});
+
 describe('the restore of a snapshot', () => {
   test('proposes the newest one, and goes back a step at a time', async () => {
     const screen = await openCluster({}, 'b', KEY.down, KEY.down, KEY.enter);
@@ -39,7 +53,7 @@ describe('the restore of a snapshot', () => {
     await screen.shows('Nothing was changed.');
     expect(screen.text()).toContain('File: ./homelab-20261219');
     await screen.press(KEY.escape);
-    await screen.shows('leader pi2');
+    await screen.shows('Back up now');
     expect(screen.operations()).toEqual([
       { kind: 'restore', file: './homelab-20261219T143000Z-r1100-0a1b2c3d4e5f.db' },
     ]);
@@ -74,7 +88,8 @@ describe('single keys of a snapshot', () => {
     const screen = await openCluster({}, 'b', ...TO_RESTORE);
     await screen.shows('❯ 2026-12-20');
     await screen.press('\x14');
-    await screen.matchesSnapshot('❯ everything deleted here   1 key');
+    await screen.matchesSnapshot('❯ [ ] everything deleted here   1 key');
+    expect(screen.text()).toContain('space select');
     await screen.press(KEY.enter);
     await screen.shows('Plan for homelab');
     expect(screen.operations()[0]).toEqual({
@@ -92,11 +107,13 @@ describe('single keys of a snapshot', () => {
     await screen.shows('❯ 2026-12-20');
     await screen.press(KEY.enter);
     await screen.shows('everything deleted');
+    await screen.press(' ');
+    await screen.shows('[x] everything deleted');
     await screen.press(KEY.down, KEY.down, ' ');
-    await screen.shows('[x] pods/');
+    await screen.shows(/\[ ] everything deleted.*\[x] pods/s);
     await screen.press(KEY.up, KEY.enter);
     await screen.shows('/registry/configmaps/default/');
-    await screen.press(KEY.down, KEY.enter);
+    await screen.press(KEY.down, ' ');
     await screen.shows('[x] dns');
     await screen.press(KEY.escape);
     await screen.shows('[x] pods/');
@@ -158,16 +175,11 @@ describe('copies of snapshots', () => {
   });
 
   test('end, and a place that cannot be is explained', async () => {
-    const fake = fakeServices({ pace: 1 });
-    const loadProfile: AppServices['loadProfile'] = async (name) => {
-      const loaded = await fake.loadProfile(name);
-      const snapshots = { every: '1d', keep: 7, directory: '/var/backups', copies: { to: '/mnt/usb', keep: 30 } };
-      return { ...loaded, profile: { ...loaded.profile, snapshots } };
-    };
     const checkOperation = async (_: string, operation: AppOperation) => {
       if (operation.kind === 'copies' && operation.to === '/mnt/usb') throw new WizardError('usage', 'No such place.');
     };
-    const screen = await openCluster({ services: { loadProfile, checkOperation } }, ...toCopies);
+    const screen = await openCluster({ services: { loadProfile: withBackups, checkOperation } }, 'b');
+    await screen.press(KEY.end, KEY.up, KEY.enter);
     await screen.shows('none   turns this off');
     await screen.press(KEY.enter);
     await screen.shows('No such place.');

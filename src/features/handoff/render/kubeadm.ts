@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { t } from '../../../base/language.ts';
 import { compareVersions, KUBEADM_MINIMUM } from '../../../etcd/versions.ts';
+import { formatUpgradeCommand } from '../../../plan/upgrade-command.ts';
 import type { HandoffInput, Rendered } from '../../../profile/handoffs.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 import type { Layout } from '../../../runtimes/layout.ts';
@@ -41,10 +42,12 @@ export function renderKubeadm(input: HandoffInput<'kubeadm'>): Rendered {
     kind: 'ClusterConfiguration',
     etcd: { external: { endpoints, caFile: ca, certFile: cert, keyFile: key } },
   };
+  const { notes, warning } = checkKubeadmMinimum(input);
   return {
     content: stringify(configuration, { lineWidth: 0 }).trimEnd(),
+    warning,
     notes: [
-      ...checkKubeadmMinimum(input.version),
+      ...notes,
       API_NOTES[format],
       t`With more than one control plane host, add their shared address: controlPlaneEndpoint: "NAME:6443"`,
       // Nor does "check-expiration" list them (phases/certs/renewal/manager.go).
@@ -56,18 +59,25 @@ export function renderKubeadm(input: HandoffInput<'kubeadm'>): Rendered {
   };
 }
 
-/** @param version upstream's version of the oldest member, if known @returns notes on whether kubeadm accepts it */
-function checkKubeadmMinimum(version: string | undefined): string[] {
-  const wanted = t`kubeadm requires a minimum version for an external etcd: ${KUBEADM_MINIMUM.first} in Kubernetes 1.31.0, ${KUBEADM_MINIMUM.latest} in later versions`;
-  if (version === undefined) return [t`${wanted}. This cluster’s version is unknown.`];
-  if (compareVersions(version, KUBEADM_MINIMUM.latest) >= 0)
-    return [t`${wanted}. This cluster runs ${version}, which is new enough.`];
-  const refusal = '"[ERROR ExternalEtcdVersion]: this version of kubeadm only supports external etcd version >= …"';
-  return [
-    t`${wanted}. This cluster runs ${version}${compareVersions(version, KUBEADM_MINIMUM.first) >= 0 ? '' : t`, too old for both`}; a rejection reads`,
-    `  ${refusal}`,
-    t`A distribution’s package revision (the "-4" in 3.5.16-4) does not count. Use a newer etcd, or a kubeadm that accepts this version.`,
-  ];
+/** Whether kubeadm accepts the oldest member's version. */
+function checkKubeadmMinimum({ version, profile, profileArg }: HandoffInput): Pick<Rendered, 'notes' | 'warning'> {
+  const { first, latest } = KUBEADM_MINIMUM;
+  const wanted = t`kubeadm requires a minimum version for an external etcd: ${first} in Kubernetes 1.31.0, ${latest} in later versions.`;
+  if (version === undefined) return { notes: [`${wanted} ${t`This cluster’s version is unknown.`}`] };
+  if (compareVersions(version, latest) >= 0)
+    return { notes: [`${wanted} ${t`This cluster runs ${version}, which is new enough.`}`] };
+  const isUpgradable = formatUpgradeCommand(profile, profileArg, latest) !== undefined;
+  return {
+    warning: {
+      text: t`etcd ${version} is too old: current kubeadm releases require ${latest} or later.`,
+      isUpgradable,
+    },
+    notes: [
+      `${wanted} ${t`It rejects older versions with this error:`}`,
+      '  "[ERROR ExternalEtcdVersion]: this version of kubeadm only supports external etcd version >= …"',
+      t`A distribution’s package revision (the "-4" in 3.5.16-4) does not count. Use a newer etcd, or a kubeadm that accepts this version.`,
+    ],
+  };
 }
 
 /**

@@ -53,7 +53,7 @@ export function planKeys({ cluster, chosen, owners, replacedFile }: KeysPlanInpu
         ? []
         : planAction('mend', 'controller', {
             id: 'write',
-            title: t`restore ${formatCount(written.length, 'key')} from the snapshot`,
+            title: t`restore ${formatCount(written.length, 'key')} from the snapshot: ${describeSome(written)}`,
             why: parts.join(' '),
             commands: written.slice(0, MOST_COMMANDS).map(({ name }) => quoteAll(['etcdctl', 'put', formatKey(name)])),
           })),

@@ -27,13 +27,14 @@ describe('the hand-off to kubeadm', () => {
   });
 
   it.each([
-    ['3.4.23', 'too old for both'],
+    ['3.4.23', 'etcd 3.4.23 is too old'],
     ['3.5.16', 'ExternalEtcdVersion'],
     ['3.5.24', 'which is new enough'],
     ['3.6.4', 'which is new enough'],
     [undefined, 'unknown'],
   ])('compares etcd %s with kubeadm’s minimum: "%s"', (version, words) => {
-    expect(render(undefined, version).notes.join('\n')).toContain(words);
+    const { warning, notes } = render(undefined, version);
+    expect([warning?.text, ...notes].join('\n')).toContain(words);
   });
 
   const stacked = profileWith({ topology: 'stacked', etcd: { version: '3.6.8' } });

@@ -1,0 +1,27 @@
+/** Whether backups are on and when the last one ran, for the Backups page and the plain-text menu. */
+import type { BackupFact } from '../../../../components/features/snapshots/actions.ts';
+import { capitalize, formatRelativeTime } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import type { CommandIo } from '../../../frontends/io.ts';
+import { openProfile } from '../../../profile/store.ts';
+import { SshTunnels } from '../../../runner/health-source.ts';
+import { createSnapshotCheck } from './health.ts';
+
+/** Asks the hosts over SSH, without prompts. @returns nothing if backups are off */
+export async function readLastBackup(io: CommandIo, name: string): Promise<BackupFact[]> {
+  const { profile } = await openProfile(io, name);
+  if (profile.snapshots === undefined) return [];
+  const tunnels = new SshTunnels(io, profile);
+  const check = createSnapshotCheck(profile, profile.snapshots, tunnels);
+  // A host that is off would delay the answer until its connection times out.
+  const { successes = [], failures = [], warnings = [], unchecked } = await check().finally(() => void tunnels.close());
+  const facts: BackupFact[] = [
+    ...successes.map(({ field, at }): BackupFact => {
+      const when = formatRelativeTime(at);
+      return ['ok', field === 'copy' ? t`Last off-site copy: ${when}.` : t`Last backup: ${when}.`];
+    }),
+    ...failures.map(({ member, why }): BackupFact => ['warn', `${member}: ${why}`]),
+    ...[warnings, unchecked || []].flat().map((text): BackupFact => ['warn', capitalize(text)]),
+  ];
+  return facts.length > 0 ? facts : [['note', t`No host has reported a backup yet.`]];
+}
