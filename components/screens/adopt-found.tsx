@@ -70,7 +70,7 @@ export function AdoptFound({ cluster, onSave, onBack }: AdoptFoundProps): ReactN
         line(' ', dim(t`Profile name: `), field(columns - 23)),
         problem !== undefined && notice('bad', problem, columns - 2),
       ]}
-      about={t`The profile is saved only on this computer. You can then replay it from the cluster’s menu; the plan shows every change before it is applied.`}
+      about={t`The profile is saved only on this computer. Apply settings in the cluster’s menu then shows every change before it is made.`}
     />
   );
 }

@@ -137,7 +137,7 @@ function AdoptForm({ login, error, onChange, onRead, onBack }: AdoptFormProps): 
         paragraph(FIELDS[form.index]?.why ?? '', columns - 2, { indent: 3, role: 'dim' }),
         error !== undefined && [BLANK, renderError(error, columns)],
       ]}
-      about={t`Reads the cluster’s configuration and saves it as a profile. You can then monitor it, change its members, renew its certificates and troubleshoot it. Its hosts are not changed until you confirm a replay’s plan.`}
+      about={t`Reads the cluster’s configuration and saves it as a profile. You can then monitor it, change its members, renew its certificates and troubleshoot it. Its hosts are not changed until you confirm a plan.`}
     />
   );
 }

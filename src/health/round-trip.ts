@@ -1,6 +1,7 @@
 /** Writes, reads and deletes a key through each member, or only reads. */
 
 import { randomBytes } from 'node:crypto';
+import { formatCount } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { EndpointError } from '../etcd-client/failure.ts';
 import { retryChange } from './change.ts';
@@ -63,7 +64,7 @@ async function removeKeys(run: VerificationRun, prefix: string, lease: string): 
         return client.count(prefix);
       }),
     );
-    if (left > 0) run.problems.push(t`${left} test keys remain under ${prefix}.`);
+    if (left > 0) run.problems.push(t`The test left ${formatCount(left, 'key')} under ${prefix}.`);
   } catch (thrown) {
     run.problems.push(
       t`Could not remove the test keys (${formatEndpointError(thrown)}); etcd deletes them automatically within ${LEASE_SECONDS} s.`,

@@ -108,9 +108,16 @@ function findWorstWarning({ state, members, remarks }: ClusterHealth): string | 
 export const HEALTH_STATES: Record<ClusterHealth['state'], string> = {
   healthy: t`healthy`,
   degraded: t`degraded`,
-  'no-quorum': t`no-quorum`,
+  'no-quorum': t`no quorum`,
   unknown: t`unknown`,
 };
+
+/** "homelab is healthy", "homelab has no quorum". */
+export function describeClusterState(name: string, state: ClusterHealth['state']): string {
+  if (state === 'no-quorum') return t`${name} has no quorum`;
+  return state === 'unknown' ? t`${name} could not be checked` : t`${name} is ${HEALTH_STATES[state]}`;
+}
+
 export const MEMBER_ROLES: Record<MemberHealth['role'], string> = {
   leader: t`leader`,
   follower: t`follower`,

@@ -54,7 +54,7 @@ export function readPem(text: string, what = 'certificate'): PemBlock[] {
     } else {
       if (open?.label !== label)
         throw createPemError(
-          t`Line ${index + 1} ends a ${label} that has no BEGIN line.`,
+          t`Line ${index + 1} has END ${label} without a matching BEGIN line.`,
           t`The file is corrupt or was concatenated incorrectly.`,
         );
       blocks.push({ label, der: decode(open.body.join(''), label, open.line), headers: open.headers });
@@ -95,7 +95,7 @@ export function readPemCertificates(text: string): [Buffer, ...Buffer[]] {
       'openssl x509 -in FILE -out FILE.pem',
     ]);
   }
-  throw createPemError(t`This contains a ${label}, not a certificate.`);
+  throw createPemError(t`This is not a certificate: its PEM type is ${label}.`);
 }
 
 /** @param label such as `CERTIFICATE` */

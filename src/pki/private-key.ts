@@ -76,7 +76,8 @@ function findKey(keyPem: string): KeyFile {
   const block = blocks.find(({ label }) => label.endsWith('PRIVATE KEY'));
   if (block) return parseKeyBlock(block);
   const label = blocks[0]?.label ?? '';
-  if (label !== 'CERTIFICATE') throw new WizardError('bad-input', t`This contains a ${label}, not a private key.`);
+  if (label !== 'CERTIFICATE')
+    throw new WizardError('bad-input', t`This is not a private key: its PEM type is ${label}.`);
   throw new WizardError('bad-input', t`This is a certificate, not a private key.`, {
     why: t`The certificate and its key were probably swapped.`,
   });

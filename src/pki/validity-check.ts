@@ -1,5 +1,6 @@
 /** Checks one certificate at its place in a chain: Go's Certificate.isValid. */
 
+import { formatCount } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import type { Certificate } from './certificate.ts';
 import { getValidity } from './expiry.ts';
@@ -59,7 +60,7 @@ export function findValidityProblem(
     return createProblem(
       certificate,
       'path-length',
-      t`allows ${pathLength === 0 ? t`no CAs` : t`at most ${pathLength} CAs`} between itself and a leaf certificate, but there ${between === 1 ? t`is 1` : t`are ${between}`}.`,
+      t`allows ${pathLength === 0 ? t`no CAs` : t`at most ${formatCount(pathLength, 'CA')}`} between itself and a leaf certificate, but there ${between === 1 ? t`is 1` : t`are ${between}`}.`,
       'x509: too many intermediates for path length constraint',
     );
   return undefined;

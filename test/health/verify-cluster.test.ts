@@ -90,7 +90,7 @@ it.each<[string, () => unknown, Partial<VerificationOptions>, string[]]>([
     },
     {},
     [
-      expect.stringMatching(/^3 test keys remain under etcd-wizard\/proof\/\w+\/\.$/),
+      expect.stringMatching(/^The test left 3 keys under etcd-wizard\/proof\/\w+\/\.$/),
       ...['pi1', 'pi2', 'pi3'].map((name) => `controller writing through ${name}: the test key could not be deleted.`),
     ],
   ],

@@ -83,9 +83,9 @@ describe('inspectCertificate refuses', () => {
     [
       'an end without a beginning',
       pem.replace(/^-----BEGIN.*\n/, ''),
-      /Line \d+ ends a CERTIFICATE that has no BEGIN line/,
+      /Line \d+ has END CERTIFICATE without a matching BEGIN line/,
     ],
-    ['an end of another kind', pem.replace('END CERT', 'END MY CERT'), /ends a MY CERTIFICATE that has no BEGIN line/],
+    ['an end of another kind', pem.replace('END CERT', 'END MY CERT'), /END MY CERTIFICATE without a matching BEGIN/],
     ['a changed character', pem.replace(/^(-.*\n.{10})./, '$1!'), /starts on line 1 is corrupt/],
     ['a lost character', pem.replace(/^(-.*\n.{10})./, '$1'), /starts on line 1 is corrupt/],
     ['a lost line break between two', pem.trim() + pem, /^Line \d+ ends one block and begins the next/],
@@ -96,7 +96,7 @@ describe('inspectCertificate refuses', () => {
     [
       'a public key',
       toPem('PUBLIC KEY', Buffer.from(inspectCertificate(pem).publicKey, 'base64')),
-      /contains a PUBLIC KEY, not a certificate/,
+      /not a certificate: its PEM type is PUBLIC KEY/,
     ],
     ['DER read as UTF-8', der.toString('utf8'), /binary \(DER\) format/],
     ['DER read byte for byte', der.toString('latin1'), /binary \(DER\) format/],

@@ -29,7 +29,7 @@ describe('a private key', () => {
   it.each([
     ['an empty file', '', /is empty/],
     ['a certificate', leaf.certificatePem, /This is a certificate, not a private key/],
-    ['another block', toPem('PUBLIC KEY', Buffer.of(1)), /^This contains a PUBLIC KEY, not a private key\.$/],
+    ['another block', toPem('PUBLIC KEY', Buffer.of(1)), /^This is not a private key: its PEM type is PUBLIC KEY\.$/],
     ['a cut-off key', leaf.keyPem.slice(0, 90), /has no END line/],
     ['a damaged key', leaf.keyPem.replace(/MIG.{20}/, (start) => start.split('').reverse().join('')), /cannot be read/],
     ['text', 'hello', /not a private key in PEM format/],

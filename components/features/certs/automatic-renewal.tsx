@@ -32,8 +32,8 @@ export function AutomaticRenewal({ name, services, onChange, onRemind, onBack }:
       title={line(bold(name), dim(t`   automatic renewal`))}
       entries={[
         {
-          title: t`From this computer`,
-          detail: t`every few hours, while it is on`,
+          title: t`Enable on this computer`,
+          detail: t`checks every few hours while it is on`,
           run: () => run(services.setUpTimer(name)),
         },
         {
@@ -45,12 +45,12 @@ export function AutomaticRenewal({ name, services, onChange, onRemind, onBack }:
           ? []
           : [
               {
-                title: isOn ? t`Disable on the hosts` : t`On the hosts`,
+                title: isOn ? t`Disable on the hosts` : t`Enable on the hosts`,
                 detail: t`each uses its own Vault login; shows the plan first`,
                 run: () => onChange(setOnHosts),
               },
             ]),
-        { title: t`Manually`, detail: t`create a calendar reminder`, run: onRemind },
+        { title: t`Remind me instead`, detail: t`create a calendar reminder`, run: onRemind },
       ]}
       tail={
         result.length > 0 && [

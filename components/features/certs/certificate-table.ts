@@ -141,10 +141,14 @@ export function renderWarnings(
       ),
     old !== '' &&
       say(expired > 0 ? 'bad' : 'warn', t`${old}: press r to renew, one member at a time. The cluster stays up.`),
-    isNew && say('warn', t`Nothing has been installed from this computer yet. Replay the cluster to set it up.`),
+    isNew &&
+      say(
+        'warn',
+        t`Nothing has been installed from this computer yet. Choose Apply settings in the cluster’s menu to set it up.`,
+      ),
     !isNew &&
       count('missing', 'unreadable') > 0 &&
-      say('bad', t`Replay the cluster to replace missing or unreadable certificates.`),
+      say('bad', t`To replace missing or unreadable certificates, choose Apply settings in the cluster’s menu.`),
     rotation !== undefined
       ? say('warn', t`${rotation} Press n to continue.`)
       : rows.some((row) => isCa(row) && (row.state === 'due' || row.state === 'expired')) &&
@@ -155,9 +159,8 @@ export function renderWarnings(
             : t`A CA expires soon, along with everything it signed. Press n to replace it.`,
         ),
     pendingRequests !== undefined && [
-      say('warn', t`${pendingRequests}. To list them and import the signed certificates:`),
+      say('warn', t`${pendingRequests}. Press g to import the signed certificates. To list the requests:`),
       renderStep(`etcd-wizard certs requests ${name}`, cells, 3),
-      renderStep(`etcd-wizard certs import ${name} FILE...`, cells, 3),
     ],
   ];
 }
@@ -166,8 +169,8 @@ export function renderCertificateDetail(row: ExpiryRow, cells: number, now: numb
   const why = isUnknown(row)
     ? t`This computer has no record of it: it was installed from another computer or not at all. Press l to check the hosts.`
     : row.state === 'missing'
-      ? t`The file does not exist. Replay the cluster to create it.`
-      : t`The file is not a readable certificate. Replay the cluster to replace it.`;
+      ? t`The file does not exist. To create it, choose Apply settings in the cluster’s menu.`
+      : t`The file is not a readable certificate. To replace it, choose Apply settings in the cluster’s menu.`;
   return [
     line(
       '   ',

@@ -71,7 +71,7 @@ export function Certificates(props: CertificatesProps): ReactNode {
     return (
       <ProposalScreen
         title={line(bold(name), dim(t`   import certificates`))}
-        description={t`Imports certificates signed by the external CA, in any format and order. A replay installs them.`}
+        description={t`Imports certificates signed by the external CA, in any format and order. To install them, choose Apply settings afterward.`}
         label={t`Files`}
         placeholder="~/Downloads/pi1.cer, ~/Downloads/pi2.cer"
         isPath
@@ -168,7 +168,7 @@ function List({
     },
     {
       keys: ['s'],
-      hint: t`save`,
+      hint: t`export`,
       help: t`export a client’s certificate, key and CA`,
       run: () => onView({ at: 'export', row: rows[index] }),
     },
@@ -191,7 +191,7 @@ function List({
     },
     {
       keys: ['o'],
-      hint: t`automatic`,
+      hint: t`auto-renew`,
       help: t`turn automatic renewal on or off`,
       run: () => onView({ at: 'automatic', row: rows[index] }),
     },
@@ -237,7 +237,7 @@ function Detail({ name, row, onExport, onBack }: DetailProps): ReactNode {
   useBindings([
     getClientName(row.certificate) !== undefined && {
       keys: ['s'],
-      hint: t`save`,
+      hint: t`export`,
       help: t`export this client’s files to a folder`,
       run: onExport,
     },

@@ -45,7 +45,7 @@ export function Handoffs({ name, services, onAction, onBack }: PageProps): React
         },
       }))}
       initial={chosen}
-      about={t`A handoff is ready-to-paste configuration for a client: the cluster’s endpoints and the certificate paths. It never contains a key.`}
+      about={t`Shows ready-to-paste configuration for a client: the cluster’s endpoints and the certificate paths. It never contains a key.`}
       onBack={onBack}
     />
   );
@@ -69,7 +69,7 @@ function HandoffText({ name, services, consumer, onAction, onBack }: HandoffText
   if (saving && text !== undefined)
     return (
       <SaveScreen
-        title={t`${name}: save the handoff for ${title}`}
+        title={t`${name}: save the settings for ${title}`}
         description={t`Saves the text to a file on this computer. It contains no keys, only certificate paths.`}
         label={t`File`}
         initial={`./${getFileName(name, kind, format)}`}
@@ -84,12 +84,12 @@ function HandoffText({ name, services, consumer, onAction, onBack }: HandoffText
   const others = formats.length > 1;
   return (
     <TextPage
-      title={line(bold(name), dim(t`   handoff to `), bold(title))}
+      title={line(bold(name), dim(t`   settings for `), bold(title))}
       head={[
         text?.warning && notice('warn', text.warning.text, columns - 2),
         others && renderFormats(kind, formats, format, columns),
         use === undefined
-          ? line(' ', width(command) + 12 <= columns && dim(t`printed by `), command)
+          ? line(' ', width(command) + 12 <= columns && dim(t`command: `), command)
           : [line(' ', t`Run this in a shell to set up etcdctl:`), line('  ', use)],
         BLANK,
       ]}

@@ -48,7 +48,7 @@ export function ProfilePage({ name, services, onEdit, onBack }: ProfilePageProps
         },
         { keys: ['escape', 'q'], hint: t`back`, run: onBack },
       ]}
-      about={t`Your saved answers for this cluster. If you edit the file, "etcd-wizard plan" shows what would change and a replay applies it. It never contains passwords or keys.`}
+      about={t`Your saved answers for this cluster. After you edit the file, choose Apply settings to review and apply the changes. It never contains passwords or keys.`}
     />
   );
 }

@@ -5,7 +5,7 @@ import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { formatMemberId, listMembers } from '../../etcd/members.ts';
-import { HEALTH_STATES } from '../../health/status.ts';
+import { describeClusterState } from '../../health/status.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
 import type { Profile } from '../../profile/schema.ts';
@@ -36,7 +36,7 @@ export async function verifyRun(
   if (credentials.caPem === '') {
     const { waitForQuorum } = await import('../../health/wait.ts');
     const health = await waitForQuorum({ members, transports, ...access }, { signal, timeoutMs: ELECTION_MS, emit });
-    return [t`${profile.name} is ${HEALTH_STATES[health.state]}: ${health.quorum}`];
+    return [t`${describeClusterState(profile.name, health.state)}: ${health.quorum}`];
   }
   const verify = () =>
     verifyCluster({

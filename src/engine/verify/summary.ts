@@ -3,7 +3,7 @@
 import { formatCount, formatList } from '../../base/format.ts';
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
-import { HEALTH_STATES } from '../../health/status.ts';
+import { describeClusterState } from '../../health/status.ts';
 import type { Proof } from '../../health/verify-cluster.ts';
 import type { Profile } from '../../profile/schema.ts';
 
@@ -25,7 +25,7 @@ export function formatSummary(
   const each = health.members.some(({ role }) => role === 'learner') ? t`each voting member` : t`each member`;
   const days = health.members.flatMap(({ daysLeft }) => daysLeft ?? []);
   const versions = [...new Set(health.members.flatMap(({ sample }) => sample.version ?? []))];
-  const state = t`${profile.name} is ${HEALTH_STATES[health.state]}: ${health.quorum}${health.leader ? t`, leader ${health.leader}` : ''}${versions.length > 0 ? t`, etcd ${formatList(versions)}` : ''}.`;
+  const state = t`${describeClusterState(profile.name, health.state)}: ${health.quorum}${health.leader ? t`, leader ${health.leader}` : ''}${versions.length > 0 ? t`, etcd ${formatList(versions)}` : ''}.`;
   const gaps = listUnchecked(
     unchecked,
     profile.hosts.map(({ name }) => name),

@@ -130,7 +130,7 @@ function describeCluster(io: CommandIo, cluster: AdoptedCluster): RunningCluster
         ? t`This etcd belongs to a Kubernetes control plane: kubeadm still manages its settings, version and members, and a replay does not change its manifests. The wizard handles health checks, diagnosis and certificates.`
         : cluster.isRecovered
           ? t`etcd-wizard built this cluster: a replay changes only what differs from the profile.`
-          : t`A replay keeps the data, names, addresses and membership. It replaces the configuration, certificates and service, one member at a time.`,
+          : t`Applying the profile (replay) keeps the data, names, addresses and membership. It replaces the configuration, certificates and service, one member at a time.`,
       ...(file.etcd?.plainHttp
         ? [
             members.every(({ running }) => canServeBoth(running.version))

@@ -117,7 +117,7 @@ export async function renewCertificates(
   { all = false, due = false, timer = false, remove = false, ...options }: RenewOptions,
 ): Promise<number> {
   if ([all || options.dryRun === true, due, timer].filter(Boolean).length > 1 || (remove && !timer))
-    throw new WizardError('usage', t`--due and --timer must be used alone; --remove requires --timer.`, {
+    throw new WizardError('usage', t`Use only one of --all/--dry-run, --due and --timer; --remove requires --timer.`, {
       next: [t`Check the usage:`, 'etcd-wizard certs renew --help'],
     });
   if (timer) return (await import('./timer.ts')).setUpTimer(io, name, { ...options, remove });

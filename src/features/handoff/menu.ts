@@ -1,5 +1,5 @@
 /** Hand-offs in the plain-text menu. */
-import { HANDOFF_TARGETS } from '../../../components/features/handoff/targets.ts';
+import { FORMAT_DESCRIPTIONS, HANDOFF_TARGETS } from '../../../components/features/handoff/targets.ts';
 import { t } from '../../base/language.ts';
 import type { Menu, PlainMenuEntry } from '../../frontends/plain/menu.ts';
 import { FORMATS, HANDOFFS, type HandoffKind } from '../../profile/handoffs.ts';
@@ -31,7 +31,13 @@ function buildFormatsMenu({ io, services, prompter }: MenuTools, name: string, k
     title: t`Which format? (etcd-wizard handoff ${kind} ${name} --format …)`,
     entries: () => {
       const format = printed;
-      const forms = FORMATS[kind].map((each): PlainMenuEntry => ({ label: each, run: () => print(each) }));
+      const forms = FORMATS[kind].map(
+        (each): PlainMenuEntry => ({
+          label: each,
+          detail: FORMAT_DESCRIPTIONS[`${kind} ${each}`],
+          run: () => print(each),
+        }),
+      );
       if (format === undefined) return forms;
       return [...forms, { label: t`Save`, detail: t`write "${format}" to a file`, run: () => save(format) }];
     },

@@ -78,8 +78,8 @@ export async function setOldAddress(
           ? t`A router between the members has no route to their old addresses.`
           : t`Even root cannot change this host’s addresses, as in some containers.`,
     next: [
-      t`No data is lost. Restore the hosts’ old addresses in the router’s DHCP settings or in their network configuration, and put`,
-      t`them back in the profile; the cluster will then work as before. After that, move one host at a time.`,
+      t`No data is lost. Restore the hosts’ old addresses in the router’s DHCP settings or in their network configuration, and put them back in the profile.`,
+      t`The cluster will then work as before. After that, move one host at a time.`,
     ],
   }).catch((thrown: unknown) => {
     if (!isChanged) context.touched.delete(host);

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
+import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { VaultClient } from '../../ca/vault/client.ts';
@@ -174,15 +175,11 @@ function addRetryCommand(error: WizardError, done: number, command: string): Wiz
 function formatQuestion(tasks: readonly Task[]): string {
   const renewed = tasks.filter(({ work }) => work === 'renew').length;
   const made = tasks.length - renewed;
-  const parts = [
-    ...(made > 0 ? [t`Create the ${made} ${made === 1 ? t`resource` : t`resources`} marked with +`] : []),
-    ...(renewed > 0
-      ? [
-          t`${made > 0 ? t`and give` : t`Give`} ${renewed} ${renewed === 1 ? t`login a new secret` : t`logins new secrets`} (the old ones stop working)`,
-        ]
-      : []),
-  ];
-  return `${parts.join(' ')}?`;
+  const [resources, logins] = [formatCount(made, 'resource'), formatCount(renewed, 'login')];
+  if (renewed === 0) return t`Create the ${resources} marked with +?`;
+  return made === 0
+    ? t`Rotate the credentials for ${logins} (the old ones stop working)?`
+    : t`Create the ${resources} marked with + and rotate the credentials for ${logins} (the old ones stop working)?`;
 }
 
 /** Changing existing settings needs its own confirmation or --change-existing; `--yes` is not enough. */

@@ -106,7 +106,9 @@ export const checkPlainClients: Check = ({ input, hosts, profileArg }) => {
     why: t`The profile allows this (etcd.plainHttp) to give clients time to switch to https.`,
     remedy: [
       // Before the first replay no member serves https, and there is no certificate.
-      t`${hosts.some(({ former }) => former) ? t`After this run, give` : t`Give`} each client an https:// endpoint and a certificate:`,
+      hosts.some(({ former }) => former)
+        ? t`After this run, give each client an https:// endpoint and a certificate:`
+        : t`Give each client an https:// endpoint and a certificate:`,
       `etcd-wizard handoff etcdctl ${profileArg}`,
       t`Once all clients have switched, ${remove}, then run:`,
       `etcd-wizard replay ${profileArg}`,

@@ -22,7 +22,7 @@ import { formatCommand } from './identity.ts';
 
 /** Names several CAs with the same problem in one sentence. */
 const formatCas = ([only, ...more]: readonly Anchor[]): string =>
-  more.length > 0 ? t`CAs` : only === 'peer' ? t`CA for peers` : t`CA`;
+  more.length > 0 ? t`CAs` : only === 'peer' ? t`peer CA` : t`CA`;
 
 /** Saves a snapshot with the host's own client certificate. */
 const getSnapshotCommands = ({ member, facts, layout: { trust, certificates } }: HostView): string[] =>

@@ -194,7 +194,11 @@ export const checkConflictingFiles: Check = (cluster) => {
       });
     return warn('files-replaced', [name], {
       what: t`${formatSome(there)} on ${name} will be replaced.`,
-      why: t`A user or a package put ${pluralize(there.length, t`it there. It is`, t`them there. They are`)} backed up first, preserving owner and mode.`,
+      why: pluralize(
+        there.length,
+        t`A user or a package put it there. It is backed up first, preserving owner and mode.`,
+        t`A user or a package put them there. They are backed up first, preserving owner and mode.`,
+      ),
       remedy: [
         t`${pluralize(there.length, t`The copy`, t`The copies`)} will be in ${posix.join(layout.backupRoot ?? '', input.stamp)}.`,
       ],

@@ -90,7 +90,7 @@ describe('the certificate table', () => {
       'pi2 could not be checked, so the table shows what was last installed.',
     );
     expect(warnings({ pendingRequests: '2 of 9 certificates are still missing' })).toMatch(
-      /^ {3}etcd-wizard certs requests homelab\n {3}etcd-wizard certs import homelab FILE\.\.\.$/m,
+      /^ {3}etcd-wizard certs requests homelab$/m,
     );
   });
 
@@ -256,7 +256,7 @@ describe('the certificate page', () => {
       typeof CLUSTER
     >;
     const screen = await openCluster({ cluster: { setUpTimer, removeTimer }, services: { operate }, files }, 't', 'o');
-    await screen.matchesSnapshot('On the hosts');
+    await screen.matchesSnapshot('Enable on the hosts');
     await screen.press(KEY.enter);
     await screen.shows('This computer renews them.');
     await screen.press(KEY.down, KEY.enter);

@@ -50,6 +50,6 @@ it.each(['--all --due', '--dry-run --due', '--due --timer', '--remove'])('renew 
   await cluster.expectRun(
     `certs renew ./lab.yaml ${options}`,
     64,
-    '--due and --timer must be used alone; --remove requires --timer.',
+    'Use only one of --all/--dry-run, --due and --timer; --remove requires --timer.',
   );
 });

@@ -51,7 +51,7 @@ it('gives AppRoles new secrets, destroys the old ones, and says where the others
     '--new-credentials pi2 --new-credentials lab-root',
     0,
     [
-      'Give 2 logins new secrets (the old ones stop working)?',
+      'Rotate the credentials for 2 logins (the old ones stop working)?',
       'POST auth/approle/role/lab-pi2/secret-id-accessor/destroy',
     ],
     typing('y'),

@@ -131,7 +131,7 @@ function createLoginStep(type: 'approle' | 'userpass', mount: string, identity: 
     commands: [
       ...parts.commands,
       `vault write ${path}/role-id role_id=${identity.name}`,
-      `vault write ${path}/custom-secret-id secret_id=-   # reads the secret id from standard input`,
+      `vault write ${path}/custom-secret-id secret_id=-   # reads the secret ID from standard input`,
     ],
     look: { ...parts.look, roleId: get(`${path}/role-id`), secretIds: list(`${path}/secret-id`) },
     make: [...parts.make, { method: 'POST', path: `${path}/role-id`, body: { role_id: identity.name } }],
