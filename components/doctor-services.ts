@@ -2,6 +2,7 @@
 import { t } from '../src/base/language.ts';
 import type { Evidence } from '../src/doctor/evidence.ts';
 import type { EmitCheck } from '../src/doctor/progress.ts';
+import type { CommandGroup } from '../src/doctor/report/command-groups.ts';
 import type { Matrix } from '../src/doctor/report/matrix.ts';
 import type { ReportSection } from '../src/doctor/report/sections.ts';
 import type { EndpointsTarget } from '../src/doctor/report/suggest-commands.ts';
@@ -50,12 +51,6 @@ export const ENDPOINT_FIELDS: readonly {
 
 /** embedded: title of the embedded cluster that is running. */
 export type DiagnoseTarget = { profile: string } | { embedded: string } | EndpointsTarget;
-
-export interface CommandGroup {
-  /** What the commands fix or confirm; absent for general commands. */
-  title?: string;
-  commands: string[];
-}
 
 /** A diagnosis, formatted for the screen. */
 export interface DoctorReport {
@@ -115,11 +110,19 @@ export interface FoundClients {
   gaps: string[];
 }
 
+export interface SymptomChoice {
+  id: string;
+  /** In the user's words, or a message as it is logged. */
+  label: string;
+  /** What a message means. */
+  detail?: string;
+}
+
 export interface DoctorServices {
   /** @param text one line or a whole log. Never rejects. */
   explain(text: string): Promise<DoctorReport>;
-  /** Symptoms to choose from if there is no error message. line: as printed; words: what it means. */
-  listSymptoms(): Promise<{ id: string; line?: string; words: string }[]>;
+  /** Symptoms to choose from if there is no text to paste. */
+  listSymptoms(): Promise<{ everyday: SymptomChoice[]; messages: SymptomChoice[] }>;
   /** Possible causes of a symptom, and how to confirm them. */
   explainSymptom(id: string): Promise<DoctorReport>;
   /** Defaults from ETCDCTL_* in the environment. */

@@ -1,7 +1,9 @@
 /** Wraps commands so that a shell still reads them correctly after copying. */
+import { t } from '../../src/base/language.ts';
+import type { CommandGroup } from '../../src/doctor/report/command-groups.ts';
 import { take } from '../../src/terminal/width.ts';
-import type { CommandGroup } from '../doctor-services.ts';
-import { BLANK, dim, type Line, line, paragraph, toText, width } from '../lines.ts';
+import { BLANK, type Line, line, paragraph, span, toText, width } from '../lines.ts';
+import type { Role } from '../theme.ts';
 
 /**
  * Splits a command into lines that end in " \". Breaks only between words and never inside quotes; a word longer than
@@ -37,12 +39,21 @@ function splitWords(command: string): string[] {
   return words.join(' ') === command.trim() ? words : [command];
 }
 
-/** Commands start in the first column, so that nothing else is copied. Their purpose is a shell comment above them. */
+function describeEffect({ isReadOnly, place }: CommandGroup): string {
+  if (place === undefined) return isReadOnly ? t`Read-only:` : t`Makes changes:`;
+  return isReadOnly ? t`On ${place}, read-only:` : t`On ${place}, makes changes:`;
+}
+
+const renderComment = (text: string, cells: number, role: Role): Line[] =>
+  paragraph(text, cells - 3).map((each) => line(span(`# ${toText(each)}`, role)));
+
+/** Commands start in the first column, so that nothing else is copied. Purpose, machine and effect are shell comments. */
 export const renderCommands = (groups: readonly CommandGroup[], cells: number): Line[] =>
-  groups.flatMap(({ title, commands }, index) => [
+  groups.flatMap((group, index) => [
     ...(index === 0 ? [] : [BLANK]),
-    ...(title === undefined ? [] : paragraph(title, cells - 3).map((each) => line(dim('# '), dim(toText(each))))),
-    ...commands.flatMap((command) =>
+    ...(group.title === groups[index - 1]?.title ? [] : renderComment(group.title, cells, 'dim')),
+    ...renderComment(describeEffect(group), cells, group.isReadOnly ? 'ok' : 'warn'),
+    ...group.commands.flatMap((command) =>
       command
         .split('\n')
         .flatMap((each) => splitCommand(each, cells - 1))

@@ -5,7 +5,7 @@ import { t } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
 import type { Check, Checks } from '../../src/doctor/progress.ts';
 import type { Matrix, MatrixCell } from '../../src/doctor/report/matrix.ts';
-import type { ReportSection } from '../../src/doctor/report/sections.ts';
+import { type Emphasis, fixText, type ReportSection } from '../../src/doctor/report/sections.ts';
 import type { DoctorReport } from '../doctor-services.ts';
 import {
   BLANK,
@@ -19,6 +19,7 @@ import {
   ok,
   paragraph,
   type Rows,
+  type Span,
   span,
   spinner,
   warn,
@@ -42,10 +43,15 @@ const MARKS: Record<Heading['mark'], { mark: string; role?: Role }> = {
   note: { mark: '·' },
 };
 
+const EMPHASES: Record<Emphasis, Role> = { fix: 'accent', change: 'warn' };
+const getRole = (section: ReportSection): Role | undefined =>
+  'emphasis' in section && section.emphasis !== undefined ? EMPHASES[section.emphasis] : undefined;
+
 /** @param commandCells width for commands, which continue on the next line with a backslash */
 export function renderSections(passages: readonly ReportSection[], cells: number, commandCells = cells): Line[] {
   let before: string | undefined;
-  return passages.flatMap((passage): Line[] => {
+  return passages.flatMap((given): Line[] => {
+    const passage = given.kind === 'repair' ? fixText(given.text) : given;
     if (passage.kind === 'blank') return [BLANK];
     if (passage.kind === 'head') {
       before = undefined;
@@ -58,15 +64,17 @@ export function renderSections(passages: readonly ReportSection[], cells: number
     const named = label !== undefined && label !== before;
     before = label;
     const lines = renderBody(passage, { indent, cells, commandCells });
-    return named ? lines.map((each, row) => (row === 0 ? addLabel(label, each) : each)) : lines;
+    return named
+      ? lines.map((each, row) => (row === 0 ? addLabel(span(label, getRole(passage) ?? 'dim'), each) : each))
+      : lines;
   });
 }
 
 function renderBody(
-  passage: Exclude<ReportSection, { kind: 'head' | 'blank' | 'more' }>,
+  passage: Exclude<ReportSection, { kind: 'head' | 'blank' | 'more' | 'repair' }>,
   { indent, cells, commandCells }: { indent: number; cells: number; commandCells: number },
 ): Line[] {
-  const copied = (text: string): Line => line(' '.repeat(indent + 2), span(text, 'accent'));
+  const copied = (text: string): Line => line(' '.repeat(indent + 2), span(text, getRole(passage) ?? 'accent'));
   if (passage.kind === 'command' && passage.item !== undefined) {
     const joined = line(' '.repeat(indent), `${passage.item} `, span(passage.text, 'accent'));
     if (width(joined) < commandCells) return [joined];
@@ -90,16 +98,17 @@ function renderBody(
   if (passage.isOneLine && width(passage.text) + indent < commandCells) return [line(' '.repeat(indent), passage.text)];
   return paragraph(passage.text, cells - 2, {
     indent,
-    role: passage.quiet ? 'dim' : undefined,
+    // With a label, only the label has the color.
+    role: passage.quiet ? 'dim' : passage.label === undefined ? getRole(passage) : undefined,
     ...(passage.item !== undefined && { mark: passage.item }),
   });
 }
 
 /** Writes the label into the line's indent. */
-function addLabel(label: string, of: Line): Line {
+function addLabel(label: Span, of: Line): Line {
   const [first, ...rest] = of.spans;
   const after = (first?.text ?? '').slice(INDENT + LABEL);
-  return line(' '.repeat(INDENT), fitWidth(dim(label), LABEL), { spans: [{ ...first, text: after }, ...rest] });
+  return line(' '.repeat(INDENT), fitWidth(label, LABEL), { spans: [{ ...first, text: after }, ...rest] });
 }
 
 function renderHeading({ mark, text, word }: Heading, cells: number): Line[] {
@@ -207,7 +216,9 @@ export function renderChange(before: DoctorReport, now: DoctorReport, cells: num
     (sure.length > 0 ? sure : before.findings).map((finding) => {
       // Some of its hosts may be fixed.
       const left = present.get(finding.id);
-      return left === undefined ? say('ok', t`resolved`, finding) : say('bad', t`still present`, left);
+      if (left !== undefined) return say('bad', t`still present`, left);
+      const isImplied = finding.under !== undefined && !present.has(finding.under);
+      return !isImplied && say('ok', t`resolved`, finding);
     }),
     now.findings.filter(({ id }) => !was.has(id)).map((finding) => say('warn', t`new`, finding)),
   ];

@@ -41,6 +41,13 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
   const [commands, setCommands] = useState(false);
   const isOpen = report.findings.every(({ certainty }) => certainty === 'possible');
   const test = { label: t`Test a client`, detail: t`finds out why a client cannot connect` };
+  const inspect = {
+    label:
+      report.inspectable && 'profile' in report.inspectable
+        ? t`Check ${report.inspectable.profile}`
+        : t`Check the cluster`,
+    detail: t`finds the actual cause; changes nothing`,
+  };
   const isNext = report.isAboutClient === true || (report.findings.length === 0 && onInspect === undefined);
   useBindings(
     commands
@@ -98,11 +105,17 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
     );
   const matrices = all && before === undefined ? renderMatrices(report.matrices, columns) : [];
   const sections = all ? report.details : report.summary;
-  // The key for the fix follows a short answer, but would be out of sight below the full report.
-  const fixAt = all ? 1 : sections.length;
-  const fix: Rows = onFix && line('   ', accent('f'), t`  applies the fix; shows the plan first`);
+  const repair = sections.findIndex(({ kind }) => kind === 'repair');
+  // The key for the fix is part of a short answer, but would be out of sight below the full report.
+  const fixAt = all ? 0 : repair === -1 ? sections.length : repair;
+  const fix: Rows = onFix && [
+    fixAt > 0 && sections[fixAt - 1]?.kind !== 'blank' && BLANK,
+    renderFixKey(report, columns),
+    BLANK,
+  ];
   const steps = [
     ...(actions ?? []),
+    ...(onInspect && isOpen ? [{ key: isNext ? 'd' : 'enter', ...inspect }] : []),
     ...(onTestClient && (isOpen || isNext) ? [{ key: isNext ? 'enter' : 't', ...test }] : []),
   ]
     .filter(({ key }) => key !== 'r' || actions?.length === 1)
@@ -118,7 +131,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
         before !== undefined && [renderChange(before, report, columns), BLANK],
         renderSections(sections.slice(0, fixAt), columns),
         fix,
-        renderSections(sections.slice(fixAt), columns),
+        renderSections(sections.slice(repair === -1 ? fixAt : fixAt + 1), columns),
         steps.length > 0 && [BLANK, steps],
         matrices.length > 0 && [BLANK, matrices],
         all && before !== undefined && renderComparison(before, report, columns),
@@ -126,6 +139,18 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
       about={t`Proved: there is no other explanation. Likely: the usual cause of this evidence. Possible: one of several causes, with steps to confirm it. Consequences are listed below their cause.`}
     />
   );
+}
+
+function renderFixKey({ summary, fix }: DoctorReport, cells: number): Rows {
+  const usual = fix?.renew
+    ? t`Renew the certificates.`
+    : t`Correct whatever differs from the profile, and start stopped members.`;
+  const repair = summary.find((section) => section.kind === 'repair')?.text ?? usual;
+  const action = paragraph(t`Press f to fix it: ${repair}`, cells - 2, { indent: 3, role: 'accent' });
+  return [
+    action.map(({ spans }) => ({ spans: spans.map((each) => ({ ...each, bold: true })) })),
+    paragraph(t`Nothing changes until you confirm the plan.`, cells - 2, { indent: 3, role: 'dim' }),
+  ];
 }
 
 const toHint = (label: string): string => `${label.charAt(0).toLowerCase()}${label.slice(1)}`;

@@ -4,7 +4,7 @@ import { Fragment, type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import type { EndpointsTarget } from '../../src/doctor/report/suggest-commands.ts';
 import { followPaste, type GuideStep, startGuide } from '../doctor-guide.ts';
-import type { DiagnoseTarget, DoctorReport, DoctorServices, DoctorStart } from '../doctor-services.ts';
+import type { DiagnoseTarget, DoctorReport, DoctorServices, DoctorStart, SymptomChoice } from '../doctor-services.ts';
 import { Frame } from '../frame.tsx';
 import { bold, dim, line } from '../lines.ts';
 import type { PromptQueue } from '../prompt-queue.ts';
@@ -15,7 +15,7 @@ import { type GuideHost, showStep } from './doctor-guide.tsx';
 import { DoctorPaste } from './doctor-paste.tsx';
 import { type DoctorReportProps, DoctorReportScreen } from './doctor-report.tsx';
 import { DoctorRun } from './doctor-run.tsx';
-import { DoctorSymptoms } from './doctor-symptoms.tsx';
+import { DoctorSymptoms, usePastedError } from './doctor-symptoms.tsx';
 import { type MenuEntry, MenuScreen } from './menu-screen.tsx';
 import { ErrorScreen } from './message-screens.tsx';
 
@@ -43,6 +43,13 @@ export function Doctor(props: DoctorProps): ReactNode {
 }
 
 type ShownReport = Pick<DoctorReportProps, 'before' | 'message'> & { target?: DiagnoseTarget; pasted?: DoctorReport };
+
+interface SymptomList {
+  title: string;
+  symptoms: readonly SymptomChoice[];
+  /** Listed one level below. */
+  messages?: readonly SymptomChoice[];
+}
 
 class DoctorScreens {
   readonly #props: DoctorProps;
@@ -74,7 +81,11 @@ class DoctorScreens {
       { title: t`Diagnose endpoints`, detail: t`any cluster`, run: () => this.#askEndpoints() },
     ];
     this.#show(
-      <DoctorMenu {...{ entries, listProfiles, onBack }} onDiagnose={(profile) => this.#diagnose({ profile })} />,
+      <DoctorMenu
+        {...{ entries, listProfiles, onBack }}
+        onDiagnose={(profile) => this.#diagnose({ profile })}
+        onPaste={(text) => this.#explain(text, this.#choose)}
+      />,
     );
   };
 
@@ -111,13 +122,33 @@ class DoctorScreens {
     showStep(host, step, back, pasted && (() => this.#showReport(pasted, back, { pasted })));
   }
 
-  readonly #chooseSymptom = (): void => {
-    const { services } = this.#props;
-    const back = this.#chooseSymptom;
-    const explain = (id: string) =>
-      this.#read(services.explainSymptom(id), back, (done) => this.#showReport(done, back));
-    this.#show(<DoctorSymptoms services={services} onChoose={explain} onBack={this.#choose} />);
-  };
+  readonly #chooseSymptom = (): void =>
+    this.#read(this.#props.services.listSymptoms(), this.#choose, ({ everyday, messages }) =>
+      this.#listSymptoms({ title: t`What do you see?`, symptoms: everyday, messages }, this.#choose),
+    );
+
+  #listSymptoms(list: SymptomList, back: Back, initial = 0): void {
+    const { title, symptoms, messages } = list;
+    const choose = (index: number) => {
+      const here = () => this.#listSymptoms(list, back, index);
+      const chosen = symptoms[index];
+      if (chosen === undefined)
+        this.#listSymptoms({ title: t`Which message do you see?`, symptoms: messages ?? [] }, here);
+      else
+        this.#read(this.#props.services.explainSymptom(chosen.id), here, (report) =>
+          this.#showReport({ ...report, title: chosen.label }, here),
+        );
+    };
+    const choices = messages === undefined ? symptoms : [...symptoms, { label: t`A specific error message…` }];
+    this.#show(
+      <DoctorSymptoms
+        {...{ title, choices, initial }}
+        onChoose={choose}
+        onPaste={(text) => this.#explain(text, () => this.#listSymptoms(list, back, initial))}
+        onBack={back}
+      />,
+    );
+  }
 
   #askEndpoints(values?: EndpointsTarget, back: Back = this.#choose): void {
     const known = this.#props.services.readEndpoints();
@@ -131,9 +162,9 @@ class DoctorScreens {
     );
   }
 
-  #read(report: Promise<DoctorReport>, back: Back, onDone: (report: DoctorReport) => void): void {
+  #read<Result>(work: Promise<Result>, back: Back, onDone: (result: Result) => void): void {
     this.#show(<Frame title={line(bold(t`Troubleshoot`))} body={line(' ', dim(t`one moment…`))} />);
-    report.then(onDone, (error: unknown) => this.#show(<ErrorScreen error={error} onBack={back} />));
+    work.then(onDone, (error: unknown) => this.#show(<ErrorScreen error={error} onBack={back} />));
   }
 
   #diagnose(target: DiagnoseTarget, before?: DoctorReport): void {
@@ -196,9 +227,11 @@ const getTitle = (target: DiagnoseTarget): string =>
 interface DoctorMenuProps extends Pick<DoctorProps, 'listProfiles' | 'onBack'> {
   entries: readonly MenuEntry[];
   onDiagnose(profile: string): void;
+  onPaste(text: string): void;
 }
 
-function DoctorMenu({ entries, listProfiles, onDiagnose, onBack }: DoctorMenuProps): ReactNode {
+function DoctorMenu({ entries, listProfiles, onDiagnose, onPaste, onBack }: DoctorMenuProps): ReactNode {
+  usePastedError(onPaste);
   // The home screen reports damaged profiles.
   const profiles = (useLoaded(listProfiles).value ?? []).filter(({ problem }) => problem === undefined);
   const saved = profiles.map(({ name }) => ({

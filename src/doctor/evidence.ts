@@ -324,6 +324,8 @@ export interface LogLine {
   error: string;
   /** Host of the other end, without port: remote-addr, the dialed peer URL, etcdctl's target. */
   remote?: string;
+  /** The other end is this computer, or another member that the doctor connects from. */
+  isFromWizard?: true;
   /** Host:port or URL as logged. */
   target?: string;
   /** Names in the client certificate, if etcd logs them. */

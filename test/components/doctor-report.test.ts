@@ -28,7 +28,14 @@ describe('a long command', () => {
     [`printf %s. "${'never cut, '.repeat(9)}"`, 40],
   ])('runs unchanged when copied from the window: %s', async (command, cells) => {
     const lines = renderCommands(
-      [{ title: 'What it is for, in so many words that they need two rows', commands: [command] }],
+      [
+        {
+          title: 'What it is for, in so many words that they need two rows',
+          isReadOnly: true,
+          place: 'pi1',
+          commands: [command],
+        },
+      ],
       cells,
     );
     const copied = lines.map((each) => `${toText(each)}\n`).join('');
@@ -36,8 +43,14 @@ describe('a long command', () => {
     if (!command.includes('"')) for (const each of lines) expect(displayWidth(toText(each))).toBeLessThanOrEqual(cells);
   });
 
-  test('starts on a new line after another command', () => {
-    expect(renderCommands([{ commands: ['a', 'b\nc'] }], 40).map(toText)).toEqual(['a', 'b', 'c']);
+  test('starts on a new line, below its machine and its effect', () => {
+    const groups = [
+      { title: 'Stopped', isReadOnly: true, place: 'pi1', commands: ['a', 'b\nc'] },
+      { title: 'Stopped', isReadOnly: false, place: 'this computer', commands: ['d'] },
+    ];
+    expect(renderCommands(groups, 40).map(toText).join('\n')).toBe(
+      '# Stopped\n# On pi1, read-only:\na\nb\nc\n\n# On this computer, makes changes:\nd',
+    );
   });
 });
 

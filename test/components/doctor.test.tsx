@@ -37,16 +37,27 @@ describe('the doctor’s start screen', () => {
     expect(diagnose.mock.calls[0]?.[0]).toEqual({ profile: 'homelab' });
   });
 
-  test('explains the causes of a selected symptom and returns to the list', async () => {
-    const explainSymptom = vi.fn(async () => fakeReport({ title: 'Nobody answered in time.' }));
+  test('lists everyday symptoms first and log messages one level below', async () => {
+    const explainSymptom = vi.fn(async () => fakeReport());
     const screen = show({ services: { explainSymptom } });
     await screen.press(KEY.down, KEY.down, KEY.enter);
-    await screen.matchesSnapshot('❯ The other end refused');
+    await screen.matchesSnapshot('❯ etcdctl hangs');
     await screen.press(KEY.down, KEY.enter);
+    await screen.shows('❯ tls: bad certificate');
+    await screen.press(KEY.enter);
     await screen.shows('one cause');
-    expect(explainSymptom).toHaveBeenCalledWith('deadline-exceeded');
+    expect(explainSymptom).toHaveBeenCalledWith('remote-bad-certificate');
     await screen.press(KEY.escape);
-    await screen.shows('What do you see?');
+    await screen.shows('Which message');
+    await screen.press(KEY.escape);
+    await screen.shows('❯ A specific error message');
+  });
+
+  test('explains text that is pasted on the menu', async () => {
+    const screen = show();
+    await screen.shows('homelab');
+    await screen.press(paste('Error: context deadline exceeded'));
+    await screen.shows('What was pasted');
   });
 
   test('says which fields come from the environment until they are changed', async () => {

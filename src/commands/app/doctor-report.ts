@@ -1,6 +1,7 @@
 /** Formats a diagnosis for the app. */
 import type { DoctorReport } from '../../../components/doctor-services.ts';
 import { CATALOGUE } from '../../doctor/catalogue.ts';
+import { listActionable } from '../../doctor/fix/repair.ts';
 import { groupCommands } from '../../doctor/report/command-groups.ts';
 import { buildMatrices } from '../../doctor/report/matrix.ts';
 import { CHECK_CLIENT } from '../../doctor/report/next-step.ts';
@@ -10,10 +11,10 @@ import type { Finding } from '../../doctor/types.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Inspection } from '../doctor/diagnosis.ts';
 
-/** Possible causes count if there is nothing better. */
-export function pickSure(findings: readonly Finding[]): readonly Finding[] {
+/** The findings to act on. Possible causes count if there is nothing better. */
+export function pickSure({ evidence, diagnosis: { findings } }: Inspection): readonly Finding[] {
   const sure = findings.filter(({ certainty }) => certainty !== 'possible');
-  return sure.length > 0 ? sure : findings;
+  return sure.length > 0 ? listActionable(sure, evidence, CATALOGUE.causes) : findings;
 }
 
 const isClientCommand = (section?: ReportSection): boolean =>
@@ -23,19 +24,21 @@ const isClientCommand = (section?: ReportSection): boolean =>
 const dropClientCommand = (sections: readonly ReportSection[]): ReportSection[] =>
   sections.filter((section, index) => !isClientCommand(section) && !isClientCommand(sections[index + 1]));
 
+/** @param fix set if the app offers the automatic fix; `command` runs it from a shell */
 export function buildReport(
   { environment }: CommandIo,
   title: string,
   { evidence, diagnosis }: Inspection,
   next: readonly string[],
+  fix?: { command: string | undefined },
 ): DoctorReport {
-  const input = { evidence, diagnosis, catalogue: CATALOGUE, next, environment };
+  const input = { evidence, diagnosis, catalogue: CATALOGUE, next, environment, offersFix: fix !== undefined };
   return {
     title,
     findings: diagnosis.findings,
     summary: dropClientCommand(buildReportSections({ ...input, full: false })),
     details: dropClientCommand(buildReportSections({ ...input, full: true })),
-    commands: groupCommands(pickSure(diagnosis.findings), next, environment),
+    commands: groupCommands(pickSure({ evidence, diagnosis }), { ...input, fixCommand: fix?.command }),
     matrices: buildMatrices(evidence, diagnosis.findings, CATALOGUE),
   };
 }

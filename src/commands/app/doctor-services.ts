@@ -2,6 +2,7 @@
 
 import type { DoctorJob, DoctorReport, DoctorServices } from '../../../components/doctor-services.ts';
 import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
 import type { RememberedSecrets } from '../../ca/remembered-secrets.ts';
 import type { EndpointsTarget } from '../../doctor/report/suggest-commands.ts';
 import type { CommandIo } from '../../frontends/io.ts';
@@ -43,26 +44,8 @@ export function createDoctorServices(
     testClient: async (source, job) => (await clients()).testClient(io, source, job, toOptions),
     watch: async (cluster, job) => (await clients()).watch(io, cluster, job, toOptions(job)),
     explain: (text) => explainPaste(io, text, readEndpoints()),
-    async listSymptoms() {
-      const { CATALOGUE } = await import('../../doctor/catalogue.ts');
-      return CATALOGUE.symptoms.map(({ id, meaning: words, example: line }) => ({ id, words, line }));
-    },
-    async explainSymptom(id) {
-      const [{ CATALOGUE }, { EMPTY_EVIDENCE, diagnoseSymptom }, { suggestNextSteps }] = await Promise.all([
-        import('../../doctor/catalogue.ts'),
-        import('../../doctor/diagnose-symptom.ts'),
-        import('../../doctor/report/next-step.ts'),
-      ]);
-      const evidence = EMPTY_EVIDENCE;
-      const diagnosis = diagnoseSymptom(id, CATALOGUE);
-      const report = await buildReport(
-        io,
-        t`Possible causes`,
-        { evidence, diagnosis },
-        suggestNextSteps({ evidence, diagnosis }, []),
-      );
-      return { ...report, inspectable: readEndpoints() };
-    },
+    listSymptoms,
+    explainSymptom: (id) => explainSymptom(io, id, readEndpoints()),
     readEndpoints,
     async diagnose(target, interaction, emit, signal, before) {
       const { inspectEndpoints, inspectProfile } = await import('../doctor/inspect.ts');
@@ -97,6 +80,32 @@ export function createDoctorServices(
       return { ...report, inspection: looked };
     },
   };
+}
+
+async function listSymptoms(): ReturnType<DoctorServices['listSymptoms']> {
+  const { CATALOGUE } = await import('../../doctor/catalogue.ts');
+  const { EVERYDAY_SYMPTOMS } = await import('../../doctor/symptoms/everyday.ts');
+  return {
+    everyday: Object.entries(EVERYDAY_SYMPTOMS).map(([id, label]) => ({ id, label })),
+    messages: CATALOGUE.symptoms.map(({ id, example, meaning }) => ({ id, label: example, detail: meaning })),
+  };
+}
+
+/** @param known the endpoints to offer, unless there is exactly one saved cluster */
+async function explainSymptom(io: CommandIo, id: string, known: EndpointsTarget): Promise<DoctorReport> {
+  const [{ CATALOGUE }, { EMPTY_EVIDENCE: evidence, diagnoseSymptom }, { listSavedClusters }, { nameCluster }] =
+    await Promise.all([
+      import('../../doctor/catalogue.ts'),
+      import('../../doctor/diagnose-symptom.ts'),
+      import('../doctor/explain.ts'),
+      import('../doctor/report.ts'),
+    ]);
+  const [saved, other] = await listSavedClusters(io);
+  const profile = other === undefined ? saved?.name : undefined;
+  const next = [profile === undefined ? 'etcd-wizard doctor' : `etcd-wizard doctor ${quote(profile)}`];
+  const diagnosis = nameCluster(diagnoseSymptom(id, CATALOGUE), next);
+  const report = await buildReport(io, t`Possible causes`, { evidence, diagnosis }, next);
+  return { ...report, inspectable: profile === undefined ? known : { profile } };
 }
 
 /** @param known the endpoints to offer if the text names none */
@@ -148,12 +157,14 @@ async function buildFixableReport(
   named: (of: Inspection['diagnosis']) => Inspection['diagnosis'],
 ): Promise<DoctorReport> {
   const shown = { ...looked, diagnosis: named(looked.diagnosis) };
-  const report = await buildReport(io, cluster.name, shown, []);
+  const fix = await chooseAppFix(shown, cluster);
+  const command = cluster.isSaved ? `etcd-wizard doctor ${quote(cluster.name)} --fix` : undefined;
+  const report = await buildReport(io, cluster.name, shown, [], fix && { command });
   const { listPages } = await import('../../doctor/fix/select.ts');
   const { pickSure } = await import('./doctor-report.ts');
-  const opens = cluster.isSaved ? listPages(pickSure(looked.diagnosis.findings)) : [];
+  const opens = cluster.isSaved ? listPages(pickSure(looked)) : [];
   const isAboutClient = cluster.isSaved && (await hasOnlyRejections(looked));
-  return { ...report, fix: await chooseAppFix(shown, cluster), opens, inspection: looked, isAboutClient };
+  return { ...report, fix, opens, inspection: looked, isAboutClient };
 }
 
 /** The members work, and all findings come from the clients that they rejected. */
@@ -175,8 +186,8 @@ async function chooseAppFix(
   return run && { profile, ...(run !== 'replay' && { renew: run === 'renew-due' ? 'due' : 'all' }) };
 }
 
-const buildReport = async (io: CommandIo, title: string, inspection: Inspection, next: readonly string[]) =>
-  (await import('./doctor-report.ts')).buildReport(io, title, inspection, next);
+const buildReport = async (...given: Parameters<typeof import('./doctor-report.ts').buildReport>) =>
+  (await import('./doctor-report.ts')).buildReport(...given);
 
 const formatTargetTitle = (target: EndpointsTarget): string =>
   target.endpoints

@@ -1,7 +1,12 @@
 /** The doctor's plain-text menu, with the choices and services of its screens. */
 
 import { followPaste, type GuideContext, startGuide } from '../../../components/doctor-guide.ts';
-import { type DiagnoseTarget, type DoctorReport, ENDPOINT_FIELDS } from '../../../components/doctor-services.ts';
+import {
+  type DiagnoseTarget,
+  type DoctorReport,
+  ENDPOINT_FIELDS,
+  type SymptomChoice,
+} from '../../../components/doctor-services.ts';
 import { toTexts } from '../../../components/lines.ts';
 import { renderChange } from '../../../components/screens/doctor-lines.ts';
 import { t } from '../../base/language.ts';
@@ -35,17 +40,7 @@ export async function listDoctorEntries(tools: MenuTools): Promise<PlainMenuEntr
     {
       label: t`Choose a symptom`,
       detail: t`no log needed; lists possible causes`,
-      menu: {
-        title: t`What do you see?`,
-        isListedOnce: true,
-        entries: async () =>
-          (await doctor.listSymptoms()).map(({ id, line, words }) => ({
-            name: id,
-            label: line ?? words,
-            ...(line !== undefined && { detail: words }),
-            run: async () => printReport(tools, await doctor.explainSymptom(id)),
-          })),
-      },
+      menu: buildSymptomMenu(tools),
     },
     {
       label: t`Diagnose endpoints`,
@@ -60,6 +55,40 @@ export async function listDoctorEntries(tools: MenuTools): Promise<PlainMenuEntr
     // Last, so that the other entries keep their numbers.
     buildTestEntry(tools, {}),
   ];
+}
+
+function buildSymptomMenu(tools: MenuTools): Menu {
+  const { io, services } = tools;
+  const toEntry = ({ id, ...shown }: SymptomChoice): PlainMenuEntry => {
+    let report: DoctorReport | undefined;
+    const run = async () => {
+      report = await services.doctor.explainSymptom(id);
+      printReport(tools, report);
+    };
+    const entries = () => (report && io.interactive ? listNextEntries(tools, report) : []);
+    return { name: id, ...shown, run, menu: { title: t`Next step`, entries } };
+  };
+  const list = async (kind: 'everyday' | 'messages') => (await services.doctor.listSymptoms())[kind].map(toEntry);
+  const messages = { isListedOnce: true, entries: () => list('messages') };
+  // Piped answers choose by the numbers and names of the full list.
+  if (!io.interactive) return { title: t`What do you see?`, ...messages };
+  const more = { label: t`A specific error message…`, menu: { title: t`Which message do you see?`, ...messages } };
+  return { title: t`What do you see?`, entries: async () => [...(await list('everyday')), more] };
+}
+
+/** What follows a report for which no host was contacted. */
+function listNextEntries(tools: MenuTools, report: DoctorReport, pasted?: DoctorReport): PlainMenuEntry[] {
+  const { inspectable, findings } = report;
+  const entries: PlainMenuEntry[] = [];
+  const profile = inspectable && 'profile' in inspectable ? inspectable.profile : undefined;
+  if (inspectable !== undefined && findings.every(({ certainty }) => certainty === 'possible')) {
+    const run = () => ('profile' in inspectable ? inspect(tools, inspectable) : askEndpoints(tools, inspectable));
+    // Piped answers expect no further menu.
+    const work = profile !== undefined && tools.io.interactive ? buildDiagnosisEntry(tools, profile) : { run };
+    entries.push({ label: t`Run checks`, detail: t`identifies the cause; changes nothing`, ...work });
+  }
+  if (entries.length > 0 || tools.io.interactive) entries.push(buildTestEntry(tools, { pasted, profile }));
+  return entries;
 }
 
 const buildTestEntry = (tools: MenuTools, context: GuideContext): PlainMenuEntry => ({
@@ -79,15 +108,7 @@ function buildPasteEntry(tools: MenuTools): Pick<PlainMenuEntry, 'run' | 'menu'>
     if (stop?.kind === 'exit' && stop.profile) return buildDiagnosisEntry(tools, stop.profile, stop.report).menu;
     if (stop !== undefined) return buildGuideMenu(tools, { stop });
     printReport(tools, pasted);
-    const { inspectable, findings } = pasted;
-    const entries: PlainMenuEntry[] = [];
-    const isOpen = findings.every(({ certainty }) => certainty === 'possible');
-    if (inspectable !== undefined && isOpen) {
-      const run = () => ('profile' in inspectable ? inspect(tools, inspectable) : askEndpoints(tools, inspectable));
-      entries.push({ label: t`Run checks`, detail: t`identifies the cause; changes nothing`, run });
-    }
-    const profile = inspectable && 'profile' in inspectable ? inspectable.profile : undefined;
-    if (entries.length > 0 || tools.io.interactive) entries.push(buildTestEntry(tools, { pasted, profile }));
+    const entries = listNextEntries(tools, pasted, pasted);
     return { title: t`Next step`, entries: () => entries };
   };
   return {

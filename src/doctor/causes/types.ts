@@ -152,6 +152,8 @@ export interface RuleMatch extends Pick<Observation, 'title' | 'values' | 'isDec
   /** Untrusted: cleaned only for display. */
   evidence: string[];
   remedy?: Remedy;
+  /** Found by a check of an inspected cluster, not by a pattern or in a pasted text. */
+  isInspected?: true;
 }
 
 /** Why a cause is the usual one for a client. */
@@ -207,6 +209,9 @@ export const ifOthersHealthy = (text: string): RemedyStep => onlyIf('others-heal
 export const ifQuorumLost = (text: string): RemedyStep => onlyIf('quorum-lost', text);
 
 export const getStepText = (step: RemedyStep<Command>): Command => (typeof step === 'object' ? step.text : step);
+
+/** The instructions of a harmless cause that needs none. JSON has this text; reports leave it out. */
+export const NO_STEPS = 'Nothing.';
 
 /** The consequences of any cause that stops a member or keeps it from starting. */
 export const DOWN = ['member-down', 'service-restarts'] as const;

@@ -95,7 +95,10 @@ function toVerdict(evidence: Evidence, handshake: Handshake, problem: VerifyProb
     case 'no-san':
       return make('certificate-without-san', { text: describeNameMismatch(handshake, evidence) });
     case 'name-mismatch':
-      return make(classifyNameMismatch(handshake), { text: describeNameMismatch(handshake, evidence) });
+      return make(classifyNameMismatch(handshake), {
+        text: describeNameMismatch(handshake, evidence),
+        ...(port === 'client' && blameCopy(handshake, evidence)),
+      });
     case 'incompatible-usage':
       if (isAllowedByLeaf(handshake)) return make('ca-usage-limited', findLimitedCa(handshake));
       if (purpose === 'server') return make('peer-without-server-auth');
@@ -173,18 +176,50 @@ function classifyNameMismatch({ presented, name, port }: Handshake): Verdict['id
   return port === 'peer' ? 'peer-san-missing' : 'server-san-missing';
 }
 
-function describeNameMismatch({ presented, name, verifier, presenter }: Handshake, { members }: Evidence): string {
+/** @returns the other member that the presented certificate was issued for */
+function findOwner({ presented, presenter }: Handshake, { members }: Evidence): string | undefined {
+  const [leaf] = presented.certificates;
+  const owners = members.filter(({ peerUrl = '', clientUrl = '' }) =>
+    [peerUrl, clientUrl].some((url) => leaf !== undefined && isValidForHost(leaf, parseUrl(url)?.host ?? '-')),
+  );
+  // A certificate with the names of several members identifies none of them.
+  return owners.length === 1 && owners[0]?.name !== presenter ? owners[0]?.name : undefined;
+}
+
+/** Adding the name to another member's certificate would be the wrong fix. */
+function blameCopy(handshake: Handshake, evidence: Evidence): Partial<Verdict> | undefined {
+  const owner = findOwner(handshake, evidence);
+  // Without its files, the presenter may be just another name or address of the owner.
+  if (owner === undefined || handshake.presented.path === undefined) return undefined;
+  return {
+    title:
+      handshake.port === 'peer'
+        ? t`{host} is using ${owner}’s peer certificate`
+        : t`{host} is using ${owner}’s server certificate`,
+    instructions: t`Put {host}’s own certificate and key back, or issue it new ones.`,
+    commands: ['openssl x509 -in {file} -noout -subject -ext subjectAltName'],
+  };
+}
+
+/** A member's peer port presents the certificate of another member. */
+export const detectCopiedCertificate = (evidence: Evidence): Verdict[] =>
+  simulateHandshakes(evidence).flatMap((handshake) => {
+    const problem = handshake.problems.find(({ code }) => code === 'name-mismatch');
+    const copy = problem && handshake.port === 'peer' && blameCopy(handshake, evidence);
+    const verdict = copy && toVerdict(evidence, handshake, problem);
+    return verdict ? { ...verdict, ...copy, id: 'certificate-of-other-member' } : [];
+  });
+
+function describeNameMismatch(handshake: Handshake, evidence: Evidence): string {
+  const { presented, name, verifier } = handshake;
   const [leaf] = presented.certificates;
   const names = [...(leaf?.dnsNames ?? []), ...(leaf?.ipAddresses ?? [])];
   const has =
     names.length > 0
       ? t`is valid for ${names.join(', ')}`
       : t`has no SANs (only the common name "${leaf?.commonName ?? ''}")`;
-  // A certificate with the names of several members identifies none of them.
-  const owners = members.filter(({ peerUrl = '', clientUrl = '' }) =>
-    [peerUrl, clientUrl].some((url) => leaf !== undefined && isValidForHost(leaf, parseUrl(url)?.host ?? '-')),
-  );
-  const whose = owners.length === 1 && owners[0]?.name !== presenter ? t`: it is ${owners[0]?.name}’s certificate` : '';
+  const owner = findOwner(handshake, evidence);
+  const whose = owner === undefined ? '' : t`: it is ${owner}’s certificate`;
   return t`${presented.label} ${has}${whose}; ${formatSide(verifier)} connects to ${name ?? ''}${explainNearMatch(leaf?.dnsNames ?? [], name ?? '')}.`;
 }
 

@@ -36,6 +36,9 @@ export const explains = (
   return [...candidates, ...rareCauses].some((each) => ids.includes(each));
 };
 
+/** A measured fact says more than the log lines about it. */
+const isMeasured = (match: RuleMatch): boolean => match.certainty === 'proved' && match.isInspected === true;
+
 export function createFinding(cause: FixableCause, observations: readonly RuleMatch[], certainty?: Certainty): Finding {
   const sorted = observations.toSorted((a, b) => CERTAINTY_ORDER[a.certainty] - CERTAINTY_ORDER[b.certainty]);
   const values = Object.assign({}, ...sorted.toReversed().map((each) => each.values ?? {})) as Record<string, string>;
@@ -58,7 +61,7 @@ export function createFinding(cause: FixableCause, observations: readonly RuleMa
     ),
     certainty: sure,
     hosts: unique(sorted.flatMap(({ hosts }) => hosts)).map(cleanLine),
-    evidence: unique(sorted.flatMap((each) => each.evidence))
+    evidence: unique([...sorted.filter(isMeasured), ...sorted].flatMap((each) => each.evidence))
       .slice(0, MAX_EVIDENCE)
       .map(clean),
     explanation: cause.explanation,

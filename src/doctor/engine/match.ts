@@ -71,6 +71,7 @@ function runChecks({ id, checks = [], covers = [] }: Detectable, evidence: Evide
       certainty: certainty ?? (rest.lines ? 'likely' : 'proved'),
       hosts,
       evidence: [text].flat(),
+      ...(evidence.source !== 'lines' && { isInspected: true as const }),
       values: { ...(hosts[0] ? { host: hosts[0] } : {}), ...values },
     }));
 }

@@ -18,6 +18,7 @@ import { type DialsRequest, gatherDials } from './dials.ts';
 import { gatherEmbedded } from './embedded.ts';
 import { gatherHost, type HostEvidence } from './host.ts';
 import { buildFollowUpQuestions, buildQuestions, gatherLookups, listHosts, markFailedNames } from './lookups.ts';
+import { markOwnProbes } from './own-probes.ts';
 import { sampleMembers } from './samples.ts';
 
 /** What is known of a member before the inspection. */
@@ -103,7 +104,7 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
     members: asked.map((member) => ({ ...member, ...moved.find(({ name }) => name === member.name) })),
     dials,
     lookups: lookups ?? [],
-    lines: sortByTime(inspections.flatMap(({ lines }) => lines)),
+    lines: markOwnProbes(sortByTime(inspections.flatMap(({ lines }) => lines)), members),
     gaps,
   });
 }

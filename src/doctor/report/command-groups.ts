@@ -3,31 +3,43 @@
 import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
 import type { Finding } from '../types.ts';
+import { locateCommand } from './locate-command.ts';
 import { isComplete } from './placeholders.ts';
-import { groupByEffect } from './read-only.ts';
+import { type CommandRun, groupByEffect } from './read-only.ts';
+import type { ReportInput } from './sections.ts';
 
-/** Lists each complete command under the first cause that needs it. Read-only commands get their own groups. */
+export interface CommandGroup extends CommandRun {
+  /** What the commands fix or confirm. */
+  title: string;
+}
+
+/** Lists each complete command under the first cause that needs it. A group has one effect and runs on one machine. */
 export function groupCommands(
   findings: readonly Finding[],
-  next: readonly string[],
-  environment: NodeJS.ProcessEnv,
-): { title: string; commands: string[] }[] {
+  {
+    evidence,
+    next = [],
+    fixCommand,
+    environment,
+  }: Pick<ReportInput, 'evidence' | 'next' | 'fixCommand' | 'environment'>,
+): CommandGroup[] {
   const known = new Set<string>();
-  const pickNew = (commands: readonly string[]): string[] => {
-    const fresh = commands.filter((each) => !known.has(each) && isComplete(each));
+  const group = (title: string, commands: readonly (string | undefined)[], of: Pick<Finding, 'hosts' | 'source'>) => {
+    const fresh = commands.filter((each) => each !== undefined).filter((each) => !known.has(each) && isComplete(each));
     for (const each of fresh) known.add(each);
-    return fresh;
+    return groupByEffect(fresh, (each) => locateCommand(each, of, evidence)).map((run) => ({
+      ...run,
+      title,
+      commands: run.commands.map((each) => nameProgram(each, environment)),
+    }));
   };
-  const ofFindings = findings.flatMap(({ title, certainty, fix }) => {
-    const cause = certainty === 'possible' ? t`If this is the cause: ${title}` : title;
-    return groupByEffect(pickNew([...fix.commands, ...(fix.restart === undefined ? [] : [fix.restart])])).map(
-      ({ isReadOnly, commands }) => ({
-        title: isReadOnly ? t`${cause} (read-only)` : t`${cause} (makes changes)`,
-        commands,
-      }),
-    );
-  });
-  return [...ofFindings, { title: t`Next step (read-only)`, commands: pickNew(next) }]
-    .filter(({ commands }) => commands.length > 0)
-    .map(({ title, commands }) => ({ title, commands: commands.map((each) => nameProgram(each, environment)) }));
+  return [
+    ...findings.flatMap((finding) => {
+      const { title, certainty, fix } = finding;
+      const cause = certainty === 'possible' ? t`If this is the cause: ${title}` : title;
+      return group(cause, [...fix.commands, fix.restart], finding);
+    }),
+    ...group(t`Automatic fix`, [fixCommand], { hosts: [] }),
+    ...group(t`Next step`, next, { hosts: [] }),
+  ];
 }

@@ -45,10 +45,10 @@ export function buildMatrices(evidence: Evidence, findings: readonly Finding[], 
   const families = new Map<string, Family>(causes.map(({ id, family }) => [id, family]));
   const blamed = findings
     .filter(({ certainty }) => certainty !== 'possible')
-    .flatMap(({ id, title, hosts }): BlamedCause[] => {
+    .flatMap(({ id, hosts }): BlamedCause[] => {
       const family = families.get(id);
       const word = family === undefined ? undefined : describeCause(id, family);
-      return word === undefined ? [] : [{ word, hosts, port: guessPort(`${id} ${title}`) }];
+      return word === undefined ? [] : [{ word, hosts, port: getPort(id) }];
     });
   const order = evidence.members.map(({ name }) => name);
   return (['peer', 'client'] as const).flatMap((port) => {
@@ -176,8 +176,9 @@ function describeCause(id: string, family: Family): string | undefined {
   return FAMILY_REASONS[family];
 }
 
-const guessPort = (words: string): Matrix['port'] | undefined =>
-  /\bpeer/.test(words) ? 'peer' : /\b(?:server|client)/.test(words) ? 'client' : undefined;
+/** The id of a cause that affects only one port names that port. */
+const getPort = (id: string): Matrix['port'] | undefined =>
+  /\bpeer/.test(id) ? 'peer' : /\b(?:server|client)/.test(id) ? 'client' : undefined;
 
 export const countFailures = (matrices: readonly Matrix[]): number =>
   matrices.reduce((sum, { cells }) => sum + cells.flat().filter(({ state }) => state === 'failed').length, 0);

@@ -41,18 +41,24 @@ export function looksOnly(command: string): boolean {
 
 export interface CommandRun {
   isReadOnly: boolean;
+  /** The machine to run them on. */
+  place: string | undefined;
   commands: string[];
 }
 
 /** Keeps the order, since a check between two changes is part of the procedure. A comment goes with the next command. */
-export function groupByEffect(commands: readonly string[]): CommandRun[] {
+export function groupByEffect(
+  commands: readonly string[],
+  locate?: (command: string) => string | undefined,
+): CommandRun[] {
   const runs: CommandRun[] = [];
   for (const [index, command] of commands.entries()) {
     const meant = commands.slice(index).find((each) => !each.startsWith('#'));
     const isReadOnly = meant !== undefined && looksOnly(meant);
+    const place = locate?.(meant ?? command);
     const last = runs.at(-1);
-    if (last?.isReadOnly === isReadOnly) last.commands.push(command);
-    else runs.push({ isReadOnly, commands: [command] });
+    if (last?.isReadOnly === isReadOnly && last.place === place) last.commands.push(command);
+    else runs.push({ isReadOnly, place, commands: [command] });
   }
   return runs;
 }

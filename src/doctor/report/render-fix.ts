@@ -37,10 +37,13 @@ export const reportCommand = (each: string, label?: string): ReportSection =>
     ? command(each, label)
     : text(t`Fill in your own values: ${describePlaceholders(each)}`, label, true);
 
-export const reportFix = (fix: SelectedFix): ReportSection[] => [
+/** @param locate names the machine that a command runs on */
+export const reportFix = (fix: SelectedFix, locate?: (command: string) => string | undefined): ReportSection[] => [
   ...fix.words.map((each) => text(each, 'fix')),
-  ...groupByEffect(fix.commands).flatMap(({ isReadOnly, commands }) =>
-    commands.map((each) => reportCommand(each, isReadOnly ? 'inspect' : 'change')),
-  ),
+  ...groupByEffect(fix.commands, locate).flatMap(({ isReadOnly, place, commands }, index, runs) => {
+    const label = isReadOnly ? 'inspect' : 'change';
+    const where = place === undefined || place === runs[index - 1]?.place ? [] : [text(t`On ${place}:`, label, true)];
+    return [...where, ...commands.map((each) => reportCommand(each, label))];
+  }),
   ...reportFileChange(fix, { label: 'change' }),
 ];

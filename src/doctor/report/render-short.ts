@@ -1,9 +1,11 @@
 /** The default answer: what is wrong, where, the deciding fact, and one fix or one next step. */
 
+import { cleanLine } from '../../base/clean.ts';
 import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { NOT_SHOWN } from '../context/all-clear.ts';
 import { describeProcedure } from '../fix/procedures.ts';
+import { describeRepair } from '../fix/repair.ts';
 import type { Finding } from '../types.ts';
 import { countSectionLines, fitSections, listBeginnings } from './fit-sections.ts';
 import { CHECK_CLIENT, explainNextStep, isFoundClient } from './next-step.ts';
@@ -12,7 +14,7 @@ import { looksOnly } from './read-only.ts';
 import { listCheckForms, reportAssumptions, reportSource } from './render-client.ts';
 import { reportCommand, reportFileChange } from './render-fix.ts';
 import { reportNothingFound } from './render-nothing.ts';
-import { BLANK, command, head, more, quoted, type ReportInput, type ReportSection, text } from './sections.ts';
+import { BLANK, command, fixText, head, more, quoted, type ReportInput, type ReportSection, text } from './sections.ts';
 import { ASK_FOR_TARGET } from './suggest-commands.ts';
 
 const MAX_CANDIDATES = 3;
@@ -53,6 +55,7 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
       title: [reportTitle(finding)],
       source: source === undefined ? [] : reportSource(source),
       fact: [],
+      change: [],
       assumptions: client === undefined ? [] : reportAssumptions(client),
       gap: [],
       blank: [],
@@ -66,6 +69,7 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
       isOpen && exact === undefined && { fix: least.sections },
       ...partial.map((fix) => ({ fix })),
       ...facts.map((fact) => ({ fact })),
+      { change: reportChangedSetting(finding, input) },
       others[0] && { others: [text(t`Also: ${formatTitle(others[0])}`)] },
       wholeFix,
       !isOpen && { next: looks.slice(0, 1).map((each) => ({ ...command(each), item: t`Inspect:` })) },
@@ -76,6 +80,15 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
     // A client's exact fix and its reason matter more than the last line.
     [exact && { fix: exact, more: [] }, briefFacts[0], exact && { fix: exact, more: footer(t`Details`) }],
   );
+}
+
+/** A setting that differs from the last healthy state tells the user more than a modified file. */
+function reportChangedSetting({ hosts, evidence: facts }: Finding, { evidence }: ReportInput): ReportSection[] {
+  const [changed, ...others] = (evidence.sinceHealthy?.changes ?? []).filter(
+    ({ host = '', path, isReplayed }) => isReplayed && path === undefined && hosts.includes(host),
+  );
+  if (changed === undefined || others.length > 0 || facts[0]?.includes(changed.what)) return [];
+  return [quoted(t`Since it last worked: ${cleanLine(changed.what)}`)];
 }
 
 /** Remarks in parentheses, such as fingerprints, go first. One that names a file says where the fault is. */
@@ -112,13 +125,19 @@ interface FixForms {
 }
 
 /** Commands that change something are shown only all together, and with all instructions. */
-function listFixForms(finding: Finding, { fixCommand, catalogue }: ReportInput): FixForms {
+function listFixForms(finding: Finding, { fixCommand, offersFix, evidence, catalogue }: ReportInput): FixForms {
   const { words, commands } = finding.fix;
-  const say = (...steps: string[]) => (steps.length === 0 ? [] : [text(t`Fix: ${steps.join(' ')}`)]);
+  const say = (...steps: string[]) => (steps.length === 0 ? [] : [fixText(steps.join(' '))]);
   const approach = describeProcedure(finding, catalogue.causes);
   const beginnings = approach === undefined ? words.slice(0, 1).flatMap(listBeginnings) : [approach];
   const first = say(...beginnings.slice(0, 1));
   const rest = approach === undefined ? t`All steps` : t`Read all steps before you start`;
+  const repair = describeRepair(finding, evidence, catalogue.causes);
+  if (repair !== undefined && (offersFix || fixCommand !== undefined)) {
+    const sections: ReportSection[] = [{ kind: 'repair', text: repair }, ...(fixCommand ? [command(fixCommand)] : [])];
+    const form = { sections, rest: t`Evidence and manual steps` };
+    return { least: form, partial: [], whole: form, look: [] };
+  }
   if (fixCommand !== undefined) {
     const run = { ...command(fixCommand), item: t`Or let the wizard fix it:` };
     const sections = [{ ...run, item: t`Fix:` }];

@@ -4,12 +4,14 @@ import { clean } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
 import { unique } from '../../base/unique.ts';
-import type { Catalogue } from '../causes/types.ts';
+import { type Catalogue, NO_STEPS } from '../causes/types.ts';
 import { formatChange } from '../changes/explain.ts';
 import { NOT_SHOWN } from '../context/all-clear.ts';
 import { matchPatterns } from '../engine/patterns.ts';
+import { listActionable } from '../fix/repair.ts';
 import { formatTime } from '../queries.ts';
 import type { Diagnosis, Finding } from '../types.ts';
+import { locateCommand } from './locate-command.ts';
 import { explainNextStep } from './next-step.ts';
 import { reportClientDetails, reportSource } from './render-client.ts';
 import { reportFix } from './render-fix.ts';
@@ -36,8 +38,12 @@ export function buildReportSections(input: ReportInput): ReportSection[] {
   });
 }
 
-const translateLabel = (section: ReportSection): ReportSection =>
-  'label' in section && section.label !== undefined ? { ...section, label: translate(section.label) } : section;
+function translateLabel(section: ReportSection): ReportSection {
+  if (!('label' in section) || section.label === undefined) return section;
+  const { label } = section;
+  const emphasis = label === 'fix' || label === 'change' ? label : undefined;
+  return { ...section, label: translate(label), ...(emphasis && section.kind !== 'link' && { emphasis }) };
+}
 
 /**
  * Order: findings, possible causes, next commands, unknown lines, what is over, gaps, harmless messages. Within each, what to do comes before
@@ -46,6 +52,7 @@ const translateLabel = (section: ReportSection): ReportSection =>
 function buildFullReport(input: ReportInput): ReportSection[] {
   const { diagnosis, next = [] } = input;
   const sure = diagnosis.findings.filter(({ certainty }) => certainty !== 'possible');
+  const actionable = listActionable(sure, input.evidence, input.catalogue.causes);
   // Possible causes begin with the next step.
   const more = sure.length === 0 && diagnosis.findings.length > 0 ? [] : reportNextCommands(diagnosis, next);
   const unknown = reportUnknownLines(diagnosis);
@@ -55,7 +62,7 @@ function buildFullReport(input: ReportInput): ReportSection[] {
   return joinSections([
     ...(isEmpty(diagnosis) ? [reportNothingFound(input)] : []),
     ...(isFirst ? [unknown] : []),
-    ...sure.map((finding) => reportFinding(finding, input.catalogue)),
+    ...sure.map((finding) => reportFinding(finding, input, actionable.includes(finding))),
     reportPossibleCauses(input, sure.length > 0),
     more,
     ...(diagnosis.client === undefined ? [] : reportClientDetails(diagnosis.client)),
@@ -93,18 +100,21 @@ const QUOTED: ReadonlySet<string> = new Set(['evidence', 'line', 'where']);
 
 const isEmpty = ({ findings, unknown }: Diagnosis): boolean => findings.length === 0 && unknown.lines.length === 0;
 
-function reportFinding(finding: Finding, catalogue: Catalogue): ReportSection[] {
+function reportFinding(finding: Finding, { catalogue, evidence }: ReportInput, hasSteps: boolean): ReportSection[] {
   const follows = finding.under !== undefined;
   const { source } = finding;
+  // The hosts that a pasted text names may not be the ones to act on.
+  const isLocated = evidence.source !== 'lines' && source === undefined;
+  const locate = isLocated ? (each: string) => locateCommand(each, finding, evidence) : undefined;
   const where = formatHosts(finding.hosts.filter((host) => source === undefined || host !== ''));
   return [
     head(follows ? 'warn' : 'bad', finding.title, follows ? 'consequence' : finding.certainty),
     ...(where === '' ? [] : [text(where, 'where')]),
     ...(source === undefined ? [] : reportSource(source, 'where')),
-    ...reportFix(finding.fix),
+    ...(hasSteps ? reportFix(finding.fix, locate) : []),
     ...finding.evidence.map((each) => text(each, 'evidence')),
-    text(finding.explanation, 'why'),
-    ...(finding.certainty === 'likely' ? reportLookalikes(finding, catalogue) : []),
+    text(finding.explanation, 'why', true),
+    ...(finding.certainty === 'likely' && hasSteps ? reportLookalikes(finding, catalogue) : []),
   ];
 }
 
@@ -144,9 +154,9 @@ function reportPossibleCauses(
   const decide = unique(possible.flatMap((finding) => finding.decide ?? []));
   const [only] = possible.length === 1 ? possible : [];
   return [
-    only?.id === NOT_SHOWN
-      ? head('unknown', only.title)
-      : head('unknown', only?.title ?? (isBeside ? t`Also possible` : t`Several causes are possible`), 'possible'),
+    only === undefined
+      ? head('unknown', isBeside ? t`Also possible` : t`Several causes are possible`)
+      : head('unknown', only.title, only.id === NOT_SHOWN ? undefined : 'possible'),
     // Deciding evidence is quicker than trying each cause.
     ...(isBeside ? [] : next.flatMap((each) => [text(explainNextStep(each), 'find out'), command(each, 'find out')])),
     ...decide.map((each) => text(each.replaceAll('HOST', '<host>'), 'find out')),
@@ -159,7 +169,7 @@ function reportPossibleCauses(
       : reportFix(only.fix)),
     ...cited.map((each) => text(each, 'evidence')),
     ...means.map((each) => text(each, 'certain')),
-    ...(only === undefined ? [] : [text(only.explanation, 'why')]),
+    ...(only === undefined ? [] : [text(only.explanation, 'why', true)]),
   ];
 }
 
@@ -191,9 +201,9 @@ function reportHarmless(finding: Finding, index: number, { evidence }: ReportInp
   return [
     ...(index === 0 ? [isAsked ? head('note', t`Usually harmless`) : head('ok', t`Harmless: nothing to fix`)] : []),
     text(`${finding.title}.`, undefined),
-    ...finding.fix.words.filter((each) => !each.startsWith('Nothing')).map((each) => text(each)),
-    ...(first === undefined ? [] : [text(first, undefined, true)]),
-    text(finding.explanation),
+    ...finding.fix.words.filter((each) => each !== NO_STEPS).map((each) => text(each)),
+    ...(first === undefined ? [] : [text(first)]),
+    text(finding.explanation, undefined, true),
   ];
 }
 

@@ -1,12 +1,13 @@
 /** What a report consists of. Front ends add widths, symbols and colors. */
 
+import { t } from '../../base/language.ts';
 import type { Catalogue } from '../causes/types.ts';
 import type { Evidence } from '../evidence.ts';
 import type { Diagnosis } from '../types.ts';
 
 export interface ReportInput {
   diagnosis: Diagnosis;
-  evidence: Pick<Evidence, 'source' | 'lines' | 'dials' | 'members' | 'userContext'>;
+  evidence: Pick<Evidence, 'source' | 'lines' | 'dials' | 'members' | 'userContext' | 'sinceHealthy'>;
   catalogue: Catalogue;
   /** All findings, steps, evidence and explanations, in place of the short answer. */
   full: boolean;
@@ -14,17 +15,33 @@ export interface ReportInput {
   next?: readonly string[];
   /** The command that fixes the first finding automatically. */
   fixCommand?: string | undefined;
+  /** The front end offers that fix itself, by a key or a menu entry. */
+  offersFix?: boolean;
   /** Tells how this program's commands are typed here. */
   environment: NodeJS.ProcessEnv;
 }
+
+/** fix: what to do. change: a command that is not read-only. */
+export type Emphasis = 'fix' | 'change';
 
 export type ReportSection =
   /** Heading. `word` at its end: the certainty. */
   | { kind: 'head'; mark: 'bad' | 'warn' | 'unknown' | 'ok' | 'note'; text: string; word?: string }
   /** Wrapped text. Sections with the same label are grouped under it. */
-  | { kind: 'text'; label?: string; text: string; item?: string; quiet?: boolean; isQuoted?: true; isOneLine?: true }
+  | {
+      kind: 'text';
+      label?: string;
+      text: string;
+      item?: string;
+      quiet?: boolean;
+      isQuoted?: true;
+      isOneLine?: true;
+      emphasis?: Emphasis;
+    }
   /** Never wrapped, so that it can be copied. `item` stands before it. */
-  | { kind: 'command'; label?: string; text: string; item?: string }
+  | { kind: 'command'; label?: string; text: string; item?: string; emphasis?: Emphasis }
+  /** What the fix that the front end offers will do. */
+  | { kind: 'repair'; text: string }
   /** Lines for a file: never wrapped, and without a margin, so that their indentation is exact. */
   | { kind: 'code'; label?: string; text: string }
   /** A URL, or its search terms if it is too wide. */
@@ -54,6 +71,7 @@ export const verbatim = (words: string, label?: string): TextSection => ({
   isQuoted: true,
   isOneLine: true,
 });
+export const fixText = (words: string): TextSection => ({ ...text(t`Fix: ${words}`), emphasis: 'fix' });
 export const more = (words: string): ReportSection => ({ kind: 'more', text: words });
 export const BLANK: ReportSection = { kind: 'blank' };
 export const command = (words: string, label?: string): Extract<ReportSection, { kind: 'command' }> => ({

@@ -24,28 +24,31 @@ const outline = ({ title, findings, commands }: DoctorReport) =>
   cluster.nameWords(
     [
       `${title}: ${findings.map(({ id, certainty }) => `${id} (${certainty})`).join(', ')}`,
-      ...commands.flatMap((group) => [group.title ?? '(no title)', ...group.commands.map((each) => `  ${each}`)]),
+      ...commands.flatMap((group) => [
+        `${group.title} (${group.isReadOnly ? 'read-only' : 'makes changes'}, on ${group.place ?? 'any host'})`,
+        ...group.commands.map((each) => `  ${each}`),
+      ]),
     ].join('\n'),
   );
 
 it('offers the commands of possible causes only if no cause is surer', async () => {
   expect(outline(await open().explain(REFUSED))).toMatchInlineSnapshot(`
     "Pasted text: member-down (possible), listens-elsewhere (possible), service-restarts (possible)
-    If this is the cause: A member is not running, so nothing is listening on its port (read-only)
+    If this is the cause: A member is not running, so nothing is listening on its port (read-only, on 10.0.11.1)
       sudo ss -ltnp | grep -E ":(2379|2380)"
-    If this is the cause: Connections go to an address or port that etcd does not listen on (read-only)
+    If this is the cause: Connections go to an address or port that etcd does not listen on (read-only, on 10.0.11.1)
       sudo ss -ltnp | grep etcd
-    Next step (read-only)
+    Next step (read-only, on this computer)
       etcd-wizard doctor --endpoints https://10.0.11.1:2379 --ssh 10.0.11.1"
   `);
   expect(outline(await open().explain(`${REFUSED}\n${FULL}`))).toMatchInlineSnapshot(`
     "Pasted text: quota-exceeded (proved), member-down (possible), listens-elsewhere (possible), service-restarts (possible)
-    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (read-only)
+    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (read-only, on any host)
       etcdctl endpoint status -w json
-    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (makes changes)
+    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (makes changes, on any host)
       etcdctl --command-timeout=60s defrag --cluster
       etcdctl alarm disarm
-    Next step (read-only)
+    Next step (read-only, on this computer)
       etcd-wizard doctor --endpoints https://10.0.11.1:2379 --ssh 10.0.11.1"
   `);
 });
@@ -84,9 +87,9 @@ it('names typed endpoints in the title, and has no run that fixes them', async (
   expect([report.fix, report.opens, report.inspection?.evidence.source]).toEqual([undefined, undefined, 'endpoints']);
   expect(outline(report).replaceAll(/--endpoints=.* --key=\S+/g, 'FLAGS')).toMatchInlineSnapshot(`
     "10.0.11.1:2379, 10.0.11.2:2379: quota-exceeded (proved)
-    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (read-only)
+    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (read-only, on this computer)
       etcdctl FLAGS endpoint status -w json
-    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (makes changes)
+    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (makes changes, on this computer)
       etcdctl FLAGS --command-timeout=60s defrag --cluster
       etcdctl FLAGS alarm disarm"
   `);
@@ -113,9 +116,9 @@ it('inspects the practice cluster while it runs, without commands for a profile'
   expect(report.opens).toEqual([]);
   expect(outline(report)).toMatchInlineSnapshot(`
     "try: quota-exceeded (proved)
-    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (read-only)
+    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (read-only, on any host)
       etcdctl endpoint status -w json
-    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (makes changes)
+    The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (makes changes, on any host)
       etcdctl --command-timeout=60s defrag --cluster
       etcdctl alarm disarm"
   `);

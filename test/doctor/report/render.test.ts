@@ -145,6 +145,7 @@ it('unknown lines come with links and what to gather', () => {
 it('labels commands that only look apart from those that change something, in their order', () => {
   const commands = ['etcdctl endpoint status', 'etcdctl compact REVISION', 'etcdctl defrag', 'etcdctl alarm list'];
   expect(render({ findings: [{ ...FINDING, fix: { words: [], commands } }] }).slice(1)).toEqual([
+    '  inspect: On this computer:',
     '  inspect: etcdctl endpoint status',
     '  change: Fill in your own values: etcdctl compact <revision>',
     '  change: etcdctl defrag',

@@ -1,10 +1,16 @@
 /** Whole reports, so that they contain nothing that a reader does not need. After a change of texts, run this file with `-u`. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { buildReport } from '../../../src/commands/app/doctor-report.ts';
+import { diagnoseEvidence } from '../../../src/commands/doctor/diagnosis.ts';
+import { fillProfileName } from '../../../src/commands/doctor/report.ts';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { diagnose } from '../../../src/doctor/diagnose.ts';
+import { explainText } from '../../../src/doctor/explain-text.ts';
 import { fillCommands } from '../../../src/doctor/fix/commands.ts';
+import { markOwnProbes } from '../../../src/doctor/gather/own-probes.ts';
 import { buildReportSections } from '../../../src/doctor/report/render.ts';
 import { formatDiagnosis } from '../../../src/frontends/doctor-text.ts';
+import { fakeIo } from '../../commands/app/fake-io.ts';
 import { Home } from '../../support/home.ts';
 import { rejected, report, zap } from '../answer.ts';
 import { type Break, broken, down, put, replaceCertificate } from '../clusters/break.ts';
@@ -111,6 +117,65 @@ it('a wrong certificate is explained without what merely follows from it', async
       Fix: Reissue that member’s peer certificate with 10.0.20.12 in its SANs. If the peer URL is wrong instead, correct it with "etcdctl member update".
       All steps: --verbose"
   `);
+});
+
+describe('a saved cluster with an automatic fix', () => {
+  const inspect = async (change: Break) => {
+    const { evidence, diagnosis } = diagnoseEvidence(await broken(change));
+    const named = { evidence, diagnosis: fillProfileName(diagnosis, 'lab') };
+    const report = buildReport(fakeIo(home.path), 'lab', named, [], { command: 'etcd-wizard doctor lab --fix' });
+    const commands = report.commands.map(({ place, commands }) => `${place}: ${commands.join('; ')}`);
+    return [...formatDiagnosis(report.summary, []), ...commands].join('\n');
+  };
+
+  it('names the owner of a copied certificate, and what the fix does', async () => {
+    expect(
+      await inspect(async ({ evidence, pi2, issue }) => {
+        replaceCertificate(evidence, pi2, 'peer', await issue({ name: 'pi1', dns: [], ips: ['10.0.20.11'] }));
+      }),
+    ).toMatchInlineSnapshot(`
+      "✗ pi2 is using pi1’s peer certificate
+        /etc/etcd/tls/current/peer.pem on pi2 is valid for 10.0.20.11: it is pi1’s certificate; pi1 connects to 10.0.20.12.
+
+        Fix: Install the correct certificate files on pi2.
+        Evidence and manual steps: --verbose
+      pi2: openssl x509 -in /etc/etcd/tls/current/peer.pem -noout -subject -ext subjectAltName
+      this computer: etcd-wizard doctor lab --fix"
+    `);
+  });
+
+  it('does not offer to replace a member that only has a damaged file', async () => {
+    expect(
+      await inspect(({ evidence, pi2 }) => {
+        down(evidence, pi2, 1);
+        put(pi2, 'server-key', '');
+        const changes = [{ host: 'pi2', what: 'key-file changed from a.pem to b.pem', isReplayed: true as const }];
+        evidence.sinceHealthy = { at: 0, changes };
+      }),
+    ).toMatchInlineSnapshot(`
+      "✗ pi2: A certificate or key file contains nothing that Go can parse
+        /etc/etcd/tls/current/server-key.pem on pi2 is empty.
+        Since it last worked: key-file changed from a.pem to b.pem
+
+        Fix: Install the correct certificate files on pi2.
+        Evidence and manual steps: --verbose
+      pi2: head -c 300 /etc/etcd/tls/current/server-key.pem
+      pi2: openssl x509 -in /etc/etcd/tls/current/server-key.pem -out certificate.pem; openssl pkcs12 -in /etc/etcd/tls/current/server-key.pem -nocerts -nodes -out key.pem
+      this computer: etcd-wizard doctor lab --fix"
+    `);
+  });
+});
+
+it('the doctor’s own connections are not blamed on a load balancer', async () => {
+  const evidence = await broken(({ evidence, pi2 }) => down(evidence, pi2, 1));
+  const explainProbe = (address: string) => {
+    const { lines } = explainText(rejected(address, 'EOF')).evidence;
+    const logged = lines.map(({ at: _, ...line }) => ({ ...line, host: 'pi1' }));
+    return diagnose({ ...evidence, lines: markOwnProbes(logged, evidence.members) }, CATALOGUE).harmless[0]
+      ?.evidence[0];
+  };
+  expect(explainProbe('10.0.20.13')).toContain('etcd-wizard’s own connection checks');
+  expect(explainProbe('192.0.2.99')).toContain('load balancer');
 });
 
 it('a member that does not start has the cause without its consequences', async () => {

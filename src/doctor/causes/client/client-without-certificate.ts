@@ -55,7 +55,7 @@ function detectBareEtcdctl(evidence: Evidence): Observation | [] {
     ],
     lines: failures,
     instructions: [
-      t`etcd itself may be fine. Rerun the command with the files from ${files.owner}: --cacert, --cert and --key.`,
+      t`Rerun the command with the files from ${files.owner}: --cacert, --cert and --key.`,
       t`They are in the etcd pod and on its host, where only root can read them.`,
     ],
     commands: [whole.replace(/ +/g, ' ').trim()],

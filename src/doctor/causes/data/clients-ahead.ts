@@ -25,7 +25,7 @@ export const clientsAhead: Cause = {
   explanation: t`etcd numbers its changes, and clients wait for revisions after the last one they saw. A restored cluster starts at the snapshot’s revision. Until it passes the old revision, these clients receive nothing.`,
   checks: [detectClientsAhead],
   instructions: [
-    t`etcd itself is fine. Restart its clients so that they reread everything. In Kubernetes, restart all API servers first, then controller managers, schedulers, kubelets and operators that watch objects.`,
+    t`Restart etcd’s clients so that they reread everything; etcd itself is fine. In Kubernetes, restart all API servers first, then controller managers, schedulers, kubelets and operators that watch objects.`,
     t`To avoid this on the next restore, use etcdutl 3.6 with --bump-revision 1000000000 --mark-compacted.`,
   ],
 };

@@ -124,13 +124,13 @@ export const certificateExpired: Cause = {
     },
     'static-pod': {
       instructions: [
-        t`kubeadm issued them for one year. Renew them on each control-plane host whose certificate is rejected, then restart its static pods: move the manifests out of /etc/kubernetes/manifests for 20 seconds, then move them back. A kubeadm upgrade also renews them.`,
+        t`Renew the certificates on each control-plane host whose certificate is rejected, then restart its static pods: move the manifests out of /etc/kubernetes/manifests for 20 seconds, then move them back. kubeadm issues them for one year, and also renews them in an upgrade.`,
         t`Before Kubernetes 1.20, the command is "kubeadm alpha certs".`,
       ],
       commands: ['sudo kubeadm certs check-expiration', 'sudo kubeadm certs renew all'],
     },
     'etcd-manager': {
-      instructions: t`The kOps etcd-manager issues them for one year. Before 3.0.20200428 (kOps 1.15.3, 1.16.2), it does not renew them: upgrade kOps and replace all control-plane hosts one at a time, not just the one that logged this.`,
+      instructions: t`Upgrade kOps and replace all control-plane hosts one at a time, not just the one that logged this. Its etcd-manager issues certificates for one year, and before 3.0.20200428 (kOps 1.15.3, 1.16.2) does not renew them.`,
       commands: [
         'sudo find /mnt -name me.crt -print -exec openssl x509 -enddate -noout -in {} \\;',
         'kops update cluster --yes',
@@ -138,11 +138,11 @@ export const certificateExpired: Cause = {
       ],
     },
     rke: {
-      instructions: t`RKE issued them. It renews them all at once and restarts whatever uses them.`,
+      instructions: t`Rotate the certificates with RKE, which renews them all at once and restarts whatever uses them.`,
       commands: ['rke cert rotate --config cluster.yml'],
     },
     microk8s: {
-      instructions: t`MicroK8s issued it and renews it from its own CA.`,
+      instructions: t`Renew the certificate with MicroK8s, which issues it from its own CA.`,
       commands: ['sudo microk8s refresh-certs -c', 'sudo microk8s refresh-certs -e server.crt'],
     },
     pod: {

@@ -37,7 +37,7 @@ export const membersFarApart: Cause = {
   id: 'members-far-apart',
   family: 'machine',
   title: t`The members are too far apart for etcd’s default timeouts`,
-  explanation: t`The leader sends a heartbeat every 100 ms, and after a second without one, the other members elect a new leader. Over a long-distance link, a round trip alone takes about as long, and every write must wait for it.`,
+  explanation: t`The leader sends a heartbeat every 100 ms, and after a second without one, the other members elect a new leader. Over a long-distance link, a round trip alone can exceed the heartbeat interval, and every write must wait for it.`,
   checks: [detectFarMembers],
   leadsTo: ['slow-disk'],
   instructions: [

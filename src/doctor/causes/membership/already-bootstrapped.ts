@@ -50,7 +50,7 @@ const ALREADY_BOOTSTRAPPED: readonly Pattern[] = [
     certainty: 'proved',
     when: ifText((lines) => lines.some(({ raw }) => /\[PD:|\bpd-(?:server|ctl)\b|\btiup\b/.test(raw))),
     instructions: [
-      t`PD embeds etcd. Check that the other PDs work: they have all the data, and TiKV’s data is not affected.`,
+      t`Check that the other PDs work (PD embeds etcd): they have all the data, and TiKV’s data is not affected.`,
       ifOthersHealthy(
         t`Remove this PD from the list by name ("member delete name NAME" in pd-ctl). Then start it with an empty data directory and, instead of --initial-cluster, --join with the client URL of a running PD.`,
       ),

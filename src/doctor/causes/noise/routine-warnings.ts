@@ -10,7 +10,10 @@ import { isBriefDelay } from '../../log/recovered.ts';
 import { ifText } from '../../log/whole-text.ts';
 import { OWN_LOGIN } from '../access/shared.ts';
 import { ARCH_IS_SET } from '../start/shared.ts';
-import { type Cause, type Check, type Pattern, withDefaults } from '../types.ts';
+import { type Cause, type Check, NO_STEPS, type Pattern, withDefaults } from '../types.ts';
+
+const CLOSED_AT_ONCE =
+  /^(?:read tcp \S{1,120}: )?(?:read: )?(?:EOF|unexpected EOF|connection reset by peer|i\/o timeout|use of closed network connection)$/;
 
 /** The same words in a failed call are an error. */
 const asRoutine = (patterns: readonly Pattern[]): Pattern[] =>
@@ -48,10 +51,15 @@ export const routineWarnings: Cause = {
     },
     // 3.5.20 and later no longer log most of them.
     {
-      match:
-        /^(?:read tcp \S{1,120}: )?(?:read: )?(?:EOF|unexpected EOF|connection reset by peer|i\/o timeout|use of closed network connection)$/,
+      match: CLOSED_AT_ONCE,
       on: 'error',
-      when: ({ side }) => side === 'acceptor',
+      when: ({ side, isFromWizard }) => side === 'acceptor' && isFromWizard === true,
+      summary: t`REMOTE opens the port and closes it again: these are etcd-wizard’s own connection checks.`,
+    },
+    {
+      match: CLOSED_AT_ONCE,
+      on: 'error',
+      when: ({ side, isFromWizard }) => side === 'acceptor' && !isFromWizard,
       summary: t`REMOTE opens the port and closes it again: a load balancer, the kubelet or a port scan is probing it. If the noise bothers you, point the probe at the metrics port (/health).`,
     },
     {
@@ -191,5 +199,5 @@ export const routineWarnings: Cause = {
   ]),
   checks: [describeRevokedVisits],
   isHarmless: true,
-  instructions: 'Nothing.',
+  instructions: NO_STEPS,
 };

@@ -3,7 +3,7 @@ import { hasClientAuth } from '../../checks/handshakes.ts';
 import { describeCertificate, listCertificates } from '../../checks/printed-certificates.ts';
 import type { MemberEvidence } from '../../evidence.ts';
 import { formatTime, getSettingValue, hasKnownSettings } from '../../queries.ts';
-import type { Cause, Check } from '../types.ts';
+import { type Cause, type Check, NO_STEPS } from '../types.ts';
 
 const describeSettings: Check = ({ source, members }) => {
   const describe = (member: MemberEvidence): string => {
@@ -37,5 +37,5 @@ export const settingsFit: Cause = {
   explanation: t`They were only compared with each other. They do not show whether the files, addresses and other members they refer to exist.`,
   checks: [describeSettings, describeCertificates],
   isHarmless: true,
-  instructions: 'Nothing.',
+  instructions: NO_STEPS,
 };

@@ -1,16 +1,34 @@
 import { t } from '../../../base/language.ts';
 import { portHasTls } from '../../checks/contradictions.ts';
 import { findSetting, formatSetting } from '../../queries.ts';
-import type { Cause } from '../types.ts';
+import type { Cause, Check } from '../types.ts';
 import { forEachPort, listOutside } from './shared.ts';
 
 /** etcd logs one warning ("scheme is HTTP while key and cert files are present") and serves in plain text. */
-const detectTlsOffDespiteFiles = forEachPort((member, port, prefix) => {
-  const urls = listOutside(member, `listen-${port}-urls`);
-  const file = findSetting(member, `${prefix}cert-file`);
-  if (!file?.value || urls.length === 0 || urls.some(({ scheme }) => scheme !== 'http')) return undefined;
-  return t`has ${formatSetting(file)} but listens on ${urls.map(({ url }) => url).join(', ')} without TLS`;
-});
+const detectOn = (wanted: 'client' | 'peer') =>
+  forEachPort((member, port, prefix) => {
+    if (port !== wanted) return undefined;
+    const urls = listOutside(member, `listen-${port}-urls`);
+    const file = findSetting(member, `${prefix}cert-file`);
+    if (!file?.value || urls.length === 0 || urls.some(({ scheme }) => scheme !== 'http')) return undefined;
+    return t`has ${formatSetting(file)} but listens on ${urls.map(({ url }) => url).join(', ')} without TLS`;
+  });
+
+const OF_CLIENT_PORT = {
+  title: t`TLS is off on the client port: its listen URL is http`,
+  instructions: t`Change --listen-client-urls and --advertise-client-urls to https:// and restart the member.`,
+};
+const OF_PEER_PORT = {
+  title: t`TLS is off on the peer port: its listen URL is http`,
+  instructions: t`Change --listen-peer-urls to https:// and restart the member. If the member list has an http URL for it, change that with "member update".`,
+};
+
+/** Names the port, unless both are affected. */
+const detectTlsOffDespiteFiles: Check = (evidence) => {
+  const [client, peer] = [[detectOn('client')(evidence)].flat(), [detectOn('peer')(evidence)].flat()];
+  const ofPort = peer.length === 0 ? OF_CLIENT_PORT : client.length === 0 ? OF_PEER_PORT : {};
+  return [...client, ...peer].map((each) => ({ ...each, ...ofPort }));
+};
 
 export const tlsOffDespiteFiles: Cause = {
   id: 'tls-off-despite-files',

@@ -38,7 +38,7 @@ export const unsupportedArch: Cause = {
   fixedBy: 'replay',
   remedies: {
     k0s: {
-      instructions: t`K0s starts etcd itself, so set the variable for K0s. Running "export" before "sudo" does not work: sudo drops the variable. Newer K0s versions set it automatically.`,
+      instructions: t`k0s starts etcd itself, so set the variable for k0s. Running "export" before "sudo" does not work: sudo drops the variable. Newer k0s versions set it automatically.`,
       commands: ['sudo ETCD_UNSUPPORTED_ARCH={arch} k0s controller'],
     },
     command: {

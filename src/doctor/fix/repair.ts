@@ -1,0 +1,38 @@
+/** Faults in a member's own certificates or settings, which the automatic fix of a saved cluster repairs completely. */
+
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import type { Cause } from '../causes/types.ts';
+import { findCause } from '../engine/finding.ts';
+import type { Evidence } from '../evidence.ts';
+import type { Finding } from '../types.ts';
+
+type Cluster = Pick<Evidence, 'source' | 'members'>;
+
+/** @returns what the automatic fix does; undefined if it may not be enough, so that the manual steps still matter */
+export function describeRepair(
+  { id, certainty, hosts, fix }: Finding,
+  { source, members }: Cluster,
+  causes: readonly Cause[],
+): string | undefined {
+  const isOfMembers = hosts.length > 0 && hosts.every((host) => members.some(({ name }) => name === host));
+  if (source !== 'profile' || certainty !== 'proved' || !isOfMembers) return undefined;
+  const names = formatList(hosts);
+  if (fix.by === 'renew') return t`Renew the certificates.`;
+  if (fix.by === 'new-ca') return t`Replace the CA and issue new certificates.`;
+  if (fix.by === 'peer-tls') return t`Switch ${names} to https. No data is lost.`;
+  if (fix.by !== 'replay') return undefined;
+  const family = findCause(causes, id)?.family;
+  if (family === 'name' || family === 'trust' || family === 'usage' || family === 'file')
+    return t`Install the correct certificate files on ${names}.`;
+  return family === 'setting' ? t`Restore etcd’s settings on ${names} from the profile.` : undefined;
+}
+
+/** Leaves out the consequences of such faults: their steps, such as replacing the member, would only do harm. */
+export function listActionable(findings: readonly Finding[], cluster: Cluster, causes: readonly Cause[]): Finding[] {
+  const endsWithRoot = ({ under }: Finding): boolean => {
+    const above = findings.find(({ id }) => id === under);
+    return above !== undefined && (describeRepair(above, cluster, causes) !== undefined || endsWithRoot(above));
+  };
+  return findings.filter((finding) => !endsWithRoot(finding));
+}

@@ -1,0 +1,24 @@
+/** Members log the doctor's own connection attempts, which must not be mistaken for those of a stranger. */
+
+import { networkInterfaces } from 'node:os';
+import type { LogLine, MemberEvidence } from '../evidence.ts';
+import { THIS_COMPUTER } from '../progress.ts';
+import { isLoopback } from '../queries.ts';
+
+function listLocalAddresses(): string[] {
+  try {
+    return Object.values(networkInterfaces()).flatMap((each = []) => each.map(({ address }) => address));
+  } catch {
+    // Some sandboxes deny the system call.
+    return [];
+  }
+}
+
+export function markOwnProbes(lines: readonly LogLine[], members: readonly MemberEvidence[]): LogLine[] {
+  const local = listLocalAddresses();
+  const isFromWizard = ({ host, remote = '' }: LogLine): boolean =>
+    isLoopback(remote)
+      ? members.some((member) => member.name === host && member.host === THIS_COMPUTER)
+      : local.includes(remote) || members.some(({ name, addresses }) => name !== host && addresses.includes(remote));
+  return lines.map((line) => (line.side === 'acceptor' && isFromWizard(line) ? { ...line, isFromWizard: true } : line));
+}
