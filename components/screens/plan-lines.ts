@@ -7,7 +7,7 @@ import { unique } from '../../src/base/unique.ts';
 import type { PreflightFinding } from '../../src/plan/finding.ts';
 import { formatPlace, groupByPhase, groupSimilarActions, selectFindings } from '../../src/plan/groups.ts';
 import type { PlanChange } from '../../src/plan/interaction.ts';
-import { isVerified, PHASE_NAMES, VERIFICATION } from '../../src/plan/phases.ts';
+import { issuesCertificates, isVerified, PHASE_NAMES, VERIFICATION } from '../../src/plan/phases.ts';
 import type { formatActionDiff } from '../../src/plan/render.ts';
 import type { Action, FileChange, Plan } from '../../src/plan/types.ts';
 import { wrap } from '../../src/terminal/width.ts';
@@ -95,6 +95,13 @@ const countMembers = ({ actions }: Plan): number => listHosts(actions).filter((h
 /** The steps of a new cluster, labeled like the columns of its run. The details list each file. */
 function renderSetup(plan: Plan, cells: number, rows: number): PlanEntry[] {
   const phases = groupByPhase(plan).map(({ phase, groups }) => ({ phase, steps: summarize(plan, groups) }));
+  // With a CA from an earlier run, only the hosts' certificates are left, which have no action of their own.
+  const issuing = plan.actions.filter(issuesCertificates);
+  if (issuing.length > 0 && phases[0]?.phase !== 'certificates')
+    phases.unshift({
+      phase: 'certificates',
+      steps: [{ title: t`issue certificates for the hosts`, actions: issuing }],
+    });
   if (phases.length > 0 && isVerified(plan))
     phases.push({ phase: 'verify', steps: [{ title: VERIFICATION, actions: [] }] });
   const names = phases.map(({ phase }) => PHASE_NAMES[phase]);

@@ -157,5 +157,7 @@ function renderPlanTitle({ plan, changed }: PlanScreenProps['prompt'], isNew: bo
   ];
 }
 
-const renderConfirmation = ({ state, removal }: Plan): Line =>
-  line(t` Press `, accent('y'), t` to apply`, state === 'running' && !removal ? t`, one member at a time.` : '.');
+function renderConfirmation({ state, actions }: Plan): Line {
+  const isRolling = state === 'running' && actions.filter(({ kind }) => kind === 'restart').length > 1;
+  return line(t` Press `, accent('y'), t` to apply`, isRolling ? t`, one member at a time.` : '.');
+}

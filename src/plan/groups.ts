@@ -1,5 +1,4 @@
 /** Groups actions and findings that are the same on several hosts. */
-import { capitalize } from '../base/format.ts';
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
 import { unique } from '../base/unique.ts';
@@ -76,7 +75,7 @@ function nameHosts({ what, hosts: named }: PreflightFinding, hosts: readonly str
   const general = what.replace(WORD, (word, at: number) => {
     const isInPath = /[/@]/.test(what.charAt(at - 1) + what.charAt(at + word.length));
     if (named.length > 1 || word !== named[0] || isInPath) return word;
-    return at === 0 ? capitalize(t`the host`) : t`the host`;
+    return at === 0 ? t`The host` : t`the host`;
   });
   return general.replace(/[.。]?$/, (end) => ` (${hosts.join(', ')})${end}`);
 }

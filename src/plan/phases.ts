@@ -19,7 +19,7 @@ export const PHASE_NAMES: Record<Phase, string> = {
   distribute: t`distribute`,
   join: t`join`,
   start: t`start`,
-  restart: t`restart`,
+  restart: t`restart etcd`,
   failover: t`test failover`,
   users: t`set up users`,
   schedule: t`schedule`,

@@ -49,12 +49,16 @@ export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}
 /** A new cluster has its steps under the names of their phases, and needs no reasons: everything is new. */
 function formatSteps(plan: Plan): string[] {
   const rows = toRows(groupSimilarActions(plan.actions));
-  const width = Math.min(24, Math.max(...rows.map(({ hosts }) => hosts.length)));
+  const isSetup = plan.state === 'new' && !plan.removal;
+  const verification = { hosts: t`all hosts`, title: VERIFICATION, count: '', reasons: [] };
+  const width = Math.min(
+    24,
+    Math.max(...[...rows, ...(isSetup ? [verification] : [])].map(({ hosts }) => hosts.length)),
+  );
   const format = ({ hosts, title, count }: Row) =>
     `  ${hosts.padEnd(width)}  ${title}${count === '' ? '' : `  (${count})`}`;
-  if (plan.state !== 'new' || plan.removal)
+  if (!isSetup)
     return rows.flatMap((row) => [format(row), ...row.reasons.map((reason) => `  ${' '.repeat(width)}    ${reason}`)]);
-  const verification = { hosts: t`all hosts`, title: VERIFICATION, count: '', reasons: [] };
   return [
     ...groupByPhase(plan).flatMap(({ phase, groups }) => [
       capitalize(PHASE_NAMES[phase]),

@@ -135,7 +135,7 @@ describe('a run', () => {
   });
 
   test.each([
-    ['a restart', /connect +restart +verify/],
+    ['a restart', /connect +restart etcd +verify/],
     ['a restore', /connect +stop +restore +distribute +start +verify/],
     ['an end', /connect +stop +remove\n/],
   ])('names the steps of %s', (situation, columns) => {

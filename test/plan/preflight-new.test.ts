@@ -257,6 +257,14 @@ const OF_A_NEW_CLUSTER: Case[] = [
     }),
   ],
   ['a package with known faults', 'warn package-release pi1,pi2,pi3', everyHost(packaged('3.5.16-4'))],
+  [
+    'an end-of-life package after a failed download',
+    'warn package-release pi1,pi2,pi3',
+    (world) => {
+      everyHost(packaged('3.4.23-4'))(world);
+      world.input.downloadProblem = 'The download server did not respond.';
+    },
+  ],
   ['a package without known faults', 'note package-release pi1,pi2,pi3', everyHost(packaged('3.5.36-1'))],
   ['etcd in a read-only /usr', '', on('pi1', (facts) => addReadOnly(facts, '/usr'))],
   [

@@ -3,7 +3,7 @@ import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { parseProfile } from '../../profile/parse.ts';
-import type { ProfileFile } from '../../profile/schema.ts';
+import type { Profile, ProfileFile } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 import type { OperationRequest } from '../../runner/run.ts';
 
@@ -28,6 +28,12 @@ export async function buildRequest(
     profile: { ...loaded, profile: parsed.profile },
     profileName: reference,
     edit: { apply, when: 'planned' },
-    operation: { allowed: {}, headline: () => t`The new settings are applied.` },
+    operation: { allowed: {}, headline: () => describeChange(loaded.profile, parsed.profile) },
   };
+}
+
+function describeChange(before: Profile, after: Profile): string {
+  const [wasOn, isOn] = [before, after].map(({ ca }) => Boolean(ca.vault?.renewOnHosts));
+  if (wasOn === isOn) return t`The new settings are applied.`;
+  return isOn ? t`Automatic renewal on the hosts is on.` : t`Automatic renewal on the hosts is off.`;
 }

@@ -5,7 +5,6 @@ import type { CommandIo } from '../../frontends/io.ts';
 import type { RunContext } from '../../plan/interaction.ts';
 import type { Feature } from '../../runner/feature.ts';
 import { defineOperation } from '../../runner/operation.ts';
-import { settingsOperation } from '../replay/operations.ts';
 
 const restoreOperation = defineOperation(() => import('./restore/run.ts'));
 export const scheduleOperation = defineOperation(() => import('./schedule/run.ts'));
@@ -14,12 +13,7 @@ export const operations: Feature['operations'] = {
   'save-snapshot': {
     start: async (io, name, _operation, run) => (await import('./save.ts')).saveInto(io, name, {}, run),
   },
-  'save-daily': {
-    async start(io, name, _operation, run) {
-      const { withSchedule } = await import('./schedule/run.ts');
-      return settingsOperation.start(io, name, { apply: (file) => withSchedule(file, {}) }, run);
-    },
-  },
+  'save-daily': { start: (io, name, _operation, run) => scheduleOperation.start(io, name, {}, run) },
   'stop-daily': { start: (io, name, _operation, run) => scheduleOperation.start(io, name, { off: true }, run) },
   copies: {
     start: (io, name, { to }, run) => scheduleOperation.start(io, name, { copyTo: to }, run),

@@ -3,7 +3,7 @@ import { formatList } from '../../base/format.ts';
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import { isReleasedArch } from '../../etcd/arch.ts';
-import { describeRating, type ReleaseRating } from '../../etcd/known-faults.ts';
+import type { ReleaseRating } from '../../etcd/known-faults.ts';
 import { NEW_CLUSTER_RELEASE, rateForNewCluster } from '../../etcd/new-cluster-release.ts';
 import { note, warn } from '../finding.ts';
 import { formatUpgradeCommand } from '../upgrade-command.ts';
@@ -37,10 +37,10 @@ export const checkPackageRelease: Check = (cluster) => {
 /** Says what is wrong with the version, why the hosts get no newer one, and how to get one. */
 function warnOfRelease(cluster: ClusterView, members: readonly HostView[], rating: ReleaseRating) {
   const { input, hosts, state, profileArg } = cluster;
-  const { version, ended, better } = rating;
+  const { version, ended, faults, better } = rating;
   const label = members.length < hosts.length ? `${version} (${members.map(({ name }) => name).join(', ')})` : version;
   const problem = ended === undefined ? t`etcd ${label} has known bugs.` : t`etcd ${label} is end-of-life.`;
-  const harm = describeRating(rating) ?? '';
+  const harm = ended === undefined ? (faults[0]?.harm ?? '') : t`It has known vulnerabilities that will not be fixed.`;
   const report = (cause: string, why: string, remedy: string[]) =>
     warn('package-release', members, { what: `${problem} ${cause}`, why, remedy });
   if (members.some(({ goArch }) => !isReleasedArch(goArch)))

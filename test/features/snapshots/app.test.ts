@@ -32,6 +32,11 @@ it('the app plans daily snapshots and their copies', async () => {
   );
 });
 
+it('the app leads with the news once daily backups are on', async () => {
+  const { summary } = await operateInApp(cluster, { kind: 'save-daily' }, { accepts: true });
+  expect(summary).toMatch(/^Daily backups are on\.\s+lab is healthy: /);
+});
+
 it('the menu entry "save daily" shows what its command shows', () =>
   expectMenuShowsCommand(cluster, ['backups', 'back up daily'], 'snapshot schedule lab'));
 

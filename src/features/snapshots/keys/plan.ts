@@ -46,6 +46,7 @@ export function planKeys({ cluster, chosen, owners, replacedFile }: KeysPlanInpu
         ? []
         : planAction('mend', 'controller', {
             id: 'keep',
+            column: 'restore',
             title: t`save the current values of ${formatCount(changed.length, 'key')} that will be overwritten`,
             why: t`You can restore them from this file: ${replacedFile}`,
           })),
@@ -53,6 +54,7 @@ export function planKeys({ cluster, chosen, owners, replacedFile }: KeysPlanInpu
         ? []
         : planAction('mend', 'controller', {
             id: 'write',
+            column: 'restore',
             title: t`restore ${formatCount(written.length, 'key')} from the snapshot: ${describeSome(written)}`,
             why: parts.join(' '),
             commands: written.slice(0, MOST_COMMANDS).map(({ name }) => quoteAll(['etcdctl', 'put', formatKey(name)])),
