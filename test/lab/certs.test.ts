@@ -98,6 +98,8 @@ describe('certificates of a running cluster', () => {
     await ageHost(lab.host(1), state, { days: 90, past: 61 });
     const name = 'etcd-wizard-renew-homelab';
     const computer = await moveIn(lab.host(0), lab.controller.home);
+    // pi1 is this computer now, so it must not need its own host key.
+    await computer.exec("sed -i '/^pi1,/d' .ssh/known_hosts");
     await lab.host(0).sh('systemctl daemon-reload; systemctl start "user@$(id -u pi)"');
     const timer = await computer.exec('etcd-wizard certs renew ./homelab.yaml --timer --yes');
     expect(timer, timer.stdout + timer.stderr).toMatchObject({ code: 0 });
