@@ -1,5 +1,6 @@
 /** Root component of the app. It shows one screen at a time; routes/ builds each screen and connects it to the next. */
 import { type ReactNode, useState } from 'react';
+import { ClusterMenu } from './failure.ts';
 import { Keys } from './keys.tsx';
 import { type Destination, findStart } from './navigate.ts';
 import { type AppOptions, Router } from './router.tsx';
@@ -24,7 +25,10 @@ function Screens(options: AppOptions): ReactNode {
   const [app] = useState(() => new Router(options, route, setScreen));
   useAbort(options.signal, app.interrupt);
   if (app.place === undefined) app.open(findStart(options.start ?? { start: 'home' }));
-  return screen;
+  // The sandbox has no menu.
+  const isSandbox = app.place?.pane !== undefined && app.place.pane.profile === undefined;
+  const menu = isSandbox ? undefined : { actions: app.services.clusterActions, open: app.openAction };
+  return <ClusterMenu.Provider value={menu}>{screen}</ClusterMenu.Provider>;
 }
 
 function route(app: Router, next: Destination): void {

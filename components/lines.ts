@@ -9,7 +9,7 @@ import { t } from '../src/base/language.ts';
 import { flatten, type Nested } from '../src/base/nested.ts';
 import { nameProgram } from '../src/base/program-name.ts';
 import { hideSecrets } from '../src/base/secrets/hide.ts';
-import { formatStep } from '../src/base/step-name.ts';
+import { isCommand } from '../src/terminal/plain-lines.ts';
 import { displayWidth, take, wrap } from '../src/terminal/width.ts';
 import type { Role } from './theme.ts';
 
@@ -140,7 +140,10 @@ export const notice = (severity: keyof typeof MARKS, text: string, cells: number
 /** Renders a step to take, with this program's commands as the user can type them. A command stays whole if it fits. */
 export function renderStep(step: string, cells: number, indent: number): Line[] {
   const text = nameProgram(step);
-  return width(text) + indent + 1 <= cells ? [line(' '.repeat(indent), text)] : paragraph(text, cells - 2, { indent });
+  const role = isCommand(text) ? 'accent' : undefined;
+  return width(text) + indent + 1 <= cells
+    ? [line(' '.repeat(indent), span(text, role))]
+    : paragraph(text, cells - 2, { indent, role });
 }
 
 /** Aligns one part left and the other right. Drops the right part if the line is too narrow. */
@@ -176,15 +179,26 @@ export function highlightSelected(of: Line, cells: number): Line {
   return { ...of, spans };
 }
 
-/** What happened, why, and what to do next. Commands stay on lines of their own. */
-export function renderError(thrown: unknown, cells: number): Rows {
-  const { message, host, step, why, next, evidence } = asWizardError(thrown);
-  const isNamed = host === undefined || message.startsWith(`${host}:`);
+/**
+ * What happened, why, and what to do next. Commands and keys are indented below the sentences.
+ * @param steps replace the error's own; a line is a key
+ * @param output replaces the last lines of raw output
+ */
+export function renderError(thrown: unknown, cells: number, steps?: readonly (string | Line)[], output?: Rows): Rows {
+  const { headline, why, next, evidence } = asWizardError(thrown);
+  const shown = steps ?? next;
+  const isSentence = (step: string | Line) => typeof step === 'string' && !isCommand(step);
+  const indent = shown.some(isSentence) ? 5 : 3;
+  const raw = flatten(output ?? evidence.slice(-3).map((each) => line(dim(`| ${each}`))));
   return [
-    notice('bad', isNamed ? message : `${host}: ${message}`, cells - 2),
-    step !== undefined && line('   ', dim(t`while: ${formatStep(step)}`)),
-    why !== undefined && paragraph(why, cells - 4, { indent: 3 }),
-    evidence.length > 0 && [BLANK, evidence.slice(-12).map((each) => line('   ', dim(each)))],
-    next.length > 0 && [BLANK, line('   ', dim(t`Next:`)), next.map((each) => renderStep(each, cells, 5))],
+    notice('bad', headline, cells - 2),
+    why?.split('\n').map((each) => paragraph(each, cells - 4, { indent: 3 })),
+    shown.length > 0 && [BLANK, line('   ', bold(t`Next:`))],
+    shown.map((step) =>
+      typeof step === 'string'
+        ? renderStep(step, cells, isSentence(step) ? 3 : indent)
+        : line(' '.repeat(indent), step),
+    ),
+    raw.length > 0 && [BLANK, raw.map((each) => cut(line('   ', each), cells - 1))],
   ];
 }

@@ -1,5 +1,6 @@
 /** Services of the Ink app. Commands provide them, so that components access neither hosts nor files. */
 
+import type { WizardError } from '../src/base/errors.ts';
 import type { EtcdSource } from '../src/etcd/packages.ts';
 import type { ProfileStatus } from '../src/health/status.ts';
 import type { HealthSource } from '../src/health/types.ts';
@@ -69,6 +70,8 @@ export interface RunResult {
   outcome: 'healthy' | 'saved' | 'removed' | 'nothing-to-do' | 'declined' | 'waiting' | 'failed' | 'interrupted';
   /** Printed after the app has closed: what was done and what to do next. */
   summary: string[];
+  /** Why the run did not finish. */
+  error?: WizardError;
 }
 
 /** What is printed or run in the terminal after the app has closed. */
@@ -239,6 +242,8 @@ export interface AppServices {
   openHealth(name: string): Promise<HealthSource>;
   /** Quick check for the home screen, without prompts or SSH. Never rejects. */
   checkStatus(name: string, signal: AbortSignal): Promise<ProfileStatus>;
+  /** Whether an operation of this kind in the journal has begun and not finished. */
+  isUnfinished(name: string, kind: string): Promise<boolean>;
   /** Hosts, certificates and the CA stay. @returns the profile's path @throws WizardError */
   deleteProfile(name: string): Promise<string>;
   doctor: DoctorServices;

@@ -1,5 +1,6 @@
 /** Routes to the wizard and to runs, which lead to each other. */
 import { t } from '../../src/base/language.ts';
+import type { ProfileFile } from '../../src/profile/schema.ts';
 import type { WizardDraft } from '../../src/wizard/types.ts';
 import { followRun } from '../navigate.ts';
 import { buildNextSteps } from '../next-steps.ts';
@@ -40,11 +41,16 @@ export function openRun(app: Router, name: string, options: RunOptions = {}): vo
   const { services, prompts, memory } = app;
   const { signal } = app.options;
   const { draft, operation, pane } = options;
-  const isFirst = operation === undefined && (draft !== undefined || memory.statuses.get(name)?.state === 'new');
+  const isFirst = draft !== undefined || (operation === undefined && memory.statuses.get(name)?.state === 'new');
   const openNextStep = (action: string, { summary }: RunResult) => {
     app.messages.push(...summary);
     memory.statuses.delete(name);
     app.openAction(action, name);
+  };
+  const canUseArchive = operation === undefined || operation.kind === 'settings';
+  const sendArchive = (change: (file: ProfileFile) => ProfileFile) => {
+    const apply = (file: ProfileFile) => change(operation?.kind === 'settings' ? operation.apply(file) : file);
+    openRun(app, name, { ...options, operation: { kind: 'settings', apply } });
   };
   const stop = new AbortController();
   const screen = (
@@ -63,6 +69,7 @@ export function openRun(app: Router, name: string, options: RunOptions = {}): vo
           : leaveRun(app, name, options, result)
       }
       onRetry={() => openRun(app, name, options)}
+      onArchive={canUseArchive ? sendArchive : undefined}
       next={isFirst ? buildNextSteps(openNextStep) : undefined}
     />
   );

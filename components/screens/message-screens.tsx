@@ -1,9 +1,11 @@
-import type { ReactNode } from 'react';
+import { type ReactNode, useState } from 'react';
+import { asWizardError } from '../../src/base/errors.ts';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { useFailure } from '../failure.ts';
 import { Frame } from '../frame.tsx';
 import { useBindings } from '../keys.tsx';
-import { bold, dim, line, renderError, spinner } from '../lines.ts';
+import { bold, dim, line, paragraph, spinner } from '../lines.ts';
 
 export function LoadingScreen({
   name,
@@ -18,8 +20,22 @@ export function LoadingScreen({
   return <Frame title={line(bold(name))} body={line(' ', dim(`${spinner} ${what}`))} />;
 }
 
-export function ErrorScreen({ error, onBack }: { error: unknown; onBack(): void }): ReactNode {
+export function ErrorScreen({ error: thrown, onBack }: { error: unknown; onBack(): void }): ReactNode {
   const { columns } = useWindowSize();
-  useBindings({ keys: ['enter', 'escape', 'q'], hint: t`back`, run: onBack });
-  return <Frame title={line(bold(t`Something went wrong`))} body={renderError(error, columns)} />;
+  const error = asWizardError(thrown);
+  const { rows, bindings } = useFailure(error, columns);
+  const [isOutputShown, showOutput] = useState(false);
+  useBindings([
+    isOutputShown && { keys: ['escape'], run: () => showOutput(false) },
+    bindings,
+    error.evidence.length > 0 && {
+      keys: ['l'],
+      hint: isOutputShown ? t`error` : t`log`,
+      help: t`show the raw output`,
+      run: () => showOutput(!isOutputShown),
+    },
+    { keys: ['enter', 'escape', 'q'], hint: t`back`, run: onBack },
+  ]);
+  const output = error.evidence.map((each) => paragraph(each, columns - 2, { indent: 1 }));
+  return <Frame title={line(bold(t`Something went wrong`))} body={isOutputShown ? output : rows} />;
 }

@@ -30,7 +30,7 @@ import {
 } from '../lines.ts';
 import { renderProgressBar } from '../widgets/meters.ts';
 import { renderTable } from '../widgets/table.ts';
-import { renderHostFailures } from './run-failure.ts';
+import { renderHostFailures } from './run-failure.tsx';
 import { type Cell, type HostRow, isSuccess, type LogEntry, type RunProgress } from './run-progress.ts';
 
 export interface RunView {

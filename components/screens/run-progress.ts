@@ -30,8 +30,6 @@ export interface HostRow {
   /** What it is doing or waiting for, and since when. */
   activity?: { text: string; since: number };
   failed?: string;
-  /** Last output before the failure. */
-  output: string[];
 }
 
 type Proof = Extract<RunEvent, { type: 'proof' }>;
@@ -45,8 +43,6 @@ export interface LogEntry {
 
 /** Older lines are dropped. */
 const LOG_LINES = 2000;
-/** Lines of output to show after a failure. */
-const LAST_LINES = 4;
 
 const formatDetail = (detail: string | undefined): string => (detail === undefined ? '' : `: ${detail}`);
 
@@ -118,7 +114,7 @@ export class RunProgress {
   #row(host: string): HostRow {
     const known = this.hosts.find((row) => row.host === host);
     if (known !== undefined) return known;
-    const row: HostRow = { host, cells: new Map(), running: [], output: [] };
+    const row: HostRow = { host, cells: new Map(), running: [] };
     this.hosts.push(row);
     return row;
   }
@@ -182,10 +178,7 @@ export class RunProgress {
     row.activity = latest && { text: latest.title, since: latest.since };
     if (elapsedMs !== undefined) cell.ms = (cell.ms ?? 0) + elapsedMs;
     if (state === 'done' || state === 'skipped') cell.done = Math.min(cell.total, cell.done + 1);
-    if (state === 'failed') {
-      row.failed = `${title}${formatDetail(detail)}`;
-      row.output = this.#getLastOutput(event.host);
-    }
+    if (state === 'failed') row.failed = detail ?? title;
     if (cell.state !== 'failed')
       cell.state = state === 'started' || (state !== 'failed' && cell.done < cell.total) ? 'running' : state;
     if (state === 'started') return;
@@ -193,13 +186,6 @@ export class RunProgress {
       elapsedMs === undefined ? '' : `${state === 'failed' ? t` after` : t` in`} ${formatDuration(elapsedMs)}`;
     const end = { done: t`done`, failed: t`failed`, skipped: t`skipped` }[state];
     this.#addToLog({ host: event.host, stream: 'end', line: `${end}${time}: ${title}${formatDetail(detail)}` });
-  }
-
-  /** Output of a host since its last command. */
-  #getLastOutput(host: string): string[] {
-    const own = this.log.filter((entry) => entry.host === host);
-    const since = own.findLastIndex(({ stream }) => stream === 'command' || stream === 'end');
-    return own.slice(Math.max(since + 1, own.length - LAST_LINES)).map(({ line }) => line);
   }
 
   #addToLog(entry: LogEntry): void {

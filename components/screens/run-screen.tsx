@@ -14,9 +14,9 @@ import type { RunResult } from '../services.ts';
 import { renderSteps } from '../steps.ts';
 import { useAbort } from '../use-abort.ts';
 import { PromptScreen } from './prompt-screen.tsx';
-import { buildFailureBindings, type FailureActions, RETRYABLE, renderSummary } from './run-failure.ts';
+import { addEvidence, type FailureActions, useRunFailure } from './run-failure.tsx';
 import { type RunView, renderLog, renderRunBody, renderRunStatus, renderRunTitle } from './run-lines.ts';
-import { isSuccess, RunProgress } from './run-progress.ts';
+import { isSuccess, type LogEntry, RunProgress } from './run-progress.ts';
 import { type NextStep, renderSuccess } from './run-success.ts';
 
 export interface RunScreenProps extends FailureActions {
@@ -43,6 +43,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
   const { columns } = useWindowSize();
   const question = usePrompt(prompts);
   const { progress, result, elapsedMs, now } = useRun(start, stop, question !== undefined);
+  const failure = useRunFailure(props, result, progress.isUnchanged, columns);
   const [isLogShown, showLog] = useState(false);
   const [wantsToLeave, setWantsToLeave] = useState(false);
   const [isStopping, setStopping] = useState(stop.signal.aborted);
@@ -73,7 +74,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
           },
           { keys: ['q', 'escape'], help: t`asks before stopping`, run: () => setWantsToLeave(true) },
         ],
-      result !== undefined && buildResultBindings(props, result, progress.isUnchanged),
+      result !== undefined && (failure.bindings ?? buildResultBindings(props, result)),
       {
         keys: ['l'],
         hint: isLogShown ? t`hosts` : t`log`,
@@ -81,7 +82,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
         run: () => showLog(!isLogShown),
       },
     ],
-    { active: question === undefined },
+    { active: question === undefined && failure.page === undefined },
   );
   const asksToStop = wantsToLeave && result === undefined && !isStopping;
   useBindings(
@@ -98,6 +99,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
     };
     return <PromptScreen prompt={question} onChange={canChange ? changeTo : undefined} consent={{ isForAll: true }} />;
   }
+  if (failure.page !== undefined) return failure.page;
   const view: RunView = {
     title,
     progress,
@@ -109,7 +111,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
     cells: columns,
   };
   const stopPrompt = asksToStop && [BLANK, paragraph(STOP_QUESTION, columns - 2, { indent: 1 })];
-  if (isLogShown) return renderLogFrame(view, stopPrompt);
+  if (isLogShown) return renderLogFrame(view, addEvidence(progress.log, result?.error), stopPrompt);
   const status = renderRunStatus(view);
   return (
     <Frame
@@ -123,32 +125,29 @@ export function RunScreen(props: RunScreenProps): ReactNode {
           ? renderRunBody(view)
           : isSuccess(result.outcome)
             ? renderSuccess(view, result, result.outcome === 'healthy' ? next : [])
-            : [renderRunBody(view, status), renderSummary(result.summary, columns)]
+            : result.outcome === 'failed'
+              ? [failure.rows, status, progress.hosts.length > 0 && renderRunBody(view)]
+              : [renderRunBody(view, status), BLANK, failure.rows]
       }
       tail={result === undefined && [status, stopPrompt]}
+      message={prompts.keyNotice || undefined}
       isFinal={result !== undefined && shouldClose(result)}
       about={t`Each row is a host, each column a step. Next to each host is what it is doing or waiting for. It is safe to stop: the next run resumes where you left off.`}
     />
   );
 }
 
-const renderLogFrame = (view: RunView, prompt: Rows): ReactNode => (
+const renderLogFrame = (view: RunView, log: readonly LogEntry[], prompt: Rows): ReactNode => (
   <Frame
     key="log"
     title={line(bold(view.title), dim(t`   command log`))}
-    body={
-      view.progress.log.length === 0
-        ? line('   ', dim(t`no commands have run yet`))
-        : renderLog(view.progress.log, view.cells)
-    }
+    body={log.length === 0 ? line('   ', dim(t`no commands have run yet`)) : renderLog(log, view.cells)}
     followsEnd
     tail={[renderRunStatus({ ...view, isErrorShown: false }), prompt]}
   />
 );
 
-/** @param isUnchanged the run has not changed any host */
-function buildResultBindings(props: RunScreenProps, result: RunResult, isUnchanged: boolean): Nested<Binding> {
-  if (RETRYABLE.includes(result.outcome)) return buildFailureBindings(props, result, isUnchanged);
+function buildResultBindings(props: RunScreenProps, result: RunResult): Nested<Binding> {
   const { onDone, next = [] } = props;
   return [
     result.outcome === 'healthy' &&

@@ -2,7 +2,7 @@
 
 import { accent, BLANK, bold, line, paragraph, type Rows, toText } from '../lines.ts';
 import type { RunResult } from '../services.ts';
-import { renderSummary } from './run-failure.ts';
+import { renderSummary } from './run-failure.tsx';
 import { type RunView, renderProof, renderRunBody } from './run-lines.ts';
 
 export interface NextStep {

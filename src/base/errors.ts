@@ -52,6 +52,9 @@ const CODES = {
   bug: EXIT.failed,
 } as const;
 
+/** `retry` starts the same run again; `archive` sends etcd from this computer instead of installing a package. */
+export type Shortcut = 'retry' | 'archive';
+
 export interface ErrorDetails {
   /** Member name of the host concerned. */
   host?: string;
@@ -61,6 +64,8 @@ export interface ErrorDetails {
   why?: string;
   /** What to do next, one line each; a command gets its own line. */
   next?: readonly string[];
+  /** Steps that the app can take for the user, each with the line of `next` that its key replaces, or ''. */
+  shortcuts?: Partial<Record<Shortcut, string>>;
   /** Lines of evidence (log tails); raw, cleaned when shown. */
   evidence?: readonly string[];
   /** Something had been changed before the failure. Default: true for `partly-applied` alone. */
@@ -75,6 +80,7 @@ export class WizardError extends Error {
   readonly step: string | undefined;
   readonly why: string | undefined;
   readonly next: readonly string[];
+  readonly shortcuts: Partial<Record<Shortcut, string>>;
   readonly evidence: readonly string[];
   readonly partial: boolean;
 
@@ -85,13 +91,29 @@ export class WizardError extends Error {
     this.host = details.host;
     this.step = details.step;
     this.why = details.why === undefined ? undefined : hideSecrets(details.why);
-    this.next = (details.next ?? []).map((line) => hideSecrets(nameProgram(line)));
+    const toStep = (line: string) => hideSecrets(nameProgram(line));
+    this.next = (details.next ?? []).map(toStep);
+    this.shortcuts = Object.fromEntries(
+      Object.entries(details.shortcuts ?? {}).map(([id, line]) => [id, toStep(line)]),
+    );
     this.evidence = hideInLines(details.evidence ?? []);
     this.partial = details.partial ?? code === 'partly-applied';
   }
 
   get exitCode(): number {
     return CODES[this.code];
+  }
+
+  /** The message without the name of its host in front. */
+  get withoutHost(): string {
+    return this.message.startsWith(`${this.host}: `) ? this.message.slice(`${this.host}: `.length) : this.message;
+  }
+
+  /** The message, which names its host once. */
+  get headline(): string {
+    const { host, message } = this;
+    const words = message.split(/[^\w.-]+|\.(?!\w)/);
+    return host === undefined || host === 'controller' || words.includes(host) ? message : `${host}: ${message}`;
   }
 
   /** A copy with other details, caused by this error. `why` is added to the present reason. */
@@ -106,6 +128,7 @@ export class WizardError extends Error {
       evidence: [...evidence],
       cause: this,
       ...details,
+      shortcuts: { ...this.shortcuts, ...details.shortcuts },
     });
   }
 
@@ -153,5 +176,10 @@ export function asWizardError(thrown: unknown): WizardError {
 export function withResumeCommand(thrown: unknown, command: string): unknown {
   if (!(thrown instanceof WizardError) || thrown.next.includes(nameProgram(command))) return thrown;
   const next = [...thrown.next, t`Then run this again:`, command];
-  return new WizardError(thrown.code, thrown.message, { ...thrown, next, cause: thrown });
+  return new WizardError(thrown.code, thrown.message, {
+    ...thrown,
+    next,
+    shortcuts: { retry: command },
+    cause: thrown,
+  });
 }

@@ -1,11 +1,10 @@
 /** Work on several hosts at once, and interruptible pauses. */
 
 import { createInterruptedError, WizardError } from './errors.ts';
-import { t } from './language.ts';
 
 /**
  * Runs `work` forevery item, at most `limit` at once. A failure does not stop the others.
- * @throws the error of the first item (in order) that failed, with the other errors as evidence
+ * @throws the error of the first item (in order) that failed, which also names the other failures
  */
 export async function forEachHost<T>(items: readonly T[], work: (item: T) => Promise<void>, limit = 50): Promise<void> {
   const failures: { index: number; error: unknown }[] = [];
@@ -25,22 +24,21 @@ export async function forEachHost<T>(items: readonly T[], work: (item: T) => Pro
   // An interruption explains the other failures that it causes.
   const interrupted = failures.find(({ error }) => error instanceof WizardError && error.code === 'interrupted');
   const first = (interrupted ?? failures[0])?.error;
-  const others = failures
-    .filter(({ error }) => error !== first)
-    .flatMap(({ error }) =>
-      error instanceof WizardError ? [`${error.host ?? t`another host`}: ${error.message}`] : [],
-    );
-  if (first instanceof WizardError && others.length > 0 && first.code !== 'interrupted') {
-    throw new WizardError(first.code, first.message, {
-      host: first.host,
-      step: first.step,
-      why: first.why,
-      next: first.next,
-      evidence: [...first.evidence, ...others],
-      cause: first,
-    });
-  }
-  throw first;
+  if (!(first instanceof WizardError) || first.code === 'interrupted' || failures.length === 1) throw first;
+  throw mergeErrors(
+    first,
+    failures.map(({ error }) => error).filter((error) => error instanceof WizardError),
+  );
+}
+
+/** Hosts that failed for the same reason share one headline. Other failures follow the cause of the first. */
+function mergeErrors(first: WizardError, all: readonly WizardError[]): WizardError {
+  const isSame = ({ withoutHost, why }: WizardError) => withoutHost === first.withoutHost && why === first.why;
+  const hosts = [...new Set(all.filter(isSame).flatMap(({ host }) => host ?? []))];
+  const others = all.filter((each) => !isSame(each));
+  const message = hosts.length > 1 ? `${hosts.join(', ')}: ${first.withoutHost}` : first.message;
+  const why = [first.why, ...others.map(({ headline }) => headline)].filter(Boolean).join('\n');
+  return new WizardError(first.code, message, { ...first, why: why || undefined, cause: first });
 }
 
 /** Resolves after `ms` milliseconds, or rejects at once when interrupted. */

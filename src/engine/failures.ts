@@ -18,13 +18,19 @@ export function assertNoStop(plan: Plan, options: StoppedRun): void {
   const stops = plan.findings.filter(({ severity }) => severity === 'stop');
   const [first] = stops;
   if (first === undefined) return;
+  const retry = options.operation.command ?? `etcd-wizard plan ${quote(options.profileName)}`;
+  const byReason = [...groupBy(stops, ({ why }) => why)];
   throw new WizardError(
     'preflight',
     stops.length === 1 ? first.what : t`${stops.length} problems block ${plan.cluster}.`,
     {
       step: 'preflight',
       host: stops.length === 1 && first.hosts.length === 1 ? first.hosts[0] : undefined,
-      why: stops.map((stop) => (stops.length === 1 ? stop.why : `${stop.what} ${stop.why}`)).join('\n'),
+      why:
+        stops.length === 1
+          ? first.why
+          : byReason.map(([why, same]) => [...same.map(({ what }) => what), why].join('\n')).join('\n'),
+      shortcuts: { retry, ...(plan.state === 'new' && stops.some(({ id }) => id === 'archive') && { archive: '' }) },
       next: listNext(formatRemedies(stops), options),
     },
   );
@@ -100,5 +106,5 @@ export function addProgress(error: WizardError, touched: ReadonlySet<string>, op
       : []),
   ].join(' ');
   const code = error.code === 'interrupted' || hosts.length === 0 ? error.code : 'partly-applied';
-  return error.extend({ code, why: where, next, partial: touched.size > 0 });
+  return error.extend({ code, why: where, next, shortcuts: { retry: resume }, partial: touched.size > 0 });
 }

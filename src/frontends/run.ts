@@ -77,6 +77,7 @@ export function shortenPreflightError(io: Pick<CommandIo, 'flags' | 'stdout'>, t
     return thrown;
   return new WizardError('preflight', t`This run made no changes.`, {
     why: t`See the problems and their fixes above.`,
+    shortcuts: thrown.shortcuts,
     cause: thrown,
   });
 }

@@ -4,32 +4,41 @@ import { clean, cleanLine } from '../base/clean.ts';
 import type { WizardError } from '../base/errors.ts';
 import { formatCount } from '../base/format.ts';
 import { t } from '../base/language.ts';
-import { formatStep } from '../base/step-name.ts';
 import { HEALTH_STATES, MEMBER_ROLES } from '../health/status.ts';
 import type { ClusterHealth, MemberHealth } from '../health/types.ts';
 import { formatReleaseWarning } from '../health/warnings.ts';
 import type { RunEvent } from '../plan/events.ts';
 import { formatPlace } from '../plan/groups.ts';
-import { wrapLines } from '../terminal/plain-lines.ts';
+import { isCommand } from '../terminal/plain-lines.ts';
 import { formatBytes, formatDuration } from '../terminal/units.ts';
 import { displayWidth, pad, wrap } from '../terminal/width.ts';
 
-/** Commands stay on lines of their own. @param cells wraps message and cause; absent: no wrapping */
+/** Lines of raw output after an error. --verbose and --json have more. */
+const LAST_LINES = 5;
+
+/** The cause, the next steps, then the end of the raw output. @param cells wraps sentences; absent: no wrapping */
 export function formatError(error: WizardError, cells = Number.POSITIVE_INFINITY): string[] {
-  // Preflight messages already name the host.
-  const places =
-    error.step === 'preflight' ? [] : [error.host, error.step === undefined ? undefined : formatStep(error.step)];
-  const where = places.filter((part) => part !== undefined).map(cleanLine);
-  const prefix = where.length > 0 ? `${where.join(', ')}: ` : '';
+  const { headline, why, next, evidence } = error;
   return [
-    ...wrap(`${prefix}${cleanLine(error.message)}`, cells - 2).map((line, row) => `${row === 0 ? '✗' : ' '} ${line}`),
+    ...wrap(cleanLine(headline), cells - 2).map((line, row) => `${row === 0 ? '✗' : ' '} ${line}`),
     ...indent(
-      (error.why === undefined ? [] : clean(error.why).split('\n')).flatMap((line) => wrap(line, cells - 2)),
+      (why === undefined ? [] : clean(why).split('\n')).flatMap((line) => wrap(line, cells - 2)),
       '  ',
     ),
-    ...indent(error.evidence.map(cleanLine), '  | '),
-    ...(error.next.length > 0 ? wrapLines([t`  Next:`, ...indent(error.next.map(cleanLine), '    ')], cells) : []),
+    ...(next.length > 0 ? [t`  Next:`, ...indent(formatSteps(error, cells - 4), '    ')] : []),
+    ...(evidence.length > 0 ? [t`  Last output:`, ...indent(evidence.slice(-LAST_LINES).map(cleanLine), '  | ')] : []),
   ];
+}
+
+/** Commands stay whole, indented below the sentences. */
+function formatSteps({ next, shortcuts }: WizardError, cells: number): string[] {
+  const steps = next.flatMap((step, index) =>
+    index > 0 && step === shortcuts.retry && !/[:：]$/.test(next[index - 1] ?? '') ? [t`Then try again:`, step] : step,
+  );
+  const gap = steps.every(isCommand) ? '' : '  ';
+  return steps
+    .map(cleanLine)
+    .flatMap((step) => (isCommand(step) ? `${gap}${step}` : wrap(step, cells, { breaksWords: false })));
 }
 
 const indent = (lines: readonly string[], by: string): string[] => lines.map((line) => `${by}${line}`);

@@ -34,6 +34,8 @@ export interface JobPlan {
   listFiles(profile: Profile): { files: string[]; secrets: string[] };
   /** Programs that it needs on a host. @param action narrows them to what this setup installs */
   listTools(profile: Profile, action?: Action): Tool[];
+  /** Why it needs them, for the plan. */
+  toolsReason?: string;
   check: Check;
   /** Sets it up on a host, or removes it if the profile no longer asks for it. */
   plan(cluster: ClusterView, view: HostView): Action[];

@@ -44,6 +44,7 @@ export function planJobs(cluster: ClusterView, view: HostView): Action[] {
     .flatMap((job) =>
       job.plan(cluster, view).map((action) => ({
         action,
+        why: job.toolsReason,
         missing: job.isEnabled(profile) ? [...job.listTools(profile, action), ...cron].filter(isMissing) : [],
       })),
     );
@@ -56,7 +57,7 @@ export function planJobs(cluster: ClusterView, view: HostView): Action[] {
   );
   const installation = planAction('install-tools', name, {
     title: t`install ${formatList(packages)}`,
-    why: t`The host needs these packages for its scheduled jobs.`,
+    why: planned[first]?.why ?? t`The host needs these packages for its scheduled jobs.`,
     commands: [`${getEtcdPackages(manager)?.install} ${packages.join(' ')}`],
     packages,
     manager,

@@ -12,6 +12,9 @@ export const getLineWidth = ({ isTTY, columns }: { isTTY?: boolean; columns?: nu
 const isCopied = (line: string): boolean =>
   /^ *(?:[a-z~./$#([]|[A-Z_]+=)/.test(line) && !/^[^'"]*(?:[:,] |[，；：])|\S {2,}[^ #]|[.:。：]$/.test(line);
 
+/** Among the next steps of an error: a command, a flag or a line of a profile, as opposed to a sentence. */
+export const isCommand = (step: string): boolean => isCopied(step) || /^ *(?:--\w|[a-z][\w.]*: [{[])/.test(step);
+
 /** Breaks at words, with a hanging indent. Words that are longer than a line stay whole, too. */
 export const wrapLines = (lines: readonly string[], cells: number): string[] =>
   lines.flatMap((line) => {

@@ -17,13 +17,19 @@ describe('forEachHost', () => {
     ...{ next: ['Wait.'], evidence: ['log'] },
   });
 
-  it('reports the first failure, with the others as evidence', async () => {
+  it('reports the first failure, and names the others after its cause', async () => {
     expect(await failing([undefined])).toBeUndefined();
     expect(await failing([undefined, timeout])).toBe(timeout);
-    expect(await failing([timeout, new WizardError('remote', 'It is odd.'), new Error('x')])).toMatchObject({
-      ...{ code: 'timeout', message: 'It is slow.', host: 'pi2', step: 'waiting', why: 'Load.', next: ['Wait.'] },
-      evidence: ['log', 'another host: It is odd.'],
+    const odd = new WizardError('remote', 'It is odd.', { host: 'pi3' });
+    expect(await failing([timeout, odd, new Error('x')])).toMatchObject({
+      ...{ code: 'timeout', message: 'It is slow.', host: 'pi2', step: 'waiting', next: ['Wait.'] },
+      ...{ why: 'Load.\npi3: It is odd.', evidence: ['log'] },
     });
+  });
+
+  it('reports the same failure of several hosts once', async () => {
+    const errors = ['pi1', 'pi2'].map((host) => new WizardError('install', `${host}: no internet access.`, { host }));
+    expect(await failing(errors)).toMatchObject({ headline: 'pi1, pi2: no internet access.', why: undefined });
   });
 
   it('reports an interruption before every other failure', async () => {

@@ -169,20 +169,6 @@ describe('a run', () => {
     expect(show(WORKING)).not.toContain('0.3 s');
   });
 
-  test('shows the output of the failed step only, escaped and cut to the window', () => {
-    const view = play([
-      ...planned,
-      log('pi2', 'stdout', 'of an earlier step'),
-      step('start:pi2', 'start', 'started'),
-      log('pi2', 'command', 'systemctl start etcd'),
-      log('pi2', 'stderr', `bind: address already in use\x1b[2J ${'x'.repeat(300)}`),
-      step('start:pi2', 'start', 'failed', { detail: 'etcd did not start.' }),
-    ]);
-    const text = expectWithin(render(view), 80);
-    expect(text).toContain('already in use\\x1b[2J');
-    expect(text).not.toContain('earlier step');
-  });
-
   test('keeps a long host name apart from the text beside it', () => {
     const host = 'ip-10-0-11-1.eu-central-1.internal';
     const events = [at(host, 'connecting', 'reading'), log(host, 'stdout', 'ready')];

@@ -127,7 +127,7 @@ describe('a plan that a finding stops', () => {
 describe('the error of a stopped plan', () => {
   const stopOn = (hosts: string[], remedy: string) =>
     stop('clock-skew', hosts, { what: 'A.', why: 'B.', remedy: [remedy] });
-  const two = { message: '2 problems block lab.', why: 'A. B.\nA. B.', host: undefined };
+  const two = { message: '2 problems block lab.', why: 'A.\nA.\nB.', host: undefined };
   it.each<[string, Plan['findings'], object, string[]]>([
     ['one host', [stopOn(['pi2'], 'X')], { message: 'A.', why: 'B.', host: 'pi2' }, ['X']],
     ['two hosts', [stopOn(['pi1', 'pi2'], 'X')], { message: 'A.', why: 'B.', host: undefined }, ['X']],

@@ -12,7 +12,7 @@ const FLAGS = { plain: true, json: false, yes: false, color: false, verbose: fal
 const HOSTILE = '\x1b]0;owned\x07\x1b[2J\u202e';
 
 describe('plain-text output', () => {
-  it('shows the host, step, cause, evidence and next commands of an error', () => {
+  it('shows the host, cause and next steps of an error before its raw output', () => {
     const error = new WizardError('start', 'etcd did not start.', {
       host: 'pi2',
       step: 'starting etcd',
@@ -21,14 +21,23 @@ describe('plain-text output', () => {
       next: ['Stop that program, then', 'etcd-wizard replay homelab'],
     });
     expect(formatError(error)).toEqual([
-      '✗ pi2, starting etcd: etcd did not start.',
+      '✗ pi2: etcd did not start.',
       '  Port 2380 is held by "docker-proxy".',
       '  Nothing on pi2 was left half-done.',
-      '  | listen tcp 10.0.0.2:2380: bind: address already in use',
       '  Next:',
       '    Stop that program, then',
-      '    etcd-wizard replay homelab',
+      '      etcd-wizard replay homelab',
+      '  Last output:',
+      '  | listen tcp 10.0.0.2:2380: bind: address already in use',
     ]);
+  });
+
+  it.each([
+    ['pi1: etcd did not start.', '✗ pi1: etcd did not start.'],
+    ['Cannot connect to pi1.', '✗ Cannot connect to pi1.'],
+    ['Cannot connect to pi10.', '✗ pi1: Cannot connect to pi10.'],
+  ])('names the host once: %s', (message, headline) => {
+    expect(formatError(new WizardError('remote', message, { host: 'pi1', step: 'install' }))).toEqual([headline]);
   });
 
   it('wraps sentences between words but keeps commands whole', () => {

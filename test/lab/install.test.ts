@@ -84,9 +84,9 @@ describe('replay of three hosts without etcd', () => {
     await host.sh('rm -f /var/lib/apt/lists/*Packages');
     const replay = await lab.run(['replay', profile, '--yes']);
     expect(replay.stderr).toMatch(
-      /pi3, install: pi3: etcd could not be installed\.\n {2}apt on the host could not fetch http:\S+\/nowhere\//,
+      /✗ pi3: etcd could not be installed\.\n {2}apt on the host could not fetch http:\S+\/nowhere\//,
     );
-    expect(replay.stderr).toContain('    sudo apt-get update\n    sudo apt-get install etcd-server etcd-client\n');
+    expect(replay.stderr).toContain('    sudo apt-get update\n      sudo apt-get install etcd-server etcd-client\n');
     expect(replay).toMatchObject({ code: 4 });
     for (const path of ['/etc/etcd', '/run/systemd/system/etcd.service', '/run/etcd-wizard.lock'])
       expect(await host.exists(path), path).toBe(false);

@@ -1,4 +1,4 @@
-/** Asks by which service the hosts write to their owner. */
+/** Asks which service delivers the alerts. */
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
@@ -7,49 +7,49 @@ import { useWindowSize } from '../../../src/terminal/ink.ts';
 import type { OperationPageProps } from '../../feature.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
-import { BLANK, bold, dim, line, paragraph } from '../../lines.ts';
+import { BLANK, bold, dim, line, notice, paragraph } from '../../lines.ts';
 import { MenuScreen } from '../../screens/menu-screen.tsx';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import { useLoaded } from '../../use-loaded.ts';
 import { useForm } from '../../widgets/form.ts';
-import { findWrongField, listWays, type Way } from './services.ts';
+import { describeAlerts, FINISH_SETUP, findWrongField, listWays, type Way } from './services.ts';
 
 export function NotifyPage(props: OperationPageProps): ReactNode {
   const { name, services, last, onBack } = props;
-  const { value: saved, error } = useLoaded(() => services.loadProfile(name));
+  const { value: saved, error } = useLoaded(() =>
+    Promise.all([services.loadProfile(name), services.isUnfinished(name, 'alerts')]),
+  );
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
   if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
-  const { notify } = saved.profile;
+  const [{ profile }, isUnfinished] = saved;
   const typed = last?.kind === 'notify' && last.to !== undefined ? { ...last, to: last.to } : undefined;
-  return <Ways {...props} present={notify} typed={typed} />;
+  return <Ways {...props} present={profile.notify} isUnfinished={isUnfinished} typed={typed} />;
 }
 
 interface WaysProps extends OperationPageProps {
   /** As the profile has it. */
   present: NotifyDestination | undefined;
+  /** The last setup failed or was interrupted. */
+  isUnfinished: boolean;
   /** Asked for before. */
   typed: NotifyDestination | undefined;
 }
 
-function Ways({ name, present, typed, message, onOperate, onBack }: WaysProps): ReactNode {
+function Ways({ name, present, isUnfinished, typed, message, onOperate, onBack }: WaysProps): ReactNode {
+  const { columns } = useWindowSize();
+  const isBroken = isUnfinished && present !== undefined;
   const [ways] = useState(() => listWays(name, typed ?? present));
   const [chosen, setChosen] = useState<Way>();
+  const state = describeAlerts(present, isUnfinished);
   const start = (way: NotifyDestination) => onOperate({ kind: 'notify', ...way });
   if (chosen !== undefined)
     return <WayForm name={name} way={chosen} onDone={start} onBack={() => setChosen(undefined)} />;
   return (
     <MenuScreen
       title={line(bold(name), dim(t`   alerts`))}
-      head={[
-        line(
-          ' ',
-          present === undefined
-            ? t`The hosts monitor each other and alert you when the cluster needs attention.`
-            : t`Alerts are sent to ${present.to}.`,
-        ),
-        BLANK,
-      ]}
+      head={[isBroken ? notice('warn', state, columns - 2) : paragraph(state, columns - 2, { indent: 1 }), BLANK]}
       entries={[
+        ...(isBroken ? [{ ...FINISH_SETUP, run: () => onOperate({ kind: 'replay' }) }] : []),
         ...ways.map((way) => ({
           title: way.title,
           detail: way.detail,

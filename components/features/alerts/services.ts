@@ -104,3 +104,13 @@ export function findWrongField({ fields, build }: Way, values: readonly string[]
     findService(build(fields.map(({ placeholder }, at) => (at === index ? (values[at] ?? '') : placeholder))).to);
   return fields.find((_, index) => !isRight(index)) ?? fields[0];
 }
+
+/** The profile names the service from the moment the plan is accepted, even if the setup then fails. */
+export function describeAlerts(present: NotifyDestination | undefined, isUnfinished: boolean): string {
+  if (present === undefined) return t`The hosts monitor each other and alert you when the cluster needs attention.`;
+  return isUnfinished
+    ? t`Alerts to ${present.to} are not working yet: their setup did not finish.`
+    : t`Alerts are sent to ${present.to}.`;
+}
+
+export const FINISH_SETUP = { title: t`Finish setup`, detail: t`try again with the same service` };

@@ -81,6 +81,10 @@ export function createAppServices(io: CommandIo): DisposableServices {
         return { state: 'unknown', text: t`not checked`, remark: asWizardError(thrown).message };
       }
     },
+    async isUnfinished(name, kind) {
+      const { ClusterState } = await import('../../state/cluster.ts');
+      return (await new ClusterState(io.paths.state, name).operations.read()).some((each) => each.kind === kind);
+    },
     async deleteProfile(name) {
       const path = await (await store()).delete(name);
       await (await import('../../features/certs/timer.ts')).removeTimer(io, name);
@@ -161,7 +165,7 @@ async function runToOutcome(emit: Emit, run: () => Promise<RunResult>): Promise<
       import('../../frontends/text.ts'),
       import('../../frontends/run.ts'),
     ]);
-    return finish({ outcome: getFailureOutcome(error), summary: formatError(error) });
+    return { ...finish({ outcome: getFailureOutcome(error), summary: formatError(error) }), error };
   }
 }
 

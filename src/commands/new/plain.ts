@@ -7,7 +7,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { RememberedSecrets } from '../../ca/remembered-secrets.ts';
-import { replayOperation } from '../../features/replay/operations.ts';
+import { replayWithPrompts } from '../../features/replay/plain.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createPrompter, type Prompter } from '../../frontends/plain/prompter.ts';
 import { askWizardQuestions } from '../../frontends/plain/wizard.ts';
@@ -103,7 +103,7 @@ async function replayUntilDone(
   for (let mayChange = true; ; ) {
     let code: number = EXIT.ok;
     try {
-      const { outcome } = await replayOperation.perform(io, name, { ...access, downloadProblem });
+      const { outcome } = await replayWithPrompts(io, prompter, name, { ...access, downloadProblem });
       if (outcome !== 'declined') {
         if (certificates === 'renewed') await setUpTimer(io, name, access);
         return code;

@@ -3,6 +3,7 @@
 import { fillScript } from '../../base/fill-script.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { NEW_CLUSTER_RELEASE } from '../../etcd/new-cluster-release.ts';
 import { getEtcdPackages, type PackageManager } from '../../etcd/packages.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
 import type { ActionOf } from '../../plan/types.ts';
@@ -81,6 +82,10 @@ const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
     /UNTRUSTED signature|NO_PUBKEY|GPG (?:error|check FAILED)|(?<!NOSPLIT[\s\S]*)is not signed|key .*is not installed|Signature verification/i,
     t`% on the host does not trust the signature of its repositories.`,
   ],
+];
+
+/** Checked after {@link REASONS}. */
+const FETCH_FAILURES: typeof REASONS = [
   // apk continues without an index that it could not fetch, and then does not know the package.
   [
     /^(?:[EW]: Failed to fetch|(?:WARNING|ERROR): (?:fetching|updating and opening|opening)) (https?:\S+?):?(?:\s|$)/m,
@@ -95,6 +100,10 @@ const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
     t`% on the host could not fetch from its repositories because of a repository or network problem.`,
   ],
 ];
+
+/** No name server or no route, as apt, apk and dnf report it. A refused connection or an HTTP error concerns one repository only. */
+const OFFLINE =
+  /Temporary failure resolving|Could(?: not|n't) resolve|Network (?:is )?unreachable|No route to host|connection timed out|temporary error \(try again later\)|DNS lookup error|DNS: |Curl error \(28\)/i;
 
 /** Only for etcd's own packages. */
 const NO_ETCD: typeof REASONS = [
@@ -139,7 +148,9 @@ export function installPackage(context: ApplyContext, action: ActionOf<'install-
   const { manager = 'apt', packages, reinstalls } = action;
   const job: Job = { ...action, manager, packages: [...(reinstalls ? ['--reinstall'] : []), ...packages] };
   const what = t`etcd could not be installed`;
-  return runManager(context, job, { script: INSTALL[manager](true), what, reasons: NO_ETCD });
+  // In a running cluster, another source of etcd would be an upgrade.
+  const offersArchive = context.plan.state === 'new';
+  return runManager(context, job, { script: INSTALL[manager](true), what, reasons: NO_ETCD, offersArchive });
 }
 
 export function installTools(context: ApplyContext, action: ActionOf<'install-tools'>): Promise<void> {
@@ -158,9 +169,20 @@ async function runManager(
     what,
     step = 'install',
     reasons = [],
-  }: { script: string; what: string; step?: string; reasons?: typeof REASONS },
+    offersArchive = false,
+  }: { script: string; what: string; step?: string; reasons?: typeof REASONS; offersArchive?: boolean },
 ): Promise<void> {
   const { refresh = '' } = getEtcdPackages(manager) ?? {};
+  const manually = toRootCommands(getTransport(context, host), [refresh, ...commands.slice(-1)]);
+  const archive = `etcd: { install: archive, version: ${NEW_CLUSTER_RELEASE} }  # ${t`in the profile`}`;
+  const offline = {
+    what: t`no internet access, so ${what}`,
+    why: t`${manager} cannot reach its package servers.`,
+    next: offersArchive
+      ? [t`Send etcd from this computer instead:`, archive, t`Or connect the hosts to the internet.`]
+      : [t`Connect the hosts to the internet, or check their DNS and proxy settings.`],
+    ...(offersArchive && { shortcuts: { archive } }),
+  };
   await runScript(context, host, script, {
     args: packages,
     timeoutMs: 15 * 60_000,
@@ -168,7 +190,8 @@ async function runManager(
     code: 'install',
     what,
     explain: (output) => {
-      const [pattern, reason] = [...REASONS, ...reasons].find(([each]) => each.test(output)) ?? [];
+      const [pattern, reason] = [...REASONS, ...FETCH_FAILURES, ...reasons].find(([each]) => each.test(output)) ?? [];
+      if (FETCH_FAILURES.some(([each]) => each === pattern) && OFFLINE.test(output)) return offline;
       return reason?.replace('%', manager).replace('$1', () => pattern?.exec(output)?.[1] ?? '');
     },
     isProgress: (line) => {
@@ -176,6 +199,6 @@ async function runManager(
       if (blocker !== undefined) context.emit({ type: 'waiting', host, reason: t`${manager} is in use by ${blocker}` });
       return line === '@waiting';
     },
-    next: [t`Try it on the host:`, ...toRootCommands(getTransport(context, host), [refresh, ...commands.slice(-1)])],
+    next: [t`Try it on the host:`, ...manually],
   });
 }

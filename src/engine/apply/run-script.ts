@@ -1,6 +1,6 @@
 /** Runs a constant script on one host, logs its output and explains its failure. */
 
-import { WizardError } from '../../base/errors.ts';
+import { type ErrorDetails, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import type { ExecInput } from '../../hosts/transport.ts';
 import type { ApplyContext } from '../options.ts';
@@ -29,8 +29,8 @@ export async function runScript(
     step: string;
     code?: 'install' | 'remote';
     what: string;
-    /** Explains the failure from all output, in one sentence. */
-    explain?: (output: string) => string | undefined;
+    /** Explains the failure from all output, in one sentence or with details that replace the general ones. */
+    explain?: (output: string) => string | (ErrorDetails & { what: string }) | undefined;
     /** Reports the progress that a line shows. @returns true if the log needs no such line */
     isProgress?: (line: string) => boolean;
     next?: string[];
@@ -57,5 +57,7 @@ export async function runScript(
   // Lines that begin with @ are the script's own messages.
   const lines = [...splitLines(result.stdout), ...splitLines(result.stderr)];
   const evidence = lines.filter((line) => !line.startsWith('@')).slice(-12);
-  throw new WizardError(code, `${host}: ${what}.`, { host, step, why: explain?.(output), evidence, next });
+  const explained = explain?.(output);
+  const details = typeof explained === 'object' ? explained : { what, why: explained };
+  throw new WizardError(code, `${host}: ${details.what}.`, { host, step, evidence, next, ...details });
 }

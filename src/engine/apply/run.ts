@@ -147,7 +147,7 @@ async function perform(context: ApplyContext, action: Action, work: () => Promis
   const report = async (state: 'started' | 'done' | 'failed', error?: WizardError) => {
     const now = context.now();
     const elapsedMs = state === 'started' ? undefined : now - began;
-    context.emit({ type: 'action', id, host, kind, state, detail: error?.message, elapsedMs });
+    context.emit({ type: 'action', id, host, kind, state, detail: error?.withoutHost, elapsedMs });
     await context.state.journal({ at: new Date(now).toISOString(), action: id, state, code: error?.code, elapsedMs });
   };
   await report('started');

@@ -47,8 +47,8 @@ export async function setUpAlerts(context: ApplyContext, action: ActionOf<'host-
     secrets: [{ path: SECRET_FILE, content, mode: 0o600, ...ROOT }],
     script: 'watch.sh first',
     step: t`set up alerts`,
-    what: t`it cannot send alerts`,
-    next: t`The cluster is up. Fix the cause and run the same command again, or remove "notify" from the profile.`,
+    what: t`alerts could not be set up`,
+    next: t`The cluster is up. Fix the cause and try again, or turn alerts off.`,
   });
 }
 

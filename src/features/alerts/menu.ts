@@ -1,4 +1,4 @@
-import { listWays } from '../../../components/features/alerts/services.ts';
+import { describeAlerts, FINISH_SETUP, listWays } from '../../../components/features/alerts/services.ts';
 import { t } from '../../base/language.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { alertsOperation } from './operations.ts';
@@ -6,13 +6,16 @@ import { alertsOperation } from './operations.ts';
 /** Runs `notify` with a service that is chosen. */
 export async function notifyWithPrompts({ io, services, prompter }: MenuTools, name: string): Promise<void> {
   const { notify } = (await services.loadProfile(name)).profile;
-  if (notify) prompter.print(t`Alerts are sent to ${notify.to}.`);
+  const isUnfinished = await services.isUnfinished(name, 'alerts');
+  if (notify) prompter.printText(describeAlerts(notify, isUnfinished));
   const ways = listWays(name, notify);
   const choices = ways.map(({ service, title, detail }) => ({ value: service as string, label: title, detail }));
   const end = { value: 'off', label: t`Turn off`, detail: t`stop sending alerts` };
-  const all = notify ? [...choices, end] : choices;
+  const finish = { value: 'finish', label: FINISH_SETUP.title, detail: FINISH_SETUP.detail };
+  const all = notify ? [...choices, end, ...(isUnfinished ? [finish] : [])] : choices;
   const chosen = await prompter.choose(t`Which service should deliver the alerts? < to go back`, all, 'ntfy');
   if (chosen === '<') return;
+  if (chosen === finish.value) return void (await alertsOperation.run(io, name, {}));
   const way = ways.find(({ service }) => service === chosen);
   if (way?.about) prompter.printText(way.about);
   const values: string[] = [];

@@ -121,6 +121,7 @@ export const ALERTS_PLAN: JobPlan = {
     secrets: [SECRET_FILE],
   }),
   listTools: () => ['curl', 'openssl'],
+  toolsReason: t`The host checks the members with curl and openssl, whichever service delivers the alerts.`,
   check: checkAlerts,
   plan: planAlerts,
   planRemoval,

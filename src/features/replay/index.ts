@@ -15,7 +15,9 @@ export const replay: Feature = {
       key: 'a',
       title: t`Apply settings`,
       detail: t`update the hosts to match; shows the plan first`,
-      plain: ({ io }, name) => ({ run: () => replayOperation.run(io, name, {}) }),
+      plain: ({ io, prompter }, name) => ({
+        run: async () => (await import('./plain.ts')).replayWithPrompts(io, prompter, name),
+      }),
     },
   ],
   operations: {

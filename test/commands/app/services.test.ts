@@ -226,9 +226,13 @@ describe('a run', () => {
       await failing(new WizardError('state', 'It broke.', { why: 'It was old.', next: ['mend it'] })),
       await failing(new WizardError('interrupted', 'Stopped.')),
       await failing(new WizardError('waiting', 'Not signed yet.')),
-    ]).toEqual([
+    ]).toMatchObject([
       { outcome: 'nothing-to-do', summary: ['No member of lab has much space to reclaim.'] },
-      { outcome: 'failed', summary: ['✗ It broke.', '  It was old.', '  Next:', '    mend it'] },
+      {
+        outcome: 'failed',
+        summary: ['✗ It broke.', '  It was old.', '  Next:', '    mend it'],
+        error: { why: 'It was old.' },
+      },
       { outcome: 'interrupted', summary: ['✗ Stopped.'] },
       { outcome: 'waiting', summary: ['✗ Not signed yet.'] },
     ]);

@@ -6,7 +6,7 @@ import { installPackage } from '../../../src/engine/apply/package.ts';
 import { type ApplyContext, REPLAY } from '../../../src/engine/options.ts';
 import type { ExecOptions, Transport } from '../../../src/hosts/transport.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
-import type { ActionOf } from '../../../src/plan/types.ts';
+import type { ActionOf, Plan } from '../../../src/plan/types.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
 
@@ -29,6 +29,7 @@ async function install(
     profile: profileOf({}),
     touched: new Set<string>(),
     operation: REPLAY,
+    plan: { state: 'new' } as Plan,
     transports: new Map([['pi1', fakeTransport('pi1', answer, { privilege })]]),
     emit: (event) => void events.push(event),
     signal: new AbortController().signal,
@@ -95,6 +96,16 @@ it.each<[Install['manager'], string, RegExp]>([
   [undefined, 'E: Unable to locate package etcd-server\n', /not in the host’s apt sources/],
 ])('a failed installation by %s has the reason for the output %j', async (manager, output, why) => {
   expect((await install(manager, output)).error.why).toMatch(why);
+});
+
+it.each<[Install['manager'], string]>([
+  [undefined, "E: Failed to fetch http://mirror.test/etcd.deb  Temporary failure resolving 'mirror.test'\n"],
+  ['apk', `WARNING: updating and opening https://mirror.test/main: temporary error (try again later)\n${NOTHING}`],
+  ['dnf', "Curl error (6): Couldn't resolve host name\nError: Failed to download metadata for repo 'lab'\n"],
+])('a host without internet access is offered the release archive: %s', async (manager, output) => {
+  const { error } = await install(manager, output);
+  expect(error.message).toBe('pi1: no internet access, so etcd could not be installed.');
+  expect(error.next).toContain(error.shortcuts.archive);
 });
 
 it.each<[Install['manager'], string, string]>([

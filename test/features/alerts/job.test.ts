@@ -34,9 +34,9 @@ it('a host whose test message fails names the last line of the script’s output
   await expect(
     setUp(setUpAlerts, {}, { notifySecret: '', transports: new Map([['pi1', host]]) }),
   ).rejects.toMatchObject({
-    message: expect.stringContaining('it cannot send alerts'),
+    message: expect.stringContaining('alerts could not be set up'),
     why: expect.stringContaining('It is refused.'),
-    next: expect.arrayContaining([expect.stringContaining('remove "notify" from the profile')]),
+    next: expect.arrayContaining([expect.stringContaining('turn alerts off')]),
   });
 });
 

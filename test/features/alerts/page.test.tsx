@@ -37,6 +37,22 @@ describe('the alerts page', () => {
     expect(screen.operations()).toEqual([]);
   });
 
+  test('does not claim that alerts work after a failed setup, and finishes it', async () => {
+    const loadProfile: AppServices['loadProfile'] = async (name) => {
+      const loaded = await fakeServices({ pace: 1 }).loadProfile(name);
+      return { ...loaded, profile: { ...loaded.profile, notify: { to: 'command:/bin/tell', language: 'en' } } };
+    };
+    const screen = await openCluster(
+      { services: { loadProfile, isUnfinished: async () => true } },
+      ...toEntry('notify'),
+    );
+    await screen.fits('❯ Finish setup');
+    expect(screen.words()).toContain('Alerts to command:/bin/tell are not working yet');
+    await screen.press(KEY.enter);
+    await screen.shows('Plan for homelab');
+    expect(screen.operations()).toEqual([{ kind: 'replay' }]);
+  });
+
   test('fills in the present service, and turns alerts off', async () => {
     const fake = fakeServices({ pace: 1 });
     const loadProfile: AppServices['loadProfile'] = async (name) => {

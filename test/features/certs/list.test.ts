@@ -57,7 +57,7 @@ it('writes no reminder for a cluster without certificates', async () => {
   const { code, stderr } = await cluster.run([...LIST.split(' '), '--ics', 'etcd.ics']);
   expect([code, stderr]).toEqual([
     1,
-    '✗ lab has no certificates yet.\n  Next:\n    Run a replay to issue them:\n    etcd-wizard replay ./lab.yaml\n',
+    '✗ lab has no certificates yet.\n  Next:\n    Run a replay to issue them:\n      etcd-wizard replay ./lab.yaml\n',
   ]);
 });
 

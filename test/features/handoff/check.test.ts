@@ -20,9 +20,7 @@ certificates: { clients: [{ commonName: root }, { commonName: patroni, anonymous
 it('installs on no host while one refuses the login', async () => {
   cluster.hosts.pi2.refusesLogins = true;
   const shown = await cluster.show('handoff etcdctl ./lab.yaml --install --accept-new-host-keys --yes');
-  expect(shown).toMatch(
-    /\n✗ pi2, logging in: pi2 \(10\.0\.11\.2:SSH\) denied the login for USER\.\n.*\n--- exit 1\n$/s,
-  );
+  expect(shown).toMatch(/\n✗ pi2 \(10\.0\.11\.2:SSH\) denied the login for USER\.\n.*\n--- exit 1\n$/s);
   expect(shown).not.toContain('--- on the hosts');
 });
 

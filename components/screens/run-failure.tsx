@@ -1,0 +1,106 @@
+/** A run that failed or stopped: its errors and the keys that lead on from there. */
+
+import { type ReactNode, useState } from 'react';
+import type { WizardError } from '../../src/base/errors.ts';
+import { t } from '../../src/base/language.ts';
+import type { Nested } from '../../src/base/nested.ts';
+import { formatPlace } from '../../src/plan/groups.ts';
+import type { QuestionId } from '../../src/wizard/types.ts';
+import { useFailure } from '../failure.ts';
+import type { Binding } from '../keys.tsx';
+import { BLANK, type Line, line, notice, paragraph, type Rows, width } from '../lines.ts';
+import type { RunResult } from '../services.ts';
+import { ArchiveScreen, type ArchiveScreenProps } from './archive-screen.tsx';
+import type { HostRow, LogEntry } from './run-progress.ts';
+
+/** After these outcomes the run can be repeated. */
+const RETRYABLE: readonly RunResult['outcome'][] = ['failed', 'interrupted', 'waiting'];
+
+/** The errors of single hosts, shown until the run ends with its full error. */
+export function renderHostFailures(hosts: readonly HostRow[], cells: number): Rows {
+  const failures = hosts.filter((row) => row.failed !== undefined);
+  const rows = failures.map(({ host, failed }) => notice('bad', `${formatPlace(host)}: ${failed}`, cells - 2));
+  return failures.length > 0 && [BLANK, rows];
+}
+
+/** Adds the raw output of an error that no command of the run has printed, such as the members' logs. */
+export function addEvidence(log: readonly LogEntry[], error: WizardError | undefined): LogEntry[] {
+  const logged = new Set(log.map((entry) => entry.line));
+  const missing = (error?.evidence ?? []).filter((text) => !logged.has(text.trimEnd()));
+  return [...log, ...missing.map((text): LogEntry => ({ host: error?.host ?? '', stream: 'stderr', line: text }))];
+}
+
+/** Keeps lines that fit, so that commands can be copied. Longer ones wrap with their own indent. */
+export function renderSummary(summary: readonly string[], columns: number): Line[] {
+  return summary.flatMap((text) => {
+    const indent = 3 + (text.length - text.trimStart().length);
+    return width(text) + 3 <= columns ? [line('   ', text)] : paragraph(text.trim(), columns - 1, { indent });
+  });
+}
+
+export interface FailureActions {
+  /** Called after the user has seen the result. @param change question that the user wants to go back to */
+  onDone(result: RunResult, change?: QuestionId): void;
+  /** The user may change the profile as long as nothing was done. */
+  canChange?: boolean;
+  /** Resumes after a failure or a stop; absent if that is not possible. */
+  onRetry?(): void;
+  /** Runs again with a changed profile; absent if this run cannot change the source of etcd. */
+  onArchive?: ArchiveScreenProps['onDone'] | undefined;
+}
+
+interface RunFailure {
+  rows: Rows;
+  /** Absent unless the run has ended without finishing. */
+  bindings?: Nested<Binding>;
+  /** Covers the run while the user answers a question about the way out. */
+  page?: ReactNode;
+}
+
+/** @param isUnchanged the run has not changed any host */
+export function useRunFailure(
+  { title, onDone, onRetry, onArchive, canChange }: FailureActions & { title: string },
+  result: RunResult | undefined,
+  isUnchanged: boolean,
+  cells: number,
+): RunFailure {
+  const [asksArchive, askArchive] = useState(false);
+  const retry = onRetry !== undefined && {
+    keys: ['enter', 'r'],
+    hint: isUnchanged ? t`check again` : t`resume`,
+    help: isUnchanged ? t`check again` : t`resume the run`,
+    run: onRetry,
+  };
+  const archive = onArchive !== undefined &&
+    result?.error?.shortcuts.archive !== undefined && {
+      keys: ['i'],
+      hint: t`install from here`,
+      help: t`use a release archive (download or file)`,
+      run: () => askArchive(true),
+    };
+  const { rows, bindings } = useFailure(result?.error, cells, { retry, archive });
+  if (result === undefined || !RETRYABLE.includes(result.outcome)) return { rows: [] };
+  return {
+    rows: result.error === undefined ? renderSummary(result.summary, cells) : rows,
+    bindings: [
+      archive,
+      retry,
+      bindings,
+      canChange &&
+        isUnchanged && {
+          keys: ['c', 'e'],
+          hint: t`settings`,
+          help: t`change the name, DNS names, etcd version and more`,
+          run: () => onDone(result, 'review'),
+        },
+      {
+        // Enter never leaves an unfinished run.
+        keys: retry ? ['escape', 'q'] : ['enter', 'q', 'escape'],
+        hint: t`exit`,
+        run: () => onDone(result),
+      },
+    ],
+    ...(asksArchive &&
+      onArchive && { page: <ArchiveScreen name={title} onDone={onArchive} onBack={() => askArchive(false)} /> }),
+  };
+}

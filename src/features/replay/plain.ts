@@ -1,0 +1,47 @@
+/** A replay in the plain-text wizard and menu, with the same way out as the app if the hosts cannot get etcd. */
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { Prompter } from '../../frontends/plain/prompter.ts';
+import type { RunEnd } from '../../frontends/run-types.ts';
+import { formatError } from '../../frontends/text.ts';
+import { validateArchives } from '../../wizard/archives.ts';
+import { SEND_ARCHIVE, withArchives } from '../../wizard/send-archive.ts';
+import { replayOperation, settingsOperation } from './operations.ts';
+import type { SettingsOptions } from './settings.ts';
+
+/** @throws WizardError of the last run */
+export async function replayWithPrompts(
+  io: CommandIo,
+  prompter: Prompter,
+  name: string,
+  access: Parameters<typeof replayOperation.perform>[2] = {},
+): Promise<RunEnd> {
+  for (let change: SettingsOptions | undefined; ; ) {
+    try {
+      return await (change
+        ? settingsOperation.perform(io, name, { ...access, ...change })
+        : replayOperation.perform(io, name, access));
+    } catch (error) {
+      // Scripts that pipe their answers are asked nothing more.
+      if (!io.interactive || !(error instanceof WizardError) || error.shortcuts.archive === undefined) throw error;
+      prompter.print('', ...formatError(new WizardError(error.code, error.headline), prompter.cells));
+      change = await askForArchive(prompter);
+      if (change === undefined) throw error;
+    }
+  }
+}
+
+/** @returns undefined if the user declines */
+async function askForArchive(prompter: Prompter): Promise<SettingsOptions | undefined> {
+  const { description, hint, label, version } = SEND_ARCHIVE;
+  if (!(await prompter.confirm(t`Send etcd from this computer instead?`, true))) return undefined;
+  prompter.printText(`${description} ${hint}`);
+  for (;;) {
+    const text = (await prompter.text(`${label} [${version}]: `)) || version;
+    if (text === '<') return undefined;
+    const problem = validateArchives(text);
+    if (problem === undefined) return { apply: (file) => withArchives(file, text) };
+    prompter.printText(`✗ ${problem}`);
+  }
+}

@@ -1,0 +1,63 @@
+/** A failure leads with its cause, and its next steps are keys. */
+
+import { expect, test, vi } from 'vitest';
+import type { AppServices } from '../../components/services.ts';
+import { type ErrorDetails, WizardError } from '../../src/base/errors.ts';
+import { CLUSTER } from '../terminal/fixtures/cluster.ts';
+import { openCluster } from './cluster-page.ts';
+import { KEY } from './draw.tsx';
+
+const REPLAY = 'etcd-wizard replay homelab';
+
+async function failReplay(details: ErrorDetails) {
+  const error = new WizardError('install', 'pi1, pi2: it failed.', { host: 'pi1', ...details });
+  const operate = vi.fn<AppServices['operate']>(async (_name, _operation, { emit }) => {
+    emit({ type: 'finished', outcome: 'failed', elapsedMs: 1, summary: [] });
+    return { outcome: 'failed', summary: [error.message], error };
+  });
+  const screen = await openCluster({ services: { operate } }, 'a');
+  await screen.shows('✗ pi1, pi2: it failed.');
+  return { ...screen, operate };
+}
+
+test('shows keys instead of the commands that the app can run, and raw output only on l', async () => {
+  const screen = await failReplay({
+    why: 'The disk is full.',
+    next: ['Check it on the host:', 'df -h', 'Find the cause:', 'etcd-wizard doctor homelab', 'To resume:', REPLAY],
+    shortcuts: { retry: REPLAY },
+    evidence: ['write error 28'],
+  });
+  await screen.matchesSnapshot('The disk is full.');
+  expect(screen.text()).not.toMatch(/etcd-wizard (doctor|replay)|write error/);
+  await screen.press('l');
+  await screen.shows('write error 28');
+  await screen.press(KEY.escape, 'd');
+  await vi.waitFor(() => expect(screen.text()).not.toContain('it failed'));
+});
+
+test('keeps a command that no key replaces', async () => {
+  const screen = await failReplay({ next: [`${REPLAY} --take-over pi1`, 'etcd-wizard doctor ./other.yaml'] });
+  expect(screen.text()).toMatch(/--take-over pi1\n.*doctor \.\/other\.yaml/);
+});
+
+test.each([
+  ['3.5.33', { version: '3.5.33' }],
+  [
+    '/srv/etcd-v3.5.33-linux-arm64.tar.gz',
+    { archives: [{ arch: 'arm64', path: '/srv/etcd-v3.5.33-linux-arm64.tar.gz' }] },
+  ],
+])('sends the release %s to hosts that cannot install the package', async (typed, etcd) => {
+  const archive = 'etcd: { install: archive }';
+  const screen = await failReplay({ next: [archive], shortcuts: { archive } });
+  await screen.press('i');
+  await screen.fits('Version or file');
+  await screen.press(KEY.clear, 'latest', KEY.enter);
+  await screen.shows('✗');
+  await screen.press(KEY.clear, typed, KEY.enter);
+  await screen.shows('it failed');
+  const operation = screen.operate.mock.lastCall?.[1];
+  expect(operation?.kind === 'settings' && operation.apply(CLUSTER).etcd).toMatchObject({
+    install: 'archive',
+    ...etcd,
+  });
+});
