@@ -96,9 +96,10 @@ export function followRun(name: string, options: RunOptions, { outcome }: RunRes
       pane: pane && { ...pane, isFaultRevealed: pane.isFaultRevealed || outcome === 'healthy' },
     };
   }
-  const isAboutCertificates = renew !== undefined || operation?.kind === 'rotate-ca' || operation?.kind === 'revoke';
+  // The pages of certificates and members show the result themselves.
+  const returnsToPage = renew !== undefined || ['rotate-ca', 'revoke', 'members'].includes(operation?.kind ?? '');
   const hasLeftPage = leaveAfter || operation?.kind === 'settings';
-  if (!isAboutCertificates && (outcome === 'healthy' || (outcome === 'nothing-to-do' && hasLeftPage)))
+  if (!returnsToPage && (outcome === 'healthy' || (outcome === 'nothing-to-do' && hasLeftPage)))
     return { to: 'health', name, leaveAfter };
   if (outcome === 'removed') return { to: 'home' };
   if (outcome !== 'declined') return { to: 'back' };

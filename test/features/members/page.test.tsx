@@ -67,6 +67,16 @@ describe('the members page', () => {
     expect(operate.mock.calls[1]?.[1]).not.toHaveProperty('edit.dnsName');
   });
 
+  test('opens again after a member was added', async () => {
+    const operate = vi.fn<AppServices['operate']>(async () => ({ outcome: 'healthy', summary: [] }));
+    const screen = await openCluster({ services: { operate } }, 'm');
+    await screen.shows('● leader');
+    await screen.press('a', 'pi@10.0.41.1', KEY.enter);
+    await screen.shows('⏎ continue');
+    await screen.press(KEY.enter);
+    await screen.shows('x remove');
+  });
+
   test('opens the details of the selected member on Enter', async () => {
     const screen = await openCluster({}, 'm');
     await screen.shows('● leader');
