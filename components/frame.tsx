@@ -29,8 +29,11 @@ export interface FrameProps {
   title: Rows;
   /** Stays above the scrolling body. */
   head?: Rows;
-  /** Scrolls if it is too tall. The selected entry, or the field with the cursor, stays visible. */
-  body: Rows;
+  /**
+   * Scrolls if it is too tall. The selected entry, or the field with the cursor, stays visible. A function gets the
+   * number of rows that it may fill.
+   */
+  body: Rows | ((height: number) => Rows);
   /** A body without an entry or a field follows its end instead of starting at the top. */
   followsEnd?: boolean;
   /** Starts at the top and follows the selected entry only after it moves. */
@@ -81,9 +84,10 @@ export function Frame(props: FrameProps): ReactNode {
   const terminal = useTerminal();
   const keys = useKeyMap();
   const active = keys.help ?? keys.bindings();
-  const bindings = terminal.hasUnicode ? active : active.map(spellKey);
+  const spell: typeof spellKey = terminal.hasUnicode ? (binding) => binding : spellKey;
+  const bindings = active.map(spell);
   const { body, head, tail, message, followsEnd, isFinal }: Omit<FrameProps, 'title'> = keys.help
-    ? { body: renderHelp(bindings, columns, props.about) }
+    ? { body: renderHelp(active, columns, spell, props.about) }
     : props;
 
   const budget = terminal.isFullScreen ? rows : Math.max(1, rows - 1);
@@ -107,12 +111,17 @@ export function Frame(props: FrameProps): ReactNode {
           keys.changed();
         },
       },
-      { keys: ['ctrl-l'], run: terminal.repaint },
+      { keys: ['ctrl-l'], help: t`redraw the screen`, run: terminal.repaint },
     ],
     { level: LEVEL.help },
   );
   const height = Math.max(1, budget - above.length - below.length - 1 - footer.length);
-  const visible = useScroll(flatten(body), height, followsEnd, props.startsAtTop);
+  const visible = useScroll(
+    flatten(typeof body === 'function' ? body(height) : body),
+    height,
+    followsEnd,
+    props.startsAtTop,
+  );
 
   const used = above.length + visible.length + below.length + 1 + footer.length;
   const spare = terminal.isFullScreen ? Math.max(0, budget - used) : 0;

@@ -13,10 +13,28 @@ import { t } from '../src/base/language.ts';
 import { flatten, type Nested } from '../src/base/nested.ts';
 import { type Key, type KeyName, useKeys } from '../src/terminal/ink.ts';
 
-export interface Binding {
-  /** Key names or single characters. The first one is shown. `paste` receives pasted text where no field does. */
+/** Keys that only move around. The help explains them once for all screens. */
+const MOVEMENT_KEYS = [
+  'up',
+  'down',
+  'left',
+  'right',
+  'home',
+  'end',
+  'page-up',
+  'page-down',
+  'tab',
+  'shift-tab',
+] as const;
+export const isMovementKey = (key: string): boolean => MOVEMENT_KEYS.some((each) => each === key);
+
+interface BindingFields {
+  /**
+   * Key names or single characters. The footer shows the first one, the help all of them. `paste` receives pasted
+   * text where no field does.
+   */
   keys: readonly (KeyName | string)[];
-  /** A word or two for the footer. Absent: the key works but is not listed there. */
+  /** A word or two for the footer. */
   hint?: string;
   /** A sentence for the help. */
   help?: string;
@@ -24,6 +42,10 @@ export interface Binding {
   label?: string;
   run(pasted?: string): void;
 }
+
+/** Every key that does more than move around has to be listed in the footer or in the help. */
+export type Binding = BindingFields &
+  ({ hint: string } | { help: string } | { keys: readonly ((typeof MOVEMENT_KEYS)[number] | 'paste')[] });
 
 /** Higher levels receive keys first. The footer uses the same order. */
 export const LEVEL = { help: -2, seldom: -1, app: 0, screen: 1, widget: 2, question: 3 } as const;
@@ -84,19 +106,20 @@ export class KeyMap {
   /** Bindings that work now, for footer and help. */
   bindings(): Binding[] {
     const typing = this.isTyping;
-    const seen = new Set<string>();
-    return (
-      this.#active()
-        .flatMap((layer) => layer.bindings)
-        // Letters are text here, so only the binding's other keys work.
-        .map((binding) => (typing ? { ...binding, keys: binding.keys.filter((key) => [...key].length > 1) } : binding))
-        .filter((binding) => {
-          const key = binding.keys[0] ?? '';
-          if (key === '' || seen.has(key)) return false;
-          seen.add(key);
-          return true;
-        })
-    );
+    const taken = new Set<string>();
+    return this.#active()
+      .flatMap((layer) => layer.bindings)
+      .flatMap((binding): Binding[] => {
+        // Letters are text in a field, so only the binding's other keys work.
+        const usable = binding.keys.filter((key) => !typing || [...key].length > 1);
+        const keys = usable.filter((key) => !taken.has(key));
+        for (const key of keys) taken.add(key);
+        if (keys.length === 0) return [];
+        if (keys[0] === usable[0]) return [{ ...binding, keys } as Binding];
+        // Another binding has taken its main key. The remaining keys still work, so the help lists them.
+        const help = binding.help ?? binding.hint;
+        return help === undefined ? [] : [{ keys, help, run: binding.run }];
+      });
   }
 
   dispatch(key: Key): void {
@@ -191,13 +214,13 @@ const KEY_NAMES: Record<string, string> = {
 };
 
 /** The key's name in the footer. */
-export const formatKey = ({ keys: [key = ''], label }: Binding): string =>
+export const formatKey = ({ keys: [key = ''], label }: Pick<Binding, 'keys' | 'label'>): string =>
   label ?? KEY_NAMES[key] ?? key.replace(/^ctrl-(.)$/, (_, letter: string) => `^${letter.toUpperCase()}`);
 
 const ASCII_NAMES: Record<string, string> = { '⏎': 'enter', '↑↓': 'up/down', '←→': 'left/right' };
 
 /** Names the key in words, for terminals that only show ASCII. */
-export const spellKey = (binding: Binding): Binding => ({
+export const spellKey = <Named extends Pick<Binding, 'keys' | 'label'>>(binding: Named): Named => ({
   ...binding,
   label: ASCII_NAMES[formatKey(binding)] ?? formatKey(binding),
 });

@@ -81,6 +81,7 @@ export async function runCommandLine({ argv, environment, ...streams }: Invocati
     interactive: stdin.isTTY === true && stdout.isTTY === true,
     who: getLockOwner(),
     features: FEATURE_HOOKS,
+    runCommand: async (args) => (await import('./commands/program.ts')).runProgram(args, () => makeIo(flags)),
     version: VERSION,
     program: isSea() ? [process.execPath] : process.argv.slice(0, 2),
   });

@@ -85,6 +85,7 @@ export function DoctorPaste({
     {
       keys: ['enter'],
       hint: isEmpty && !mayBeEmpty ? undefined : verb,
+      help: verb,
       run: () => {
         clearTimeout(waiting.current);
         waiting.current = setTimeout(() => {

@@ -10,6 +10,7 @@ import {
   BLANK,
   bad,
   bold,
+  cut,
   dim,
   justify,
   type Line,
@@ -49,19 +50,19 @@ export interface HealthView {
   cells: number;
 }
 
-/** Uses two lines in a narrow window, whatever the state is. */
-export function renderHealthTitle({ title, health, cells, paused, time }: HealthView): Line[] {
-  if (health === undefined) return [line(bold(title), '  ', dim(t`checking every endpoint…`))];
-  const name = line(bold(title), '  ', { ...renderState(health), bold: true });
-  const left = line(name, '   ', health.quorum);
+/** Always one line. The term, the time and the leader are dropped in this order; the table also shows the leader. */
+export function renderHealthTitle({ title, health, cells, paused, time }: HealthView): Line {
+  const name = cut(line(bold(title)), Math.floor(cells / 3));
+  if (health === undefined) return cut(line(name, '  ', dim(t`checking every endpoint…`)), cells - 2);
+  const quorum = { ...span(health.quorum), short: health.quorum.replace(/\s?[,;:，；：].*/, '') };
+  const left = line(name, '  ', { ...renderState(health), bold: true }, '   ', quorum);
   const leader = line(health.leader === undefined ? warn(t`no leader`) : t`leader ${health.leader}`);
   const term = line(health.term !== undefined && t`   term ${health.term}`);
   const when = line(paused ? warn(t`paused`) : dim(time));
-  const right = line(leader, term, '   ', when);
-  if (width(left) + 2 + width(right) <= cells - 2) return [justify(left, right, cells - 2)];
-  if (width(left) <= cells - 2) return [left, right];
-  const below = line(health.quorum, '   ', leader);
-  return [justify(name, when, cells - 2), width(below) + width(term) <= cells - 2 ? line(below, term) : below];
+  const choices = [line(leader, term, '   ', when), line(leader, '   ', when), ...(paused ? [when] : [leader])];
+  const right = choices.find((each) => width(left) + 2 + width(each) <= cells - 2);
+  if (right !== undefined) return justify(left, right, cells - 2);
+  return paused ? justify(cut(left, cells - 4 - width(when)), when, cells - 2) : cut(left, cells - 1);
 }
 
 const DOWN = t`✗ down`;
@@ -184,9 +185,6 @@ function renderWarnings({ members, remarks, state, release }: ClusterHealth, cel
     release === undefined && remarks.length === 0 && members.every((member) => listWarnings(member).length === 0);
   return isFine ? [BLANK, line('   ', ok(t`✓ no problems`))] : (lines.length > 0 || release) && [BLANK, lines];
 }
-
-export const isFullyHealthy = ({ state, remarks, members }: ClusterHealth): boolean =>
-  state === 'healthy' && remarks.length === 0 && members.every((member) => listWarnings(member).length === 0);
 
 export const renderMemberTitle = ({ chosen, health }: HealthView, member: MemberHealth): Line =>
   line(' ', bold(member.name), '   ', renderRole(member), dim(t`   ${chosen + 1} of ${health?.members.length ?? 1}`));

@@ -10,14 +10,7 @@ import { type Binding, useBindings } from '../keys.tsx';
 import { BLANK, paragraph, type Rows } from '../lines.ts';
 import { useLatest } from '../use-latest.ts';
 import { useSelect } from '../widgets/select.ts';
-import {
-  type HealthView,
-  HISTORY,
-  isFullyHealthy,
-  renderHealthBody,
-  renderHealthTitle,
-  renderMemberTitle,
-} from './health-lines.ts';
+import { type HealthView, HISTORY, renderHealthBody, renderHealthTitle, renderMemberTitle } from './health-lines.ts';
 import { renderMember } from './member-lines.ts';
 
 /** Polling intervals for + and −, in milliseconds. */
@@ -54,7 +47,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
   const { source, interval, onQuit, isLast = true, onHome, onDiagnose, onAction, isFaultRevealed, onReveal } = props;
   const { columns } = useWindowSize();
   const [open, setOpen] = useState(props.member !== undefined);
-  const [isFinal, quit] = useFinalFrame(onQuit);
+  const [isFinal, leave] = useFinalFrame();
   const polling = useHealth(source, interval);
   const { health, history, paused } = polling;
   const members = health?.members ?? [];
@@ -78,16 +71,14 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
         run: () => turn(-1),
       },
       { keys: ['right', 'tab'], run: () => turn(1) },
-      { keys: ['escape', 'backspace', 'enter'], label: 'esc', hint: t`overview`, run: () => setOpen(false) },
+      { keys: ['escape', 'enter'], hint: t`overview`, run: () => setOpen(false) },
     ],
-    onDiagnose !== undefined &&
-      health !== undefined &&
-      (source.tried !== undefined || !isFullyHealthy(health)) && {
-        keys: ['d'],
-        hint: t`diagnose`,
-        help: t`find the cause of a problem, with evidence`,
-        run: onDiagnose,
-      },
+    onDiagnose !== undefined && {
+      keys: ['d'],
+      hint: t`diagnose`,
+      help: t`find the cause of a problem, with evidence`,
+      run: () => leave(onDiagnose),
+    },
     onAction !== undefined &&
       buildActionBindings(props.actions ?? [], onAction, columns < NARROW ? 4 : MAIN_ACTIONS.length),
     source.tried?.fault !== undefined &&
@@ -105,7 +96,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     {
       keys: isOpen ? ['q'] : isLast ? ['q', 'escape'] : ['escape', 'q'],
       hint: isLast ? t`quit` : t`back`,
-      run: quit,
+      run: () => leave(onQuit),
     },
   ]);
   const at = member?.sample.at;
@@ -157,8 +148,8 @@ function buildActionBindings(actions: readonly ClusterAction[], run: (id: string
     const { key, title, detail } = actions.find((each) => each.id === id) ?? {};
     return key === undefined ? [] : [{ keys: [key], hint, help: `${title}: ${detail}`, run: () => run(id) }];
   };
-  // The first binding of a key is the one that counts.
-  const others = actions.filter(({ id }) => id !== 'health' && id !== 'diagnose');
+  // The first binding of a key is the one that counts. Beside a selected member, x would read as "remove the member".
+  const others = actions.filter(({ id }) => !['health', 'diagnose', 'delete'].includes(id));
   return [
     ...MAIN_ACTIONS.flatMap(([id, hint], index) => toBinding(id, index < hinted ? hint : undefined)),
     { keys: ['o'], hint: t`more`, help: t`all actions for this cluster`, run: () => run('more') },
@@ -183,23 +174,24 @@ function buildPollingBindings(polling: ReturnType<typeof useHealth>, hasHints: b
     },
     {
       keys: ['+', '='],
-      label: `+ –`,
+      label: '+ –',
       hint: hasHints ? t`every ${every / 1000} s` : undefined,
-      help: t`update less or more often (1 s to 60 s)`,
+      help: t`update less often (up to every 60 s)`,
       run: () => setEvery(INTERVALS.find((each) => each > every) ?? every),
     },
-    { keys: ['-', '_', '−'], run: () => setEvery(INTERVALS.findLast((each) => each < every) ?? every) },
+    {
+      keys: ['-'],
+      help: t`update more often (up to every second)`,
+      run: () => setEvery(INTERVALS.findLast((each) => each < every) ?? every),
+    },
   ];
 }
 
-/** The last frame may stay in the terminal, so it is drawn without keys before `onQuit` is called. */
-function useFinalFrame(onQuit: () => void): [isFinal: boolean, quit: () => void] {
-  const [isFinal, setFinal] = useState(false);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: runs once
-  useEffect(() => {
-    if (isFinal) onQuit();
-  }, [isFinal]);
-  return [isFinal, () => setFinal(true)];
+/** The last frame may stay in the terminal, so it is drawn without keys before the pane is left. */
+function useFinalFrame(): [isFinal: boolean, leave: (next: () => void) => void] {
+  const [next, setNext] = useState<() => void>();
+  useEffect(() => void next?.(), [next]);
+  return [next !== undefined, (chosen) => setNext(() => chosen)];
 }
 
 /** Polls at once and then at the interval. Waits for each sample, so that slow endpoints only reduce the rate. */

@@ -64,7 +64,7 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
               help: t`apply these changes to the hosts`,
               run: () => answer(true),
             },
-          entries.length > 0 && { keys: ['d'], run: open },
+          entries.length > 0 && { keys: ['d'], help: t`show the details of the selected line`, run: open },
           onChange === undefined && { keys: ['escape', 'n', 'q'], hint: t`cancel`, run: decline },
           onChange !== undefined && [
             toSettings,

@@ -63,7 +63,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
   }, [result]);
   useBindings(
     [
-      isLogShown && { keys: ['escape'], run: () => showLog(false) },
+      isLogShown && { keys: ['escape'], help: t`close the log`, run: () => showLog(false) },
       result === undefined &&
         !isStopping && [
           {

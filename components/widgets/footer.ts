@@ -1,7 +1,7 @@
 /** Renders footer and help from the active bindings. */
 
 import { t } from '../../src/base/language.ts';
-import { type Binding, formatKey } from '../keys.tsx';
+import { type Binding, formatKey, isMovementKey, type spellKey } from '../keys.tsx';
 import { accent, bold, dim, fitWidth, type Line, line, paragraph, toText, width } from '../lines.ts';
 
 /** If not all hints fit, the last one stays: it opens the help or quits. The help key never gets a row to itself. */
@@ -32,21 +32,33 @@ function packRows(bindings: readonly Binding[], columns: number, gap: string): B
   return rows;
 }
 
-export function renderHelp(bindings: readonly Binding[], columns: number, about?: string): Line[] {
-  const stop: Binding = {
-    keys: ['ctrl-c'],
-    help: t`stop; press again to quit immediately (^C is Ctrl-C)`,
-    run: () => {},
-  };
-  const shown = [...bindings.filter(({ hint, help }) => hint !== undefined || help !== undefined), stop];
-  const label = Math.max(0, ...shown.map((binding) => width(formatKey(binding))));
+/** @param spell names a key for this terminal */
+export function renderHelp(
+  bindings: readonly Binding[],
+  columns: number,
+  spell: typeof spellKey,
+  about?: string,
+): Line[] {
+  const entries = bindings.flatMap((binding) => {
+    const text = binding.help ?? binding.hint;
+    const [first = '', ...others] = binding.keys;
+    // Only a pair of arrows shares an entry.
+    const names = [first, ...others.filter((key) => !isMovementKey(key))].map((key) =>
+      formatKey(spell({ keys: [key], label: isMovementKey(key) ? binding.label : undefined })),
+    );
+    return text === undefined ? [] : [{ name: names.join(' '), text }];
+  });
+  entries.push({ name: '^C', text: t`stop; press again to quit immediately (^C is Ctrl-C)` });
+  const label = Math.max(0, ...entries.map(({ name }) => width(name)));
+  const movement = t`Tab, Home, End and the vi keys (h j k l g G) also move around, unless they are listed above.`;
   return [
     line(' ', bold(t`Keyboard shortcuts`)),
-    ...shown.flatMap((binding) =>
-      paragraph(binding.help ?? binding.hint ?? '', columns - 1, { indent: label + 6 }).map((each, row) =>
-        row > 0 ? each : line('   ', fitWidth(accent(formatKey(binding)), label + 3), toText(each).trimStart()),
+    ...entries.flatMap(({ name, text }) =>
+      paragraph(text, columns - 1, { indent: label + 6 }).map((each, row) =>
+        row > 0 ? each : line('   ', fitWidth(accent(name), label + 3), toText(each).trimStart()),
       ),
     ),
+    ...paragraph(movement, columns - 1, { indent: 3, role: 'dim' }),
     ...(about === undefined ? [] : [line(), ...paragraph(about, columns - 2, { indent: 1 })]),
   ];
 }

@@ -32,6 +32,7 @@ export function useSelect({
   const setIndex = onMove ?? keep;
   const index = Math.max(0, Math.min(given ?? kept, count - 1));
   const move = (by: 1 | -1) => setIndex((index + by + count) % count);
+  const hint = typeof verb === 'string' ? verb : verb(index);
   useBindings(
     [
       {
@@ -44,7 +45,7 @@ export function useSelect({
       { keys: ['down', 'tab'], run: () => move(1) },
       { keys: ['home'], run: () => setIndex(0) },
       { keys: ['end'], run: () => setIndex(count - 1) },
-      { keys: ['enter'], hint: typeof verb === 'string' ? verb : verb(index), run: () => onChoose(index) },
+      hint !== undefined && { keys: ['enter'], hint, run: () => onChoose(index) },
     ],
     { level, active: active && count > 0 },
   );

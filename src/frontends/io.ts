@@ -67,6 +67,8 @@ export interface CommandIo {
   remembered?: RememberedSecrets;
   /** Aborted by the first Ctrl-C, SIGTERM or SIGHUP. */
   signal: AbortSignal;
+  /** Runs another command of this program with the same global flags. @returns its exit code */
+  runCommand?(args: readonly string[]): Promise<number>;
   /** Identifies the owner of a lock on a host to other users. */
   who: { user: string; pid: number };
   features?: FeatureHooks;

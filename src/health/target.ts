@@ -11,7 +11,7 @@ import { parseCertificates } from '../pki/certificate.ts';
 import { hasMatchingKey, readPrivateKey } from '../pki/private-key.ts';
 import type { TlsCredentials } from '../pki/types.ts';
 import { readSystemCas } from '../state/system-cas.ts';
-import type { Endpoint } from './types.ts';
+import { DEFAULT_ENDPOINT, type Endpoint } from './types.ts';
 
 /** Values of the flags; what is absent comes from the environment. */
 export interface TargetFlags {
@@ -42,7 +42,7 @@ export async function readTarget(
   };
   const secure = [given.cacert, given.cert, given.key].some((path) => path !== undefined && path !== '');
   return {
-    endpoints: parseEndpoints(given.endpoints || '127.0.0.1:2379', secure),
+    endpoints: parseEndpoints(given.endpoints || DEFAULT_ENDPOINT, secure),
     credentials: await readCredentials(given),
   };
 }

@@ -7,6 +7,9 @@ import type { CertificateInfo } from '../pki/types.ts';
 import type { Unfinished } from '../plan/unfinished.ts';
 import type { SizeRecord } from './database-size.ts';
 
+/** As for etcdctl. */
+export const DEFAULT_ENDPOINT = '127.0.0.1:2379';
+
 export interface Endpoint {
   /** Member name where known, else host:port. */
   name: string;

@@ -33,7 +33,7 @@ describe('the menu of a cluster', () => {
       expect(JSON.stringify(followAction(CLUSTER_MENU, id, 'homelab', false)), id).toContain('"homelab"');
   });
 
-  test('gives a letter the same meaning as the health pane does', async () => {
+  test('gives a letter the same meaning as the health pane does, where x does nothing', async () => {
     const actions = fakeServices({ pace: 1 }).clusterActions.filter(({ key }) => key !== undefined);
     const onAction = vi.fn();
     const common = { services: fakeServices({ pace: 1 }), memory: new HomeMemory(), prompts: new PromptQueue() };
@@ -42,12 +42,12 @@ describe('the menu of a cluster', () => {
     await menu.press(...actions.map(({ key = '' }) => key));
     expect(onAction.mock.calls.flat()).toEqual(actions.map(({ id }) => id));
     onAction.mockClear();
-    const others = actions.filter(({ id }) => id !== 'health' && id !== 'diagnose');
+    const others = actions.filter(({ id }) => !['health', 'diagnose', 'delete'].includes(id));
     const pane = draw(
       <HealthPane source={livingSource(3)} interval={60_000} onQuit={() => {}} actions={actions} onAction={onAction} />,
     );
     await pane.shows('leader');
-    await pane.press(...others.map(({ key = '' }) => key));
+    await pane.press('x', ...others.map(({ key = '' }) => key));
     expect(onAction.mock.calls.flat()).toEqual(others.map(({ id }) => id));
   });
 

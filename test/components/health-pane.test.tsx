@@ -9,7 +9,7 @@ import { CLUSTER_MENU } from '../../src/commands/app/cluster-menu.ts';
 import type { ClusterHealth, HealthSource, MemberHealth } from '../../src/health/types.ts';
 import type { CertificateInfo } from '../../src/pki/types.ts';
 import { fakeHealth, fakeMember, livingSource } from '../terminal/fixtures/health.ts';
-import { draw, KEY, settle } from './draw.tsx';
+import { draw, hang, KEY, settle } from './draw.tsx';
 import { expectWithin, joinRows, listColours } from './rows.ts';
 
 const DAY = 86_400_000;
@@ -174,23 +174,15 @@ describe('the health pane', () => {
     expect(sample).toHaveBeenCalledOnce();
   });
 
-  test('offers the doctor only if there is a problem and a doctor is available', async () => {
-    const onDiagnose = vi.fn();
+  test('opens the doctor on d, also while all is well or nothing is known yet', async () => {
     const well = sourceOf(() => fakeHealth([fakeMember('pi1')]));
-    const calm = openPane({ source: well, onDiagnose });
-    await calm.shows('no problems');
-    await calm.press('d');
-    expect(calm.text()).not.toContain('diagnose');
-    const without = openPane();
-    await without.shows('cannot vote yet');
-    expect(without.text()).not.toContain('diagnose');
-    expect(onDiagnose).not.toHaveBeenCalled();
-    const ill = openPane({ source: sourceOf(cluster), onDiagnose });
-    await ill.shows('d diagnose');
-    await ill.press(KEY.enter);
-    await ill.shows('d diagnose');
-    await ill.press('d');
-    expect(onDiagnose).toHaveBeenCalledOnce();
+    for (const source of [well, { ...well, sample: hang }]) {
+      const onDiagnose = vi.fn();
+      const pane = openPane({ source, onDiagnose });
+      await pane.shows('d diagnose');
+      await pane.press('d');
+      expect(onDiagnose).toHaveBeenCalledOnce();
+    }
   });
 
   test('polls at its interval, on r, and not while paused or closed', async () => {
@@ -241,6 +233,14 @@ describe('the table of members', () => {
       'connection refused',
     ])
       expect(text).toContain(part);
+  });
+
+  test.each([40, 60, 80])('has a title of one line in %i columns', (cells) => {
+    for (const paused of [false, true]) {
+      const view = { title: 'homelab', health: cluster(), history: new Map(), time: '14:02:31', chosen: 0 };
+      const text = expectWithin(renderHealthTitle({ ...view, paused, cells }), cells - 1);
+      expect(text).toContain(paused ? 'paused' : cells < 60 ? '3 of 3 up' : '3 of 3 up, tolerates 1 failure');
+    }
   });
 
   test('colors states by their severity', () => {

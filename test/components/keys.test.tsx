@@ -3,7 +3,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { formatKey, KeyMap, LEVEL, spellKey } from '../../components/keys.tsx';
 import { toText } from '../../components/lines.ts';
-import { renderFooter } from '../../components/widgets/footer.ts';
+import { renderFooter, renderHelp } from '../../components/widgets/footer.ts';
 import type { Key } from '../../src/terminal/ink.ts';
 
 describe('the key map', () => {
@@ -39,6 +39,15 @@ describe('the key map', () => {
   });
 });
 
+test('the help lists every key that works, under the binding that receives it', () => {
+  const map = new KeyMap();
+  const run = () => {};
+  map.add({ level: LEVEL.screen, modal: false, bindings: [{ keys: ['escape', 'n', 'q'], hint: 'cancel', run }] });
+  map.add({ level: LEVEL.widget, modal: false, bindings: [{ keys: ['escape', 'enter'], hint: 'close', run }] });
+  const help = renderHelp(map.bindings(), 80, spellKey).map((each) => toText(each).trim().replace(/ {2,}/, ': '));
+  expect(help.slice(1, 3)).toEqual(['esc enter: close', 'n q: cancel']);
+});
+
 describe('a key', () => {
   /** @returns the bindings that ran, with what was pasted */
   function press(key: Key, { isTyping = false, isHelpOpen = false } = {}): string[] {
@@ -46,6 +55,7 @@ describe('a key', () => {
     const map = new KeyMap();
     const bindings = ['q', 'l', 'up', 'right', 'enter', 'page-down', 'paste'].map((name) => ({
       keys: [name],
+      hint: name,
       run: (pasted?: string) => void ran.push(pasted === undefined ? name : `${name} ${pasted}`),
     }));
     map.add({ level: LEVEL.screen, modal: false, bindings, ...(isTyping && { text: () => false }) });

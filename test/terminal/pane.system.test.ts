@@ -100,7 +100,7 @@ test('the health pane redraws correctly when the window becomes narrow, tiny and
   await start(120, 40, 'pane.mjs');
   await shows('3 of 3 up');
   tmux('resize-window', '-x', '60', '-y', '20');
-  await shows('leader pi2');
+  await shows(/1 failure\n/);
   tmux('resize-window', '-x', '20', '-y', '5');
   await shows('window too');
   tmux('resize-window', '-x', '100', '-y', '30');

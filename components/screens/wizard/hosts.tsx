@@ -142,10 +142,10 @@ function HostList(props: HostListProps): ReactNode {
           keys: ['K'],
           label: 'K/J',
           hint: t`reorder`,
-          help: t`move it up (K) or down (J) in the list`,
+          help: t`move it up in the list`,
           run: () => reorder(-1),
         },
-        { keys: ['J'], run: () => reorder(1) },
+        { keys: ['J'], help: t`move it down in the list`, run: () => reorder(1) },
       ],
     hosts.length > 0 && {
       keys: ['up'],

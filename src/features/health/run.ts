@@ -8,7 +8,7 @@ import { canUseInk } from '../../frontends/run.ts';
 import { formatHealth } from '../../frontends/text.ts';
 import { isLeaderless, pollPastElection } from '../../health/election.ts';
 import type { TargetFlags } from '../../health/target.ts';
-import type { ClusterHealth, HealthSource } from '../../health/types.ts';
+import { type ClusterHealth, DEFAULT_ENDPOINT, type HealthSource } from '../../health/types.ts';
 import { openProfile } from '../../profile/store.ts';
 import { chooseProfile } from '../../runner/choose-profile.ts';
 import { openProfileHealth } from '../../runner/health-source.ts';
@@ -27,10 +27,12 @@ const EXIT_BY_STATE: Record<ClusterHealth['state'], number> = {
   unknown: EXIT.unknown,
 };
 
-/** @returns 0 healthy, 3 degraded, 1 no quorum, 6 could not check; 0 after closing the pane */
-export async function runHealth(io: CommandIo, name: string | undefined, options: HealthOptions): Promise<number> {
+/** @returns 0 healthy, 3 degraded, 1 no quorum, 6 could not check; 0 after closing the pane, or the doctor's code */
+export async function runHealth(io: CommandIo, given: string | undefined, options: HealthOptions): Promise<number> {
+  let name: string | undefined;
   let source: HealthSource;
   try {
+    name = await chooseProfile(io, 'health', given, options);
     source = await openHealthSource(io, name, options);
   } catch (thrown) {
     // Scripts that read `state` get one, with the reason.
@@ -41,8 +43,8 @@ export async function runHealth(io: CommandIo, name: string | undefined, options
   try {
     if (!options.once && (await canUseInk(io))) {
       const { openHealthPane } = await import('../../frontends/ink/open.ts');
-      await openHealthPane(io, source, options.interval * 1000);
-      return EXIT.ok;
+      if ((await openHealthPane(io, source, options.interval * 1000)) === 'quit') return EXIT.ok;
+      return (await io.runCommand?.(['doctor', ...listTargetArgs(io, name, options)])) ?? EXIT.ok;
     }
     if (options.watch) return await watchAsText(io, source, options.interval);
     const look = await pollPastElection(() => source.sample(), isLeaderless, io.signal);
@@ -51,6 +53,16 @@ export async function runHealth(io: CommandIo, name: string | undefined, options
   } finally {
     source.close();
   }
+}
+
+/** The same cluster, as arguments of the doctor. */
+function listTargetArgs(io: CommandIo, name: string | undefined, options: TargetFlags): string[] {
+  if (name !== undefined) return ['--', name];
+  const { cacert, cert, key } = options;
+  const endpoints = (options.endpoints ?? io.environment.ETCDCTL_ENDPOINTS) || DEFAULT_ENDPOINT;
+  return Object.entries({ endpoints, cacert, cert, key }).flatMap(([flag, value]) =>
+    value ? `--${flag}=${value}` : [],
+  );
 }
 
 /** Prints a table (with --json one document per line) every interval until interrupted. */
@@ -70,10 +82,9 @@ function printHealth(io: CommandIo, look: ClusterHealth): void {
 
 async function openHealthSource(
   io: CommandIo,
-  given: string | undefined,
+  name: string | undefined,
   options: HealthOptions,
 ): Promise<HealthSource> {
-  const name = await chooseProfile(io, 'health', given, options);
   if (name !== undefined) return openProfileHealth(io, (await openProfile(io, name)).profile, quote(name));
   const { readTarget } = await import('../../health/target.ts');
   const { endpoints, credentials } = await readTarget(options, io.environment);

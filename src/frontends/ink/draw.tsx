@@ -41,13 +41,18 @@ export function renderHealthPane(
   capabilities: Capabilities,
   source: HealthSource,
   interval: number,
-): Promise<void> {
-  return renderUntilExit<void>(io, capabilities, true, (leave) => {
-    const quit = () => leave();
+): Promise<'quit' | 'diagnose'> {
+  return renderUntilExit<'quit' | 'diagnose'>(io, capabilities, true, (leave) => {
+    const quit = () => leave('quit');
     io.signal.addEventListener('abort', quit);
     return (
       <Keys onInterrupt={() => raiseInterrupt(quit)}>
-        <HealthPane source={source} interval={Math.max(interval, capabilities.refreshMs)} onQuit={quit} />
+        <HealthPane
+          source={source}
+          interval={Math.max(interval, capabilities.refreshMs)}
+          onQuit={quit}
+          onDiagnose={() => leave('diagnose')}
+        />
       </Keys>
     );
   });

@@ -22,10 +22,10 @@ export async function openApp(services: AppServices, io: InkIo, start: StartAt):
 }
 
 /**
- * Runs the health pane until the user quits; the caller closes the source.
+ * Runs the health pane until the user quits or asks for a diagnosis; the caller closes the source.
  * @param interval in milliseconds
  */
-export async function openHealthPane(io: InkIo, source: HealthSource, interval: number): Promise<void> {
+export async function openHealthPane(io: InkIo, source: HealthSource, interval: number): Promise<'quit' | 'diagnose'> {
   // The pane may run for days on small machines. This keeps the heap small: 87 MB resident instead of 111.
   setFlagsFromString('--optimize-for-size');
   const { capabilities, renderHealthPane } = await loadInk(io);
