@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { RunResult } from '../../../components/services.ts';
 import { asWizardError, WizardError } from '../../../src/base/errors.ts';
 import { createAppServices } from '../../../src/commands/app/services.ts';
 import { getUnitName } from '../../../src/features/certs/render/renewal-timer.ts';
@@ -203,7 +204,8 @@ describe('a run', () => {
   async function run(start: (context: Parameters<ReturnType<typeof open>['operate']>[2]) => Promise<unknown>) {
     const events: RunEvent[] = [];
     const result = await start({ interaction: CAUTIOUS, emit: (event) => events.push(event), signal });
-    expect(events.at(-1)).toEqual({ type: 'finished', elapsedMs: expect.any(Number), ...(result as object) });
+    const { outcome, summary } = result as RunResult;
+    expect(events.at(-1)).toEqual({ type: 'finished', elapsedMs: expect.any(Number), outcome, summary });
     return named(result);
   }
 
@@ -231,7 +233,6 @@ describe('a run', () => {
       {
         outcome: 'failed',
         summary: ['✗ It broke.', '  It was old.', '  Next:', '    mend it'],
-        error: { why: 'It was old.' },
       },
       { outcome: 'interrupted', summary: ['✗ Stopped.'] },
       { outcome: 'waiting', summary: ['✗ Not signed yet.'] },
