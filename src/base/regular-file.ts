@@ -42,6 +42,12 @@ export function explainFileError(cause: unknown): { why: string; next: string[] 
   return { why: BY_CODE[code]?.[1] ?? message, next: [] };
 }
 
+/** Counts in the kilobytes in which the limit is a round number. */
+function describeExcess(size: number, limit: number): string {
+  const unit = limit % 1024 === 0 ? 1024 : 1000;
+  return t`It is too large: ${Math.ceil(size / unit)} kB (the limit is ${Math.floor(limit / unit)} kB).`;
+}
+
 /** Follows links. @throws UnreadableFileError */
 export async function readRegularFile(path: string, maxBytes: number): Promise<RegularFile> {
   try {
@@ -50,11 +56,7 @@ export async function readRegularFile(path: string, maxBytes: number): Promise<R
       const stats = await handle.stat();
       if (stats.isDirectory()) throw new UnreadableFileError('folder', t`It is a folder, not a file.`);
       if (!stats.isFile()) throw new UnreadableFileError('special', t`It is not a regular file.`);
-      if (stats.size > maxBytes)
-        throw new UnreadableFileError(
-          'huge',
-          t`It is too large: ${Math.ceil(stats.size / 1024)} kB (the limit is ${maxBytes / 1024}).`,
-        );
+      if (stats.size > maxBytes) throw new UnreadableFileError('huge', describeExcess(stats.size, maxBytes));
       return { bytes: await handle.readFile(), mode: stats.mode, uid: stats.uid };
     } finally {
       await handle.close();

@@ -193,8 +193,7 @@ function toValue(document: Document.Parsed<ParsedNode>, source: string): unknown
   } catch (error) {
     // yaml throws a ReferenceError when aliases expand to more than was allowed.
     throw new WizardError('bad-profile', t`Cannot read ${cleanLine(source)}.`, {
-      why: t`Its aliases (*name) cannot be resolved: ${cleanLine(error instanceof Error ? error.message : String(error))}`,
-      next: [t`Write out the repeated parts in full.`],
+      why: t`The aliases (*name) expand too much. Write out the repeated parts.`,
       cause: error,
     });
   }

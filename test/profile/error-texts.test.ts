@@ -96,5 +96,5 @@ it('refuses a file whose first byte is no text', () => {
 
 it('says why aliases cannot be resolved', () => {
   const text = `a: &a [1]\nb: &b [${'*a,'.repeat(20)}]\nc: [${'*b,'.repeat(20)}]`;
-  expect(read(text).why).toMatch(/^Its aliases \(\*name\) cannot be resolved: Excessive alias count/);
+  expect(read(text).why).toContain('The aliases (*name) expand too much');
 });
