@@ -1,7 +1,7 @@
 /** Finds existing CAs: kubeadm's etcd CA on a host or on this machine, or a file that the user named. */
 
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { HostFacts } from '../base/facts.ts';
 import { t } from '../base/language.ts';
 import { readRegularFile, UnreadableFileError } from '../base/regular-file.ts';
@@ -51,7 +51,13 @@ export async function inspectCaFile(
   const { info, holdsKey, isLocked } =
     content === undefined ? {} : await readCertificateFile(content, io.secrets?.caPassphrase);
   if (isLocked)
-    return { name: t`a password-protected PKCS#12 file`, selfSigned: true, mayHaveBelow: true, keyFile: file };
+    return {
+      name: t`a password-protected PKCS#12 file`,
+      selfSigned: true,
+      mayHaveBelow: true,
+      keyFile: file,
+      isLocked,
+    };
   if (info === undefined) return holdsKey ? 'key' : undefined;
   const stem = file.replace(/\.(pem|crt|cer|cert|der)$/i, '');
   const folder = dirname(file);
@@ -64,6 +70,8 @@ export async function inspectCaFile(
     // Where easy-rsa and openssl’s CA.pl keep it.
     join(folder, 'private/ca.key'),
     join(folder, 'private/cakey.pem'),
+    // step-ca has certs/root_ca.crt and secrets/root_ca_key.
+    join(folder, '../secrets', `${basename(stem)}_key`),
   ];
   let keyFile = holdsKey ? file : undefined;
   for (const guess of guesses) if (keyFile === undefined && existsSync(path(guess))) keyFile = guess;
@@ -71,6 +79,7 @@ export async function inspectCaFile(
     name: info.commonName ?? info.subject,
     selfSigned: info.selfSigned,
     mayHaveBelow: info.isCa && info.pathLength !== 0,
+    ...(!info.isCa && { isLeaf: true }),
     ...(keyFile !== undefined && { keyFile }),
   };
 }

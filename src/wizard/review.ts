@@ -97,8 +97,18 @@ const listRenewalHints = ({ certificates, name = 'NAME' }: Answers): Hint[] =>
 
 function listCaHints(answers: Answers): Hint[] {
   const { caSource, caUse, vaultReady, vaultUse, name = 'NAME' } = answers;
+  const seen = caSource === 'existing' ? answers.caSeen : undefined;
   const isVault = caSource === 'vault';
   return flatten([
+    seen?.isLeaf &&
+      warn(
+        t`${answers.caFile} is a server or client certificate, not a CA. Use the certificate of the CA that signed it.`,
+      ),
+    seen?.isLocked &&
+      caUse === 'intermediate' &&
+      note(
+        t`Without its passphrase, the CA file cannot be checked yet. If this CA has path length 0, it cannot sign a separate CA for etcd: use --ca-use named, or pass --ca-passphrase-file to check now.`,
+      ),
     caSource === 'existing' &&
       caUse === 'shared' &&
       warn(

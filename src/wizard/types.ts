@@ -7,7 +7,7 @@ import type { EtcdSource } from '../etcd/packages.ts';
 import type { ConsumerKind } from '../profile/handoffs.ts';
 import type { ReleasedArch } from '../profile/releases.ts';
 import type { ProfileFile } from '../profile/schema.ts';
-import type { ListResult } from './host-lists/types.ts';
+import type { HostProposal, ListResult } from './host-lists/types.ts';
 
 export type StepId = 'cluster' | 'hosts' | 'names' | 'authority' | 'certificates' | 'install' | 'review';
 

@@ -33,10 +33,19 @@ it('takes the first of the usual places for the key', async () => {
   expect(await inspect(root.pem + exportPrivateKey(root.key), places)).toEqual({ ...ROOT, keyFile: '~/my.crt' });
 });
 
+it('finds the key of step-ca in the folder next to that of the certificate', async () => {
+  const home = mkdtempSync(join(folder, 'home-'));
+  for (const name of ['certs', 'secrets']) mkdirSync(join(home, name));
+  writeFileSync(join(home, 'certs/root_ca.crt'), root.pem);
+  writeFileSync(join(home, 'secrets/root_ca_key'), '');
+  const found = await inspectCaFile({ environment: { HOME: home } }, '~/certs/root_ca.crt');
+  expect(found).toMatchObject({ keyFile: '~/secrets/root_ca_key' });
+});
+
 it.each([
   ['a root', root.pem, ROOT],
   ['the lowest CA of a chain', root.pem + issuing.pem, ISSUING],
-  ['a certificate that is no CA', leaf.pem, { ...ISSUING, name: 'leaf' }],
+  ['a certificate that is no CA', leaf.pem, { ...ISSUING, name: 'leaf', isLeaf: true }],
   ['nothing of a text', 'hello', undefined],
   ['nothing of a damaged certificate', root.pem.replace(/\n.{8}/, '\nAAAAAAAA'), undefined],
 ])('describes %s', async (_, content, expected) => {
@@ -47,7 +56,7 @@ it('looks into a PKCS#12 file if it has no password, or its password is known', 
   const files = readFileSync(new URL('../pki/pkcs12-files.txt', import.meta.url), 'utf8').split('\n');
   const read = (name: string) =>
     Buffer.from(files.find((line) => line.startsWith(name))?.split('| ')[2] ?? '', 'base64');
-  const unknown = { ...ROOT, name: 'a password-protected PKCS#12 file', keyFile: '~/my.crt' };
+  const unknown = { ...ROOT, name: 'a password-protected PKCS#12 file', keyFile: '~/my.crt', isLocked: true };
   expect(await inspect(read('AES-256'))).toEqual(unknown);
   expect(await inspect(read('AES-256'), [], 'another')).toEqual(unknown);
   const opened = await inspect(read('AES-256'), [], 'grüne-Wiese');

@@ -117,3 +117,12 @@ it('the review has a row for every answer about Vault, but none for the CA check
     'Shared mount: no, only for etcd',
   ]);
 });
+
+it.each([
+  [{ isLeaf: true }, 'not a CA'],
+  [{ isLocked: true }, 'path length 0'],
+] as const)('mentions a CA file with %j', (facts, text) => {
+  const caSeen = { name: 'CA', selfSigned: true, mayHaveBelow: true, ...facts };
+  const hints = listHints({ caSource: 'existing', caFile: '~/ca.p12', caUse: 'intermediate', caSeen });
+  expect(hints[0]?.text).toContain(text);
+});

@@ -55,7 +55,13 @@ describe('inspectCaFile', () => {
     ['~/keystore.jks', { name: 'etcd-ca', selfSigned: true, mayHaveBelow: true, keyFile: '~/keystore.jks' }],
     [
       '~/locked.pem',
-      { name: 'a password-protected PKCS#12 file', selfSigned: true, mayHaveBelow: true, keyFile: '~/locked.pem' },
+      {
+        name: 'a password-protected PKCS#12 file',
+        selfSigned: true,
+        mayHaveBelow: true,
+        keyFile: '~/locked.pem',
+        isLocked: true,
+      },
     ],
     ['~/text', undefined],
     ['~/none', undefined],
