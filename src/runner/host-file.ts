@@ -3,9 +3,10 @@ import { decodeAnyText } from '../base/decode-text.ts';
 import { t } from '../base/language.ts';
 import { readRegularFile, UnreadableFileError } from '../base/regular-file.ts';
 import { expandHome } from '../state/paths.ts';
+import { MAX_CHARACTERS, TOO_LONG } from '../wizard/host-lists/text.ts';
 
-/** A list of hosts has at most 256 kB of text, and twice that in UTF-16. */
-const MAX_BYTES = 512 * 1024;
+/** UTF-16 takes two bytes per character. */
+const MAX_BYTES = 2 * MAX_CHARACTERS;
 
 /** @returns why it cannot be read, as a sentence */
 export async function readHostFile(path: string, home?: string): Promise<{ text: string } | { problem: string }> {
@@ -14,6 +15,7 @@ export async function readHostFile(path: string, home?: string): Promise<{ text:
     return { text: decodeAnyText(bytes) };
   } catch (thrown) {
     if (!(thrown instanceof UnreadableFileError)) throw thrown;
+    if (thrown.hindrance === 'huge') return { problem: TOO_LONG };
     return { problem: t`The host list file cannot be read. ${thrown.message}` };
   }
 }

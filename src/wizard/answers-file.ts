@@ -2,7 +2,9 @@
 import { t } from '../base/language.ts';
 import { isObject } from '../base/objects.ts';
 import { readHostAnswers } from './answers-hosts.ts';
+import type { SelectionOptions } from './answers-selection.ts';
 import { findUncheckedDownload } from './automatic-install.ts';
+import { prepareReview } from './host-lists/selection.ts';
 import type { HostLookups } from './host-lookups.ts';
 import {
   ANSWERABLE_QUESTIONS,
@@ -37,6 +39,8 @@ export interface FilledWizard {
 
 /** A missing function skips that check. */
 export interface WizardLookups extends Partial<HostLookups> {
+  /** How hosts are selected from lists. */
+  hostSelection?: SelectionOptions;
   inspectCa?(file: string): Promise<CaFile>;
   checkDownload?(version: string): Promise<DownloadCheck>;
 }
@@ -62,6 +66,8 @@ export async function fillWizard(
     const before: WizardState = { ...state, current: question.id };
     const attempt = answer === undefined ? acceptDefault(before) : await applyAnswer(before, question, answer, lookups);
     warnings.push(...(attempt.warnings ?? []));
+    if (attempt.state.proposal !== before.proposal)
+      open.push({ id: question.id, label: question.label, why: attempt.state.proposal?.doubt ?? '' });
     if (attempt.problems.length === 0) state = attempt.state;
     else if (answer === undefined)
       open.push({ id: question.id, label: question.label, why: attempt.problems[0]?.expected ?? '' });
@@ -76,7 +82,10 @@ export function toFilledDraft({ state, open }: FilledWizard): WizardDraft | unde
   const checks = listAskedQuestions(state.answers).flatMap(({ kind, id }) => (kind === 'check' ? [id] : []));
   const first = open[0]?.id ?? checks[0];
   const answered = state.answered.filter((id) => !checks.includes(id));
-  return toDraft({ ...state, answered, current: first ?? 'review', editing: first !== undefined });
+  const draft = toDraft({ ...state, answered, current: first ?? 'review', editing: first !== undefined });
+  return draft && state.proposal
+    ? { ...draft, proposal: prepareReview(state.proposal, state.answers.hosts ?? []) }
+    : draft;
 }
 
 interface Attempt {
@@ -100,10 +109,11 @@ async function applyAnswer(
   lookups: WizardLookups,
 ): Promise<Attempt> {
   if (question.kind === 'hosts') {
-    const { hosts, problems, notes } = await readHostAnswers(value, lookups);
+    const { hosts, problems, notes, proposal } = await readHostAnswers(value, lookups, lookups.hostSelection);
     const found = problems.map((problem) => ({ expected: problem.expected, where: `${where}${problem.where}` }));
     const filled = { ...state, answers: { ...state.answers, hosts } };
     if (found.length > 0) return { state, problems: found };
+    if (proposal !== undefined) return { state: { ...filled, proposal }, problems: [] };
     return { ...toAttempt(reduce(filled, { type: 'next', text: '' }), where), warnings: notes };
   }
   if (question.kind === 'names') return applyDnsNames(state, value, where);

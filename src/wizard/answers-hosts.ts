@@ -3,9 +3,10 @@
 import { isHostile } from '../base/clean.ts';
 import { t } from '../base/language.ts';
 import { isObject } from '../base/objects.ts';
+import { type SelectionOptions, selectFromLists } from './answers-selection.ts';
 import { validateLine } from './file-paths.ts';
 import { describeFailures, listUnresolvedNames, type ParsedHosts, parseHosts } from './host-lines.ts';
-import type { ListResult } from './host-lists/types.ts';
+import type { HostProposal, ListResult } from './host-lists/types.ts';
 import { type HostLookups, readAnyList, resolveInOrder } from './host-lookups.ts';
 import { editHost } from './hosts.ts';
 import type { HostAnswer, HostField, ResolvedNames } from './types.ts';
@@ -24,6 +25,8 @@ export interface HostAnswers {
   problems: HostProblem[];
   /** Which hosts of a list were left out. */
   notes: string[];
+  /** Hosts of lists that were not added, because the user has to select them. */
+  proposal?: HostProposal;
 }
 
 const FIELDS = ['name', 'address', 'dnsNames', 'zone', 'ssh'];
@@ -36,23 +39,28 @@ const SSH_FIELDS = ['host', 'user', 'port', 'identityFile', 'jump'];
 export async function readHostAnswers(
   value: unknown,
   { readHostFile, resolveNames }: Partial<HostLookups>,
+  options: SelectionOptions = {},
 ): Promise<HostAnswers> {
-  const entries: Entry[] = [];
+  const read: Entry[] = [];
   if (isObject(value))
-    entries.push({ where: '', value, list: (await import('./host-lists/documents.ts')).readValue(value) });
+    read.push({ where: '', value, list: (await import('./host-lists/documents.ts')).readValue(value) });
   else
     for (const [index, entry] of (Array.isArray(value) ? value : [value ?? '']).entries())
-      entries.push({
+      read.push({
         where: Array.isArray(value) ? `[${index}]` : '',
         value: entry,
         list: typeof entry === 'string' ? await readAnyList(entry, readHostFile) : undefined,
       });
+  const { lists, proposal } = selectFromLists(
+    read.map(({ list }) => list),
+    options,
+  );
+  const entries = read.map((each, index) => ({ ...each, list: lists[index] }));
   const parsed = parseEntries(entries, {});
   // While anything else is wrong, no word is looked up.
   const names = parsed.problems.every((each) => each.names) ? parsed.problems.flatMap((each) => each.names ?? []) : [];
-  return names.length === 0 || resolveNames === undefined
-    ? parsed
-    : parseEntries(entries, await resolveInOrder(names, resolveNames));
+  const resolved = names.length > 0 && resolveNames !== undefined && (await resolveInOrder(names, resolveNames));
+  return { ...(resolved ? parseEntries(entries, resolved) : parsed), ...(proposal && { proposal }) };
 }
 
 interface Entry {

@@ -1,9 +1,13 @@
 /** Validates the hosts of a list and adds them to the existing ones. */
 
 import { isIP } from 'node:net';
+import { formatSome } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { isDnsName, MEMBER_NAME } from '../profile/names.ts';
+import { joinNotes } from './host-lists/notes.ts';
+import { proposeHosts } from './host-lists/propose.ts';
 import { readList } from './host-lists/read.ts';
+import { toChosenList } from './host-lists/selection.ts';
 import type { HostList, ListedHost, ListResult } from './host-lists/types.ts';
 import {
   fail,
@@ -33,7 +37,7 @@ export interface ParsedHosts {
 }
 
 /**
- * Adds hosts to a list. Missing names become pi1, pi2, …; a line without a login takes it from the host before. Names
+ * Adds the preselected hosts of a list, or none if the list is ambiguous. Missing names become pi1, pi2, …; a line without a login takes it from the host before. Names
  * and addresses must be unique.
  * @param list its text, or what a reader made of it
  * @param resolved addresses of DNS names that are used as addresses
@@ -43,11 +47,18 @@ export function parseHosts(
   existing: readonly HostAnswer[],
   resolved: ResolvedNames = {},
 ): ParsedHosts {
-  const read = typeof list === 'string' ? readList(list) : list;
+  const read = applyPreselection(typeof list === 'string' ? readList(list) : list);
   if (!('problem' in read)) return addEntries(read, existing, resolved);
   // What was typed on one line can be corrected there.
   const line = typeof list === 'string' && !list.includes('\n') ? list : '';
   return { hosts: [...existing], failed: [{ line, message: read.problem }] };
+}
+
+function applyPreselection(list: ListResult): ListResult {
+  const proposal = 'problem' in list || list.scope === 'chosen' ? undefined : proposeHosts(list);
+  if (proposal === undefined) return list;
+  const { candidates, doubt, summary, note } = proposal;
+  return doubt === undefined ? toChosenList(candidates, summary, note) : { problem: doubt };
 }
 
 /** DNS names used as addresses. They must be resolved before the lines are added. */
@@ -73,16 +84,19 @@ function addEntries(
   const hosts = [...existing];
   const failed: ParsedHosts['failed'] = [];
   const hasLines = new Set(entries.map(({ line }) => line)).size > 1;
-  for (const [index, { host, text = '', line }] of entries.entries()) {
+  const names = entries.flatMap(({ host }) => ('problem' in host ? [] : (host.name ?? [])));
+  const renamed: string[] = [];
+  for (const [index, { host, text = '', line, hasUnusableName }] of entries.entries()) {
     const login = text === '' ? undefined : hosts.at(-1)?.ssh.user;
     const outcome =
       'problem' in host
         ? fail(host.problem)
         : text !== '' && isThisComputer(host)
           ? toOwnHost(host, hosts, resolved)
-          : toHostAnswer(host, hosts, resolved, login);
+          : toHostAnswer({ ...host, name: host.name ?? pickFreeName(hosts, names) }, hosts, resolved, login);
     if (outcome.ok) {
       hosts.push(outcome.value);
+      if (hasUnusableName) renamed.push(`${outcome.value.name}=${outcome.value.address}`);
       continue;
     }
     const place = hasLines && line !== undefined ? t`Line ${line}` : t`Host ${index + 1}`;
@@ -93,7 +107,13 @@ function addEntries(
       ...(entries.length > 1 && { place }),
     });
   }
-  return { hosts, failed, ...(note !== undefined && { note }) };
+  const notes = joinNotes(
+    note,
+    renamed.length === 0
+      ? undefined
+      : t`Member names must be unique and use Latin letters, so these hosts got new ones: ${formatSome(renamed, 5)}.`,
+  );
+  return { hosts, failed, ...(notes !== undefined && { note: notes }) };
 }
 
 /** The name under which this computer's network addresses are looked up. */

@@ -1,14 +1,21 @@
 import { formatCount } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { describeFailures, parseHosts } from './host-lines.ts';
+import { needsReview, proposeHosts } from './host-lists/propose.ts';
+import { readList } from './host-lists/read.ts';
+import { prepareReview } from './host-lists/selection.ts';
+import type { HostProposal, ListResult } from './host-lists/types.ts';
 import { editHost } from './hosts.ts';
 import { importHosts } from './import.ts';
 import type { WizardAction, WizardState } from './types.ts';
 
 /** Rejected lines stay in the input field with the error. */
 export function changeHosts(
-  state: WizardState,
-  action: Extract<WizardAction, { type: 'addHosts' | 'importHosts' | 'editHost' | 'removeHost' | 'moveHost' }>,
+  { proposal: _answered, ...state }: WizardState,
+  action: Extract<
+    WizardAction,
+    { type: 'addHosts' | 'dropProposal' | 'importHosts' | 'editHost' | 'removeHost' | 'moveHost' }
+  >,
 ): WizardState {
   const hosts = state.answers.hosts ?? [];
   const set = (changed: typeof hosts, more: Partial<WizardState> = {}): WizardState => ({
@@ -21,10 +28,17 @@ export function changeHosts(
       const { list = action.text } = action;
       // The path of a file that cannot be read stays in the field.
       if (typeof list !== 'string' && 'problem' in list) return { ...clearError(state), error: list.problem };
-      const { hosts: all, failed, note } = parseHosts(list, hosts, action.resolved);
       // Keeps what was typed while names were being resolved.
       const later =
         action.resolved === undefined ? '' : getTypedSince(state.typed.hosts ?? '', action.typed ?? action.text);
+      const proposal = findProposal(typeof list === 'string' ? readList(list) : list);
+      if (proposal !== undefined && !action.isUnattended)
+        return {
+          ...clearError(state),
+          typed: { ...state.typed, hosts: later },
+          proposal: prepareReview(proposal, hosts),
+        };
+      const { hosts: all, failed, note } = parseHosts(list, hosts, action.resolved);
       const lines = [...failed.map((each) => each.line), later].filter((each) => each !== '');
       const others = failed.filter(({ line }) => line !== '').length - 1;
       const more = others > 0 ? t` Left to fix after that: ${formatCount(others, 'host')}.` : '';
@@ -35,6 +49,8 @@ export function changeHosts(
         ...(note !== undefined && all.length > hosts.length && { notice: note }),
       };
     }
+    case 'dropProposal':
+      return clearError(state);
     case 'importHosts': {
       const { hosts: all, refused } = importHosts(action.hosts, hosts);
       return { ...set(all), ...(refused[0] === undefined ? {} : { error: refused.join(' ') }) };
@@ -51,6 +67,12 @@ export function changeHosts(
       return set(hosts.with(action.index, to).with(action.index + action.by, from));
     }
   }
+}
+
+export function findProposal(list: ListResult): HostProposal | undefined {
+  if ('problem' in list) return undefined;
+  const proposal = proposeHosts(list);
+  return proposal !== undefined && needsReview(list, proposal) ? proposal : undefined;
 }
 
 const getTypedSince = (now: string, then: string): string =>

@@ -15,7 +15,7 @@ export interface HostLookups {
 function findHostFile(text: string): string | undefined {
   const path = normalizePath(text);
   const isPath =
-    /^(\/|~\/|\.{1,2}\/)[^\n]+$/.test(path) || /^[^\s,;=@]+\.(ini|ya?ml|json|csv|tsv|txt|g?nmap)$/i.test(path);
+    /^(\/|~\/|\.{1,2}\/)[^\n]+$/.test(path) || /^[^\s,;=@]+\.(ini|ya?ml|json|toml|xml|csv|tsv|txt|g?nmap)$/i.test(path);
   return isPath ? path : undefined;
 }
 
@@ -26,7 +26,7 @@ export const needsLookup = (text: string, hosts: readonly HostAnswer[]): boolean
 export async function readAnyList(text: string, readHostFile: HostLookups['readHostFile'] | undefined) {
   const file = readHostFile && findHostFile(text);
   const found = file === undefined ? { text } : await readHostFile?.(file);
-  if (found === undefined || 'problem' in found) return found ?? { entries: [] };
+  if (found === undefined || 'problem' in found) return found ?? { entries: [], scope: 'chosen' as const };
   return readListOrDocument(found.text);
 }
 
@@ -36,7 +36,14 @@ export async function lookUpHosts(
   hosts: readonly HostAnswer[],
   { readHostFile, resolveNames }: HostLookups,
 ): Promise<{ list: ListResult; resolved: ResolvedNames }> {
-  const list = await readAnyList(text, readHostFile);
+  return resolveList(await readAnyList(text, readHostFile), hosts, resolveNames);
+}
+
+export async function resolveList(
+  list: ListResult,
+  hosts: readonly HostAnswer[],
+  resolveNames: HostLookups['resolveNames'],
+): Promise<{ list: ListResult; resolved: ResolvedNames }> {
   return { list, resolved: await resolveInOrder(findUnresolvedNames(list, hosts), resolveNames) };
 }
 

@@ -47,8 +47,8 @@ export function validateAddress(address: string): string | undefined {
   return undefined;
 }
 
-export function pickFreeName(hosts: readonly HostAnswer[]): string {
-  const taken = new Set(hosts.map((each) => each.name.toLowerCase()));
+export function pickFreeName(hosts: readonly HostAnswer[], reserved: readonly string[] = []): string {
+  const taken = new Set([...hosts.map(({ name }) => name), ...reserved].map((name) => name.toLowerCase()));
   let number = hosts.length + 1;
   while (taken.has(`pi${number}`)) number += 1;
   return `pi${number}`;

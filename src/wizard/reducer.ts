@@ -32,12 +32,21 @@ import type {
 export function startWizard(context: WizardContext = { takenNames: [] }, draft?: WizardDraft): WizardState {
   const first = context.isGuided ? 'hosts' : (QUESTIONS[0]?.id ?? 'review');
   const fresh: WizardDraft = { version: 1, answers: {}, answered: [], typed: {}, current: first };
-  const { answered, typed, current, editing = false, ...kept } = draft ?? fresh;
+  const { answered, typed, current, editing = false, proposal, ...kept } = draft ?? fresh;
   // The CA on this machine and access to etcd's releases are checked again at each start.
   const { caHere: _then, downloadProblem: _before, newestRelease: _older, ...before } = kept.answers;
   const answers = context.caHere === undefined ? before : { ...before, caHere: context.caHere };
   const known = isAsked(findQuestion(current), answers) ? current : first;
-  return { context, answers, answered, typed, current: known, editing, status: 'asking' };
+  return {
+    context,
+    answers,
+    answered,
+    typed,
+    current: known,
+    editing,
+    status: 'asking',
+    ...(proposal && { proposal }),
+  };
 }
 
 export function reduce(state: WizardState, action: WizardAction): WizardState {

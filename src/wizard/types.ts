@@ -36,6 +36,10 @@ export interface CaFacts {
   selfSigned: boolean;
   /** False if its path length forbids an intermediate CA. */
   mayHaveBelow: boolean;
+  /** It belongs to a server or a client, so it cannot sign. */
+  isLeaf?: true;
+  /** A PKCS#12 file whose passphrase is not known yet; the other facts are assumptions. */
+  isLocked?: true;
   /** A file beside it that is probably its key. */
   keyFile?: string;
 }
@@ -224,6 +228,8 @@ export interface WizardState {
   /** Why the last action was rejected. The next change clears it. */
   error?: string;
   notice?: string;
+  /** An imported list that waits for the user's selection. */
+  proposal?: HostProposal;
   /** The CA certificate's file, if no certificate can be read from it. */
   unreadableCa?: string;
   /** One answer is edited from the review, or from `origin`: `next` and `back` return there. */
@@ -239,8 +245,19 @@ export type WizardAction =
   | { type: 'next'; text?: string }
   | { type: 'back' }
   | { type: 'edit'; id: QuestionId }
-  /** Adds hosts; rejected lines stay in the field. typed: what the field showed during the lookup, if not the text. */
-  | { type: 'addHosts'; text: string; list?: ListResult; resolved?: ResolvedNames; typed?: string }
+  /**
+   * Adds hosts; rejected lines stay in the field, and an imported list becomes a `proposal`. typed: what the field showed
+   * during the lookup, if not the text. isUnattended: the preselection is used, and an ambiguous list is rejected.
+   */
+  | {
+      type: 'addHosts';
+      text: string;
+      list?: ListResult;
+      resolved?: ResolvedNames;
+      typed?: string;
+      isUnattended?: boolean;
+    }
+  | { type: 'dropProposal' }
   | { type: 'importHosts'; hosts: HostAnswer[] }
   | { type: 'editHost'; index: number; field: HostField; text: string }
   | { type: 'removeHost'; index: number }
@@ -275,4 +292,6 @@ export interface WizardDraft {
   current: QuestionId;
   /** Return to the review after the open questions. */
   editing?: boolean;
+  /** From preset answers; it is never stored. */
+  proposal?: HostProposal;
 }

@@ -177,3 +177,30 @@ it.each([
   expect(text.match(/Checking pi2/g)).toHaveLength(checks);
   expect(profile.hosts.map(({ name }) => name)).toEqual(names);
 });
+
+const LEASES = {
+  readHostFile: async () => ({ text: 'name,ip\nnas,10.0.0.5\nkv1,10.0.0.1 10.0.1.1\nkv2,10.0.0.2\nkv3,10.0.0.3' }),
+};
+
+it('proposes the hosts of an imported list, and accepts numbers, names and addresses', async () => {
+  const { profile, text } = await walkWizard({ hosts: ['./list.csv', '9', '10.0.1.1 3 nas'] }, LEASES);
+  expect(profile.hosts.map(({ address }) => address)).toEqual(['10.0.0.5', '10.0.1.1', '10.0.0.2']);
+  expect(text.slice(text.indexOf('Found'), text.indexOf('\n  Checking'))).toMatchInlineSnapshot(`
+    "Found 4 hosts. Which will run etcd?
+    ▲ The list does not say which of its hosts should run etcd.
+      1. [ ] nas  10.0.0.5  its name suggests another purpose
+      2. [x] kv1  10.0.0.1  named like the other selected hosts; also has 10.0.1.1
+      3. [x] kv2  10.0.0.2  named like the other selected hosts
+      4. [x] kv3  10.0.0.3  named like the other selected hosts
+    Type numbers, names, groups or "all". Type an address to add its host with that address. < cancels.
+    Hosts to add [2 3 4]> 9
+    ✗ Type numbers from 1 to 4, or names or addresses from the list.
+    Hosts to add [2 3 4]> 10.0.1.1 3 nas"
+  `);
+});
+
+it('rejects an ambiguous list from a pipe with its candidates, and asks nothing', async () => {
+  const { profile, text } = await walkWizard({ hosts: ['./list.csv', '10.0.0.2'] }, { ...LEASES, isUnattended: true });
+  expect(profile.hosts).toHaveLength(1);
+  expect(text).toContain('[ ] nas');
+});

@@ -150,7 +150,7 @@ describe('what programs print', () => {
       'neighbours, one of them without an answer',
       '10.0.0.1 dev eth0 lladdr dc:a6:32:00:00:01 REACHABLE\n10.0.0.2 dev eth0 lladdr dc:a6:32:00:00:02 STALE\n10.0.0.9 dev eth0 FAILED',
       PLAIN,
-      'Only the addresses in this text were used. Skipped as unclear or not a host: line 3.',
+      'Skipped: 10.0.0.9 (offline). Only the addresses in this text were used.',
     ],
     [
       'a mail',

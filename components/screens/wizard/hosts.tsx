@@ -16,6 +16,7 @@ import { renderMessage } from './common.ts';
 import { HostForm } from './host-form.tsx';
 import { renderHosts, renderNamesRow, renderSuggestions } from './host-rows.ts';
 import { ImportList } from './import-list.tsx';
+import { ListProposal } from './list-proposal.tsx';
 import { HostNames } from './names.tsx';
 import type { Probes } from './probes.ts';
 import { QuestionFrame, type QuestionProps } from './question-frame.tsx';
@@ -40,6 +41,7 @@ export function HostsQuestion(props: HostsProps): ReactNode {
   const isEditing = editing !== undefined;
   const { hold } = props.probes;
   useEffect(() => hold(isEditing), [hold, isEditing]);
+  if (state.proposal !== undefined) return <ListProposal {...props} proposal={state.proposal} />;
   if (importing)
     return (
       <ImportList

@@ -9,13 +9,11 @@ import { splitLines } from '../../base/system.ts';
 import { listOwnAddresses } from '../../hosts/own-addresses.ts';
 import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
 import { pickReachableAddress } from '../../wizard/host-lines.ts';
+import { RASPBERRY_PI } from '../../wizard/host-lists/evidence.ts';
 import type { ImportableHost } from '../../wizard/import.ts';
 
 /** Files that block advertisements have 100,000 lines, all with the same few addresses. */
 const MAX_NAMED = 100;
-
-/** Prefixes of hardware addresses that the IEEE has given to the makers of Raspberry Pis. */
-const RASPBERRY_PI = /^(?:28:cd:c1|2c:cf:67|b8:27:eb|d8:3a:dd|dc:a6:32|e4:5f:01)/;
 
 /** No other host can reach them, or all hosts are meant. */
 const NO_HOST = /^(?:0|127|169\.254|22[4-9]|2[3-5]\d)\./;

@@ -12,6 +12,9 @@ import { formatValue } from '../../profile/format-value.ts';
 import { readUntrustedYaml } from '../../profile/read.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { type FilledWizard, fillWizard } from '../../wizard/answers-file.ts';
+import { formatRefusal, listSelectedWords } from '../../wizard/host-lists/selection.ts';
+import type { HostProposal } from '../../wizard/host-lists/types.ts';
+import { splitWords } from '../../wizard/hosts.ts';
 import { type AnswerProblem, type PresetAnswers, parsePresetAnswers, toFlagName } from '../../wizard/preset-answers.ts';
 import { listHints } from '../../wizard/review.ts';
 import type { QuestionId } from '../../wizard/types.ts';
@@ -21,6 +24,8 @@ export interface NewOptions extends AccessOptions {
   /** A path, or "-" for standard input. */
   answers?: string;
   saveOnly?: boolean;
+  /** Which hosts of the list to use; the answers file has a field of the same name. */
+  selectHosts?: string;
   /** Answers from flags, which override the file. */
   given: Record<string, unknown>;
 }
@@ -41,11 +46,20 @@ export async function readPresetAnswers(
   >,
   mayAsk: boolean,
 ): Promise<FilledWizard> {
-  const file = options.answers === undefined ? undefined : await readAnswersFile(io, options.answers);
-  const inFile = parsePresetAnswers(Object.entries(file ?? {}));
+  const { selectHosts, ...file } = options.answers === undefined ? {} : await readAnswersFile(io, options.answers);
+  const inFile = parsePresetAnswers(Object.entries(file));
   const byFlag = parsePresetAnswers(Object.entries(options.given), (id) => `--${toFlagName(id as QuestionId)}`);
   const given: PresetAnswers = new Map([...inFile.given, ...byFlag.given]);
-  const filled = await fillWizard(await services.loadWizardContext(), given, services);
+  const words = splitWords([options.selectHosts ?? selectHosts ?? []].flat().join(' '));
+  if (words.length > 0 && !given.has('hosts'))
+    throw new WizardError('usage', t`--select-hosts needs a list to select from.`, {
+      next: [t`For example:`, 'etcd-wizard new --hosts inventory.ini --select-hosts pi1,pi2,pi3'],
+    });
+  // DNS names are given by host, so they need the hosts to be settled.
+  const canReview = mayAsk && !given.has('names');
+  const hostSelection = { canReview, ...(words.length > 0 && { selection: words }) };
+  const filled = await fillWizard(await services.loadWizardContext(), given, { ...services, hostSelection });
+  if (filled.state.proposal !== undefined && !canReview) throw createSelectionError(filled.state.proposal);
   const problems = [...inFile.problems, ...byFlag.problems, ...filled.problems];
   const open = filled.open.map(({ id, why }) => t`${id}: not answered. ${why}`);
   const source = options.answers === undefined ? t`Answers from flags` : formatSource(options.answers);
@@ -71,6 +85,17 @@ export async function readPresetAnswers(
       },
     );
   return filled;
+}
+
+function createSelectionError(proposal: HostProposal): WizardError {
+  const suggested = listSelectedWords(proposal.candidates).join(',');
+  return new WizardError('bad-input', cleanLine(proposal.doubt ?? ''), {
+    why: [t`Nothing was saved. The list has these hosts:`, ...formatRefusal(proposal).map(cleanLine)].join('\n'),
+    next: [
+      t`Run the command again and select the hosts by name, address or group (selectHosts in an answer file):`,
+      `--select-hosts ${suggested === '' ? 'HOST,HOST,HOST' : quote(suggested)}`,
+    ],
+  });
 }
 
 export function formatRemarks({ warnings, state }: FilledWizard): string[] {

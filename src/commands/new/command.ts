@@ -11,10 +11,12 @@ export function addNewCommand(program: CliCommand): void {
     .description('set up a new cluster: answer a few questions, then confirm the plan')
     .option('--answers <file>', 'YAML or JSON file with answers; - reads standard input')
     .option('--save-only', 'save the profile without changing any host')
+    .option('--select-hosts <list>', 'hosts to use from the --hosts list: names, addresses, groups, or all')
     .examples(
       'etcd-wizard new',
       'etcd-wizard new --plain',
       'etcd-wizard new --hosts pi@10.0.11.1,pi@10.0.21.1,pi@10.0.31.1',
+      'etcd-wizard new --hosts inventory.ini --select-hosts pi1,pi2,pi3',
       'etcd-wizard new --answers homelab-answers.yaml --save-only',
       'etcd-wizard new --answers homelab-answers.yaml --install package --yes --accept-new-host-keys',
     )

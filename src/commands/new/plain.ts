@@ -45,6 +45,7 @@ export async function runPlainWizard(
     context: { ...context, takenNames: context.takenNames.filter((name) => name !== before) },
     ...(preset === undefined ? { draft: await services.loadDraft() } : { preset }),
     // Scripts that pipe their answers are asked nothing more.
+    isUnattended: !io.interactive,
     listFailed: (hosts) => (io.interactive ? listFailedHosts(hosts, (host) => probes.get(getProbeKey(host))) : []),
     probeHost: async (host) => {
       const probe = await services.probeHost(toProfileHost(host), interaction, io.signal);

@@ -7,13 +7,13 @@ import type { NewOptions } from '../new/answers.ts';
 
 /** @returns 0, also if the user quit, or 130 after a signal */
 export async function createCluster(plainIo: CommandIo, options: NewOptions = { given: {} }): Promise<number> {
-  const { answers, given, saveOnly, ...access } = options;
+  const { answers, given, saveOnly, selectHosts, ...access } = options;
   // Secrets from files and flags are also used while hosts are tested in the wizard.
   const io =
     Object.keys(access).length === 0
       ? plainIo
       : await (await import('../../runner/converge.ts')).loadSecretFiles(plainIo, access);
-  const beforehand = saveOnly === true || answers !== undefined || Object.keys(given).length > 0;
+  const beforehand = saveOnly === true || (answers ?? selectHosts) !== undefined || Object.keys(given).length > 0;
   if (!beforehand && (await canUseInk(io))) return openAppAt(io, { start: 'new' });
   return beforehand
     ? (await import('./from-answers.ts')).createFromAnswers(io, options)

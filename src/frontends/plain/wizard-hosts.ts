@@ -5,7 +5,9 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { describeDnsMismatch } from '../../wizard/dns-mismatch.ts';
 import { askAboutFailed, removeFailed } from '../../wizard/failed-hosts.ts';
+import { findProposal } from '../../wizard/host-list.ts';
 import { isListStart } from '../../wizard/host-lists/read.ts';
+import { formatRefusal } from '../../wizard/host-lists/selection.ts';
 import { lookUpHosts, needsLookup } from '../../wizard/host-lookups.ts';
 import { formatHost, formatHostField, formatOtherUser, getProbeKey, HOST_FIELDS } from '../../wizard/hosts.ts';
 import { listOfferedHosts } from '../../wizard/import.ts';
@@ -15,6 +17,7 @@ import type { Answers, HostAnswer, HostField, WizardState } from '../../wizard/t
 import type { Prompter } from './prompter.ts';
 import { dropRepeated, goBack, handleShortcut, printError } from './wizard-answers.ts';
 import type { PlainWizardOptions } from './wizard-options.ts';
+import { askProposal } from './wizard-proposal.ts';
 
 const HOST_HELP = t`Type the next host, or press Enter when done. e 1 edits host 1, x 1 removes it, u 1 moves it up, t 1 retests it.`;
 const IMPORT_HELP = t`Type i to choose from the hosts in ~/.ssh/config and known_hosts.`;
@@ -30,6 +33,7 @@ export async function askHosts(
   // A command replaces the rejected text, too.
   const state = { ...before, typed: { ...before.typed, hosts: '' } };
   const hosts = state.answers.hosts ?? [];
+  if (state.proposal !== undefined) return probeAdded(prompter, state, hosts.length, options);
   if (!again || state.error === undefined) {
     if (again) prompter.print('');
     hosts.forEach((host, index) => {
@@ -59,14 +63,28 @@ export async function askHosts(
   if (jump !== undefined) return jump;
   if (typed === '') return finishHosts(prompter, state, options);
   const text = isListStart(typed) ? [typed, ...prompter.takePasted()].join('\n') : typed;
-  const found = needsLookup(text, hosts) ? await lookUpHosts(text, hosts, options) : {};
-  const added = dropRepeated(
-    printError(prompter, reduce(state, { type: 'addHosts', text, typed, ...found })),
-    typed,
-    rejected,
-  );
+  const found = needsLookup(text, hosts) ? await lookUpHosts(text, hosts, options) : undefined;
+  const { isUnattended } = options;
+  const added = printError(prompter, reduce(state, { type: 'addHosts', text, typed, ...found, isUnattended }));
+  const refused = added.error !== undefined && found !== undefined ? findProposal(found.list) : undefined;
+  if (refused?.doubt !== undefined)
+    prompter.print(
+      ...formatRefusal(refused).map((row) => `  ${cleanLine(row)}`),
+      t`Enter the hosts one per line, or use --hosts with --select-hosts.`,
+    );
+  return probeAdded(prompter, dropRepeated(added, typed, rejected), hosts.length, options);
+}
+
+/** Lets the user select from an imported list, then tests the new hosts. @param known how many hosts are not new */
+async function probeAdded(
+  prompter: Prompter,
+  state: WizardState,
+  known: number,
+  options: PlainWizardOptions,
+): Promise<WizardState> {
+  const added = state.proposal === undefined ? state : await askProposal(prompter, state, state.proposal, options);
   if (added.notice !== undefined) prompter.printText(`▲ ${added.notice}`);
-  return probeHosts(prompter, added, (added.answers.hosts ?? []).slice(hosts.length), options);
+  return probeHosts(prompter, added, (added.answers.hosts ?? []).slice(known), options);
 }
 
 /** Asks about hosts whose connection test failed before it continues. */

@@ -1,32 +1,23 @@
-import { formatCount, pluralize } from '../../base/format.ts';
-import { t } from '../../base/language.ts';
+/** What the name of a group, a role or a host says about etcd. */
+import { APPLIANCES, matchWords, OTHER_PURPOSES } from './evidence.ts';
 
-/** k0s runs etcd on its controllers; its lists have no group etcd. */
-const MEMBERS = [/^etcd$/i, /^controllers?$/i];
-/** K3s runs etcd on its servers, kubeadm on its control plane. */
-const SERVERS = /(?:^|[^a-z])(?:servers?|masters?|control[-_ ]?plane)$/i;
-/** "servers" implies etcd only if the list also has one of these groups. */
-const AGENTS = /(?:^|[^a-z])(?:agents?|workers?|nodes?|clients?)$/i;
+const ETCD = /(?<![a-z])etcd(?!ctl)/i;
+const ETCD_USERS = matchWords('clients?|prox(?:y|ies)|gateways?|backups?|exporters?|lb|balancers?|vip|no|non|without');
+/** k0s runs etcd on its controllers, kubeadm on its control plane. */
+const CONTROL_PLANE = /^(?:k0s[-_])?controllers?(?:\s|$)|(?<![a-z])(?:control[-_ ]?planes?|cp)(?![a-z])/i;
+/** These imply etcd only next to agents, as in K3s and Talos. */
+const SERVERS = matchWords('servers?|masters?|managers?|endpoints');
+const AGENTS = matchWords('agents?|workers?|nodes?|minions?|clients?');
 
-/** Selects the hosts that run etcd, or all if the list does not say which. */
-export function selectMembers<T>(
-  hosts: readonly T[],
-  listGroups: (host: T) => readonly string[],
-): { members: readonly T[]; note?: string } {
-  const groups = new Map(hosts.map((each) => [each, listGroups(each)]));
-  const find = (host: T, pattern: RegExp) => groups.get(host)?.find((name) => pattern.test(name));
-  const isAgent = (host: T) => groups.get(host)?.length === 0 || find(host, AGENTS) !== undefined;
-  const hasAgents = hosts.every((each) => find(each, SERVERS) !== undefined || isAgent(each));
-  for (const pattern of hasAgents ? [...MEMBERS, SERVERS] : MEMBERS) {
-    const members = hosts.filter((each) => find(each, pattern) !== undefined);
-    const [first] = members;
-    const others = hosts.length - members.length;
-    if (first === undefined) continue;
-    if (others === 0) return { members };
-    return {
-      members,
-      note: t`Only the hosts in group ${find(first, pattern)} are used; ${formatCount(others, 'other host')} in the list ${pluralize(others, t`is`, t`are`)} skipped.`,
-    };
-  }
-  return { members: hosts };
+export type Role = 'etcd' | 'control-plane' | 'server' | 'agent' | 'appliance' | 'other';
+
+/** @returns undefined if the name says nothing */
+export function findRole(name: string): Role | undefined {
+  const words = name.replace(/(?<=[a-z])(?=[A-Z])/g, '-');
+  if (ETCD.test(words)) return ETCD_USERS.test(words) ? 'other' : 'etcd';
+  if (OTHER_PURPOSES.test(words) || OTHER_PURPOSES.test(name)) return 'other';
+  if (CONTROL_PLANE.test(words)) return 'control-plane';
+  if (SERVERS.test(words)) return 'server';
+  if (AGENTS.test(words)) return 'agent';
+  return APPLIANCES.test(words) || APPLIANCES.test(name) ? 'appliance' : undefined;
 }

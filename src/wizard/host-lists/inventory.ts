@@ -1,10 +1,13 @@
 import { splitShellWords } from '../../base/shell-words.ts';
-import { MAX_HOSTS } from '../hosts.ts';
-import { selectMembers } from './groups.ts';
+import { findRole } from './groups.ts';
+import { describeOtherLines } from './notes.ts';
 import { expandRange } from './ranges.ts';
-import { type HostRecord, toListedHost } from './records.ts';
+import { type HostRecord, toEntries } from './records.ts';
 import { normalizeTitle } from './titles.ts';
 import type { HostList, ListReader } from './types.ts';
+
+/** Ranges let a short file stand for a million hosts. */
+const MAX_LISTED = 1000;
 
 interface Group {
   /** Names of hosts, also those that a variable renames. */
@@ -34,17 +37,21 @@ export class Inventory {
   }
 
   toList(): HostList {
-    const names = [...this.#hosts].flatMap(([name, { variables }]) =>
-      variables.ansibleconnection === 'local' ? [] : [name],
-    );
     const parents = this.#findParents();
-    const chosen = selectMembers(names, (name) => this.#listGroups(name, parents));
-    // One more than the limit, so that the list is rejected as too long.
-    const entries = chosen.members.slice(0, MAX_HOSTS + 1).map((name) => ({
-      host: toListedHost({ ...this.#inheritVariables(name, parents), inventoryhostname: name }),
+    const all = [...this.#hosts.keys()];
+    const roles = new Map([...this.#groups.keys()].map((group) => [group, findRole(group)]));
+    const isLikely = (name: string) =>
+      this.#listGroups(name, parents).some((group) =>
+        ['etcd', 'control-plane', 'server'].includes(roles.get(group) ?? ''),
+      );
+    const names = all.length > MAX_LISTED ? [...new Set([...all.filter(isLikely), ...all])].slice(0, MAX_LISTED) : all;
+    const records = names.map((name) => ({
+      record: { ...this.#inheritVariables(name, parents), inventoryhostname: name },
       line: this.#hosts.get(name)?.line,
+      groups: this.#listGroups(name, parents).filter((group) => !['all', 'ungrouped', '_meta'].includes(group)),
+      isLocal: this.#hosts.get(name)?.variables.ansibleconnection === 'local',
     }));
-    return { entries, note: chosen.note };
+    return { entries: toEntries(records), scope: 'inventory' };
   }
 
   /** By the name of a host or group, the groups that contain it. */
@@ -78,13 +85,15 @@ export class Inventory {
 /** A group may have the name of a host. */
 const toHostKey = (name: string): string => `host ${name}`;
 
-const SECTION = /^\[([\w.-]+)(?::(children|vars|hosts))?\]$/;
+const SECTION = /^\[([\w.-]+)(?::(children|vars|hosts))?\]\s*(?:[#;].*)?$/;
 
 export const readIniInventory: ListReader = (text) => {
   const lines = text.split('\n').map((each) => each.trim());
   if (!lines.some((each) => SECTION.test(each) || /\sansible_\w+\s*=/.test(each))) return undefined;
   const inventory = new Inventory();
   let [section, kind] = ['ungrouped', 'hosts'];
+  let hosts = 0;
+  const misplaced: number[] = [];
   for (const [index, line] of lines.entries()) {
     const [, name, what = 'hosts'] = SECTION.exec(line) ?? [];
     if (name !== undefined) {
@@ -97,8 +106,13 @@ export const readIniInventory: ListReader = (text) => {
       : splitShellWords(line.replace(/\s*=\s*/g, '='), () => undefined);
     if (first === undefined) continue;
     if (kind === 'children') inventory.group(section).children.add(first);
-    else if (kind === 'vars') Object.assign(inventory.group(section).variables, readVariables([first, ...others]));
+    else if (kind === 'vars') {
+      // The value of a group's variable needs no quotes.
+      const words = /^\w+_args=/.test(first) ? [[first, ...others].join(' ')] : [first, ...others];
+      Object.assign(inventory.group(section).variables, readVariables(words));
+    } else if (first.includes('=')) misplaced.push(index + 1);
     else {
+      hosts++;
       const [, host = first, port] = /^([^:]+):(\d{1,5})$/.exec(first) ?? [];
       inventory.addHost(
         section,
@@ -108,7 +122,11 @@ export const readIniInventory: ListReader = (text) => {
       );
     }
   }
-  return inventory.toList();
+  // TOML and other INI files have sections, too.
+  const isOther =
+    misplaced.length > 0 && (hosts <= misplaced.length || /=\s*\[/.test(text)) && !text.includes('ansible_');
+  if (isOther) return undefined;
+  return { ...inventory.toList(), note: describeOtherLines(misplaced) };
 };
 
 const readVariables = (words: readonly string[]): Record<string, string> =>

@@ -8,6 +8,9 @@ import { isHostile } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
 import { HOSTILE, isZone, NAME_EXPECTED, parseLogin, ZONE_EXPECTED } from '../hosts.ts';
+import { getNetwork } from './addresses.ts';
+import { findRole } from './groups.ts';
+import { LARGEST_CLUSTER } from './preselect.ts';
 import { expandLine } from './ranges.ts';
 import { findField } from './titles.ts';
 import type { ListEntry, ListedHost, ListResult } from './types.ts';
@@ -29,7 +32,10 @@ const MAX_LENGTH = 512;
 export function readLines(text: string): ListResult {
   const entries: ListEntry[] = [];
   const own: ListEntry[] = [];
+  let heading: string[] = [];
   for (const [index, raw] of text.split('\n').entries()) {
+    if (/^\s*#[^.]*$|^[^\d@]*[^\d@:]:\s*$/.test(raw)) heading = listRoles(raw);
+    const groups = [...listRoles(/\d.*\s#(.*)/.exec(raw.slice(0, MAX_LENGTH))?.[1] ?? ''), ...heading];
     // `Servers:` above them is a heading, and so is `ips = [`.
     const parts = raw
       .replace(/^[^\d@]*[^\d@:]:\s*$|^[^.@]*[[({]\s*$|^[\s\])}]+$/, '')
@@ -42,19 +48,50 @@ export function readLines(text: string): ListResult {
       .filter((each) => each !== '');
     for (const part of parts)
       for (const each of splitHosts(part).flatMap(expandLine)) {
-        const entry = { text: each, line: index + 1, host: parseLine(each) };
+        const entry = { text: each, line: index + 1, host: parseLine(each), evidence: { groups } };
         (isOwnLine(each) ? own : entries).push(entry);
       }
   }
-  if (entries.length === 0) return { entries: own };
+  if (entries.length === 0) return { entries: own, scope: 'chosen' };
   if (isProse(entries)) return { problem: LIST_EXPECTED };
-  const named = own.filter(({ text: line = '' }) => !/\s(localhost|ip6-|broadcasthost)/.test(line));
+  const named = own.filter(({ text: line = '' }) => !/^(0\.0\.0\.0|::)\s|\s(localhost|ip6-|broadcasthost)/.test(line));
   return {
-    entries: dropLabels(entries),
+    // Three hosts are a cluster, whatever else they are used for.
+    entries: dropLabels(entries).map((each) => (entries.length > 3 ? each : { ...each, evidence: {} })),
+    scope:
+      own.length > 0 || /\{\s*$/m.test(text) || isScan(entries) ? 'survey' : isTyped(entries) ? 'chosen' : 'inventory',
     ...(named.length > 0 && {
       note: t`Skipped line ${named[0]?.line}: its address works only on the host itself. Add the host with its network address.`,
     }),
   };
+}
+
+/** The roles in a heading or a short comment. Its other words may be a password. */
+function listRoles(text: string): string[] {
+  const words = text.replace(/control plane/i, 'control-plane').match(/[\p{L}\d_-]*\p{L}[\p{L}\d_-]*/gu) ?? [];
+  return words.length > 3 ? [] : words.filter((word) => /^[a-z_-]+$/i.test(word) && findRole(word) !== undefined);
+}
+
+/** Many bare addresses that are scattered over one network, one per line. */
+function isScan(entries: readonly ListEntry[]): boolean {
+  const addresses = entries.map(({ text = '' }) => text).filter((text) => isIP(text) === 4);
+  const ends = addresses.map((each) => Number(each.split('.')[3]));
+  return (
+    addresses.length > LARGEST_CLUSTER &&
+    new Set(entries.map(({ line }) => line)).size === addresses.length &&
+    new Set(addresses.map(getNetwork)).size === 1 &&
+    Math.max(...ends) - Math.min(...ends) > 2 * ends.length
+  );
+}
+
+/** Lines such as `10.0.11.1 nas` and `NAS_IP="10.0.11.1"` were written for another purpose. */
+function isTyped(entries: readonly ListEntry[]): boolean {
+  if (entries.at(-1)?.line === entries[0]?.line) return true;
+  if (entries.length > 3 && new Set(entries.map(({ evidence }) => evidence?.groups?.join())).size > 1) return false;
+  return (
+    entries.every(({ text = '' }) => !/[\s=]/.test(text)) ||
+    entries.some(({ text = '' }) => /@|^ssh |[^\s"']=[^\s"']/.test(text) && !/^[A-Z\d_]+=/.test(text))
+  );
 }
 
 /** In `server 10.0.11.1`, `server 10.0.11.2` the first word is no name. */
@@ -82,9 +119,9 @@ function isProse(entries: readonly ListEntry[]): boolean {
   );
 }
 
-/** Lines of /etc/hosts that every computer has: `127.0.0.1 localhost`, `ff02::1 ip6-allnodes`. */
+/** Lines of /etc/hosts that every computer has: `127.0.0.1 localhost`, `ff02::1 ip6-allnodes`; and blocked names. */
 const isOwnLine = (line: string): boolean =>
-  /^(127\.[\d.]+|::1|f[ef]0[\da-f]::\d?|255\.255\.255\.255)\s+[a-z]/i.test(line);
+  /^(127\.[\d.]+|::1?|0\.0\.0\.0|f[ef]0[\da-f]::\d?|fe80::1%lo0|255\.255\.255\.255)\s+\w/i.test(line);
 
 /** `10.0.11.1 and 10.0.11.2`. Behind an address, `/` may also separate a password. */
 function splitSentence(part: string): string[] {

@@ -3,12 +3,14 @@
  * the same place, and the word beside it if that can only be the host's name.
  */
 import { t } from '../../base/language.ts';
+import { uniqueBy } from '../../base/unique.ts';
 import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
 import { validateAddress } from '../hosts.ts';
-import { describeOtherLines, joinNotes } from './notes.ts';
-import { toListedHost } from './records.ts';
+import { isContainerInterface } from './addresses.ts';
+import { MAC, NETWORK_SETTINGS, readEvidence } from './evidence.ts';
+import { type ListedRecord, toEntries } from './records.ts';
 import { findField } from './titles.ts';
-import type { ListReader } from './types.ts';
+import type { Evidence, ListReader } from './types.ts';
 import { findAddresses, isHardwareAddress, isInterface, trimSetting } from './words.ts';
 
 interface Row {
@@ -22,27 +24,26 @@ interface Row {
   after?: string;
   /** False for one of several addresses in a sentence: only other rows can show which is the host's. */
   isClear: boolean;
+  /** Such as the address of a gateway. */
+  isSetting: boolean;
   /** A name in brackets, or with the address in brackets, is one even if no other row confirms it. */
   isSure: boolean;
   /** Rows of one kind have the address at the same word position, or begin with the same word. */
   kinds: readonly string[];
 }
 
-/** Comments, and hosts that do not answer. */
-const IS_LEFT_OUT = /^\s*[#;]|\b(?:down|offline|failed|incomplete|unreachable)\b/i;
-const MAC = /\b[\da-f]{1,2}(?::[\da-f]{1,2}){5}\b/i;
 /** What programs print beside an address: prepositions, protocols, states. */
 const NO_NAME = new RegExp(
   `^(?:${[
     'for|at|on|of|to|from|is|are|via|dev|by|in|and|with|the|local|none|null|unknown|true|false|yes|no',
     'ipv?[46]|inet6?|ether|tcp|udp|https?|ssh|mac',
     'up|alive|active|running|ready|online|(?:un)?started|static|dynamic|reachable|stale|delay|probe|permanent|bound',
-    '(?:0x)?[\\da-f]{8,}|[\\d.]+',
+    '(?:0x)?[\\da-f]{8,}|[\\d.]+|\\d+[smhdw]',
   ].join('|')})$`,
   'i',
 );
 
-/** Long enough forevery name beside an address. */
+/** Long enough for every name beside an address. */
 const REACH = 100;
 const MARKS = `\\s"'(),;|[\\]<>=`;
 const LAST_WORD = new RegExp(`([^${MARKS}]+?):?[${MARKS}]*$`);
@@ -53,7 +54,7 @@ const BETWEEN = new RegExp(
 );
 
 function pickName(given: string | undefined): string | undefined {
-  const word = given === undefined ? '' : trimSetting(given);
+  const word = given === undefined ? '' : trimSetting(given.replace(/^\//, ''));
   const isName = isDnsName(word) || MEMBER_NAME.test(word);
   const isOther = NO_NAME.test(word) || isInterface(word) || isHardwareAddress(word) || findField(word) !== undefined;
   return isName && !isOther ? word : undefined;
@@ -61,11 +62,15 @@ function pickName(given: string | undefined): string | undefined {
 
 /** One row for each host of the line; none if it is unclear which address is the host's. */
 function readRow(text: string, line: number): Row[] {
-  const usable = findAddresses(text).filter(({ address }) => /^[\d.]+$/.test(address) || !validateAddress(address));
+  if (/^\s*[#;]/.test(text)) return [];
+  const all = findAddresses(text).filter(({ address }) => /^[\d.]+$/.test(address) || !validateAddress(address));
+  const isSetting = ({ start }: { start: number }) =>
+    NETWORK_SETTINGS.test(LAST_WORD.exec(text.slice(Math.max(0, start - 30), start))?.[1]?.split('.')[0] ?? '');
+  const own = all.filter((each) => !isSetting(each) && !each.address.startsWith('255.'));
+  const usable = own.length > 0 ? own : all.slice(0, 1);
   const short = usable.filter(({ address }) => !address.includes(':'));
   // A host often has an IPv6 address beside the other one.
   const found = short.length === 1 ? short : usable;
-  if (IS_LEFT_OUT.test(text)) return [];
   // Words behind the last one are columns of a table.
   const isList =
     found.length < 2 ||
@@ -87,6 +92,7 @@ function readRow(text: string, line: number): Row[] {
       before: isAlone ? pickName(LAST_WORD.exec(left.replace(/\w+:\/\/$/, ''))?.[1]) : undefined,
       after: isAlone ? pickName(FIRST_WORD.exec(right)?.[1]) : undefined,
       isClear: isList,
+      isSetting: own.length === 0 && !MAC.test(text),
       isSure: /\($/.test(left) || /^\s*\(/.test(right) || MAC.test(text),
       kinds: [`${text.slice(0, start).trim().split(/\s+/).length}`, /^\s*([a-z]\S*)\s/i.exec(text)?.[1] ?? `${line}.`],
     };
@@ -119,30 +125,84 @@ function isNameColumn(rows: readonly Row[], side: (typeof SIDES)[number]): boole
 
 export const readPrinted: ListReader = (text) => {
   const lines = text.split('\n');
-  const all = lines.flatMap((each, index) => readRow(each, index + 1));
-  const alike = selectKind(
-    all.filter(({ address }) => validateAddress(address) === undefined || !/^(127|169)\./.test(address)),
+  const byLine = lines.map((each, index) => readRow(each, index + 1));
+  const evidence = describeLines(lines, byLine);
+  const all = byLine.flat();
+  const live = all.filter(
+    ({ address, line, isSetting }) =>
+      !isSetting && !evidence[line - 1]?.isOffline && !/^(?:0|127|169\.254|22[4-9]|2[3-5]\d)\./.test(address),
   );
-  const rows = [...new Map(alike.reverse().map((row) => [row.address, row])).values()].reverse();
+  const alike = selectKind(live);
+  // Where most lines have several addresses, no position is known to be the host's.
+  const covered = new Set(alike.map(({ line }) => line));
+  const open = uniqueBy(
+    live.filter(({ line, isClear }) => !isClear && !covered.has(line)),
+    ({ line }) => line,
+  );
+  const isOpen = open.length > covered.size;
+  const rows = uniqueBy(isOpen ? open : alike, ({ address }) => address);
+  if (rows.length === 0) return undefined;
   const sides = SIDES.filter((each) => isNameColumn(rows, each));
-  const [side] = sides;
   // One of two different words may be a password.
   const isUnclear = rows.some((row) => new Set(sides.flatMap((each) => row[each] ?? [])).size > 1);
-  if (rows.length === 0 || isUnclear) return undefined;
-  const taken = new Set(alike.map(({ line }) => line));
-  const others = lines.flatMap((each, index) =>
-    !taken.has(index + 1) && findAddresses(each).length > 0 ? [index + 1] : [],
+  const side = isUnclear ? undefined : sides[0];
+  const [taken, isLive] = [new Set(rows.map(({ line }) => line)), new Set(live)];
+  const others = all.filter(({ line }) => !taken.has(line));
+  const isMain = new Set(rows);
+  const listed = uniqueBy(
+    [...rows, ...others.filter((row) => row.isClear || row === byLine[row.line - 1]?.[0])],
+    ({ address }) => address,
   );
+  const records = listed
+    .sort((a, b) => a.line - b.line)
+    .map((row): ListedRecord => {
+      const { address, user = '', line, isClear, kinds } = row;
+      const name = side !== undefined && (isMain.has(row) || kinds[0] === rows[0]?.kinds[0]) ? row[side] : undefined;
+      const further = isClear
+        ? []
+        : (byLine[line - 1] ?? []).map((each) => ({ address: each.address, isSecondary: !isOpen }));
+      const isStray = isLive.has(row) && !isMain.has(row);
+      return {
+        ...evidence[line - 1],
+        record: { ip: address, name: name ?? '', user },
+        line,
+        addresses: [{ address }, ...further],
+        ...(isStray && { objection: t`its line differs from the others` }),
+        ...(row.isSetting && { objection: t`a gateway or other network setting` }),
+      };
+    });
+  const strays = listed.filter((row) => isLive.has(row) && !isMain.has(row));
   return {
-    entries: rows.map(({ address, user, line, ...words }) => ({
-      host: toListedHost({ ip: address, name: (side && words[side]) ?? '', user: user ?? '' }),
-      line,
-    })),
-    note: joinNotes(
+    entries: toEntries(records),
+    scope: 'survey',
+    note:
       side === undefined
         ? t`Only the addresses in this text were used.`
         : t`Only the addresses and names in this text were used.`,
-      describeOtherLines(others),
-    ),
+    doubt:
+      isUnclear || isOpen || strays.length * 2 >= rows.length
+        ? t`The format of this list was not recognized, so it may have been misread.`
+        : undefined,
   };
 };
+
+/** The evidence in each line that has an address, and in a line below it that has only the MAC address. */
+function describeLines(lines: readonly string[], byLine: readonly Row[][]): (Evidence | undefined)[] {
+  const texts = lines.map((text, index) => (byLine[index]?.length ? text : undefined));
+  let last = -1;
+  for (const [index, text] of lines.entries())
+    if (texts[index] !== undefined) last = index;
+    else if (last >= 0 && MAC.test(text) && !MAC.test(texts[last] ?? '')) texts[last] += ` ${text}`;
+  return texts.map((text, index) => {
+    const [first, second] = byLine[index] ?? [];
+    // A sentence about several hosts describes none of them.
+    if (text === undefined || (first?.isClear && second !== undefined)) return undefined;
+    const isBridge =
+      text.split(/[\s()]+/).some((word) => /\d/.test(word) && isContainerInterface(word)) && !MAC.test(text);
+    return {
+      ...readEvidence(text),
+      ...(/\d:23(?:79|80)\b/.test(text) && { groups: ['etcd'] }),
+      ...(isBridge && /\.[01]$/.test(first?.address ?? '') && { objection: t`a container network` }),
+    };
+  });
+}

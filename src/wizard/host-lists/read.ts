@@ -1,5 +1,6 @@
 /** Recognizes the form of a list of hosts: typed lines, /etc/hosts, inventories, tables, settings, what programs print. */
 import { t } from '../../base/language.ts';
+import { readAssignments } from './assignments.ts';
 import { readIniInventory } from './inventory.ts';
 import { readLines } from './lines.ts';
 import { readPrinted } from './printed.ts';
@@ -10,7 +11,7 @@ import type { ListReader, ListResult } from './types.ts';
 import { isAddressLike } from './words.ts';
 
 /** In this order: each recognizes its form, and the last one takes everything. */
-const READERS: readonly ListReader[] = [readIniInventory, readSettings, readTable, readLines];
+const READERS: readonly ListReader[] = [readIniInventory, readAssignments, readSettings, readTable, readLines];
 
 export function readList(text: string): ListResult {
   const normal = normalizeText(text);
@@ -19,15 +20,16 @@ export function readList(text: string): ListResult {
 
 function readText(text: string): ListResult {
   const list = applyReaders(text, READERS);
-  return (isUnclear(text, list) ? readPrinted(text) : undefined) ?? list;
+  const printed = isUnclear(text, list) ? readPrinted(text) : undefined;
+  // A header row keeps the names and logins that a guess would lose.
+  const isGuess = printed !== undefined && 'doubt' in printed && printed.doubt !== undefined;
+  return (isGuess && 'problem' in list && readTable(text) !== undefined ? list : printed) ?? list;
 }
 
 /** YAML with a block or a list of fields, or JSON. `pi1: 10.0.11.1` is a line like any other. */
 export const isDocument = (text: string): boolean =>
-  // The parser takes seconds for brackets that nothing closes.
-  !/(?:[[{]\s?){50}/.test(text) &&
-  (/^[ \t]*(?:- +)?["']?[\w./@-]+["']?:[ \t]*(?:$|[[{])|^[ \t]*- +\w+: /m.test(text) ||
-    /^\s*(?:\{|\[\s*["'{])/.test(text));
+  /^[ \t]*(?:- +)?["']?[\w./@-]+["']?:[ \t]*(?:$|[[{])|^[ \t]*- +\w+: /m.test(text) ||
+  /^\s*(?:\{|\[\s*["'{])/.test(text);
 
 /** Also reads YAML, whose parser is loaded only for this. */
 export async function readListOrDocument(text: string): Promise<ListResult> {
@@ -35,13 +37,18 @@ export async function readListOrDocument(text: string): Promise<ListResult> {
   if (typeof normal !== 'string') return normal;
   if (!isDocument(normal)) return readText(normal);
   const { readDocument, explainSyntaxError } = await import('./documents.ts');
-  const list = applyReaders(normal, [readIniInventory, readDocument, ...READERS]);
-  if (!('problem' in list) && list.entries.every(({ host }) => !('problem' in host))) return list;
-  const problem = explainSyntaxError(normal);
-  if (problem === undefined) return list;
+  const document = readIniInventory(normal) ?? readDocument(normal);
+  const list = applyReaders(normal, [() => document, ...READERS]);
+  const isValid = !('problem' in list) && list.entries.every(({ host }) => !('problem' in host));
+  if (isValid && document !== undefined) return list;
   const lines = normal.split('\n').filter((each) => /\w/.test(each));
   const isYaml =
     lines.filter((each) => /^\s*(?:- +)?["']?[\w./@-]+["']?:(?:\s|$)/.test(each)).length * 2 > lines.length;
+  // Read line by line, nested YAML would lose its groups and names.
+  const levels = new Set(lines.flatMap((each) => /^(\s*)(?:\S+:\s*$|(?=- +\w+: ))/.exec(each)?.[1] ?? []));
+  if (isValid && !(isYaml && levels.size > 1)) return list;
+  const problem = explainSyntaxError(normal);
+  if (problem === undefined) return list;
   return (isYaml ? undefined : readPrinted(normal)) ?? { problem };
 }
 
@@ -52,15 +59,19 @@ function applyReaders(text: string, readers: readonly ListReader[]): ListResult 
     const isEmpty = !('problem' in list) && list.entries.length === 0 && text.trim() !== '';
     return isEmpty ? { problem: t`This list contains no hosts.` } : list;
   }
-  return { entries: [] };
+  return { entries: [], scope: 'chosen' };
 }
 
 /** A program prints more than a host and its login: six words, or a MAC address. */
 const isPrintedLine = (line: string): boolean =>
   line.trim().split(/\s+/, 6).length === 6 || /(?:[\da-f]{2}:){5}[\da-f]{2}/i.test(line);
 
+const isStructured = (list: ListResult): boolean => !('problem' in list) && list.entries[0]?.text === undefined;
+
 /** A few typed lines with a mistake are better corrected than read another way. */
 function isUnclear(text: string, list: ListResult): boolean {
+  // A line of a program, such as `node.vm.network "private_network", ip: "10.0.11.1"`.
+  if (/^[ \t]*[\w.]+ ["':]\w+["']?, *:?\w+(?::| *=>) /m.test(text) && !isStructured(list)) return true;
   if (!text.trim().includes('\n') && !isPrintedLine(text)) return false;
   if ('problem' in list) return true;
   const hosts = list.entries.filter(({ host }) => !('problem' in host) && isAddressLike(host.address));
@@ -69,6 +80,8 @@ function isUnclear(text: string, list: ListResult): boolean {
 
 /** True for a line that has a meaning only with the lines after it, or is one of many: a title, a group, a comment. */
 export const isListStart = (line: string): boolean =>
-  /^(#|---|\[[a-z][\w.-]*(:\w+)?\]$|[[{]$|127\.|::1\s|["'\w-]+:(\s|$)|(host|config) \S+$|.*[[{(]$)/i.test(line) ||
+  /^(#|---|\[[a-z][\w.-]*(:\w+)?\](\s*[#;].*)?$|\+-|┌|<\w|\$ (?!ssh)|\S+@\S+[$#] |[[{]$|127\.|::1\s|["'\w-]+:(\s|$)|(host|config) \S+$|.*[[{(]$)/i.test(
+    line,
+  ) ||
   isPrintedLine(line) ||
   isTitleLine(line);

@@ -1,9 +1,14 @@
 /** Hosts described by named values: columns of a table, variables of an inventory, fields of a document. */
 import { isIP } from 'node:net';
-import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
-import { FIELD_TITLES, type ListField } from './titles.ts';
-import type { ListedHost } from './types.ts';
-import { findAddresses, isAddressLike, isInterface, trimAddress } from './words.ts';
+import { t } from '../../base/language.ts';
+import { isObject } from '../../base/objects.ts';
+import { removeAccents } from '../../base/remove-accents.ts';
+import { isDnsName, isUnspecified, MEMBER_NAME } from '../../profile/names.ts';
+import { isEvidenceTitle, readEvidence } from './evidence.ts';
+import { findRole } from './groups.ts';
+import { FIELD_TITLES, isAddressTitle, type ListField, normalizeTitle } from './titles.ts';
+import type { Evidence, ListEntry, ListedAddress, ListedHost } from './types.ts';
+import { findAddresses, findLabeledAddresses, isAddressLike, isInterface, trimAddress } from './words.ts';
 
 /** Values by title, see {@link normalizeTitle}. */
 export type HostRecord = Readonly<Record<string, string>>;
@@ -14,11 +19,112 @@ const readField = (record: HostRecord, field: ListField, isFine = (_value: strin
     .map((title) => record[title]?.trim() ?? '')
     .find((each) => each !== '' && !each.includes('{{') && isFine(each));
 
-export const readGroups = (record: HostRecord): string[] => splitValues(readField(record, 'groups') ?? '');
+export const readName = (record: HostRecord): string | undefined =>
+  readField(record, 'name', (value) => isIP(trimAddress(value)) === 0 && !isInterface(value));
+
+/** `ssh: { address, user }` becomes `sshaddress`, `sshuser`. */
+export function flatten(item: Readonly<Record<string, unknown>>, prefix = '', depth = 0): HostRecord {
+  const values = Object.entries(item).flatMap(([key, value]): [string, string][] =>
+    isObject(value) && depth < 2
+      ? Object.entries(flatten(value, prefix + key, depth + 1))
+      : [[normalizeTitle(prefix + key), toText(value)]],
+  );
+  return Object.fromEntries(values);
+}
+
+const toText = (value: unknown): string => {
+  if (Array.isArray(value)) return value.map(toText).join(',');
+  return value === null || typeof value === 'object' ? '' : String(value);
+};
+
+export interface ListedRecord extends Evidence {
+  record: HostRecord;
+  line?: number;
+}
+
+/** Titles that may also name what all the hosts run on, or get their addresses from. */
+const SHARED_TITLES = ['server', 'node', 'machine', 'host'];
+
+/** Titles that hold roles in some lists, and anything else in others. */
+const ROLE_TITLES = ['type', 'machinetype', 'nodetype', 'tags', 'labels', 'purpose', 'function', 'services'];
+const NOTE_TITLES = ['description', 'descr', 'comment', 'notes', 'note', 'device'];
+
+export function toEntries(records: readonly ListedRecord[]): ListEntry[] {
+  const [first, second] = records;
+  const shared = SHARED_TITLES.filter(
+    (title) => second !== undefined && records.every(({ record }) => record[title] === first?.record[title]),
+  );
+  const blanks = Object.fromEntries(shared.map((title) => [title, '']));
+  // In a free text, only the first word is taken for a role.
+  const listRoles = (record: HostRecord, title: string) =>
+    splitValues((record[title] ?? '').replace(/control plane/i, 'control-plane'))
+      .slice(0, NOTE_TITLES.includes(title) ? 1 : undefined)
+      .filter((word) => /^[a-z_-]+$/i.test(word) && findRole(word) !== undefined);
+  const roleTitles = [...ROLE_TITLES, ...(records.length > 3 ? NOTE_TITLES : [])].filter((title) =>
+    records.some(({ record }) => listRoles(record, title).some((word) => findRole(word) !== 'server')),
+  );
+  return records.map(({ record, groups = [], ...others }) => {
+    const roles = roleTitles.flatMap((title) => listRoles(record, title));
+    return toEntry({
+      ...others,
+      record: { ...record, ...blanks },
+      groups: [...roles, ...listFlaggedRoles(record), ...groups],
+    });
+  });
+}
+
+/** `controlPlane: true`, or an x in the column "etcd". */
+const listFlaggedRoles = (record: HostRecord): string[] =>
+  Object.entries(record).flatMap(([title, text]) =>
+    /^(?:true|yes|x|✓)$/i.test(text) ? (/^(?:is)?(etcd|controlplane|master|worker)$/.exec(title)?.[1] ?? []) : [],
+  );
+
+function toEntry({ record, line, groups = [], ...known }: ListedRecord): ListEntry {
+  const { host, addresses } = toListedHost(record);
+  const described = Object.entries(record).flatMap(([title, text]) => (isEvidenceTitle(title) ? [text] : []));
+  const roles = (readField(record, 'groups') ?? '').split(/[,;|+]/).map((each) => each.trim());
+  const evidence = readEvidence([...described, record.online === 'false' ? 'offline' : ''].join(' '));
+  return {
+    host,
+    line,
+    evidence: { ...evidence, addresses, groups: [...roles.filter(Boolean), ...groups], ...known },
+    hasUnusableName: host.name === undefined && /[\p{L}\ufffd]/u.test(readName(record) ?? ''),
+    note: describeIgnored(record, host),
+  };
+}
+
+function describeIgnored(record: HostRecord, { ssh = {} }: ListedHost): string | undefined {
+  if (ssh.jump === undefined && /proxy(?:command|jump)|(?:^|\s)-J/i.test(readSshArguments(record)))
+    return t`The list’s SSH proxy setting was ignored; set it for these hosts in ~/.ssh/config.`;
+  const port = readPort(record.port);
+  return ssh.port === undefined && isServicePort(port)
+    ? t`Port ${port} in the list belongs to another service, so it is not used for SSH.`
+    : undefined;
+}
+
+/** etcd, Kubernetes, web servers, databases, metrics, Consul and Proxmox. */
+const isServicePort = (port = 0): boolean =>
+  [2379, 2380, 2381, 4001, 6443, 80, 8080, 8443, 3306, 5432, 6379, 9090, 9100, 8301, 8500, 8006].includes(port);
+
+const readSshArguments = (record: HostRecord): string =>
+  `${record.ansiblesshcommonargs ?? ''} ${record.ansiblesshextraargs ?? ''} ${record.proxycommand ? `ProxyCommand ${record.proxycommand}` : ''}`;
+
+/** A single jump host, from a field of its own or from arguments for ssh. */
+function readJump(record: HostRecord): string | undefined {
+  const options = readSshArguments(record).replace(/["']/g, ' ');
+  const [, direct] = /(?:ProxyJump[= ]|(?:^|\s)-J)\s*([\w.@:-]+)(?:\s|$)/i.exec(options) ?? [];
+  const [, before, after] =
+    /ProxyCommand[= ]\s*ssh (?:-q )?(?:(\w[\w.@-]*) (?:-q )?)?-W %h:%p(?: -q)?(?: (\w[\w.@-]*))?\s*(?:-o|$)/i.exec(
+      options,
+    ) ?? [];
+  const { sshbastionaddress: address, sshbastionuser: user, sshbastionport: port } = record;
+  const bastion = address && `${user ? `${user}@` : ''}${address}${port ? `:${port}` : ''}`;
+  return readField(record, 'jump') ?? direct ?? before ?? after ?? (bastion || undefined);
+}
 
 /** The address is empty if the record has none. */
-export function toListedHost(record: HostRecord): ListedHost {
-  const title = readField(record, 'name', (value) => isIP(trimAddress(value)) === 0 && !isInterface(value));
+function toListedHost(record: HostRecord): { host: ListedHost; addresses: ListedAddress[] } {
+  const title = readName(record);
   const dnsNames = [...splitValues(readField(record, 'dnsNames') ?? ''), title ?? '']
     .map(trimAddress)
     .filter((each) => each.includes('.') && isDnsName(each));
@@ -31,21 +137,33 @@ export function toListedHost(record: HostRecord): ListedHost {
   const alias = readField(record, 'address', (value) => value.includes('.') && isDnsName(trimAddress(value)));
   // It is returned for its error: the host's name may resolve to another address than the one that was meant.
   const mistyped = readField(record, 'login', isAddressLike);
-  const address = own ?? trimAddress(login ?? named ?? mistyped ?? alias ?? dnsNames[0] ?? title ?? '');
+  const others = Object.entries(record).flatMap(([key, text]) =>
+    isAddressTitle(key) ? findLabeledAddresses(text) : [],
+  );
+  // Ansible connects to the host's name, whatever its other variables are.
+  const given = own ?? login ?? named ?? mistyped ?? alias ?? record.inventoryhostname;
+  const address = own ?? trimAddress(given ?? others[0]?.address ?? dnsNames[0] ?? title ?? '');
+  const main =
+    given === undefined ? others : findLabeledAddresses(ownText).filter((each) => !isUnspecified(each.address));
+  const port = readPort(readField(record, 'port', (value) => /^\d[\d.,' ]*$/.test(value)));
+  // SSH connects to a host that is listed by its address, also if a variable gives etcd another one.
+  const target = login ?? (record.inventoryhostname === undefined ? undefined : named);
   const ssh = {
-    host: login === undefined || trimAddress(login) === address ? undefined : trimAddress(login),
+    host: target === undefined || trimAddress(target) === address ? undefined : trimAddress(target),
     user: readField(record, 'user') ?? /^([^@\s]+)@/.exec(ownText)?.[1],
-    port: readPort(readField(record, 'port', (value) => /^\d[\d.,' ]*$/.test(value))),
+    port: isServicePort(port) && port === readPort(record.port) ? undefined : port,
     identityFile: readField(record, 'identityFile'),
-    jump: readField(record, 'jump'),
+    jump: readJump(record),
   };
-  return {
+  const host = {
     name: title === undefined ? undefined : toMemberName(title),
     address,
     dnsNames: address.includes('.') && isDnsName(address) ? [address, ...dnsNames] : dnsNames,
     zone: readField(record, 'zone'),
     ssh,
   };
+  const secondary = others.map((each) => ({ ...each, isSecondary: true }));
+  return { host, addresses: [...main, { address }, ...secondary] };
 }
 
 /** Spreadsheets write 2222 as "2222.0", "2222,00" or "2,222". Any other number is returned as NaN, for its error. */
@@ -57,7 +175,9 @@ const splitValues = (text: string): string[] => text.split(/[\s,;|+]+/).filter((
 /** Some lists give the IPv4 and the IPv6 address of a host in one value. A mistyped address is returned for its error. */
 function pickAddress(text: string): string | undefined {
   const mistyped = splitValues(text).find((each) => /^\d+(\.\d*)+$/.test(each));
-  return findAddresses(text)[0]?.address ?? mistyped;
+  const [found] = findAddresses(text);
+  // `bind_address=0.0.0.0` names no address.
+  return found !== undefined && isUnspecified(found.address) ? undefined : (found?.address ?? mistyped);
 }
 
 /** "Pi 2 (Küche)" becomes Pi-2-Kuche; undefined if nothing is left, or a letter is damaged. */
@@ -65,10 +185,10 @@ function toMemberName(given: string): string | undefined {
   if (given.includes('\ufffd')) return undefined;
   const title = given.replace(/<[^<>]*>|&[a-z]+;/gi, ' ').trim();
   const [word = ''] = isDnsName(trimAddress(title)) ? title.split('.') : [title];
-  const name = word
-    .normalize('NFKD')
-    .replace(/\p{M}/gu, '')
+  const name = removeAccents(word)
     .replace(/[^A-Za-z0-9._-]+/g, '-')
     .replace(/^[-._]+|[-._]+$/g, '');
+  // Of a name in another script, only its number would be left.
+  if (/\p{L}/u.test(word) && !/[a-z]/i.test(name)) return undefined;
   return MEMBER_NAME.test(name) ? name : undefined;
 }

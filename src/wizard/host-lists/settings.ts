@@ -2,11 +2,11 @@
  * Hosts as groups of settings: `~/.ssh/config`, corosync's nodes, a DHCP server's reservations, a form with a value on each line.
  * A group ends with its bracket, with its indentation, or where one of its settings comes again.
  */
-import { selectMembers } from './groups.ts';
-import { describeOtherLines, joinNotes } from './notes.ts';
-import { type HostRecord, readGroups, toListedHost } from './records.ts';
+import { t } from '../../base/language.ts';
+import { isEvidenceTitle, MAC, NETWORK_SETTINGS } from './evidence.ts';
+import { type HostRecord, readName, toEntries } from './records.ts';
 import { findField, normalizeTitle } from './titles.ts';
-import type { ListReader } from './types.ts';
+import type { HostList, ListReader } from './types.ts';
 import { findAddresses, isAddressLike } from './words.ts';
 
 /** `name: pi1`, `"ip" = "10.0.11.1"`, `Host pi1`, `option ip '10.0.11.1'`, `dhcp.@host[0].ip='10.0.11.1'`. */
@@ -19,7 +19,19 @@ const MAX_LENGTH = 512;
 interface Group {
   values: Record<string, string>;
   line: number;
+  /** The title of its block: the host's name, unless other blocks have it, too. */
+  title?: string;
+  /** Settings that describe the host, but do not start or end a group. */
+  details?: Record<string, string>;
 }
+
+/** XML elements and INI sections as blocks in brackets, on the same lines. */
+const toBlocks = (line: string): string =>
+  line
+    .replace(/<!\[CDATA\[|\]\]>/g, '')
+    .replace(/<([\w-]+)>([^<>]*)<\/\1>/g, '$1: $2;')
+    .replace(/<\/[\w-]+>/g, '}')
+    .replace(/<([\w-]+)(?: uuid="[\w-]*")?>|^\[{1,2}(?:[\w-]+\.)*([\w-]+)\]{1,2}\s*$/g, '$1$2 {');
 
 export const readSettings: ListReader = (text) => {
   const groups: Group[] = [];
@@ -36,10 +48,12 @@ export const readSettings: ListReader = (text) => {
     );
     if (pairs.length > 1) {
       const values = pairs.map(([, key = '', value = '']) => [normalizeTitle(key), value.replace(/["']/g, '')]);
-      groups.push({ values: Object.fromEntries(values), line: index + 1 });
+      groups.push({ values: Object.fromEntries(values), line: index + 1, details: { mac: MAC.exec(line)?.[0] ?? '' } });
       continue;
     }
-    const parts = line.replace(/(^|\s)(?:#|\/\/).*$/, '').split(/(?<=[{}])|(?=})|;/);
+    const parts = toBlocks(line)
+      .replace(/(^|\s)(?:#|\/\/).*$/, '')
+      .split(/(?<=[{}])|(?=})|;/);
     for (const part of parts.map((each) => each.trim()).filter((each) => each.length <= MAX_LENGTH)) {
       const opens = /[[{(]$/.test(part);
       if (opens || /^[\]})]/.test(part)) group = undefined;
@@ -62,26 +76,38 @@ export const readSettings: ListReader = (text) => {
       }
       // `Host pi1 pi1.home` has aliases; `"pi1" = {` has the name alone.
       if (findField(key) !== undefined) group.values[key] = title === undefined ? (plain.split(/\s+/)[0] ?? '') : plain;
-      else if (opens && plain === '') group.values.name = title ?? word;
+      else if (opens && plain === '') group.title = title ?? word;
       else if (opens && isAddressLike(plain)) group.values.ip = plain;
+      else if (MAC.test(plain)) group.details = { ...group.details, mac: plain };
+      else if (isEvidenceTitle(key) || key === 'proxycommand') group.details = { ...group.details, [key]: plain };
     }
   }
-  return toList(groups);
+  const list = toList(groups);
+  // The configuration of a single host mentions others in ways that no group of settings describes.
+  const mentioned = text.split('\n').filter((each) => findAddresses(each).length > 0 && !NETWORK_SETTINGS.test(each));
+  return list?.entries.length === 1 && mentioned.length > 3 ? undefined : list;
 };
 
-function toList(groups: readonly Group[]) {
-  const hosts = groups.filter(({ values }) => hasAddress(values));
+function toList(groups: readonly Group[]): HostList | undefined {
+  const listed = groups.filter(({ values }) => hasAddress(values));
   // One of several typed lines may have a host named "server".
-  if (!hosts.some(({ values }) => Object.keys(values).length > 1)) return undefined;
-  const { members, note } = selectMembers(hosts, ({ values }) => readGroups(values));
+  if (!listed.some(({ values, title }) => Object.keys(values).length > (title === undefined ? 1 : 0))) return undefined;
   // Settings for several hosts of `~/.ssh/config` are no host.
-  const others = groups.filter((each) => !hosts.includes(each) && !/^$|[*?]/.test(each.values.host ?? ''));
+  const hosts = groups.filter(({ values }) => hasAddress(values) || !/^$|[*?]/.test(values.host ?? ''));
+  const titles = listed.map(({ title }) => title);
   // A DHCP server notes each renewal.
-  const latest = new Map(members.map((each) => [JSON.stringify(each.values), each]));
-  return {
-    entries: [...latest.values()].map(({ values, line }) => ({ host: toListedHost(values), line })),
-    note: joinNotes(note, describeOtherLines(others.map(({ line }) => line))),
-  };
+  const latest = new Map(hosts.map((each) => [JSON.stringify(each.values), each]));
+  const records = [...latest.values()].map(({ values, line, title, details }) => {
+    const isOwn = titles.indexOf(title) === titles.lastIndexOf(title);
+    const name = readName(values) === undefined && isOwn ? title : undefined;
+    return {
+      record: { ...details, ...values, ...(name && { name }) },
+      line,
+      ...(!hasAddress(values) && { objection: t`no IP address` }),
+    };
+  });
+  const isSurvey = hosts.some(({ values, details }) => details?.mac || (values.host && values.hostname));
+  return { entries: toEntries(records), scope: isSurvey ? 'survey' : 'inventory' };
 }
 
 /** `Host` and `HostName` of `~/.ssh/config` may be addresses. */

@@ -1,12 +1,10 @@
 /** Tables from spreadsheets, wikis and CSV exports, with or without titles. */
-import { isIP } from 'node:net';
 import { t } from '../../base/language.ts';
 import { isDnsName } from '../../profile/names.ts';
-import { validateAddress } from '../hosts.ts';
-import { selectMembers } from './groups.ts';
-import { describeOtherLines, joinNotes } from './notes.ts';
-import { type HostRecord, readGroups, toListedHost } from './records.ts';
-import { findField, normalizeTitle } from './titles.ts';
+import { isObservedTitle, readEvidence } from './evidence.ts';
+import { describeOtherLines } from './notes.ts';
+import { type HostRecord, toEntries } from './records.ts';
+import { findField, isAddressTitle, normalizeTitle } from './titles.ts';
 import type { HostList, ListReader, ListResult } from './types.ts';
 import { findAddresses, isAddressLike, isUsualLogin, isZoneName, trimAddress } from './words.ts';
 
@@ -26,6 +24,8 @@ export const readTable: ListReader = (text) => {
     if (!text.includes(delimiter)) continue;
     const rows = splitRows(text, delimiter);
     const list = readTitled(rows) ?? readUntitled(rows, delimiter);
+    // A legend above an aligned table may look like titles.
+    if (list !== undefined && 'problem' in list) return readAligned(text) ?? list;
     if (list !== undefined && !isMisread(text, list)) return list;
   }
   return readAligned(text);
@@ -70,16 +70,30 @@ function splitRows(text: string, delimiter: string): Row[] {
 }
 
 /** What exports write into an empty cell. */
-const EMPTY = /^(<none>|<unknown>|none|n\/a|-+)$/i;
+const EMPTY = /^(<none>|<unknown>|none|n\/a|[-—*]+)$/i;
 
 function readTitled(rows: readonly Row[]): ListResult | undefined {
   const at = rows.slice(0, MAX_LINES_ABOVE).findIndex(({ cells }) => isTitleRow(cells));
   const titles = rows[at]?.cells.map(normalizeTitle);
   // A single cell is a heading between the hosts.
-  const hosts = rows.slice(at + 1).filter(({ cells }) => titles?.length === 1 || cells.filter(Boolean).length > 1);
+  const hosts = joinContinued(rows.slice(at + 1)).filter(
+    ({ cells }) => titles?.length === 1 || cells.filter(Boolean).length > 1,
+  );
   if (titles === undefined) return undefined;
   if (hosts.length > 0) return readRecords(titles, hosts);
   return isTitleLine(titles.join(' ')) ? { problem: t`This table has headers but no hosts.` } : undefined;
+}
+
+/** A row with nothing but addresses and their interfaces continues the cells above it. */
+function joinContinued(rows: readonly Row[]): Row[] {
+  const joined: Row[] = [];
+  for (const row of rows) {
+    const above = joined.at(-1);
+    const isContinued = row.cells.every((cell) => /^$|^[\da-f.:/]+ \([\w.-]+\)$/i.test(cell)) && row.cells[0] === '';
+    if (above === undefined || !isContinued) joined.push(row);
+    else above.cells = above.cells.map((cell, index) => `${cell} ${row.cells[index] ?? ''}`.trim());
+  }
+  return joined;
 }
 
 /** @param others lines that are no hosts */
@@ -89,19 +103,13 @@ function readRecords(titles: readonly string[], rows: readonly Row[], others: re
     for (const [index, title] of titles.entries()) record[title] ||= (cells[index] ?? '').replace(EMPTY, '');
     return { record, line };
   });
-  const hosts = records.filter(({ record }) => !isSum(record) && !isSharedAddress(toListedHost(record).address));
-  const { members, note } = selectMembers(hosts, ({ record }) => readGroups(record));
+  const sums = records.filter(({ record }) => isSum(record)).map(({ line }) => line);
   return {
-    entries: members.map(({ record, line }) => ({ host: toListedHost(record), line })),
-    note: joinNotes(
-      note,
-      describeOtherLines([...others, ...records.filter((each) => !hosts.includes(each)).map(({ line }) => line)]),
-    ),
+    entries: toEntries(records.filter(({ record }) => !isSum(record))),
+    scope: titles.some(isObservedTitle) ? 'survey' : 'inventory',
+    note: describeOtherLines([...others, ...sums]),
   };
 }
-
-/** Neighbors in a network include its broadcast address and the computer itself. */
-const isSharedAddress = (address: string): boolean => isIP(address) !== 0 && validateAddress(address) !== undefined;
 
 /** `Total;2` below the hosts: a number in place of an address. */
 const isSum = (record: HostRecord): boolean => {
@@ -123,25 +131,37 @@ export const isTitleLine = (line: string): boolean =>
 function readAligned(text: string): ListResult | undefined {
   const lines = text.split('\n').flatMap((each, index) => (/\w/.test(each) ? [{ text: each, line: index + 1 }] : []));
   const titles = lines.slice(0, MAX_LINES_ABOVE).map((each) => splitColumns(each.text));
-  const at = titles.findIndex((columns) => isTitleRow(columns.map(({ cell }) => cell)));
+  const at = titles.findIndex(
+    (columns) => isTitleRow(columns.map(({ cell }) => cell)) && !columns[0]?.cell.endsWith(':'),
+  );
   const columns = titles[at] ?? [];
   const fields = columns.map(({ cell }) => findField(cell));
-  const address = fields.findIndex((each) => each === 'address' || each === 'login');
+  const known = fields.findIndex((each) => each === 'address' || each === 'login');
+  const address =
+    known < 0 ? columns.findIndex(({ cell }) => cell.split(' ').length < 3 && isAddressTitle(cell)) : known;
   const isSpaced = WIDE_GAP.test(lines[at]?.text ?? '');
   if (at < 0 || (columns.length > 1 && (address < 0 || (!isSpaced && fields.filter(Boolean).length < 2))))
     return undefined;
   const others: number[] = [];
-  const rows = lines.slice(at + 1).flatMap(({ text: row, line }): Row[] => {
+  const rows: Row[] = [];
+  for (const { text: row, line } of lines.slice(at + 1)) {
     const words = row.trim().split(/\s+/);
+    const above = rows.at(-1)?.cells;
+    if (above !== undefined && address > 0 && /^\s/.test(row) && words.length === 1 && isAddressLike(words[0] ?? '')) {
+      above[address] += ` ${words[0]}`;
+      continue;
+    }
     const isWhole = !isSpaced || words.length === columns.length;
     const placements = [...(isSpaced ? placeWords(row, columns) : []), ...(isWhole ? [words] : [])];
-    const placed = placements.find((each) => address < 0 || isAddressCell(each[address] ?? ''));
+    const placed =
+      placements.find((each) => address < 0 || isAddressCell(each[address] ?? '')) ??
+      (readEvidence(row).isOffline && findAddresses(row).length === 0 ? placements[0] : undefined);
     // A single word continues the cell above it. A neighbor without a hardware address did not answer.
     const isRow = (words.length > 1 || columns.length === 1) && !words.includes('(incomplete)');
     const cells = isRow ? (placed ?? findCells(row, fields, address)) : undefined;
     if (cells === undefined) others.push(line);
-    return cells === undefined ? [] : [{ cells, line }];
-  });
+    else rows.push({ cells, line });
+  }
   return rows.length === 0
     ? undefined
     : readRecords(
@@ -154,12 +174,12 @@ function readAligned(text: string): ListResult | undefined {
 const isAddressCell = (cell: string): boolean =>
   findAddresses(cell).length > 0 || (cell.includes('.') && isDnsName(trimAddress(cell)));
 
-/** Of a row that is out of line: its only address, and its first word if names come first. */
+/** Of a row that is out of line: its addresses, and its first word if names come first. */
 function findCells(row: string, fields: readonly unknown[], address: number): string[] | undefined {
-  const [found, ...others] = findAddresses(row);
-  if (found === undefined || others.length > 0) return undefined;
+  const found = findAddresses(row).map((each) => each.address);
+  if (found.length === 0) return undefined;
   return fields.map((field, index) => {
-    if (index === address) return found.address;
+    if (index === address) return found.join(' ');
     return index === 0 && field === 'name' ? (row.trim().split(/\s+/)[0] ?? '') : '';
   });
 }

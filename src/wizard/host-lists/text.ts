@@ -1,8 +1,9 @@
 /** Prepares pasted text, so that the readers only see plain line breaks, spaces, commas and quotes. */
 import { t } from '../../base/language.ts';
+import { findAddresses } from './words.ts';
 
 /** An inventory of 99 hosts has 20 kB, a scan of 254 addresses with their open ports 100 kB. */
-const MAX_CHARACTERS = 256 * 1024;
+export const MAX_CHARACTERS = 256 * 1024;
 const MAX_LINES = 10_000;
 
 /** Characters that word processors, chats and web pages put in place of the typed ones. */
@@ -15,6 +16,13 @@ const REPLACEMENTS: readonly [RegExp, string][] = [
   [/[\uff0c\u3001]/g, ','],
   // Marks around a quotation in a chat or a wiki.
   [/^```.*$|`/gm, ''],
+  // Borders of a table.
+  [/[│┃║]/g, '|'],
+  // The command that printed the list, and the prompt after it.
+  [
+    /^(?:[\w.-]+@[\w.-]+:[~/]\S* ?[$#]|\[[\w.-]+@[^\]\n]+\] ?[$#>]|\$(?= [a-z-]+ ))(?! ssh(?:-copy-id)? )(?: .*)?$/gm,
+    '',
+  ],
   [/\uff1b/g, ';'],
   [/\uff1a/g, ':'],
   [/[\u201c-\u201f\u00ab\u00bb]/g, '"'],
@@ -27,20 +35,30 @@ const REPLACEMENTS: readonly [RegExp, string][] = [
   ],
   // `~/.ssh/known_hosts`, and what ssh-keyscan prints.
   [/^(\S+) +(?:ssh|ecdsa|sk)-[\w.@-]+ +AAAA\S*.*$/gm, '$1'],
-  // The list of members in etcd's own settings.
-  [
-    /^(?<!^[^\S\n]*\n)\s*(?:- +|export +)?(?:ETCD_INITIAL_CLUSTER|(?:--)?initial-cluster)[=: ] *["']?([^"'\n]*?)["']?[ \\]*$/gm,
-    '$1',
-  ],
 ];
 
-/** @returns a problem if it is too long for a list of hosts */
+const INITIAL_CLUSTER =
+  /^[ \t]*(?:- +|export +)?(?:ETCD_INITIAL_CLUSTER|(?:--)?initial-cluster)[=: ] *["']?([^"'\s]+)["']?[ \\]*$/m;
+
+/** etcd's own settings name the members, so the rest of such a file is irrelevant unless it has their addresses. */
+function extractMembers(text: string): string {
+  const [line = '', members = ''] = INITIAL_CLUSTER.exec(text) ?? [];
+  return line !== '' && (findAddresses(members).length > 0 || findAddresses(text).length === 0) ? members : text;
+}
+
+export const TOO_LONG = t`This host list is too long: the limit is ${MAX_CHARACTERS / 1024} kB.`;
+export const NESTED_TOO_DEEPLY = t`This host list is nested too deeply.`;
+
+/** @returns a problem if it is too long or too deep for a list of hosts */
 export function normalizeText(text: string): string | { problem: string } {
-  if (text.length > MAX_CHARACTERS)
-    return { problem: t`This host list is too long: the limit is ${MAX_CHARACTERS / 1024} kB.` };
+  if (text.length > MAX_CHARACTERS) return { problem: TOO_LONG };
+  // The YAML parser takes seconds for brackets that nothing closes.
+  if (/(?:[[{]\s?){50}/.test(text)) return { problem: NESTED_TOO_DEEPLY };
   const normal = REPLACEMENTS.reduce((before, [from, to]) => before.replace(from, to), text);
   let lines = 1;
   // A break at the end begins no line.
   for (let at = normal.indexOf('\n'); at >= 0 && at < normal.length - 1; at = normal.indexOf('\n', at + 1)) lines++;
-  return lines > MAX_LINES ? { problem: t`This host list is too long: the limit is ${MAX_LINES} lines.` } : normal;
+  return lines > MAX_LINES
+    ? { problem: t`This host list is too long: the limit is ${MAX_LINES} lines.` }
+    : extractMembers(normal);
 }

@@ -6,11 +6,23 @@
 const TITLES = {
   name: [
     ...['etcd_member_name', 'member name', 'hostname override', 'inventory_hostname', 'name', 'hostname', 'node name'],
+    ...[
+      'metadata name',
+      'tags name',
+      'vm name',
+      'virtual machine',
+      'instance name',
+      'device name',
+      'container name',
+      'computer name',
+    ],
     ...['server name', 'client hostname', 'node', 'server', 'member', 'machine', 'Rechner', 'host', 'fqdn'],
     ...['nom', 'nom d’hôte', 'hôte', 'serveur', 'nœud', 'имя', 'имя хоста', 'имя узла', 'хост', 'узел', 'сервер'],
     ...['名称', '名字', '主机名', '主机名称', '主机', '节点', '节点名称', '服务器'],
   ],
   address: [
+    ...['etcd address', 'etcd ip', 'advertise address', 'bind address', 'listen address'],
+    ...['private ipv4', 'private ips', 'private ip addresses'],
     ...['private address', 'private ip', 'internal address', 'internal ip', 'access_ip', 'ip', 'ip address', 'ip addr'],
     ...[
       'ipv4',
@@ -25,12 +37,17 @@ const TITLES = {
       'ring0_addr',
       'networks',
       'ip addresses',
+      'addresses',
+      'ips',
+      'primary ip',
+      'primary ipv4',
     ],
     ...['ip privée', 'adresse ip privée', 'adresse ip', 'внутренний ip', 'ip-адрес', 'адрес', 'адрес ip'],
     ...['内网ip', '内网地址', '私有ip', 'ip地址', '地址', 'ipv6', 'ipv6 address'],
   ],
   login: [
     ...['ansible_host', 'ansible_ssh_host', 'ssh host', 'ssh address', 'openssh address'],
+    ...['public ipv4', 'public ips', 'public ip addresses'],
     ...['public address', 'public ip', 'external address', 'external ip', 'public ip address'],
     ...['ip publique', 'adresse ip publique', 'внешний ip', '公网ip', '外网ip'],
   ],
@@ -54,7 +71,7 @@ const TITLES = {
   ],
   identityFile: [
     ...['ansible_ssh_private_key_file', 'ansible_private_key_file', 'ssh identity file', 'ssh key path'],
-    ...['openssh key path', 'identity file', 'private key path'],
+    ...['openssh key path', 'identity file', 'private key path', 'key file'],
   ],
   jump: ['ssh jump', 'proxy jump'],
   zone: [...['zone', 'az', 'availability zone', 'rack', 'baie', 'зона', 'стойка', '区域', '可用区', '机柜']],
@@ -63,6 +80,9 @@ const TITLES = {
     'groups',
     'role',
     'roles',
+    'device role',
+    'role name',
+    'tags role',
     'Gruppe',
     'Rolle',
     'groupe',
@@ -92,7 +112,21 @@ export const FIELD_TITLES = Object.fromEntries(
   FIELDS.map((field) => [field, TITLES[field].map(normalizeTitle)]),
 ) as unknown as Readonly<Record<ListField, readonly string[]>>;
 
-export const findField = (title: string): ListField | undefined => {
-  const normal = normalizeTitle(title);
-  return FIELDS.find((field) => FIELD_TITLES[field].includes(normal));
-};
+/** A title of two fields belongs to the first. */
+const FIELD_BY_TITLE = new Map(
+  FIELDS.toReversed().flatMap((field) => FIELD_TITLES[field].map((title) => [title, field] as const)),
+);
+
+export const findField = (title: string): ListField | undefined => FIELD_BY_TITLE.get(normalizeTitle(title));
+
+/** A known title of the address for etcd or for SSH. */
+export const isPlaceTitle = (title: string): boolean => ['address', 'login'].includes(findField(title) ?? '');
+
+/** Also unknown ones such as "Storage IP", but not those of a gateway or a management board. */
+export const isAddressTitle = (title: string): boolean =>
+  isPlaceTitle(title) ||
+  (/(?:ip(?:v?[46])?s?|addr(?:ess(?:es)?)?|privatenet)\d?$/.test(normalizeTitle(title)) &&
+    !/gateway|dns|ntp|vip|mask|mac|ipmi|bmc|idrac|ilo|bastion|allowed/.test(normalizeTitle(title)));
+
+/** `dnsServers` and `dns_servers` become `dns servers`. */
+export const splitTitle = (title: string): string => title.replace(/(?<=[a-z])(?=[A-Z])|[-_.]/g, ' ').toLowerCase();

@@ -9,22 +9,82 @@ export interface ListedHost {
   ssh?: ProfileFile['hosts'][number]['ssh'];
 }
 
+export interface ListedAddress {
+  address: string;
+  /** Its network interface, such as eth0. */
+  label?: string;
+  /** The list marks another address as the host's main one. */
+  isSecondary?: boolean;
+}
+
+/** What a list says about a host. Readers only collect it; `proposeHosts` decides. */
+export interface Evidence {
+  /** Groups and roles, the nearest first. */
+  groups?: readonly string[];
+  addresses?: readonly ListedAddress[];
+  /** The first half of its MAC address. */
+  vendor?: string;
+  isPi?: boolean;
+  isOffline?: boolean;
+  /** Ansible runs on it. */
+  isLocal?: boolean;
+  /** Why it is not a host for etcd, in a few words. */
+  objection?: string;
+}
+
 /** An entry of a list, or why it is no host. Messages never quote the list: it may contain a password. */
 export interface ListEntry {
   host: ListedHost | { problem: string };
+  evidence?: Evidence;
   /** As typed; only for entries that the user can correct in the input field. */
   text?: string;
   /** Line from 1. */
   line?: number;
+  /** The list has a name for it that no member can have. */
+  hasUnusableName?: boolean;
+  /** Which of its settings were ignored. */
+  note?: string;
 }
 
 export interface HostList {
   entries: ListEntry[];
-  /** Which hosts of the list were left out. */
+  /**
+   * chosen: the user named exactly these hosts. inventory: someone maintains the list. survey: it has whatever is on a
+   * network or known to a program.
+   */
+  scope: 'chosen' | 'inventory' | 'survey';
+  /** Which parts of the list were ignored. */
   note?: string;
+  /** Why the list may have been misread. */
+  doubt?: string;
 }
 
 export type ListResult = HostList | { problem: string };
 
 /** @returns undefined if the text has another form; a problem if it has this one but cannot be read */
 export type ListReader = (text: string) => ListResult | undefined;
+
+export interface Candidate extends Omit<ListEntry, 'host' | 'evidence'> {
+  host: ListedHost;
+  groups: readonly string[];
+  /** The best one first. */
+  addresses: readonly ListedAddress[];
+  /** Several addresses are equally likely. */
+  hasOpenAddress: boolean;
+  isSelected: boolean;
+  /** Why it is or is not preselected, in a few words. */
+  reason: string;
+  /** Why it cannot be added. */
+  problem?: string;
+}
+
+/** Every host of a list, with a preselection. */
+export interface HostProposal {
+  candidates: Candidate[];
+  /** Why the user has to confirm the preselection. */
+  doubt?: string;
+  /** Which parts of the list were ignored. */
+  note?: string;
+  /** What the preselection leaves out, for users who do not see the candidates. */
+  summary?: string;
+}

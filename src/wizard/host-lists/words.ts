@@ -65,6 +65,15 @@ const SETTING =
 /** The host's name in the name of a setting; any other word stays as it is. */
 export const trimSetting = (word: string): string => SETTING.exec(word)?.[1] ?? word;
 
+/** Addresses with the interface in parentheses after each: `10.0.11.1 (eth0)`. */
+export const findLabeledAddresses = (text: string): { address: string; label?: string }[] =>
+  findAddresses(text).map(({ address, end }) => ({
+    address,
+    label: /^(?:\/\d+)?\s*\(([\w.-]{1,15})\)/.exec(text.slice(end, end + 30))?.[1],
+  }));
+
 /** A network interface, which some programs print under "Name". */
 export const isInterface = (word: string): boolean =>
-  /^(?:(?:eth|wlan|br|veth|vnet|virbr|vmbr|bond|tap|tun|docker|lo)\d*|(?:en|wl)[opsx]\w*\d|br-\w+)$/i.test(word);
+  /^(?:(?:eth|nic|wlan|wg|cni|tailscale|br|veth|vnet|virbr|vmbr|bond|tap|tun|docker|lo)\d*|(?:en|wl)[opsx]\w*\d|br-\w+)$/i.test(
+    word,
+  );

@@ -1,4 +1,5 @@
 import { t } from '../../base/language.ts';
+import { removeAccents } from '../../base/remove-accents.ts';
 import { listConsumerKinds } from '../../profile/consumers.ts';
 import { usesStaticPods } from '../../profile/kubeadm.ts';
 import { NAME_RULE, OPEN_METRICS_URL, PROFILE_NAME } from '../../profile/names.ts';
@@ -38,7 +39,11 @@ export const CLUSTER: readonly QuestionEntry[] = [
     validate: (text, _answers, context) => {
       if (!PROFILE_NAME.test(text)) {
         const similar = /[a-z0-9][a-z0-9-]{0,61}/
-          .exec(text.toLowerCase().replace(/[^a-z0-9]+/g, '-'))?.[0]
+          .exec(
+            removeAccents(text)
+              .toLowerCase()
+              .replace(/[^a-z0-9]+/g, '-'),
+          )?.[0]
           .replace(/-$/, '');
         return similar === undefined ? NAME_RULE : t`Use lowercase letters, digits and "-", such as ${similar}.`;
       }

@@ -187,3 +187,23 @@ it('new names a profile that is given as answers', async () => {
   const refused = await home.run(['new', '--answers', '-', '--save-only'], { input });
   expect(refused).toMatchObject({ code: 65, stderr: expect.stringContaining('Standard input is a profile') });
 });
+
+describe('new with an ambiguous list of hosts', () => {
+  const SAVE = 'new --save-only --hosts ~/list.csv';
+  beforeEach(() => writeFile(at('list.csv'), 'name,ip\nnas,10.0.0.5\nkv1,10.0.0.1\nkv2,10.0.0.2\nkv3,10.0.0.3\n'));
+
+  it('saves nothing, and prints the candidates and the flag that selects them', async () => {
+    await home.expectRun(SAVE, 65, '--select-hosts kv1,kv2,kv3');
+    await home.expectRun(`${SAVE} --select-hosts kv1,kv9`, 65, 'no host or group "kv9"');
+    expect(await has(saved('homelab'))).toBe(false);
+  });
+
+  it('uses the hosts that the flag or the answer file selects', async () => {
+    await writeFile(at('some.yaml'), 'name: some\nhosts: ~/list.csv\nselectHosts: [nas, 10.0.0.2]\n');
+    await home.expectRun(`${SAVE} --select-hosts all`, 0, 'homelab');
+    await home.expectRun('new --save-only --answers some.yaml', 0, 'some');
+    const listAddresses = async (name: string) => (await readFile(saved(name), 'utf8')).match(/10\.0\.0\.\d/g);
+    expect(await listAddresses('homelab')).toHaveLength(4);
+    expect(await listAddresses('some')).toEqual(['10.0.0.5', '10.0.0.2']);
+  });
+});

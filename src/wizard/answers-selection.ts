@@ -1,0 +1,70 @@
+/** Applies `--select-hosts` to the lists in preset answers, or finds the proposal that the user has to confirm. */
+import { t } from '../base/language.ts';
+import { joinNotes } from './host-lists/notes.ts';
+import { describeOpenAddress, needsReview, proposeHosts } from './host-lists/propose.ts';
+import { selectByWords, toChosenList } from './host-lists/selection.ts';
+import type { HostProposal, ListResult } from './host-lists/types.ts';
+import { abbreviate } from './hosts.ts';
+
+export interface SelectionOptions {
+  /** Names, addresses and groups of the hosts to use. */
+  selection?: readonly string[];
+  /** The user can confirm a list, so even a clear one is only proposed. */
+  canReview?: boolean;
+}
+
+export interface SelectedLists {
+  /** Those that are part of the proposal are empty. */
+  lists: (ListResult | undefined)[];
+  proposal?: HostProposal;
+}
+
+const EMPTY: ListResult = { entries: [], scope: 'chosen' };
+
+export function selectFromLists(
+  given: readonly (ListResult | undefined)[],
+  { selection, canReview }: SelectionOptions,
+): SelectedLists {
+  const read = given.map((list) => {
+    // A single host next to a list is an addition to it.
+    const isList =
+      list !== undefined &&
+      !('problem' in list) &&
+      (given.length === 1 || list.entries.length > 1 || list.scope !== 'chosen');
+    const proposal = isList ? proposeHosts(list) : undefined;
+    return { list, proposal, isOpen: isList && proposal !== undefined && needsReview(list, proposal) };
+  });
+  if (selection !== undefined) return applySelection(read, selection);
+  const open = read.filter(({ isOpen, proposal }) => isOpen && (canReview || proposal?.doubt !== undefined));
+  return {
+    lists: read.map((each) => (open.includes(each) ? EMPTY : each.list)),
+    proposal: join(open.flatMap(({ proposal }) => proposal ?? [])),
+  };
+}
+
+function applySelection(
+  read: readonly { list: ListResult | undefined; proposal: HostProposal | undefined }[],
+  words: readonly string[],
+): SelectedLists {
+  const results = read.map(({ proposal }) => proposal && selectByWords(proposal.candidates, words));
+  const candidates = results.flatMap((each) => each?.candidates ?? []);
+  const unknown = words.find((word) => !results.some((each) => each?.used.has(word)));
+  const doubt =
+    unknown === undefined
+      ? describeOpenAddress(candidates)
+      : t`The list has no host or group "${abbreviate(unknown)}".`;
+  return {
+    lists: read.map(({ list }, index) => {
+      const result = results[index];
+      return result === undefined ? list : doubt === undefined ? toChosenList(result.candidates) : EMPTY;
+    }),
+    ...(doubt !== undefined && candidates.length > 0 && { proposal: { candidates, doubt } }),
+  };
+}
+
+const join = (proposals: readonly HostProposal[]): HostProposal | undefined =>
+  proposals[0] && {
+    candidates: proposals.flatMap(({ candidates }) => candidates),
+    doubt: proposals.find(({ doubt }) => doubt !== undefined)?.doubt,
+    note: joinNotes(...proposals.map(({ note }) => note)),
+  };

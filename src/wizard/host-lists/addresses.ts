@@ -1,0 +1,53 @@
+/** Orders the addresses of a host by how likely other members reach it there. */
+import { isIPv4 } from 'node:net';
+import { uniqueBy } from '../../base/unique.ts';
+import { validateAddress } from '../hosts.ts';
+import type { ListedAddress } from './types.ts';
+
+const CONTAINER_INTERFACE =
+  /^(?:docker|podman|cni|flannel|cali|cilium|weave|kube-|vxlan|tunl|veth|virbr|lx[cd]br|incusbr|br-[\da-f]{12})/i;
+/** Defaults of Docker, Podman, K3s, Flannel, libvirt and VirtualBox's NAT, for lists that do not name interfaces. */
+const CONTAINER_ADDRESS =
+  /^(?:172\.(?:1[7-9]|2\d)\.0\.1|10\.88\.0\.1|10\.(?:42|244)\.\d+\.[01]|192\.168\.122\.1|10\.0\.2\.15)$/;
+const PRIVATE = /^(?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\./;
+const WIRELESS_OR_VPN = /^(?:wl|tailscale|wg|zt|tun)/i;
+
+export const isContainerInterface = (name: string): boolean => CONTAINER_INTERFACE.test(name);
+
+/** The /24 of an IPv4 address; any other address is returned unchanged. */
+export const getNetwork = (address: string): string => address.replace(/\.\d+$/, '');
+
+/** Lower is better. */
+function rank({ address, label, isSecondary }: ListedAddress): number {
+  if (label === undefined ? CONTAINER_ADDRESS.test(address) : isContainerInterface(label)) return isSecondary ? 6 : 4;
+  if (isSecondary) return 5;
+  if (!isIPv4(address)) return 3;
+  if (WIRELESS_OR_VPN.test(label ?? '')) return 2;
+  return PRIVATE.test(address) ? 0 : 1;
+}
+
+/**
+ * @param hosts the addresses of each host; they are compared, because members usually share a network
+ * @returns for each host its addresses, the best first, and whether the second is just as good
+ */
+export function rankAddresses(
+  hosts: readonly (readonly ListedAddress[])[],
+): { addresses: ListedAddress[]; hasOpenAddress: boolean }[] {
+  const unique = hosts.map((all) => uniqueBy([...all], ({ address }) => address));
+  const owners = new Map<string, number>();
+  for (const { address } of unique.flat()) owners.set(address, (owners.get(address) ?? 0) + 1);
+  const sorted = unique.map((all) => {
+    const own = all.filter(({ address }) => validateAddress(address) === undefined && owners.get(address) === 1);
+    const usable = own.some(({ isSecondary }) => !isSecondary) ? own : all.slice(0, 1);
+    return usable.toSorted((a, b) => rank(a) - rank(b));
+  });
+  const best = sorted.map((all) => all.filter((each) => rank(each) === rank(all[0] ?? each)));
+  const networks = new Set(
+    best.flatMap((all) => (all.length === 1 ? all : [])).map(({ address }) => getNetwork(address)),
+  );
+  return sorted.map((all, index) => {
+    const tied = best[index] ?? [];
+    const near = tied.filter(({ address }) => networks.has(getNetwork(address)));
+    return { addresses: [...new Set([...near, ...all])], hasOpenAddress: tied.length > 1 && near.length !== 1 };
+  });
+}

@@ -1,0 +1,70 @@
+/** Recognizes what kind of device a host is, from its MAC address, operating system, manufacturer, state and name. */
+import { t } from '../../base/language.ts';
+import { normalizeTitle } from './titles.ts';
+import type { Evidence } from './types.ts';
+
+export const MAC = /(?<![\w:-])[\da-f]{1,2}(?:[:-][\da-f]{1,2}){5}(?![\w:-])/i;
+
+/** MAC address prefixes that the IEEE has assigned to Raspberry Pi. */
+export const RASPBERRY_PI = /^(?:28:cd:c1|2c:cf:67|88:a2:9e|b8:27:eb|d8:3a:dd|dc:a6:32|e4:5f:01)/;
+
+/** Matches one of the alternatives between anything but letters, so `nas` is in `my-nas2` but not in `jonas`. */
+export const matchWords = (...words: string[]): RegExp => new RegExp(`(?<![a-z])(?:${words.join('|')})(?![a-z@])`, 'i');
+
+const OTHER_SYSTEMS = /(?<![\w.-])(?:android|ios|ipados|tvos|macos|windows|routeros|junos)(?![\w@.-])/i;
+const APPLIANCE_MAKERS = matchWords(
+  '\\(apple\\)|apple,? inc|amazon technologies|espressif|sonos|roku|nintendo|signify|philips|tuya',
+  'ubiquiti|avm|tp-link|netgear|routerboard|zyxel|epson|brother industries',
+);
+const OFFLINE =
+  /(?<![\w.-])(?:down|offline|failed|incomplete|unreachable|stopped|exited|terminated|shut ?off)(?![\w-])/i;
+
+/** Network equipment and consumer devices. */
+export const APPLIANCES = matchWords(
+  'routers?|gateway|gw|modem|fritz(?:box)?|openwrt|pfsense|opnsense|mikrotik|udm|usg|firewalls?|wan|lan|vip',
+  'switch(?:es)?|sw|u?ap|access[-_ ]?points?|pdu|ups|printers?|cam(?:era)?s?|doorbell|thermostat|esp|shelly\\w*|tasmota',
+  '\\w*phone|\\w*ipad|android|pixel|galaxy|tablet|\\w*tv|chromecast|roku|echo|sonos|playstation|xbox',
+);
+
+/** Computers that have another job. */
+export const OTHER_PURPOSES = matchWords(
+  'laptop|notebook|macbook\\w*|imac|desktop|workstation|pc|nas|truenas|synology|diskstation|storage|nfs|backups?',
+  'lb|(?:load)?balancers?|haproxy|proxy|nginx|bastion|jump(?:host|box)?|vpn|vps|dns|mail|git\\w*|ci|registry',
+  'web(?:servers?)?|www|app|db(?:servers?)?|databases?|postgres\\w*|pg|mysql|redis|monitor(?:ing)?|grafana|prometheus',
+  'pi-?hole|adguard|home-?assistant|octopi|retropie|plex|jellyfin|media|nextcloud|unifi',
+);
+
+/** Settings whose value is an address, but not that of a listed host. */
+export const NETWORK_SETTINGS = matchWords(
+  'gateways?|gw|via|routers?|routes?|dns(?:servers?)?|name-?servers?|upstreams?|forwarders?|ntp',
+  '(?:net)?mask|subnets?|cidrs?|broadcast|brd|ranges?|vip|ipmi|bmc|idrac|ilo|bastion',
+);
+
+/** @param text what the list says about one host; only known words of it are ever shown */
+export function readEvidence(text: string): Evidence {
+  const vendor = MAC.exec(text)?.[0]
+    .toLowerCase()
+    .split(/[:-]/, 3)
+    .map((part) => part.padStart(2, '0'))
+    .join(':');
+  return {
+    vendor,
+    isPi: RASPBERRY_PI.test(vendor ?? '') || /raspberry ?pi/i.test(text),
+    isOffline: OFFLINE.test(text),
+    objection: vendor === 'ff:ff:ff' ? t`broadcast address` : findOtherDevice(text),
+  };
+}
+
+function findOtherDevice(text: string): string | undefined {
+  const system = OTHER_SYSTEMS.exec(text)?.[0];
+  if (system !== undefined) return t`runs ${system}`;
+  return APPLIANCE_MAKERS.test(text) ? t`not a server, judging by its manufacturer` : undefined;
+}
+
+/** Columns and fields that only the output of a program has. */
+const OBSERVED =
+  /^(?:(?:active)?mac(?:addr(?:ess)?)?|hw(?:addr(?:ess)?)|physicaladdress|(?:power)?stat(?:e|us)(?:name)?|online)$/;
+const DESCRIPTIVE = /^(?:os(?:image|type)?|operatingsystem|platform|(?:device)?type|model|vendor|manufacturer|oui)$/;
+
+export const isObservedTitle = (title: string): boolean => OBSERVED.test(normalizeTitle(title));
+export const isEvidenceTitle = (title: string): boolean => OBSERVED.test(title) || DESCRIPTIVE.test(title);

@@ -1,0 +1,256 @@
+/** Decides which hosts of a list are meant to run etcd. Each rule narrows down the hosts that the previous ones left. */
+import { isIP } from 'node:net';
+import { t } from '../../base/language.ts';
+import { abbreviate, validateAddress } from '../hosts.ts';
+import { getNetwork } from './addresses.ts';
+import { findRole, type Role } from './groups.ts';
+import type { Evidence, ListedHost } from './types.ts';
+import { isAddressLike, isZoneName } from './words.ts';
+
+export interface FoundHost extends Evidence {
+  host: ListedHost;
+  groups: readonly string[];
+}
+
+/** etcd recommends no more members. */
+export const LARGEST_CLUSTER = 7;
+/** A list of so few hosts leaves nothing to choose. */
+const SMALLEST_CLUSTER = 3;
+
+interface Verdict {
+  kept: readonly FoundHost[];
+  explain(host: FoundHost, isKept: boolean): string | undefined;
+  doubt?: string | false;
+  /** The group that decided. */
+  group?: string;
+  isFinal?: boolean;
+}
+
+interface Context {
+  all: readonly FoundHost[];
+  isSurvey: boolean;
+}
+
+type Rule = (hosts: readonly FoundHost[], context: Context) => Verdict | undefined;
+
+export interface Preselection {
+  selected: ReadonlySet<FoundHost>;
+  reasons: ReadonlyMap<FoundHost, string>;
+  doubt?: string;
+  group?: string;
+}
+
+const UNCLEAR = t`The list does not say which of its hosts should run etcd.`;
+
+export function preselect(all: readonly FoundHost[], isSurvey: boolean): Preselection {
+  const reasons = new Map<FoundHost, string>();
+  let hosts = all;
+  let doubt: string | undefined;
+  let group: string | undefined;
+  for (const rule of [byFacts, byEtcdGroup, byControlPlane, byOtherGroups, byRoleInName, byPurpose, byLikeness]) {
+    const verdict = hosts.length === 0 ? undefined : rule(hosts, { all, isSurvey });
+    if (verdict === undefined) continue;
+    const kept = new Set(verdict.kept);
+    for (const each of hosts) {
+      const reason = verdict.explain(each, kept.has(each));
+      if (reason !== undefined) reasons.set(each, reason);
+    }
+    hosts = verdict.kept;
+    doubt ??= verdict.doubt || undefined;
+    group ??= verdict.group;
+    if (verdict.isFinal) break;
+  }
+  if (hosts.length === 0) doubt ??= UNCLEAR;
+  const selected = new Set(hosts);
+  return { selected, reasons, group, doubt: doubt ?? findMissingSibling(all, { selected, reasons, group }) };
+}
+
+/** A member that is switched off or lacks an address would silently leave the cluster one short. */
+function findMissingSibling(all: readonly FoundHost[], { selected, reasons, group }: Preselection) {
+  const stems = new Set([...selected].map(getStem));
+  const isSibling = (each: FoundHost) =>
+    group === undefined ? getStem(each) !== undefined && stems.has(getStem(each)) : each.groups.includes(group);
+  const isMissing = (each: FoundHost) => each.isOffline || (each.isLocal ? hasAddress(each) : !hasAddress(each));
+  const missing = all.find((each) => !selected.has(each) && isMissing(each) && isSibling(each));
+  return (
+    missing &&
+    t`${abbreviate(missing.host.name ?? missing.host.address)} seems to belong to the cluster, but is not selected (${reasons.get(missing)}).`
+  );
+}
+
+const hasAddress = ({ host }: FoundHost): boolean => isAddressLike(host.address);
+
+const byFacts: Rule = (hosts, { isSurvey }) => {
+  const addresses = new Set(hosts.map(({ host }) => host.address));
+  const jumps = new Set(hosts.map(({ host }) => host.ssh?.jump?.replace(/^.*@|:\d+$/g, '')).filter(Boolean));
+  const hasIps = hosts.some(hasAddress);
+  const explain = (each: FoundHost): string | undefined => {
+    const { address, name } = each.host;
+    if (each.objection !== undefined) return each.objection;
+    if (each.isOffline) return t`offline`;
+    if (each.isLocal) return t`the computer that runs Ansible`;
+    // A member may also be the jump host of the others.
+    const isJump = jumps.has(address) || jumps.has(name);
+    if (isJump && [name ?? '', ...each.groups].some((word) => findRole(word) === 'other')) return t`jump host`;
+    if (!isSurvey) return undefined;
+    if (hasIps && !hasAddress(each) && !address.includes('.')) return t`no IP address`;
+    if (isIP(address) !== 0 && validateAddress(address) !== undefined) return t`not the address of another host`;
+    if (address.endsWith('.255') && name === undefined) return t`broadcast address`;
+    return hosts.length > 1 && isRouter(each, addresses) ? t`probably the router` : undefined;
+  };
+  return { kept: hosts.filter((each) => explain(each) === undefined), explain };
+};
+
+/** Routers have the first or last address of a network. Servers that start at .1 continue with .2. */
+function isRouter({ host: { name, address }, isPi }: FoundHost, addresses: ReadonlySet<string>): boolean {
+  if (name !== undefined || isPi || !/\.(?:1|254)$/.test(address)) return false;
+  const network = getNetwork(address);
+  const hasNeighbors = [...addresses].some((each) => each !== address && getNetwork(each) === network);
+  return hasNeighbors && !addresses.has(`${network}.${address.endsWith('.1') ? 2 : 253}`);
+}
+
+const findGroup = ({ groups }: FoundHost, role: Role) => groups.find((name) => findRole(name) === role);
+
+function keepGroup(hosts: readonly FoundHost[], find: (host: FoundHost) => string | undefined): Verdict | undefined {
+  const kept = hosts.filter((each) => find(each) !== undefined);
+  const group = kept[0] && find(kept[0]);
+  if (group === undefined) return undefined;
+  const isOneGroup = kept[0]?.groups.some(
+    (name) => findRole(name) === findRole(group) && kept.every(({ groups }) => groups.includes(name)),
+  );
+  return {
+    kept,
+    group,
+    isFinal: true,
+    explain: (each, isKept) =>
+      isKept ? t`in group ${abbreviate(find(each) ?? '')}` : t`not in group ${abbreviate(group)}`,
+    // Such as etcd_prod and etcd_test; but not one server that initializes the cluster and two that join it.
+    doubt:
+      !isOneGroup && kept.length > SMALLEST_CLUSTER && t`The list has several groups that could be the etcd cluster.`,
+  };
+}
+
+const byEtcdGroup: Rule = (hosts) =>
+  keepGroup(hosts, ({ groups }) => groups.find((name) => /^etcd$/i.test(name))) ??
+  keepGroup(hosts, (each) => findGroup(each, 'etcd'));
+
+const byControlPlane: Rule = (hosts) => {
+  const plane = keepGroup(hosts, (each) => findGroup(each, 'control-plane'));
+  if (plane !== undefined) return plane;
+  const servers = keepGroup(hosts, (each) => findGroup(each, 'server'));
+  const others = hosts.filter((each) => findGroup(each, 'server') === undefined);
+  if (servers === undefined || others.length === 0) return undefined;
+  if (others.some((each) => findGroup(each, 'agent')) || others.every(({ groups }) => groups.length === 0))
+    return servers;
+  // Next to switches and routers, "server" is only a kind of device.
+  return others.every((each) => findGroup(each, 'appliance')) ? { ...servers, isFinal: false } : undefined;
+};
+
+/** Hosts in different groups, none of which is known to run etcd. */
+const byOtherGroups: Rule = (hosts) => {
+  const getGroup = ({ groups }: FoundHost) =>
+    groups.find((name) => !/^(?:all|ungrouped)$/.test(name) && !(isZoneName(name) && /[-_\d]/.test(name)));
+  if (hosts.length <= SMALLEST_CLUSTER || new Set(hosts.map(getGroup)).size === 1) return undefined;
+  const open = hosts.filter((each) => !['other', 'appliance'].includes(findRole(getGroup(each) ?? '') ?? ''));
+  return {
+    kept: new Set(open.map(getGroup)).size === 1 ? open : [],
+    explain: (each) =>
+      getGroup(each) === undefined ? t`in no group` : t`in group ${abbreviate(getGroup(each) ?? '')}`,
+    doubt: t`The list has several groups, but none for etcd.`,
+    isFinal: true,
+  };
+};
+
+const getRole = ({ host }: FoundHost): Role | undefined => findRole(host.name ?? '');
+
+const byRoleInName: Rule = (hosts, { isSurvey }) => {
+  const list = (...roles: Role[]) => hosts.filter((each) => roles.some((role) => role === getRole(each)));
+  const named = list('etcd');
+  if (hosts.length <= SMALLEST_CLUSTER && !(isSurvey && named.length > 0)) return undefined;
+  const kept = named.length > 0 || list('agent').length === 0 ? named : list('control-plane', 'server');
+  if (kept.length === 0 || kept.length === hosts.length) return undefined;
+  const reason = named.length > 0 ? t`has etcd in its name` : t`control plane, judging by its name`;
+  const isClear = kept.length >= SMALLEST_CLUSTER && findSeries(kept).length === kept.length;
+  return {
+    kept,
+    explain: (_each, isKept) => (isKept ? reason : t`its name suggests another purpose`),
+    doubt: !(isClear && kept.length <= LARGEST_CLUSTER) && UNCLEAR,
+    isFinal: true,
+  };
+};
+
+const byPurpose: Rule = (hosts, { all, isSurvey }) => {
+  const isShort = all.length <= SMALLEST_CLUSTER;
+  const kept = hosts.filter((each) => getRole(each) !== 'appliance' && (isShort || getRole(each) !== 'other'));
+  // If all have such a name, the names do not tell them apart.
+  if (kept.length === 0 || kept.length === hosts.length) return undefined;
+  const isClear = isSurvey && kept.length >= SMALLEST_CLUSTER && !hosts.some((each) => getRole(each) === 'other');
+  const explain = (each: FoundHost) =>
+    getRole(each) === 'appliance' ? t`not a server, judging by its name` : t`its name suggests another purpose`;
+  return { kept, explain: (each, isKept) => (isKept ? undefined : explain(each)), doubt: !isClear && UNCLEAR };
+};
+
+/** Members are usually alike: they have numbered names, the same hardware or adjacent addresses. */
+const byLikeness: Rule = (hosts, context) => {
+  const series = findSeries(hosts);
+  const pis = hosts.filter(({ isPi }) => isPi);
+  const isClear = context.isSurvey ? isOneCluster(hosts, series, context) : isPlainInventory(hosts, series);
+  const isBySeries = series.length >= SMALLEST_CLUSTER || pis.length === 0 || pis.length === hosts.length;
+  const alike = isBySeries ? series : pis;
+  const inSeries = new Set(series);
+  return {
+    kept: isClear ? hosts : alike.length > LARGEST_CLUSTER ? [] : alike,
+    explain: (each, isKept) => {
+      if (isKept && each.isPi) return 'Raspberry Pi';
+      if (isKept) return inSeries.has(each) ? t`named like the other selected hosts` : undefined;
+      if (alike.length === 0 || alike.length > LARGEST_CLUSTER) return each.isPi ? 'Raspberry Pi' : t`purpose unknown`;
+      return isBySeries ? t`not named like the selected hosts` : t`not a Raspberry Pi`;
+    },
+    doubt: !isClear && UNCLEAR,
+  };
+};
+
+/** Someone wrote these hosts down, so all are meant unless some stand out and the count does not fit a cluster. */
+function isPlainInventory(hosts: readonly FoundHost[], series: readonly FoundHost[]): boolean {
+  const stems = new Set(hosts.flatMap((each) => getStem(each) ?? []));
+  if (stems.size <= 1 || hosts.length <= SMALLEST_CLUSTER) return true;
+  if (hosts.length > LARGEST_CLUSTER || hosts.some((each) => getRole(each) === 'other')) return false;
+  return hosts.length % 2 === 1 || (series.length < SMALLEST_CLUSTER && stems.size * 2 >= hosts.length);
+}
+
+function isOneCluster(hosts: readonly FoundHost[], series: readonly FoundHost[], { all }: Context): boolean {
+  if (hosts.length > LARGEST_CLUSTER) return false;
+  const named = hosts.filter(({ host }) => host.name !== undefined);
+  const vendors = new Set(hosts.map(({ vendor, isPi }) => (isPi ? 'pi' : vendor)));
+  const hasVendors = hosts.some(({ vendor }) => vendor !== undefined);
+  const isSameHardware = hasVendors && vendors.size === 1;
+  if (series.length === hosts.length) return true;
+  if (named.length <= Math.max(1, series.length) && (hasVendors ? isSameHardware : areAdjacent(hosts))) return true;
+  if (hosts.length > SMALLEST_CLUSTER) return false;
+  if (hosts.length < all.length) return series.length === 0 && (!hasVendors || isSameHardware);
+  return !hasVendors || named.length === hosts.length;
+}
+
+function areAdjacent(hosts: readonly FoundHost[]): boolean {
+  const ends = hosts.map(({ host }) => Number(host.address.split('.')[3]));
+  return hosts.length % 2 === 1 && Math.max(...ends) - Math.min(...ends) < hosts.length;
+}
+
+/** `pi` for pi1, pi-02 and pi4-attic. */
+function getStem({ host: { name } }: FoundHost): string | undefined {
+  return name
+    ?.toLowerCase()
+    .replace(/[-_]?\d+[a-z]?$|[-_][a-z]+$|^[a-z]$/, '')
+    .replace(/\d+/g, '');
+}
+
+/** The most hosts whose names differ only at the end; none if two series are equally long. */
+function findSeries(hosts: readonly FoundHost[]): FoundHost[] {
+  const byStem = new Map<string, FoundHost[]>();
+  for (const each of hosts) {
+    const stem = getStem(each);
+    if (stem !== undefined && byStem.get(stem)?.push(each) === undefined) byStem.set(stem, [each]);
+  }
+  const [longest = [], second = []] = [...byStem.values()].sort((a, b) => b.length - a.length);
+  return longest.length > Math.max(1, second.length) ? longest : [];
+}

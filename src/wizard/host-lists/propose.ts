@@ -1,0 +1,133 @@
+/** Turns what a reader found into a proposal: each host once, with its best address, selected or not, and why. */
+import { isIP } from 'node:net';
+import { formatCount, formatSome, pluralize } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { isDnsName } from '../../profile/names.ts';
+import { abbreviate, validateAddress } from '../hosts.ts';
+import { rankAddresses } from './addresses.ts';
+import { joinNotes } from './notes.ts';
+import { type FoundHost, LARGEST_CLUSTER, preselect } from './preselect.ts';
+import type { Candidate, HostList, HostProposal, ListEntry, ListedAddress, ListedHost } from './types.ts';
+import { isAddressLike } from './words.ts';
+
+interface MergedHost extends FoundHost {
+  entry: Omit<ListEntry, 'host' | 'evidence'>;
+  addresses: readonly ListedAddress[];
+}
+
+/** @returns undefined if some entries are not hosts; the user corrects those first */
+export function proposeHosts({ entries, scope, note, doubt }: HostList): HostProposal | undefined {
+  const found = entries.flatMap(({ host, evidence = {}, ...entry }): MergedHost[] => {
+    if ('problem' in host) return [];
+    const addresses = [...(evidence.addresses ?? []), { address: host.address }];
+    return [{ ...evidence, host, entry, groups: evidence.groups ?? [], addresses }];
+  });
+  if (found.length < entries.length || found.length === 0) return undefined;
+  const merged = scope === 'chosen' ? found : mergeRepeated(found, scope === 'survey');
+  const ranked = rankAddresses(merged.map(({ addresses }) => addresses));
+  const hosts = merged.map((each, index) => {
+    const { addresses = [], hasOpenAddress = false } = ranked[index] ?? {};
+    return { ...each, addresses, hasOpenAddress, host: withAddress(each.host, addresses[0]?.address) };
+  });
+  // Without a usable address, the error about the addresses is the most helpful answer.
+  const isDecided = scope === 'chosen' || hosts.every(({ host }) => findProblem(host) !== undefined);
+  const choice = isDecided ? undefined : preselect(hosts, scope === 'survey');
+  const candidates = hosts.map(
+    (each): Candidate => ({
+      ...each.entry,
+      host: each.host,
+      groups: each.groups,
+      addresses: each.addresses,
+      hasOpenAddress: each.hasOpenAddress,
+      isSelected: choice?.selected.has(each) ?? true,
+      reason: choice?.reasons.get(each) ?? t`in the list`,
+      problem: findProblem(each.host),
+    }),
+  );
+  const selected = hosts.filter((_, index) => candidates[index]?.isSelected);
+  return {
+    candidates,
+    note,
+    doubt: doubt ?? choice?.doubt ?? describeOpenAddress(candidates) ?? (choice && describeSameName(selected)),
+    summary: summarize(candidates, choice?.group),
+  };
+}
+
+/** A few hosts that were typed, and all of which are used, need no confirmation. */
+export const needsReview = ({ scope }: HostList, { candidates, doubt }: HostProposal): boolean =>
+  candidates.some(({ problem }) => problem === undefined) &&
+  scope !== 'chosen' &&
+  (doubt !== undefined ||
+    candidates.length > LARGEST_CLUSTER ||
+    candidates.some(({ text, isSelected, addresses }) => text === undefined || !isSelected || addresses.length > 1));
+
+const findProblem = ({ address }: ListedHost): string | undefined =>
+  isDnsName(address) ? undefined : validateAddress(address);
+
+export function withAddress(host: ListedHost, address = host.address): ListedHost {
+  return { ...host, address, ...(host.ssh?.host === address && { ssh: { ...host.ssh, host: undefined } }) };
+}
+
+/** A host may have one entry for IPv4 and one for IPv6, or one in each of its groups. */
+function mergeRepeated(found: readonly MergedHost[], isSurvey: boolean): MergedHost[] {
+  const hosts: MergedHost[] = [];
+  const [byAddress, byName] = [new Map<string, MergedHost>(), new Map<string | undefined, MergedHost>()];
+  for (const each of found) {
+    const { name, address, dnsNames = [] } = each.host;
+    const twin = isIP(address) !== 0 && validateAddress(address) === undefined ? byAddress.get(address) : undefined;
+    const namesake = name === undefined ? undefined : byName.get(name);
+    // In a list that someone wrote, two hosts with one address are a typo.
+    const isTwin = twin && (isSurvey || (twin.host.name === name && each.entry.text === undefined));
+    const isOtherFamily = namesake && isIP(namesake.host.address) + isIP(address) === 4 + 6;
+    const first = (isTwin && twin) || (isOtherFamily && namesake);
+    if (first) {
+      const names = [...(first.host.dnsNames ?? []), ...dnsNames];
+      first.host = { ...first.host, name: first.host.name ?? name, dnsNames: names };
+      first.groups = [...new Set([...first.groups, ...each.groups])];
+      first.addresses = [...first.addresses, ...each.addresses];
+    } else {
+      hosts.push(each);
+      byAddress.set(address, each);
+      byName.set(name, each);
+    }
+  }
+  return hosts;
+}
+
+export function describeOpenAddress(candidates: readonly Candidate[]): string | undefined {
+  const open = candidates.find(({ isSelected, hasOpenAddress }) => isSelected && hasOpenAddress);
+  return open && t`${getLabel(open)} has several addresses, and the list does not say which one etcd should use.`;
+}
+
+/** New Pis all have the same name, but their MAC addresses show that they are different hosts. */
+function describeSameName(hosts: readonly FoundHost[]): string | undefined {
+  const names = hosts.flatMap(({ host, vendor }) => (vendor === undefined ? (host.name?.toLowerCase() ?? []) : []));
+  const repeated = names.sort().find((name, index) => name === names[index + 1]);
+  return repeated && t`Several entries are named ${repeated}; they may be the same host.`;
+}
+
+/** Anything but a valid name or an address may be a password. A host that has only its name does not repeat it. */
+export const getShownAddress = ({ host: { name, address } }: Candidate): string =>
+  address !== name && (isAddressLike(address) || isDnsName(address)) ? address : '-';
+
+const getLabel = (candidate: Candidate): string => candidate.host.name ?? getShownAddress(candidate);
+
+function summarize(candidates: readonly Candidate[], group: string | undefined): string | undefined {
+  const skipped = candidates.filter(({ isSelected }) => !isSelected);
+  const others = skipped.length;
+  const isByGroup = group !== undefined && skipped.every(({ groups }) => !groups.includes(group));
+  const chosen = candidates.flatMap((each) =>
+    each.isSelected && each.addresses.filter(({ isSecondary }) => !isSecondary).length > 1
+      ? [`${getLabel(each)}=${each.host.address}`]
+      : [],
+  );
+  const reasons = skipped.map((each) => `${getLabel(each)} (${each.reason})`);
+  return joinNotes(
+    others === 0
+      ? undefined
+      : isByGroup
+        ? t`Only the hosts in group ${abbreviate(group)} are used; ${formatCount(others, 'other host')} in the list ${pluralize(others, t`is`, t`are`)} skipped.`
+        : t`Skipped: ${formatSome(reasons, 5)}.`,
+    chosen.length === 0 ? undefined : t`Chosen from several addresses: ${formatSome(chosen, 5)}.`,
+  );
+}

@@ -1,0 +1,99 @@
+/** Changes the preselection of a proposal, and turns the result into hosts to add. */
+import { t } from '../../base/language.ts';
+import { joinNotes } from './notes.ts';
+import { getShownAddress, withAddress } from './propose.ts';
+import type { Candidate, HostList, HostProposal, ListedAddress } from './types.ts';
+
+const MAX_SHOWN = 50;
+
+export const chooseAddress = (candidate: Candidate, address: string): Candidate => ({
+  ...candidate,
+  host: withAddress(candidate.host, address),
+  hasOpenAddress: false,
+});
+
+/**
+ * Selects exactly the hosts that the words refer to. An address also becomes its host's address.
+ * @param words names, addresses, groups, or "all"
+ * @returns also the words that refer to a host
+ */
+export function selectByWords(
+  candidates: readonly Candidate[],
+  words: readonly string[],
+): { candidates: Candidate[]; used: Set<string> } {
+  const used = new Set<string>();
+  const selected = candidates.map((each) => {
+    const addresses = each.addresses.map(({ address }) => address);
+    const names = [each.host.name ?? '', ...(each.host.dnsNames ?? []), ...each.groups.map(toWord), ...addresses];
+    const known = [...names, ...(each.problem === undefined ? ['all'] : [])].map((name) => name.toLowerCase());
+    const matching = words.filter((word) => known.includes(word.toLowerCase()));
+    for (const word of matching) used.add(word);
+    const address = addresses.find((one) => matching.some((word) => word.toLowerCase() === one.toLowerCase()));
+    return { ...(address === undefined ? each : chooseAddress(each, address)), isSelected: matching.length > 0 };
+  });
+  return { candidates: selected, used };
+}
+
+const toWord = (group: string): string => group.replace(/\s+/g, '-');
+
+/** The words for {@link selectByWords} that repeat the preselection. */
+export function listSelectedWords(candidates: readonly Candidate[]): string[] {
+  return candidates
+    .filter(({ isSelected }) => isSelected)
+    .map((each) => {
+      const { name } = each.host;
+      const isUnique = name !== undefined && candidates.every((other) => other === each || other.host.name !== name);
+      return isUnique && !each.hasOpenAddress ? name : getShownAddress(each);
+    });
+}
+
+/** The selected hosts. Hosts that share a name get generated ones. */
+export function toChosenList(candidates: readonly Candidate[], ...notes: (string | undefined)[]): HostList {
+  const selected = candidates.filter(({ isSelected }) => isSelected);
+  const counts = new Map<string | undefined, number>();
+  for (const { host } of selected)
+    counts.set(host.name?.toLowerCase(), (counts.get(host.name?.toLowerCase()) ?? 0) + 1);
+  const entries = selected.map(({ host, text, line, hasUnusableName }) =>
+    host.name !== undefined && counts.get(host.name.toLowerCase()) !== 1
+      ? { host: { ...host, name: undefined, dnsNames: [] }, line, hasUnusableName: true }
+      : { host, text, line, hasUnusableName },
+  );
+  return { entries, scope: 'chosen', note: joinNotes(...notes, ...new Set(selected.map(({ note }) => note))) };
+}
+
+/** For a user who sees the proposal: hosts that cannot be added are not selected, and their reason says why. */
+export function prepareReview(proposal: HostProposal, present: readonly { address: string }[]): HostProposal {
+  const candidates = proposal.candidates.map((each) => {
+    const isPresent = present.some(({ address }) => each.addresses.some((own) => own.address === address));
+    const problem = isPresent ? t`already added` : each.problem;
+    if (problem === undefined) return each;
+    return { ...each, problem, isSelected: false, reason: each.isSelected || isPresent ? problem : each.reason };
+  });
+  return { ...proposal, candidates };
+}
+
+/** The candidates of a list that cannot be confirmed on screen. */
+export function formatRefusal({ candidates }: HostProposal): string[] {
+  // A scan of a whole network would fill the terminal.
+  const shown = candidates.filter(({ isSelected }, index) => isSelected || index < MAX_SHOWN);
+  const more = candidates.length - shown.length;
+  return [...formatCandidates(shown), ...(more > 0 ? [t`and ${more} more`] : [])];
+}
+
+export const formatAddress = ({ address, label }: ListedAddress): string =>
+  label === undefined ? address : `${address} (${label})`;
+
+/** `[x] pi1  10.0.11.1  in group etcd`, in columns. */
+export function formatCandidates(candidates: readonly Candidate[]): string[] {
+  const pad = (texts: string[]) => {
+    const widest = Math.min(24, Math.max(...texts.map(({ length }) => length)));
+    return texts.map((text) => (widest === 0 ? '' : `${text.padEnd(widest)}  `));
+  };
+  const names = pad(candidates.map(({ host }) => host.name ?? ''));
+  const addresses = pad(candidates.map(getShownAddress));
+  return candidates.map(({ isSelected, reason, host, addresses: all }, index) => {
+    const others = all.filter(({ address }) => address !== host.address).map(formatAddress);
+    const more = others.length === 0 ? '' : `; ${t`also has ${others.join(', ')}`}`;
+    return `${isSelected ? '[x]' : '[ ]'} ${names[index]}${addresses[index]}${reason}${more}`;
+  });
+}

@@ -1,0 +1,155 @@
+/** Finds hosts at any depth of nested data, such as a Compose file, Terraform's outputs or the JSON of an API. */
+import { isIP } from 'node:net';
+import { isObject } from '../../base/objects.ts';
+import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
+import { validateAddress } from '../hosts.ts';
+import { getNetwork } from './addresses.ts';
+import { NETWORK_SETTINGS } from './evidence.ts';
+import { findRole } from './groups.ts';
+import { flatten, type HostRecord, readName, toEntries } from './records.ts';
+import { findField, isAddressTitle, isPlaceTitle, normalizeTitle, splitTitle } from './titles.ts';
+import type { HostList } from './types.ts';
+import { isInterface, trimAddress } from './words.ts';
+
+type Path = readonly (string | number)[];
+
+interface Found {
+  record: HostRecord;
+  path: Path;
+  address: string;
+  /** Its key says that it is an address, so it may belong to the object around it. */
+  isField: boolean;
+  group?: string;
+}
+
+const MAX_DEPTH = 12;
+const PUBLIC = /\b(?:public|external|floating|nat)\b/;
+/** Words of a key that describe an address rather than its owner. */
+const ADDRESS_WORDS =
+  /[-_]?(?:public|external|floating|private|internal)(?![a-z])|[-_](?:ips?|ipv4s?|addr(?:ess(?:es)?)?)$/gi;
+
+export function readTree(value: unknown): HostList | undefined {
+  const found = joinPublicAndPrivate(walk(value, []));
+  if (found.length === 0) return undefined;
+  const hostsBelow = new Map<string, number>();
+  for (const { path } of found)
+    for (const index of path.keys()) hostsBelow.set(toKey(path, index), (hostsBelow.get(toKey(path, index)) ?? 0) + 1);
+  const records = found.map(({ record, path, group }) => {
+    const keys = path.flatMap((key, index) => (typeof key === 'string' && !isGeneric(key) ? [{ key, index }] : []));
+    // The outermost key that has only this host below it is its name, unless that key holds a list.
+    const own = found.length === 1 ? keys.at(-1) : keys.find(({ index }) => hostsBelow.get(toKey(path, index)) === 1);
+    const isList =
+      own !== undefined &&
+      typeof path.slice(own.index + 1).find((key) => key !== 'value') === 'number' &&
+      (found.length > 1 || isRole(own.key) || isAddressTitle(own.key));
+    const name = isList || readName(record) !== undefined ? undefined : own?.key.replace(ADDRESS_WORDS, '');
+    const groups = keys
+      .filter(
+        ({ key, index }) => index < (own?.index ?? MAX_DEPTH) || (index === own?.index && (isList || isRole(key))),
+      )
+      .map(({ key }) => key);
+    return { record: { ...record, ...(name && { name }) }, groups: [...(group ? [group] : []), ...groups.reverse()] };
+  });
+  return { entries: toEntries(records), scope: 'survey' };
+}
+
+const isRole = (key: string): boolean => !/\d$/.test(key) && findRole(key) !== undefined;
+const toKey = (path: Path, last: number): string => path.slice(0, last + 1).join('\n');
+const isGeneric = (key: string): boolean => /^(?:value|items|data|spec|hosts)$/i.test(key) || isPlaceTitle(key);
+
+function walk(value: unknown, path: Path): Found[] {
+  if (path.length > MAX_DEPTH) return [];
+  if (typeof value === 'string') return readLeaf(value, path);
+  if (Array.isArray(value)) return value.flatMap((each, index) => walk(each, [...path, index]));
+  if (!isObject(value)) return [];
+  const object = Object.fromEntries(Object.entries(value).map(([key, each]) => [key, joinPairs(each)]));
+  // Kubernetes repeats a node's addresses in its annotations.
+  const inner = Object.entries(object).flatMap(([key, each]) =>
+    key === 'annotations' ? [] : walk(each, [...path, key]),
+  );
+  if (inner.length === 0) return [];
+  const record = flatten(object);
+  const name = readName(record) ?? record.jobname;
+  return findOneHost(object, record, inner, path) ?? addGroup(inner, name);
+}
+
+/** The name of an object with several hosts may say what they are for. */
+function addGroup(hosts: Found[], name = ''): Found[] {
+  if (NETWORK_SETTINGS.test(name) || /name-servers$/.test(name)) return hosts.filter(({ isField }) => isField);
+  return findRole(name) === undefined ? hosts : hosts.map((each) => ({ group: name, ...each }));
+}
+
+/** @returns undefined if the addresses inside the object belong to several hosts */
+function findOneHost(object: Record<string, unknown>, record: HostRecord, inner: readonly Found[], path: Path) {
+  const name = readName(record);
+  if (inner.some((each) => (readName(each.record) ?? name) !== name)) return undefined;
+  const fields = inner.filter(({ isField }) => isField);
+  const isNamed = name !== undefined;
+  const hasOwn = fields.some(
+    (each) => each.path.length === path.length + 1 && findField(String(each.path.at(-1))) !== undefined,
+  );
+  // One host rarely has two addresses in the same network.
+  const addresses = new Set(inner.map(({ address }) => address));
+  const isOneHost = new Set([...addresses].map(getNetwork)).size === addresses.size;
+  const [first] = fields;
+  if (first === undefined || !(isNamed || hasOwn) || !(isOneHost || (isNamed && hasOwn && inner.length < 3)))
+    return undefined;
+  const values: Record<string, string> = {};
+  for (const [title, text] of fields.flatMap((each) => Object.entries(each.record)))
+    if (isAddressTitle(title)) values[title] = `${values[title] ?? ''} ${text}`;
+  const roles = JSON.stringify(object.metadata ?? '').match(/(?<="node-role\.kubernetes\.io\/)[\w-]+/g);
+  return [{ ...first, path, record: { ...record, ...values, ...(roles && { roles: roles.join() }) } }];
+}
+
+/** `[{ Key: Name, Value: pi1 }]` and `[{ type: InternalIP, address: … }]` are mappings. */
+function joinPairs(value: unknown): unknown {
+  if (!Array.isArray(value) || value.length === 0 || !value.every(isObject)) return value;
+  const pairs = value.map((each) => [each.Key ?? each.type, each.Value ?? each.address, Object.keys(each).length]);
+  const isMapping = pairs.every(([key, each, size]) => typeof key === 'string' && each !== undefined && size === 2);
+  return isMapping && new Set(pairs.map(([key]) => key)).size === pairs.length ? Object.fromEntries(pairs) : value;
+}
+
+/** `10.0.11.1`, `https://10.0.11.1:2379,https://…`, or a line of /etc/hosts. Any other text may be a password. */
+function readLeaf(text: string, path: Path): Found[] {
+  const keys = path.filter((each) => typeof each === 'string');
+  const key = keys.findLast((each) => each !== 'value') ?? '';
+  const parts = text.split(',').map((part) => part.trim().split(/\s+/));
+  const isHostsLine = parts.every((words) => words.length > 1);
+  // In `nameservers: { addresses: … }` the outer key has the meaning.
+  const meaning = splitTitle(isPlaceTitle(key) && typeof path.at(-1) === 'number' ? keys.slice(-2).join(' ') : key);
+  if (!isHostsLine && (NETWORK_SETTINGS.test(meaning) || /\b(?:pools?|allowed|version)\b/.test(meaning))) return [];
+  const isPublic = PUBLIC.test(splitTitle(keys.slice(-2).join(' ')));
+  const title = isPublic ? 'publicip' : isPlaceTitle(key) ? normalizeTitle(key) : 'ip';
+  const label = keys.findLast(isInterface);
+  return parts.flatMap(([word = '', ...names], index): Found[] => {
+    const [, user, target = ''] = /^(?:([\w.-]+)@)?(.*)$/.exec(word) ?? [];
+    const address = trimAddress(target).replace(/^([\d.]+):\d+$|^\[(.*)\](?::\d+)?$/, '$1$2');
+    const isHost = isIP(address) !== 0 && validateAddress(address) === undefined;
+    if (!isHost || !names.every((each) => isDnsName(each) || MEMBER_NAME.test(each))) return [];
+    const record = {
+      [title]: label === undefined ? address : `${address} (${label})`,
+      ...(user && { user }),
+      ...(names[0] && { name: names[0], dns: names.join(' ') }),
+    };
+    // With a port it is an endpoint, which may be anywhere.
+    const isField =
+      isPlaceTitle(key) ||
+      (isAddressTitle(key) && !/[.\]]\d*:\d+$/.test(word)) ||
+      findField(key) === 'name' ||
+      label !== undefined;
+    return [{ record, address, isField, path: parts.length > 1 ? [...path, index] : path }];
+  });
+}
+
+/** `etcd_public_ips[0]` and `etcd_private_ips[0]` are one host. */
+function joinPublicAndPrivate(found: readonly Found[]): Found[] {
+  const hosts = new Map<string, Found>();
+  for (const each of found) {
+    const key = each.path.map((part) => String(part).replace(ADDRESS_WORDS, '').replace(/^[-_]/, '')).join('\n');
+    const other = hosts.get(key);
+    if (other === undefined) hosts.set(key, each);
+    else if ('publicip' in other.record === 'publicip' in each.record) hosts.set(each.path.join('\0'), each);
+    else hosts.set(key, { ...('publicip' in each.record ? other : each), record: { ...other.record, ...each.record } });
+  }
+  return [...hosts.values()];
+}
