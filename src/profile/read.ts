@@ -194,6 +194,7 @@ function toValue(document: Document.Parsed<ParsedNode>, source: string): unknown
     // yaml throws a ReferenceError when aliases expand to more than was allowed.
     throw new WizardError('bad-profile', t`Cannot read ${cleanLine(source)}.`, {
       why: t`The aliases (*name) expand too much. Write out the repeated parts.`,
+      next: [t`View the file:`, `less -N ${quote(cleanLine(source))}`],
       cause: error,
     });
   }
