@@ -3,6 +3,7 @@ import { useSyncExternalStore } from 'react';
 import { registerSecret } from '../src/base/secrets/known.ts';
 import { formatKeyNotice } from '../src/hosts/key-notice.ts';
 import type { KeyInstallation } from '../src/hosts/transport.ts';
+import type { ChangedHostKey } from '../src/hosts/changed-keys.ts';
 import type { Interaction, PlanChange } from '../src/plan/interaction.ts';
 import type { Plan } from '../src/plan/types.ts';
 
@@ -15,6 +16,7 @@ export type Prompt =
   | { kind: 'name'; cluster: string; text: string; answer(typed: boolean): void }
   /** The keys of all hosts that are waiting for an answer. */
   | { kind: 'host-key'; keys: HostKey[]; answer(accepted: boolean): void }
+  | { kind: 'changed-key'; keys: ChangedHostKey[]; answer(accepted: boolean): void }
   | { kind: 'credentials'; target: Credentials; answer(accepted: boolean): void }
   | {
       kind: 'secret';
@@ -64,6 +66,7 @@ export class PromptQueue {
       acceptPlan: (plan, changed) => ask((answer) => ({ kind: 'plan', plan, changed, answer })),
       typeName: (cluster, text) => ask((answer) => ({ kind: 'name', cluster, text, answer })),
       acceptHostKey: (key) => ask((answer) => ({ kind: 'host-key', keys: [key], answer })),
+      replaceHostKey: (key) => ask((answer) => ({ kind: 'changed-key', keys: [key], answer })),
       sendCredentials: (target) => ask((answer) => ({ kind: 'credentials', target, answer })),
       secret: async (secret) => {
         // An empty answer takes the password that another host has accepted.
@@ -127,19 +130,23 @@ export class PromptQueue {
 
   #changed(): void {
     const [first] = this.#open;
-    const keys = this.#open.filter((each) => each.kind === 'host-key');
-    this.#shown =
-      first?.kind === 'host-key' && keys.length > 1
-        ? {
-            kind: 'host-key',
-            keys: keys.flatMap((each) => each.keys).sort((one, other) => compareNames(one.host, other.host)),
-            answer: (accepted) => {
-              for (const each of keys) each.answer(accepted);
-            },
-          }
-        : first;
+    if (first?.kind === 'host-key') this.#shown = mergeKeys(first, this.#open);
+    else if (first?.kind === 'changed-key') this.#shown = mergeKeys(first, this.#open);
+    else this.#shown = first;
     for (const listener of [...this.#listeners]) listener();
   }
+}
+
+/** One prompt for the keys of all hosts that wait for the same kind of answer. */
+function mergeKeys<T extends Extract<Prompt, { keys: unknown }>>(first: T, open: readonly Prompt[]): T {
+  const alike = open.filter((each): each is T => each.kind === first.kind);
+  return {
+    ...first,
+    keys: alike.flatMap((each) => each.keys).sort((one, other) => compareNames(one.host, other.host)),
+    answer(accepted: boolean) {
+      for (const each of alike) each.answer(accepted);
+    },
+  };
 }
 
 const decline = (prompt: Prompt): void => (prompt.kind === 'secret' ? prompt.answer(undefined) : prompt.answer(false));

@@ -9,6 +9,7 @@ import { LEVEL, useBindings } from '../keys.tsx';
 import { BLANK, bold, fitWidth, line, ok, paragraph, warn, width } from '../lines.ts';
 import type { PasswordConsent, Prompt } from '../prompt-queue.ts';
 import { useTextInput } from '../widgets/text-input.ts';
+import { ChangedKeysScreen } from './changed-keys-screen.tsx';
 import { ConfirmScreen } from './confirm-screen.tsx';
 import { NameScreen } from './name-screen.tsx';
 import { PlanScreen } from './plan-screen.tsx';
@@ -29,6 +30,9 @@ export function PromptScreen({ prompt, onChange, consent, onUser }: PromptScreen
   if (prompt.kind === 'name') return <NameScreen question={prompt} />;
   if (prompt.kind === 'host-key')
     return <HostKeyScreen key={prompt.keys.map(({ fingerprint }) => fingerprint).join()} question={prompt} />;
+  // A key that arrives later clears what was typed for the others.
+  if (prompt.kind === 'changed-key')
+    return <ChangedKeysScreen key={prompt.keys.map(({ host }) => host).join()} question={prompt} />;
   if (prompt.kind === 'credentials') return <CredentialsScreen key={prompt.target.address} question={prompt} />;
   return <SecretScreen key={prompt.secret.id} question={prompt} offered={consent} onUser={onUser} />;
 }

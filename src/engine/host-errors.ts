@@ -2,6 +2,7 @@
 
 import { type ErrorCode, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { ChangedKeyError } from '../hosts/changed-keys.ts';
 import type { UnreachableHost } from '../plan/input.ts';
 
 /** @throws WizardError `interrupted`, or `no-terminal` for prompts that could not be answered: these say nothing about the hosts */
@@ -32,8 +33,10 @@ const ANSWERED: readonly ErrorCode[] = [
   'host-key-revoked',
 ];
 
-export function toUnreachableHost(host: string, { code, message, step, why, next }: WizardError): UnreachableHost {
-  if (ANSWERED.includes(code)) return { host, what: message, reason: why ?? '', next: [...next] };
+export function toUnreachableHost(host: string, error: WizardError): UnreachableHost {
+  const { code, message, step, why, next } = error;
+  const changed = error instanceof ChangedKeyError && { changedKey: error.key };
+  if (ANSWERED.includes(code)) return { host, what: message, reason: why ?? '', next: [...next], ...changed };
   // The finding already states that the host could not be reached.
   const texts = step === 'connecting' && why !== undefined ? [why] : [message, why];
   return { host, reason: texts.filter(Boolean).join(' '), next: [...next] };

@@ -109,6 +109,7 @@ function answerFromFlags(io: Pick<CommandIo, 'flags' | 'secrets'>, interaction: 
     acceptPlan: (plan, changed) => (io.flags.yes ? Promise.resolve(true) : interaction.acceptPlan(plan, changed)),
     typeName: (cluster, text) => interaction.typeName(cluster, text),
     acceptHostKey: (key) => interaction.acceptHostKey(key),
+    replaceHostKey: async (key) => (await interaction.replaceHostKey?.(key)) ?? false,
     sendCredentials: (target) => interaction.sendCredentials(target),
     secret: (question) => {
       const known = given[question.kind];

@@ -1,13 +1,19 @@
 /** Verifies a host's key before any secret is sent to it, and records accepted keys. */
 
 import { mkdir, open, readFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { userInfo } from 'node:os';
+import { dirname, join } from 'node:path';
 import type { ServerHostKeyAlgorithm } from 'ssh2';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { createQueue } from '../base/parallel.ts';
 import { quote } from '../base/quote.ts';
+import { unique } from '../base/unique.ts';
+import { type ChangedHostKey, ChangedKeyError, getFingerprintCommand } from './changed-keys.ts';
 import {
+  coversName,
+  dropReplaced,
+  formatEntry,
   formatFingerprint,
   formatKnownHostsName,
   type KnownHostEntry,
@@ -28,6 +34,8 @@ export class HostKeys {
   readonly #files = new Map<string, Promise<KnownHostEntry[]>>();
   /** Keys accepted in this run, so that a repeated connection does not ask again. */
   readonly #accepted: KnownHostEntry[] = [];
+  /** Those of them that are not in the file yet. sshd may close the connection while the user decides. */
+  readonly #unrecorded = new Set<KnownHostEntry>();
   readonly #enqueue = createQueue();
 
   /** @param own the wizard's own known_hosts, the only file that is written */
@@ -39,40 +47,66 @@ export class HostKeys {
 
   /** Algorithms to offer, those of known keys first. */
   async algorithms(target: SshTarget): Promise<ServerHostKeyAlgorithm[]> {
-    return listHostKeyAlgorithms(await this.#entries(target), target.knownHostsHost, target.knownHostsPort);
+    const entries = dropReplaced(await this.#entries(target), getName(target));
+    return listHostKeyAlgorithms(entries, target.knownHostsHost, target.knownHostsPort);
   }
 
   /**
-   * Verifies a host's key, and asks the user if it is unknown.
+   * Verifies a host's key, and asks the user if it is unknown or has changed.
    * @returns `new` if it was just accepted; record it once the host has proved that it owns the key
    * @throws WizardError `host-key-unknown`, `host-key-changed`, `host-key-revoked`
    */
   async verify(target: SshTarget, key: Buffer): Promise<'known' | 'new'> {
     await assertNotRevoked(target, key);
-    const entries = await this.#entries(target);
-    const verdict = verifyHostKey(entries, target.knownHostsHost, target.knownHostsPort, key);
-    if (verdict.state === 'known') return 'known';
-    const offered = formatFingerprint(key);
-    const type = readKeyType(key);
-    if (verdict.state === 'changed') {
-      const owner = entries.find((entry) => entry.marker === undefined && entry.key.equals(key));
-      throw owner
-        ? createMovedError(target, owner, verdict.entry)
-        : createChangedError(target, type, offered, verdict.entry);
-    }
+    const names = getName(target);
+    const all = await this.#entries(target);
+    const verdict = verifyHostKey(dropReplaced(all, names), target.knownHostsHost, target.knownHostsPort, key);
+    if (verdict.state === 'known') return this.#findUnrecorded(names, key) ? 'new' : 'known';
     if (verdict.state === 'revoked')
       throw createRevokedError(target, key, `${verdict.entry.file}:${verdict.entry.line}`);
-    const question = { host: target.host, address: formatEndpoint(target), type, fingerprint: offered };
-    if (!this.#acceptNew && !(await this.#prompter.acceptHostKey(question)))
-      throw createUnknownError(target, type, offered);
-    const names = formatKnownHostsName(target.knownHostsHost, target.knownHostsPort);
-    this.#accepted.push({ marker: undefined, names, type, key, file: this.#own, line: 0 });
+    const entry = this.#createEntry(names, key);
+    if (verdict.state === 'changed') entry.replaces = await this.#confirmChange(target, key, verdict.entry, all);
+    else if (!this.#acceptNew && !(await this.#prompter.acceptHostKey(describeKey(target, key))))
+      throw createUnknownError(target, entry.type, formatFingerprint(key));
+    this.#accepted.push(entry);
+    this.#unrecorded.add(entry);
     return 'new';
+  }
+
+  /**
+   * Only a person can confirm a changed key.
+   * @returns fingerprints of all keys that the host had: a reinstalled host has lost those of every type
+   */
+  async #confirmChange(target: SshTarget, key: Buffer, old: KnownHostEntry, all: readonly KnownHostEntry[]) {
+    const plain = all.filter(({ marker }) => marker === undefined);
+    const former = plain.filter(({ names }) => coversName(names, getName(target)));
+    const owner = plain.find((entry) => entry.key.equals(key) && !former.includes(entry));
+    if (owner) throw createMovedError(target, owner, old);
+    const change: ChangedHostKey = {
+      ...describeKey(target, key),
+      old: { fingerprint: formatFingerprint(old.key), place: `${old.file}:${old.line}` },
+      removals: unique(former.map(({ file }) => file)).map((file) => ({
+        command: formatRemoval(target, file),
+        isOwn: file === this.#own,
+      })),
+    };
+    if (!(await this.#prompter.replaceHostKey(change))) throw new ChangedKeyError(change);
+    return unique(former.flatMap((entry) => (entry.key.equals(key) ? [] : formatFingerprint(entry.key))));
+  }
+
+  #createEntry(names: string, key: Buffer): KnownHostEntry {
+    return { marker: undefined, names, type: readKeyType(key), key, file: this.#own, line: 0 };
+  }
+
+  #findUnrecorded(names: string, key: Buffer): KnownHostEntry | undefined {
+    return [...this.#unrecorded].find((entry) => entry.names === names && entry.key.equals(key));
   }
 
   /** Records an accepted key. Each entry is one short append, so that parallel runs lose nothing. */
   record(target: SshTarget, key: Buffer): Promise<void> {
-    const line = `${formatKnownHostsName(target.knownHostsHost, target.knownHostsPort)} ${readKeyType(key)} ${key.toString('base64')}\n`;
+    const entry = this.#findUnrecorded(getName(target), key) ?? this.#createEntry(getName(target), key);
+    this.#unrecorded.delete(entry);
+    const line = formatEntry(entry);
     const write = async () => {
       await mkdir(dirname(this.#own), { recursive: true, mode: 0o700 });
       const file = await open(this.#own, 'a+', 0o600);
@@ -106,6 +140,27 @@ export class HostKeys {
       return known;
     });
     return [...(await Promise.all(read)).flat(), ...this.#accepted];
+  }
+}
+
+const getName = (target: SshTarget): string => formatKnownHostsName(target.knownHostsHost, target.knownHostsPort);
+
+const describeKey = (target: SshTarget, key: Buffer) => ({
+  host: target.host,
+  address: formatEndpoint(target),
+  type: readKeyType(key),
+  fingerprint: formatFingerprint(key),
+});
+
+const formatRemoval = (target: SshTarget, file: string): string =>
+  `ssh-keygen -R ${quote(getName(target))}${isDefaultFile(file) ? '' : ` -f ${quote(file)}`}`;
+
+/** ssh-keygen takes the home directory from the account, not from HOME. */
+function isDefaultFile(file: string): boolean {
+  try {
+    return file === join(userInfo().homedir, '.ssh', 'known_hosts');
+  } catch {
+    return false; // a container's user may have no account
   }
 }
 
@@ -145,17 +200,6 @@ function createKeyError(
   });
 }
 
-function createChangedError(target: SshTarget, type: string, offered: string, entry: KnownHostEntry): WizardError {
-  const name = formatKnownHostsName(target.knownHostsHost, target.knownHostsPort);
-  const why = t`The host presents ${type} ${offered}, but ${entry.file}:${entry.line} has ${entry.type} ${formatFingerprint(entry.key)}. Either the host was reinstalled or another machine is intercepting the connection.`;
-  return createKeyError(target, 'changed', why, [
-    t`Compare it with the key shown on the host’s console:`,
-    getFingerprintCommand(type),
-    t`Only if they match, remove the old key and run this again:`,
-    `ssh-keygen -R ${quote(name)} -f ${quote(entry.file)}`,
-  ]);
-}
-
 /** @param owner the entry that has the offered key under another name @param entry the target's previous entry */
 function createMovedError(target: SshTarget, owner: KnownHostEntry, entry: KnownHostEntry): WizardError {
   const [known] = listPlainNames(owner);
@@ -163,7 +207,7 @@ function createMovedError(target: SshTarget, owner: KnownHostEntry, entry: Known
   return createKeyError(target, 'changed', why, [
     t`Restore each host’s previous address (you can reserve it in your router’s DHCP settings).`,
     t`To keep the new address, update the profile, remove the old key and run this again:`,
-    `ssh-keygen -R ${quote(formatKnownHostsName(target.knownHostsHost, target.knownHostsPort))} -f ${quote(entry.file)}`,
+    formatRemoval(target, entry.file),
   ]);
 }
 
@@ -208,8 +252,3 @@ const createUnknownError = (target: SshTarget, type: string, offered: string): W
       formatSshCommand(target),
     ],
   );
-
-const getFingerprintCommand = (type: string): string => {
-  const name = type.startsWith('ecdsa') ? 'ecdsa' : type.replace(/^ssh-/, '').replace(/[^a-z0-9]/g, '');
-  return `ssh-keygen -lf /etc/ssh/ssh_host_${name}_key.pub`;
-};

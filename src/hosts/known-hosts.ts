@@ -15,6 +15,8 @@ export interface KnownHostEntry {
   file: string;
   /** Counted from 1. */
   line: number;
+  /** Fingerprints of the host's former keys, from the comment `replaces=…` that the wizard writes. */
+  replaces?: string[];
 }
 
 export type HostKeyVerdict =
@@ -28,12 +30,31 @@ export function parseKnownHosts(text: string, file: string): KnownHostEntry[] {
   return text.split('\n').flatMap((raw, index): KnownHostEntry[] => {
     const fields = raw.trim().split(/\s+/);
     const marker = fields[0]?.startsWith('@') ? fields.shift()?.slice(1) : undefined;
-    const [names, type, encoded] = fields;
+    const [names, type, encoded, comment] = fields;
     if (!names || names.startsWith('#') || !type || !encoded) return [];
     if (marker !== undefined && marker !== 'revoked' && marker !== 'cert-authority') return [];
     const key = Buffer.from(encoded, 'base64');
-    return readKeyType(key) === type ? [{ marker, names, type, key, file, line: index + 1 }] : [];
+    if (readKeyType(key) !== type) return [];
+    const replaces = /^replaces=(.+)/.exec(comment ?? '')?.[1]?.split(',');
+    return [{ marker, names, type, key, file, line: index + 1, ...(replaces && { replaces }) }];
   });
+}
+
+export const formatEntry = ({ names, type, key, replaces }: KnownHostEntry): string =>
+  `${names} ${type} ${key.toString('base64')}${replaces ? ` replaces=${replaces.join(',')}` : ''}\n`;
+
+/**
+ * Drops the keys of one host that a later entry replaces. That leaves the user's own files as they are. Revocations always stay.
+ * @param name as {@link formatKnownHostsName} returns it
+ */
+export function dropReplaced(entries: readonly KnownHostEntry[], name: string): KnownHostEntry[] {
+  const replacedAt = new Map<string, number>();
+  for (const [index, { names, replaces = [] }] of entries.entries())
+    if (names === name) for (const fingerprint of replaces) replacedAt.set(fingerprint, index);
+  if (replacedAt.size === 0) return [...entries];
+  return entries.filter(
+    ({ marker, key }, index) => marker !== undefined || (replacedAt.get(formatFingerprint(key)) ?? -1) <= index,
+  );
 }
 
 /** A host's name in known_hosts: lower case, `[host]:port` unless the port is 22. */

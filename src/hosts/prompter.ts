@@ -3,6 +3,7 @@
 import { createInterruptedError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { createQueue, type Queue } from '../base/parallel.ts';
+import type { ChangedHostKey } from './changed-keys.ts';
 import type { ConnectQuestions } from './transport.ts';
 
 type SecretQuestion = Omit<Parameters<ConnectQuestions['secret']>[0], 'retry'>;
@@ -35,6 +36,11 @@ export class PromptQueue {
   acceptHostKey(key: HostKeyQuestion): Promise<boolean> {
     const ask = () => this.#questions.acceptHostKey(key);
     return this.#questions.groupsHostKeys ? ask() : this.#inTurn(ask);
+  }
+
+  /** Not queued, because the front end asks about all hosts at once. */
+  async replaceHostKey(key: ChangedHostKey): Promise<boolean> {
+    return (await this.#questions.replaceHostKey?.(key)) ?? false;
   }
 
   /**

@@ -1,6 +1,8 @@
 /** The interface for all commands and dials on hosts, implemented for SSH and for this machine. */
+
 import type { Duplex } from 'node:stream';
 import type { InitSystem, Privilege } from '../base/facts.ts';
+import type { ChangedHostKey } from './changed-keys.ts';
 
 /** Bytes, or a function that opens a stream, so that large inputs need little memory. */
 export type ExecInput = Buffer | (() => AsyncIterable<Buffer>);
@@ -86,6 +88,8 @@ export interface ConnectQuestions {
   groupsHostKeys?: true;
   /** An unknown host key; true accepts it and stores it in the wizard's own known_hosts. */
   acceptHostKey(key: { host: string; address: string; type: string; fingerprint: string }): Promise<boolean>;
+  /** A changed host key; true trusts it in place of the old ones. Absent where no person can be asked: no flag answers it. */
+  replaceHostKey?(key: ChangedHostKey): Promise<boolean>;
   /**
    * Asks for a secret, once for each `id`. It is kept in memory only. `mayBeEmpty`: an empty answer is valid, as the prompt explains.
    * @returns undefined without a terminal

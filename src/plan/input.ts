@@ -1,7 +1,9 @@
 /** Everything that a plan is computed from. Pure data; nothing secret in it. */
+
 import type { HostFacts } from '../base/facts.ts';
 import type { EtcdMember } from '../etcd/members.ts';
 import type { EtcdUsers } from '../etcd/users.ts';
+import type { ChangedHostKey } from '../hosts/changed-keys.ts';
 import type { Anchor, CertificateInfo } from '../pki/types.ts';
 import type { ReleasedArch } from '../profile/releases.ts';
 import type { KeyAlgorithm, Profile, ProfileHost } from '../profile/schema.ts';
@@ -57,6 +59,8 @@ export interface UnreachableHost {
   what?: string;
   reason: string;
   next: string[];
+  /** Set if the host presents a new SSH key that the user has not confirmed. */
+  changedKey?: ChangedHostKey;
 }
 
 export interface AuthorityFacts {

@@ -110,6 +110,27 @@ test('a new host key shows its fingerprint on one line, and accepts only y after
   expect(await answer).toBe(true);
 });
 
+test('changed host keys share one screen, and are trusted only after the word is typed', async () => {
+  const screen = open();
+  const change = (host: string) =>
+    screen.interaction.replaceHostKey?.({
+      ...key(host),
+      fingerprint: `SHA256:${host.repeat(15).slice(0, 43)}`,
+      old: { fingerprint: `SHA256:${'o'.repeat(43)}`, place: 'known_hosts:1' },
+      removals: [{ command: `ssh-keygen -R ${host}`, isOwn: host === 'pi3' }],
+    });
+  const answers = [change('pi2'), change('pi1')];
+  await screen.shows('2 host keys have changed');
+  await screen.press(KEY.enter, 'y', KEY.enter, KEY.clear, 'trust');
+  // What was typed does not count for a key that the user has not seen.
+  answers.push(change('pi3'));
+  await screen.shows('3 host keys have changed');
+  await screen.press(KEY.enter);
+  await screen.matchesSnapshot(`SHA256:${'pi3'.repeat(14)}p`);
+  await screen.press('trust', KEY.enter);
+  expect(await Promise.all(answers)).toEqual([true, true, true]);
+});
+
 test.each([
   [undefined, 'y', true],
   ['/etc/vault.pem', 'n', false],

@@ -76,6 +76,11 @@ describe('a terminal that moves its cursor', () => {
 describe('the questions of a run', () => {
   const secret = { id: 'pi1', kind: 'sudo-password', prompt: 'Password of pi: ', retry: false } as const;
   const key = { host: 'pi1', address: '10.0.11.1', fingerprint: 'SHA256:abc' };
+  const changed = (person: Interaction, host: string) =>
+    person.replaceHostKey?.({
+      ...{ ...key, host, type: 'ssh-ed25519', old: { fingerprint: 'SHA256:xyz', place: 'known_hosts:1' } },
+      removals: [{ command: `ssh-keygen -R ${host}`, isOwn: false }],
+    });
   const vault = { address: 'https://vault.example', what: 'your token' };
   const CASES: [ask: (person: Interaction) => Promise<unknown>, ...typed: string[]][] = [
     [(person) => person.typeName('lab', 'Its data will be replaced.'), 'Lab', 'lab'],
@@ -84,6 +89,7 @@ describe('the questions of a run', () => {
     [(person) => person.sendCredentials({ ...vault, caFile: '/etc/vault.pem' }), 'maybe', 'y'],
     [(person) => person.acceptHostKey({ ...key, type: 'ssh-ed25519' }), ''],
     [(person) => person.acceptHostKey({ ...key, type: 'ssh-rsa' }), 'y'],
+    [(person) => Promise.all([changed(person, 'pi2'), changed(person, 'pi1')]), 'y', 'trust'],
     [(person) => person.secret({ ...secret, kind: 'ca-passphrase' }), ''],
     [(person) => person.secret({ ...secret, mayBeEmpty: true }), ''],
     [(person) => person.secret({ ...secret, retry: true }), 'zq8-zq8'],

@@ -70,7 +70,7 @@ describe.skipIf(MISSING !== undefined)('openTransport', () => {
       await (await openTransport(world.host(sshd), world.options({ acceptNewHostKeys: false }))).close();
     });
 
-    test('always refuses a changed key, and prints both fingerprints and the command to remove the old one', async () => {
+    test('refuses a changed key unless a person confirms it, and prints both fingerprints and the command to remove the old one', async () => {
       const other = makeKey(join(world.folder, 'other'));
       known(`# mine\n[127.0.0.1]:${sshd.port} ${publicKey(other)}\n`);
       const file = join(world.home, '.ssh', 'known_hosts');

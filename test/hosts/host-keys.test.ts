@@ -25,10 +25,12 @@ interface Setting {
   /** Of the file of RevokedHostKeys. */
   revoked?: string | Buffer;
   isAccepted?: boolean;
+  /** The answer to a changed key; absent: no person can be asked. */
+  isTrusted?: boolean;
   acceptNew?: boolean;
   target?: Partial<SshTarget>;
 }
-function prepare({ known, revoked, isAccepted = false, acceptNew = false, target }: Setting) {
+function prepare({ known, revoked, isAccepted = false, isTrusted, acceptNew = false, target }: Setting) {
   count += 1;
   const home = join(folder, `${count}`);
   mkdirSync(home);
@@ -45,6 +47,7 @@ function prepare({ known, revoked, isAccepted = false, acceptNew = false, target
       asked.push(question);
       return isAccepted;
     },
+    ...(isTrusted !== undefined && { replaceHostKey: async () => isTrusted }),
     secret: async () => undefined,
   });
   const base = targetOf('pi1.home');
@@ -53,6 +56,17 @@ function prepare({ known, revoked, isAccepted = false, acceptNew = false, target
     own,
     asked,
     keys: new HostKeys(own, prompter, acceptNew),
+    /** The keys of a later run. */
+    reopen: (trusts: boolean) =>
+      new HostKeys(
+        own,
+        new PromptQueue({
+          acceptHostKey: async () => true,
+          replaceHostKey: async () => trusts,
+          secret: async () => '',
+        }),
+        true,
+      ),
     target: { ...base, knownHostsFiles: [file], ...(revoked !== undefined && { revokedKeysFile: list }), ...target },
   };
 }
@@ -67,9 +81,13 @@ const CASES: Readonly<Record<string, Setting>> = {
   'an unknown host that an option accepts': { acceptNew: true },
   'a host with another key': { known: `# old\n${line('pi1.home', other)}`, acceptNew: true },
   'a host with another type of key': { known: line('pi1.home', rsa, 'ssh-rsa'), acceptNew: true },
-  'a host with the key of another one': { known: line('pi1.home', other) + line('[pi2.home]:2222,10.0.11.2', mine) },
+  'a host with another key that the user trusts': { known: line('pi1.home', other), isTrusted: true },
+  'a host with the key of another one': {
+    known: line('pi1.home', other) + line('[pi2.home]:2222,10.0.11.2', mine),
+    isTrusted: true,
+  },
   'a host with the key of one without a name': { known: line('pi1.home', other) + line('*.lan', mine) },
-  'a revoked key': { known: line('@revoked *', mine) + line('pi1.home', mine), acceptNew: true },
+  'a revoked key': { known: line('@revoked *', mine) + line('pi1.home', other), acceptNew: true, isTrusted: true },
   'a revoked key of another host': { known: line('@revoked pi2.home', mine) + line('pi1.home', mine) },
   'a key in the list of revoked ones': {
     known: line('pi1.home', mine),
@@ -102,9 +120,10 @@ describe('a host key', () => {
 
   it('is asked for once in a run, and recorded for the next one', async () => {
     const { keys, target, asked, own } = prepare({ isAccepted: true });
-    expect([await keys.verify(target, mine), await keys.verify(target, mine)]).toEqual(['new', 'known']);
+    expect([await keys.verify(target, mine), await keys.verify(target, mine)]).toEqual(['new', 'new']);
     expect(asked).toHaveLength(1);
     await keys.record(target, mine);
+    expect(await keys.verify(target, mine)).toBe('known');
     expect(readFileSync(own, 'utf8')).toBe(line('pi1.home', mine));
     expect(statSync(own).mode & 0o777).toBe(0o600);
     const later = new HostKeys(
@@ -113,6 +132,27 @@ describe('a host key', () => {
       false,
     );
     expect(await later.verify(target, mine)).toBe('known');
+  });
+
+  it('replaces the old keys of that host alone once it is trusted, and leaves the user’s file as it is', async () => {
+    const known = line('pi1.home,pi9.home', other) + line('pi1.home', rsa, 'ssh-rsa');
+    const { keys, target, home, reopen } = prepare({ known, isTrusted: true });
+    expect(await keys.verify(target, mine)).toBe('new');
+    await keys.record(target, mine);
+    const later = reopen(false);
+    expect(await later.verify(target, mine)).toBe('known');
+    expect((await later.algorithms(target))[0]).toBe('ssh-ed25519');
+    for (const old of [other, rsa])
+      await expect(later.verify(target, old)).rejects.toMatchObject({ code: 'host-key-changed' });
+    expect(await later.verify({ ...target, knownHostsHost: 'pi9.home' }, other)).toBe('known');
+    expect(readFileSync(join(home, 'known_hosts'), 'utf8')).toBe(known);
+
+    // The old SD card is put back.
+    const back = reopen(true);
+    expect(await back.verify(target, other)).toBe('new');
+    await back.record(target, other);
+    expect(await reopen(false).verify(target, other)).toBe('known');
+    await expect(reopen(false).verify(target, mine)).rejects.toMatchObject({ code: 'host-key-changed' });
   });
 
   it('is flushed to a file that is made private, after its last line', async () => {

@@ -99,6 +99,7 @@ export function renderSuggestions(hosts: ReturnType<typeof suggestHosts>, cells:
 }
 
 function renderProbe(probe: ProbeState | undefined): Span {
+  if (probe?.state === 'running' && probe.asks === 'changed-key') return warn(`▲ ${t`host key changed: press Enter`}`);
   if (probe?.state === 'running' && probe.asks !== undefined)
     return warn(`▲ ${probe.asks === 'host-key' ? t`unknown host key: press Enter` : t`needs a password: press Enter`}`);
   if (probe === undefined || probe.state === 'running')

@@ -8,6 +8,7 @@ import { formatKeyNotice } from '../../hosts/key-notice.ts';
 import type { KeyInstallation } from '../../hosts/transport.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import type { Plan } from '../../plan/types.ts';
+import { createChangedKeyPrompt } from './changed-keys.ts';
 import { createPrompter, type Prompter } from './prompter.ts';
 
 /** `d` prints every command and file change before the user decides. */
@@ -56,6 +57,7 @@ export function createPlainInteraction(io: Parameters<typeof createPrompter>[0])
         );
         return prompter.confirm(t`Does it match?`, false);
       }),
+    replaceHostKey: createChangedKeyPrompt(prompter, enqueue),
     sendCredentials: ({ address, what, caFile }) =>
       enqueue(() => {
         prompter.printText(t`Only the profile specifies this address, and profiles can come from anywhere.`);

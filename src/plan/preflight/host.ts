@@ -2,6 +2,7 @@
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { describeChangedKeys } from '../../hosts/changed-keys.ts';
 import { getRootAccessCommand, toRootCommands } from '../../hosts/service-commands.ts';
 import { getInit } from '../../runtimes/init.ts';
 import { note, stop, warn } from '../finding.ts';
@@ -14,7 +15,10 @@ export const checkConnections: Check = ({ input, state, profileArg }) => {
     observed && state === 'running'
       ? t` The cluster itself is running (${observed.serving.length} of ${observed.members.length} members); a replay inspects every host before changing any.`
       : '';
-  return unreachable.map(({ host, what, reason, next }) => {
+  const keys = unreachable.flatMap(({ changedKey }) => changedKey ?? []);
+  const changed = keys.length > 1 ? unreachable.filter(({ changedKey }) => changedKey !== undefined) : [];
+  const others = unreachable.filter((each) => !changed.includes(each));
+  const findings = others.map(({ host, what, reason, next }) => {
     const address = profile.hosts.find(({ name }) => name === host)?.address ?? '';
     // Names the old address, since the new host may have the same.
     const replacement = [
@@ -27,6 +31,10 @@ export const checkConnections: Check = ({ input, state, profileArg }) => {
       remedy: runs === '' || what !== undefined ? next : [...next, ...replacement],
     });
   });
+  if (changed.length === 0) return findings;
+  const { next: remedy, ...text } = describeChangedKeys(keys);
+  const hosts = changed.map(({ host }) => host);
+  return [stop('unreachable', hosts, { ...text, remedy }), findings];
 };
 
 export const checkPrivileges: Check = ({ hosts }) => {

@@ -7,7 +7,7 @@ import { registerSecret } from '../../../base/secrets/known.ts';
 import type { CopySecrets } from '../../../etcd/host-timers.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { readCopySecrets } from '../../../hosts/copy-secrets.ts';
-import { coversName, formatKnownHostsName, parseKnownHosts } from '../../../hosts/known-hosts.ts';
+import { coversName, dropReplaced, formatKnownHostsName, parseKnownHosts } from '../../../hosts/known-hosts.ts';
 import { allowLoginKey, createLoginKeyPair, formatAuthorizedKey } from '../../../hosts/login-key.ts';
 import { resolveTarget } from '../../../hosts/ssh-target.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
@@ -146,10 +146,10 @@ async function listHostKeys(
 ): Promise<string> {
   const target = await resolveTarget(ssh.host, ssh.host, ssh, { environment: io.environment });
   const names = [target.knownHostsPort, 22].map((each) => formatKnownHostsName(target.knownHostsHost, each));
-  const files = [io.paths.knownHosts, ...target.knownHostsFiles];
+  const files = [...target.knownHostsFiles, io.paths.knownHosts];
   const texts = await Promise.all(files.map((file) => readFile(file, 'utf8').catch(() => '')));
   const entries = texts.flatMap((text, index) => parseKnownHosts(text, files[index] ?? ''));
-  const mine = entries.filter(
+  const mine = dropReplaced(entries, formatKnownHostsName(target.knownHostsHost, target.knownHostsPort)).filter(
     (entry) => entry.marker === undefined && names.some((name) => coversName(entry.names, name)),
   );
   const lines = mine.map(({ type, key }) => `${formatKnownHostsName(host, port)} ${type} ${key.toString('base64')}\n`);

@@ -1,0 +1,63 @@
+/** Shows the old and new SSH keys of hosts, and trusts the new ones only after the user has typed a word. */
+
+import { type ReactNode, useState } from 'react';
+import { t } from '../../src/base/language.ts';
+import { type ChangedHostKey, describeKeyPrompt, TRUST_WORD } from '../../src/hosts/changed-keys.ts';
+import { useWindowSize } from '../../src/terminal/ink.ts';
+import { Frame } from '../frame.tsx';
+import { LEVEL, useBindings } from '../keys.tsx';
+import { BLANK, bold, dim, fitWidth, line, paragraph, type Rows, width } from '../lines.ts';
+import type { Prompt } from '../prompt-queue.ts';
+import { useTextInput } from '../widgets/text-input.ts';
+
+export function ChangedKeysScreen({ question }: { question: Extract<Prompt, { kind: 'changed-key' }> }): ReactNode {
+  const { keys, answer } = question;
+  const { columns } = useWindowSize();
+  const [typed, setTyped] = useState('');
+  const input = useTextInput({ value: typed, onChange: setTyped, level: LEVEL.question });
+  useBindings(
+    [
+      typed.trim().toLowerCase() === TRUST_WORD && { keys: ['enter'], hint: t`connect`, run: () => answer(true) },
+      { keys: ['escape'], hint: t`no, do not connect`, run: () => answer(false) },
+    ],
+    { level: LEVEL.question, modal: true },
+  );
+  const { title, why, labels, steps } = describeKeyPrompt(keys);
+  const label = t`To connect anyway, type "${TRUST_WORD}": `;
+  return (
+    <Frame
+      title={line(bold(title, 'warn'))}
+      body={[
+        paragraph(why, columns - 2, { indent: 1 }),
+        renderKeys(keys, labels, columns),
+        steps.map(({ text, commands }) => [
+          paragraph(text, columns - 2, { indent: 1 }),
+          commands.map((command) => renderCommand(command, columns)),
+        ]),
+      ]}
+      tail={[BLANK, line(' ', bold(label), input.field(Math.max(8, columns - width(label) - 2)))]}
+    />
+  );
+}
+
+/** A fingerprint is never cut: in a narrow window the host's name gets its own line. */
+function renderKeys(keys: readonly ChangedHostKey[], [old, current]: readonly [string, string], columns: number): Rows {
+  const nameCells = Math.max(...keys.map(({ host }) => width(host))) + 1;
+  const labelCells = Math.max(width(old), width(current)) + 1;
+  return keys.map(({ host, fingerprint, old: before }) => {
+    const isBeside = 3 + nameCells + labelCells + width(fingerprint) < columns;
+    const start = (name: string) => (isBeside ? line('   ', fitWidth(bold(name), nameCells)) : ' ');
+    return [
+      !isBeside && line(' ', bold(host)),
+      line(start(host), fitWidth(dim(old), labelCells), dim(before.fingerprint)),
+      line(start(''), fitWidth(current, labelCells), bold(fingerprint)),
+    ];
+  });
+}
+
+/** Continues a long command on a second line, so that it can still be copied. */
+function renderCommand(command: string, columns: number): Rows {
+  const at = command.indexOf(' -f ');
+  if (at < 0 || width(command) + 3 < columns) return line('   ', command);
+  return [line('   ', `${command.slice(0, at)} \\`), line('    ', command.slice(at))];
+}

@@ -1,0 +1,40 @@
+/** Asks about changed host keys in plain text, once for all hosts. */
+
+import { cleanLine } from '../../base/clean.ts';
+import { t } from '../../base/language.ts';
+import { pause, type Queue } from '../../base/parallel.ts';
+import { type ChangedHostKey, describeKeyPrompt, TRUST_WORD } from '../../hosts/changed-keys.ts';
+import type { Prompter } from './prompter.ts';
+
+/** Hosts connect in parallel, so their keys arrive within a moment. A later one gets its own prompt. */
+const GATHER_MS = 1000;
+
+export function createChangedKeyPrompt(prompter: Prompter, enqueue: Queue): (key: ChangedHostKey) => Promise<boolean> {
+  let batch: { keys: ChangedHostKey[]; answer: Promise<boolean> } | undefined;
+  return (key) => {
+    if (batch === undefined) {
+      const keys: ChangedHostKey[] = [];
+      const answer = enqueue(async () => {
+        await pause(GATHER_MS);
+        batch = undefined;
+        return ask(prompter, keys);
+      });
+      batch = { keys, answer };
+    }
+    batch.keys.push(key);
+    return batch.answer;
+  };
+}
+
+async function ask(prompter: Prompter, keys: readonly ChangedHostKey[]): Promise<boolean> {
+  const { title, why, labels, steps } = describeKeyPrompt(keys);
+  prompter.print('', cleanLine(title));
+  prompter.printText(why);
+  for (const { host, old, fingerprint } of keys.toSorted((one, other) => one.host.localeCompare(other.host)))
+    prompter.print(cleanLine(host), `  ${labels[0]} ${old.fingerprint}`, `  ${labels[1]} ${fingerprint}`);
+  for (const { text, commands } of steps) prompter.print(text, ...commands.map((each) => `  ${cleanLine(each)}`));
+  for (;;) {
+    const typed = await prompter.text(t`To connect anyway, type "${TRUST_WORD}", or leave blank to cancel: `);
+    if (typed === '' || typed.toLowerCase() === TRUST_WORD) return typed !== '';
+  }
+}
