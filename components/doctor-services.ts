@@ -9,6 +9,7 @@ import type { EndpointsTarget } from '../src/doctor/report/suggest-commands.ts';
 import type { Diagnosis, Finding } from '../src/doctor/types.ts';
 import type { ConnectHost } from '../src/hosts/connect.ts';
 import type { Interaction } from '../src/plan/interaction.ts';
+import type { Recovery } from '../src/plan/recovery.ts';
 
 /** What is asked to diagnose a cluster without a profile. */
 export const ENDPOINT_FIELDS: readonly {
@@ -69,6 +70,8 @@ export interface DoctorReport {
   fix?: { profile: string; renew?: 'due' | 'all' };
   /** Pages of the saved cluster that fix findings, with the member that has to be replaced, removed or added. */
   opens?: readonly { page: 'members' | 'restore'; member: string | undefined }[];
+  /** Hosts of the saved cluster are off or were reinstalled. Its choices come before the report. */
+  recovery?: Recovery | undefined;
   /** What could be inspected for a definite diagnosis: a saved cluster, or endpoints that the user completes. */
   inspectable?: { profile: string } | EndpointsTarget;
   /** The findings are about a client, whose test would confirm the cause. */

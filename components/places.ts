@@ -50,5 +50,7 @@ export interface RunOptions {
   operation?: AppOperation;
   /** Answers of the profile that was just saved, in case the user wants to change them. */
   draft?: WizardDraft;
+  /** The page that follows the run. Default: the one that led here. */
+  returnsTo?: OpenPage;
   pane?: Pane;
 }

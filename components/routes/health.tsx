@@ -90,6 +90,7 @@ export function openDoctor(app: Router, start: DoctorStart, from: { pane?: Pane;
   const screen = (
     <Doctor
       services={app.services.doctor}
+      onRecover={(next) => app.open(next)}
       prompts={app.prompts}
       listProfiles={app.services.listProfiles}
       start={start}

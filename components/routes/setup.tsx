@@ -11,6 +11,7 @@ import { Wizard } from '../screens/wizard/wizard.tsx';
 import type { RunResult } from '../services.ts';
 import { startRun } from '../start-run.ts';
 import { prepareClone, withDraft, withSavedDraft } from '../wizard-services.ts';
+import { withRecovery } from './recovery.tsx';
 
 export function openWizard(app: Router, services = app.services): void {
   const onSaved = ({ name }: { name: string }, preparesVault: boolean, draft: WizardDraft) => {
@@ -53,13 +54,15 @@ export function openRun(app: Router, name: string, options: RunOptions = {}): vo
     openRun(app, name, { ...options, operation: { kind: 'settings', apply } });
   };
   const stop = new AbortController();
+  app.page = options.returnsTo ?? app.page;
+  const start = withRecovery(app, { name, options }, startRun(services, prompts, name, options));
   const screen = (
     <RunScreen
       key={++app.runCount}
       title={name}
       prompts={prompts}
       stop={stop}
-      start={startRun(services, prompts, name, options)}
+      start={start}
       // After a signal the user may be gone. The summary stays in the terminal.
       shouldClose={(result) => result.outcome === 'declined' || signal.aborted}
       canChange={draft !== undefined}

@@ -1,8 +1,8 @@
 /** Shows the old and new SSH keys of hosts, and trusts the new ones only after the user has typed a word. */
 
 import { type ReactNode, useState } from 'react';
+import { type ChangedHostKey, describeKeyPrompt, TRUST_WORD } from '../../src/base/changed-host-keys.ts';
 import { t } from '../../src/base/language.ts';
-import { type ChangedHostKey, describeKeyPrompt, TRUST_WORD } from '../../src/hosts/changed-keys.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
@@ -17,7 +17,11 @@ export function ChangedKeysScreen({ question }: { question: Extract<Prompt, { ki
   const input = useTextInput({ value: typed, onChange: setTyped, level: LEVEL.question });
   useBindings(
     [
-      typed.trim().toLowerCase() === TRUST_WORD && { keys: ['enter'], hint: t`connect`, run: () => answer(true) },
+      typed.trim().toLowerCase() === TRUST_WORD && {
+        keys: ['enter'],
+        hint: t`trust and connect`,
+        run: () => answer(true),
+      },
       { keys: ['escape'], hint: t`no, do not connect`, run: () => answer(false) },
     ],
     { level: LEVEL.question, modal: true },
@@ -29,7 +33,9 @@ export function ChangedKeysScreen({ question }: { question: Extract<Prompt, { ki
       title={line(bold(title, 'warn'))}
       body={[
         paragraph(why, columns - 2, { indent: 1 }),
+        BLANK,
         renderKeys(keys, labels, columns),
+        BLANK,
         steps.map(({ text, commands }) => [
           paragraph(text, columns - 2, { indent: 1 }),
           commands.map((command) => renderCommand(command, columns)),
@@ -45,8 +51,8 @@ function renderKeys(keys: readonly ChangedHostKey[], [old, current]: readonly [s
   const nameCells = Math.max(...keys.map(({ host }) => width(host))) + 1;
   const labelCells = Math.max(width(old), width(current)) + 1;
   return keys.map(({ host, fingerprint, old: before }) => {
-    const isBeside = 3 + nameCells + labelCells + width(fingerprint) < columns;
-    const start = (name: string) => (isBeside ? line('   ', fitWidth(bold(name), nameCells)) : ' ');
+    const isBeside = 1 + nameCells + labelCells + width(fingerprint) < columns;
+    const start = (name: string) => (isBeside ? line(' ', fitWidth(bold(name), nameCells)) : ' ');
     return [
       !isBeside && line(' ', bold(host)),
       line(start(host), fitWidth(dim(old), labelCells), dim(before.fingerprint)),

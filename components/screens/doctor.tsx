@@ -5,8 +5,10 @@ import { t } from '../../src/base/language.ts';
 import type { EndpointsTarget } from '../../src/doctor/report/suggest-commands.ts';
 import { followPaste, type GuideStep, startGuide } from '../doctor-guide.ts';
 import type { DiagnoseTarget, DoctorReport, DoctorServices, DoctorStart, SymptomChoice } from '../doctor-services.ts';
+import { RecoveryScreen } from '../features/members/recovery.tsx';
 import { Frame } from '../frame.tsx';
 import { bold, dim, line } from '../lines.ts';
+import type { Destination } from '../navigate.ts';
 import type { PromptQueue } from '../prompt-queue.ts';
 import type { SavedProfile } from '../services.ts';
 import { useLoaded } from '../use-loaded.ts';
@@ -29,6 +31,8 @@ export interface DoctorProps {
   onFix(fix: NonNullable<DoctorReport['fix']>, report: DoctorReport): void;
   /** Opens the members of a saved cluster, with the one selected that has to be replaced or removed, or its snapshots. */
   onPage(profile: string, page: 'members' | 'restore', member?: string): void;
+  /** Follows a choice for hosts that are off or were reinstalled. */
+  onRecover?(next: Destination): void;
   onBack(): void;
 }
 
@@ -184,6 +188,24 @@ class DoctorScreens {
   }
 
   #showReport(report: DoctorReport, back: Back, shown: ShownReport = {}): void {
+    const { recovery, ...evidence } = report;
+    const name = getProfile(shown.target);
+    const { onRecover } = this.#props;
+    if (recovery === undefined || name === undefined || onRecover === undefined)
+      this.#showFindings(report, back, shown);
+    else
+      this.#show(
+        <RecoveryScreen
+          {...{ name, recovery }}
+          onOpen={onRecover}
+          onRetry={() => this.#diagnose({ profile: name })}
+          onEvidence={() => this.#showFindings(evidence, () => this.#showReport(report, back, shown), shown)}
+          onBack={back}
+        />,
+      );
+  }
+
+  #showFindings(report: DoctorReport, back: Back, shown: ShownReport): void {
     const { services, onFix, onPage } = this.#props;
     const { target, pasted, before, message } = shown;
     const { fix, inspectable } = report;

@@ -1,5 +1,6 @@
 /** Facts that the doctor's rules evaluate. Plain data: support bundles store it, without private keys, and tests write it. */
 
+import type { ErrorCode } from '../base/errors.ts';
 import type { HostFacts } from '../base/facts.ts';
 import type { EffectiveSetting } from '../etcd/effective-settings.ts';
 import type { Sample } from '../health/types.ts';
@@ -8,6 +9,7 @@ import type { Crl } from '../pki/crl.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import type { Change } from './changes/compare.ts';
 import type { UserStatement } from './context/types.ts';
+import type { DialAnswers } from './dial-answers.ts';
 import type { PastedClient } from './log/client-settings.ts';
 import type { Printed } from './printed/types.ts';
 
@@ -130,6 +132,12 @@ export interface MemberEvidence {
   name: string;
   /** SSH target: pi@10.0.11.1. Absent without SSH access. */
   host?: string;
+  /** Why there is no SSH connection, if one was tried. */
+  sshError?: ErrorCode;
+  /** The host presents a new SSH key that the user has not confirmed. */
+  hasNewHostKey?: true;
+  /** The member of a saved cluster has run before, and its host has nothing left of it. */
+  isReinstalled?: true;
   clientUrl?: string;
   peerUrl?: string;
   /** Absent for an etcd that was started manually. */
@@ -276,22 +284,6 @@ export interface DialEvidence {
   /** etcd's answers over this connection. */
   etcd?: DialAnswers;
   tookMs?: number;
-}
-
-/** Answers of etcd's HTTP endpoints. Status 0: timeout. */
-export interface DialAnswers {
-  /** /version */
-  version?: string;
-  /** The port speaks only HTTP/2, as a client port does next to --listen-client-http-urls. */
-  grpcOnly?: true;
-  /** /health of a client port. 404 means that it is a peer port. */
-  health?: { status: number; healthy?: boolean; reason?: string };
-  /** JSON gateway, which dials etcd's own client port. Code 14: it cannot connect. Status 404: it is disabled. */
-  gateway?: { status: number; code?: number; said?: string };
-  /** /members of a peer port. */
-  members?: { id: string; name: string; peerUrls: string[] }[];
-  /** X-Etcd-Cluster-Id of a peer port, hexadecimal. */
-  clusterId?: string;
 }
 
 export interface LookupEvidence {

@@ -5,6 +5,7 @@ import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import type { PreflightFinding } from '../plan/finding.ts';
+import { BlockedPlan } from '../plan/recovery.ts';
 import type { Plan } from '../plan/types.ts';
 import { CONTROLLER } from './apply/context.ts';
 import { getResumeCommand } from './journal.ts';
@@ -30,6 +31,7 @@ export function assertNoStop(plan: Plan, options: StoppedRun): void {
         stops.length === 1
           ? first.why
           : byReason.map(([why, same]) => [...same.map(({ what }) => what), why].join('\n')).join('\n'),
+      cause: new BlockedPlan(stops),
       shortcuts: { retry, ...(plan.state === 'new' && stops.some(({ id }) => id === 'archive') && { archive: '' }) },
       next: listNext(formatRemedies(stops), options),
     },

@@ -1,8 +1,8 @@
 /** Errors of hosts that could not be inspected. */
 
+import { ChangedKeyError } from '../base/changed-host-keys.ts';
 import { type ErrorCode, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
-import { ChangedKeyError } from '../hosts/changed-keys.ts';
 import type { UnreachableHost } from '../plan/input.ts';
 
 /** @throws WizardError `interrupted`, or `no-terminal` for prompts that could not be answered: these say nothing about the hosts */

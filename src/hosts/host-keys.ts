@@ -4,12 +4,12 @@ import { mkdir, open, readFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { ServerHostKeyAlgorithm } from 'ssh2';
+import { type ChangedHostKey, ChangedKeyError, getFingerprintCommand } from '../base/changed-host-keys.ts';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { createQueue } from '../base/parallel.ts';
 import { quote } from '../base/quote.ts';
 import { unique } from '../base/unique.ts';
-import { type ChangedHostKey, ChangedKeyError, getFingerprintCommand } from './changed-keys.ts';
 import {
   coversName,
   dropReplaced,

@@ -1,9 +1,9 @@
 /** Queues the prompts of parallel connections: one at a time, and each secret once. */
 
+import type { ChangedHostKey } from '../base/changed-host-keys.ts';
 import { createInterruptedError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { createQueue, type Queue } from '../base/parallel.ts';
-import type { ChangedHostKey } from './changed-keys.ts';
 import type { ConnectQuestions } from './transport.ts';
 
 type SecretQuestion = Omit<Parameters<ConnectQuestions['secret']>[0], 'retry'>;

@@ -1,8 +1,8 @@
 /** The interface for all commands and dials on hosts, implemented for SSH and for this machine. */
 
 import type { Duplex } from 'node:stream';
+import type { ChangedHostKey } from '../base/changed-host-keys.ts';
 import type { InitSystem, Privilege } from '../base/facts.ts';
-import type { ChangedHostKey } from './changed-keys.ts';
 
 /** Bytes, or a function that opens a stream, so that large inputs need little memory. */
 export type ExecInput = Buffer | (() => AsyncIterable<Buffer>);

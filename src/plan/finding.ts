@@ -1,4 +1,5 @@
 import { nameProgram } from '../base/program-name.ts';
+import type { Recovery } from './recovery.ts';
 
 export interface PreflightFinding {
   /** Stable name such as `clock-skew`, `port-in-use`. */
@@ -11,19 +12,26 @@ export interface PreflightFinding {
   remedy: string[];
   /** A warning of an earlier plan, which the user has accepted. Only JSON and `--diff` repeat it. */
   isAccepted?: true;
+  /** What the app offers in place of the remedy. Not part of the JSON. */
+  recovery?: Recovery;
 }
 
-type Text = Pick<PreflightFinding, 'what' | 'why'> & { remedy?: string[] };
+type Text = Pick<PreflightFinding, 'what' | 'why' | 'recovery'> & { remedy?: string[] };
 
 const build =
   (severity: PreflightFinding['severity']) =>
-  (id: string, hosts: readonly (string | { name: string })[], { what, why, remedy = [] }: Text): PreflightFinding => ({
+  (
+    id: string,
+    hosts: readonly (string | { name: string })[],
+    { what, why, remedy = [], recovery }: Text,
+  ): PreflightFinding => ({
     id,
     severity,
     hosts: hosts.map((host) => (typeof host === 'string' ? host : host.name)),
     what,
     why,
     remedy: remedy.map((line) => nameProgram(line)),
+    ...(recovery && { recovery }),
   });
 
 export const stop = build('stop');

@@ -1,9 +1,9 @@
 /** Everything that a plan is computed from. Pure data; nothing secret in it. */
 
+import type { ChangedHostKey } from '../base/changed-host-keys.ts';
 import type { HostFacts } from '../base/facts.ts';
 import type { EtcdMember } from '../etcd/members.ts';
 import type { EtcdUsers } from '../etcd/users.ts';
-import type { ChangedHostKey } from '../hosts/changed-keys.ts';
 import type { Anchor, CertificateInfo } from '../pki/types.ts';
 import type { ReleasedArch } from '../profile/releases.ts';
 import type { KeyAlgorithm, Profile, ProfileHost } from '../profile/schema.ts';

@@ -180,7 +180,7 @@ export const toPlanJson = ({ cluster, state, actions, findings, resolved, waitin
   cluster,
   state,
   actions: actions.map(({ column: _, ...action }) => action),
-  findings,
+  findings: findings.map(({ recovery: _, ...finding }) => finding),
   resolved,
   ...(waiting && { waiting }),
 });

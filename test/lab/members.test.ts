@@ -1,10 +1,12 @@
 /** Members that join, leave and are replaced on real hosts, while somebody writes all the time. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Result } from '../setup/process.ts';
+import { changeHostKey } from './faults.ts';
 import { actionsOf, expectNamed, runUntil } from './interruption.ts';
 import { Lab } from './lab.ts';
 import { dropAddresses } from './network.ts';
 import { expectComesBack } from './reboot.ts';
+import { Screen } from './screen.ts';
 import { askEtcd, whileWriting as whileWritingIn } from './while-writing.ts';
 
 describe('members of a running cluster', () => {
@@ -52,6 +54,26 @@ describe('members of a running cluster', () => {
     expect(plan.stdout).toContain('etcd-wizard member replace homelab pi3');
     const replaced = await whileWriting(() => member('replace', 'homelab', 'pi3'));
     expect(replaced, replaced.stdout + replaced.stderr).toMatchObject({ code: 0 });
+    await expectWell(['pi1', 'pi2', 'pi3']);
+  }, 300_000);
+
+  it('guides from a reflashed host with a new key to its replacement, in the app', async () => {
+    await lab.host(2).reflash();
+    await changeHostKey(lab.host(2));
+    const screen = await Screen.open(lab.controller, []);
+    try {
+      await screen.shows(/homelab .*degraded/);
+      await screen.press('d');
+      await screen.shows(/The host key for pi3 has changed/);
+      await screen.type('trust');
+      await screen.shows(/pi3 looks reinstalled[\s\S]*Replace pi3/, 60_000);
+      await screen.press('m');
+      await screen.shows(/y apply/);
+      await screen.press('y');
+      await screen.shows(/pi3 rejoined homelab/, 120_000);
+    } finally {
+      await screen.close();
+    }
     await expectWell(['pi1', 'pi2', 'pi3']);
   }, 300_000);
 

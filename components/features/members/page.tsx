@@ -17,6 +17,8 @@ import { renderMemberTable, sampleHealth } from './table.ts';
 export interface MembersPageProps extends ClusterPageProps {
   /** Selected first; absent: the first one. */
   member?: string;
+  /** Starts with the form that replaces `member`. */
+  isReplacing?: boolean;
   message?: string;
   /** Opens the details of a member. */
   onHealth(index: number): void;
@@ -34,6 +36,7 @@ export function MembersPage(props: MembersPageProps): ReactNode {
 function Members({
   name,
   member,
+  isReplacing,
   profile,
   services,
   message,
@@ -46,7 +49,9 @@ function Members({
   const why = check.error === undefined ? undefined : asWizardError(check.error).message;
   const said = check.value?.quorum ?? why;
   const { hosts } = profile;
-  const [form, setForm] = useState<{ member?: string; hasMoved?: boolean }>();
+  const [form, setForm] = useState<{ member?: string; hasMoved?: boolean } | undefined>(
+    isReplacing ? { member } : undefined,
+  );
   const [index] = useSelect({
     count: hosts.length,
     initial: hosts.findIndex((host) => host.name === member),

@@ -63,9 +63,11 @@ export function createDoctorServices(
           import('../doctor/report.ts'),
         ]);
         const looked = await inspectProfile(io, await openProfile(io, target.profile), options);
-        return buildFixableReport(io, looked, { name: target.profile, isSaved: true }, (diagnosis) =>
+        const report = await buildFixableReport(io, looked, { name: target.profile, isSaved: true }, (diagnosis) =>
           fillProfileName(diagnosis, target.profile),
         );
+        const { findLostHosts } = await import('../../doctor/checks/lost-hosts.ts');
+        return { ...report, recovery: findLostHosts(looked.evidence) };
       }
       const given = { ...target, ssh: splitSshHosts(target.ssh) };
       const { dropProfileCommands } = await import('../doctor/report.ts');

@@ -74,7 +74,7 @@ export async function inspectProfile(
   here?: LocalCluster,
 ): Promise<Inspection> {
   const state = here?.state ?? new ClusterState(io.paths.state, profile.name);
-  const { ca, adopted } = await state.read();
+  const { ca, adopted, bootstrappedAt } = await state.read();
   // Paths only: damaged files are part of the evidence.
   const bundles = profile.certificates.clients.map(({ commonName }) => state.clients.paths(commonName));
   const own = bundles.find(({ cert }) => existsSync(cert));
@@ -91,13 +91,14 @@ export async function inspectProfile(
     evidence.gaps.push({
       what: t`no client certificate for ${profile.name} on this computer: connected to its members without one`,
     });
-  const { diagnoseEvidence, listChanges, recordHealthy } = await loadDiagnosis();
+  const { diagnoseEvidence, listChanges, markBlankHosts, recordHealthy } = await loadDiagnosis();
   const changedAt = await state.lastDoneAt();
   // An embedded cluster is broken on purpose: what was changed is the riddle.
   if (here !== undefined) return diagnoseEvidence({ ...evidence, changedAt });
   const before = await state.lastHealthy.read();
   const sinceHealthy = before && listChanges(before, evidence, questions);
-  const inspection = diagnoseEvidence({ ...evidence, changedAt, sinceHealthy });
+  const wasBuilt = bootstrappedAt !== undefined;
+  const inspection = diagnoseEvidence(markBlankHosts({ ...evidence, changedAt, sinceHealthy }, profile, wasBuilt));
   const healthy = inspection.diagnosis.findings.length === 0 ? recordHealthy(evidence, before) : undefined;
   if (healthy) await state.lastHealthy.save(healthy);
   return inspection;

@@ -67,6 +67,7 @@ export const CAUSE_IDS = [
   'peer-dials-client-port',
   'no-common-version',
   'proxy-without-http2',
+  'host-reinstalled',
   ...CONNECTION_CAUSE_IDS,
   'name-leads-elsewhere',
   'route-blocks',

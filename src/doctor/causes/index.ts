@@ -50,6 +50,7 @@ export { diskFull } from './machine/disk-full.ts';
 export { fdLimit } from './machine/fd-limit.ts';
 export { fileInUse } from './machine/file-in-use.ts';
 export { hostPaused } from './machine/host-paused.ts';
+export { hostReinstalled } from './machine/host-reinstalled.ts';
 export { hostRestarted } from './machine/host-restarted.ts';
 export { membersFarApart } from './machine/members-far-apart.ts';
 export { outOfMemory } from './machine/out-of-memory.ts';

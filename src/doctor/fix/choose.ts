@@ -1,5 +1,6 @@
 /** Chooses the smallest run of this program that fixes the findings; the others need manual steps. */
 import type { CauseId } from '../causes/ids.ts';
+import { blocksRuns } from '../checks/lost-hosts.ts';
 import type { Evidence } from '../evidence.ts';
 import type { Diagnosis, Finding } from '../types.ts';
 
@@ -67,8 +68,9 @@ function isRoot(finding: Finding, findings: readonly Finding[], isAutomatic: (fi
 export const hasMemberList = ({ members }: Evidence): boolean =>
   members.some(({ memberList = [] }) => memberList.length > 0);
 
-/** A run would only wait for a host that is off, and changes no names on this computer: these findings need manual steps. */
+/** A run needs every host, and changes no names on this computer: these findings need manual steps. */
 export function requireHosts({ findings }: Pick<Diagnosis, 'findings'>, { members }: Evidence): Finding[] {
+  if (members.some(blocksRuns)) return findings.map((each) => ({ ...each, fix: { ...each.fix, by: undefined } }));
   const isReached = (host: string) => members.some(({ name, facts }) => name === host && facts !== undefined);
   return findings.map((finding) =>
     (finding.id !== 'peer-unreachable' && finding.fix.by !== 'names') ||

@@ -6,7 +6,8 @@ import type { Duplex } from 'node:stream';
 import { getErrorCode } from '../../base/errors.ts';
 import { parseJson } from '../../base/objects.ts';
 import { unlessAborted } from '../../base/parallel.ts';
-import type { DialAnswers, DialEvidence } from '../evidence.ts';
+import type { DialAnswers } from '../dial-answers.ts';
+import type { DialEvidence } from '../evidence.ts';
 
 interface Answer {
   status: number;

@@ -1,5 +1,6 @@
 /** Gathers all evidence in one read-only pass: files and names of this computer, ports, and hosts over SSH. */
 
+import { ChangedKeyError } from '../../base/changed-host-keys.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, createInterruptedError, WizardError } from '../../base/errors.ts';
 import type { FactQuestions } from '../../base/facts.ts';
@@ -64,6 +65,7 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   const transports = new Map<string, Transport>();
   for (const [name, host] of request.hosts) {
     if (!(host instanceof WizardError)) transports.set(name, host);
+    else if (host instanceof ChangedKeyError) gaps.push({ host: name, what: t`no SSH connection: ${host.message}` });
     else gaps.push({ host: name, what: [t`no SSH connection: ${host.message}`, host.why].filter(Boolean).join(' ') });
   }
 
@@ -76,7 +78,7 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   const members = mergeMembers(
     request.members,
     inspections.map(({ member }) => member),
-  );
+  ).map((member) => Object.assign(member, describeSshError(request.hosts.get(member.name))));
   const targets = members.map(({ name, clientUrl, peerUrl }) => ({ name, clientUrl, peerUrl }));
   const credentials = { ...own?.credentials, peerCaPem: request.peerCaPem };
   const sshTransports = new Map([...transports].filter(([, { kind }]) => kind === 'ssh'));
@@ -108,6 +110,11 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
     gaps,
   });
 }
+
+const describeSshError = (host: Transport | WizardError | undefined): Partial<MemberEvidence> =>
+  host instanceof WizardError
+    ? { sshError: host.code, ...(host instanceof ChangedKeyError && { hasNewHostKey: true }) }
+    : {};
 
 /** Members whose configured peer URL differs from the one in the member list, which the others dial. */
 export function listMovedPeers(members: readonly MemberEvidence[]): { name: string; peerUrl: string }[] {
@@ -196,7 +203,7 @@ function ignoreForeignEtcd(inspection: HostEvidence, { name, clientUrl = '' }: G
 
 function reuseEvidence({ before, emit }: GatherRequest, name: string): HostEvidence | undefined {
   const member = before?.evidence.members.find((each) => each.name === name);
-  if (before === undefined || member === undefined || before.hosts.includes(name)) return undefined;
+  if (before === undefined || member === undefined || member.sshError || before.hosts.includes(name)) return undefined;
   emit({ host: name, check: 'unchanged', state: 'done' });
   return { member, lines: before.evidence.lines.filter(({ host }) => host === name), gaps: [] };
 }

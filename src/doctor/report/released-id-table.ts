@@ -23,6 +23,7 @@ export const GROUPED: Readonly<Record<string, string>> = {
   'discovery-registered': 'discovery-failed',
   'discovery-unreachable': 'discovery-failed',
   'discovery-waiting': 'discovery-failed',
+  'host-reinstalled': 'member-down',
 } satisfies ByCause;
 
 /** Causes that a release printed as `id`, with the broader ids that earlier ones gave to the same fault. The first match is printed. */

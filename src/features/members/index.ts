@@ -23,6 +23,9 @@ export const members: Feature = {
       start: (io, name, { edit: { name: member, newName, ...edit } }, run) =>
         membersOperation.start(io, name, { ...edit, member, name: newName }, run),
     },
+    'start-empty': {
+      start: async (io, name, _operation, run) => (await import('./start-empty.ts')).startEmpty(io, name, run),
+    },
   },
   journal: {
     members: {

@@ -1,6 +1,7 @@
 /** Plans and applies a saved profile. */
 
 import { t } from '../../base/language.ts';
+import type { PlainMenuEntry } from '../../frontends/plain/menu.ts';
 import type { Feature } from '../../runner/feature.ts';
 import { definePlanCommand, defineReplayCommand } from './command.ts';
 import { replayOperation, settingsOperation } from './operations.ts';
@@ -15,9 +16,13 @@ export const replay: Feature = {
       key: 'a',
       title: t`Apply settings`,
       detail: t`update the hosts to match; shows the plan first`,
-      plain: ({ io, prompter }, name) => ({
-        run: async () => (await import('./plain.ts')).replayWithPrompts(io, prompter, name),
-      }),
+      plain(tools, name) {
+        let listEntries = (): PlainMenuEntry[] => [];
+        const run = async () => {
+          listEntries = await (await import('../members/recovery-menu.ts')).replayOrRecover(tools, name);
+        };
+        return { run, menu: { title: t`Next step`, entries: () => listEntries() } };
+      },
     },
   ],
   operations: {

@@ -10,7 +10,7 @@ declare module '../../../components/operations.ts' {
   }
 }
 
-const operation = defineOperation(() => import('./run.ts'));
+export const uninstallOperation = defineOperation(() => import('./run.ts'));
 
 export const uninstall: Feature = {
   commands: {
@@ -23,7 +23,7 @@ export const uninstall: Feature = {
         .dryRunOption()
         .option('--confirm <cluster>', 'cluster name, to confirm without a prompt')
         .option('--remove-packages', 'also remove the etcd packages or binaries that etcd-wizard installed')
-        .runs(operation.run),
+        .runs(uninstallOperation.run),
   },
   menu: [
     {
@@ -32,8 +32,10 @@ export const uninstall: Feature = {
       title: t`Uninstall`,
       detail: t`remove the cluster; its data is moved aside`,
       operation: { kind: 'uninstall' },
-      plain: ({ io }, name) => ({ run: () => operation.run(io, name, {}) }),
+      plain: ({ io }, name) => ({ run: () => uninstallOperation.run(io, name, {}) }),
     },
   ],
-  operations: { uninstall: { start: (io, name, _operation, run) => operation.start(io, name, { asks: true }, run) } },
+  operations: {
+    uninstall: { start: (io, name, _operation, run) => uninstallOperation.start(io, name, { asks: true }, run) },
+  },
 };

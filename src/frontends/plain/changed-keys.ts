@@ -1,9 +1,9 @@
 /** Asks about changed host keys in plain text, once for all hosts. */
 
+import { type ChangedHostKey, describeKeyPrompt, TRUST_WORD } from '../../base/changed-host-keys.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { pause, type Queue } from '../../base/parallel.ts';
-import { type ChangedHostKey, describeKeyPrompt, TRUST_WORD } from '../../hosts/changed-keys.ts';
 import type { Prompter } from './prompter.ts';
 
 /** Hosts connect in parallel, so their keys arrive within a moment. A later one gets its own prompt. */
@@ -26,11 +26,12 @@ export function createChangedKeyPrompt(prompter: Prompter, enqueue: Queue): (key
   };
 }
 
-async function ask(prompter: Prompter, keys: readonly ChangedHostKey[]): Promise<boolean> {
+async function ask(prompter: Prompter, given: readonly ChangedHostKey[]): Promise<boolean> {
+  const keys = given.toSorted((one, other) => one.host.localeCompare(other.host, 'en', { numeric: true }));
   const { title, why, labels, steps } = describeKeyPrompt(keys);
   prompter.print('', cleanLine(title));
   prompter.printText(why);
-  for (const { host, old, fingerprint } of keys.toSorted((one, other) => one.host.localeCompare(other.host)))
+  for (const { host, old, fingerprint } of keys)
     prompter.print(cleanLine(host), `  ${labels[0]} ${old.fingerprint}`, `  ${labels[1]} ${fingerprint}`);
   for (const { text, commands } of steps) prompter.print(text, ...commands.map((each) => `  ${cleanLine(each)}`));
   for (;;) {

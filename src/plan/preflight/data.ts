@@ -10,6 +10,7 @@ import { getInit } from '../../runtimes/init.ts';
 import { type PreflightFinding, stop } from '../finding.ts';
 import { hasLeftoverData } from '../foreign-etcd.ts';
 import { isServing } from '../input.ts';
+import { describeProblem, type Recovery } from '../recovery.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import { isKnownCluster } from '../view.ts';
 import type { Check } from './check.ts';
@@ -115,13 +116,18 @@ export const checkLogs: Check = (cluster) => {
   const serves = isServing(input);
   if (!serves && lost.length === profile.hosts.length) {
     return stop('data-lost', lost, {
-      what: t`${profile.name} has run before, but none of its members has any data.`,
-      why: t`Starting now would replace it with an empty cluster.`,
+      ...describeLoss(
+        lost,
+        'none',
+        t`${profile.name} has run before, but none of its members has any data.`,
+        t`Starting now would replace it with an empty cluster.`,
+      ),
       remedy: [
         t`Restore a snapshot:`,
         formatCommand('snapshot', 'restore', profileArg, 'FILE'),
-        t`To start over without the old data, remove the cluster first:`,
+        t`Or start empty:`,
         formatCommand('uninstall', profileArg),
+        formatCommand('replay', profileArg),
       ],
     });
   }
@@ -134,8 +140,12 @@ export const checkLogs: Check = (cluster) => {
   const isMajorityLost = lost.length > 0 && total - lost.length < getQuorum(total);
   if (isMajorityLost && !serves)
     return stop('data-lost', lost, {
-      what: t`${formatList(lost, t`has`, t`have`)} no data left, and ${profile.name} has lost quorum.`,
-      why: t`Without quorum, the other members cannot accept writes or add members.`,
+      ...describeLoss(
+        lost,
+        'no-quorum',
+        t`${formatList(lost, t`has`, t`have`)} no data left, and ${profile.name} has lost quorum.`,
+        t`Without quorum, the other members cannot accept writes or add members.`,
+      ),
       remedy: [
         t`Take a snapshot from a remaining member and restore it on all hosts:`,
         formatCommand('snapshot', 'save', profileArg),
@@ -144,10 +154,14 @@ export const checkLogs: Check = (cluster) => {
     });
   const isLearner = (name: string) => input.observed?.members.some((each) => each.name === name && each.isLearner);
   return [
-    ...lost.map(({ name, host, layout }) =>
+    ...lost.map(({ name, host, layout, isOurs }) =>
       stop('wal-lost', [name], {
-        what: t`${name} was a member, but its data is gone (${layout.walDir ?? `${layout.dataDir}/member/wal`}).`,
-        why: t`If started empty with its old identity, it could vote twice and lose committed writes. It must rejoin as a new member.`,
+        ...describeLoss(
+          [{ name, isOurs }],
+          serves && !isLearner(name) ? 'quorum' : undefined,
+          t`${name} was a member, but its data is gone (${layout.walDir ?? `${layout.dataDir}/member/wal`}).`,
+          t`If started empty with its old identity, it could vote twice and lose committed writes. It must rejoin as a new member.`,
+        ),
         remedy: [
           // A learner would be taken for the newcomer of an interrupted replacement.
           ...(isLearner(name) ? [formatCommand('member', 'remove', profileArg, name)] : []),
@@ -171,6 +185,21 @@ export const checkLogs: Check = (cluster) => {
       }),
   ];
 };
+
+/** Leads with the reinstall if the hosts have nothing of this cluster. @param others absent: the app has no step to offer */
+function describeLoss(
+  lost: readonly Pick<HostView, 'name' | 'isOurs'>[],
+  others: Recovery['others'] | undefined,
+  what: string,
+  why: string,
+): Pick<PreflightFinding, 'what' | 'why' | 'recovery'> {
+  const isBlank = lost.every(({ isOurs }) => !isOurs);
+  const loss = { problem: isBlank ? 'reinstalled' : 'data-lost', hosts: lost.map(({ name }) => name) } as const;
+  return {
+    ...(isBlank ? { what: t`${describeProblem(loss)}.`, why: `${what} ${why}` } : { what, why }),
+    ...(others && { recovery: { ...loss, others } }),
+  };
+}
 
 /** A member with published client URLs has run before. Without an answer from the cluster, the record of its first verification counts. */
 function wasStarted({ input: { observed, state } }: ClusterView, { name }: HostView): boolean {

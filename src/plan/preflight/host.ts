@@ -1,8 +1,8 @@
 /** Checks of single hosts: access, privileges, init system and platform. */
 
+import { describeChangedKeys } from '../../base/changed-host-keys.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { describeChangedKeys } from '../../hosts/changed-keys.ts';
 import { getRootAccessCommand, toRootCommands } from '../../hosts/service-commands.ts';
 import { getInit } from '../../runtimes/init.ts';
 import { note, stop, warn } from '../finding.ts';
@@ -25,7 +25,9 @@ export const checkConnections: Check = ({ input, state, profileArg }) => {
       t`If the host is permanently gone, replace it:`,
       `etcd-wizard member replace ${profileArg} ${host} --address ${address}`,
     ];
+    const isOff = runs !== '' && what === undefined && !observed?.serving.includes(host);
     return stop('unreachable', [host], {
+      ...(isOff && { recovery: { problem: 'unreachable', hosts: [host], others: 'quorum', reasons: [reason] } }),
       what: what ?? t`${host} could not be reached.`,
       why: `${reason}${runs}`.trim(),
       remedy: runs === '' || what !== undefined ? next : [...next, ...replacement],

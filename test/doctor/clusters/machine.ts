@@ -1,6 +1,6 @@
 /** Inspected clusters: the host. */
-import { factsOf } from './break.ts';
-import { all, type ClusterCase, crashed, crashesWithDataDir, hasPart, hasUnit } from './changes.ts';
+import { down, factsOf, failDials } from './break.ts';
+import { all, type ClusterCase, crashed, crashesWithDataDir, has, hasPart, hasUnit, WITHOUT_SSH } from './changes.ts';
 
 export const MACHINE: ClusterCase[] = [
   ['proved disk-full', 'free space but no inodes', crashesWithDataDir({ freeBytes: 5e9, freeFiles: 0 })],
@@ -17,4 +17,27 @@ export const MACHINE: ClusterCase[] = [
   ['proved fd-limit', 'a limit too low to start', all(crashed, hasUnit('LimitNOFILE=100:200'))],
   ['proved fd-limit', '900 of 1024 files are open', hasPart('process', { openFiles: { used: 900, limit: 1024 } })],
   ['proved fd-limit', '60 of 200 files are open', hasPart('process', { openFiles: { used: 60, limit: 200 } })],
+  [
+    'proved host-reinstalled',
+    'a host of a saved cluster has nothing of its member',
+    all(
+      ({ evidence, pi2 }) => down(evidence, pi2),
+      has({ isReinstalled: true, settings: [], files: {}, notRunning: undefined, dataDir: undefined }),
+    ),
+  ],
+  [
+    'likely host-reinstalled',
+    'closed ports behind a host key that is not confirmed',
+    all(
+      ({ evidence }) => failDials(evidence, 'pi2', 'ECONNREFUSED'),
+      has({ sshError: 'host-key-changed', hasNewHostKey: true, sample: undefined }),
+    ),
+    WITHOUT_SSH,
+  ],
+  [
+    'likely member-down',
+    'closed ports on a host where the login failed',
+    all(({ evidence }) => failDials(evidence, 'pi2', 'ECONNREFUSED'), has({ sshError: 'authentication' })),
+    WITHOUT_SSH,
+  ],
 ];

@@ -41,7 +41,7 @@ const detectStoppedMember = forEachMember((member, evidence) => {
   const found = (isProved: boolean, text: string): Observation[] => [
     { certainty: isProved ? 'proved' : 'likely', text },
   ];
-  if (isRunning(member)) return [];
+  if (isRunning(member) || member.isReinstalled || member.hasNewHostKey) return [];
   if (notRunning !== undefined) {
     const { manager, said, exitCode } = notRunning;
     // If it failed, its files, settings and last log lines have the reason. If it was stopped, there is no other cause.
@@ -61,7 +61,8 @@ const detectStoppedMember = forEachMember((member, evidence) => {
   if (member.host !== undefined) return [];
   if (evidence.dials.some((dial) => isRefused(dial) && 'id' in findWrongPort(dial, evidence))) return [];
   return found(
-    unique(refused.map(({ port }) => port)).length > 1,
+    // If SSH failed, another machine may have this address.
+    member.sshError === undefined && unique(refused.map(({ port }) => port)).length > 1,
     t`Nothing is listening on ${unique(refused.map(({ url }) => url)).join(', ')}.`,
   );
 });

@@ -1,7 +1,9 @@
+import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { clusterIsHealthy } from '../../checks/contradictions.ts';
 import { checkDials } from '../../checks/dials.ts';
 import { inPastedText } from '../../checks/helpers.ts';
+import { listOffHosts } from '../../checks/lost-hosts.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
 import { memoizeByLog } from '../../log/whole-text.ts';
@@ -67,6 +69,19 @@ const detectContainerAddress: Check = inPastedText(({ lines }) => {
   };
 });
 
+const detectOffHosts: Check = (evidence) => {
+  const hosts = listOffHosts(evidence);
+  if (hosts.length === 0) return [];
+  return {
+    hosts,
+    certainty: 'likely',
+    isManual: true,
+    title: t`A host is unreachable: it is probably off or disconnected`,
+    text: t`Neither SSH nor etcd responds on ${formatList(hosts)}.`,
+    instructions: [t`Check the power and the network connection.`, t`A member that comes back rejoins automatically.`],
+  };
+};
+
 export const peerUnreachable: Cause = {
   id: 'peer-unreachable',
   family: 'network',
@@ -111,7 +126,7 @@ export const peerUnreachable: Cause = {
       when: ({ side, port }) => side !== 'acceptor' || port === 'peer',
     },
   ],
-  checks: [checkDials, detectContainerAddress],
+  checks: [detectOffHosts, checkDials, detectContainerAddress],
   ruledOutBy: [clusterIsHealthy],
   leadsTo: ['no-existing-cluster', 'service-restarts'],
   instructions: [

@@ -12,7 +12,7 @@ import {
   nameFile,
 } from '../../checks/printed-certificates.ts';
 import { buildUsagePatterns } from '../../checks/refused-usage.ts';
-import type { DialAnswers } from '../../evidence.ts';
+import type { DialAnswers } from '../../dial-answers.ts';
 import { getSettingValue } from '../../queries.ts';
 import type { Cause, Check } from '../types.ts';
 

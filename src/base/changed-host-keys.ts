@@ -1,9 +1,9 @@
 /** Hosts that present a different SSH key than before: what the user confirms, and the error if they do not. */
 
-import { WizardError } from '../base/errors.ts';
-import { formatList } from '../base/format.ts';
-import { t } from '../base/language.ts';
-import { unique } from '../base/unique.ts';
+import { WizardError } from './errors.ts';
+import { formatList } from './format.ts';
+import { t } from './language.ts';
+import { unique } from './unique.ts';
 
 export interface ChangedHostKey {
   host: string;

@@ -1,0 +1,79 @@
+/** What the app and the plain-text menu say and offer when hosts are off or were reinstalled. */
+
+import { t } from '../../../src/base/language.ts';
+import type { Recovery } from '../../../src/plan/recovery.ts';
+
+export type RecoveryChoice = { key: string; title: string; detail: string } & (
+  | { id: 'retry' | 'snapshot' | 'restore' | 'start-empty' }
+  /** `replace` keeps the host; `move` asks for another one. */
+  | { id: 'replace' | 'move' | 'remove'; member: string }
+);
+
+const RETRY: RecoveryChoice = { id: 'retry', key: 'r', title: t`Check again`, detail: t`changes nothing` };
+const SNAPSHOT: RecoveryChoice = {
+  id: 'snapshot',
+  key: 's',
+  title: t`Take a snapshot`,
+  detail: t`from a remaining member`,
+};
+const RESTORE: RecoveryChoice = {
+  id: 'restore',
+  key: 'b',
+  title: t`Restore a snapshot`,
+  detail: t`get the data back from a backup`,
+};
+const START_EMPTY: RecoveryChoice = {
+  id: 'start-empty',
+  key: 'x',
+  title: t`Start empty`,
+  detail: t`without the old data`,
+};
+
+/** The first choice is the recommended one. Each change shows its plan first. */
+export function offerRecovery(cluster: string, recovery: Recovery): { text: string[]; choices: RecoveryChoice[] } {
+  const { problem, hosts, others, reasons = [] } = recovery;
+  const member = hosts[0] ?? '';
+  const works = t`${cluster} still has quorum, so it keeps working and its data is safe.`;
+  // A member can only join while all others are serving.
+  const remove: RecoveryChoice | false = hosts.length > 1 && {
+    id: 'remove',
+    member,
+    key: 'm',
+    title: t`Remove ${member}`,
+    detail: t`you can add it again later`,
+  };
+  const replace = { member, key: 'm', title: t`Replace ${member}` };
+  if (problem === 'unreachable') {
+    const text = [
+      ...(reasons.length > 0 ? reasons : [t`Check the power and the network connection.`]),
+      t`A member that comes back rejoins automatically.`,
+    ];
+    if (others === 'none')
+      return { text: [...text, t`Also check that this computer is on the same network.`], choices: [RETRY] };
+    if (others === 'no-quorum')
+      return { text: [...text, t`${cluster} is down until more than half of its members are up.`], choices: [RETRY] };
+    const move = remove || { ...replace, id: 'move' as const, detail: t`if its host is gone for good` };
+    return { text: [...text, works], choices: [RETRY, move] };
+  }
+  if (others === 'none')
+    return {
+      text: [t`${cluster} has run here before, but no member has any data left. Restore a snapshot, or start empty?`],
+      choices: [RESTORE, START_EMPTY, RETRY],
+    };
+  if (others === 'no-quorum')
+    return {
+      text: [
+        t`${cluster} has lost quorum. To keep its data, take a snapshot from a remaining member, then restore it on all hosts.`,
+      ],
+      choices: [SNAPSHOT, RESTORE, START_EMPTY, RETRY],
+    };
+  if (remove)
+    return {
+      text: [works, t`Remove all but one of these members and replace the last one. Then add the others again.`],
+      choices: [remove, RETRY],
+    };
+  return {
+    text: [works, t`Replace the member to set up ${member} again. It copies the data from the other members.`],
+    choices: [{ ...replace, id: 'replace', detail: t`shows the plan first` }, RETRY],
+  };
+}

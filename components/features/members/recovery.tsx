@@ -1,0 +1,65 @@
+/** Says that hosts are off or were reinstalled, and offers the operations that bring the cluster back. */
+
+import type { ReactNode } from 'react';
+import { t } from '../../../src/base/language.ts';
+import { describeProblem, type Recovery } from '../../../src/plan/recovery.ts';
+import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { BLANK, bold, line, notice, paragraph } from '../../lines.ts';
+import type { Destination } from '../../navigate.ts';
+import type { AppOperation } from '../../operations.ts';
+import { MenuScreen } from '../../screens/menu-screen.tsx';
+import { offerRecovery, type RecoveryChoice } from './recovery-choices.ts';
+
+interface RecoveryScreenProps {
+  name: string;
+  recovery: Recovery;
+  onOpen(next: Destination): void;
+  onRetry(): void;
+  /** Opens the doctor's report; absent after a run. */
+  onEvidence?(): void;
+  onBack(): void;
+}
+
+function followChoice(name: string, choice: RecoveryChoice): Destination | undefined {
+  const run = (operation: AppOperation): Destination => ({ to: 'run', name, options: { operation } });
+  const restore = { name, page: 'restore' };
+  switch (choice.id) {
+    case 'replace':
+    case 'remove':
+      return run({ kind: 'members', edit: { verb: choice.id, name: choice.member } });
+    case 'move':
+      return { to: 'page', page: { name, page: 'replace-member', member: choice.member } };
+    case 'snapshot':
+      return { to: 'run', name, options: { operation: { kind: 'save-snapshot' }, returnsTo: restore } };
+    case 'restore':
+      return { to: 'page', page: restore };
+    case 'start-empty':
+      return run({ kind: 'start-empty' });
+    case 'retry':
+      return undefined;
+  }
+}
+
+export function RecoveryScreen(props: RecoveryScreenProps): ReactNode {
+  const { name, recovery, onOpen, onRetry, onEvidence, onBack } = props;
+  const { columns } = useWindowSize();
+  const { text, choices } = offerRecovery(name, recovery);
+  const entries = choices.map((choice) => {
+    const next = followChoice(name, choice);
+    return { ...choice, run: () => (next === undefined ? onRetry() : onOpen(next)) };
+  });
+  const evidence = onEvidence && { key: 'e', title: t`Show all evidence`, detail: t`the full report`, run: onEvidence };
+  return (
+    <MenuScreen
+      title={line(bold(name))}
+      head={[
+        notice('bad', describeProblem(recovery), columns - 2),
+        text.map((each) => paragraph(each, columns - 2, { indent: 3 })),
+        BLANK,
+      ]}
+      entries={evidence ? [...entries, evidence] : entries}
+      about={t`Nothing changes until you review a plan. Data that is still on a host is moved aside, never deleted.`}
+      onBack={onBack}
+    />
+  );
+}

@@ -1,0 +1,29 @@
+/** Leads from a replay that lost hosts have blocked to the ways of recovery. */
+import { findRecovery } from '../../src/plan/recovery.ts';
+import { RecoveryScreen } from '../features/members/recovery.tsx';
+import type { RunOptions } from '../places.ts';
+import type { Router } from '../router.tsx';
+import type { RunScreenProps } from '../screens/run-screen.tsx';
+
+type Start = RunScreenProps['start'];
+
+/** The choices take the place of the failed run's screen, whose error only has commands for them. */
+export function withRecovery(app: Router, run: { name: string; options: RunOptions }, start: Start): Start {
+  const { name, options } = run;
+  if (options.pane !== undefined || (options.operation?.kind ?? 'replay') !== 'replay') return start;
+  return async (emit, signal) => {
+    const result = await start(emit, signal);
+    const recovery = findRecovery(result.error);
+    if (recovery === undefined || signal.aborted) return result;
+    const screen = (
+      <RecoveryScreen
+        {...{ name, recovery }}
+        onOpen={(next) => app.open(next)}
+        onRetry={() => app.open({ to: 'run', ...run })}
+        onBack={() => app.goBack()}
+      />
+    );
+    app.show({ screen });
+    return result;
+  };
+}

@@ -1,0 +1,15 @@
+/** Answers of etcd's HTTP endpoints. Status 0: timeout. */
+export interface DialAnswers {
+  /** /version */
+  version?: string;
+  /** The port speaks only HTTP/2, as a client port does next to --listen-client-http-urls. */
+  grpcOnly?: true;
+  /** /health of a client port. 404 means that it is a peer port. */
+  health?: { status: number; healthy?: boolean; reason?: string };
+  /** JSON gateway, which dials etcd's own client port. Code 14: it cannot connect. Status 404: it is disabled. */
+  gateway?: { status: number; code?: number; said?: string };
+  /** /members of a peer port. */
+  members?: { id: string; name: string; peerUrls: string[] }[];
+  /** X-Etcd-Cluster-Id of a peer port, hexadecimal. */
+  clusterId?: string;
+}

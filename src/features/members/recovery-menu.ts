@@ -1,0 +1,67 @@
+/** The ways of recovery in the plain-text menu. */
+
+import { offerRecovery, type RecoveryChoice } from '../../../components/features/members/recovery-choices.ts';
+import { cleanLine } from '../../base/clean.ts';
+import { t } from '../../base/language.ts';
+import type { PlainMenuEntry } from '../../frontends/plain/menu.ts';
+import { runWithFrontend } from '../../frontends/run.ts';
+import { describeProblem, findRecovery, type Recovery } from '../../plan/recovery.ts';
+import type { MenuTools } from '../../runner/feature.ts';
+import { replayWithPrompts } from '../replay/plain.ts';
+import { membersOperation } from './operations.ts';
+import { startEmpty } from './start-empty.ts';
+
+/** @returns false if the user went back, so that the choices still apply */
+async function follow(tools: MenuTools, name: string, choice: RecoveryChoice): Promise<boolean> {
+  const { io, prompter } = tools;
+  if ('member' in choice) {
+    const { id, member } = choice;
+    const address =
+      id === 'move' ? await prompter.text(t`New host, such as pi@10.0.11.4 (blank to cancel): `) : undefined;
+    if (address === '') return false;
+    const verb = id === 'remove' ? id : 'replace';
+    return (await membersOperation.perform(io, name, { verb, member, address })).outcome !== 'declined';
+  }
+  if (choice.id === 'start-empty')
+    return (await runWithFrontend(io, name, (run) => startEmpty(io, name, run))).outcome !== 'declined';
+  if (choice.id === 'snapshot') await (await import('../snapshots/save.ts')).saveToFile(io, name, {});
+  await (await import('../snapshots/menu.ts')).restoreWithPrompts(tools, name);
+  return true;
+}
+
+/** @param retry checks the cluster again @param close called when the offer is out of date */
+export function listRecoveryEntries(
+  tools: MenuTools,
+  name: string,
+  recovery: Recovery,
+  { retry, close }: { retry(): Promise<unknown>; close(): void },
+): PlainMenuEntry[] {
+  const { text, choices } = offerRecovery(name, recovery);
+  tools.prompter.print('', `✗ ${cleanLine(describeProblem(recovery))}`);
+  for (const each of text) tools.prompter.printText(cleanLine(each));
+  return choices.map((choice) => ({
+    label: choice.title,
+    name: choice.key,
+    detail: choice.detail,
+    run: choice.id === 'retry' ? retry : async () => (await follow(tools, name, choice)) && close(),
+  }));
+}
+
+/** Replays the profile. If lost hosts block that, the ways of recovery replace the error. */
+export async function replayOrRecover(tools: MenuTools, name: string): Promise<() => PlainMenuEntry[]> {
+  const { io, prompter } = tools;
+  let recovery: Recovery | undefined;
+  const close = () => {
+    recovery = undefined;
+  };
+  const retry = async () => {
+    close();
+    await replayWithPrompts(io, prompter, name).catch((thrown: unknown) => {
+      // Piped answers expect no further menu.
+      if (io.interactive) recovery = findRecovery(thrown);
+      if (recovery === undefined) throw thrown;
+    });
+  };
+  await retry();
+  return () => (recovery ? listRecoveryEntries(tools, name, recovery, { retry, close }) : []);
+}

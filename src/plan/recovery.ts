@@ -1,0 +1,47 @@
+/** Members whose hosts are lost in a way that no replay repairs: the user has to decide how to continue. */
+
+import { formatList } from '../base/format.ts';
+import { t } from '../base/language.ts';
+
+export interface Recovery {
+  /** `data-lost`: the host still has the member's configuration. */
+  problem: 'reinstalled' | 'data-lost' | 'unreachable';
+  hosts: string[];
+  /** The other members. `none`: the problem affects all hosts. */
+  others: 'quorum' | 'no-quorum' | 'none';
+  /** Why the hosts could not be reached. */
+  reasons?: string[];
+}
+
+export function describeProblem({ problem, hosts }: Pick<Recovery, 'problem' | 'hosts'>): string {
+  const names = formatList(hosts);
+  const isOne = hosts.length === 1;
+  if (problem === 'unreachable') return isOne ? t`${names} is unreachable` : t`${names} are unreachable`;
+  if (problem === 'data-lost') return isOne ? t`${names} has lost its data` : t`${names} have lost their data`;
+  return isOne ? t`${names} looks reinstalled` : t`These hosts look reinstalled: ${names}`;
+}
+
+/** The cause of a `preflight` error: the findings that stop the plan. */
+export class BlockedPlan {
+  constructor(readonly stops: readonly { id: string; recovery?: Recovery }[]) {}
+}
+
+/** What a failed run offers. An unreachable host comes first: it may have the data. */
+export function findRecovery(thrown: unknown): Recovery | undefined {
+  if (thrown instanceof Error) return findRecovery(thrown.cause);
+  if (!(thrown instanceof BlockedPlan)) return undefined;
+  const { stops } = thrown;
+  const all = stops.flatMap(({ recovery }) => recovery ?? []);
+  const off = all.filter(({ problem }) => problem === 'unreachable');
+  // Other problems must stay in view.
+  if (off.length > 0 && all.length < stops.length) return undefined;
+  const chosen = off.length > 0 ? off : all;
+  const [first] = chosen;
+  return (
+    first && {
+      ...first,
+      hosts: chosen.flatMap(({ hosts }) => hosts),
+      reasons: chosen.flatMap(({ reasons = [] }) => reasons),
+    }
+  );
+}

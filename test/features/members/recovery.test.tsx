@@ -1,0 +1,68 @@
+/** Hosts that were reinstalled: what the doctor and a replay say, and the choices that follow. */
+
+import { describe, expect, it } from 'vitest';
+import { WizardError } from '../../../src/base/errors.ts';
+import { BlockedPlan, type Recovery } from '../../../src/plan/recovery.ts';
+import { openCluster } from '../../components/cluster-page.ts';
+import { KEY } from '../../components/draw.tsx';
+import { expectMenu, operateInApp } from '../../support/app.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
+import { fakeServices } from '../../terminal/fixtures/services.ts';
+
+describe('on reinstalled hosts', () => {
+  const cluster = new FakeCluster('built');
+  const loseAll = () => Promise.all((['pi1', 'pi2', 'pi3'] as const).map((name) => cluster.lose(name)));
+
+  it('the menu leads from a blocked replay to replacing the member', async () => {
+    await cluster.lose('pi3');
+    await expectMenu(cluster, ['apply settings', 'm', 'n', '<'], 'pi3 looks reinstalled', 'remove it from the cluster');
+  });
+
+  it('starting empty changes nothing unless the name is typed, and then plans a new cluster', async () => {
+    await loseAll();
+    expect(await operateInApp(cluster, { kind: 'start-empty' })).toMatchObject({ outcome: 'declined', steps: [] });
+    await cluster.expectRun('plan lab', 1, 'These hosts look reinstalled: pi1, pi2 and pi3.');
+    await expectMenu(cluster, ['apply settings', 'x', 'lab', 'n'], 'Start empty', 'Apply this plan?');
+    await cluster.expectRun('plan lab', 2, 'start the member together with the others');
+  });
+});
+
+describe('the app', () => {
+  const ONE: Recovery = { problem: 'reinstalled', hosts: ['pi3'], others: 'quorum' };
+  const ALL: Recovery = { problem: 'reinstalled', hosts: ['pi1', 'pi2', 'pi3'], others: 'none' };
+
+  async function diagnose(recovery: Recovery) {
+    const { doctor } = fakeServices({ pace: 1 });
+    const report = { title: 'homelab', findings: [], summary: [], details: [], commands: [], matrices: [], recovery };
+    const screen = await openCluster({ services: { doctor: { ...doctor, diagnose: async () => report } } }, 'd');
+    await screen.shows('Check again');
+    return screen;
+  }
+
+  it('offers to replace a reinstalled member', async () => {
+    const screen = await diagnose(ONE);
+    await screen.matchesSnapshot('pi3 looks reinstalled');
+    await screen.press('x', 'b', 'm');
+    await screen.shows('Plan for homelab');
+    expect(screen.operations()).toEqual([{ kind: 'members', edit: { verb: 'replace', name: 'pi3' } }]);
+  });
+
+  it('asks which host replaces one that is off', async () => {
+    const screen = await diagnose({ ...ONE, problem: 'unreachable' });
+    await screen.press('m');
+    await screen.shows('Which host will replace it?');
+  });
+
+  it('leads from a blocked replay to the snapshots, and never starts empty on Enter', async () => {
+    const error = new WizardError('preflight', 'No data.', {
+      cause: new BlockedPlan([{ id: 'data-lost', recovery: ALL }]),
+    });
+    const screen = await openCluster(
+      { services: { operate: async () => ({ outcome: 'failed', summary: [], error }) } },
+      'a',
+    );
+    await screen.shows('These hosts look reinstalled');
+    await screen.press(KEY.enter);
+    await screen.shows('restore a snapshot');
+  });
+});
