@@ -1,10 +1,10 @@
 /** Shows an error with its next steps as keys, wherever the app can do what a command would. */
 import { createContext, useContext } from 'react';
-import type { Shortcut, WizardError } from '../src/base/errors.ts';
+import { asWizardError, type Shortcut, type WizardError } from '../src/base/errors.ts';
 import { t } from '../src/base/language.ts';
 import { nameProgram } from '../src/base/program-name.ts';
 import type { ClusterAction } from './actions.ts';
-import { type Binding, formatKey } from './keys.tsx';
+import { type Binding, formatKey, useBindings } from './keys.tsx';
 import { bold, type Line, line, type Rows, renderError } from './lines.ts';
 
 /** The entry of a cluster's menu that does the same as `etcd-wizard COMMAND NAME`. */
@@ -39,16 +39,18 @@ function parseCommand(step: string): { id: string; cluster: string } | undefined
 }
 
 /** What the screen can do about a failure. */
-export type FailureKeys = Partial<Record<Shortcut, Binding | false>>;
+type FailureKeys = Partial<Record<Shortcut, Binding | false>>;
 
 /**
  * @param own the screen registers these keys itself
+ * @param hasLog the screen shows the raw output on `l`
  * @returns the error without its raw output, and the keys of menu entries that it names
  */
 export function useFailure(
   error: WizardError | undefined,
   cells: number,
   own: FailureKeys = {},
+  hasLog = true,
 ): { rows: Rows; bindings: Binding[] } {
   const menu = useContext(ClusterMenu);
   if (error === undefined) return { rows: [], bindings: [] };
@@ -75,9 +77,21 @@ export function useFailure(
   const unlisted = archive !== undefined && !error.next.includes(archive) && own.archive;
   const output = error.evidence.length > 0 && renderKey({ keys: ['l'], help: t`show the raw output` });
   return {
-    rows: renderError(error, cells, [...(unlisted ? [renderKey(unlisted)] : []), ...steps], output),
+    rows: renderError(
+      error,
+      cells,
+      [...(unlisted ? [renderKey(unlisted)] : []), ...steps],
+      hasLog ? output : undefined,
+    ),
     bindings: [...entries.values()],
   };
+}
+
+/** For a page that shows an error among its own content. */
+export function useInlineError(thrown: unknown, cells: number): Rows {
+  const { rows, bindings } = useFailure(thrown === undefined ? undefined : asWizardError(thrown), cells, {}, false);
+  useBindings(bindings);
+  return rows;
 }
 
 const renderKey = ({ keys, hint, help }: Omit<Binding, 'run'>): Line =>

@@ -42,13 +42,13 @@ export function openRun(app: Router, name: string, options: RunOptions = {}): vo
   const { services, prompts, memory } = app;
   const { signal } = app.options;
   const { draft, operation, pane } = options;
-  const isFirst = draft !== undefined || (operation === undefined && memory.statuses.get(name)?.state === 'new');
+  const appliesProfile = operation === undefined || operation.kind === 'settings';
+  const isFirst = draft !== undefined || (appliesProfile && memory.statuses.get(name)?.state === 'new');
   const openNextStep = (action: string, { summary }: RunResult) => {
     app.messages.push(...summary);
     memory.statuses.delete(name);
     app.openAction(action, name);
   };
-  const canUseArchive = operation === undefined || operation.kind === 'settings';
   const sendArchive = (change: (file: ProfileFile) => ProfileFile) => {
     const apply = (file: ProfileFile) => change(operation?.kind === 'settings' ? operation.apply(file) : file);
     openRun(app, name, { ...options, operation: { kind: 'settings', apply } });
@@ -72,7 +72,7 @@ export function openRun(app: Router, name: string, options: RunOptions = {}): vo
           : leaveRun(app, name, options, result)
       }
       onRetry={() => openRun(app, name, options)}
-      onArchive={canUseArchive ? sendArchive : undefined}
+      onArchive={appliesProfile ? sendArchive : undefined}
       next={isFirst ? buildNextSteps(openNextStep) : undefined}
     />
   );

@@ -34,7 +34,9 @@ export async function forEachHost<T>(items: readonly T[], work: (item: T) => Pro
 /** Hosts that failed for the same reason share one headline. Other failures follow the cause of the first. */
 function mergeErrors(first: WizardError, all: readonly WizardError[]): WizardError {
   const isSame = ({ withoutHost, why }: WizardError) => withoutHost === first.withoutHost && why === first.why;
-  const hosts = [...new Set(all.filter(isSame).flatMap(({ host }) => host ?? []))];
+  const hosts = [...new Set(all.filter(isSame).flatMap(({ host }) => host ?? []))].sort((a, b) =>
+    a.localeCompare(b, 'en', { numeric: true }),
+  );
   const others = all.filter((each) => !isSame(each));
   const message = hosts.length > 1 ? `${hosts.join(', ')}: ${first.withoutHost}` : first.message;
   const why = [first.why, ...others.map(({ headline }) => headline)].filter(Boolean).join('\n');

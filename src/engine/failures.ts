@@ -4,12 +4,13 @@ import { WizardError } from '../base/errors.ts';
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
-import type { PreflightFinding } from '../plan/finding.ts';
+import { selectFindings } from '../plan/groups.ts';
 import { BlockedPlan } from '../plan/recovery.ts';
 import type { Plan } from '../plan/types.ts';
 import { CONTROLLER } from './apply/context.ts';
 import { getResumeCommand } from './journal.ts';
 import type { ConvergeOptions } from './options.ts';
+import { findArchiveShortcut, formatRemedies } from './stop-text.ts';
 
 /** The choices that the command to continue has to repeat. */
 type RunChoices = Pick<ConvergeOptions, 'profileName' | 'takeOver' | 'newCaPassphrase' | 'operation'>;
@@ -17,25 +18,24 @@ type RunChoices = Pick<ConvergeOptions, 'profileName' | 'takeOver' | 'newCaPassp
 /** @throws WizardError `preflight` if a finding stops the plan */
 export function assertNoStop(plan: Plan, options: StoppedRun): void {
   const stops = plan.findings.filter(({ severity }) => severity === 'stop');
-  const [first] = stops;
+  const problems = selectFindings(stops, true);
+  const [first] = problems;
   if (first === undefined) return;
-  const retry = options.operation.command ?? `etcd-wizard plan ${quote(options.profileName)}`;
-  const byReason = [...groupBy(stops, ({ why }) => why)];
-  throw new WizardError(
-    'preflight',
-    stops.length === 1 ? first.what : t`${stops.length} problems block ${plan.cluster}.`,
-    {
-      step: 'preflight',
-      host: stops.length === 1 && first.hosts.length === 1 ? first.hosts[0] : undefined,
-      why:
-        stops.length === 1
-          ? first.why
-          : byReason.map(([why, same]) => [...same.map(({ what }) => what), why].join('\n')).join('\n'),
-      cause: new BlockedPlan(stops),
-      shortcuts: { retry, ...(plan.state === 'new' && stops.some(({ id }) => id === 'archive') && { archive: '' }) },
-      next: listNext(formatRemedies(stops), options),
-    },
-  );
+  const isOne = problems.length === 1;
+  const next = listNext(formatRemedies(stops), options);
+  const retry = options.operation.command ?? next.at(-1);
+  throw new WizardError('preflight', isOne ? first.what : t`${problems.length} problems block ${plan.cluster}.`, {
+    step: 'preflight',
+    host: isOne && first.hosts.length === 1 ? first.hosts[0] : undefined,
+    why: isOne
+      ? first.why
+      : [...groupBy(problems, ({ why }) => why)]
+          .flatMap(([why, same]) => [...same.map(({ what }) => what), why])
+          .join('\n'),
+    cause: new BlockedPlan(stops),
+    shortcuts: { retry, ...(plan.state === 'new' && findArchiveShortcut(stops)) },
+    next,
+  });
 }
 
 type StoppedRun = Pick<ConvergeOptions, 'profileName' | 'operation' | 'isUnsaved'>;
@@ -48,15 +48,6 @@ function listNext(remedies: string[], { operation: { command }, profileName, isU
       isUnsaved ? t`Fix that, then run the same command again.` : `etcd-wizard plan ${quote(profileName)}`,
     ];
   return remedies.some((line) => line.startsWith(command)) ? remedies : [...remedies, t`Then run this again:`, command];
-}
-
-/** Groups the hosts of several findings by remedy. */
-function formatRemedies(stops: readonly PreflightFinding[]): string[] {
-  const byRemedy = groupBy(stops, ({ remedy }) => remedy.join('\n'));
-  return [...byRemedy].flatMap(([remedy, findings]) => {
-    const hosts = [...new Set(findings.flatMap((each) => each.hosts))];
-    return [...(byRemedy.size > 1 && hosts.length > 0 ? [`${hosts.join(', ')}:`] : []), ...remedy.split('\n')];
-  });
 }
 
 /** The first actions are done, but the facts that they should provide are still missing. */

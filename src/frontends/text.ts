@@ -33,7 +33,9 @@ export function formatError(error: WizardError, cells = Number.POSITIVE_INFINITY
 /** Commands stay whole, indented below the sentences. */
 function formatSteps({ next, shortcuts }: WizardError, cells: number): string[] {
   const steps = next.flatMap((step, index) =>
-    index > 0 && step === shortcuts.retry && !/[:：]$/.test(next[index - 1] ?? '') ? [t`Then try again:`, step] : step,
+    index > 0 && step === shortcuts.retry && isCommand(step) && !/[:：]$/.test(next[index - 1] ?? '')
+      ? [t`Then try again:`, step]
+      : step,
   );
   const gap = steps.every(isCommand) ? '' : '  ';
   return steps

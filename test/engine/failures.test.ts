@@ -128,10 +128,17 @@ describe('the error of a stopped plan', () => {
   const stopOn = (hosts: string[], remedy: string) =>
     stop('clock-skew', hosts, { what: 'A.', why: 'B.', remedy: [remedy] });
   const two = { message: '2 problems block lab.', why: 'A.\nA.\nB.', host: undefined };
+  const shared = { message: 'A (pi1, pi2).', why: 'B.', host: undefined };
   it.each<[string, Plan['findings'], object, string[]]>([
     ['one host', [stopOn(['pi2'], 'X')], { message: 'A.', why: 'B.', host: 'pi2' }, ['X']],
     ['two hosts', [stopOn(['pi1', 'pi2'], 'X')], { message: 'A.', why: 'B.', host: undefined }, ['X']],
-    ['two findings with one remedy', [stopOn(['pi1'], 'X'), stopOn(['pi2'], 'X')], two, ['X']],
+    ['two findings with one remedy', [stopOn(['pi1'], 'X'), stopOn(['pi2'], 'X')], shared, ['X']],
+    [
+      'remedies that differ in the host',
+      ['pi1', 'pi2'].map((host) => ({ ...stopOn([host], ''), remedy: [`Log in to ${host}:`, `ssh ${host}`] })),
+      shared,
+      ['Log in to pi1, pi2:', 'ssh pi1', 'ssh pi2'],
+    ],
     ['two remedies', [stopOn(['pi1'], 'X'), stopOn(['pi2'], 'Y')], two, ['pi1:', 'X', 'pi2:', 'Y']],
   ])('for %s leaves out what only is a note', (_, stops, expected, remedies) => {
     const plan = { cluster: 'lab', findings: [note('one-member', [], { what: 'C.', why: 'D.' }), ...stops] } as Plan;

@@ -104,7 +104,7 @@ describe('replay of three hosts without etcd', () => {
     );
     expect(full.stderr).toMatch(/waiting +pi3 +apt is in use by perl \(process \d+\)/);
     expect(full.stderr).toMatch(
-      /pi2, .*The file system \/etc\/etcd is full\n.* cannot store more files: .*No existing files were changed\./,
+      /pi2: The file system \/etc\/etcd is full\n.* cannot store more files: .*No existing files were changed\./,
     );
     expect(await lab.host(1).sh('find /etc/etcd -mindepth 1')).toBe('');
     expect(await lab.host(1).exists('/etc/systemd/system/etcd.service')).toBe(false);

@@ -109,7 +109,7 @@ describeVault('the CA of a running cluster', () => {
     const args = ['certs', 'rotate-ca', profile, '--stolen', '--yes'];
     const broken = await lab.run(args);
     expect(broken, broken.stdout).toMatchObject({ code: 4 });
-    expect(broken.stderr).toMatch(/pi2, .*: The file system has become read-only/);
+    expect(broken.stderr).toMatch(/pi2: The file system has become read-only/);
     expect(broken.stderr).toContain(`etcd-wizard certs rotate-ca ${profile} --stolen`);
     const health = await lab.run(['health', profile, '--once', '--json']);
     expect(JSON.parse(health.stdout)).toMatchObject({ state: 'degraded', up: 2 });

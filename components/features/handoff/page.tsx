@@ -6,20 +6,9 @@ import { nameProgram } from '../../../src/base/program-name.ts';
 import type { HandoffKind } from '../../../src/profile/handoffs.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { UPGRADE_KEY } from '../../actions.ts';
+import { useInlineError } from '../../failure.ts';
 import type { PageProps } from '../../feature.ts';
-import {
-  accent,
-  BLANK,
-  bold,
-  dim,
-  type Line,
-  line,
-  notice,
-  paragraph,
-  renderError,
-  spinner,
-  width,
-} from '../../lines.ts';
+import { accent, BLANK, bold, dim, type Line, line, notice, paragraph, spinner, width } from '../../lines.ts';
 import { MenuScreen } from '../../screens/menu-screen.tsx';
 import { SaveScreen } from '../../screens/save-screen.tsx';
 import { TextPage, toCommandLine, toPageText } from '../../screens/text-page.tsx';
@@ -66,6 +55,7 @@ function HandoffText({ name, services, consumer, onAction, onBack }: HandoffText
   const text = checked.value ?? plain.value;
   const error = plain.error ?? checked.error;
   const isLoading = checked.value === undefined && error === undefined;
+  const errorRows = useInlineError(error, columns);
   if (saving && text !== undefined)
     return (
       <SaveScreen
@@ -94,7 +84,7 @@ function HandoffText({ name, services, consumer, onAction, onBack }: HandoffText
         BLANK,
       ]}
       body={[
-        error !== undefined && renderError(error, columns),
+        errorRows,
         text === undefined && line(' ', dim(error === undefined ? t`${spinner} generating` : '')),
         text !== undefined && [
           toPageText(text.content),

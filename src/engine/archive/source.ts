@@ -9,6 +9,7 @@ import { quote } from '../../base/quote.ts';
 import { explainFileError, readRegularFile } from '../../base/regular-file.ts';
 import { sha256 } from '../../base/sha256.ts';
 import { getArchiveSource } from '../../plan/archive.ts';
+import { ARCHIVE_STEPS } from '../../plan/archive-steps.ts';
 import type { Resolved } from '../../plan/controller-state.ts';
 import type { Emit } from '../../plan/events.ts';
 import { stop } from '../../plan/finding.ts';
@@ -227,9 +228,10 @@ function adviseOnManualDownload({ environment }: ArchiveSourceOptions, { url = '
   return {
     why: isProxied ? t` The proxy set in the environment is not used.` : '',
     remedy: [
-      t`Download both files on another computer, copy them to one folder on this one, and set path: instead of url: in the profile:`,
+      t`Download both files on another computer, and copy them to one folder on this one:`,
       `curl -fLO ${quote(url)}`,
       `curl -fLO ${quote(new URL('SHA256SUMS', url).href)}`,
+      ARCHIVE_STEPS.insteadOfDownload,
     ],
   };
 }

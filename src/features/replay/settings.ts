@@ -28,7 +28,10 @@ export async function buildRequest(
     profile: { ...loaded, profile: parsed.profile },
     profileName: reference,
     edit: { apply, when: 'planned' },
-    operation: { allowed: {}, headline: () => describeChange(loaded.profile, parsed.profile) },
+    operation: {
+      allowed: {},
+      headline: ({ state }) => (state === 'new' ? undefined : describeChange(loaded.profile, parsed.profile)),
+    },
   };
 }
 

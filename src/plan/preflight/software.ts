@@ -9,6 +9,7 @@ import { getEtcdPackages, hasEtcdPackage } from '../../etcd/packages.ts';
 import { compareMembers, findFlagProblem, findOtherName, getMinorVersion } from '../../etcd/versions.ts';
 import { findValueProblem } from '../../etcd/yaml.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
+import { ARCHIVE_STEPS } from '../archive-steps.ts';
 import type { PreflightFinding } from '../finding.ts';
 import { stop, warn } from '../finding.ts';
 import type { HostView } from '../view.ts';
@@ -75,7 +76,7 @@ function reportNoPackage({ name, facts }: HostView): PreflightFinding {
   const { refresh } = getEtcdPackages(manager) ?? {};
   const system = facts.os.name || facts.os.id || 'Linux';
   const what = t`There is no etcd package for ${name}, which runs ${system}.`;
-  const archive = t`Install etcd from a release archive (set etcd.install: archive and etcd.archives in the profile).`;
+  const archive = ARCHIVE_STEPS.insteadOfPackage;
   if (refresh === undefined) {
     return stop('no-package', [name], {
       what: t`etcd cannot be installed as a package on ${name}.`,

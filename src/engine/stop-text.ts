@@ -1,0 +1,32 @@
+/** The text of the findings that block a plan. A problem that several hosts share is described once. */
+
+import { groupBy } from '../base/group.ts';
+import { unique } from '../base/unique.ts';
+import { ARCHIVE_STEPS } from '../plan/archive-steps.ts';
+import type { PreflightFinding } from '../plan/finding.ts';
+import { isCommand } from '../terminal/plain-lines.ts';
+
+const replaceHosts = (text: string, hosts: readonly string[], by: string): string =>
+  text.replace(/[\w-]+(?:\.[\w-]+)*/g, (word) => (hosts.includes(word) ? by : word));
+
+/** Remedies that differ only in the name of the host share their sentences. Each host keeps its own commands. */
+export function formatRemedies(stops: readonly PreflightFinding[]): string[] {
+  const groups = [...groupBy(stops, ({ remedy, hosts }) => replaceHosts(remedy.join('\n'), hosts, '')).values()];
+  return groups.flatMap((findings) => {
+    const hosts = unique(findings.flatMap((each) => each.hosts));
+    const steps = (findings[0]?.remedy ?? []).flatMap((step, index) => {
+      const variants = unique(findings.map(({ remedy }) => remedy[index] ?? step));
+      const isOwn = variants.length === 1 || isCommand(step) || findings.some((each) => each.hosts.length > 1);
+      return isOwn ? variants : replaceHosts(step, hosts, hosts.join(', '));
+    });
+    const heading = groups.length > 1 && hosts.length > 0 ? [`${hosts.join(', ')}:`] : [];
+    return [...heading, ...steps.flatMap((step) => step.split('\n'))];
+  });
+}
+
+/** @returns the shortcut for another release archive, if one could unblock the plan */
+export function findArchiveShortcut(stops: readonly PreflightFinding[]): { archive?: string } {
+  const steps = stops.flatMap(({ remedy }) => remedy);
+  const archive = Object.values(ARCHIVE_STEPS).find((step) => steps.includes(step));
+  return archive !== undefined || stops.some(({ id }) => id === 'archive') ? { archive: archive ?? '' } : {};
+}
