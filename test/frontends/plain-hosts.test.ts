@@ -189,7 +189,8 @@ it('proposes the hosts of an imported list, and accepts numbers, names and addre
     "Found 4 hosts. Which will run etcd?
     ▲ The list does not say which of its hosts should run etcd.
       1. [ ] nas  10.0.0.5  its name suggests another purpose
-      2. [x] kv1  10.0.0.1  named like the other selected hosts; also has 10.0.1.1
+      2. [x] kv1  10.0.0.1  named like the other selected hosts
+                  also has 10.0.1.1
       3. [x] kv2  10.0.0.2  named like the other selected hosts
       4. [x] kv3  10.0.0.3  named like the other selected hosts
     Type numbers, names, groups or "all". Type an address to add its host with that address. < cancels.

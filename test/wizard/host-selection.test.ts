@@ -63,6 +63,8 @@ describe('a clear list', () => {
     ],
     ['a line of a program', 'box.vm.network "private_network", ip: "10.0.0.11"', ['pi1=10.0.0.11']],
     ['an address to bind', '[etcd]\n192.0.2.1 bind_address=10.0.0.11', ['pi1=10.0.0.11 ssh=192.0.2.1']],
+    ['an address that all hosts share', '[etcd]\n10.0.0.[11:13]\n[all:vars]\nbind_address=127.0.0.1', NAMELESS],
+    ['the port of a service', `name,ip,port,status\n${each((n) => `n${n},10.0.0.1${n},4648,alive`)}`, NAMED],
     ['a jump host', '[etcd]\n10.0.0.11\n[all:vars]\nansible_ssh_common_args=-J me@gate', ['pi1=10.0.0.11 me@gate']],
     [
       'public and private addresses in separate lists',

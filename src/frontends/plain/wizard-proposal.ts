@@ -20,10 +20,7 @@ export async function askProposal(
 ): Promise<WizardState> {
   prompter.printText(t`Found ${formatCount(candidates.length, 'host')}. Which will run etcd?`);
   if (doubt !== undefined) prompter.printText(`▲ ${doubt}`);
-  const digits = `${candidates.length}`.length;
-  prompter.print(
-    ...formatCandidates(candidates).map((row, index) => `  ${`${index + 1}`.padStart(digits)}. ${cleanLine(row)}`),
-  );
+  prompter.print(...formatCandidates(candidates, true).map((row) => `  ${cleanLine(row)}`));
   if (note !== undefined) prompter.printText(`· ${note}`);
   prompter.printText(
     t`Type numbers, names, groups or "all". Type an address to add its host with that address. < cancels.`,

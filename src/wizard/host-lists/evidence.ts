@@ -1,6 +1,5 @@
 /** Recognizes what kind of device a host is, from its MAC address, operating system, manufacturer, state and name. */
 import { t } from '../../base/language.ts';
-import { normalizeTitle } from './titles.ts';
 import type { Evidence } from './types.ts';
 
 export const MAC = /(?<![\w:-])[\da-f]{1,2}(?:[:-][\da-f]{1,2}){5}(?![\w:-])/i;
@@ -21,9 +20,9 @@ const OFFLINE =
 
 /** Network equipment and consumer devices. */
 export const APPLIANCES = matchWords(
-  'routers?|gateway|gw|modem|fritz(?:box)?|openwrt|pfsense|opnsense|mikrotik|udm|usg|firewalls?|wan|lan|vip',
+  'routers?|gateway|gw|modem|fritz(?:box)?|openwrt|pfsense|opnsense|mikrotik|udm|usg|firewalls?|^[wl]an$|vip',
   'switch(?:es)?|sw|u?ap|access[-_ ]?points?|pdu|ups|printers?|cam(?:era)?s?|doorbell|thermostat|esp|shelly\\w*|tasmota',
-  '\\w*phone|\\w*ipad|android|pixel|galaxy|tablet|\\w*tv|chromecast|roku|echo|sonos|playstation|xbox',
+  '\\w*phone|\\w*ipad|android|pixel|galaxy|tablet|\\w*tv|chromecast|roku|echo-?dot|sonos|playstation|xbox',
 );
 
 /** Computers that have another job. */
@@ -62,9 +61,10 @@ function findOtherDevice(text: string): string | undefined {
 }
 
 /** Columns and fields that only the output of a program has. */
-const OBSERVED =
-  /^(?:(?:active)?mac(?:addr(?:ess)?)?|hw(?:addr(?:ess)?)|physicaladdress|(?:power)?stat(?:e|us)(?:name)?|online)$/;
+const OBSERVED = /^(?:(?:active)?mac(?:addr(?:ess)?)?|hw(?:addr(?:ess)?)|physicaladdress|ping|lastseen)$/;
+const STATE = /^(?:(?:power)?stat(?:e|us)(?:name)?|online)$/;
 const DESCRIPTIVE = /^(?:os(?:image|type)?|operatingsystem|platform|(?:device)?type|model|vendor|manufacturer|oui)$/;
 
-export const isObservedTitle = (title: string): boolean => OBSERVED.test(normalizeTitle(title));
-export const isEvidenceTitle = (title: string): boolean => OBSERVED.test(title) || DESCRIPTIVE.test(title);
+export const isStateTitle = (title: string): boolean => STATE.test(title);
+export const isObservedTitle = (title: string): boolean => OBSERVED.test(title) || STATE.test(title);
+export const isEvidenceTitle = (title: string): boolean => isObservedTitle(title) || DESCRIPTIVE.test(title);

@@ -151,6 +151,9 @@ const byOtherGroups: Rule = (hosts) => {
   const getGroup = ({ groups }: FoundHost) =>
     groups.find((name) => !/^(?:all|ungrouped)$/.test(name) && !(isZoneName(name) && /[-_\d]/.test(name)));
   if (hosts.length <= SMALLEST_CLUSTER || new Set(hosts.map(getGroup)).size === 1) return undefined;
+  // One series of hosts in groups without a known meaning, such as cities.
+  const isSpread = findSeries(hosts).length === hosts.length && hosts.every((each) => !findRole(getGroup(each) ?? ''));
+  if (isSpread && hosts.length <= LARGEST_CLUSTER && hosts.length % 2 === 1) return undefined;
   const open = hosts.filter((each) => !['other', 'appliance'].includes(findRole(getGroup(each) ?? '') ?? ''));
   return {
     kept: new Set(open.map(getGroup)).size === 1 ? open : [],
@@ -210,12 +213,13 @@ const byLikeness: Rule = (hosts, context) => {
   };
 };
 
-/** Someone wrote these hosts down, so all are meant unless some stand out and the count does not fit a cluster. */
+/** Someone wrote these hosts down, so all are meant unless some stand out from a series. */
 function isPlainInventory(hosts: readonly FoundHost[], series: readonly FoundHost[]): boolean {
   const stems = new Set(hosts.flatMap((each) => getStem(each) ?? []));
   if (stems.size <= 1 || hosts.length <= SMALLEST_CLUSTER) return true;
   if (hosts.length > LARGEST_CLUSTER || hosts.some((each) => getRole(each) === 'other')) return false;
-  return hosts.length % 2 === 1 || (series.length < SMALLEST_CLUSTER && stems.size * 2 >= hosts.length);
+  if (series.length >= SMALLEST_CLUSTER) return areAdjacent(hosts);
+  return hosts.length % 2 === 1 || stems.size * 2 >= hosts.length;
 }
 
 function isOneCluster(hosts: readonly FoundHost[], series: readonly FoundHost[], { all }: Context): boolean {
@@ -225,12 +229,15 @@ function isOneCluster(hosts: readonly FoundHost[], series: readonly FoundHost[],
   const hasVendors = hosts.some(({ vendor }) => vendor !== undefined);
   const isSameHardware = hasVendors && vendors.size === 1;
   if (series.length === hosts.length) return true;
-  if (named.length <= Math.max(1, series.length) && (hasVendors ? isSameHardware : areAdjacent(hosts))) return true;
+  const hasOtherNames = named.length > Math.max(1, series.length);
+  if (hasVendors ? isSameHardware && !hasOtherNames : areAdjacent(hosts) && !(hasOtherNames && series.length > 0))
+    return true;
   if (hosts.length > SMALLEST_CLUSTER) return false;
   if (hosts.length < all.length) return series.length === 0 && (!hasVendors || isSameHardware);
   return !hasVendors || named.length === hosts.length;
 }
 
+/** An odd number of hosts with consecutive addresses. */
 function areAdjacent(hosts: readonly FoundHost[]): boolean {
   const ends = hosts.map(({ host }) => Number(host.address.split('.')[3]));
   return hosts.length % 2 === 1 && Math.max(...ends) - Math.min(...ends) < hosts.length;

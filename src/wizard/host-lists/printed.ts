@@ -6,7 +6,7 @@ import { t } from '../../base/language.ts';
 import { uniqueBy } from '../../base/unique.ts';
 import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
 import { validateAddress } from '../hosts.ts';
-import { isContainerInterface } from './addresses.ts';
+import { getNetwork, isContainerInterface } from './addresses.ts';
 import { MAC, NETWORK_SETTINGS, readEvidence } from './evidence.ts';
 import { type ListedRecord, toEntries } from './records.ts';
 import { findField } from './titles.ts';
@@ -74,6 +74,7 @@ function readRow(text: string, line: number): Row[] {
   // Words behind the last one are columns of a table.
   const isList =
     found.length < 2 ||
+    (found.length > 2 && new Set(found.map(({ address }) => getNetwork(address))).size === 1) ||
     (/^(?:[:/]\w*)*[\s"'\])}.,;]*$/.test(text.slice(found.at(-1)?.end)) &&
       found.every(
         ({ start }, index) => index === 0 || BETWEEN.test(text.slice(found[index - 1]?.end, start).slice(0, REACH)),

@@ -15,8 +15,12 @@ interface MergedHost extends FoundHost {
   addresses: readonly ListedAddress[];
 }
 
+/** Only ranges can make a list longer, and such a list is rejected for its number of hosts. */
+const MAX_CANDIDATES = 10_000;
+
 /** @returns undefined if some entries are not hosts; the user corrects those first */
 export function proposeHosts({ entries, scope, note, doubt }: HostList): HostProposal | undefined {
+  if (entries.length > MAX_CANDIDATES) return undefined;
   const found = entries.flatMap(({ host, evidence = {}, ...entry }): MergedHost[] => {
     if ('problem' in host) return [];
     const addresses = [...(evidence.addresses ?? []), { address: host.address }];
@@ -77,7 +81,9 @@ function mergeRepeated(found: readonly MergedHost[], isSurvey: boolean): MergedH
     const twin = isIP(address) !== 0 && validateAddress(address) === undefined ? byAddress.get(address) : undefined;
     const namesake = name === undefined ? undefined : byName.get(name);
     // In a list that someone wrote, two hosts with one address are a typo.
-    const isTwin = twin && (isSurvey || (twin.host.name === name && each.entry.text === undefined));
+    const isAlias = isSurvey && (each.entry.line !== undefined || name === undefined || twin?.host.name === undefined);
+    const isRepeated = twin?.host.name === name && twin?.host.ssh?.host === each.host.ssh?.host && !each.entry.text;
+    const isTwin = isAlias || isRepeated;
     const isOtherFamily = namesake && isIP(namesake.host.address) + isIP(address) === 4 + 6;
     const first = (isTwin && twin) || (isOtherFamily && namesake);
     if (first) {

@@ -4,9 +4,9 @@ import { t } from '../../base/language.ts';
 import { isObject } from '../../base/objects.ts';
 import { removeAccents } from '../../base/remove-accents.ts';
 import { isDnsName, isUnspecified, MEMBER_NAME } from '../../profile/names.ts';
-import { isEvidenceTitle, readEvidence } from './evidence.ts';
+import { isEvidenceTitle, isStateTitle, readEvidence } from './evidence.ts';
 import { findRole } from './groups.ts';
-import { FIELD_TITLES, isAddressTitle, type ListField, normalizeTitle } from './titles.ts';
+import { FIELD_TITLES, findField, isAddressTitle, type ListField, normalizeTitle } from './titles.ts';
 import type { Evidence, ListEntry, ListedAddress, ListedHost } from './types.ts';
 import { findAddresses, findLabeledAddresses, isAddressLike, isInterface, trimAddress } from './words.ts';
 
@@ -20,7 +20,12 @@ const readField = (record: HostRecord, field: ListField, isFine = (_value: strin
     .find((each) => each !== '' && !each.includes('{{') && isFine(each));
 
 export const readName = (record: HostRecord): string | undefined =>
-  readField(record, 'name', (value) => isIP(trimAddress(value)) === 0 && !isInterface(value));
+  readField(
+    record,
+    'name',
+    (value) =>
+      isIP(trimAddress(value)) === 0 && !isInterface(value) && !(value === record.machine && /^\d+$/.test(value)),
+  );
 
 /** `ssh: { address, user }` becomes `sshaddress`, `sshuser`. */
 export function flatten(item: Readonly<Record<string, unknown>>, prefix = '', depth = 0): HostRecord {
@@ -51,14 +56,22 @@ const NOTE_TITLES = ['description', 'descr', 'comment', 'notes', 'note', 'device
 
 export function toEntries(records: readonly ListedRecord[]): ListEntry[] {
   const [first, second] = records;
-  const shared = SHARED_TITLES.filter(
-    (title) => second !== undefined && records.every(({ record }) => record[title] === first?.record[title]),
+  // An address that all hosts have, such as a group's `bind_address`, belongs to none of them.
+  const places = Object.keys(first?.record ?? {}).filter(
+    (title) => findAddresses(first?.record[title] ?? '').length > 0,
   );
+  const shared = [
+    ...SHARED_TITLES,
+    ...(places.length > 1 ? places.filter((title) => findField(title) === 'address') : []),
+  ].filter((title) => second !== undefined && records.every(({ record }) => record[title] === first?.record[title]));
   const blanks = Object.fromEntries(shared.map((title) => [title, '']));
-  // In a free text, only the first word is taken for a role.
+  // In a free text, only a single word, or "etcd" at the start, is taken for a role.
   const listRoles = (record: HostRecord, title: string) =>
     splitValues((record[title] ?? '').replace(/control plane/i, 'control-plane'))
-      .slice(0, NOTE_TITLES.includes(title) ? 1 : undefined)
+      .filter(
+        (_, index, words) =>
+          !NOTE_TITLES.includes(title) || words.length === 1 || (index === 0 && /etcd/i.test(words[0] ?? '')),
+      )
       .filter((word) => /^[a-z_-]+$/i.test(word) && findRole(word) !== undefined);
   const roleTitles = [...ROLE_TITLES, ...(records.length > 3 ? NOTE_TITLES : [])].filter((title) =>
     records.some(({ record }) => listRoles(record, title).some((word) => findRole(word) !== 'server')),
@@ -96,15 +109,21 @@ function toEntry({ record, line, groups = [], ...known }: ListedRecord): ListEnt
 function describeIgnored(record: HostRecord, { ssh = {} }: ListedHost): string | undefined {
   if (ssh.jump === undefined && /proxy(?:command|jump)|(?:^|\s)-J/i.test(readSshArguments(record)))
     return t`The list’s SSH proxy setting was ignored; set it for these hosts in ~/.ssh/config.`;
-  const port = readPort(record.port);
-  return ssh.port === undefined && isServicePort(port)
-    ? t`Port ${port} in the list belongs to another service, so it is not used for SSH.`
+  return ssh.port === undefined && hasServicePort(record)
+    ? t`Port ${readPort(record.port)} in the list belongs to another service, so it is not used for SSH.`
     : undefined;
 }
 
 /** etcd, Kubernetes, web servers, databases, metrics, Consul and Proxmox. */
-const isServicePort = (port = 0): boolean =>
-  [2379, 2380, 2381, 4001, 6443, 80, 8080, 8443, 3306, 5432, 6379, 9090, 9100, 8301, 8500, 8006].includes(port);
+const SERVICE_PORTS = [2379, 2380, 2381, 4001, 6443, 80, 8080, 8443, 3306, 5432, 6379, 9090, 9100, 8301, 8500, 8006];
+
+/** A program that reports the state of its hosts prints its own port. Other SSH ports usually contain 22. */
+function hasServicePort(record: HostRecord): boolean {
+  const port = readPort(record.port) ?? 0;
+  return (
+    SERVICE_PORTS.includes(port) || (port > 0 && !`${port}`.includes('22') && Object.keys(record).some(isStateTitle))
+  );
+}
 
 const readSshArguments = (record: HostRecord): string =>
   `${record.ansiblesshcommonargs ?? ''} ${record.ansiblesshextraargs ?? ''} ${record.proxycommand ? `ProxyCommand ${record.proxycommand}` : ''}`;
@@ -151,7 +170,7 @@ function toListedHost(record: HostRecord): { host: ListedHost; addresses: Listed
   const ssh = {
     host: target === undefined || trimAddress(target) === address ? undefined : trimAddress(target),
     user: readField(record, 'user') ?? /^([^@\s]+)@/.exec(ownText)?.[1],
-    port: isServicePort(port) && port === readPort(record.port) ? undefined : port,
+    port: hasServicePort(record) && port === readPort(record.port) ? undefined : port,
     identityFile: readField(record, 'identityFile'),
     jump: readJump(record),
   };

@@ -83,17 +83,19 @@ export function formatRefusal({ candidates }: HostProposal): string[] {
 export const formatAddress = ({ address, label }: ListedAddress): string =>
   label === undefined ? address : `${address} (${label})`;
 
-/** `[x] pi1  10.0.11.1  in group etcd`, in columns. */
-export function formatCandidates(candidates: readonly Candidate[]): string[] {
+/** `[x] pi1  10.0.11.1  in group etcd`, in columns, with further addresses on a second line. */
+export function formatCandidates(candidates: readonly Candidate[], isNumbered = false): string[] {
   const pad = (texts: string[]) => {
     const widest = Math.min(24, Math.max(...texts.map(({ length }) => length)));
     return texts.map((text) => (widest === 0 ? '' : `${text.padEnd(widest)}  `));
   };
   const names = pad(candidates.map(({ host }) => host.name ?? ''));
   const addresses = pad(candidates.map(getShownAddress));
-  return candidates.map(({ isSelected, reason, host, addresses: all }, index) => {
+  return candidates.flatMap(({ isSelected, reason, host, addresses: all }, index) => {
+    const number = isNumbered ? `${index + 1}. `.padStart(`${candidates.length}. `.length) : '';
+    const start = `${number}${isSelected ? '[x]' : '[ ]'} ${names[index]}`;
     const others = all.filter(({ address }) => address !== host.address).map(formatAddress);
-    const more = others.length === 0 ? '' : `; ${t`also has ${others.join(', ')}`}`;
-    return `${isSelected ? '[x]' : '[ ]'} ${names[index]}${addresses[index]}${reason}${more}`;
+    const more = others.length === 0 ? [] : [' '.repeat(start.length) + t`also has ${others.join(', ')}`];
+    return [`${start}${addresses[index]}${reason}`, ...more];
   });
 }

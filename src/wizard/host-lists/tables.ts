@@ -70,7 +70,7 @@ function splitRows(text: string, delimiter: string): Row[] {
 }
 
 /** What exports write into an empty cell. */
-const EMPTY = /^(<none>|<unknown>|none|n\/a|[-—*]+)$/i;
+const EMPTY = /^(<none>|<unknown>|none|\[?n\/a\]?|[-—*]+)$/i;
 
 function readTitled(rows: readonly Row[]): ListResult | undefined {
   const at = rows.slice(0, MAX_LINES_ABOVE).findIndex(({ cells }) => isTitleRow(cells));

@@ -18,7 +18,7 @@ const TITLES = {
     ],
     ...['server name', 'client hostname', 'node', 'server', 'member', 'machine', 'Rechner', 'host', 'fqdn'],
     ...['nom', 'nom d’hôte', 'hôte', 'serveur', 'nœud', 'имя', 'имя хоста', 'имя узла', 'хост', 'узел', 'сервер'],
-    ...['名称', '名字', '主机名', '主机名称', '主机', '节点', '节点名称', '服务器'],
+    ...['名称', '名字', '主机名', '主机名称', '主机', '节点', '节点名称', '服务器', 'unit'],
   ],
   address: [
     ...['etcd address', 'etcd ip', 'advertise address', 'bind address', 'listen address'],

@@ -4,7 +4,7 @@ import { isObject } from '../../base/objects.ts';
 import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
 import { validateAddress } from '../hosts.ts';
 import { getNetwork } from './addresses.ts';
-import { NETWORK_SETTINGS } from './evidence.ts';
+import { isObservedTitle, NETWORK_SETTINGS } from './evidence.ts';
 import { findRole } from './groups.ts';
 import { flatten, type HostRecord, readName, toEntries } from './records.ts';
 import { findField, isAddressTitle, isPlaceTitle, normalizeTitle, splitTitle } from './titles.ts';
@@ -50,7 +50,9 @@ export function readTree(value: unknown): HostList | undefined {
       .map(({ key }) => key);
     return { record: { ...record, ...(name && { name }) }, groups: [...(group ? [group] : []), ...groups.reverse()] };
   });
-  return { entries: toEntries(records), scope: 'survey' };
+  const isOneList = new Set(found.map(({ path }) => toKey(path, path.length - 2))).size === 1;
+  const isObserved = found.some(({ record }) => Object.keys(record).some(isObservedTitle));
+  return { entries: toEntries(records), scope: isOneList && !isObserved ? 'inventory' : 'survey' };
 }
 
 const isRole = (key: string): boolean => !/\d$/.test(key) && findRole(key) !== undefined;
