@@ -1,5 +1,5 @@
 /** Draws lines in the terminal, or as text for screen readers. */
-import type { ReactNode } from 'react';
+import { memo, type ReactNode } from 'react';
 import { cleanLine } from '../src/base/clean.ts';
 import { toAscii } from '../src/terminal/ascii.ts';
 import { Box, Text, useIsScreenReaderEnabled, useTerminal, useWindowSize } from '../src/terminal/ink.ts';
@@ -14,18 +14,32 @@ export function Lines({ lines }: { lines: readonly Line[] }): ReactNode {
     <Box flexDirection="column" width={columns}>
       {lines.map((each, row) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: a line is its row
-        <Text key={row} wrap="truncate-end">
-          {each.spans.length === 0
-            ? ' '
-            : highlightSelected(each, columns).spans.map((part, place) => (
-                // biome-ignore lint/suspicious/noArrayIndexKey: a span is its place
-                <StyledSpan key={`${place}:${part.role}`} span={part} unicode={hasUnicode} />
-              ))}
-        </Text>
+        <Row key={row} spans={highlightSelected(each, columns).spans} unicode={hasUnicode} />
       ))}
     </Box>
   );
 }
+
+const isSameSpan = (one: Span, other: Span | undefined): boolean =>
+  one.text === other?.text && one.role === other.role && one.bold === other.bold && one.isInverse === other.isInverse;
+
+/** Lines are rebuilt for every frame, so a row is compared by its content. */
+const Row = memo(
+  ({ spans, unicode }: { spans: readonly Span[]; unicode: boolean }) => (
+    <Text wrap="truncate-end">
+      {spans.length === 0
+        ? ' '
+        : spans.map((part, place) => (
+            // biome-ignore lint/suspicious/noArrayIndexKey: a span is its place
+            <StyledSpan key={`${place}:${part.role}`} span={part} unicode={unicode} />
+          ))}
+    </Text>
+  ),
+  (before, after) =>
+    before.unicode === after.unicode &&
+    before.spans.length === after.spans.length &&
+    before.spans.every((each, place) => isSameSpan(each, after.spans[place])),
+);
 
 /** For screen readers: complete text without decoration. */
 function ScreenReaderLines({ lines }: { lines: readonly Line[] }): ReactNode {

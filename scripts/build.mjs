@@ -121,6 +121,35 @@ const quickStyles = {
   },
 };
 
+/** Ink lays out every cell of every frame. Frames here have one text per row, and most rows are those of the last frame. */
+const quickRows = {
+  name: 'quick-rows',
+  setup(builder) {
+    builder.onLoad({ filter: /ink[\\/]build[\\/]output\.js$/ }, ({ path }) =>
+      withLines(
+        path,
+        /^ {4}get\(\) \{$/m,
+        `static lastRows = new Map();
+        get() {
+          const { operations, width, height } = this;
+          const isRow = ({ type, x, y, text }, row) => type === 'write' && x === 0 && y === row && !text.includes('\\n');
+          if (operations.length !== height || !operations.every(isRow)) return this.layOut();
+          const texts = operations.map(({ text, transformers }) => transformers.reduce((line, each) => each(line, 0), text));
+          const rows = texts.map((text) => {
+            if (Output.lastRows.has(text)) return Output.lastRows.get(text);
+            const row = new Output({ width, height: 1 });
+            row.write(0, 0, text, { transformers: [] });
+            return row.layOut().output;
+          });
+          Output.lastRows = new Map(texts.map((text, row) => [text, rows[row]]));
+          return { output: rows.join('\\n'), height };
+        }
+        layOut() {`,
+      ),
+    );
+  },
+};
+
 /** A run needs one language at most. */
 const cataloguesApart = {
   name: 'catalogues-apart',
@@ -135,6 +164,7 @@ export const plugins = [
   inkWithoutTools,
   quickWidths,
   quickStyles,
+  quickRows,
   cataloguesApart,
   scriptsForEsbuild,
 ];

@@ -1,9 +1,9 @@
 /**
- * Writes frames in place and only sends changed lines. Ink 6.8's own writers do not fit: the incremental one moves up
+ * Writes frames in place and only sends what changed. Ink 6.8's own writers do not fit: the incremental one moves up
  * one line too few, and the other rewrites every frame and clears the scrollback when the frame is as tall as the
  * window.
  */
-import { displayWidth } from './width.ts';
+import { measureLine, replaceLine } from './line-diff.ts';
 
 export interface Sink {
   write(text: string): unknown;
@@ -28,7 +28,6 @@ const BACK = `${CSI}?1049l`;
 /** Saves the cursor position: after the window shrinks there may be no row below it. */
 const SAVE = '\x1b7';
 const RESTORE = '\x1b8';
-const STYLE = /\x1b\[[0-9;]*m/g;
 
 export class Screen {
   readonly #sink: Sink;
@@ -85,7 +84,7 @@ export class Screen {
     const columns = this.#sink.columns ?? 80;
     const above = this.#lines
       .slice(0, this.#row)
-      .reduce((rows, line) => rows + Math.max(1, Math.ceil(width(line) / columns)), 0);
+      .reduce((rows, line) => rows + Math.max(1, Math.ceil(measureLine(line) / columns)), 0);
     // A part of a frame that no longer fits is already in the scrollback. tmux restores it in a larger window unless
     // the window is cleared.
     const erase = this.#deepest < (this.#sink.rows ?? 24) ? this.#eraseDown() : `${CSI}J`;
@@ -139,27 +138,3 @@ export class Screen {
     this.#sink.write(this.#synchronised ? `${CSI}?2026h${text}${CSI}?2026l` : text);
   }
 }
-
-const width = (line: string): number => displayWidth(line.replace(STYLE, ''));
-
-/** Expects the cursor at the beginning of the line. */
-function replaceLine(before: string | undefined, line: string): string {
-  if (before === undefined) return line;
-  const [same, rest] = skipCommonPrefix(before, line);
-  // Erasing after a full line would delete its last character. A line that became shorter cannot be full.
-  const erase = width(line) < width(before) ? `${CSI}K` : '';
-  return `${same > 0 ? `${CSI}${same}C` : ''}${rest}${erase}`;
-}
-
-/**
- * Skips equal cells at the beginning of both lines. Stops at the first style or character that is not ASCII.
- * @returns the number of cells to skip and the text to write after them
- */
-function skipCommonPrefix(before: string, line: string): [number, string] {
-  let same = 0;
-  while (same < line.length && line[same] === before[same] && isPlain(line.charCodeAt(same))) same++;
-  // The escape sequence for a shorter skip is longer than the skipped text.
-  return same < 5 ? [0, line] : [same, line.slice(same)];
-}
-
-const isPlain = (code: number): boolean => code >= 0x20 && code < 0x7f;

@@ -163,9 +163,12 @@ test('Screen removes a frame whose lines the terminal has wrapped after narrowin
 test.each([
   ['five equal cells are skipped', 'a b~c1', 'a b~c2', '\x1b[5C2'],
   ['four are written again', 'abcd1', 'abcd2', 'abcd2'],
-  ['a wide character ends the skip', 'abcde東1', 'abcde東2', '\x1b[5C東2'],
-  ['a style ends the skip', 'abcde\x1b[1m1', 'abcde\x1b[1m2', '\x1b[5C\x1b[1m2'],
-])('Screen rewrites a line from where it differs: %s', (_name, before, line, expected) => {
+  ['a line with a wide character is written whole', 'abcde東1', 'abcde東2', 'abcde東2'],
+  ['a style is kept', '│ \x1b[1mabc1\x1b[22m │', '│ \x1b[1mabc2\x1b[22m │', '\x1b[5C\x1b[0;1m2\x1b[0m'],
+  ['a new style is a change', 'abcde1', 'abcde\x1b[7m\x1b[36m1\x1b[39m\x1b[27m', '\x1b[5C\x1b[0;7;36m1\x1b[0m'],
+  ['equal cells between changes are skipped', '1 ▁▁▁▁ 1 end', '2 ▁▁▁▁ 2 end', '2\x1b[6C2'],
+  ['the rest of a longer line is erased', '1 abcdef rest', '2 abcdef', '2\x1b[7C\x1b[K'],
+])('Screen rewrites a line only where it differs: %s', (_name, before, line, expected) => {
   let out = '';
   const screen = new Screen({ write: (text: string) => (out = text) }, { synchronised: false });
   screen.draw(before);
