@@ -131,7 +131,7 @@ function evaluateMember(
     clusterId,
     leaderId,
     leaderSample,
-    options: { now, known, extraCertificates = [], renewsOnHosts, features = [], quotaBytes },
+    options: { now, known, extraCertificates = [], renewsOnHosts, features = [], quotaBytes, plainPeers },
   }: View,
 ): MemberHealth {
   const { name, url } = sample.endpoint;
@@ -162,6 +162,7 @@ function evaluateMember(
     renewalFailure: shown && findRenewalFailure([shown], now),
     ...Object.fromEntries(failures.map(({ field, why }) => [field, why])),
     quotaBytes: sample.dbQuotaBytes ?? quotaBytes,
+    ...(up && plainPeers?.has(name) && { plainPeer: plainPeers.get(name) }),
   };
   return {
     ...member,
@@ -246,7 +247,8 @@ function getState(members: readonly MemberHealth[], votes: Votes): ClusterHealth
   const well = members.every((member) => member.up && member.sample.healthy && member.sample.complaint === undefined);
   const expired = members.some((member) => (member.daysLeft ?? 0) < 0);
   const leaders = new Set(up.flatMap(({ sample }) => sample.leaderId ?? []));
-  return well && !expired && leaders.size <= 1 ? 'healthy' : 'degraded';
+  const isCutOff = members.some(({ plainPeer }) => plainPeer === 'mismatched');
+  return well && !expired && !isCutOff && leaders.size <= 1 ? 'healthy' : 'degraded';
 }
 
 function formatQuorum(state: ClusterHealth['state'], { up, total, needed, unseen }: Votes): string {

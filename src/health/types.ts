@@ -5,6 +5,7 @@ import type { StatusFields } from '../etcd-client/endpoint.ts';
 import type { FailureKind, FailureStage, TlsState } from '../etcd-client/failure.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import type { Unfinished } from '../plan/unfinished.ts';
+import type { Profile } from '../profile/schema.ts';
 import type { SizeRecord } from './database-size.ts';
 
 /** As for etcdctl. */
@@ -58,6 +59,8 @@ export interface MemberHealth extends Endpoint {
   isShortLived?: true;
   /** Why automatic certificate renewal failed on its host. */
   renewalFailure?: string;
+  /** Its peer port has no TLS. */
+  plainPeer?: PlainPeer;
   /** The database size at which it refuses writes; absent if unknown. */
   quotaBytes?: number;
   /** Warnings, worst first. */
@@ -115,6 +118,10 @@ export interface HealthSource {
   title: string;
   /** With a profile: the certificates installed on the hosts, besides those that the members present. */
   recorded?: readonly RecordedCertificate[];
+  /** Absent if the cluster is not a saved one. */
+  profile?: Profile;
+  /** Whether this computer renews the certificates on a timer. */
+  hasRenewalTimer?(): Promise<boolean>;
   /** Samples every endpoint over kept connections. Never rejects: failures are part of the result. */
   sample(): Promise<ClusterHealth>;
   close(): void;
@@ -151,6 +158,9 @@ export interface Success {
 /** Called with each sample. */
 export type FeatureCheck = () => Promise<FeatureHealth>;
 
+/** `listed`: the member list has http too, so peers connect unencrypted. `mismatched`: peers expect TLS and cannot connect. */
+export type PlainPeer = 'listed' | 'mismatched';
+
 export interface HealthContext {
   unfinished?: readonly Unfinished[];
   /** Further warnings about the cluster. */
@@ -166,6 +176,8 @@ export interface HealthContext {
    * seen on the client port); others, such as the CA, get a warning of their own.
    */
   extraCertificates?: readonly { name: string; certificate: CertificateInfo }[];
+  /** By name: members whose peer port has no TLS. */
+  plainPeers?: ReadonlyMap<string, PlainPeer>;
   /** Hosts renew their certificates by themselves, all together. */
   renewsOnHosts?: boolean;
   features?: readonly FeatureHealth[];

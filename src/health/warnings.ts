@@ -38,6 +38,11 @@ export function listMemberWarnings(
     warnings.push(t`certificate renewal is failing on its host. ${renewalFailure} Run the doctor to find out why.`);
   warnings.push(...jobWarnings);
   if (sample.failedAt !== undefined || foreign) return warnings;
+  if (member.plainPeer === 'mismatched')
+    warnings.push(t`its peer port does not use TLS: other members cannot connect to it, but anyone else can`);
+  // Plain HTTP on the client port has its own warning.
+  if (member.plainPeer === 'listed' && sample.tls !== 'plain')
+    warnings.push(t`its peer port does not use TLS: traffic between members is unencrypted`);
   if (sample.alarms.length > 0) warnings.push(t`alarm ${sample.alarms.join(', ')}`);
   if (leaderId !== undefined && ![undefined, '0', leaderId].includes(sample.leaderId))
     warnings.push(t`sees a different leader: an election is in progress, or it is partitioned`);

@@ -3,18 +3,21 @@
 import { t } from '../base/language.ts';
 import { pause } from '../base/parallel.ts';
 import type { EtcdMember } from '../etcd/members.ts';
+import { isHttp } from '../etcd/peer-tls.ts';
 import type { Dial, Timeouts } from '../etcd-client/connect.ts';
 import { ignoreEndpointError } from '../etcd-client/failure.ts';
 import type { TlsCredentials } from '../pki/types.ts';
 import type { SizeRecord } from './database-size.ts';
 import { evaluateHealth } from './evaluate.ts';
 import { Link } from './link.ts';
+import { watchPeerPorts } from './peer-ports.ts';
 import type {
   ClusterHealth,
   Endpoint,
   FeatureCheck,
   HealthContext,
   HealthSource,
+  PlainPeer,
   RecordedCertificate,
   Sample,
 } from './types.ts';
@@ -28,6 +31,8 @@ export interface HealthSourceOptions
   plain?: boolean;
   /** By endpoint name: dials through the host's SSH connection, for endpoints without a direct route. */
   dialers?: ReadonlyMap<string, Dial>;
+  /** The same for peer ports. */
+  peerDialers?: ReadonlyMap<string, Dial>;
   timeouts?: Partial<Timeouts>;
 
   /** What was put on the members' hosts: peer and client certificates are not seen on the client port. */
@@ -57,6 +62,9 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
         timeouts: options.timeouts,
       }),
   );
+  const { expected } = options;
+  // Only a profile says that peers should use TLS.
+  const checkPeerPorts = expected && watchPeerPorts({ ...options, expected });
   let members: EtcdMember[] | undefined;
   let usesAuth = true;
   let sampleCount = 0;
@@ -90,6 +98,7 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
         extraCertificates: options.recorded?.map(({ member, certificate }) => ({ name: member, certificate })),
         renewsOnHosts: options.renewsOnHosts,
         features,
+        plainPeers: checkPeerPorts && listPlainPeers(await checkPeerPorts(samples), members),
         isThrowaway: options.isThrowaway,
         upgradeTo: options.upgradeTo,
         quotaBytes: options.quotaBytes,
@@ -113,6 +122,14 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
       options.onClose?.();
     },
   };
+}
+
+function listPlainPeers(probed: readonly string[], members: readonly EtcdMember[] = []): Map<string, PlainPeer> {
+  const listed = members.filter(({ peerUrls }) => peerUrls.some(isHttp));
+  return new Map([
+    ...probed.map((name) => [name, 'mismatched'] as const),
+    ...listed.map(({ name }) => [name, 'listed'] as const),
+  ]);
 }
 
 async function sampleAll(links: readonly Link[]): Promise<Sample[]> {

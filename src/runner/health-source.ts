@@ -58,6 +58,7 @@ export async function openProfileHealth(
     recorded,
     renewsOnHosts: profile.ca.vault?.renewOnHosts,
     dialers: new Map(listMembers(profile).map((member) => [member.name, tunnels.dialer(member)])),
+    peerDialers: new Map(listMembers(profile).map((member) => [member.name, tunnels.dialer(member, member.peerPort)])),
     featureChecks: await io.features?.createHealthChecks({ profile, state, connections: tunnels, throttle }),
     upgradeTo: (version) => formatUpgradeCommand(profile, profileArg, version),
     quotaBytes: getQuota(profile.etcd.extraArgs),
@@ -69,6 +70,7 @@ export async function openProfileHealth(
   });
   return {
     ...source,
+    profile,
     async sample() {
       const health = await source.sample();
       if (health.state === 'healthy') await state.lastHealthy.touch(Date.now());
@@ -119,9 +121,9 @@ export class SshTunnels {
     this.#profile = profile;
   }
 
-  /** Dials the member's client port from its host. */
-  dialer({ name, address, clientPort }: Member): Dial {
-    return async () => (await this.open(name)).dial(address, clientPort);
+  /** Dials a port of the member from its host. */
+  dialer({ name, address, clientPort }: Member, port = clientPort): Dial {
+    return async () => (await this.open(name)).dial(address, port);
   }
 
   /** One connection for each host, until `close`. @param name of the member */

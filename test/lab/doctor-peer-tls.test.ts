@@ -62,6 +62,8 @@ describe('cluster whose peer URLs use http', () => {
     expect(replay.stderr).toContain(`etcd-wizard doctor ${profile} --fix`);
     expect(replay.stderr).not.toContain('member replace');
     expect((await listMembers()).map(({ peerUrl }) => peerUrl)).toEqual(urls('http'));
+    const health = await lab.run(['health', profile, '--once']);
+    expect(health.stdout).toContain('pi1: its peer port does not use TLS: traffic between members is unencrypted');
     const diagnosis = await lab.run(['doctor', profile, '--json']);
     const { findings } = JSON.parse(diagnosis.stdout) as {
       findings: { id: string; certainty: string; hosts: string[] }[];
@@ -105,5 +107,16 @@ describe('cluster whose peer URLs use http', () => {
     expect(await lab.run(['plan', profile])).toMatchObject({ code: 0 });
     await Promise.all(lab.hosts.map((host) => host.sh('systemctl restart etcd')));
     expect(await ctl('get kept --print-value-only')).toBe('from-before\n');
+  });
+
+  it('is degraded if one member listens without TLS again, and health leaves no trace on the other peer ports', async () => {
+    await lab.host(0).sh(`sed -i '/LISTEN_PEER_URLS/s/https:/http:/' /etc/etcd/etcd.conf; systemctl restart etcd`);
+    const countRejections = () =>
+      lab.host(1).sh(`journalctl -u etcd | grep 'rejected connection' | grep -c '"10.77.0.1:' || true`);
+    const before = await countRejections();
+    const health = await lab.run(['health', profile, '--once']);
+    expect(health, health.stdout).toMatchObject({ code: 3 });
+    expect(health.stdout.match(/\w+(?=: its peer port does not use TLS)/g)).toEqual(['pi1']);
+    expect(await countRejections()).toBe(before);
   });
 });
