@@ -95,4 +95,4 @@ export function useInlineError(thrown: unknown, cells: number): Rows {
 }
 
 const renderKey = ({ keys, hint, help }: Omit<Binding, 'run'>): Line =>
-  line(bold(formatKey({ keys, run: () => {} }), 'accent'), '  ', help ?? hint);
+  line(bold(formatKey({ keys }), 'accent'), '  ', help ?? hint);

@@ -131,7 +131,7 @@ export function paragraph(
   );
 }
 
-const MARKS = { ok: '✓', note: '·', warn: '▲', bad: '✗' };
+export const MARKS = { ok: '✓', note: '·', warn: '▲', bad: '✗' };
 
 /** A paragraph with the symbol of its severity before it. */
 export const notice = (severity: keyof typeof MARKS, text: string, cells: number, indent = 1): Line[] =>

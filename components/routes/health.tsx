@@ -64,6 +64,7 @@ function showPane(app: Router, pane: Pane): void {
   const screen = (
     <HealthPane
       source={source}
+      history={profile === undefined ? undefined : app.memory.getHistory(profile)}
       actions={app.services.clusterActions}
       message={pane.message}
       member={pane.member}

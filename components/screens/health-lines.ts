@@ -27,12 +27,9 @@ import {
 } from '../lines.ts';
 import { renderSparkline } from '../widgets/meters.ts';
 import { type Cell, type Column, renderTable } from '../widgets/table.ts';
+import type { HealthHistory } from './health-history.ts';
 import { renderState } from './home-lines.ts';
 
-/** Latencies in milliseconds by member name; undefined for a failed sample. */
-export type History = ReadonlyMap<string, readonly (number | undefined)[]>;
-/** Samples to keep: as many as the widest graph shows. */
-export const HISTORY = 200;
 const BARS = 8;
 /** Latency of a full bar: etcd's default heartbeat interval is 100 ms. */
 const FULL_MS = 100;
@@ -40,7 +37,7 @@ const FULL_MS = 100;
 export interface HealthView {
   title: string;
   health: ClusterHealth | undefined;
-  history: History;
+  history: HealthHistory;
   paused: boolean;
   chosen: number;
   /** Opens the page that upgrades etcd. */
@@ -52,10 +49,10 @@ export interface HealthView {
 
 /** Always one line. The term, the time and the leader are dropped in this order; the table also shows the leader. */
 export function renderHealthTitle({ title, health, cells, paused, time }: HealthView): Line {
-  const name = cut(line(bold(title)), Math.floor(cells / 3));
-  if (health === undefined) return cut(line(name, '  ', dim(t`checking every endpoint…`)), cells - 2);
+  if (health === undefined) return cut(line(bold(title), '  ', dim(t`checking every endpoint…`)), cells - 2);
   const quorum = { ...span(health.quorum), short: health.quorum.replace(/\s?[,;:，；：].*/, '') };
-  const left = line(name, '  ', { ...renderState(health), bold: true }, '   ', quorum);
+  const status = line('  ', { ...renderState(health), bold: true }, '   ', quorum);
+  const left = line(cut(line(bold(title)), Math.max(Math.floor(cells / 3), cells - 1 - width(status))), status);
   const leader = line(health.leader === undefined ? warn(t`no leader`) : t`leader ${health.leader}`);
   const term = line(health.term !== undefined && t`   term ${health.term}`);
   const when = line(paused ? warn(t`paused`) : dim(time));
@@ -89,6 +86,16 @@ const getColumns = (cells: number): Column[] => [
 const getSparklineCells = (cells: number): number => (cells < NARROW ? BARS / 2 : BARS);
 
 export function renderHealthBody(view: HealthView): Rows {
+  const { health, cells } = view;
+  const worked = (health?.lastWorkedLines ?? []).join(' ');
+  return [
+    renderMembers(view),
+    worked !== '' && [BLANK, paragraph(worked, cells - 2, { indent: cells < NARROW ? 1 : 3, role: 'dim' })],
+  ];
+}
+
+/** The table and the warnings below it. */
+export function renderMembers(view: HealthView): Rows {
   const { health, cells, chosen } = view;
   if (health === undefined) return undefined;
   const members =
@@ -102,12 +109,10 @@ export function renderHealthBody(view: HealthView): Rows {
           lead: (row) => line(cells < NARROW ? '' : ' ', renderPointer(row === chosen)),
         });
   const { release } = health;
-  const worked = (health.lastWorkedLines ?? []).join(' ');
   return [
     members,
     renderWarnings(health, cells),
     release && notice('warn', formatReleaseWarning(release, view.upgradeKey), cells - 1, cells < NARROW ? 1 : 3),
-    worked !== '' && [BLANK, paragraph(worked, cells - 2, { indent: cells < NARROW ? 1 : 3, role: 'dim' })],
   ];
 }
 
@@ -141,7 +146,7 @@ function renderLatency({ sample, up }: MemberHealth): Span {
 }
 
 const renderMemberSparkline = (member: MemberHealth, { history, cells }: HealthView): Span =>
-  dim(renderSparkline(history.get(member.name) ?? [], getSparklineCells(cells), FULL_MS));
+  dim(renderSparkline(history.latencies.get(member.name) ?? [], getSparklineCells(cells), FULL_MS));
 
 function renderLag({ lag }: MemberHealth): Span | undefined {
   return lag === undefined || lag <= 0 ? undefined : warn(` -${lag}`);

@@ -3,14 +3,17 @@
 import { type ReactNode, useCallback, useEffect, useRef, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import type { ClusterHealth, HealthSource } from '../../src/health/types.ts';
-import { useWindowSize } from '../../src/terminal/ink.ts';
+import { useIsScreenReaderEnabled, useWindowSize } from '../../src/terminal/ink.ts';
 import { type ClusterAction, MAIN_ACTIONS, UPGRADE_KEY } from '../actions.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, useBindings } from '../keys.tsx';
 import { BLANK, paragraph, type Rows } from '../lines.ts';
 import { useLatest } from '../use-latest.ts';
+import { useLoaded } from '../use-loaded.ts';
 import { useSelect } from '../widgets/select.ts';
-import { type HealthView, HISTORY, renderHealthBody, renderHealthTitle, renderMemberTitle } from './health-lines.ts';
+import { fitsDashboard, renderDashboard } from './health-dashboard.ts';
+import { HealthHistory } from './health-history.ts';
+import { type HealthView, renderHealthBody, renderHealthTitle, renderMemberTitle } from './health-lines.ts';
 import { renderMember } from './member-lines.ts';
 
 /** Polling intervals for + and −, in milliseconds. */
@@ -21,6 +24,8 @@ const NARROW = 72;
 
 export interface HealthPaneProps {
   source: HealthSource;
+  /** Continued by the pane; default: an empty one. */
+  history?: HealthHistory | undefined;
   message?: string | undefined;
   /** Index of the member whose details are open at first. */
   member?: number | undefined;
@@ -45,11 +50,15 @@ export interface HealthPaneProps {
 
 export function HealthPane(props: HealthPaneProps): ReactNode {
   const { source, interval, onQuit, isLast = true, onHome, onDiagnose, onAction, isFaultRevealed, onReveal } = props;
-  const { columns } = useWindowSize();
+  const { columns, rows } = useWindowSize();
+  // Screen readers would read the panels across, line by line.
+  const isLarge = !useIsScreenReaderEnabled() && fitsDashboard(columns, rows);
+  const hasRenewalTimer = useLoaded(async () => source.hasRenewalTimer?.()).value;
   const [open, setOpen] = useState(props.member !== undefined);
   const [isFinal, leave] = useFinalFrame();
-  const polling = useHealth(source, interval);
-  const { health, history, paused } = polling;
+  const [history] = useState(() => props.history ?? new HealthHistory());
+  const polling = useHealth(source, interval, history);
+  const { health, paused } = polling;
   const members = health?.members ?? [];
   const [chosen, choose] = useSelect({
     count: members.length,
@@ -110,6 +119,8 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     time: at === undefined ? '' : formatTimeOfDay(at),
     cells: columns,
   };
+  const actions = (onAction && props.actions) ?? [];
+  const dashboard = { ...view, source, actions, hasRenewalTimer, now: Date.now() };
   if (isOpen)
     return (
       <Frame
@@ -118,7 +129,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
         head={renderMemberTitle(view, member)}
         body={renderMember({
           member,
-          latencies: history.get(member.name) ?? [],
+          latencies: history.latencies.get(member.name) ?? [],
           recorded: source.recorded ?? [],
           cells: columns,
         })}
@@ -131,7 +142,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
       key="overview"
       title={renderHealthTitle(view)}
       head={!isFinal && renderPracticeFault(source.tried?.fault, isFaultRevealed === true, columns)}
-      body={renderHealthBody(view)}
+      body={isLarge && !isFinal ? (height) => renderDashboard(dashboard, height) : renderHealthBody(view)}
       message={isFinal ? undefined : props.message}
       isFinal={isFinal}
       about={t`Each row is an etcd member as of the last update. Latency is the time one status request takes; raft is the index of the member’s last log entry; certificates shows the earliest expiry.`}
@@ -195,11 +206,10 @@ function useFinalFrame(): [isFinal: boolean, leave: (next: () => void) => void] 
 }
 
 /** Polls at once and then at the interval. Waits for each sample, so that slow endpoints only reduce the rate. */
-function useHealth(source: HealthSource, interval: number) {
+function useHealth(source: HealthSource, interval: number, history: HealthHistory) {
   const [every, setEvery] = useState(interval);
   const [paused, setPaused] = useState(false);
   const [health, setHealth] = useState<ClusterHealth>();
-  const history = useRef(new Map<string, (number | undefined)[]>());
   const busy = useRef(false);
   const latestSource = useLatest(source);
   const refresh = useCallback(() => {
@@ -208,13 +218,10 @@ function useHealth(source: HealthSource, interval: number) {
     void source.sample().then((seen) => {
       busy.current = false;
       if (latestSource.current !== source) return;
-      for (const member of seen.members) {
-        const before = history.current.get(member.name) ?? [];
-        history.current.set(member.name, [...before, member.sample.latencyMs].slice(-HISTORY));
-      }
+      history.add(seen, Date.now());
       setHealth(seen);
     });
-  }, [source, latestSource]);
+  }, [source, latestSource, history]);
   useEffect(refresh, [refresh]);
   // Not a ticker: each of its ticks would draw the old state once more.
   useEffect(() => {
@@ -222,7 +229,7 @@ function useHealth(source: HealthSource, interval: number) {
     const timer = setInterval(refresh, every);
     return () => clearInterval(timer);
   }, [refresh, every, paused]);
-  return { health, history: history.current, refresh, every, setEvery, paused, setPaused };
+  return { health, refresh, every, setEvery, paused, setPaused };
 }
 
 /** Hides the practice fault until the user asks for it. */

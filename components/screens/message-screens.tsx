@@ -26,7 +26,7 @@ export function ErrorScreen({ error: thrown, onBack }: { error: unknown; onBack(
   const { rows, bindings } = useFailure(error, columns);
   const [isOutputShown, showOutput] = useState(false);
   useBindings([
-    isOutputShown && { keys: ['escape'], run: () => showOutput(false) },
+    isOutputShown && { keys: ['escape'], help: t`close the log`, run: () => showOutput(false) },
     bindings,
     error.evidence.length > 0 && {
       keys: ['l'],

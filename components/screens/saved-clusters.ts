@@ -4,6 +4,7 @@ import { asWizardError } from '../../src/base/errors.ts';
 import { useTicker } from '../../src/terminal/ink.ts';
 import type { AppServices, SavedProfile } from '../services.ts';
 import { useLoaded } from '../use-loaded.ts';
+import { HealthHistory } from './health-history.ts';
 import type { SavedCluster } from './home-lines.ts';
 
 const POLL_INTERVAL_MS = 10_000;
@@ -18,6 +19,7 @@ export class HomeMemory {
   chosen: string | undefined;
   /** Selected entry on each cluster's page. */
   readonly entry = new Map<string, number>();
+  readonly #histories = new Map<string, HealthHistory>();
 
   constructor(chosen?: string) {
     this.chosen = chosen;
@@ -29,9 +31,16 @@ export class HomeMemory {
     this.unopened.add(name);
   }
 
+  /** The dashboard's graph and events continue when the user returns to it. */
+  getHistory(name: string): HealthHistory {
+    const history = this.#histories.get(name) ?? new HealthHistory();
+    this.#histories.set(name, history);
+    return history;
+  }
+
   forget(name: string): void {
     this.profiles = this.profiles?.filter((each) => each.name !== name);
-    for (const known of [this.statuses, this.unopened, this.entry]) known.delete(name);
+    for (const known of [this.statuses, this.unopened, this.entry, this.#histories]) known.delete(name);
   }
 }
 

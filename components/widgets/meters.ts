@@ -23,7 +23,7 @@ function roundUp(value: number): number {
 }
 
 /** Cells for the scale beside the graph. */
-const SCALE = 10;
+export const SCALE = 10;
 
 /**
  * The latest value is on the right; a failed sample is marked at the bottom.
@@ -36,6 +36,7 @@ export function renderGraph(
   const latest = values.slice(-Math.max(1, cells - SCALE));
   const top = roundUp(Math.max(...latest.map((value) => value ?? 0)));
   const steps = BARS.length;
+  const gap = ' '.repeat(Math.max(0, cells - SCALE - latest.length) + 2);
   const cellOf = (value: number, above: number): string => {
     const height = Math.max(1, Math.round((value / top) * rows * steps));
     const filled = Math.min(steps, height - above * steps);
@@ -45,7 +46,7 @@ export function renderGraph(
     const above = rows - 1 - row;
     const label = row === 0 ? `${top} ms` : above === 0 ? '0 ms' : '';
     const drawn = latest.map((value) => (value === undefined ? undefined : cellOf(value, above)));
-    return line(fitWidth(dim(label), SCALE - 2, 'start'), '  ', ...joinRuns(drawn, above === 0 ? '✗' : ' '));
+    return line(fitWidth(dim(label), SCALE - 2, 'start'), gap, ...joinRuns(drawn, above === 0 ? '✗' : ' '));
   });
 }
 

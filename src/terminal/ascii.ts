@@ -13,7 +13,7 @@ const REPLACEMENTS: readonly (readonly [ascii: string, symbols: string])[] = [
   ['x', '×✗'],
   ['.', '·'],
   ['|', '│'],
-  ['+', '┌┐└┘┴┬✓✔'],
+  ['+', '┌┐└┘╭╮╰╯┴┬✓✔'],
   ['!', '▲'],
   ['*', '●•'],
   ['o', '○'],

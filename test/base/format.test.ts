@@ -5,6 +5,7 @@ import {
   formatDaysLeft,
   formatDuration,
   formatList,
+  formatRelativeTime,
   formatSome,
 } from '../../src/base/format.ts';
 
@@ -42,4 +43,14 @@ it.each<[shown: string, text: string]>([
   [formatSome(['a', 'b', 'c'], 1), 'a and 2 more'],
 ])('writes "%s" as "%s"', (shown, text) => {
   expect(shown).toBe(text);
+});
+
+it.each([
+  [-59_000, 'just now'],
+  [-60_000, '1 minute ago'],
+  [-47.9 * 3_600_000, '47 hours ago'],
+  [12 * 86_400_000, 'in 12 days'],
+  [Number.NaN, 'at an unknown time'],
+])('formats a time %d ms from now as "%s"', (offset, text) => {
+  expect(formatRelativeTime(offset, 0)).toBe(text);
 });

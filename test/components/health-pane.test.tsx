@@ -2,6 +2,7 @@
 
 import { describe, expect, test, vi } from 'vitest';
 import type { Rows } from '../../components/lines.ts';
+import { HealthHistory } from '../../components/screens/health-history.ts';
 import { renderHealthBody, renderHealthTitle } from '../../components/screens/health-lines.ts';
 import { HealthPane, type HealthPaneProps } from '../../components/screens/health-pane.tsx';
 import { renderMember } from '../../components/screens/member-lines.ts';
@@ -211,7 +212,8 @@ describe('the health pane', () => {
 
 describe('the table of members', () => {
   const render = (health: ClusterHealth | undefined, cells = 80): Rows => {
-    const history = new Map([['pi1', [1, 50, 100, undefined, 250, 1, 2, 3, 4, 100]]]);
+    const history = new HealthHistory();
+    history.latencies.set('pi1', [1, 50, 100, undefined, 250, 1, 2, 3, 4, 100]);
     const view = { title: 'homelab', health, history, paused: false, time: '14:02:31', chosen: 0, cells };
     return [renderHealthTitle(view), renderHealthBody(view)];
   };
@@ -237,7 +239,7 @@ describe('the table of members', () => {
 
   test.each([40, 60, 80])('has a title of one line in %i columns', (cells) => {
     for (const paused of [false, true]) {
-      const view = { title: 'homelab', health: cluster(), history: new Map(), time: '14:02:31', chosen: 0 };
+      const view = { title: 'homelab', health: cluster(), history: new HealthHistory(), time: '14:02:31', chosen: 0 };
       const text = expectWithin(renderHealthTitle({ ...view, paused, cells }), cells - 1);
       expect(text).toContain(paused ? 'paused' : cells < 60 ? '3 of 3 up' : '3 of 3 up, tolerates 1 failure');
     }

@@ -40,11 +40,12 @@ describe.each(['fr', 'ru', 'zh'] as const)('the wizard in %s', (language) => {
 
   test.each([60, 80])('shows when certificates expire in %i columns, and no column moves with them', async (cells) => {
     const { renderHealthBody } = await import('../../components/screens/health-lines.ts');
+    const { HealthHistory } = await import('../../components/screens/health-history.ts');
     const { fakeHealth, fakeMember } = await import('../terminal/fixtures/health.ts');
     const { toTexts } = await import('../../components/lines.ts');
     const { formatCount, formatDaysLeft } = await import('../../src/base/format.ts');
     const { t } = await import('../../src/base/language.ts');
-    const view = { title: 'homelab', history: new Map(), paused: false, time: '14:02:31', chosen: 0, cells };
+    const view = { title: 'homelab', history: new HealthHistory(), paused: false, time: '14:02:31', chosen: 0, cells };
     const render = (daysLeft: number, up = true) =>
       toTexts(renderHealthBody({ ...view, health: fakeHealth([fakeMember('pi1', { daysLeft, up })]) }));
     for (const [days, text] of [

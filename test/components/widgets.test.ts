@@ -82,7 +82,7 @@ describe('a table', () => {
 });
 
 describe('meters', () => {
-  const rowsOf = (values: (number | undefined)[], cells = 20, rows = 2) =>
+  const rowsOf = (values: (number | undefined)[], cells = Math.min(20, 10 + values.length), rows = 2) =>
     renderGraph(values, { cells, rows }).map(toText);
 
   test.each<[string, (number | undefined)[], string[]]>([

@@ -34,7 +34,7 @@ describe('drill', () => {
     }
     expect(report.match(/Verified: its data matches/g)).toHaveLength(3);
     expect(report).toMatch(/\d{2,} keys written during the test, none lost/);
-    expect(await run('health', 'homelab', '--once')).toMatch(/Last successful drill: 20\d\d-/);
+    expect(await run('health', 'homelab', '--once')).toMatch(/Last successful drill: (just now|\d+ minutes? ago)/);
     for (const host of lab.hosts)
       expect(await host.sh('ls -A /var/tmp /var/lib/etcd | grep wizard-check || true; pgrep -c -x etcd')).toBe('1\n');
     expect(await run('plan', 'homelab')).toContain('nothing to do');

@@ -73,14 +73,14 @@ test.each([
   await shows('3 of 3 up, tolerates 1 failure');
   await shows(/13 29[7-9]|13 30\d/);
   expect(screen()).toMatch(/pi1 +follower/);
-  expect(screen()).toContain('what was there before');
+  expect(history()).toContain('what was there before');
   await shows(/13 30\d/);
   expect(screen().match(/3 of 3 up/g)).toHaveLength(1);
   type('q');
   await shows('the pane was left');
   await shows('status 0');
   await shows(' icanon');
-  expect(screen()).toContain('what was there before');
+  expect(history()).toContain('what was there before');
   // The last picture stays, without keys.
   expect(screen()).toMatch(/pi2 +leader/);
   expect(screen()).not.toContain('q quit');

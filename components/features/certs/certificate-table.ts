@@ -1,5 +1,5 @@
 import { formatCertificate, getClientName } from '../../../src/base/certificate-name.ts';
-import { formatCount, formatDaysLeft } from '../../../src/base/format.ts';
+import { formatCount, formatDaysLeft, formatRelativeTime } from '../../../src/base/format.ts';
 import { t } from '../../../src/base/language.ts';
 import type { ExpiryRow } from '../../../src/plan/expiry-table.ts';
 import { formatTime } from '../../../src/terminal/units.ts';
@@ -115,7 +115,7 @@ export function renderSource({ inspectedAt, rows, failed }: CertificateFacts): L
         ? t`${put}; press l to check the hosts`
         : failed.length === hosts.size
           ? t`${put}; no host could be checked`
-          : t`as found on the hosts at ${formatTime(inspectedAt).slice(11)}`,
+          : t`as found on the hosts ${formatRelativeTime(inspectedAt)}`,
     ),
   );
 }

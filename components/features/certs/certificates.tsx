@@ -5,7 +5,7 @@ import { formatCertificate, getClientName } from '../../../src/base/certificate-
 import { t } from '../../../src/base/language.ts';
 import { flatten } from '../../../src/base/nested.ts';
 import type { ExpiryRow } from '../../../src/plan/expiry-table.ts';
-import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { useTicker, useWindowSize } from '../../../src/terminal/ink.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, line, renderError, spinner } from '../../lines.ts';
@@ -138,6 +138,8 @@ function List({
   onView,
 }: ListProps) {
   const { columns } = useWindowSize();
+  // Keeps the age of the check up to date.
+  useTicker(60_000);
   const rows = facts === undefined ? [] : sortWorstFirst(facts.rows);
   const before = rows.findIndex((row) => row.host === first?.host && row.certificate === first.certificate);
   const [index] = useSelect({

@@ -71,7 +71,12 @@ export function createAppServices(io: CommandIo): DisposableServices {
     },
     openHealth: async (name) => {
       const { openProfileHealth } = await import('../../runner/health-source.ts');
-      return openProfileHealth(io, (await (await store()).load(name)).profile);
+      const source = await openProfileHealth(io, (await (await store()).load(name)).profile);
+      const hasRenewalTimer = async () => {
+        const { findScheduler } = await import('../../features/certs/scheduler.ts');
+        return (await (await findScheduler(io))?.isInstalled(source.title)) ?? false;
+      };
+      return { ...source, hasRenewalTimer };
     },
     async checkStatus(name, signal) {
       try {

@@ -1,6 +1,7 @@
 /** Whether the hosts could send alerts, for the health report. */
+
+import { formatRelativeTime } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { formatMoment } from '../../base/time.ts';
 import { NOTIFY } from '../../etcd/host-timers.ts';
 import type { FeatureCheck } from '../../health/types.ts';
 import { readLastResult } from '../../plan/timer-result.ts';
@@ -33,7 +34,7 @@ export function createAlertsCheck(profile: Profile, connections: Connections): F
               {
                 field: 'notify',
                 at,
-                text: t`The hosts last checked each other at ${formatMoment(at)}.`,
+                text: t`The hosts last checked each other ${formatRelativeTime(at)}.`,
               },
             ],
       unchecked: unknown && t`could not check whether the hosts can send alerts: ${unknown}`,

@@ -11,6 +11,7 @@ export const alerts: Feature = {
     {
       id: 'notify',
       position: 18,
+      key: 'A',
       title: t`Alerts`,
       detail: t`get notified when it needs attention`,
       plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).notifyWithPrompts(tools, name) }),

@@ -1,8 +1,8 @@
 /** When this cluster last passed a drill. */
 import { join } from 'node:path';
+import { formatRelativeTime } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { isObject } from '../../base/objects.ts';
-import { formatMoment } from '../../base/time.ts';
 import type { FeatureHealth } from '../../health/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { readJson, writeJson } from '../../state/files.ts';
@@ -17,5 +17,5 @@ export const saveLastDrill = (state: ClusterState, at: number): Promise<void> =>
 export async function reportLastDrill(state: ClusterState): Promise<FeatureHealth> {
   const { at } = (await readJson(getPath(state), isRecord).catch(() => undefined)) ?? {};
   if (at === undefined) return {};
-  return { successes: [{ field: 'drill', at, text: t`Last successful drill: ${formatMoment(at)}.` }] };
+  return { successes: [{ field: 'drill', at, text: t`Last successful drill: ${formatRelativeTime(at)}.` }] };
 }

@@ -31,7 +31,7 @@ export function renderAppScreen(
       start={start}
       onInterrupt={() => raiseInterrupt(() => leave({ messages: [] }))}
       onExit={leave}
-      interval={Math.max(capabilities.isSerial ? 5000 : 1000, capabilities.refreshMs)}
+      interval={Math.max(capabilities.isSerial ? 5000 : 2000, capabilities.refreshMs)}
     />
   ));
 }

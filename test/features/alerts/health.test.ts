@@ -20,7 +20,7 @@ it('health reports hosts that cannot send alerts, and when the job last ran', as
       {
         field: 'notify',
         at: now * 1000,
-        text: expect.stringMatching(/^The hosts last checked each other at .* UTC\.$/),
+        text: expect.stringMatching(/^The hosts last checked each other .* (ago|now)\.$/),
       },
     ],
   });

@@ -130,7 +130,7 @@ describe('the certificate page', () => {
     await screen.shows('as installed from this computer; press l to check the hosts');
     expect(listCertificates.mock.calls).toEqual([['homelab']]);
     await screen.press('l');
-    await screen.shows('as found on the hosts at 12:00 UTC');
+    await screen.shows(/as found on the hosts (in )?\d+ minutes/);
     expect(listCertificates.mock.calls[1]?.[1]).toHaveProperty('interaction');
   });
 

@@ -1,6 +1,7 @@
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { formatRelativeTime } from '../../../src/base/format.ts';
 import { reportLastDrill, saveLastDrill } from '../../../src/features/drill/last-drill.ts';
 import { buildRequest, formatReport } from '../../../src/features/drill/run.ts';
 import { RequestHome } from '../request-home.ts';
@@ -18,7 +19,7 @@ it('a drill reports what its steps have found, and health shows when it passed',
     '  Certificates: not tested, because an external CA signs them.',
   );
   expect(await reportLastDrill(home.state)).toEqual({
-    successes: [{ field: 'drill', at, text: 'Last successful drill: 2026-12-20 03:00 UTC.' }],
+    successes: [{ field: 'drill', at, text: `Last successful drill: ${formatRelativeTime(at)}.` }],
   });
 });
 

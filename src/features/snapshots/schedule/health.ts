@@ -1,6 +1,7 @@
 /** Whether the hosts save and copy snapshots, for the health report. */
+
+import { formatRelativeTime } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
-import { formatMoment } from '../../../base/time.ts';
 import { COPIES, SNAPSHOTS } from '../../../etcd/host-timers.ts';
 import type { FeatureCheck, Success } from '../../../health/types.ts';
 import type { Profile } from '../../../profile/schema.ts';
@@ -45,7 +46,7 @@ export function createSnapshotCheck(
 }
 
 const describeSave = (at: number | undefined): Success[] =>
-  at === undefined ? [] : [{ field: 'snapshot', at, text: t`The hosts last took a snapshot at ${formatMoment(at)}.` }];
+  at === undefined ? [] : [{ field: 'snapshot', at, text: t`Last backup: ${formatRelativeTime(at)}.` }];
 
 const describeCopy = (at: number | undefined): Success[] =>
   at === undefined
@@ -55,6 +56,6 @@ const describeCopy = (at: number | undefined): Success[] =>
           field: 'copy',
           at,
           isDetail: true,
-          text: t`The latest off-site copy contains data from ${formatMoment(at)}.`,
+          text: t`The latest off-site copy is of a backup taken ${formatRelativeTime(at)}.`,
         },
       ];

@@ -17,8 +17,8 @@ it('health reports the newest snapshot and the newest copy of all hosts', async 
   ).toMatchObject({
     failures: [],
     successes: [
-      { field: 'snapshot', at: now * 1000, text: expect.stringMatching(/^The hosts last took a snapshot at /) },
-      { field: 'copy', at: now * 1000, text: expect.stringMatching(/^The latest off-site copy contains data from /) },
+      { field: 'snapshot', at: now * 1000, text: expect.stringMatching(/^Last backup: /) },
+      { field: 'copy', at: now * 1000, text: expect.stringMatching(/^The latest off-site copy is of a backup taken /) },
     ],
     warnings: [],
   });

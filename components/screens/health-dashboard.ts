@@ -1,0 +1,234 @@
+/** The health pane in a large window: the members, and panels for everything else that keeps a cluster safe. */
+import { formatCount, formatDaysLeft, formatRelativeTime } from '../../src/base/format.ts';
+import { t } from '../../src/base/language.ts';
+import { flatten } from '../../src/base/nested.ts';
+import { nameProgram } from '../../src/base/program-name.ts';
+import type { ClusterHealth, HealthSource, MemberHealth } from '../../src/health/types.ts';
+import { countDaysLeft, isExpiryNear, isShortLived } from '../../src/pki/expiry.ts';
+import { findService } from '../../src/profile/notify-services.ts';
+import type { Profile } from '../../src/profile/schema.ts';
+import { formatMillis } from '../../src/terminal/units.ts';
+import type { ClusterAction } from '../actions.ts';
+import {
+  accent,
+  bad,
+  dim,
+  fitWidth,
+  justify,
+  type Line,
+  line,
+  MARKS,
+  type Part,
+  paragraph,
+  type Rows,
+  span,
+  warn,
+  width,
+} from '../lines.ts';
+import { renderGraph, SCALE, summarizeValues } from '../widgets/meters.ts';
+import { BORDER_ROWS, getInnerCells, joinColumns, type Panel, renderPanel, stackPanels } from '../widgets/panels.ts';
+import type { HealthEvent } from './health-history.ts';
+import { type HealthView, renderHealthBody, renderMembers } from './health-lines.ts';
+
+export const fitsDashboard = (columns: number, rows: number): boolean => columns >= 100 && rows >= 30;
+
+export interface DashboardView extends HealthView {
+  source: Pick<HealthSource, 'profile'>;
+  /** The actions whose keys work here; none outside the app. */
+  actions: readonly ClusterAction[];
+  /** This computer renews the certificates on a timer; undefined if that is unknown. */
+  hasRenewalTimer: boolean | undefined;
+  /** Epoch milliseconds. */
+  now: number;
+}
+type View = DashboardView & { health: ClusterHealth };
+
+/** Rows below the members that the graph and a few events need. */
+const MIN_PANEL_ROWS = 10;
+const MAX_GRAPH_ROWS = 8;
+
+/** Fills the rows. Falls back to the compact form if the members and their warnings leave no room for panels. */
+export function renderDashboard(given: DashboardView, rows: number): Rows {
+  const { health, cells, source } = given;
+  if (health === undefined) return undefined;
+  const view = { ...given, health };
+  const members = renderPanel(
+    {
+      title: t`Members`,
+      note: renderKey(view, 'members', t`manage`),
+      body: renderMembers({ ...view, cells: getInnerCells(cells) }),
+    },
+    cells,
+  );
+  const height = rows - members.length;
+  if (height < MIN_PANEL_ROWS) return renderHealthBody(view);
+  const right = Math.min(60, Math.floor(cells * 0.45));
+  const left = cells - right;
+  const latency = renderPanel(buildLatency(view, getInnerCells(left), height), left);
+  const inner = getInnerCells(right);
+  const { profile } = source;
+  const side = flatten([
+    buildCertificates(view, inner),
+    profile && [buildBackups(view, profile, inner), buildAlerts(view, profile, inner)],
+  ]);
+  return [
+    members,
+    joinColumns(
+      [...latency, ...renderPanel(buildEvents(view, getInnerCells(left)), left, height - latency.length)],
+      stackPanels(side, right, height),
+    ),
+  ];
+}
+
+const findKey = ({ actions }: View, action: string): string | undefined => actions.find(({ id }) => id === action)?.key;
+
+function renderKey(view: View, action: string, hint: string): Line | undefined {
+  const key = findKey(view, action);
+  return key === undefined ? undefined : line(accent(key), ' ', dim(hint));
+}
+
+/** Labels and their values, in two columns. */
+function renderFacts(facts: readonly ([label: string, value: Part] | false | undefined)[]): Line[] {
+  const shown = facts.filter((fact) => fact !== false && fact !== undefined);
+  const cells = Math.max(0, ...shown.map(([label]) => width(label))) + 2;
+  return shown.map(([label, value]) => line(fitWidth(dim(label), cells), value));
+}
+
+/** @param height rows for this panel and the events below it */
+function buildLatency({ health, chosen, history, now }: View, cells: number, height: number): Panel {
+  const name = health.members[chosen]?.name ?? '';
+  const trend = (history.trends.get(name) ?? []).slice(SCALE - cells);
+  const values = trend.map(({ latency }) => latency);
+  const over = summarizeValues(values);
+  const rows = Math.min(MAX_GRAPH_ROWS, Math.floor(height / 2) - BORDER_ROWS - 1);
+  const start = trend[0]?.at ?? now;
+  const since = line(now - start >= 60_000 && dim(formatRelativeTime(start, now)));
+  const axis = justify(since, line(dim(t`now`)), Math.max(values.length, width(since) + width(t`now`) + 2));
+  return {
+    title: t`Latency of ${name}`,
+    note: over && line(dim(t`peak ${formatMillis(over.max)}`)),
+    body: [renderGraph(values, { cells, rows }), fitWidth(axis, cells, 'start')],
+  };
+}
+
+const RECORDED_EVENTS: Readonly<Record<string, string>> = {
+  snapshot: t`Snapshot taken`,
+  drill: t`Drill passed`,
+};
+
+function buildEvents({ health, history, now }: View, cells: number): Panel {
+  const recorded = Object.entries(health.lastWorked ?? {}).flatMap(([field, at]): HealthEvent[] => {
+    const text = RECORDED_EVENTS[field];
+    return text === undefined ? [] : [{ at, severity: 'ok', text }];
+  });
+  const events = [...history.events, ...recorded].sort((one, other) => other.at - one.at);
+  const empty = t`Nothing has happened yet. Failures, leader changes and new warnings are listed here while you watch.`;
+  return {
+    title: t`Recent events`,
+    body:
+      events.length === 0
+        ? paragraph(empty, cells, { role: 'dim' })
+        : renderFacts(
+            events.map(({ at, severity, text }) => [
+              formatRelativeTime(at, now),
+              line(span(`${MARKS[severity]} `, severity === 'note' ? 'dim' : severity), text),
+            ]),
+          ),
+  };
+}
+
+function buildCertificates(view: View, cells: number): Panel {
+  const { health, source, hasRenewalTimer, now } = view;
+  // The certificate of an unverified server may belong to anything.
+  const verified = health.members.filter(({ sample }) => sample.tls === 'verified');
+  const [first] = health.members
+    .filter(({ daysLeft }) => daysLeft !== undefined)
+    .toSorted((one, other) => (one.daysLeft ?? 0) - (other.daysLeft ?? 0));
+  const [ca] = verified
+    .flatMap(({ sample }) => sample.chain.filter(({ isCa }) => isCa))
+    .sort((one, other) => one.notAfter - other.notAfter);
+  const key = findKey(view, 'certificates');
+  const failing = renderFailure(health, 'renewalFailure');
+  const renewal = source.profile?.ca.vault?.renewOnHosts
+    ? (failing ?? t`on, by the hosts`)
+    : hasRenewalTimer === true
+      ? t`on, from this computer`
+      : hasRenewalTimer === false && key !== undefined && t`off; press ${key} to set it up`;
+  const facts = renderFacts([
+    first && [t`next expiry`, line(renderExpiry(first.daysLeft ?? 0, first.isShortLived), dim(` (${first.name})`))],
+    ca && [t`CA expiry`, renderExpiry(countDaysLeft(ca.notAfter, now), isShortLived(ca, now))],
+    renewal !== false && [t`auto-renewal`, renewal],
+  ]);
+  return {
+    title: t`Certificates`,
+    note: renderKey(view, 'certificates', t`manage`),
+    body: facts.length > 0 ? facts : paragraph(t`No member has presented a certificate.`, cells, { role: 'dim' }),
+  };
+}
+
+function renderExpiry(days: number, isShort: boolean | undefined): Part {
+  if (days < 0) return bad(`✗ ${formatDaysLeft(days)}`);
+  const text = days === 0 ? t`today` : t`in ${formatCount(days, 'day')}`;
+  return isExpiryNear(days, isShort) ? warn(`▲ ${text}`) : text;
+}
+
+/** The members' warnings have the reason. */
+function renderFailure({ members }: ClusterHealth, field: keyof MemberHealth & `${string}Failure`): Part {
+  const names = members.filter((member) => member[field] !== undefined).map(({ name }) => name);
+  return names.length > 0 ? warn(t`▲ failing on ${names.join(', ')}`) : undefined;
+}
+
+function renderLastWorked({ health, now }: View, field: string, otherwise: string): Part {
+  const at = health.lastWorked?.[field];
+  return at === undefined ? dim(otherwise) : formatRelativeTime(at, now);
+}
+
+const renderCommand = (command: string, cells: number): Line[] => paragraph(nameProgram(command), cells, { indent: 2 });
+
+function buildBackups(view: View, { name, snapshots }: Profile, cells: number): Panel {
+  const key = findKey(view, 'backups');
+  const panel = { title: t`Backups`, note: renderKey(view, 'backups', t`manage`) };
+  if (snapshots === undefined)
+    return {
+      ...panel,
+      body:
+        key === undefined
+          ? [
+              line(t`No scheduled backups. To set them up:`),
+              renderCommand(`etcd-wizard snapshot schedule ${name}`, cells),
+            ]
+          : [line(t`No scheduled backups.`), paragraph(t`Press ${key} to schedule daily backups.`, cells)],
+    };
+  const { every, keep, copies } = snapshots;
+  const schedule = every === '1d' ? t`daily, keeps ${keep}` : t`every ${every}, keeps ${keep}`;
+  const noCopies = key === undefined ? t`not set up` : t`off; press ${key} to set it up`;
+  return {
+    ...panel,
+    body: renderFacts([
+      [t`schedule`, renderFailure(view.health, 'snapshotFailure') ?? schedule],
+      [t`last backup`, renderLastWorked(view, 'snapshot', t`none reported yet`)],
+      [t`off-site copy`, copies === undefined ? noCopies : renderLastWorked(view, 'copy', t`none reported yet`)],
+    ]),
+  };
+}
+
+function buildAlerts(view: View, { name, notify }: Profile, cells: number): Panel {
+  const key = findKey(view, 'notify');
+  const panel = { title: t`Alerts`, note: renderKey(view, 'notify', t`manage`) };
+  if (notify === undefined)
+    return {
+      ...panel,
+      body:
+        key === undefined
+          ? [line(t`Alerts are off. To set them up:`), renderCommand(`etcd-wizard notify ${name} --help`, cells)]
+          : [line(t`Alerts are off.`), paragraph(t`Press ${key} to get notified of problems.`, cells)],
+    };
+  return {
+    ...panel,
+    body: renderFacts([
+      // Only the service: anyone who sees the name of an ntfy topic can read it.
+      [t`sent via`, renderFailure(view.health, 'notifyFailure') ?? findService(notify.to)?.service],
+      [t`last check`, renderLastWorked(view, 'notify', t`none reported yet`)],
+    ]),
+  };
+}

@@ -1,0 +1,91 @@
+/** What the health pane has seen of a cluster: latencies, and the changes between samples. */
+import { t } from '../../src/base/language.ts';
+import type { ClusterHealth, MemberHealth } from '../../src/health/types.ts';
+
+/** In milliseconds; undefined for a failed sample. */
+type Latency = number | undefined;
+
+export interface HealthEvent {
+  /** Epoch milliseconds. */
+  at: number;
+  severity: 'ok' | 'note' | 'warn' | 'bad';
+  text: string;
+}
+type Change = Omit<HealthEvent, 'at'>;
+
+/** As many values as the widest graph shows. */
+const MAX_VALUES = 300;
+const MAX_EVENTS = 50;
+/** Time that one column of the trend covers. A graph that scrolls with every sample would flood a slow link. */
+const PERIOD_MS = 5000;
+
+export class HealthHistory {
+  /** By member name: every sample, the latest last. */
+  readonly latencies = new Map<string, Latency[]>();
+  /** By member name: the worst sample of each period, the latest last. */
+  readonly trends = new Map<string, { at: number; latency: Latency }[]>();
+  /** The latest first. */
+  events: HealthEvent[] = [];
+  /** By member name: the samples since the trend's last value. */
+  readonly #pending = new Map<string, Latency[]>();
+  #last: ClusterHealth | undefined;
+
+  add(health: ClusterHealth, at: number): void {
+    for (const member of health.members) this.#addLatency(member, at);
+    const changes = this.#last === undefined ? [] : listChanges(this.#last, health);
+    // A warning that comes and goes is listed once, so that it does not push out the other events.
+    const earlier = this.events.filter(
+      (event) => event.severity !== 'warn' || !changes.some(({ text }) => isSameWarning(text, event.text)),
+    );
+    this.events = [...changes.map((change) => ({ ...change, at })), ...earlier].slice(0, MAX_EVENTS);
+    this.#last = health;
+  }
+
+  #addLatency({ name, sample: { latencyMs } }: MemberHealth, at: number): void {
+    this.latencies.set(name, [...(this.latencies.get(name) ?? []), latencyMs].slice(-MAX_VALUES));
+    const pending = [...(this.#pending.get(name) ?? []), latencyMs];
+    const trend = this.trends.get(name) ?? [];
+    const isDue = Math.floor(at / PERIOD_MS) !== Math.floor((trend.at(-1)?.at ?? 0) / PERIOD_MS);
+    this.#pending.set(name, isDue ? [] : pending);
+    if (!isDue) return;
+    const latency = pending.every((each) => each !== undefined) ? Math.max(...pending) : undefined;
+    this.trends.set(name, [...trend, { at, latency }].slice(-MAX_VALUES));
+  }
+}
+
+/** The measurements in a warning change with every sample. */
+function isSameWarning(one: string, other: string): boolean {
+  const measurements = /(?<![\w.])[\d.]+/g;
+  return one.replace(measurements, '') === other.replace(measurements, '');
+}
+
+const listNewWarnings = (before: readonly string[], after: readonly string[]): string[] =>
+  after.filter((text) => !before.some((each) => isSameWarning(each, text)));
+
+function listChanges(before: ClusterHealth, after: ClusterHealth): Change[] {
+  const changes: Change[] = [];
+  if (after.state === 'no-quorum' && before.state !== 'no-quorum')
+    changes.push({ severity: 'bad', text: t`The cluster lost quorum` });
+  if (after.state === 'healthy' && before.state !== 'healthy')
+    changes.push({ severity: 'ok', text: t`The cluster is healthy again` });
+  if (after.leader !== undefined && after.leader !== before.leader)
+    changes.push({ severity: 'note', text: t`${after.leader} became the leader` });
+  for (const text of listNewWarnings(before.remarks, after.remarks)) changes.push({ severity: 'warn', text });
+  for (const { name } of before.members)
+    if (!after.members.some((each) => each.name === name))
+      changes.push({ severity: 'note', text: t`${name} was removed` });
+  return [...changes, ...after.members.flatMap((member) => listMemberChanges(before, member))];
+}
+
+function listMemberChanges({ members }: ClusterHealth, { name, up, sample, remarks }: MemberHealth): Change[] {
+  const before = members.find((each) => each.name === name);
+  if (before === undefined) return [{ severity: 'note', text: t`${name} was added` }];
+  if (!up) return before.up ? [{ severity: 'bad', text: t`${name} went down` }] : [];
+  if (!before.up) return [{ severity: 'ok', text: t`${name} is up again` }];
+  const changes = listNewWarnings(before.remarks, remarks).map(
+    (text): Change => ({ severity: 'warn', text: `${name}: ${text}` }),
+  );
+  if (sample.version && before.sample.version && sample.version !== before.sample.version)
+    changes.push({ severity: 'note', text: t`${name} now runs etcd ${sample.version}` });
+  return changes;
+}

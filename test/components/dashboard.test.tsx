@@ -1,0 +1,92 @@
+/** The health pane in a large window. */
+
+import { expect, test } from 'vitest';
+import { HealthPane } from '../../components/screens/health-pane.tsx';
+import { HOUR_MS } from '../../src/base/time.ts';
+import { CLUSTER_MENU } from '../../src/commands/app/cluster-menu.ts';
+import type { HealthSource } from '../../src/health/types.ts';
+import { parseProfile } from '../../src/profile/parse.ts';
+import { fakeHealth, fakeMember, livingSource } from '../terminal/fixtures/health.ts';
+import { openCluster } from './cluster-page.ts';
+import { draw, KEY, settle } from './draw.tsx';
+
+const SIZE = { columns: 100, rows: 30 };
+
+function readProfile(settings: object = {}) {
+  const result = parseProfile({
+    schemaVersion: 1,
+    name: 'homelab',
+    hosts: [{ name: 'pi1', address: '10.0.11.1' }],
+    ...settings,
+  });
+  return result.ok ? result.profile : expect.unreachable(JSON.stringify(result.problems));
+}
+
+function openDashboard(source: Partial<HealthSource>, { isInApp = true, isScreenReader = false } = {}) {
+  const actions = isInApp ? { actions: CLUSTER_MENU, onAction() {} } : {};
+  const pane = <HealthPane source={{ ...livingSource(), ...source }} interval={1000} onQuit={() => {}} {...actions} />;
+  return draw(pane, SIZE, isScreenReader);
+}
+
+test('fills the window and names the key for everything that is not set up', async () => {
+  const pane = openDashboard({ profile: readProfile(), hasRenewalTimer: async () => false });
+  await pane.shows('press t to set it up');
+  await pane.matchesSnapshot('3 of 3 up');
+  await pane.resize({ columns: 99, rows: 30 });
+  expect(pane.text()).not.toContain('Backups');
+});
+
+test('names commands instead of keys outside the app', async () => {
+  await openDashboard({ profile: readProfile() }, { isInApp: false }).shows('etcd-wizard snapshot schedule homelab');
+});
+
+test('shows when backups and alerts last worked, and where they fail', async () => {
+  const profile = readProfile({ snapshots: {}, notify: { to: 'ntfy:https://ntfy.example.org/private-topic' } });
+  let notifyFailure: string | undefined;
+  const sample = async () =>
+    fakeHealth([fakeMember('pi1', { notifyFailure })], {
+      lastWorked: { snapshot: Date.now() - 3 * HOUR_MS, notify: Date.now() - 240_000 },
+    });
+  const pane = openDashboard({ profile, sample });
+  await pane.shows(/last backup +3 hours ago[\s\S]*sent via +ntfy [\s\S]*last check +4 minutes ago/);
+  expect(pane.text()).not.toContain('private-topic');
+  notifyFailure = 'The server refused the login.';
+  await pane.shows('▲ failing on pi1');
+});
+
+test('lists changes as events, and a warning that comes and goes only once', async () => {
+  let health = fakeHealth([fakeMember('pi1'), fakeMember('pi2')]);
+  const pane = openDashboard({ sample: async () => ({ ...health }) });
+  await pane.shows('Nothing has happened yet');
+  for (const remarks of [['slow (120 ms)'], [], ['slow (140 ms)'], ['slow (150 ms)']]) {
+    health = fakeHealth([fakeMember('pi1', { remarks }), fakeMember('pi2')]);
+    await pane.press('r');
+  }
+  health = fakeHealth([fakeMember('pi1'), fakeMember('pi2', { up: false })], { leader: 'pi1', state: 'degraded' });
+  await pane.press('r', ' ');
+  await settle(120_000);
+  await pane.press('r');
+  await pane.shows(/2 minutes ago +· pi1 became the leader.*\n.*✗ pi2 went down.*\n.*▲ pi1: slow \(140 ms\)/);
+  expect(pane.text().match(/slow/g)).toHaveLength(1);
+});
+
+test('keeps its events while another page is open', async () => {
+  let leader = 'pi1';
+  const openHealth = async () => ({
+    ...livingSource(),
+    sample: async () => fakeHealth([fakeMember('pi1')], { leader }),
+  });
+  const screen = await openCluster({ ...SIZE, services: { openHealth } }, 'h');
+  await screen.shows('Recent events');
+  await screen.press('o');
+  leader = 'pi3';
+  await screen.press(KEY.escape);
+  await screen.shows('pi3 became the leader');
+});
+
+test('stays compact for screen readers, and if the members leave no room for panels', async () => {
+  for (const pane of [openDashboard({}, { isScreenReader: true }), openDashboard(livingSource(20))]) {
+    await pane.shows('follower');
+    expect(pane.text()).not.toMatch(/Recent events|│/);
+  }
+});
