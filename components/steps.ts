@@ -4,7 +4,7 @@ import { accent, bold, dim, type Line, line, ok, width } from './lines.ts';
 
 export type StepName = 'hosts' | 'topology' | 'certificates' | 'plan' | 'start';
 
-const STEPS: readonly (readonly [StepName, string])[] = [
+export const STEPS: readonly (readonly [StepName, string])[] = [
   ['hosts', t`Hosts`],
   ['topology', t`Topology`],
   ['certificates', t`CA`],

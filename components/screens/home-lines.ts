@@ -132,8 +132,8 @@ export function describeCluster({ hosts, topology, status }: SavedCluster): stri
   const facts = spare === undefined ? [shape] : [shape, formatTolerance(spare)];
   if (status?.expiry === undefined) return facts;
   const { daysLeft, whose } = status.expiry;
-  const expiry = daysLeft < 0 ? formatDaysLeft(daysLeft) : t`next to expire in ${formatCount(daysLeft, 'day')}`;
-  return [...facts, `${expiry}: ${whose}`];
+  const expiry = daysLeft < 0 ? formatDaysLeft(daysLeft) : t`next expiry in ${formatCount(daysLeft, 'day')}`;
+  return [...facts, `${expiry} (${whose})`];
 }
 
 function describeNextKey(status: ProfileStatus | undefined): string[] {

@@ -3,12 +3,13 @@ import { t } from '../../src/base/language.ts';
 import type { Nested } from '../../src/base/nested.ts';
 import type { ProfileStatus } from '../../src/health/status.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
-import { type ClusterAction, HOME_ACTIONS, type HomeAction } from '../actions.ts';
+import { type Action, type ClusterAction, HOME_ACTIONS, type HomeAction } from '../actions.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, useBindings } from '../keys.tsx';
-import { BLANK, dim, justify, type Line, line, notice, renderTitle } from '../lines.ts';
+import { BLANK, dim, justify, type Line, line, notice, paragraph, type Rows, renderTitle, toText } from '../lines.ts';
 import type { AppServices } from '../services.ts';
 import { useLoaded } from '../use-loaded.ts';
+import { getInnerCells, renderPanel } from '../widgets/panels.ts';
 import { useSelect } from '../widgets/select.ts';
 import {
   getDetailRows,
@@ -18,6 +19,7 @@ import {
   renderSelectedCluster,
   type SavedCluster,
 } from './home-lines.ts';
+import { renderActionDetails, renderClusterDetails } from './home-panels.ts';
 import { renderEntries } from './menu-screen.tsx';
 import { type HomeMemory, useSavedClusters } from './saved-clusters.ts';
 
@@ -50,7 +52,7 @@ function findUrgent(clusters: readonly SavedCluster[]): number {
 
 export function Home(props: HomeProps): ReactNode {
   const { services, memory, onChoose, onCluster, onExplain, onQuit, message } = props;
-  const { columns } = useWindowSize();
+  const { columns, rows } = useWindowSize();
   // The wizard reports an unreadable draft.
   const draft = useLoaded(services.loadDraft).value;
   const entries = HOME_ACTIONS.map((entry) =>
@@ -58,6 +60,7 @@ export function Home(props: HomeProps): ReactNode {
   );
   const saved = useSavedClusters(services, memory);
   const clusters = saved.clusters ?? [];
+  const isLoaded = saved.clusters !== undefined;
   // Follows the clusters until the user selects something.
   const [moved, setMoved] = useState<string | undefined>(memory.chosen);
   const ids = [...clusters.map(({ name }) => name), ...entries.map(({ id }) => `/${id}`)];
@@ -97,26 +100,67 @@ export function Home(props: HomeProps): ReactNode {
         line(dim(services.version)),
         columns - 2,
       )}
-      body={[
+      head={[
         saved.error !== undefined && [
           notice('bad', t`Could not read the saved clusters: ${saved.error}`, columns - 2),
           BLANK,
         ],
-        saved.clusters === undefined && saved.error === undefined && line(' ', dim(t`Loading saved clusters…`)),
-        clusters.length > 5 && line(' ', renderSavedHeading(clusters)),
-        renderClusters(clusters, index, columns),
-        clusters.length > 0 && BLANK,
-        renderEntries(
-          entries.map(({ title, detail }) => ({ title, detail })),
-          index - clusters.length,
-          columns,
-        ),
+        !isLoaded && saved.error === undefined && line(' ', dim(t`Loading saved clusters…`)),
       ]}
-      tail={clusters.length > 0 && renderDetails(cluster, columns)}
+      {...(columns >= 100 && rows >= 30 ? renderLarge : renderCompact)({ clusters, entries, index, isLoaded }, columns)}
       message={message}
       about={t`Turns a few hosts into a healthy etcd cluster with TLS on every connection. Nothing changes on any host until you confirm the plan. Saved clusters are checked every ten seconds, directly from this computer. Paste an error message here for an explanation.`}
     />
   );
+}
+
+interface HomeList {
+  clusters: readonly SavedCluster[];
+  entries: readonly Action<HomeAction>[];
+  /** Of the selected cluster or, after those, entry. */
+  index: number;
+  isLoaded: boolean;
+}
+
+const renderActions = ({ clusters, entries, index }: HomeList, cells: number): Line[] =>
+  renderEntries(
+    entries.map(({ title, detail }) => ({ title, detail })),
+    index - clusters.length,
+    cells,
+  );
+
+function renderCompact(list: HomeList, cells: number): { body: Rows; tail: Rows } {
+  const { clusters, index } = list;
+  if (clusters.length === 0) {
+    const needs = paragraph(t`You need Linux hosts with SSH and sudo.`, cells - 2, { indent: 3 });
+    return { body: renderActions(list, cells), tail: list.isLoaded && [BLANK, needs] };
+  }
+  return {
+    body: [
+      clusters.length > 5 && line(' ', renderSavedHeading(clusters)),
+      renderClusters(clusters, index, cells),
+      BLANK,
+      renderActions(list, cells),
+    ],
+    tail: renderDetails(clusters[index], cells),
+  };
+}
+
+function renderLarge(list: HomeList, cells: number): { body: Rows; tail: Rows } {
+  const { clusters, entries, index } = list;
+  const [cluster, entry] = [clusters[index], entries[index - clusters.length]];
+  const inner = getInnerCells(cells);
+  const panel = (title: string, body: Rows) => renderPanel({ title, body }, cells);
+  return {
+    body: [
+      clusters.length > 0 && panel(toText(line(renderSavedHeading(clusters))), renderClusters(clusters, index, inner)),
+      panel(clusters.length > 0 ? t`Actions` : t`Get started`, renderActions(list, inner)),
+    ],
+    tail: [
+      cluster && panel(cluster.name, renderClusterDetails(cluster, inner)),
+      entry && panel(entry.title, renderActionDetails(entry.id, inner)),
+    ],
+  };
 }
 
 /** Constant height, except for long warnings. */

@@ -16,12 +16,20 @@ export interface ProfileStatus {
   text: string;
   /** Voting members that answered, their total, and how many more may fail; absent if unknown. */
   members?: { up: number; of: number; mayFail: number };
+  /** One row per member, if they were sampled. */
+  rows?: MemberRow[];
   /** The first certificate to expire, as far as this machine knows: also of hosts that are off. */
   expiry?: Expiry;
   /** The worst warning with its member: "pi3: connection refused". */
   remark?: string;
   /** Warning about the running etcd release: "etcd 3.5.16: …". */
   release?: string;
+}
+
+export interface MemberRow extends Pick<MemberHealth, 'name' | 'up' | 'role'> {
+  url: string;
+  version?: string | undefined;
+  problem?: string | undefined;
 }
 
 export interface Expiry {
@@ -93,9 +101,15 @@ export function summarizeStatus(health: ClusterHealth, expiry: Expiry | undefine
     state: isOver ? 'degraded' : health.state,
     text: t`${up} of ${of} up`,
     members: { up, of, mayFail },
+    rows: health.members.map(toMemberRow),
     ...details,
   };
 }
+
+const toMemberRow = ({ name, up, role, sample, remarks }: MemberHealth): MemberRow => ({
+  ...{ name, up, role, url: sample.endpoint.url, version: sample.version },
+  problem: sample.error ?? remarks[0],
+});
 
 /** Member warnings of a healthy cluster (a slow response) are left out: they may be gone with the next sample. */
 function findWorstWarning({ state, members, remarks }: ClusterHealth): string | undefined {

@@ -4,7 +4,7 @@ import type { Profile } from '../profile/schema.ts';
 import type { ControllerState } from './controller-state.ts';
 
 /** A run records the token and the CA's fingerprint in the profile, and an uninstall removes the token. */
-export const wasSetUp = ({ etcd, ca }: Profile): boolean => etcd.token !== undefined && ca.fingerprint !== undefined;
+const wasSetUp = ({ etcd, ca }: Profile): boolean => etcd.token !== undefined && ca.fingerprint !== undefined;
 
 export const isUnknownHere = ({ ca, resolved, requests, bootstrappedAt }: ControllerState): boolean =>
   [ca.client, resolved, requests, bootstrappedAt].every((part) => part === undefined);

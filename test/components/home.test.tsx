@@ -76,6 +76,25 @@ describe('the home screen', () => {
     expect(findFooter()).toBe(footer);
   });
 
+  test('uses a large window for the members of the selected cluster, or to explain the selected entry', async () => {
+    const member = { up: true, role: 'leader', version: '3.6.4', url: 'https://10.0.11.1:2379' } as const;
+    const problem = 'nothing listens on port 2379';
+    const rows = [
+      { ...member, name: 'pi1' },
+      { name: 'pi3', up: false, role: 'unknown', url: 'https://10.0.11.3:2379', problem } as const,
+    ];
+    const screen = home({
+      profiles: [profile('homelab'), profile('garage')],
+      statuses: { garage: { ...GARAGE, rows } },
+    });
+    await screen.resize({ columns: 100, rows: 30 });
+    await screen.matchesSnapshot('❯ garage');
+    await screen.press(KEY.down);
+    await screen.shows('generate certificates, distribute, start, verify');
+    await screen.press(KEY.end);
+    await screen.shows('Export with state');
+  });
+
   test('scrolls to the selected one of twenty clusters', async () => {
     const profiles = Array.from({ length: 20 }, (_, index) => profile(`cluster-${index + 1}`));
     const screen = home({ profiles, statuses: { 'cluster-20': GARAGE } });

@@ -47,7 +47,7 @@ it('--plain shows health, certificates, hand-offs and a replay with nothing to d
   expect(stdout).toContain('export ETCDCTL_ENDPOINTS=');
   expect(stdout).toContain('homelab: nothing to do, the hosts match the profile.');
   expect(stderr).toMatch(/^homelab: healthy, 3 of 3 up$/m);
-  expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(/next to expire in \d+ days: pi1: server certificate/);
+  expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(/next expiry in \d+ days \(pi1: server certificate\)/);
 });
 
 it('TERM=dumb runs the app as numbered menus from the first question to a healthy member', async () => {

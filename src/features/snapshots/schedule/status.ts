@@ -17,7 +17,7 @@ export async function readLastBackup(io: CommandIo, name: string): Promise<Backu
   const { successes = [], failures = [], warnings = [], unchecked } = await check().finally(() => void tunnels.close());
   const facts: BackupFact[] = [
     ...successes.map(({ field, at }): BackupFact => {
-      const when = formatRelativeTime(at);
+      const when = formatRelativeTime(at, Date.now());
       return ['ok', field === 'copy' ? t`Last off-site copy: ${when}.` : t`Last backup: ${when}.`];
     }),
     ...failures.map(({ member, why }): BackupFact => ['warn', `${member}: ${why}`]),
