@@ -4,8 +4,9 @@ import { ClusterMenu } from './failure.ts';
 import { Keys } from './keys.tsx';
 import { type Destination, findStart } from './navigate.ts';
 import { type AppOptions, Router } from './router.tsx';
-import { openDoctor, openHealth, startEmbedded } from './routes/health.tsx';
+import { openDoctor, openHealth } from './routes/health.tsx';
 import { openAdopt, openForget, openImport, openPage } from './routes/home.tsx';
+import { showSandbox, startEmbedded } from './routes/sandbox.tsx';
 import { openClone, openRun, openWizard } from './routes/setup.tsx';
 import { useAbort } from './use-abort.ts';
 import { withDraft } from './wizard-services.ts';
@@ -26,7 +27,7 @@ function Screens(options: AppOptions): ReactNode {
   useAbort(options.signal, app.interrupt);
   if (app.place === undefined) app.open(findStart(options.start ?? { start: 'home' }));
   // The sandbox has no menu.
-  const isSandbox = app.place?.pane !== undefined && app.place.pane.profile === undefined;
+  const isSandbox = app.place?.pane?.source.tried !== undefined;
   const menu = isSandbox ? undefined : { actions: app.services.clusterActions, open: app.openAction };
   return <ClusterMenu.Provider value={menu}>{screen}</ClusterMenu.Provider>;
 }
@@ -40,6 +41,7 @@ function route(app: Router, next: Destination): void {
   else if (next.to === 'doctor') openDoctor(app, next.start, next);
   else if (next.to === 'wizard') openWizard(app, next.draft && withDraft(app.services, next.draft));
   else if (next.to === 'try') startEmbedded(app, next);
+  else if (next.to === 'sandbox') showSandbox(app, next.pane);
   else if (next.to === 'adopt') openAdopt(app);
   else if (next.to === 'import') openImport(app);
   else if (next.to === 'clone') openClone(app, next.name);

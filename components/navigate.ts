@@ -16,6 +16,8 @@ export type Destination =
   | { to: 'doctor'; start: DoctorStart; pane?: Pane | undefined; leaveAfter?: boolean }
   | { to: 'wizard'; draft?: WizardDraft | undefined }
   | { to: 'try'; members: number; fault?: PracticeFault | undefined; leaveAfter: boolean }
+  /** Back to the running embedded cluster. */
+  | { to: 'sandbox'; pane: Pane }
   | { to: 'adopt' }
   | { to: 'import' }
   | { to: 'clone'; name: string }
@@ -33,6 +35,8 @@ export function findStart(start: StartAt): Destination {
       return { to: 'doctor', start: { at: 'choose' }, leaveAfter: true };
     case 'try':
       return { to: 'try', members: start.members, fault: start.fault, leaveAfter: true };
+    case 'sandbox':
+      return { to: 'sandbox', pane: start.pane };
     case 'cluster':
       return { to: 'health', name: start.name };
     case 'home':

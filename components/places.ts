@@ -34,8 +34,6 @@ export interface OpenPage {
 export interface Pane {
   source: HealthSource;
   leaveAfter: boolean;
-  /** Absent for the embedded cluster. */
-  profile?: string;
   /** The practice fault of the embedded cluster is shown. */
   isFaultRevealed?: boolean;
   /** Index of the member whose details are open at first. */

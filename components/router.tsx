@@ -78,7 +78,8 @@ export class Router {
   }
 
   exit(more: Omit<ExitReport, 'messages'> = {}): void {
-    this.options.onExit({ messages: [...this.messages, ...revealFault(this.place)], ...more });
+    const revealed = more.aside === undefined ? revealFault(this.place) : [];
+    this.options.onExit({ messages: [...this.messages, ...revealed], ...more });
   }
 
   /** Stops a run, which exits when it has ended. Exits at once from any other screen. */

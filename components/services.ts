@@ -25,6 +25,7 @@ import type { ClusterAction } from './actions.ts';
 import type { DoctorServices } from './doctor-services.ts';
 import type { BackupFact } from './features/snapshots/actions.ts';
 import type { AppOperation, OpenedSnapshot, Proposal, Upgrades } from './operations.ts';
+import type { Pane } from './places.ts';
 
 export interface SavedProfile {
   name: string;
@@ -82,7 +83,7 @@ export interface ExitReport {
   /** A saved profile whose Vault has to be set up next. */
   prepare?: string;
   /** A program that needs the terminal. The app opens again afterwards. */
-  aside?: { run: 'shell' | 'edit'; name: string };
+  aside?: { run: 'shell' | 'edit'; name: string } | { run: 'sandbox'; pane: Pane };
 }
 
 /** First screen. If a command opened it, going back leaves the app. */
@@ -91,6 +92,7 @@ export type StartAt =
   /** name: the cluster to select. */
   | { start: 'home'; name?: string; message?: string }
   | { start: 'cluster'; name: string }
+  | { start: 'sandbox'; pane: Pane }
   /** draft: preset answers. */
   | { start: 'new'; draft?: WizardDraft }
   | { start: 'try'; members: number; fault?: PracticeFault };

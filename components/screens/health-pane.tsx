@@ -2,12 +2,13 @@
 
 import { type ReactNode, useCallback, useEffect, useRef, useState } from 'react';
 import { t } from '../../src/base/language.ts';
+import type { Nested } from '../../src/base/nested.ts';
 import type { ClusterHealth, HealthSource } from '../../src/health/types.ts';
 import { useIsScreenReaderEnabled, useWindowSize } from '../../src/terminal/ink.ts';
 import { type ClusterAction, MAIN_ACTIONS, UPGRADE_KEY } from '../actions.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, useBindings } from '../keys.tsx';
-import { BLANK, paragraph, type Rows } from '../lines.ts';
+import type { Rows } from '../lines.ts';
 import { useLatest } from '../use-latest.ts';
 import { useLoaded } from '../use-loaded.ts';
 import { useSelect } from '../widgets/select.ts';
@@ -42,14 +43,13 @@ export interface HealthPaneProps {
   actions?: readonly ClusterAction[];
   /** Called with the id of the chosen action. */
   onAction?: ((id: string) => void) | undefined;
-  /** The practice fault of the embedded cluster is shown. */
-  isFaultRevealed?: boolean | undefined;
-  /** Reveals the practice fault. */
-  onReveal?(): void;
+  /** Lines above the members, and more keys: those of the embedded cluster. */
+  head?: Rows;
+  keys?: Nested<Binding>;
 }
 
 export function HealthPane(props: HealthPaneProps): ReactNode {
-  const { source, interval, onQuit, isLast = true, onHome, onDiagnose, onAction, isFaultRevealed, onReveal } = props;
+  const { source, interval, onQuit, isLast = true, onHome, onDiagnose, onAction } = props;
   const { columns, rows } = useWindowSize();
   // Screen readers would read the panels across, line by line.
   const isLarge = !useIsScreenReaderEnabled() && fitsDashboard(columns, rows);
@@ -90,11 +90,9 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     },
     onAction !== undefined &&
       buildActionBindings(props.actions ?? [], onAction, columns < NARROW ? 4 : MAIN_ACTIONS.length),
-    source.tried?.fault !== undefined &&
-      !isFaultRevealed &&
-      onReveal !== undefined && { keys: ['t'], hint: t`reveal`, help: t`show the injected fault`, run: onReveal },
-    // The footer of a saved cluster needs its room for the actions.
-    buildPollingBindings(polling, onAction === undefined),
+    props.keys,
+    // The footer needs its room for the actions.
+    buildPollingBindings(polling, onAction === undefined && props.keys === undefined),
     onHome !== undefined &&
       !isOpen && {
         keys: ['escape'],
@@ -141,7 +139,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     <Frame
       key="overview"
       title={renderHealthTitle(view)}
-      head={!isFinal && renderPracticeFault(source.tried?.fault, isFaultRevealed === true, columns)}
+      head={!isFinal && props.head}
       body={isLarge && !isFinal ? (height) => renderDashboard(dashboard, height) : renderHealthBody(view)}
       message={isFinal ? undefined : props.message}
       isFinal={isFinal}
@@ -230,15 +228,6 @@ function useHealth(source: HealthSource, interval: number, history: HealthHistor
     return () => clearInterval(timer);
   }, [refresh, every, paused]);
   return { health, refresh, every, setEvery, paused, setPaused };
-}
-
-/** Hides the practice fault until the user asks for it. */
-function renderPracticeFault(fault: string | undefined, isRevealed: boolean, cells: number): Rows {
-  if (fault === undefined) return undefined;
-  const text = isRevealed
-    ? t`Injected fault: ${fault}`
-    : t`Practice: one fault was injected. Press d to diagnose it, t to reveal it.`;
-  return [paragraph(text, cells - 2, { indent: 1 }), BLANK];
 }
 
 const formatTimeOfDay = (at: number): string => new Date(at).toTimeString().slice(0, 8);

@@ -14,9 +14,10 @@ export function LoadingScreen({
 }: {
   name: string;
   what?: string;
-  onBack(): void;
+  /** Absent: the work cannot be left. */
+  onBack?(): void;
 }): ReactNode {
-  useBindings({ keys: ['escape', 'q'], hint: t`back`, run: onBack });
+  useBindings(onBack && { keys: ['escape', 'q'], hint: t`back`, run: onBack });
   return <Frame title={line(bold(name))} body={line(' ', dim(`${spinner} ${what}`))} />;
 }
 

@@ -126,10 +126,20 @@ export interface HealthSource {
   sample(): Promise<ClusterHealth>;
   close(): void;
   /** Set for the embedded cluster, which the doctor reads by its own files. */
-  tried?: InjectedFault;
+  tried?: Sandbox;
 }
 
-export interface InjectedFault {
+/** The embedded cluster of `try`. */
+export interface Sandbox {
+  endpoints: readonly string[];
+  /** The client's CA, certificate and key. */
+  files: { ca: string; cert: string; key: string };
+  /** Practice faults to choose from; none if the cluster is too small or too large for them. */
+  faults: readonly { id: string; title: string }[];
+  /** @param id default: a random one, which stays hidden @throws WizardError if the cluster is not healthy */
+  inject(id: string | undefined, signal: AbortSignal): Promise<void>;
+  /** Needs the terminal. @throws WizardError without etcdctl */
+  openShell(): Promise<void>;
   /** What was injected, as a sentence; shown on request, and at the end. */
   fault?: string;
   /** The user asked to see it from the start. */

@@ -7,6 +7,7 @@ import { WizardError } from '../../src/base/errors.ts';
 import type { HealthSource } from '../../src/health/types.ts';
 import { fakeDoctor, fakeReport } from '../terminal/fixtures/doctor.ts';
 import { livingSource } from '../terminal/fixtures/health.ts';
+import { fakeSandbox } from '../terminal/fixtures/sandbox.ts';
 import { fakeServices } from '../terminal/fixtures/services.ts';
 import { drawApp, holdCalls, KEY, settle, waitFor } from './draw.tsx';
 
@@ -17,11 +18,17 @@ const fixableReport = () => fakeReport({ title: TITLE, fix: { profile: 'try' } }
 
 async function openPractice(diagnose: DoctorServices['diagnose'] = async () => fixableReport(), isRevealed = false) {
   const services = fakeServices({ pace: 1, doctor: fakeDoctor({ diagnose }) });
-  const source = Object.assign(livingSource(3, TITLE), { tried: { fault: FAULT, announced: isRevealed } });
+  const source = Object.assign(livingSource(3, TITLE), { tried: fakeSandbox({ fault: FAULT, announced: isRevealed }) });
   const fault = { id: 'member-down', isRevealed };
   const screen = drawApp({ ...services, startEmbedded: async () => source }, { start: 'try', members: 3, fault });
   await screen.shows('d diagnose');
   return { screen, onExit: screen.onExit, isClosed: () => source.closed };
+}
+
+async function stopCluster({ press, shows }: Pick<ReturnType<typeof drawApp>, 'press' | 'shows'>): Promise<void> {
+  await press('q');
+  await shows('y stop and delete');
+  await press('y');
 }
 
 describe('the practice cluster', () => {
@@ -31,8 +38,7 @@ describe('the practice cluster', () => {
     await press(KEY.down, KEY.enter);
     await matchesSnapshot('pi1');
     await shows('3 of 3 up');
-    await shows('etcd-wizard try --fault');
-    await press('q');
+    await stopCluster({ press, shows });
     await shows('❯ Try it here');
     await shows('nothing is left behind');
   });
@@ -48,15 +54,45 @@ describe('the practice cluster', () => {
   test('shows the fault from the start if requested and does not repeat it on exit', async () => {
     const { screen, onExit } = await openPractice(undefined, true);
     expect(screen.text()).toContain(FAULT);
-    await screen.press('q');
+    await stopCluster(screen);
     expect(onExit.mock.calls[0]?.[0].messages).toEqual([]);
   });
 
   test('prints an unrevealed fault on exit', async () => {
     const { screen, onExit, isClosed } = await openPractice();
-    await screen.press('q');
+    await stopCluster(screen);
     expect(onExit.mock.calls[0]?.[0].messages).toEqual([`The injected fault was: ${FAULT}`]);
     expect(isClosed()).toBe(true);
+  });
+
+  test('keeps running after Esc unless the user agrees to stop it', async () => {
+    const { screen, isClosed } = await openPractice();
+    await screen.press(KEY.escape);
+    await screen.shows('y stop and delete');
+    await screen.press(KEY.enter, KEY.escape);
+    await screen.shows(HIDDEN_FAULT);
+    expect(isClosed()).toBe(false);
+  });
+
+  test('keeps running and keeps its fault hidden while the shell is open', async () => {
+    const { screen, onExit, isClosed } = await openPractice();
+    await screen.press('e');
+    const { aside, messages } = onExit.mock.calls[0]?.[0] ?? {};
+    expect([aside?.run, messages, isClosed()]).toEqual(['sandbox', [], false]);
+    screen.close();
+    if (aside?.run === 'sandbox') await drawApp(fakeServices(), { start: 'sandbox', pane: aside.pane }).shows(HIDDEN_FAULT);
+  });
+
+  test.each([
+    ['a random fault, which stays hidden', [], HIDDEN_FAULT],
+    ['a chosen fault', [KEY.down], `Injected fault: ${FAULT}`],
+  ])('injects %s', async (_, keys, expected) => {
+    const { shows, press } = drawApp(fakeServices({ pace: 1 }), { start: 'try', members: 3 });
+    await shows('! break it');
+    await press('!');
+    await shows('❯ Surprise me');
+    await press(...keys, KEY.enter);
+    await shows(expected);
   });
 
   const ERROR = new WizardError('state', 'It broke.');

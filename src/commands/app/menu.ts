@@ -143,11 +143,13 @@ async function cloneProfile({ io, services, prompter }: MenuTools, name: string)
   await (await import('../new/plain.ts')).runPlainWizard(io, {}, draft);
 }
 
-async function runEmbeddedCluster({ io, services, prompter }: AppTools): Promise<void> {
+async function runEmbeddedCluster(tools: AppTools): Promise<void> {
+  const { io, services, prompter } = tools;
+  const { runSandboxMenu } = await import('../try/menu.ts');
   const { createEventPrinter } = await import('../../frontends/event-printer.ts');
   const source = await services.startEmbedded(3, createEventPrinter(io), io.signal);
   try {
-    await runHealthPrompt(prompter, source, (line) => io.out(line));
+    await runSandboxMenu(tools, source);
   } finally {
     prompter.print(t`Stopping the members on this computer…`);
     await services.waitForCleanup();

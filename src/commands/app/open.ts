@@ -14,27 +14,12 @@ export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> 
   const messages: ExitReport['messages'] = [];
   let left = await openApp(services, io, start);
   while (left.aside !== undefined && !io.signal.aborted) {
-    const { name, run } = left.aside;
     messages.push(...left.messages);
-    const said: string[] = [];
     // The app unreferenced stdin on exit.
     if (io.stdin.isTTY) io.stdin.ref();
-    const err = (text: string) => {
-      said.push(text.trim());
-      io.err(text);
-    };
-    const aside = async (): Promise<unknown> =>
-      run === 'shell'
-        ? (await import('../../features/shell/run.ts')).openShell(io, name, {})
-        : (await import('../../features/profile/edit.ts')).editProfile({ ...io, err }, name);
-    await aside().catch((error: unknown) => {
-      said.push(asWizardError(error).message);
-      messages.push({ error });
-    });
-    const next: StartAt =
-      run === 'shell' ? { start: 'cluster', name } : { start: 'home', name, message: said.slice(-2).join(' ') };
-    left = await openApp(services, io, next);
+    left = await openApp(services, io, await runAside(io, left.aside, messages));
   }
+  if (left.aside?.run === 'sandbox') left.aside.pane.source.close();
   messages.push(...left.messages);
   const { failed, prepare } = left;
   const stopping = services.isStopping();
@@ -52,4 +37,36 @@ export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> 
     return prepareThenReplay(io, prepare);
   }
   return io.signal.aborted ? EXIT.interrupted : EXIT.ok;
+}
+
+/** Runs a program that needs the terminal, and adds its error to `messages`. @returns where the app opens again */
+async function runAside(
+  io: CommandIo,
+  aside: NonNullable<ExitReport['aside']>,
+  messages: ExitReport['messages'],
+): Promise<StartAt> {
+  const said: string[] = [];
+  const err = (text: string) => {
+    said.push(text.trim());
+    io.err(text);
+  };
+  const fail = (error: unknown) => {
+    said.push(asWizardError(error).message);
+    messages.push({ error });
+  };
+  if (aside.run === 'sandbox') {
+    let message: string | undefined;
+    await aside.pane.source.tried?.openShell().catch((thrown: unknown) => {
+      const error = asWizardError(thrown);
+      message = [error.message, ...error.next].join(' ');
+    });
+    return { start: 'sandbox', pane: { ...aside.pane, message } };
+  }
+  const { name, run } = aside;
+  if (run === 'shell') {
+    await (await import('../../features/shell/run.ts')).openShell(io, name, {}).catch(fail);
+    return { start: 'cluster', name };
+  }
+  await (await import('../../features/profile/edit.ts')).editProfile({ ...io, err }, name).catch(fail);
+  return { start: 'home', name, message: said.slice(-2).join(' ') };
 }

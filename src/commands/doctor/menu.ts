@@ -141,15 +141,17 @@ async function diagnose(tools: MenuTools, target: DiagnoseTarget, before?: Docto
   return tools.services.doctor.diagnose(target, interaction, emit, signal, before);
 }
 
-/** Inspects a saved cluster, then offers all evidence and the fix. @param report of an inspection that was just made */
+/** Inspects a saved or the embedded cluster, then offers all evidence and the fix. @param report of an inspection that was just made */
 export function buildDiagnosisEntry(
   tools: MenuTools,
-  name: string,
+  cluster: string | { embedded: string },
   report?: DoctorReport,
 ): Required<Pick<PlainMenuEntry, 'run' | 'menu'>> {
   const { io, services } = tools;
+  const isSaved = typeof cluster === 'string';
+  const name = isSaved ? cluster : cluster.embedded;
   const inspect = async (before?: DoctorReport) => {
-    report = await diagnose(tools, { profile: name }, before);
+    report = await diagnose(tools, isSaved ? { profile: name } : cluster, before);
     if (before !== undefined)
       for (const line of toTexts(renderChange(before, report, tools.prompter.cells))) io.out(line);
     printReport(tools, report);
@@ -158,7 +160,8 @@ export function buildDiagnosisEntry(
     const { interaction } = await createJob(tools);
     const renew = before.fix?.renew;
     const run = { interaction, emit: createEventPrinter(io), signal: io.signal };
-    const { outcome } = await services.operate(name, { kind: 'replay', renew, fixes: before }, run);
+    const operation = { kind: 'replay', renew, fixes: before } as const;
+    const { outcome } = await (isSaved ? services.operate(name, operation, run) : services.fixEmbedded(operation, run));
     if (outcome !== 'declined') await inspect(before);
   };
   return {
@@ -166,7 +169,7 @@ export function buildDiagnosisEntry(
     menu: {
       title: t`Next step`,
       entries: () => {
-        const test = buildTestEntry(tools, { profile: name });
+        const test = buildTestEntry(tools, isSaved ? { profile: name } : {});
         // Piped answers expect no menu after a healthy cluster.
         if (report === undefined || report.findings.length === 0) return io.interactive ? [test] : [];
         const shown = report;

@@ -3,7 +3,6 @@
 import { join } from 'node:path';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
-import { quote } from '../../base/quote.ts';
 import { isWindows } from '../../base/system.ts';
 import { createOwnSource } from '../../ca/own.ts';
 import { converge } from '../../engine/converge.ts';
@@ -60,8 +59,7 @@ export async function startCluster(
   const cluster = {
     /** Results of the health checks. */
     proof: [] as string[],
-    /** Commands to connect with etcdctl. */
-    reach: formatEtcdctlSetup(profile, embedded),
+    access: describeAccess(profile, embedded),
     health: () => openHealthSource(profile, state),
     /** Injects faults into this cluster; created once. */
     openFaultInjector: () => {
@@ -137,13 +135,9 @@ async function openHealthSource(profile: Profile, state: ClusterState) {
   });
 }
 
-/** Environment for etcdctl, with the first member's client certificate. */
-function formatEtcdctlSetup(profile: Profile, embedded: Embedded): string[] {
+/** What etcdctl needs. It uses the first member's client certificate, since faults are injected into the last member. */
+function describeAccess(profile: Profile, embedded: Embedded) {
   const { certificates, trust } = getLayout(profile, { name: 'm1' }, embedded);
-  const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
-  return [
-    t`To try etcdctl while the cluster is running:`,
-    `export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=${quote(endpoints.join(','))}`,
-    `export ETCDCTL_CACERT=${quote(trust.client)} ETCDCTL_CERT=${quote(certificates.client.cert)} ETCDCTL_KEY=${quote(certificates.client.key)}`,
-  ];
+  const { cert, key } = certificates.client;
+  return { endpoints: listMembers(profile).map(({ clientUrl }) => clientUrl), files: { ca: trust.client, cert, key } };
 }

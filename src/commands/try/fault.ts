@@ -11,6 +11,7 @@ import { createPrompter } from '../../frontends/plain/prompter.ts';
 import { canUseInk, runWithFrontend } from '../../frontends/run.ts';
 import { formatTable } from '../../frontends/text.ts';
 import { FAULTS, findFault, getCauseId } from '../../sandbox/faults/index.ts';
+import { PRACTICE_MEMBERS as MEMBERS } from '../../sandbox/faults/practice.ts';
 import { fixAndReport } from '../doctor/fix.ts';
 import { createInspectOptions } from '../doctor/inspect-options.ts';
 import { formatDoctorCommand } from '../doctor/next.ts';
@@ -31,8 +32,6 @@ export interface TryFaultOptions {
   tell?: boolean;
 }
 
-/** One faulty member and a healthy majority. */
-const MEMBERS = 3;
 const DOCTOR_OPTIONS = { ssh: [], timeout: 60 };
 
 /**

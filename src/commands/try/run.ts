@@ -1,5 +1,6 @@
 import { EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { canUseInk, runWithFrontend } from '../../frontends/run.ts';
 import { watchHealth } from '../../runner/watch-health.ts';
@@ -25,10 +26,16 @@ export async function runTry(io: CommandIo, options: { members: number; once?: b
   return EXIT.ok;
 }
 
+const formatEtcdctlSetup = ({ endpoints, files: { ca, cert, key } }: EmbeddedCluster['access']): string[] => [
+  t`To try etcdctl while the cluster is running:`,
+  `export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=${quote(endpoints.join(','))}`,
+  `export ETCDCTL_CACERT=${quote(ca)} ETCDCTL_CERT=${quote(cert)} ETCDCTL_KEY=${quote(key)}`,
+];
+
 /** Prints the health on each change until interrupted. */
 async function reportHealth(io: CommandIo, cluster: EmbeddedCluster): Promise<void> {
   const { formatHealth } = await import('../../frontends/text.ts');
-  for (const line of [...cluster.proof, ...cluster.reach]) io.err(line);
+  for (const line of [...cluster.proof, ...formatEtcdctlSetup(cluster.access)]) io.err(line);
   const source = await cluster.health();
   try {
     let shown = '';

@@ -1,9 +1,12 @@
 /** Starts the embedded cluster for the app, optionally with a fault. */
+import { randomInt } from 'node:crypto';
 import type { PracticeFault } from '../../../components/services.ts';
 import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import type { HealthSource, InjectedFault } from '../../health/types.ts';
+import type { HealthSource, Sandbox } from '../../health/types.ts';
 import type { Emit } from '../../plan/events.ts';
+import { PRACTICE_FAULTS, PRACTICE_MEMBERS } from '../../sandbox/faults/practice.ts';
 import { type EmbeddedCluster, startCluster } from './cluster.ts';
 
 export interface AppCluster extends Pick<EmbeddedCluster, 'inspect' | 'converge'> {
@@ -25,16 +28,6 @@ export async function startAppCluster(
   try {
     // Opened before the fault, which may damage the client's files.
     let current = await cluster.health();
-    const tried: InjectedFault = {};
-    if (fault !== undefined) {
-      const [{ injectAndSettle }, { findFault }] = await Promise.all([
-        import('./inject-fault.ts'),
-        import('../../sandbox/faults/index.ts'),
-      ]);
-      const injected = findFault(fault.id);
-      await injectAndSettle(cluster, injected, (text) => emit({ type: 'note', text }), signal);
-      Object.assign(tried, { fault: injected.description, announced: fault.isRevealed });
-    }
     const reopen = async () => {
       try {
         const next = await cluster.health();
@@ -45,7 +38,31 @@ export async function startAppCluster(
         if (!(thrown instanceof WizardError)) throw thrown;
       }
     };
-    await reopen();
+    const inject = async ({ id, isRevealed }: PracticeFault, report: (text: string) => void, until: AbortSignal) => {
+      const [{ injectAndSettle }, { findFault }] = await Promise.all([
+        import('./inject-fault.ts'),
+        import('../../sandbox/faults/index.ts'),
+      ]);
+      const injected = findFault(id);
+      await injectAndSettle(cluster, injected, report, until);
+      Object.assign(tried, { fault: injected.description, announced: isRevealed });
+      await reopen();
+    };
+    const tried: Sandbox = {
+      ...cluster.access,
+      faults: members === PRACTICE_MEMBERS ? PRACTICE_FAULTS : [],
+      async inject(chosen, until) {
+        if ((await current.sample()).state !== 'healthy')
+          throw new WizardError('state', t`The cluster already has a problem. Diagnose and fix that one first.`);
+        const id = chosen ?? PRACTICE_FAULTS[randomInt(PRACTICE_FAULTS.length)]?.id ?? '';
+        await inject({ id, isRevealed: chosen !== undefined }, () => undefined, until);
+      },
+      async openShell() {
+        const { openEtcdctlShell } = await import('../../features/shell/run.ts');
+        await openEtcdctlShell(io, { name: current.title, ...cluster.access });
+      },
+    };
+    if (fault !== undefined) await inject(fault, (text) => emit({ type: 'note', text }), signal);
     const close = () => {
       current.close();
       onStop(cluster.stop());

@@ -188,27 +188,32 @@ function findOwner({ presented, presenter }: Handshake, { members }: Evidence): 
 
 /** Adding the name to another member's certificate would be the wrong fix. */
 function blameCopy(handshake: Handshake, evidence: Evidence): Partial<Verdict> | undefined {
+  const { presenter } = handshake;
   const owner = findOwner(handshake, evidence);
   // Without its files, the presenter may be just another name or address of the owner.
   if (owner === undefined || handshake.presented.path === undefined) return undefined;
   return {
     title:
       handshake.port === 'peer'
-        ? t`{host} is using ${owner}’s peer certificate`
-        : t`{host} is using ${owner}’s server certificate`,
-    instructions: t`Put {host}’s own certificate and key back, or issue it new ones.`,
+        ? t`${presenter} is using ${owner}’s peer certificate`
+        : t`${presenter} is using ${owner}’s server certificate`,
+    instructions: t`Put ${presenter}’s own certificate and key back, or issue it new ones.`,
     commands: ['openssl x509 -in {file} -noout -subject -ext subjectAltName'],
   };
 }
 
 /** A member's peer port presents the certificate of another member. */
-export const detectCopiedCertificate = (evidence: Evidence): Verdict[] =>
-  simulateHandshakes(evidence).flatMap((handshake) => {
+export function detectCopiedCertificate(evidence: Evidence): Verdict[] {
+  const copies = simulateHandshakes(evidence).flatMap((handshake) => {
     const problem = handshake.problems.find(({ code }) => code === 'name-mismatch');
-    const copy = problem && handshake.port === 'peer' && blameCopy(handshake, evidence);
-    const verdict = copy && toVerdict(evidence, handshake, problem);
-    return verdict ? { ...verdict, ...copy, id: 'certificate-of-other-member' } : [];
+    const blame = problem && handshake.port === 'peer' && blameCopy(handshake, evidence);
+    const verdict = blame && toVerdict(evidence, handshake, problem);
+    return verdict ? { verdict, blame, presenter: handshake.presenter } : [];
   });
+  // The cause's own title and steps are written for several members.
+  const isSingle = copies.every(({ presenter }) => presenter === copies[0]?.presenter);
+  return copies.map(({ verdict, blame }) => ({ ...verdict, ...(isSingle && blame), id: 'certificate-of-other-member' }));
+}
 
 function describeNameMismatch(handshake: Handshake, evidence: Evidence): string {
   const { presented, name, verifier } = handshake;

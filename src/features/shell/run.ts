@@ -17,6 +17,16 @@ export async function openShell(io: CommandIo, name: string, { client }: { clien
   const bundle = await findBundle(io, profile, quote(name), 'etcdctl', { client, format: 'env', check: false });
   if (bundle.credentials === undefined)
     throw new WizardError('state', t`etcdctl needs a client certificate.`, { why: bundle.why, next: bundle.next });
+  const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
+  await openEtcdctlShell(io, { name: profile.name, endpoints, files: bundle.files });
+  return EXIT.ok;
+}
+
+/** @throws WizardError without etcdctl */
+export async function openEtcdctlShell(
+  io: CommandIo,
+  cluster: { name: string; endpoints: readonly string[]; files: { ca: string; cert: string; key: string } },
+): Promise<void> {
   const { PATH: path = '' } = io.environment;
   const folder = await findEtcdctl({
     cacheDir: io.paths.cache,
@@ -34,13 +44,11 @@ export async function openShell(io: CommandIo, name: string, { client }: { clien
       cause: thrown,
     });
   });
-  const { ca, cert, key } = bundle.files;
+  const { ca, cert, key } = cluster.files;
   const environment = {
     ...io.environment,
     ...(folder !== undefined && { PATH: [folder, path].filter(Boolean).join(delimiter) }),
-    ETCDCTL_ENDPOINTS: listMembers(profile)
-      .map(({ clientUrl }) => clientUrl)
-      .join(','),
+    ETCDCTL_ENDPOINTS: cluster.endpoints.join(','),
     ETCDCTL_CACERT: ca,
     ETCDCTL_CERT: cert,
     ETCDCTL_KEY: key,
@@ -48,7 +56,7 @@ export async function openShell(io: CommandIo, name: string, { client }: { clien
   const api = (await speaksVersion2(environment)) ? { ETCDCTL_API: '3' } : {};
   if (io.interactive)
     for (const line of [
-      t`etcdctl is set up for ${profile.name} in this shell:`,
+      t`etcdctl is set up for ${cluster.name} in this shell:`,
       '  etcdctl member list -w table',
       '  etcdctl put greeting hello',
       '  etcdctl get greeting',
@@ -56,7 +64,6 @@ export async function openShell(io: CommandIo, name: string, { client }: { clien
     ])
       io.err(line);
   await runShell(io, { ...environment, ...api });
-  return EXIT.ok;
 }
 
 /** As etcdctl 3.3 does without ETCDCTL_API; 3.6 warns of that variable. */

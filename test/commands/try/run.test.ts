@@ -119,6 +119,8 @@ describe('the practice cluster of the app', () => {
     expect(events).toContainEqual({ type: 'note', text: 'Healthy. Injecting the fault…' });
     expect((await source.sample()).state).not.toBe('healthy');
 
+    await expect(source.tried?.inject(undefined, signal)).rejects.toThrow('already has a problem');
+
     const diagnose = () => services.doctor.diagnose({ embedded: 'try' }, CAUTIOUS, () => {}, signal);
     const { fix, inspection } = await diagnose();
     expect(fix).toEqual({ profile: 'try' });

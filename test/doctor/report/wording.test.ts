@@ -132,6 +132,10 @@ describe('a saved cluster with an automatic fix', () => {
     expect(
       await inspect(async ({ evidence, pi2, issue }) => {
         replaceCertificate(evidence, pi2, 'peer', await issue({ name: 'pi1', dns: [], ips: ['10.0.20.11'] }));
+        // Logged by a third member, which the title must not blame.
+        const error = 'x509: certificate is valid for 10.0.20.11, not 10.0.20.12';
+        const { lines } = explainText(zap('rafthttp/probing_status.go:68', 'prober detected unhealthy status', { error })).evidence;
+        evidence.lines = lines.map(({ at: _, ...line }) => ({ ...line, host: 'pi3' }));
       }),
     ).toMatchInlineSnapshot(`
       "✗ pi2 is using pi1’s peer certificate

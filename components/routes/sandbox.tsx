@@ -1,0 +1,103 @@
+/** Routes of the embedded cluster: its start, its pane, practice faults and its end. */
+import { asWizardError } from '../../src/base/errors.ts';
+import { t } from '../../src/base/language.ts';
+import type { HealthSource, Sandbox } from '../../src/health/types.ts';
+import { BLANK, bold, line } from '../lines.ts';
+import type { Destination } from '../navigate.ts';
+import type { Pane } from '../places.ts';
+import type { Router } from '../router.tsx';
+import { listFaultChoices, STOP_SANDBOX } from '../sandbox-text.ts';
+import { ConfirmScreen } from '../screens/confirm-screen.tsx';
+import { EmbeddedStart } from '../screens/embedded-start.tsx';
+import { MenuScreen } from '../screens/menu-screen.tsx';
+import { LoadingScreen } from '../screens/message-screens.tsx';
+import { SandboxPane } from '../screens/sandbox-pane.tsx';
+
+const STOPPED = t`Stopped; nothing is left running.`;
+
+export function startEmbedded(app: Router, { members, leaveAfter, fault }: Extract<Destination, { to: 'try' }>): void {
+  const { services, prompts } = app;
+  const { signal } = app.options;
+  const stop = new AbortController();
+  const onReady = (source: HealthSource) => {
+    if (!stop.signal.aborted) return showSandbox(app, { source, leaveAfter, isFaultRevealed: source.tried?.announced });
+    // The cluster started just as it was being stopped.
+    source.close();
+    if (signal.aborted) app.exit();
+    else app.goBack();
+  };
+  const onFailed = (error: unknown) => {
+    if (!stop.signal.aborted) return leaveAfter ? app.exit({ failed: { error } }) : app.showError(error);
+    if (!signal.aborted && !leaveAfter) return app.goBack(STOPPED);
+    app.messages.push(STOPPED);
+    app.exit();
+  };
+  app.show({ screen: <EmbeddedStart {...{ services, prompts, stop, members, fault, onReady, onFailed }} />, stop });
+}
+
+export function showSandbox(app: Router, { message, ...pane }: Pane): void {
+  const { source, leaveAfter, isFaultRevealed = false } = pane;
+  const sandbox = source.tried;
+  if (sandbox === undefined) throw new Error(t`the sandbox is no longer running`);
+  const screen = (
+    <SandboxPane
+      {...{ source, sandbox, message, isFaultRevealed }}
+      interval={app.options.interval ?? 1000}
+      isLast={leaveAfter}
+      onReveal={() => showSandbox(app, { ...pane, isFaultRevealed: true })}
+      onShell={() => app.open({ to: 'terminal', aside: { run: 'sandbox', pane } })}
+      onPractice={() => chooseFault(app, pane, sandbox)}
+      onDiagnose={() => app.open({ to: 'doctor', start: { at: 'look', target: { embedded: source.title } }, pane })}
+      onQuit={() => confirmStop(app, pane)}
+    />
+  );
+  app.show({ screen, pane });
+}
+
+function chooseFault(app: Router, pane: Pane, sandbox: Sandbox): void {
+  const screen = (
+    <MenuScreen
+      title={line(bold(t`Practice troubleshooting`))}
+      head={[line(' ', t`Break the sandbox, then press d to diagnose and fix it.`), BLANK]}
+      entries={listFaultChoices(sandbox).map(({ id, title }) => ({ title, run: () => inject(app, pane, sandbox, id) }))}
+      about={t`A fault affects only the sandbox cluster on this computer. "etcd-wizard try --fault list" lists many more.`}
+      onBack={() => showSandbox(app, pane)}
+    />
+  );
+  app.show({ screen, pane });
+}
+
+/** A signal waits for the injection, which could otherwise restart a member after the cluster has been stopped. */
+function inject(app: Router, pane: Pane, sandbox: Sandbox, id: string | undefined): void {
+  const stop = new AbortController();
+  const screen = <LoadingScreen name={pane.source.title} what={t`injecting the fault…`} />;
+  app.show({ screen, stop, pane });
+  const finish = (change: Partial<Pane>) => {
+    showSandbox(app, { ...pane, ...change });
+    if (stop.signal.aborted) app.interrupt();
+  };
+  sandbox.inject(id, stop.signal).then(
+    () => finish({ isFaultRevealed: id !== undefined }),
+    (error: unknown) => finish({ message: asWizardError(error).message }),
+  );
+}
+
+function confirmStop(app: Router, pane: Pane): void {
+  const onAnswer = (agreed: boolean) => {
+    if (!agreed) return showSandbox(app, pane);
+    pane.source.close();
+    if (pane.leaveAfter) app.exit();
+    else app.open({ to: 'home', message: t`Stopping the members on this computer; nothing is left behind.` });
+  };
+  const screen = (
+    <ConfirmScreen
+      title={pane.source.title}
+      what={[STOP_SANDBOX.what]}
+      question={STOP_SANDBOX.question}
+      yes={t`stop and delete`}
+      no={t`keep it running`}
+      onAnswer={onAnswer}
+    />
+  );
+  app.show({ screen, pane });
+}

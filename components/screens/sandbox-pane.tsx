@@ -1,0 +1,47 @@
+/** The health pane of the embedded cluster, with its shell and its practice faults. */
+
+import type { ReactNode } from 'react';
+import { t } from '../../src/base/language.ts';
+import type { Sandbox } from '../../src/health/types.ts';
+import { useWindowSize } from '../../src/terminal/ink.ts';
+import { BLANK, paragraph } from '../lines.ts';
+import { describeAccess } from '../sandbox-text.ts';
+import { HealthPane, type HealthPaneProps } from './health-pane.tsx';
+
+export interface SandboxPaneProps extends HealthPaneProps {
+  sandbox: Sandbox;
+  isFaultRevealed: boolean;
+  onReveal(): void;
+  onShell(): void;
+  onPractice(): void;
+}
+
+export function SandboxPane(props: SandboxPaneProps): ReactNode {
+  const { sandbox, isFaultRevealed, onReveal, onShell, onPractice, ...pane } = props;
+  const { fault, faults } = sandbox;
+  const { columns } = useWindowSize();
+  const practice = isFaultRevealed
+    ? t`Injected fault: ${fault}`
+    : t`Practice: one fault was injected. Press d to diagnose it, t to reveal it.`;
+  return (
+    <HealthPane
+      {...pane}
+      head={[
+        describeAccess(sandbox).map((each) => paragraph(each, columns - 1, { indent: 1, role: 'dim' })),
+        fault !== undefined && paragraph(practice, columns - 2, { indent: 1, role: 'accent' }),
+        BLANK,
+      ]}
+      keys={[
+        fault !== undefined &&
+          !isFaultRevealed && { keys: ['t'], hint: t`reveal`, help: t`show the injected fault`, run: onReveal },
+        { keys: ['e'], hint: t`shell`, help: t`open a shell with etcdctl ready to use`, run: onShell },
+        faults.length > 0 && {
+          keys: ['!'],
+          hint: t`break it`,
+          help: t`inject a fault to practice troubleshooting`,
+          run: onPractice,
+        },
+      ]}
+    />
+  );
+}
