@@ -35,7 +35,7 @@ export function showStep(host: GuideHost, step: GuideStep, back: () => void, ret
   else if (step.kind === 'text') {
     const answer = (text: string) =>
       showStep(host, step.next(text.trim()), () => showStep(host, { ...step, initial: text }, back));
-    show(<DoctorPaste {...step} title={step.question} verb={t`next`} onSubmit={answer} onBack={back} />);
+    show(<DoctorPaste {...step} isSuggestion title={step.question} verb={t`next`} onSubmit={answer} onBack={back} />);
   } else if (step.kind === 'choice') {
     const ask = (initial: number) =>
       show(

@@ -16,6 +16,8 @@ export interface DoctorPasteProps {
   verb: string;
   /** A default, or text from an earlier visit. */
   initial?: string | undefined;
+  /** A paste replaces `initial` while that is unchanged, instead of continuing it. */
+  isSuggestion?: boolean;
   mayBeEmpty?: boolean;
   onSubmit(text: string): void;
   /** The answer may be a path on this computer. */
@@ -35,11 +37,15 @@ const SHOWN_LINES = 6;
 /** Limit of the input in characters. Longer logs can be read from a file or a pipe. */
 const MAX_CHARACTERS = 8_000_000;
 
+/** A pasted path or command line, as opposed to a typed character or a completion. */
+const OWN_ANSWER = /^[/~].|\S\s/;
+
 export function DoctorPaste({
   title,
   why,
   verb,
   initial = '',
+  isSuggestion,
   mayBeEmpty,
   isPath,
   onSubmit,
@@ -57,6 +63,7 @@ export function DoctorPaste({
     setTyped(now.current.typed);
   };
   const whole = () => joinText(now.current.pasted, now.current.typed);
+  const isUntouched = () => isSuggestion === true && now.current.typed === initial;
   const field = useTextInput({
     value: typed,
     isPath: isPath && pasted === '',
@@ -69,13 +76,14 @@ export function DoctorPaste({
         const added = text.startsWith(current.typed) ? text.slice(current.typed.length) : text;
         return keep({ pasted: joinText(current.pasted, current.typed), typed: added });
       }
-      keep({ ...current, typed: text });
+      const added = text.startsWith(initial) ? text.slice(initial.length) : '';
+      keep({ ...current, typed: isUntouched() && OWN_ANSWER.test(added) ? added : text });
     },
     onPasteLines: (text) => {
       const { current } = now;
       clearTimeout(waiting.current);
       waiting.current = undefined;
-      keep({ pasted: joinText(current.pasted, `${current.typed}${text}`), typed: '' });
+      keep({ pasted: joinText(current.pasted, `${isUntouched() ? '' : current.typed}${text}`), typed: '' });
     },
     placeholder: pasted === '' ? t`paste or type here` : '',
   });

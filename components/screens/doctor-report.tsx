@@ -2,6 +2,7 @@
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
+import { describeUsualRepair } from '../../src/doctor/report/sections.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
 import type { GuideAction } from '../doctor-guide.ts';
 import type { DoctorReport } from '../doctor-services.ts';
@@ -142,9 +143,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
 }
 
 function renderFixKey({ summary, fix }: DoctorReport, cells: number): Rows {
-  const usual = fix?.renew
-    ? t`Renew the certificates.`
-    : t`Correct whatever differs from the profile, and start stopped members.`;
+  const usual = describeUsualRepair(fix?.renew !== undefined);
   const repair = summary.find((section) => section.kind === 'repair')?.text ?? usual;
   const action = paragraph(t`Press f to fix it: ${repair}`, cells - 2, { indent: 3, role: 'accent' });
   return [

@@ -4,7 +4,7 @@ import type { DoctorReport, DoctorServices } from '../../components/doctor-servi
 import { PromptQueue } from '../../components/prompt-queue.ts';
 import { Doctor } from '../../components/screens/doctor.tsx';
 import { fakeDoctor, fakeReport } from '../terminal/fixtures/doctor.ts';
-import { draw, KEY } from './draw.tsx';
+import { draw, KEY, paste as toPaste } from './draw.tsx';
 
 const says = (text: string, more: Partial<DoctorReport> = {}) =>
   fakeReport({ summary: [{ kind: 'text', text }], commands: [], matrices: [], ...more });
@@ -62,6 +62,19 @@ test('an undecided error leads from a healthy cluster to its client, the right f
   await screen.shows('Still failing');
   await screen.press(KEY.escape);
   await screen.shows('Which client reports the error?');
+});
+
+test('a pasted command line replaces the suggested file', async () => {
+  const testClient = vi.fn<DoctorServices['testClient']>(async () => ({ report: says('Wrong CA.') }));
+  const screen = paste({ testClient });
+  await screen.shows('❯ Patroni');
+  await screen.press(KEY.enter);
+  await screen.shows('Where does Patroni run?');
+  await screen.press(KEY.enter);
+  await screen.shows(PATRONI.path);
+  await screen.press(toPaste('etcdctl --cacert old.pem member list'), KEY.enter);
+  await screen.shows('Wrong CA.');
+  expect(testClient.mock.calls[0]?.[0].text).toBe('etcdctl --cacert old.pem member list');
 });
 
 test('a fault of the saved cluster comes before any question', async () => {

@@ -80,7 +80,8 @@ describe('the practice cluster', () => {
     const { aside, messages } = onExit.mock.calls[0]?.[0] ?? {};
     expect([aside?.run, messages, isClosed()]).toEqual(['sandbox', [], false]);
     screen.close();
-    if (aside?.run === 'sandbox') await drawApp(fakeServices(), { start: 'sandbox', pane: aside.pane }).shows(HIDDEN_FAULT);
+    if (aside?.run === 'sandbox')
+      await drawApp(fakeServices(), { start: 'sandbox', pane: aside.pane }).shows(HIDDEN_FAULT);
   });
 
   test.each([

@@ -1,6 +1,7 @@
 /** Formats a diagnosis for the app. */
 import type { DoctorReport } from '../../../components/doctor-services.ts';
 import { CATALOGUE } from '../../doctor/catalogue.ts';
+import { requireHosts } from '../../doctor/fix/choose.ts';
 import { listActionable } from '../../doctor/fix/repair.ts';
 import { groupCommands } from '../../doctor/report/command-groups.ts';
 import { buildMatrices } from '../../doctor/report/matrix.ts';
@@ -32,7 +33,8 @@ export function buildReport(
   next: readonly string[],
   fix?: { command: string | undefined },
 ): DoctorReport {
-  const input = { evidence, diagnosis, catalogue: CATALOGUE, next, environment, offersFix: fix !== undefined };
+  const offersFix = fix !== undefined && requireHosts(diagnosis, evidence)[0]?.fix.by !== undefined;
+  const input = { evidence, diagnosis, catalogue: CATALOGUE, next, environment, offersFix };
   return {
     title,
     findings: diagnosis.findings,

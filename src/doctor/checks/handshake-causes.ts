@@ -212,7 +212,11 @@ export function detectCopiedCertificate(evidence: Evidence): Verdict[] {
   });
   // The cause's own title and steps are written for several members.
   const isSingle = copies.every(({ presenter }) => presenter === copies[0]?.presenter);
-  return copies.map(({ verdict, blame }) => ({ ...verdict, ...(isSingle && blame), id: 'certificate-of-other-member' }));
+  return copies.map(({ verdict, blame }) => ({
+    ...verdict,
+    ...(isSingle && blame),
+    id: 'certificate-of-other-member',
+  }));
 }
 
 function describeNameMismatch(handshake: Handshake, evidence: Evidence): string {

@@ -14,7 +14,18 @@ import { looksOnly } from './read-only.ts';
 import { listCheckForms, reportAssumptions, reportSource } from './render-client.ts';
 import { reportCommand, reportFileChange } from './render-fix.ts';
 import { reportNothingFound } from './render-nothing.ts';
-import { BLANK, command, fixText, head, more, quoted, type ReportInput, type ReportSection, text } from './sections.ts';
+import {
+  BLANK,
+  command,
+  describeUsualRepair,
+  fixText,
+  head,
+  more,
+  quoted,
+  type ReportInput,
+  type ReportSection,
+  text,
+} from './sections.ts';
 import { ASK_FOR_TARGET } from './suggest-commands.ts';
 
 const MAX_CANDIDATES = 3;
@@ -127,7 +138,16 @@ interface FixForms {
 /** Commands that change something are shown only all together, and with all instructions. */
 function listFixForms(finding: Finding, { fixCommand, offersFix, evidence, catalogue }: ReportInput): FixForms {
   const { words, commands } = finding.fix;
-  const say = (...steps: string[]) => (steps.length === 0 ? [] : [fixText(steps.join(' '))]);
+  const say = (...steps: string[]): ReportSection[] => {
+    if (steps.length === 0) return [];
+    // The automatic fix comes first, although it may not be enough.
+    if (offersFix && finding.certainty !== 'possible')
+      return [
+        { kind: 'repair', text: describeUsualRepair(finding.fix.by === 'renew') },
+        text(t`Or manually: ${steps.join(' ')}`),
+      ];
+    return [fixText(steps.join(' '))];
+  };
   const approach = describeProcedure(finding, catalogue.causes);
   const beginnings = approach === undefined ? words.slice(0, 1).flatMap(listBeginnings) : [approach];
   const first = say(...beginnings.slice(0, 1));

@@ -72,6 +72,9 @@ export const verbatim = (words: string, label?: string): TextSection => ({
   isOneLine: true,
 });
 export const fixText = (words: string): TextSection => ({ ...text(t`Fix: ${words}`), emphasis: 'fix' });
+/** What the automatic fix does whatever the cause is. */
+export const describeUsualRepair = (isRenewal: boolean): string =>
+  isRenewal ? t`Renew the certificates.` : t`Correct whatever differs from the profile, and start stopped members.`;
 export const more = (words: string): ReportSection => ({ kind: 'more', text: words });
 export const BLANK: ReportSection = { kind: 'blank' };
 export const command = (words: string, label?: string): Extract<ReportSection, { kind: 'command' }> => ({

@@ -134,7 +134,9 @@ describe('a saved cluster with an automatic fix', () => {
         replaceCertificate(evidence, pi2, 'peer', await issue({ name: 'pi1', dns: [], ips: ['10.0.20.11'] }));
         // Logged by a third member, which the title must not blame.
         const error = 'x509: certificate is valid for 10.0.20.11, not 10.0.20.12';
-        const { lines } = explainText(zap('rafthttp/probing_status.go:68', 'prober detected unhealthy status', { error })).evidence;
+        const { lines } = explainText(
+          zap('rafthttp/probing_status.go:68', 'prober detected unhealthy status', { error }),
+        ).evidence;
         evidence.lines = lines.map(({ at: _, ...line }) => ({ ...line, host: 'pi3' }));
       }),
     ).toMatchInlineSnapshot(`
@@ -146,6 +148,11 @@ describe('a saved cluster with an automatic fix', () => {
       pi2: openssl x509 -in /etc/etcd/tls/current/peer.pem -noout -subject -ext subjectAltName
       this computer: etcd-wizard doctor lab --fix"
     `);
+  });
+
+  it('offers the fix before manual steps that may still be needed', async () => {
+    const answer = await inspect(({ evidence, pi2 }) => down(evidence, pi2, 0));
+    expect(answer).toMatch(/Fix: Correct whatever differs .*\n {2}Or manually: On that host/);
   });
 
   it('does not offer to replace a member that only has a damaged file', async () => {
