@@ -53,6 +53,7 @@ export const renderCommands = (groups: readonly CommandGroup[], cells: number): 
     ...(index === 0 ? [] : [BLANK]),
     ...(group.title === groups[index - 1]?.title ? [] : renderComment(group.title, cells, 'dim')),
     ...renderComment(describeEffect(group), cells, group.isReadOnly ? 'ok' : 'warn'),
+    ...(group.isRisky ? renderComment(t`Caution: read all steps in the full report first.`, cells, 'bad') : []),
     ...group.commands.flatMap((command) =>
       command
         .split('\n')

@@ -46,10 +46,10 @@ describe('a long command', () => {
   test('starts on a new line, below its machine and its effect', () => {
     const groups = [
       { title: 'Stopped', isReadOnly: true, place: 'pi1', commands: ['a', 'b\nc'] },
-      { title: 'Stopped', isReadOnly: false, place: 'this computer', commands: ['d'] },
+      { title: 'Stopped', isReadOnly: false, isRisky: true, place: 'this computer', commands: ['d'] },
     ];
-    expect(renderCommands(groups, 40).map(toText).join('\n')).toBe(
-      '# Stopped\n# On pi1, read-only:\na\nb\nc\n\n# On this computer, makes changes:\nd',
+    expect(renderCommands(groups, 60).map(toText).join('\n')).toBe(
+      '# Stopped\n# On pi1, read-only:\na\nb\nc\n\n# On this computer, makes changes:\n# Caution: read all steps in the full report first.\nd',
     );
   });
 });

@@ -357,7 +357,7 @@ describe('the doctor in the app', () => {
   test('opens from "Troubleshoot" and returns home on Esc', async () => {
     const screen = app(async () => fakeReport());
     await screen.shows('Troubleshoot');
-    await screen.press(KEY.up, KEY.up, KEY.enter);
+    await screen.press(KEY.down, KEY.down, KEY.down, KEY.enter);
     await screen.shows('❯ Paste an error');
     await screen.press(KEY.escape);
     await screen.shows('New cluster');

@@ -81,7 +81,7 @@ describe('the practice cluster', () => {
     expect([aside?.run, messages, isClosed()]).toEqual(['sandbox', [], false]);
     screen.close();
     if (aside?.run === 'sandbox')
-      await drawApp(fakeServices(), { start: 'sandbox', pane: aside.pane }).shows(HIDDEN_FAULT);
+      await drawApp(fakeServices({ pace: 1 }), { start: 'sandbox', pane: aside.pane }).shows(HIDDEN_FAULT);
   });
 
   test.each([

@@ -24,7 +24,8 @@ export const FORMER_RANCHER: Remedy = {
   ],
 };
 
-export const REPLACE_WITH_PROFILE = ifOthersHealthy('etcd-wizard member replace PROFILE NAME');
+const REPLACE_MEMBER = 'etcd-wizard member replace PROFILE NAME';
+export const REPLACE_WITH_PROFILE = ifOthersHealthy(REPLACE_MEMBER);
 /** Wipes one node's data and keeps its configuration. */
 export const WIPE_TALOS = 'talosctl -n NODE reset --system-labels-to-wipe=EPHEMERAL --graceful=false --reboot';
 export const RESTORE_WITH_PROFILE = ifQuorumLost('etcd-wizard snapshot restore PROFILE FILE');
@@ -95,10 +96,12 @@ export const STOPPED_REMEDIES: Cause['remedies'] = {
   },
 };
 
+const ifMaybeLost = (text: string) => onlyIf(['others-healthy', 'maybe-lost'], text);
+
 export const LOST_HOST_REMEDIES: Cause['remedies'] = {
   profile: {
-    instructions: ['…', ifOthersHealthy(t`If its host or disk is permanently gone, replace the member.`)],
-    commands: [REPLACE_WITH_PROFILE],
+    instructions: ['…', ifMaybeLost(t`If its host or disk is permanently gone, replace the member.`)],
+    commands: [ifMaybeLost(REPLACE_MEMBER)],
   },
   'profile-without-majority': {
     instructions: [

@@ -189,10 +189,12 @@ export type RemedyContext =
  * - quorum-lost: more than half of the members are gone.
  * - alone: the cluster has only this member.
  * - no-release-fault: no known etcd bug looks like this. Implied for every destructive step.
+ * - maybe-lost: the member is not known to be intact, that is, to have its data and not to have crashed.
  * - maybe-container: etcd is not known to run directly on its host.
  */
 export type Need =
   | 'maybe-container'
+  | 'maybe-lost'
   | 'quorum'
   | 'others-healthy'
   | 'data-copied'

@@ -112,8 +112,15 @@ function mayBeContainer({ evidence, blamed }: NeedContext): boolean {
   );
 }
 
+const mayBeLost = ({ evidence: { members }, blamed }: NeedContext): boolean =>
+  blamed.length === 0 ||
+  members.some(
+    ({ name, dataDir, notRunning }) => blamed.includes(name) && (!dataDir?.hasWal || !!notRunning?.exitCode),
+  );
+
 const NEEDS: Readonly<Record<Need, NeedRule>> = {
   'maybe-container': { holds: mayBeContainer },
+  'maybe-lost': { holds: mayBeLost },
   quorum: { holds: ({ hasQuorum }) => hasQuorum },
   'others-healthy': { holds: canSpareMember, check: checkOthers },
   'data-copied': { holds: hasCopy },

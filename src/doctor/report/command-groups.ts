@@ -2,6 +2,7 @@
 
 import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
+import { describeProcedure } from '../fix/procedures.ts';
 import type { Finding } from '../types.ts';
 import { locateCommand } from './locate-command.ts';
 import { isComplete } from './placeholders.ts';
@@ -11,17 +12,14 @@ import type { ReportInput } from './sections.ts';
 export interface CommandGroup extends CommandRun {
   /** What the commands fix or confirm. */
   title: string;
+  /** They are steps of a procedure that can cost data or the quorum. */
+  isRisky?: boolean;
 }
 
 /** Lists each complete command under the first cause that needs it. A group has one effect and runs on one machine. */
 export function groupCommands(
   findings: readonly Finding[],
-  {
-    evidence,
-    next = [],
-    fixCommand,
-    environment,
-  }: Pick<ReportInput, 'evidence' | 'next' | 'fixCommand' | 'environment'>,
+  { evidence, catalogue, next = [], fixCommand, environment }: Omit<ReportInput, 'diagnosis' | 'full'>,
 ): CommandGroup[] {
   const known = new Set<string>();
   const group = (title: string, commands: readonly (string | undefined)[], of: Pick<Finding, 'hosts' | 'source'>) => {
@@ -37,7 +35,9 @@ export function groupCommands(
     ...findings.flatMap((finding) => {
       const { title, certainty, fix } = finding;
       const cause = certainty === 'possible' ? t`If this is the cause: ${title}` : title;
-      return group(cause, [...fix.commands, fix.restart], finding);
+      const isProcedure = describeProcedure(finding, catalogue.causes) !== undefined;
+      const groups = group(cause, [...fix.commands, fix.restart], finding);
+      return groups.map((each) => ({ ...each, isRisky: isProcedure && !each.isReadOnly }));
     }),
     ...group(t`Automatic fix`, [fixCommand], { hosts: [] }),
     ...group(t`Next step`, next, { hosts: [] }),

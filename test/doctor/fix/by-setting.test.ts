@@ -32,7 +32,7 @@ const findCommands = (evidence: Evidence) =>
   fillProfileName(diagnose(evidence, CATALOGUE), 'homelab').findings[0]?.fix.commands;
 
 it('replaces a member once the others are known to work', async () => {
-  const evidence = await broken((bench) => down(bench.evidence, bench.pi3));
+  const evidence = await broken((bench) => down(bench.evidence, bench.pi3, 1));
   expect(findCommands(evidence)).toContain('etcd-wizard member replace homelab pi3');
   expect(findPages(evidence)).toEqual([{ page: 'members', member: 'pi3' }]);
 });
@@ -50,8 +50,8 @@ it('leads to the snapshots once most members are lost', async () => {
 it('two hosts do not say which member to replace', async () => {
   const evidence = await broken(({ evidence: found, pi2, pi3 }) => {
     addMembers(found, 2);
-    down(found, pi2);
-    down(found, pi3);
+    down(found, pi2, 1);
+    down(found, pi3, 1);
   });
   expect(findCommands(evidence)).toContain('etcd-wizard member replace homelab NAME');
   expect(findPages(evidence)).toEqual([{ page: 'members', member: undefined }]);

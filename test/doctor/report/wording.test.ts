@@ -153,6 +153,7 @@ describe('a saved cluster with an automatic fix', () => {
   it('offers the fix before manual steps that may still be needed', async () => {
     const answer = await inspect(({ evidence, pi2 }) => down(evidence, pi2, 0));
     expect(answer).toMatch(/Fix: Correct whatever differs .*\n {2}Or manually: On that host/);
+    expect(answer).not.toContain('member replace');
   });
 
   it('does not offer to replace a member that only has a damaged file', async () => {
