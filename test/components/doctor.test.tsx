@@ -351,7 +351,7 @@ describe('the doctor in the app', () => {
     await screen.press('b');
     await screen.shows('restore a snapshot');
     await screen.press(KEY.escape);
-    await screen.shows('leader pi2');
+    await screen.shows('Back up daily');
   });
 
   test('opens from "Troubleshoot" and returns home on Esc', async () => {

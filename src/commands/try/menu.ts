@@ -17,8 +17,10 @@ export async function runSandboxMenu(tools: MenuTools, source: HealthSource): Pr
   try {
     for (const line of [...formatHealth(await source.sample()), ...describeAccess(sandbox)]) io.out(line);
     const menu: Menu = { title: t`Sandbox`, entries: () => listEntries(tools, source, sandbox) };
-    do await runMenu(prompter, menu);
-    while (!(await prompter.confirm(`${STOP_SANDBOX.what} ${STOP_SANDBOX.question}`, false)));
+    do {
+      await runMenu(prompter, menu);
+      prompter.printText(STOP_SANDBOX.what);
+    } while (!(await prompter.confirm(STOP_SANDBOX.question, false)));
   } finally {
     source.close();
   }
