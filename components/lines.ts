@@ -194,11 +194,12 @@ export function renderError(thrown: unknown, cells: number, steps?: readonly (st
     notice('bad', headline, cells - 2),
     why?.split('\n').map((each) => paragraph(each, cells - 4, { indent: 3 })),
     shown.length > 0 && [BLANK, line('   ', bold(t`Next:`))],
-    shown.map((step) =>
-      typeof step === 'string'
-        ? renderStep(step, cells, isSentence(step) ? 3 : indent)
-        : line(' '.repeat(indent), step),
-    ),
+    shown.map((step, index) => {
+      if (typeof step === 'string') return renderStep(step, cells, isSentence(step) ? 3 : indent);
+      // A key stands alone unless a sentence introduces it.
+      const before = shown[index - 1];
+      return line(' '.repeat(typeof before === 'string' && /[:：]$/.test(before) ? 5 : 3), step);
+    }),
     raw.length > 0 && [BLANK, raw.map((each) => cut(line('   ', each), cells - 1))],
   ];
 }
