@@ -89,6 +89,7 @@ const PURE = [
   ),
   'src/base/facts.ts',
   'src/terminal/width.ts',
+  'src/hosts/key-notice.ts',
   'src/hosts/service-commands.ts',
   ...[
     'alerts/plan',

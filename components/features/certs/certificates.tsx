@@ -6,9 +6,10 @@ import { t } from '../../../src/base/language.ts';
 import { flatten } from '../../../src/base/nested.ts';
 import type { ExpiryRow } from '../../../src/plan/expiry-table.ts';
 import { useTicker, useWindowSize } from '../../../src/terminal/ink.ts';
+import { useInlineError } from '../../failure.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
-import { BLANK, bold, dim, line, renderError, spinner } from '../../lines.ts';
+import { BLANK, bold, dim, line, spinner } from '../../lines.ts';
 import { type PromptQueue, usePrompt } from '../../prompt-queue.ts';
 import { PromptScreen } from '../../screens/prompt-screen.tsx';
 import { ProposalScreen } from '../../screens/proposal-screen.tsx';
@@ -140,6 +141,7 @@ function List({
   const { columns } = useWindowSize();
   // Keeps the age of the check up to date.
   useTicker(60_000);
+  const errorRows = useInlineError(error, columns);
   const rows = facts === undefined ? [] : sortWorstFirst(facts.rows);
   const before = rows.findIndex((row) => row.host === first?.host && row.certificate === first.certificate);
   const [index] = useSelect({
@@ -217,7 +219,7 @@ function List({
       head={head}
       body={[
         facts !== undefined && renderCertificateTable(name, rows, index, columns),
-        error !== undefined && [BLANK, renderError(error, columns)],
+        error !== undefined && [BLANK, errorRows],
       ]}
       tail={warnings.length > 0 && [BLANK, warnings]}
       message={message}
