@@ -154,7 +154,14 @@ export function buildDiagnosisEntry(
     report = await diagnose(tools, isSaved ? { profile: name } : cluster, before);
     if (before !== undefined)
       for (const line of toTexts(renderChange(before, report, tools.prompter.cells))) io.out(line);
-    printReport(tools, report);
+    // Piped answers expect the usual menu.
+    const offersRecovery = report.recovery !== undefined && io.interactive;
+    recoveryMenu = offersRecovery ? await import('../../features/members/recovery-menu.ts') : undefined;
+    if (!offersRecovery) printReport(tools, report);
+  };
+  let recoveryMenu: typeof import('../../features/members/recovery-menu.ts') | undefined;
+  const close = () => {
+    report = undefined;
   };
   const fix = async (before: DoctorReport) => {
     const { interaction } = await createJob(tools);
@@ -173,6 +180,11 @@ export function buildDiagnosisEntry(
         // Piped answers expect no menu after a healthy cluster.
         if (report === undefined || report.findings.length === 0) return io.interactive ? [test] : [];
         const shown = report;
+        if (shown.recovery !== undefined && recoveryMenu !== undefined)
+          return [
+            ...recoveryMenu.listRecoveryEntries(tools, name, shown.recovery, { retry: () => inspect(), close }),
+            buildEvidenceEntry(tools, shown),
+          ];
         return [
           buildEvidenceEntry(tools, shown),
           ...(shown.fix === undefined
