@@ -70,6 +70,7 @@ const PURE = [
   'src/health/types.ts',
   'src/doctor/',
   'src/base/certificate-name.ts',
+  'src/base/changed-host-keys.ts',
   'src/base/clean.ts',
   'src/base/clocks.ts',
   'src/base/format.ts',
