@@ -1,6 +1,6 @@
 /** The health pane in a large window: the members, and panels for everything else that keeps a cluster safe. */
-import { formatCount, formatDaysLeft, formatRelativeTime } from '../../src/base/format.ts';
-import { t } from '../../src/base/language.ts';
+import { formatDaysLeft, formatRelativeTime } from '../../src/base/format.ts';
+import { t, translateRelativeTime } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
 import { nameProgram } from '../../src/base/program-name.ts';
 import type { ClusterHealth, HealthSource, MemberHealth } from '../../src/health/types.ts';
@@ -103,7 +103,7 @@ function buildLatency({ health, chosen, history, now }: View, cells: number, hei
   const rows = Math.min(MAX_GRAPH_ROWS, Math.floor(height / 2) - BORDER_ROWS - 1);
   const start = trend[0]?.at ?? now;
   const since = line(now - start >= 60_000 && dim(formatRelativeTime(start, now)));
-  const axis = justify(since, line(dim(t`now`)), Math.max(values.length, width(since) + width(t`now`) + 2));
+  const axis = justify(since, line(dim(t`latest`)), Math.max(values.length, width(since) + width(t`latest`) + 2));
   return {
     title: t`Latency of ${name}`,
     note: over && line(dim(t`peak ${formatMillis(over.max)}`)),
@@ -168,7 +168,7 @@ function buildCertificates(view: View, cells: number): Panel {
 
 function renderExpiry(days: number, isShort: boolean | undefined): Part {
   if (days < 0) return bad(`✗ ${formatDaysLeft(days)}`);
-  const text = days === 0 ? t`today` : t`in ${formatCount(days, 'day')}`;
+  const text = days === 0 ? t`today` : translateRelativeTime(days, 'day');
   return isExpiryNear(days, isShort) ? warn(`▲ ${text}`) : text;
 }
 

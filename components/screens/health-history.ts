@@ -73,13 +73,13 @@ function listChanges(before: ClusterHealth, after: ClusterHealth): Change[] {
   for (const text of listNewWarnings(before.remarks, after.remarks)) changes.push({ severity: 'warn', text });
   for (const { name } of before.members)
     if (!after.members.some((each) => each.name === name))
-      changes.push({ severity: 'note', text: t`${name} was removed` });
+      changes.push({ severity: 'note', text: t`${name} left the cluster` });
   return [...changes, ...after.members.flatMap((member) => listMemberChanges(before, member))];
 }
 
 function listMemberChanges({ members }: ClusterHealth, { name, up, sample, remarks }: MemberHealth): Change[] {
   const before = members.find((each) => each.name === name);
-  if (before === undefined) return [{ severity: 'note', text: t`${name} was added` }];
+  if (before === undefined) return [{ severity: 'note', text: t`${name} joined the cluster` }];
   if (!up) return before.up ? [{ severity: 'bad', text: t`${name} went down` }] : [];
   if (!before.up) return [{ severity: 'ok', text: t`${name} is up again` }];
   const changes = listNewWarnings(before.remarks, remarks).map(

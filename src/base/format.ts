@@ -37,7 +37,7 @@ export function formatDuration(milliseconds: number): string {
 }
 
 /** "just now", "4 minutes ago", "3 hours ago", "in 12 days". @param at a time, or its ISO 8601 text */
-export function formatRelativeTime(at: number | string | Date, now: number = Date.now()): string {
+export function formatRelativeTime(at: number | string | Date, now: number): string {
   const minutes = Math.trunc((new Date(at).getTime() - now) / 60_000);
   if (Number.isNaN(minutes)) return t`at an unknown time`;
   if (minutes === 0) return t`just now`;

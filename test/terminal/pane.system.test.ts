@@ -189,7 +189,10 @@ test.each([
 ] as const)('the app %s after its plan was shown', async (_name, keys, first, next, then, last) => {
   await start(80, 24, 'app.mjs', { PROFILES: '1', PACE: '20' });
   await shows('❯ homelab  ● healthy');
-  type(...keys);
+  type(keys[0]);
+  // The page may have to load first.
+  await shows(/❯ (?!homelab)/);
+  if (keys.length > 1) type(...keys.slice(1));
   await shows(first);
   if (next.length > 0) type(...next);
   await shows(then);

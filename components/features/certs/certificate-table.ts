@@ -115,7 +115,7 @@ export function renderSource({ inspectedAt, rows, failed }: CertificateFacts): L
         ? t`${put}; press l to check the hosts`
         : failed.length === hosts.size
           ? t`${put}; no host could be checked`
-          : t`as found on the hosts ${formatRelativeTime(inspectedAt)}`,
+          : t`as found on the hosts ${formatRelativeTime(inspectedAt, Date.now())}`,
     ),
   );
 }

@@ -34,7 +34,7 @@ export function createAlertsCheck(profile: Profile, connections: Connections): F
               {
                 field: 'notify',
                 at,
-                text: t`The hosts last checked each other ${formatRelativeTime(at)}.`,
+                text: t`The hosts last checked each other ${formatRelativeTime(at, Date.now())}.`,
               },
             ],
       unchecked: unknown && t`could not check whether the hosts can send alerts: ${unknown}`,

@@ -17,5 +17,7 @@ export const saveLastDrill = (state: ClusterState, at: number): Promise<void> =>
 export async function reportLastDrill(state: ClusterState): Promise<FeatureHealth> {
   const { at } = (await readJson(getPath(state), isRecord).catch(() => undefined)) ?? {};
   if (at === undefined) return {};
-  return { successes: [{ field: 'drill', at, text: t`Last successful drill: ${formatRelativeTime(at)}.` }] };
+  return {
+    successes: [{ field: 'drill', at, text: t`Last successful drill: ${formatRelativeTime(at, Date.now())}.` }],
+  };
 }

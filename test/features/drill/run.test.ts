@@ -19,7 +19,7 @@ it('a drill reports what its steps have found, and health shows when it passed',
     '  Certificates: not tested, because an external CA signs them.',
   );
   expect(await reportLastDrill(home.state)).toEqual({
-    successes: [{ field: 'drill', at, text: `Last successful drill: ${formatRelativeTime(at)}.` }],
+    successes: [{ field: 'drill', at, text: `Last successful drill: ${formatRelativeTime(at, Date.now())}.` }],
   });
 });
 

@@ -46,7 +46,7 @@ export function createSnapshotCheck(
 }
 
 const describeSave = (at: number | undefined): Success[] =>
-  at === undefined ? [] : [{ field: 'snapshot', at, text: t`Last backup: ${formatRelativeTime(at)}.` }];
+  at === undefined ? [] : [{ field: 'snapshot', at, text: t`Last backup: ${formatRelativeTime(at, Date.now())}.` }];
 
 const describeCopy = (at: number | undefined): Success[] =>
   at === undefined
@@ -56,6 +56,6 @@ const describeCopy = (at: number | undefined): Success[] =>
           field: 'copy',
           at,
           isDetail: true,
-          text: t`The latest off-site copy is of a backup taken ${formatRelativeTime(at)}.`,
+          text: t`The latest off-site copy is of a backup taken ${formatRelativeTime(at, Date.now())}.`,
         },
       ];
