@@ -1,5 +1,7 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { expectMenuShowsCommand, operateInApp } from '../../support/app.ts';
+import { expectMenu, expectMenuShowsCommand, operateInApp } from '../../support/app.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 
 const cluster = new FakeCluster('built', { members: ['pi1'] });
@@ -11,3 +13,12 @@ it('the app says that the hosts have no later package', async () => {
 });
 
 it('the menu entry shows what the command shows', () => expectMenuShowsCommand(cluster, ['upgrade'], 'upgrade lab'));
+
+it('the menu offers newer versions than an end-of-life package, but asks a script nothing new', async () => {
+  const record = join(cluster.state.folder, 'cluster.json');
+  await writeFile(record, (await readFile(record, 'utf8')).replaceAll(cluster.candidate, '3.4.23'));
+  await expectMenu(cluster, ['upgrade', '<'], 'Upgrade to?', 'Latest package');
+  const { stdout, stderr } = await cluster.run(['--plain'], { input: 'lab\nupgrade\n' });
+  expect(stdout + stderr).toContain('No newer etcd package is available');
+  expect(stdout + stderr).not.toContain('Upgrade to?');
+});
