@@ -17,6 +17,7 @@ const TITLES = {
   names: 'Every name and address in each certificate before anything is issued, and one that may be missing',
   plan: 'The plan: every change on every host, and nothing done yet',
   progress: 'A cluster coming up: a host a row, a step a column, the share done',
+  dashboard: 'The dashboard: members, latency, recent events, certificates, backups and alerts',
   health: 'The live health pane: three members, roles, latency, certificates',
   member: 'Everything known of one member, with a graph of its latency',
   home: 'The home screen: what can be done, and the saved cluster with how it is',
