@@ -65,6 +65,19 @@ describe('a clear list', () => {
     ['an address to bind', '[etcd]\n192.0.2.1 bind_address=10.0.0.11', ['pi1=10.0.0.11 ssh=192.0.2.1']],
     ['an address that all hosts share', '[etcd]\n10.0.0.[11:13]\n[all:vars]\nbind_address=127.0.0.1', NAMELESS],
     ['the port of a service', `name,ip,port,status\n${each((n) => `n${n},10.0.0.1${n},4648,alive`)}`, NAMED],
+    [
+      'a private network next to a public address',
+      `NAME  IPV4       PRIVATE NET\n${each((n) => `n${n}    192.0.2.${n}  10.0.0.1${n} (back)`)}`,
+      NAMED.map((host, index) => `${host} ssh=192.0.2.${index + 1}`),
+    ],
+    [
+      'etcd in an unknown column',
+      `name,ip,job\n${each((n) => `n${n},10.0.0.1${n},db + etcd`)}\nn4,10.0.0.14,db`,
+      NAMED,
+    ],
+    ['etcd in an unknown flag', `[db]\n10.0.0.[11:13] with_etcd=true\n10.0.0.14`, NAMELESS],
+    ['aligned headers in another script', `имя  адрес\n${each((n) => `n${n}   10.0.0.1${n}`)}`, NAMED],
+    ['the URL of a service', 'api = "https://10.0.0.5:8006/"\nvms = ["10.0.0.11", "10.0.0.12", "10.0.0.13"]', NAMELESS],
     ['a jump host', '[etcd]\n10.0.0.11\n[all:vars]\nansible_ssh_common_args=-J me@gate', ['pi1=10.0.0.11 me@gate']],
     [
       'public and private addresses in separate lists',
@@ -88,6 +101,12 @@ describe('an ambiguous list', () => {
     ['no group for etcd', '[web]\n10.0.0.[1:2]\n[db]\n10.0.0.[3:4]', ''],
     ['other computers', `10.0.0.5 nas\n${each((n) => `10.0.0.1${n} n${n}`)}`, 'n1 n2 n3'],
     ['a member that is off', 'NAME  STATE    IP\nn1    running  10.0.0.11\nn2    stopped  10.0.0.12', 'n1'],
+    ['a state of unknown meaning', 'name,ip,status\nn1,10.0.0.11,active\nn2,10.0.0.12,repair', 'n1'],
+    ['a note on a host', `${each((n) => `n${n} 10.0.0.1${n}`)}\nn4 10.0.0.14 # retired`, 'n1 n2 n3'],
+    ['one computer’s settings', 'net:\n  ports:\n    eth0:\n      addresses: [10.0.0.11/24]', ''],
+    ['a private address with an unknown title', 'name,ip,inside\nn1,192.0.2.1,10.0.0.11', '192.0.2.1'],
+    ['a group that could be the cluster', '[blue]\n10.0.0.[1:5]\n[kv]\n10.0.0.[1:3]', ''],
+    ['a rival of the control plane', '[control_plane]\n10.0.0.9\n[kv]\n10.0.0.[1:3]', '10.0.0.9'],
     ['two networks', 'name,front ip,back ip\nn1,10.0.0.11,10.0.1.11', '10.0.0.11'],
   ])('adds no host, but suggests some: %s', async (_label, text, suggested) => {
     const { doubt, candidates = [] } = (await propose(text)) ?? {};

@@ -10,7 +10,12 @@ const CONTAINER_INTERFACE =
 const CONTAINER_ADDRESS =
   /^(?:172\.(?:1[7-9]|2\d)\.0\.1|10\.88\.0\.1|10\.(?:42|244)\.\d+\.[01]|192\.168\.122\.1|10\.0\.2\.15)$/;
 const PRIVATE = /^(?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\./;
+/** 100.64.0.0/10, which VPNs use. */
+const SHARED = /^100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./;
 const WIRELESS_OR_VPN = /^(?:wl|tailscale|wg|zt|tun)/i;
+
+export const isPublicAddress = (address: string): boolean =>
+  isIPv4(address) && !PRIVATE.test(address) && !SHARED.test(address);
 
 export const isContainerInterface = (name: string): boolean => CONTAINER_INTERFACE.test(name);
 
@@ -48,6 +53,11 @@ export function rankAddresses(
   return sorted.map((all, index) => {
     const tied = best[index] ?? [];
     const near = tied.filter(({ address }) => networks.has(getNetwork(address)));
-    return { addresses: [...new Set([...near, ...all])], hasOpenAddress: tied.length > 1 && near.length !== 1 };
+    // Members should not talk over the internet just because the private address has an unknown title.
+    const hasPrivate =
+      isPublicAddress(all[0]?.address ?? '') &&
+      all.some((each) => each.isSecondary && rank({ ...each, isSecondary: false }) === 0);
+    const hasOpenAddress = hasPrivate || (tied.length > 1 && near.length !== 1);
+    return { addresses: [...new Set([...near, ...all])], hasOpenAddress };
   });
 }

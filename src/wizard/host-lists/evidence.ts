@@ -18,6 +18,11 @@ const APPLIANCE_MAKERS = matchWords(
 const OFFLINE =
   /(?<![\w.-])(?:down|offline|failed|incomplete|unreachable|stopped|exited|terminated|shut ?off)(?![\w-])/i;
 
+/** What people note beside a host that they no longer use, or not yet. */
+export const OUT_OF_USE = matchWords('dead|broken|retired|decommission\\w*|planned|spare|unused|offline');
+/** States of a host that works; Kubernetes nodes that are not ready still belong to their cluster. */
+export const WORKING = /^(?:running|streaming|started|active|alive|up|(?:not)?ready|online|ok|healthy|deployed)\b/i;
+
 /** Network equipment and consumer devices. */
 export const APPLIANCES = matchWords(
   'routers?|gateway|gw|modem|fritz(?:box)?|openwrt|pfsense|opnsense|mikrotik|udm|usg|firewalls?|^[wl]an$|vip',

@@ -6,7 +6,7 @@ const ETCD_USERS = matchWords('clients?|prox(?:y|ies)|gateways?|backups?|exporte
 /** k0s runs etcd on its controllers, kubeadm on its control plane. */
 const CONTROL_PLANE = /^(?:k0s[-_])?controllers?(?:\s|$)|(?<![a-z])(?:control[-_ ]?planes?|cp)(?![a-z])/i;
 /** These imply etcd only next to agents, as in K3s and Talos. */
-const SERVERS = matchWords('servers?|masters?|managers?|endpoints');
+const SERVERS = matchWords('servers?|masters?|managers?|endpoints|(?:control(?:ler)?|ctrl)[-_]?\\d+');
 const AGENTS = matchWords('agents?|workers?|nodes?|minions?|clients?');
 
 export type Role = 'etcd' | 'control-plane' | 'server' | 'agent' | 'appliance' | 'other';

@@ -9,6 +9,7 @@ import { t } from '../../base/language.ts';
 import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
 import { HOSTILE, isZone, NAME_EXPECTED, parseLogin, ZONE_EXPECTED } from '../hosts.ts';
 import { getNetwork } from './addresses.ts';
+import { OUT_OF_USE } from './evidence.ts';
 import { findRole } from './groups.ts';
 import { LARGEST_CLUSTER } from './preselect.ts';
 import { expandLine } from './ranges.ts';
@@ -36,6 +37,7 @@ export function readLines(text: string): ListResult {
   for (const [index, raw] of text.split('\n').entries()) {
     if (/^\s*#[^.]*$|^[^\d@]*[^\d@:]:\s*$/.test(raw)) heading = listRoles(raw);
     const groups = [...listRoles(/\d.*\s#(.*)/.exec(raw.slice(0, MAX_LENGTH))?.[1] ?? ''), ...heading];
+    const isOffline = OUT_OF_USE.test(/\s[#(].*/.exec(raw)?.[0] ?? '');
     // `Servers:` above them is a heading, and so is `ips = [`.
     const parts = raw
       .replace(/^[^\d@]*[^\d@:]:\s*$|^[^.@]*[[({]\s*$|^[\s\])}]+$/, '')
@@ -48,7 +50,7 @@ export function readLines(text: string): ListResult {
       .filter((each) => each !== '');
     for (const part of parts)
       for (const each of splitHosts(part).flatMap(expandLine)) {
-        const entry = { text: each, line: index + 1, host: parseLine(each), evidence: { groups } };
+        const entry = { text: each, line: index + 1, host: parseLine(each), evidence: { groups, isOffline } };
         (isOwnLine(each) ? own : entries).push(entry);
       }
   }

@@ -9,5 +9,9 @@ export function joinNotes(...notes: readonly (string | undefined)[]): string | u
 }
 
 /** @param lines from 1 */
-export const describeOtherLines = (lines: readonly number[]): string | undefined =>
-  lines.length === 0 ? undefined : t`Skipped as unclear or not a host: line ${formatSome(lines.map(String), 5)}.`;
+export function describeOtherLines(lines: readonly number[]): string | undefined {
+  if (lines.length === 0) return undefined;
+  return lines.length === 1
+    ? t`Skipped as unclear or not a host: line ${lines[0]}.`
+    : t`Skipped as unclear or not a host: lines ${formatSome(lines.map(String), 5)}.`;
+}

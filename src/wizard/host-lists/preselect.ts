@@ -15,7 +15,7 @@ export interface FoundHost extends Evidence {
 /** etcd recommends no more members. */
 export const LARGEST_CLUSTER = 7;
 /** A list of so few hosts leaves nothing to choose. */
-const SMALLEST_CLUSTER = 3;
+export const SMALLEST_CLUSTER = 3;
 
 interface Verdict {
   kept: readonly FoundHost[];
@@ -41,6 +41,7 @@ export interface Preselection {
 }
 
 const UNCLEAR = t`The list does not say which of its hosts should run etcd.`;
+const SEVERAL_GROUPS = t`The list has several groups that could be the etcd cluster.`;
 
 export function preselect(all: readonly FoundHost[], isSurvey: boolean): Preselection {
   const reasons = new Map<FoundHost, string>();
@@ -125,8 +126,7 @@ function keepGroup(hosts: readonly FoundHost[], find: (host: FoundHost) => strin
     explain: (each, isKept) =>
       isKept ? t`in group ${abbreviate(find(each) ?? '')}` : t`not in group ${abbreviate(group)}`,
     // Such as etcd_prod and etcd_test; but not one server that initializes the cluster and two that join it.
-    doubt:
-      !isOneGroup && kept.length > SMALLEST_CLUSTER && t`The list has several groups that could be the etcd cluster.`,
+    doubt: !isOneGroup && kept.length > SMALLEST_CLUSTER && SEVERAL_GROUPS,
   };
 }
 
@@ -134,7 +134,17 @@ const byEtcdGroup: Rule = (hosts) =>
   keepGroup(hosts, ({ groups }) => groups.find((name) => /^etcd$/i.test(name))) ??
   keepGroup(hosts, (each) => findGroup(each, 'etcd'));
 
+/** The control plane only implies etcd, so the list must not have another set of hosts that could run it. */
 const byControlPlane: Rule = (hosts) => {
+  const verdict = findControlPlane(hosts);
+  if (!verdict?.isFinal) return verdict;
+  const others = hosts.filter((each) => !verdict.kept.includes(each));
+  const unknown = others.filter(({ groups }) => groups.length > 0 && !groups.some(findRole));
+  const hasRival = unknown.length >= SMALLEST_CLUSTER || others.some((each) => getRole(each) === 'etcd');
+  return { ...verdict, doubt: verdict.doubt || (hasRival && SEVERAL_GROUPS) };
+};
+
+function findControlPlane(hosts: readonly FoundHost[]): Verdict | undefined {
   const plane = keepGroup(hosts, (each) => findGroup(each, 'control-plane'));
   if (plane !== undefined) return plane;
   const servers = keepGroup(hosts, (each) => findGroup(each, 'server'));
@@ -144,15 +154,21 @@ const byControlPlane: Rule = (hosts) => {
     return servers;
   // Next to switches and routers, "server" is only a kind of device.
   return others.every((each) => findGroup(each, 'appliance')) ? { ...servers, isFinal: false } : undefined;
-};
+}
 
 /** Hosts in different groups, none of which is known to run etcd. */
 const byOtherGroups: Rule = (hosts) => {
-  const getGroup = ({ groups }: FoundHost) =>
-    groups.find((name) => !/^(?:all|ungrouped)$/.test(name) && !(isZoneName(name) && /[-_\d]/.test(name)));
+  const isGroup = (name: string) => !/^(?:all|ungrouped)$/.test(name) && !(isZoneName(name) && /[-_\d]/.test(name));
+  const sizes = new Map<string, number>();
+  for (const name of hosts.flatMap(({ groups }) => [...new Set(groups)])) sizes.set(name, (sizes.get(name) ?? 0) + 1);
+  const couldBeCluster = (name: string, size = sizes.get(name) ?? 0) =>
+    isGroup(name) && size >= SMALLEST_CLUSTER && size < hosts.length;
+  const getGroup = ({ groups }: FoundHost) => groups.find((name) => couldBeCluster(name)) ?? groups.find(isGroup);
   if (hosts.length <= SMALLEST_CLUSTER || new Set(hosts.map(getGroup)).size === 1) return undefined;
-  // One series of hosts in groups without a known meaning, such as cities.
-  const isSpread = findSeries(hosts).length === hosts.length && hosts.every((each) => !findRole(getGroup(each) ?? ''));
+  // One series of hosts in small groups without a known meaning, such as cities.
+  const isSpread =
+    findSeries(hosts).length === hosts.length &&
+    hosts.map((each) => getGroup(each) ?? '').every((name) => !findRole(name) && !couldBeCluster(name));
   if (isSpread && hosts.length <= LARGEST_CLUSTER && hosts.length % 2 === 1) return undefined;
   const open = hosts.filter((each) => !['other', 'appliance'].includes(findRole(getGroup(each) ?? '') ?? ''));
   return {
@@ -197,7 +213,8 @@ const byPurpose: Rule = (hosts, { all, isSurvey }) => {
 const byLikeness: Rule = (hosts, context) => {
   const series = findSeries(hosts);
   const pis = hosts.filter(({ isPi }) => isPi);
-  const isClear = context.isSurvey ? isOneCluster(hosts, series, context) : isPlainInventory(hosts, series);
+  const isAlike = context.isSurvey ? isOneCluster(hosts, series, context) : isPlainInventory(hosts, series);
+  const isClear = isAlike && new Set(hosts.map(({ hint }) => hint)).size === 1;
   const isBySeries = series.length >= SMALLEST_CLUSTER || pis.length === 0 || pis.length === hosts.length;
   const alike = isBySeries ? series : pis;
   const inSeries = new Set(series);
@@ -229,11 +246,16 @@ function isOneCluster(hosts: readonly FoundHost[], series: readonly FoundHost[],
   const hasVendors = hosts.some(({ vendor }) => vendor !== undefined);
   const isSameHardware = hasVendors && vendors.size === 1;
   if (series.length === hosts.length) return true;
+  // One or two hosts that merely remain, or bare addresses inside settings, are no sign of a cluster.
+  const isRest = hosts.length < all.length;
+  const isBare = named.length === 0 && (isRest || hosts.some(({ groups }) => groups.length > 0));
+  const isWeak = isBare || hosts.length * 2 < all.length;
+  if (hosts.length < SMALLEST_CLUSTER && isWeak && !hosts.every(({ isPi }) => isPi)) return false;
   const hasOtherNames = named.length > Math.max(1, series.length);
   if (hasVendors ? isSameHardware && !hasOtherNames : areAdjacent(hosts) && !(hasOtherNames && series.length > 0))
     return true;
   if (hosts.length > SMALLEST_CLUSTER) return false;
-  if (hosts.length < all.length) return series.length === 0 && (!hasVendors || isSameHardware);
+  if (isRest) return series.length === 0 && (hasVendors ? isSameHardware : named.length > 0);
   return !hasVendors || named.length === hosts.length;
 }
 

@@ -46,10 +46,13 @@ export async function readListOrDocument(text: string): Promise<ListResult> {
     lines.filter((each) => /^\s*(?:- +)?["']?[\w./@-]+["']?:(?:\s|$)/.test(each)).length * 2 > lines.length;
   // Read line by line, nested YAML would lose its groups and names.
   const levels = new Set(lines.flatMap((each) => /^(\s*)(?:\S+:\s*$|(?=- +\w+: ))/.exec(each)?.[1] ?? []));
-  if (isValid && !(isYaml && levels.size > 1)) return list;
+  const isNested = isYaml && levels.size > 1;
+  if (isValid && !isNested) return list;
   const problem = explainSyntaxError(normal);
   if (problem === undefined) return list;
-  return (isYaml ? undefined : readPrinted(normal)) ?? { problem };
+  // Notes with bullets look like YAML, but do not start with a key.
+  const isBroken = isNested || (isYaml && /^\s*(?:#|\S+:)/.test(normal));
+  return (isBroken ? undefined : readPrinted(normal)) ?? { problem };
 }
 
 function applyReaders(text: string, readers: readonly ListReader[]): ListResult {

@@ -4,11 +4,12 @@ import { t } from '../../base/language.ts';
 import { isObject } from '../../base/objects.ts';
 import { removeAccents } from '../../base/remove-accents.ts';
 import { isDnsName, isUnspecified, MEMBER_NAME } from '../../profile/names.ts';
+import { isPublicAddress } from './addresses.ts';
+import { compareRecords } from './differences.ts';
 import { isEvidenceTitle, isStateTitle, readEvidence } from './evidence.ts';
-import { findRole } from './groups.ts';
 import { FIELD_TITLES, findField, isAddressTitle, type ListField, normalizeTitle } from './titles.ts';
 import type { Evidence, ListEntry, ListedAddress, ListedHost } from './types.ts';
-import { findAddresses, findLabeledAddresses, isAddressLike, isInterface, trimAddress } from './words.ts';
+import { findAddresses, findLabeledAddresses, isAddressLike, isInterface, splitValues, trimAddress } from './words.ts';
 
 /** Values by title, see {@link normalizeTitle}. */
 export type HostRecord = Readonly<Record<string, string>>;
@@ -50,10 +51,6 @@ export interface ListedRecord extends Evidence {
 /** Titles that may also name what all the hosts run on, or get their addresses from. */
 const SHARED_TITLES = ['server', 'node', 'machine', 'host'];
 
-/** Titles that hold roles in some lists, and anything else in others. */
-const ROLE_TITLES = ['type', 'machinetype', 'nodetype', 'tags', 'labels', 'purpose', 'function', 'services'];
-const NOTE_TITLES = ['description', 'descr', 'comment', 'notes', 'note', 'device'];
-
 export function toEntries(records: readonly ListedRecord[]): ListEntry[] {
   const [first, second] = records;
   // An address that all hosts have, such as a group's `bind_address`, belongs to none of them.
@@ -65,32 +62,11 @@ export function toEntries(records: readonly ListedRecord[]): ListEntry[] {
     ...(places.length > 1 ? places.filter((title) => findField(title) === 'address') : []),
   ].filter((title) => second !== undefined && records.every(({ record }) => record[title] === first?.record[title]));
   const blanks = Object.fromEntries(shared.map((title) => [title, '']));
-  // In a free text, only a single word, or "etcd" at the start, is taken for a role.
-  const listRoles = (record: HostRecord, title: string) =>
-    splitValues((record[title] ?? '').replace(/control plane/i, 'control-plane'))
-      .filter(
-        (_, index, words) =>
-          !NOTE_TITLES.includes(title) || words.length === 1 || (index === 0 && /etcd/i.test(words[0] ?? '')),
-      )
-      .filter((word) => /^[a-z_-]+$/i.test(word) && findRole(word) !== undefined);
-  const roleTitles = [...ROLE_TITLES, ...(records.length > 3 ? NOTE_TITLES : [])].filter((title) =>
-    records.some(({ record }) => listRoles(record, title).some((word) => findRole(word) !== 'server')),
+  const compared = compareRecords(records);
+  return records.map(({ record, ...others }, index) =>
+    toEntry({ ...others, ...compared[index], record: { ...record, ...blanks } }),
   );
-  return records.map(({ record, groups = [], ...others }) => {
-    const roles = roleTitles.flatMap((title) => listRoles(record, title));
-    return toEntry({
-      ...others,
-      record: { ...record, ...blanks },
-      groups: [...roles, ...listFlaggedRoles(record), ...groups],
-    });
-  });
 }
-
-/** `controlPlane: true`, or an x in the column "etcd". */
-const listFlaggedRoles = (record: HostRecord): string[] =>
-  Object.entries(record).flatMap(([title, text]) =>
-    /^(?:true|yes|x|✓)$/i.test(text) ? (/^(?:is)?(etcd|controlplane|master|worker)$/.exec(title)?.[1] ?? []) : [],
-  );
 
 function toEntry({ record, line, groups = [], ...known }: ListedRecord): ListEntry {
   const { host, addresses } = toListedHost(record);
@@ -149,7 +125,10 @@ function toListedHost(record: HostRecord): { host: ListedHost; addresses: Listed
     .filter((each) => each.includes('.') && isDnsName(each));
   const isTarget = (value: string) => isIP(trimAddress(value)) !== 0 || isDnsName(trimAddress(value));
   // KubeKey connects to `address` where there is also an internal one.
-  const login = readField(record, 'login', isTarget) ?? [record.address ?? ''].find((each) => isIP(each) !== 0);
+  const login =
+    readField(record, 'login', isTarget) ??
+    [record.address ?? ''].find((each) => isIP(each) !== 0) ??
+    [record.ipv4 ?? ''].find(isPublicAddress);
   const ownText = readField(record, 'address', (value) => pickAddress(value) !== undefined) ?? '';
   const own = pickAddress(ownText);
   const named = readField(record, 'name', (value) => isIP(trimAddress(value)) !== 0);
@@ -181,15 +160,16 @@ function toListedHost(record: HostRecord): { host: ListedHost; addresses: Listed
     zone: readField(record, 'zone'),
     ssh,
   };
-  const secondary = others.map((each) => ({ ...each, isSecondary: true }));
+  const unknown = Object.entries(record).flatMap(([key, text]) =>
+    isPublicAddress(address) && findField(key) === undefined && /^\d/.test(text) ? findLabeledAddresses(text) : [],
+  );
+  const secondary = [...others, ...unknown].map((each) => ({ ...each, isSecondary: true }));
   return { host, addresses: [...main, { address }, ...secondary] };
 }
 
 /** Spreadsheets write 2222 as "2222.0", "2222,00" or "2,222". Any other number is returned as NaN, for its error. */
 const readPort = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : Number(text.replace(/[.,]0{1,2}$/, '').replace(/^(\d{1,2})[.,' ](\d{3})$/, '$1$2'));
-
-const splitValues = (text: string): string[] => text.split(/[\s,;|+]+/).filter((each) => each !== '');
 
 /** Some lists give the IPv4 and the IPv6 address of a host in one value. A mistyped address is returned for its error. */
 function pickAddress(text: string): string | undefined {

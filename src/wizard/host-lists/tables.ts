@@ -129,7 +129,9 @@ export const isTitleLine = (line: string): boolean =>
 
 /** Columns with only spaces between them, as commands print them. Cells may be empty, and long ones push the others aside. */
 function readAligned(text: string): ListResult | undefined {
-  const lines = text.split('\n').flatMap((each, index) => (/\w/.test(each) ? [{ text: each, line: index + 1 }] : []));
+  const lines = text
+    .split('\n')
+    .flatMap((each, index) => (/[\p{L}\d]/u.test(each) ? [{ text: each, line: index + 1 }] : []));
   const titles = lines.slice(0, MAX_LINES_ABOVE).map((each) => splitColumns(each.text));
   const at = titles.findIndex(
     (columns) => isTitleRow(columns.map(({ cell }) => cell)) && !columns[0]?.cell.endsWith(':'),

@@ -22,7 +22,7 @@ const TITLES = {
   ],
   address: [
     ...['etcd address', 'etcd ip', 'advertise address', 'bind address', 'listen address'],
-    ...['private ipv4', 'private ips', 'private ip addresses'],
+    ...['private ipv4', 'private ips', 'private ip addresses', 'private net', 'private network'],
     ...['private address', 'private ip', 'internal address', 'internal ip', 'access_ip', 'ip', 'ip address', 'ip addr'],
     ...[
       'ipv4',
@@ -125,7 +125,7 @@ export const isPlaceTitle = (title: string): boolean => ['address', 'login'].inc
 /** Also unknown ones such as "Storage IP", but not those of a gateway or a management board. */
 export const isAddressTitle = (title: string): boolean =>
   isPlaceTitle(title) ||
-  (/(?:ip(?:v?[46])?s?|addr(?:ess(?:es)?)?|privatenet)\d?$/.test(normalizeTitle(title)) &&
+  (/(?:ip(?:v?[46])?s?|addr(?:ess(?:es)?)?)\d?$/.test(normalizeTitle(title)) &&
     !/gateway|dns|ntp|vip|mask|mac|ipmi|bmc|idrac|ilo|bastion|allowed/.test(normalizeTitle(title)));
 
 /** `dnsServers` and `dns_servers` become `dns servers`. */

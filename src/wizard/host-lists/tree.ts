@@ -6,6 +6,7 @@ import { validateAddress } from '../hosts.ts';
 import { getNetwork } from './addresses.ts';
 import { isObservedTitle, NETWORK_SETTINGS } from './evidence.ts';
 import { findRole } from './groups.ts';
+import { SMALLEST_CLUSTER } from './preselect.ts';
 import { flatten, type HostRecord, readName, toEntries } from './records.ts';
 import { findField, isAddressTitle, isPlaceTitle, normalizeTitle, splitTitle } from './titles.ts';
 import type { HostList } from './types.ts';
@@ -19,6 +20,8 @@ interface Found {
   address: string;
   /** Its key says that it is an address, so it may belong to the object around it. */
   isField: boolean;
+  /** It is only the URL of something other than etcd, such as a hypervisor's API. */
+  isService?: boolean;
   group?: string;
 }
 
@@ -29,7 +32,9 @@ const ADDRESS_WORDS =
   /[-_]?(?:public|external|floating|private|internal)(?![a-z])|[-_](?:ips?|ipv4s?|addr(?:ess(?:es)?)?)$/gi;
 
 export function readTree(value: unknown): HostList | undefined {
-  const found = joinPublicAndPrivate(walk(value, []));
+  const all = joinPublicAndPrivate(walk(value, []));
+  const hosts = all.filter(({ isService }) => !isService);
+  const found = hosts.length >= SMALLEST_CLUSTER ? hosts : all;
   if (found.length === 0) return undefined;
   const hostsBelow = new Map<string, number>();
   for (const { path } of found)
@@ -50,7 +55,7 @@ export function readTree(value: unknown): HostList | undefined {
       .map(({ key }) => key);
     return { record: { ...record, ...(name && { name }) }, groups: [...(group ? [group] : []), ...groups.reverse()] };
   });
-  const isOneList = new Set(found.map(({ path }) => toKey(path, path.length - 2))).size === 1;
+  const isOneList = found.length > 1 && new Set(found.map(({ path }) => toKey(path, path.length - 2))).size === 1;
   const isObserved = found.some(({ record }) => Object.keys(record).some(isObservedTitle));
   return { entries: toEntries(records), scope: isOneList && !isObserved ? 'inventory' : 'survey' };
 }
@@ -139,7 +144,8 @@ function readLeaf(text: string, path: Path): Found[] {
       (isAddressTitle(key) && !/[.\]]\d*:\d+$/.test(word)) ||
       findField(key) === 'name' ||
       label !== undefined;
-    return [{ record, address, isField, path: parts.length > 1 ? [...path, index] : path }];
+    const isService = /^https?:/.test(word) && !/etcd|:23(?:79|80)\b/i.test(`${keys} ${word}`);
+    return [{ record, address, isField, isService, path: parts.length > 1 ? [...path, index] : path }];
   });
 }
 

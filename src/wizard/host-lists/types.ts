@@ -26,6 +26,8 @@ export interface Evidence {
   vendor?: string;
   isPi?: boolean;
   isOffline?: boolean;
+  /** The role that a field of unknown meaning suggests. It can raise a doubt, but selects nothing. */
+  hint?: string;
   /** Ansible runs on it. */
   isLocal?: boolean;
   /** Why it is not a host for etcd, in a few words. */

@@ -77,3 +77,5 @@ export const isInterface = (word: string): boolean =>
   /^(?:(?:eth|nic|wlan|wg|cni|tailscale|br|veth|vnet|virbr|vmbr|bond|tap|tun|docker|lo)\d*|(?:en|wl)[opsx]\w*\d|br-\w+)$/i.test(
     word,
   );
+
+export const splitValues = (text: string): string[] => text.split(/[\s,;|+]+/).filter((each) => each !== '');
