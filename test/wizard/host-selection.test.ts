@@ -75,6 +75,11 @@ describe('a clear list', () => {
       `name,ip,job\n${each((n) => `n${n},10.0.0.1${n},db + etcd`)}\nn4,10.0.0.14,db`,
       NAMED,
     ],
+    [
+      'etcd under unknown headers',
+      `Nazwa;Adres;Cel\n${each((n) => `n${n};10.0.0.1${n};etcd`)}\nn4;10.0.0.14;baza`,
+      NAMED,
+    ],
     ['etcd in an unknown flag', `[db]\n10.0.0.[11:13] with_etcd=true\n10.0.0.14`, NAMELESS],
     ['aligned headers in another script', `имя  адрес\n${each((n) => `n${n}   10.0.0.1${n}`)}`, NAMED],
     ['the URL of a service', 'api = "https://10.0.0.5:8006/"\nvms = ["10.0.0.11", "10.0.0.12", "10.0.0.13"]', NAMELESS],

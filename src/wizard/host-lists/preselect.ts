@@ -138,7 +138,8 @@ const byEtcdGroup: Rule = (hosts) =>
 const byControlPlane: Rule = (hosts) => {
   const verdict = findControlPlane(hosts);
   if (!verdict?.isFinal) return verdict;
-  const others = hosts.filter((each) => !verdict.kept.includes(each));
+  const kept = new Set(verdict.kept);
+  const others = hosts.filter((each) => !kept.has(each));
   const unknown = others.filter(({ groups }) => groups.length > 0 && !groups.some(findRole));
   const hasRival = unknown.length >= SMALLEST_CLUSTER || others.some((each) => getRole(each) === 'etcd');
   return { ...verdict, doubt: verdict.doubt || (hasRival && SEVERAL_GROUPS) };

@@ -165,7 +165,8 @@ export const readPrinted: ListReader = (text) => {
       const isStray = isLive.has(row) && !isMain.has(row);
       return {
         ...evidence[line - 1],
-        record: { ip: address, name: name ?? '', user },
+        // The rest of the line may say what the host is for.
+        record: { ip: address, name: name ?? '', user, rest: isClear ? removeHost(lines[line - 1] ?? '', name) : '' },
         line,
         addresses: [{ address }, ...further],
         ...(isStray && { objection: t`its line differs from the others` }),
@@ -186,6 +187,12 @@ export const readPrinted: ListReader = (text) => {
         : undefined,
   };
 };
+
+const removeHost = (text: string, name = ''): string =>
+  text
+    .slice(0, 5 * REACH)
+    .replaceAll(name, '')
+    .replace(/[\d.]{7,}/g, '');
 
 /** The evidence in each line that has an address, and in a line below it that has only the MAC address. */
 function describeLines(lines: readonly string[], byLine: readonly Row[][]): (Evidence | undefined)[] {

@@ -50,8 +50,8 @@ export async function readListOrDocument(text: string): Promise<ListResult> {
   if (isValid && !isNested) return list;
   const problem = explainSyntaxError(normal);
   if (problem === undefined) return list;
-  // Notes with bullets look like YAML, but do not start with a key.
-  const isBroken = isNested || (isYaml && /^\s*(?:#|\S+:)/.test(normal));
+  // Notes with bullets and some configuration files only look like YAML.
+  const isBroken = isNested || (isYaml && /^ *\t/m.test(normal));
   return (isBroken ? undefined : readPrinted(normal)) ?? { problem };
 }
 
