@@ -1,9 +1,8 @@
 /** Queues the prompts of a run and shows one at a time. Answers are passed on and never stored. */
 import { useSyncExternalStore } from 'react';
 import type { ChangedHostKey } from '../src/base/changed-host-keys.ts';
+import { formatKeyNotice, type KeyInstallation } from '../src/base/key-notice.ts';
 import { registerSecret } from '../src/base/secrets/known.ts';
-import { formatKeyNotice } from '../src/hosts/key-notice.ts';
-import type { KeyInstallation } from '../src/hosts/transport.ts';
 import type { Interaction, PlanChange } from '../src/plan/interaction.ts';
 import type { Plan } from '../src/plan/types.ts';
 

@@ -90,7 +90,7 @@ const PURE = [
   ),
   'src/base/facts.ts',
   'src/terminal/width.ts',
-  'src/hosts/key-notice.ts',
+  'src/base/key-notice.ts',
   'src/hosts/service-commands.ts',
   ...[
     'alerts/plan',

@@ -1,15 +1,17 @@
 /** Finds or creates the user's SSH key, and installs it on hosts so that they no longer need a password. */
+
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { asWizardError, WizardError } from '../base/errors.ts';
+import type { KeyInstallation } from '../base/key-notice.ts';
 import { t } from '../base/language.ts';
 import { createQueue } from '../base/parallel.ts';
 import { quote } from '../base/quote.ts';
 import LOGIN_KEY_SCRIPT from './scripts/login-key.sh';
 import { DEFAULT_KEYS, type SshTarget } from './ssh-target.ts';
-import type { KeyInstallation, Transport } from './transport.ts';
+import type { Transport } from './transport.ts';
 
 export interface LoginKey {
   path: string;

@@ -3,6 +3,7 @@
 import type { Duplex } from 'node:stream';
 import type { ChangedHostKey } from '../base/changed-host-keys.ts';
 import type { InitSystem, Privilege } from '../base/facts.ts';
+import type { KeyInstallation } from '../base/key-notice.ts';
 
 /** Bytes, or a function that opens a stream, so that large inputs need little memory. */
 export type ExecInput = Buffer | (() => AsyncIterable<Buffer>);
@@ -69,15 +70,6 @@ export class DialError extends Error {
     this.reason = reason;
     this.code = code;
   }
-}
-
-/** The result of installing the user's SSH key on one host. */
-export interface KeyInstallation {
-  host: string;
-  /** The path of the key, if it was generated for this. */
-  newKey?: string;
-  /** Why the host will keep asking for a password. */
-  problem?: string;
 }
 
 /** Accepts the offer to install the user's SSH key after the login, or declines it without an argument. */

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { formatKeyNotice } from '../../src/hosts/key-notice.ts';
+import { formatKeyNotice } from '../../src/base/key-notice.ts';
 import { findOrCreateLoginKey, formatAuthorizedKey, installLoginKey } from '../../src/hosts/login-key.ts';
 import { fakeTransport } from '../support/fake-transport.ts';
 

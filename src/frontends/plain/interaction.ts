@@ -1,11 +1,10 @@
 /** Prompts of a run in plain-text mode: host keys, secrets and the plan. */
 
 import { cleanLine } from '../../base/clean.ts';
+import { formatKeyNotice, type KeyInstallation } from '../../base/key-notice.ts';
 import { t } from '../../base/language.ts';
 import { createQueue } from '../../base/parallel.ts';
 import { parseYesNo } from '../../base/yes-no.ts';
-import { formatKeyNotice } from '../../hosts/key-notice.ts';
-import type { KeyInstallation } from '../../hosts/transport.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import type { Plan } from '../../plan/types.ts';
 import { createChangedKeyPrompt } from './changed-keys.ts';

@@ -1,6 +1,14 @@
-import { formatList } from '../base/format.ts';
-import { t } from '../base/language.ts';
-import type { KeyInstallation } from './transport.ts';
+import { formatList } from './format.ts';
+import { t } from './language.ts';
+
+/** The result of installing the user's SSH key on one host. */
+export interface KeyInstallation {
+  host: string;
+  /** The path of the key, if it was generated for this. */
+  newKey?: string;
+  /** Why the host will keep asking for a password. */
+  problem?: string;
+}
 
 /** Reports where the user's SSH key was installed, failures first. @returns '' without results */
 export function formatKeyNotice(results: readonly KeyInstallation[]): string {
