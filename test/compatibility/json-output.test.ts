@@ -52,5 +52,7 @@ it.each([
   // Lines of different clusters contradict each other, so each is explained by itself, too.
   const alone: string[] = [];
   for (const line of log?.split('\n').filter(Boolean) ?? []) alone.push((await run(line)).stdout);
-  output.check(args, code, [stdout, ...alone].join('\n'));
+  // The release claimed proof that etcd was down on hosts that it could not reach.
+  const corrected = args === 'doctor ./unreachable.yaml' ? ['findings[].certainty = proved'] : [];
+  output.check(args, code, [stdout, ...alone].join('\n'), corrected);
 });

@@ -44,7 +44,7 @@ describe('a run', () => {
     await answer('Password of pi', 'typed');
     await answer('•••••', '\r');
     expect((await end).outcome).toBe('healthy');
-    expect(printed).toEqual(['given,typed\\x07']);
+    expect(printed).toEqual(['✓ given,typed\\x07']);
   });
 
   it('throws its error after the last frame', async () => {

@@ -6,13 +6,16 @@ import { detectCapabilities } from '../../src/terminal/capabilities.ts';
 import { Text, useKeys, useTicker } from '../../src/terminal/ink.ts';
 import { type RunningApp, renderApp } from '../../src/terminal/render.ts';
 import { settle, waitFor } from '../components/draw.tsx';
+import { Terminal } from './emulator.ts';
 
 class Tty extends EventEmitter {
   readonly isTTY = true;
   columns = 40;
   rows = 12;
   written = '';
+  readonly screen = new Terminal(50, this.rows);
   write(text: string): boolean {
+    this.screen.write(text);
     this.written += text;
     return true;
   }
@@ -52,6 +55,9 @@ function start(refresh?: number, tree: ReactNode = <Moving />) {
 /** Only what changed is written, so the parts of a frame come by themselves. */
 const expectOutput = (stdout: Tty, wanted: RegExp) => waitFor(() => expect(stdout.written).toMatch(wanted));
 
+const expectScreen = ({ screen }: Tty, wanted: RegExp) =>
+  waitFor(() => expect(screen.rows[0]?.join('')).toMatch(wanted));
+
 function Settling() {
   const [keys, setKeys] = useState('of the screen before');
   useLayoutEffect(() => setKeys('of this screen'), []);
@@ -67,8 +73,7 @@ test('a screen is first drawn after its layout effects have run', async () => {
 test('an animation is redrawn continuously without --refresh', async () => {
   const { stdout } = start();
   await expectOutput(stdout, /ticks=0 keys=0/);
-  stdout.written = '';
-  await expectOutput(stdout, /[23] keys=0/);
+  await expectScreen(stdout, /ticks=[23] keys=0/);
 });
 
 test('with --refresh an animation waits, while a key or a new window size redraws at once', async () => {
@@ -78,7 +83,7 @@ test('with --refresh an animation waits, while a key or a new window size redraw
   await settle(800);
   expect(stdout.written).toBe('');
   stdin.emit('data', 'a');
-  await expectOutput(stdout, /keys=1/);
+  await expectScreen(stdout, /keys=1/);
   // Its answer has drawn what had moved meanwhile; from here on it waits again.
   await settle(300);
   stdout.written = '';

@@ -34,7 +34,7 @@ it('asks for the new CA until each answer is valid', async () => {
   const io = {
     ...{ environment, paths: controllerPaths(environment), secrets: {}, flags: {}, interactive: true },
     ...{ signal: new AbortController().signal, err: () => undefined, stderr: new PassThrough() },
-    stdin: Object.assign(Readable.from([['ca.crt', cert, 'key', key, '', '', ''].join('\n')]), { isTTY: true }),
+    stdin: Object.assign(Readable.from([[key, cert, 'key', key, '', '', ''].join('\n')]), { isTTY: true }),
   } as unknown as CommandIo;
   const hosts = [{ name: 'pi1', address: '10.0.0.1' }];
   const file = { schemaVersion: 1, name: 'homelab', hosts } as const;

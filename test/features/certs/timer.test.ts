@@ -51,7 +51,7 @@ it('shows the units with the variables that a renewal needs, and asks before it 
 
 it('sets a timer of systemd up once all hosts let it in, and takes it away again', async () => {
   pi2.refusesLogins = true;
-  expect(await timer('--yes', 1, 'pi2, logging in:')).not.toContain('enable');
+  expect(await timer('--yes', 1, '✗ pi2 (10.0.11.2:SSH) denied the login')).not.toContain('enable');
   pi2.refusesLogins = false;
   expect(await timer('--yes', 0, 'loginctl enable-linger')).toContain(
     '--user enable --now etcd-wizard-renew-lab.timer',

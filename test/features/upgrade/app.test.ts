@@ -1,8 +1,10 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { expectMenu, expectMenuShowsCommand, operateInApp } from '../../support/app.ts';
+import { startMirror } from '../../engine/archive/mirror.ts';
+import { expectMenuShowsCommand, operateInApp } from '../../support/app.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
+import { typing } from '../../support/home.ts';
 
 const cluster = new FakeCluster('built', { members: ['pi1'] });
 
@@ -17,8 +19,12 @@ it('the menu entry shows what the command shows', () => expectMenuShowsCommand(c
 it('the menu offers newer versions than an end-of-life package, but asks a script nothing new', async () => {
   const record = join(cluster.state.folder, 'cluster.json');
   await writeFile(record, (await readFile(record, 'utf8')).replaceAll(cluster.candidate, '3.4.23'));
-  await expectMenu(cluster, ['upgrade', '<'], 'Upgrade to?', 'Latest package');
-  const { stdout, stderr } = await cluster.run(['--plain'], { input: 'lab\nupgrade\n' });
+  const env = await startMirror([]);
+  await cluster.expectRun('--plain', 0, ['Upgrade to?', 'Latest package'], {
+    ...typing('lab', 'upgrade', '<', '<', 'q'),
+    env,
+  });
+  const { stdout, stderr } = await cluster.run(['--plain'], { input: 'lab\nupgrade\n', env });
   expect(stdout + stderr).toContain('No newer etcd package is available');
   expect(stdout + stderr).not.toContain('Upgrade to?');
 });
