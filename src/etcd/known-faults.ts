@@ -59,6 +59,6 @@ export function rateRelease(version: string, situation: Situation = {}): Release
 /** @returns the main reason to avoid a release, in one line; undefined for a recommended one */
 export function describeRating({ version, ended, faults, isRecommended }: ReleaseRating): string | undefined {
   if (isRecommended) return undefined;
-  const harm = ended === undefined ? faults[0]?.harm : t`This version is end-of-life and has vulnerabilities.`;
-  return `etcd ${version}: ${harm}`;
+  if (ended !== undefined) return t`etcd ${version} is end-of-life and has known vulnerabilities.`;
+  return `etcd ${version}: ${faults[0]?.harm}`;
 }
