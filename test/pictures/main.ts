@@ -10,19 +10,16 @@ import { svg } from './svg.ts';
 
 const folder = fileURLToPath(new URL('../../docs/pictures', import.meta.url));
 
-/** Taken in this order; the README's words for those who do not see them. */
+/** Alternative texts, in the order in which the pictures are taken. */
 const TITLES = {
-  wizard: 'A question of the wizard: what each answer means for failure, as a picture and in words',
-  hosts: 'The hosts of a new cluster, with what was found on each as it was typed',
-  names: 'Every name and address in each certificate before anything is issued, and one that may be missing',
-  plan: 'The plan: every change on every host, and nothing done yet',
-  progress: 'A cluster coming up: a host a row, a step a column, the share done',
+  hosts: 'The hosts of a new cluster, with what was found on each',
+  wizard: 'The topology question, with a diagram of the hosts',
+  plan: 'The plan: every change on every host, not applied yet',
+  progress: 'A cluster starting: one host per row, one step per column',
   dashboard: 'The dashboard: members, latency, recent events, certificates, backups and alerts',
-  health: 'The live health pane: three members, roles, latency, certificates',
-  member: 'Everything known of one member, with a graph of its latency',
-  home: 'The home screen: what can be done, and the saved cluster with how it is',
-  fault: 'The health pane says that a member is down, and offers to diagnose',
-  doctor: 'The doctor names the cause: a certificate that does not cover the address that is dialled',
+  home: 'The home screen with a saved cluster and its status',
+  fault: 'The compact dashboard reports that a member is down',
+  doctor: 'The doctor names the cause: a member is using another member’s certificate',
 } as const;
 
 const obstacle = labObstacle();
@@ -31,8 +28,8 @@ await mkdir(folder, { recursive: true });
 const lab = await Lab.start({ hosts: 3 });
 const screen = await Screen.shell(lab.controller, { env: { FORCE_COLOR: '1' } });
 
-async function take(name: keyof typeof TITLES): Promise<void> {
-  await writeFile(join(folder, `${name}.svg`), svg(await screen.styled(), TITLES[name]));
+async function take(name: keyof typeof TITLES, columns?: number): Promise<void> {
+  await writeFile(join(folder, `${name}.svg`), svg(await screen.styled(), TITLES[name], columns));
   console.error(`docs/pictures/${name}.svg`);
 }
 
@@ -51,9 +48,6 @@ async function answer(): Promise<void> {
   await screen.shows(/pi1 .*●[\s\S]*pi2 .*●[\s\S]*pi3 .*●/);
   await next(/3 members/, 'hosts');
   await next(/on its own or inside Kubernetes/, 'wizard');
-  await screen.shows(/Which CA signs the certificates/);
-  await screen.press('n');
-  await next(/pi2 also has/, 'names');
   await next(/Which CA signs the certificates/);
   await screen.shows(/Press y to apply/);
   await take('plan');
@@ -72,23 +66,22 @@ async function breakOne(): Promise<void> {
 }
 
 try {
-  // Another network that the wizard remarks on.
-  await lab.hosts[1]?.sh('ip addr add 192.168.1.7/24 dev eth0');
   await screen.type('clear; $EW');
   await answer();
   await screen.shows(/[3-9]\d %/);
   await take('progress');
-  await next(/✓ \S+ is healthy: /);
-  await screen.shows(/● healthy/);
-  await sleep(9000);
-  await take('health');
-  await screen.press('Enter');
-  await screen.shows(/1 of 3/);
-  await take('member');
-  await screen.press('Escape');
-  await screen.shows(/esc home/);
-  // Two Esc that follow each other at once are one.
-  await sleep(500);
+  await screen.shows(/✓ \S+ is healthy: /);
+  await screen.press('b');
+  await next(/❯ Back up daily/);
+  await screen.shows(/Press y to apply/);
+  await screen.press('y');
+  await next(/Daily backups are on/);
+  await screen.resize(110, 32);
+  await screen.shows(/Recent events/);
+  // Fills the latency graph.
+  await sleep(120_000);
+  await take('dashboard', 110);
+  await screen.resize(80, 24);
   await screen.press('Escape');
   await screen.shows(/❯ homelab +● healthy/);
   await take('home');
@@ -98,7 +91,7 @@ try {
   await sleep(5000);
   await take('fault');
   await screen.press('d');
-  await screen.shows(/press e[\s\S]*esc back/, 60_000);
+  await screen.shows(/Press f[\s\S]*esc back/, 60_000);
   await take('doctor');
 } finally {
   await screen.close();
