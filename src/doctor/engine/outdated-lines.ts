@@ -26,6 +26,9 @@ const RESTORED_MS = 10_000;
  * inspection.
  */
 const VISIT_MS = 5_000;
+/** About a former member. Every start repeats some of it, because etcd replays the membership changes in its log. */
+const OF_FORMER_MEMBER =
+  /(?:it was|has been|permanently|ID) removed|removed member|(?<!cluster )ID mismatch|to mismatch member/i;
 
 /** Every member is healthy, and every connection works. */
 export const isAllWell = ({ members, dials }: Evidence): boolean =>
@@ -85,12 +88,16 @@ function findStart(evidence: Evidence, host: string): number {
 function findEnd(evidence: Evidence, line: LogLine): number {
   const { at } = evidence;
   const { host = '', side, program, count } = line;
-  const { process } = findMember(evidence, host) ?? {};
+  const { process, sample } = findMember(evidence, host) ?? {};
   if (process === undefined) return 0;
   const start = findStart(evidence, host);
   // A process that is restarted again and again has not got over its fault.
   const isStable = !process.restarts || start < at - REPEAT_INTERVAL_MS;
+  // A member that responds was not removed, and a removed one that still runs keeps connecting to it.
+  const isOfFormerMember = isStable && sample?.memberId !== undefined && OF_FORMER_MEMBER.test(line.raw);
+  if (isOfFormerMember && (count < MIN_REPEATS || isBrief(line))) return Number.POSITIVE_INFINITY;
   return Math.max(
+    isOfFormerMember ? at - REPEAT_INTERVAL_MS : 0,
     program === 'etcd' && isStable ? start : 0,
     count >= MIN_REPEATS ? at - SILENT_MS : 0,
     isSingleVisit(line) ? at - VISIT_MS : 0,
@@ -107,7 +114,6 @@ function isRestored(evidence: Evidence, { host = '', remote = '', side, port }: 
 }
 
 const isRefusal = ({ message }: LogLine): boolean => message.startsWith('rejected connection');
-const isSingleVisit = (line: LogLine): boolean => {
-  const { at, lastAt = at } = line;
-  return isRefusal(line) && at !== undefined && lastAt !== undefined && lastAt - at < VISIT_MS;
-};
+const isBrief = ({ at, lastAt = at }: LogLine): boolean =>
+  at !== undefined && lastAt !== undefined && lastAt - at < VISIT_MS;
+const isSingleVisit = (line: LogLine): boolean => isRefusal(line) && isBrief(line);

@@ -75,6 +75,17 @@ describe('lines of a running member', () => {
     expect(idsOf({ ...evidence, lines: [said(evidence, noRoute, 300, 20)] })).toContain('peer-unreachable');
   });
 
+  it.each([
+    '{"level":"warn","msg":"rejected stream from remote peer because it was removed","remote-peer-id":"7f"}',
+    '{"level":"warn","msg":"ignored streaming request; ID mismatch","remote-peer-id-from":"1a"}',
+  ])('ignores a replaced member’s old ID while another member is down, unless it keeps coming: %s', async (text) => {
+    const evidence = await broken(({ evidence: all, pi2 }) => down(all, pi2));
+    const findWith = (line: LogLine) => idsOf({ ...evidence, lines: [line] });
+    expect(findWith(said(evidence, text, 11, 10))).toEqual(['member-down']);
+    expect(findWith(said(evidence, text, 120, 60))).toEqual(['member-down']);
+    expect(findWith(said(evidence, text, 61, 1))).toContain('member-removed');
+  });
+
   it('ignores a connection that works again, and what stopped an earlier process, beside another fault', async () => {
     const evidence = await broken(({ evidence: all, pi3 }) => down(all, pi3));
     const [pi1] = evidence.members;
