@@ -129,7 +129,8 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
       const refusal = asWizardError(thrown);
       if (refusal.code !== 'authentication' || !(await prompts.mustWait())) throw refusal;
       try {
-        const connection = await (await import('./ssh-program.ts')).loginWithSsh(login);
+        const { loginWithSsh } = await import('./ssh-program.ts');
+        const connection = await loginWithSsh(login, await session.hostKeys.formatCurrent(target));
         report(name, 'connected', `${target.user}@${target.hostname}`);
         connection.onClose(() => onEnd?.(name));
         return new SshTransport(connection, target, { prompter, sudoPassword, onClose: async () => undefined });

@@ -51,6 +51,13 @@ export class HostKeys {
     return listHostKeyAlgorithms(entries, target.knownHostsHost, target.knownHostsPort);
   }
 
+  /** A known_hosts file without the host's replaced keys, which ssh would still accept; undefined if there are none. */
+  async formatCurrent(target: SshTarget): Promise<string | undefined> {
+    const all = await this.#entries(target);
+    const current = dropReplaced(all, getName(target));
+    return current.length < all.length ? current.map(formatEntry).join('') : undefined;
+  }
+
   /**
    * Verifies a host's key, and asks the user if it is unknown or has changed.
    * @returns `new` if it was just accepted; record it once the host has proved that it owns the key

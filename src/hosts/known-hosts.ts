@@ -40,8 +40,8 @@ export function parseKnownHosts(text: string, file: string): KnownHostEntry[] {
   });
 }
 
-export const formatEntry = ({ names, type, key, replaces }: KnownHostEntry): string =>
-  `${names} ${type} ${key.toString('base64')}${replaces ? ` replaces=${replaces.join(',')}` : ''}\n`;
+export const formatEntry = ({ marker, names, type, key, replaces }: KnownHostEntry): string =>
+  `${marker ? `@${marker} ` : ''}${names} ${type} ${key.toString('base64')}${replaces ? ` replaces=${replaces.join(',')}` : ''}\n`;
 
 /**
  * Drops the keys of one host that a later entry replaces. That leaves the user's own files as they are. Revocations always stay.

@@ -5,7 +5,7 @@
 
 import { type ChildProcess, type ChildProcessByStdio, execFile, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { Duplex, type Readable, type Writable } from 'node:stream';
@@ -72,8 +72,11 @@ const LOGIN_OPTIONS = {
 /** The same for options that older releases refuse: given only where ssh lists them itself. */
 const NEWER_LOGIN_OPTIONS = { ForkAfterAuthentication: 'no', ChannelTimeout: 'none' };
 
-/** @throws Error with what ssh says */
-export async function loginWithSsh(login: ProgramLogin): Promise<SshConnection> {
+/**
+ * @param knownHosts content that ssh uses instead of all known_hosts files
+ * @throws Error with what ssh says
+ */
+export async function loginWithSsh(login: ProgramLogin, knownHosts?: string): Promise<SshConnection> {
   if (isWindows())
     throw new Error(
       t`connection sharing is not available on Windows, and hardware keys and certificates need it here. Use a different key or WSL`,
@@ -85,7 +88,10 @@ export async function loginWithSsh(login: ProgramLogin): Promise<SshConnection> 
   const host = listHostArguments(query, environment.HOME ?? userInfo().homedir);
   const { values } = await readSshConfig(query, environment);
   const newer = Object.entries(NEWER_LOGIN_OPTIONS).filter(([name]) => values.has(name.toLowerCase()));
-  const known = [login.ownKnownHosts, ...target.knownHostsFiles]
+  const isReplaced = knownHosts !== undefined;
+  const copy = join(folder, 'known_hosts');
+  if (isReplaced) await writeFile(copy, knownHosts);
+  const known = (isReplaced ? [copy] : [login.ownKnownHosts, ...target.knownHostsFiles])
     .map((path) => `"${path.replaceAll('%', '%%')}"`)
     .join(' ');
   const master = spawn(
@@ -96,8 +102,9 @@ export async function loginWithSsh(login: ProgramLogin): Promise<SshConnection> 
         BatchMode: 'yes',
         ControlPersist: 'no',
         ServerAliveInterval: '10',
-        StrictHostKeyChecking: login.acceptNewHostKeys ? 'accept-new' : 'yes',
+        StrictHostKeyChecking: login.acceptNewHostKeys && !isReplaced ? 'accept-new' : 'yes',
         UserKnownHostsFile: known,
+        ...(isReplaced && { GlobalKnownHostsFile: '/dev/null' }),
         ...LOGIN_OPTIONS,
         ...Object.fromEntries(newer),
       }),

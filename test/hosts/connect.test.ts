@@ -181,6 +181,15 @@ own=\${11}; ${guest}`,
     );
   });
 
+  it('does not know a host key that the user has replaced', async () => {
+    const old = ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256 }).public;
+    writeFileSync(at('.ssh/known_hosts'), `[127.0.0.1]:${port} ${old}\n@revoked other ${old}\n`);
+    fakeSsh(`cp "\${4%/s}/known_hosts" '${at('bin/given')}'; ${LOGS_IN}`);
+    await open({ questions: { ...options().questions, replaceHostKey: async () => true } });
+    expect(readLog()[0]).toContain('=yes -o TMP/known_hosts" -o GlobalKnownHostsFile=/dev/null ');
+    expect(readFileSync(at('bin/given'), 'utf8')).toBe(`@revoked other ${old}\n${readFileSync(at('known_hosts'))}`);
+  });
+
   it('starts a command again after a refused session, but not after a lost connection', async () => {
     const refusal = `[ -e '${at('bin/refused')}' ] || { : >'${at('bin/refused')}'; echo session request failed >"$own"; exit 255; }`;
     fakeSsh(LOGS_IN, `${refusal}; case $* in *lost*) echo Broken pipe >"$own"; exit 255;; esac`);
