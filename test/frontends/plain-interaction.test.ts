@@ -33,6 +33,18 @@ describe('a terminal that moves its cursor', () => {
     expect([await typed, prompter.takePasted()]).toEqual(['three', ['']]);
   });
 
+  it('does not trust a changed host key because of a line in a paste', async () => {
+    const { prompter, io, stdin, answer } = open('xterm');
+    stdin.push('one\rtwo\rtrust\r');
+    await prompter.text('> ');
+    const key = { host: 'pi1', address: '10.0.11.1', type: 'ssh-ed25519', fingerprint: 'SHA256:new' };
+    const old = { fingerprint: 'SHA256:old', place: 'known_hosts:1' };
+    const trusted = createPlainInteraction(io).replaceHostKey?.({ ...key, old, removals: [] });
+    await answer('leave blank to cancel:', 'y\rtrust\r');
+    await answer('leave blank to cancel:', '\r');
+    expect(await trusted).toBe(false);
+  });
+
   it('hands the rest of a paste over once', async () => {
     const { prompter, stdin } = open('xterm');
     stdin.push('one\rtwo\rthr');
@@ -89,7 +101,7 @@ describe('the questions of a run', () => {
     [(person) => person.sendCredentials({ ...vault, caFile: '/etc/vault.pem' }), 'maybe', 'y'],
     [(person) => person.acceptHostKey({ ...key, type: 'ssh-ed25519' }), ''],
     [(person) => person.acceptHostKey({ ...key, type: 'ssh-rsa' }), 'y'],
-    [(person) => Promise.all([changed(person, 'pi2'), changed(person, 'pi1')]), 'y', 'trust'],
+    [(person) => Promise.all([changed(person, 'pi2'), changed(person, 'pi1')]), 'trust'],
     [(person) => person.secret({ ...secret, kind: 'ca-passphrase' }), ''],
     [(person) => person.secret({ ...secret, mayBeEmpty: true }), ''],
     [(person) => person.secret({ ...secret, retry: true }), 'zq8-zq8'],

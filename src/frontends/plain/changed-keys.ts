@@ -35,6 +35,8 @@ async function ask(prompter: Prompter, given: readonly ChangedHostKey[]): Promis
     prompter.print(cleanLine(host), `  ${labels[0]} ${old.fingerprint}`, `  ${labels[1]} ${fingerprint}`);
   for (const { text, commands } of steps) prompter.print(text, ...commands.map((each) => `  ${cleanLine(each)}`));
   for (;;) {
+    // The remaining lines of a paste must not answer this.
+    prompter.takePasted();
     const typed = await prompter.text(t`To connect anyway, type "${TRUST_WORD}", or leave blank to cancel: `);
     if (typed === '' || typed.toLowerCase() === TRUST_WORD) return typed !== '';
   }
