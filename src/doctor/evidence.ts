@@ -37,6 +37,8 @@ export interface Evidence extends PastedClient {
   at: number;
   /** Last successful replay, same clock. Once the cluster is healthy, older log lines are outdated. */
   changedAt?: number;
+  /** The cluster of a profile has never run, so there is no data to recover. */
+  isNotSetUp?: true;
   /** What differs on the hosts of a saved cluster since it was last healthy. */
   sinceHealthy?: SinceHealthy;
   /** CA, certificate and key that this computer dials with. */

@@ -26,6 +26,8 @@ export class BlockedPlan {
   constructor(readonly stops: readonly { id: string; recovery?: Recovery }[]) {}
 }
 
+const UNINSPECTED = ['unreachable', 'needs-sudo', 'unreadable'];
+
 /** What a failed run offers. An unreachable host comes first: it may have the data. */
 export function findRecovery(thrown: unknown): Recovery | undefined {
   if (thrown instanceof Error) return findRecovery(thrown.cause);
@@ -35,6 +37,8 @@ export function findRecovery(thrown: unknown): Recovery | undefined {
   const off = all.filter(({ problem }) => problem === 'unreachable');
   // Other problems must stay in view.
   if (off.length > 0 && all.length < stops.length) return undefined;
+  // A host that could not be inspected may have the data.
+  if (stops.some(({ id, recovery }) => recovery === undefined && UNINSPECTED.includes(id))) return undefined;
   const chosen = off.length > 0 ? off : all;
   const [first] = chosen;
   return (

@@ -8,7 +8,7 @@ import { addPeerTlsCommands } from '../../doctor/fix/peer-tls.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
 
 export { listChanges, recordHealthy } from '../../doctor/changes/list.ts';
-export { markBlankHosts } from '../../doctor/gather/blank-hosts.ts';
+export { hasAnyMember, markBlankHosts } from '../../doctor/gather/blank-hosts.ts';
 
 export interface Inspection {
   evidence: Evidence;

@@ -19,6 +19,7 @@ import { parseHop } from '../../hosts/ssh-target.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { stripBrackets } from '../../pki/hostname.ts';
 import type { Interaction } from '../../plan/interaction.ts';
+import { isSetUpElsewhere } from '../../plan/other-computer.ts';
 import { listFactQuestions } from '../../plan/questions.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
@@ -74,7 +75,8 @@ export async function inspectProfile(
   here?: LocalCluster,
 ): Promise<Inspection> {
   const state = here?.state ?? new ClusterState(io.paths.state, profile.name);
-  const { ca, adopted, bootstrappedAt } = await state.read();
+  const known = await state.read();
+  const { ca, adopted, bootstrappedAt } = known;
   // Paths only: damaged files are part of the evidence.
   const bundles = profile.certificates.clients.map(({ commonName }) => state.clients.paths(commonName));
   const own = bundles.find(({ cert }) => existsSync(cert));
@@ -91,14 +93,16 @@ export async function inspectProfile(
     evidence.gaps.push({
       what: t`no client certificate for ${profile.name} on this computer: connected to its members without one`,
     });
-  const { diagnoseEvidence, listChanges, markBlankHosts, recordHealthy } = await loadDiagnosis();
+  const { diagnoseEvidence, hasAnyMember, listChanges, markBlankHosts, recordHealthy } = await loadDiagnosis();
   const changedAt = await state.lastDoneAt();
   // An embedded cluster is broken on purpose: what was changed is the riddle.
   if (here !== undefined) return diagnoseEvidence({ ...evidence, changedAt });
   const before = await state.lastHealthy.read();
   const sinceHealthy = before && listChanges(before, evidence, questions);
   const wasBuilt = bootstrappedAt !== undefined;
-  const inspection = diagnoseEvidence(markBlankHosts({ ...evidence, changedAt, sinceHealthy }, profile, wasBuilt));
+  const marked = markBlankHosts({ ...evidence, changedAt, sinceHealthy }, profile, wasBuilt);
+  const isNotSetUp = !wasBuilt && !isSetUpElsewhere(profile, known) && !hasAnyMember(marked);
+  const inspection = diagnoseEvidence({ ...marked, ...(isNotSetUp && { isNotSetUp }) });
   const healthy = inspection.diagnosis.findings.length === 0 ? recordHealthy(evidence, before) : undefined;
   if (healthy) await state.lastHealthy.save(healthy);
   return inspection;

@@ -103,6 +103,10 @@ export const LOST_HOST_REMEDIES: Cause['remedies'] = {
     instructions: ['…', ifMaybeLost(t`If its host or disk is permanently gone, replace the member.`)],
     commands: [ifMaybeLost(REPLACE_MEMBER)],
   },
+  'profile-not-set-up': {
+    instructions: t`This cluster is not set up yet. Make sure that all hosts are on and reachable, then apply the profile.`,
+    commands: ['etcd-wizard replay PROFILE'],
+  },
   'profile-without-majority': {
     instructions: [
       t`More than half of the members must be running. Start their hosts and wait: no data is lost this way.`,

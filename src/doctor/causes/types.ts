@@ -179,6 +179,7 @@ export type RemedyContext =
   | 'no-quorum'
   | 'no-majority'
   | 'profile'
+  | 'profile-not-set-up'
   | 'profile-without-majority';
 
 /**

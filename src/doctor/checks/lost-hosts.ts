@@ -21,7 +21,8 @@ export const blocksRuns = ({ sshError, isReinstalled }: MemberEvidence): boolean
 
 /** No other fix can run before this is settled. An unreachable host comes first: it may have the data. */
 export function findLostHosts(evidence: Evidence): Recovery | undefined {
-  const { members } = evidence;
+  const { members, isNotSetUp } = evidence;
+  if (isNotSetUp) return undefined;
   const off = listOffHosts(evidence);
   const blank = members.flatMap(({ name, isReinstalled }) => (isReinstalled ? name : []));
   const { hasQuorum } = evaluateQuorum(evidence);
@@ -31,7 +32,8 @@ export function findLostHosts(evidence: Evidence): Recovery | undefined {
     others: hosts.length === members.length ? 'none' : hasQuorum ? 'quorum' : 'no-quorum',
   });
   if (off.length > 0) return describe('unreachable', off);
-  // Members that are only stopped can still form a quorum.
-  const isDecided = hasQuorum || members.length - blank.length < getQuorum(members.length);
+  // Members that are only stopped can still form a quorum, and a host that was not inspected may have the data.
+  const isInspected = members.every(({ sshError }) => sshError === undefined);
+  const isDecided = hasQuorum || (isInspected && members.length - blank.length < getQuorum(members.length));
   return blank.length > 0 && isDecided ? describe('reinstalled', blank) : undefined;
 }

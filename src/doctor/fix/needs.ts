@@ -17,6 +17,7 @@ export interface Situation {
   /** False also if only log lines say so. */
   hasQuorum?: boolean;
   isMajorityGone?: boolean;
+  isNotSetUp?: boolean;
   platforms: readonly Platform[];
   /** Other ends of the connections in the log. */
   remotes: readonly string[];
@@ -150,6 +151,7 @@ export function evaluateSituation(
   return {
     ...verdict,
     hasQuorum,
+    isNotSetUp: evidence.isNotSetUp,
     platforms: listPlatforms(evidence, observations),
     remotes: unique(observations.flatMap(({ values }) => values?.remote ?? [])),
     holds: (need) => NEEDS[need].holds(context),

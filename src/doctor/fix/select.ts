@@ -40,7 +40,7 @@ export function selectFix(
   situation: Situation,
   observed?: Remedy,
 ): Pick<Finding, 'fix' | 'withProfile'> {
-  const { hasQuorum, isMajorityGone, platforms } = situation;
+  const { hasQuorum, isMajorityGone, isNotSetUp, platforms } = situation;
   const withoutQuorum = hasQuorum === false;
   // Members that run but have no leader yet are not a lost majority.
   const withoutMajority = withoutQuorum && isMajorityGone !== false;
@@ -68,9 +68,12 @@ export function selectFix(
     ...(withoutQuorum && { withoutQuorum }),
   };
 
-  const ofProfile = findRemedy(withoutMajority && 'profile-without-majority', 'profile');
+  const setup = findRemedy(isNotSetUp && 'profile-not-set-up');
+  const ofProfile = setup ?? findRemedy(withoutMajority && 'profile-without-majority', 'profile');
   if (ofProfile === undefined) return { fix };
-  const own = selectSteps(replaceMemberSteps(commands, resolveCommands(ofProfile, service)), situation, 'withProfile');
+  // Before the setup, there is no service or log to check.
+  const steps = replaceMemberSteps(setup ? [] : commands, resolveCommands(ofProfile, service));
+  const own = selectSteps(steps, situation, 'withProfile');
   const page = PAGES.find(([command]) => own.some((each) => each.startsWith(`etcd-wizard ${command} `)))?.[1];
   return {
     fix,

@@ -19,6 +19,10 @@ function isBlank({ name, facts, files, sample, notRunning }: MemberEvidence, pro
   );
 }
 
+/** Whether any host shows that a member has run there. */
+export const hasAnyMember = ({ members }: Evidence): boolean =>
+  members.some(({ sample, dataDir }) => sample?.reachable === true || dataDir?.hasWal === true);
+
 /**
  * An etcd on such a host is the one that its package installed, so its unit, settings and log say nothing about the member.
  * @param wasBuilt this computer has seen the cluster run; the members' own list outranks it

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
-import { BlockedPlan, type Recovery } from '../../../src/plan/recovery.ts';
+import { BlockedPlan, findRecovery, type Recovery } from '../../../src/plan/recovery.ts';
 import { openCluster } from '../../components/cluster-page.ts';
 import { KEY } from '../../components/draw.tsx';
 import { expectMenu, operateInApp } from '../../support/app.ts';
@@ -24,6 +24,20 @@ describe('on reinstalled hosts', () => {
     await cluster.expectRun('plan lab', 1, 'These hosts look reinstalled: pi1, pi2 and pi3.');
     await expectMenu(cluster, ['apply settings', 'x', 'lab', 'n'], 'Start empty', 'Apply this plan?');
     await cluster.expectRun('plan lab', 2, 'start the member together with the others');
+  });
+});
+
+it.each(['unreachable', 'needs-sudo'])('does not offer to start empty while another host is stopped by %s', (id) => {
+  const recovery: Recovery = { problem: 'reinstalled', hosts: ['pi2', 'pi3'], others: 'no-quorum' };
+  expect(findRecovery(new BlockedPlan([{ id }, { id: 'data-lost', recovery }]))).toBeUndefined();
+});
+
+describe('before the cluster is set up', () => {
+  const cluster = new FakeCluster('empty');
+
+  it('the doctor suggests applying the profile, not a snapshot', async () => {
+    const report = await cluster.expectRun('doctor lab --verbose', 5, ['is not set up yet', 'etcd-wizard replay lab']);
+    expect(report).not.toMatch(/snapshot|reinstalled/);
   });
 });
 

@@ -53,12 +53,12 @@ const detectStoppedMember = forEachMember((member, evidence) => {
   }
   const refused = dials.filter(isRefused);
   if (refused.length === 0 || dials.some(hasReachedTls)) return [];
-  if (isMissing(member))
+  if (isMissing(member) && !evidence.isNotSetUp)
     return found(
       true,
       t`Nothing on ${name} starts etcd for this cluster: the host was reinstalled or etcd was removed.`,
     );
-  if (member.host !== undefined) return [];
+  if (member.host !== undefined && !isMissing(member)) return [];
   if (evidence.dials.some((dial) => isRefused(dial) && 'id' in findWrongPort(dial, evidence))) return [];
   return found(
     // If SSH failed, another machine may have this address.
