@@ -119,7 +119,7 @@ async function reportError(thrown: unknown, io: CommandIo): Promise<number> {
     io.out(formatJsonLine(error));
   } else {
     const { formatError } = await import('./frontends/text.ts');
-    for (const line of formatError(error, getLineWidth(io.stderr))) io.err(line);
+    for (const line of formatError(error, getLineWidth(io.stderr), io.flags.verbose)) io.err(line);
   }
   if (io.flags.verbose && error.cause instanceof Error && error.code === 'bug') io.err(error.cause.stack ?? '');
   return error.exitCode;

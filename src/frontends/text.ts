@@ -14,11 +14,18 @@ import { formatBytes, formatDuration } from '../terminal/units.ts';
 import { displayWidth, pad, wrap } from '../terminal/width.ts';
 
 /** Lines of raw output after an error. --verbose and --json have more. */
-const LAST_LINES = 5;
+const LAST_LINES = 8;
+
+/** Evidence may hold the logs of all members. The failed one's matters most. */
+function selectLastLines({ host, evidence }: WizardError): readonly string[] {
+  const own = evidence.filter((line) => line.startsWith(`${host}: `));
+  return (own.length > 0 ? own : evidence).slice(-LAST_LINES);
+}
 
 /** The cause, the next steps, then the end of the raw output. @param cells wraps sentences; absent: no wrapping */
-export function formatError(error: WizardError, cells = Number.POSITIVE_INFINITY): string[] {
-  const { headline, why, next, evidence } = error;
+export function formatError(error: WizardError, cells = Number.POSITIVE_INFINITY, isVerbose = false): string[] {
+  const { headline, why, next } = error;
+  const evidence = isVerbose ? error.evidence : selectLastLines(error);
   return [
     ...wrap(cleanLine(headline), cells - 2).map((line, row) => `${row === 0 ? '✗' : ' '} ${line}`),
     ...indent(
@@ -26,7 +33,7 @@ export function formatError(error: WizardError, cells = Number.POSITIVE_INFINITY
       '  ',
     ),
     ...(next.length > 0 ? [t`  Next:`, ...indent(formatSteps(error, cells - 4), '    ')] : []),
-    ...(evidence.length > 0 ? [t`  Last output:`, ...indent(evidence.slice(-LAST_LINES).map(cleanLine), '  | ')] : []),
+    ...(evidence.length > 0 ? [t`  Last output:`, ...indent(evidence.map(cleanLine), '  | ')] : []),
   ];
 }
 

@@ -32,6 +32,13 @@ describe('plain-text output', () => {
     ]);
   });
 
+  it('ends with the failed host’s output, and with that of all hosts if verbose', () => {
+    const evidence = ['pi2: fatal: broken', ...Array.from({ length: 8 }, () => 'pi3: waiting for a leader')];
+    const error = new WizardError('start', 'etcd did not start.', { host: 'pi2', evidence });
+    expect(formatError(error).slice(2)).toEqual(['  | pi2: fatal: broken']);
+    expect(formatError(error, 80, true).slice(2)).toHaveLength(9);
+  });
+
   it.each([
     ['pi1: etcd did not start.', '✗ pi1: etcd did not start.'],
     ['Cannot connect to pi1.', '✗ Cannot connect to pi1.'],
