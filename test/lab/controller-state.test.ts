@@ -148,7 +148,7 @@ describe('controller state folder', () => {
       { replay: 0, says: 'issue the client certificate root', health: 0 },
     ],
     ['ca.pem', 'cut off', (path) => truncate(path, 100), { replay: 1, says: 'ca.pem is corrupt', health: 6 }],
-    ['ca-key.pem', 'lost', rm, { replay: 0, says: 'The CA key for homelab is not on this computer.', health: 0 }],
+    ['ca-key.pem', 'lost', rm, { replay: 0, says: 'The key of homelab’s CA is not on this computer.', health: 0 }],
     ['ca-key.pem', 'empty', (path) => truncate(path, 0), { replay: 0, says: 'ca-key.pem', health: 0, change: 1 }],
     [
       'peer-ca-key.pem',

@@ -185,8 +185,7 @@ describe('replay of hosts with faults or unusual names', () => {
         [closing, 'closed the connection'],
         [stuck, 'timed out after 30 s'],
       ] as const) {
-        const matching = replay.stderr.split('\n').filter((line) => line.includes(words));
-        expect(matching.join('\n'), replay.stderr).toContain(host.name);
+        expect(replay.stderr).toMatch(new RegExp(`${host.name} could not be reached\\.\\n.*${words}`));
       }
     } finally {
       await goOn();

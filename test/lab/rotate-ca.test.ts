@@ -81,12 +81,12 @@ describeVault('the CA of a running cluster', () => {
           return result.stdout;
         };
         const [former, before, running] = [await readCa(), await readCertificates(), await pids()];
-        expect(await rotate()).toMatch(/new CA is accepted by every member[\s\S]*phase 1 of 3 is complete/);
+        expect(await rotate()).toMatch(/phase 1 of 3 is complete[\s\S]*new CA is accepted by every member/);
         expect(await readCertificates(), 'only trusted CAs change in phase 1').toEqual(before);
         const restarted = await pids();
         expect(restarted.filter((pid, index) => pid === running[index])).toEqual([]);
         await exportClient('root-with-both-cas');
-        expect(await rotate()).toMatch(/old CA is accepted by every member[\s\S]*phase 2 of 3 is complete/);
+        expect(await rotate()).toMatch(/phase 2 of 3 is complete[\s\S]*old CA is accepted by every member/);
         expect(await pids(), 'new certificates need no restart').toEqual(restarted);
         expect((await readCertificates()).filter((text, index) => text === before[index])).toEqual([]);
         await exportClient('root');
