@@ -78,7 +78,7 @@ describe('wizard', () => {
     await screen.press('q');
     await screen.shows(/Stop cleanly\?/);
     await screen.press('y');
-    await screen.shows(/etcd-wizard replay homelab[\s\S]*⏎ (resume|check again)/);
+    await screen.shows(/progress is kept[\s\S]*⏎ (resume|check again)/);
     expect(await listLockedHosts(lab)).toEqual([]);
     await screen.press('Enter');
     await screen.shows(/homelab[\s\S]*y apply/);

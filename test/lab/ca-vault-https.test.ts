@@ -205,6 +205,6 @@ describeVault('Vault over https with an AppRole and its CA in a file', () => {
     const admins = { ...admin(vault.address(SECURE)), VAULT_CACERT: vault.caFile };
     for (const path of commands) await vault.ask('DELETE', path ?? '');
     const check = await lab.run(['vault', 'check', own, '--vault-credentials', file], { env: { ...env, ...admins } });
-    expect(check.stdout + check.stderr).toContain('wrong role ID or secret ID');
+    expect(check.stdout + check.stderr).toContain('incorrect role ID or secret ID');
   });
 });

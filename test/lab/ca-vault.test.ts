@@ -120,7 +120,7 @@ describeVault('guide 000: Vault with one role and one user per host', () => {
       key_type: 'ec',
       max_ttl: '43800h',
     });
-    expect(await expectRefusal()).toMatch(/role etcd-az2[\s\S]*etcd\.master\.az2\.k8s\.cluster\.home/);
+    expect(await expectRefusal()).toMatch(/Role etcd-az2[\s\S]*etcd\.master\.az2\.k8s\.cluster\.home/);
     const check = await lab.run(['vault', 'check', profile, ...credentialArgs], {
       env: { VAULT_ADDR: vault.address(PLAIN) },
     });

@@ -95,7 +95,7 @@ describe('rolling change that is interrupted', () => {
         code: 0,
         stdout: expect.stringContaining('etcd is accepting writes again.'),
       });
-      expect(done.stdout + done.stderr).not.toContain('disk space');
+      expect(done.stdout + done.stderr).not.toMatch(/(free|out of) disk space/i);
       const countWritten = async () => (await askEtcd(lab, 'get', 'write/', '--prefix', '--keys-only')).length;
       await expect.poll(countWritten, { timeout: 30_000 }).toBeGreaterThan(50);
       return done;

@@ -52,7 +52,7 @@ localAPIEndpoint: { advertiseAddress: ${plane().address} }
     // This host can run no containers, which is its own error.
     const checks = await kubeadm('init', 'phase', 'preflight', '--ignore-preflight-errors=all');
     const about = checks.stdout.split('\n').filter((line) => /etcd/i.test(line));
-    const version = /This cluster runs ([^\s,;]+)/.exec(handoff.stderr)?.[1];
+    const version = /etcd (\S+) is too old/.exec(handoff.stderr)?.[1];
     expect(about).toEqual([
       expect.stringMatching(`only supports external etcd version >= .*Current version: ${version}`),
     ]);

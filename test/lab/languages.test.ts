@@ -42,7 +42,8 @@ describe.each(Object.entries(LOCALES))('in the language %s', (language, LANG) =>
     await screen.press('y');
     await shows('schedule daily backups', 90_000);
     await screen.press('Enter');
-    await shows('healthy');
+    // With the dot: the run's result has the word, too.
+    await screen.shows(new RegExp(`● ${texts.healthy}`));
     await screen.press('q');
     await screen.shows(/^status 0$/m);
     expect(await lab.run(['replay', 'homelab', '--yes', '--json'])).toMatchObject({

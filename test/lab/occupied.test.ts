@@ -100,7 +100,7 @@ describe('replay of hosts that already run etcd', () => {
     const output = await expectRefusal();
     expect(output).toMatch(/Another etcd is running on pi1 \(kv\.service, data in \/var\/lib\/etcd\/kv\)/);
     expect(output).toMatch(
-      /Another etcd is running on pi2 \(process \d+, user pi, data in \/home\/pi\/default\.etcd\)\. It has no service of its own/,
+      /Another etcd is running on pi2 \(process \d+, user pi, data in \/home\/pi\/default\.etcd\)\.\s+It has no service of its own/,
     );
     expect(await expectRefusal(profile, '--take-over', 'pi1', '--take-over', 'pi2')).toContain(
       'Stop it where it was started',
