@@ -176,11 +176,11 @@ describe.skipIf(MISSING_USERS !== undefined)('an SSH transport for an ordinary u
     await host.close();
   });
 
-  test('suggests NOPASSWD when no password is available', async () => {
+  test('says how to supply the password when no password is available', async () => {
     const host = await login('asks');
     await expect(host.exec('true', { privileged: true })).rejects.toMatchObject({
       code: 'privilege',
-      next: expect.arrayContaining([expect.stringContaining('NOPASSWD')]),
+      next: expect.arrayContaining([expect.stringContaining('ETCD_WIZARD_SUDO_PASSWORD')]),
     });
     await host.close();
   });

@@ -126,7 +126,8 @@ describe.skipIf(binary === undefined)('readProfileStatus with running members', 
     const profile = await saveAppliedState(profileOf());
     expect(await readStatus(profile)).toEqual({
       state: 'healthy',
-      text: '3 of 3 up, tolerates 1 failure',
+      text: '3 of 3 up',
+      rows: ['m1', 'm2', 'm3'].map((name) => expect.objectContaining({ name, up: true })),
       members: { up: 3, of: 3, mayFail: 1 },
       expiry: { daysLeft: 79, whose: 'm3: peer certificate' },
       release: expect.stringMatching(/^etcd 3\.\d+\.\d+: /),
@@ -137,7 +138,7 @@ describe.skipIf(binary === undefined)('readProfileStatus with running members', 
       async () =>
         expect(await readStatus(profile)).toMatchObject({
           state: 'degraded',
-          text: '2 of 3 up, no fault tolerance',
+          text: '2 of 3 up',
           members: { up: 2, of: 3, mayFail: 0 },
           remark: expect.stringMatching(/^m2: .*(refused|listening)/),
         }),

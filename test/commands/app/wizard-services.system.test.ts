@@ -47,7 +47,7 @@ describe('inspectCaFile', () => {
     ['~/ca.crt', { name: 'etcd-ca', selfSigned: true, mayHaveBelow: true, keyFile: '~/ca.key' }],
     ['~/ca.der', { name: 'etcd-ca', selfSigned: true, mayHaveBelow: true, keyFile: '~/ca.key' }],
     ['~/int.pem', { name: 'Issuing', selfSigned: false, mayHaveBelow: false, keyFile: '~/int-key.pem' }],
-    ['~/leaf.crt', { name: 'Issuing', selfSigned: false, mayHaveBelow: false, keyFile: '~/ca.key' }],
+    ['~/leaf.crt', { name: 'Issuing', selfSigned: false, mayHaveBelow: false, keyFile: '~/ca.key', isLeaf: true }],
     ['~/ca.p7b', { name: 'etcd-ca', selfSigned: true, mayHaveBelow: true, keyFile: '~/ca.key' }],
     ['~/pki/ca.crt', { name: 'etcd-ca', selfSigned: true, mayHaveBelow: true, keyFile: '~/pki/private/ca.key' }],
     ['~/root-first.pem', { name: 'Issuing', selfSigned: false, mayHaveBelow: false, keyFile: '~/ca.key' }],

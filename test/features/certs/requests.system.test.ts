@@ -32,7 +32,7 @@ describe('certs import', () => {
     [
       'a file with a private key',
       () => desk.sign(csr('pi1-server.csr'), ca) + readFileSync(ca.key, 'utf8'),
-      /Found a private key in .*\n.*never left the hosts/,
+      /Found a private key in .*\n.*never left their hosts/,
     ],
     [
       'an unsigned request',
