@@ -39,7 +39,9 @@ function open(services: Partial<AppServices> = {}) {
 
 const PAGES: (readonly [title: string, keys: readonly string[]])[] = [
   ...MENU_ACTIONS.map(({ id, key, title }) => [title, key === undefined ? ['o', ...toEntry(id)] : [key]] as const),
-  ...listBackupActions(undefined).map(({ title }, row) => [title, ['b', ...Array<string>(row).fill(KEY.down), KEY.enter]] as const),
+  ...listBackupActions(undefined).map(
+    ({ title }, row) => [title, ['b', ...Array<string>(row).fill(KEY.down), KEY.enter]] as const,
+  ),
   ['saving a snapshot', ['s']],
   ...['s', 'i', 'r', 'n', 'x'].map((key) => [`certificates, ${key}`, ['t', key]] as const),
   ...['a', 'r', 'x'].map((key) => [`members, ${key}`, ['m', key]] as const),
