@@ -1,11 +1,10 @@
 #!/bin/bash
-# A three-member etcd cluster with TLS as the how-tos build it, written down as one script: cfssl for the authority and the
-# certificates, scp for every file, ssh for every step, one host after the other, as people do it.
-#   by-hand.sh SSH_CONFIG ETCDCTL NAME=ADDRESS…
-# With START=no everything is prepared and nothing started. With STOP=yes the etcd that the package has started goes first, with its data.
+# The benchmark's baseline: the script that an administrator would write for an etcd cluster with TLS. It uses cfssl and logs in three
+# times per host, to copy, to install and to start. It replaces the etcd that the package has started, and checks only the final health.
+#   by-hand.sh prepared|healthy SSH_CONFIG ETCDCTL NAME=ADDRESS…
 set -euo pipefail
-config=$1 etcdctl=$2
-shift 2
+until=$1 config=$2 etcdctl=$3
+shift 3
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
@@ -70,22 +69,21 @@ ETCD_PEER_KEY_FILE=/etc/etcd/ssl/peer-key.pem
 ETCD_PEER_CLIENT_CERT_AUTH=true
 ETCD_PEER_TRUSTED_CA_FILE=/etc/etcd/ssl/ca.pem
 END
-  [ "${STOP:-no}" = no ] || ssh "$address" 'sudo systemctl stop etcd && sudo rm -rf /var/lib/etcd/default.etcd'
-  ssh "$address" sudo mkdir -p /etc/etcd/ssl
-  for file in ca.pem server.pem server-key.pem peer.pem peer-key.pem etcd.conf etcd.service; do
-    scp $file "$address:"
-    case $file in
-      *.pem) ssh "$address" sudo mv $file /etc/etcd/ssl/ ;;
-      etcd.conf) ssh "$address" sudo mv $file /etc/etcd/ ;;
-      *) ssh "$address" sudo mv $file /etc/systemd/system/ ;;
-    esac
-  done
-  ssh "$address" 'sudo chown -R etcd: /etc/etcd && sudo chmod 600 /etc/etcd/ssl/*-key.pem'
-  ssh "$address" sudo systemctl daemon-reload
-  [ "${START:-yes}" = no ] || ssh "$address" sudo systemctl enable -q etcd
+  scp ca.pem server.pem server-key.pem peer.pem peer-key.pem etcd.conf etcd.service "$address:"
+  ssh "$address" sudo sh -e <<'END'
+systemctl stop etcd
+rm -rf /var/lib/etcd/default /var/lib/etcd/default.etcd
+mkdir -p /etc/etcd/ssl
+mv ./*.pem /etc/etcd/ssl/
+mv etcd.conf /etc/etcd/
+mv etcd.service /etc/systemd/system/
+chown -R etcd: /etc/etcd
+chmod 600 /etc/etcd/ssl/*-key.pem
+systemctl enable -q etcd
+END
 done
-[ "${START:-yes}" != no ] || exit 0
+[ "$until" = healthy ] || exit 0
 
-# Without --no-block the first would wait for the second for ever.
+# Without --no-block, the first member would wait for the second forever.
 for host in "$@"; do ssh "${host#*=}" sudo systemctl start --no-block etcd; done
 until "$etcdctl" --endpoints="$endpoints" --cacert=ca.pem --cert=client.pem --key=client-key.pem endpoint health >/dev/null 2>&1; do sleep 0.1; done

@@ -1,10 +1,11 @@
 /** The doctor with real clients and real TLS faults (test/doctor/clients). A complete run updates the tables in the docs. */
 import { spawnSync } from 'node:child_process';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import type { Measurement } from '../test/doctor/clients/main.ts';
 import type { Result } from '../test/doctor/clients/matrix.ts';
-import { type Row, table, time } from './report.ts';
+import { writeSection } from './page.ts';
+import { type Row, table, timeRow } from './report.ts';
 
 const resolve = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 /** scripts/bench.mjs bundles the matrix into this folder. */
@@ -40,7 +41,7 @@ function listGoals({ results, times }: Measurement): Row[] {
     row('… findings where the client works', `${blamed} of ${controls.length}`, 'none', blamed === 0),
     all('… the client connects after the printed commands and edits', working, fixes.length),
     all('… the answer has at most 8 lines and shows them', shown, cells.length),
-    row('… wall time on loopback', time(times), 'under 1 s', Math.max(...times) < 1000),
+    timeRow('… wall time on loopback', times),
     row(
       '`doctor --explain`, client’s output: confidently wrong',
       share(wrong, cells.length),
@@ -97,14 +98,6 @@ export async function clients(): Promise<Row[]> {
   console.log(
     `${await readFile(resolve(`${FOLDER}/misses.txt`), 'utf8')}\n${details}\n\nEach case: ${FOLDER}/captures`,
   );
-  if (process.env.ETCD_WIZARD_TEST_CASES === undefined)
-    for (const page of ['bench/doctor-quality.md', 'docs/benchmarks.md'].map(resolve)) {
-      const section = `\n\n${table(goals)}\n\n${details}\n\n`;
-      const text = await readFile(page, 'utf8');
-      await writeFile(
-        page,
-        text.replace(/(?<=<!-- clients:begin .*-->)[\s\S]*(?=<!-- clients:end)/, () => section),
-      );
-    }
+  if (process.env.ETCD_WIZARD_TEST_CASES === undefined) await writeSection('clients', `${table(goals)}\n\n${details}`);
   return goals;
 }

@@ -1,9 +1,9 @@
-/** `doctor --explain` of a log of 50 MB, as a member writes in a bad week: its time, and the most memory that it had. */
-import { open, readFile, rm } from 'node:fs/promises';
+/** `doctor --explain` of a log of 50 MB, against a Node script that only parses each of its lines. */
+import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CLI } from '../test/lab/cli.ts';
-import { sleep, start } from '../test/setup/process.ts';
-import { median, type Row, time } from './report.ts';
+import { run, sleep, start } from '../test/setup/process.ts';
+import { alternate, limitRow, type Row, ratioRow, timeRow } from './report.ts';
 
 const SIZE = 50_000_000;
 
@@ -36,34 +36,28 @@ const MAKERS: readonly ((index: number) => string)[] = [
     }),
 ];
 
+const PARSE_LINES = `require('readline').createInterface(fs.createReadStream(process.argv[1])).on('line', JSON.parse)`;
+
 export async function explain(runs: number, folder: string): Promise<Row[]> {
   const path = join(folder, 'etcd.log');
   await write(path);
-  const times: number[] = [];
-  let most = 0;
-  try {
-    for (let turn = 0; turn < runs; turn += 1) {
-      const begun = performance.now();
+  let peakKb = 0;
+  const { parse, doctor } = await alternate(runs, {
+    parse: async () => (await run(process.execPath, ['-e', PARSE_LINES, path])).elapsedMs,
+    async doctor() {
       const running = start(process.execPath, [CLI, 'doctor', '--explain', path]);
       const ended = running.done.then(() => true);
-      do most = Math.max(most, await peak(running.child.pid ?? 0));
+      do peakKb = Math.max(peakKb, await peak(running.child.pid ?? 0));
       while (!(await Promise.race([ended, sleep(25).then(() => false)])));
-      times.push(performance.now() - begun);
-      const { code, stdout, stderr } = await running.done;
+      const { code, stdout, stderr, elapsedMs } = await running.done;
       if (code !== 5 || !stdout.includes('expired')) throw new Error(`not explained: ${code} ${stderr.slice(0, 400)}`);
-    }
-  } finally {
-    await rm(path);
-  }
-  const megabytes = most / 1024;
-  return [
-    { what: 'doctor --explain of 50 MB', measured: time(times), bar: 'under 5 s', met: median(times) < 5000 },
-    {
-      what: 'memory that it had at most',
-      measured: `${megabytes.toFixed(0)} MB`,
-      bar: 'under 200 MB',
-      met: megabytes < 200,
+      return elapsedMs;
     },
+  });
+  return [
+    timeRow('**`doctor --explain` of a 50 MB log**', doctor),
+    ratioRow('… against parsing its JSON lines in Node', doctor, parse),
+    limitRow('… peak memory', (peakKb * 1024) / 1e6, 200, 'MB'),
   ];
 }
 

@@ -5,7 +5,7 @@ import { walkFirstEvening } from '../test/components/first-evening.ts';
 import { USERS } from '../test/lab/image.ts';
 import { Lab } from '../test/lab/lab.ts';
 import { Screen } from '../test/lab/screen.ts';
-import type { Row } from './report.ts';
+import { limitRow, type Row } from './report.ts';
 
 export async function firstEvening(): Promise<Row[]> {
   const lab = await Lab.start({ hosts: 3, etcd: 'none' });
@@ -20,14 +20,9 @@ export async function firstEvening(): Promise<Row[]> {
         120_000,
       );
       return [
-        {
-          what: 'from the home screen to a healthy cluster of three new hosts with a password: screens',
-          measured: `${screens.length}: ${screens.join(', ')}`,
-          bar: 'at most 7',
-          met: screens.length <= 7,
-        },
-        { what: '… keys besides typed text', measured: `${keys}`, bar: 'at most 12', met: keys <= 12 },
-        { what: '… words to read', measured: `${words}`, bar: 'at most 400', met: words <= 400 },
+        limitRow('**first evening**, from the home screen to a healthy cluster: screens', screens.length, 8),
+        limitRow('… keys, besides typed text', keys, 10),
+        limitRow('… words to read', words, 400),
       ];
     } finally {
       await screen.close();

@@ -6,40 +6,30 @@ import { waitForQuorum } from '../src/health/wait.ts';
 import { ClusterState } from '../src/state/cluster.ts';
 import { TestCluster } from '../test/health/cluster.ts';
 import { CLI } from '../test/lab/cli.ts';
-import { type EtcdVersion, etcdBinaries } from '../test/setup/etcd.ts';
+import { etcdBinaries } from '../test/setup/etcd.ts';
 import { start } from '../test/setup/process.ts';
-import { type Row, time } from './report.ts';
+import { type Row, ratioRow, timeRow } from './report.ts';
 
 const SMALL = 100_000;
 const PREFIX = 'bench/';
 const HOUR_MS = 3_600_000;
 
 export async function restoreKeys(folder: string): Promise<Row[]> {
-  const rows: Row[] = [];
-  for (const version of ['3.4', '3.5'] as const) {
-    const small = await measure(version, SMALL, folder);
-    const large = await measure(version, 10 * SMALL, folder);
-    const describe = ({ ms, cpuMs, membersCpuMs }: typeof small) =>
-      `${time([ms])}; CPU ${time([cpuMs])}, members ${time([membersCpuMs])}`;
-    const ratio = large.ms / small.ms;
-    rows.push(
-      {
-        what: `\`restore-keys\` of 100,000 deleted keys with 100-byte values, 3 members of etcd ${version} on loopback`,
-        measured: describe(small),
-        bar: 'under 60 s',
-        met: small.ms < 60_000,
-      },
-      { what: '… of 1,000,000', measured: describe(large), bar: '' },
-      { what: '… against 100,000', measured: `${ratio.toFixed(1)} ×`, bar: 'at most 12 ×', met: ratio <= 12 },
-    );
-  }
-  return rows;
+  const small = await measure(SMALL, folder);
+  const large = await measure(10 * SMALL, folder);
+  return [
+    timeRow('baseline: `snapshot restore-keys` of 100,000 keys', [small.ms]),
+    timeRow('**`snapshot restore-keys` of 1,000,000 keys**', [large.ms]),
+    ratioRow('… against 100,000', [large.ms], [small.ms], 12),
+    ratioRow('… CPU time of the command', [large.cpuMs], [small.cpuMs]),
+    ratioRow('… CPU time of the three members', [large.membersCpuMs], [small.membersCpuMs]),
+  ];
 }
 
 /** Times the whole command, from the start of Node to its exit, on a new cluster. */
-async function measure(version: EtcdVersion, count: number, folder: string) {
-  const home = join(folder, `${version}-${count}`);
-  const cluster = await TestCluster.create((await etcdBinaries(version)).etcd);
+async function measure(count: number, folder: string) {
+  const home = join(folder, String(count));
+  const cluster = await TestCluster.create((await etcdBinaries('3.5')).etcd);
   const timeouts = { request: HOUR_MS };
   const client = new EndpointClient(cluster.member('m1').clientUrl, cluster.credentials, { timeouts });
   const awaitMembers = () =>

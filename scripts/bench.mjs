@@ -1,4 +1,4 @@
-// `npm run bench [-- PART…]`: runs the benchmark. Parts: certificates, frame, keys, explain, restore-keys, clients, evening, diagnosis, cluster, occupied, pane, hosts.
+// `npm run bench [-- PART…]`: runs the benchmark. bench/main.ts lists the parts.
 import { bundleProgram, runProgram } from './program.mjs';
 
 // The part "clients" runs it without a network.

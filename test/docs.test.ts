@@ -52,7 +52,3 @@ const headings = (text: string): string[] =>
 it('the man page has the commands and options that there are', () => {
   expect(read(MAN_PAGE) === renderManPage(), `run "npm run docs" and commit ${MAN_PAGE}`).toBe(true);
 });
-
-it('the benchmarks end with what is known of the doctor', () => {
-  expect(read('docs/benchmarks.md').endsWith(`\n\n${read('bench/doctor-quality.md')}`)).toBe(true);
-});

@@ -1,5 +1,5 @@
 /** Members that are far from each other: what a host sends to some addresses arrives later. */
-import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { must, type Running, start } from '../setup/process.ts';
 import type { Host } from './host.ts';
 import { MEMBER_NET } from './network.ts';
@@ -11,8 +11,13 @@ const TABLE = 77;
  * @param ms what one direction takes, and so each round trip
  * @returns what ends it again
  */
-export async function slowWay(host: Host, to: readonly Host[], ms: number): Promise<() => Promise<void>> {
-  const script = join(import.meta.dirname, 'slow.pl');
+export async function slowWay(
+  host: Host,
+  to: readonly { address: string }[],
+  ms: number,
+): Promise<() => Promise<void>> {
+  // This path also holds in the benchmark's bundle.
+  const script = fileURLToPath(new URL('../../test/lab/slow.pl', import.meta.url));
   const tunnel: Running = start('ip', ['netns', 'exec', host.ns, 'perl', script, String(ms)], { timeoutMs: 0 });
   await tunnel.until(/ready/);
   const settings = { ip_forward: 1, 'conf/all/rp_filter': 0, 'conf/slow0/rp_filter': 0, 'conf/slow0/accept_local': 1 };

@@ -1,0 +1,35 @@
+/** Commands that only read a running cluster of three, against logging in to its hosts. */
+import { join } from 'node:path';
+import { ageHost } from '../test/lab/expire.ts';
+import { alternate, type Row, ratioRow, timeRow } from './report.ts';
+import { type SetupOptions, withSetup } from './setup.ts';
+
+export const runningCluster = (runs: number, { isPiLike = false }: SetupOptions = {}): Promise<Row[]> =>
+  withSetup({ isPiLike }, async ({ lab, wizard, onHosts }) => {
+    const profile = await lab.controller.profile();
+    await wizard(['replay', profile, '--yes']);
+    const replay = async () => {
+      const { stdout, elapsedMs } = await wizard(['replay', profile, '--yes', '--json']);
+      if (!stdout.includes('"nothing-to-do"')) throw new Error(`the replay had work to do:\n${stdout.slice(-2000)}`);
+      return elapsedMs;
+    };
+    const diagnose = (expected?: string) => async () => {
+      const { stdout, elapsedMs } = await wizard(['doctor', profile, '--json'], expected === undefined ? 0 : 5);
+      const { findings } = JSON.parse(stdout) as { findings: { id: string }[] };
+      if (findings[0]?.id !== expected) throw new Error(`wrong diagnosis: ${stdout.slice(0, 2000)}`);
+      return elapsedMs;
+    };
+    const logins = () => onHosts('true');
+    const healthy = await alternate(runs, { logins, replay, doctor: diagnose() });
+    const rows = [
+      timeRow('baseline: three parallel ssh logins', healthy.logins),
+      timeRow('**replay with nothing to do**', healthy.replay),
+      ratioRow('… against the logins', healthy.replay, healthy.logins, isPiLike ? undefined : 1.5),
+      timeRow('**`doctor` on three healthy members**', healthy.doctor),
+      ratioRow('… against the logins', healthy.doctor, healthy.logins, isPiLike ? undefined : 3),
+    ];
+    if (isPiLike) return rows;
+    await ageHost(lab.host(2), join(lab.controller.home, '.local/state/etcd-wizard/homelab'), { days: 5, past: 6 });
+    const expired = await alternate(runs, { logins, doctor: diagnose('certificate-expired') });
+    return [...rows, ratioRow('… with an expired certificate on one member', expired.doctor, expired.logins)];
+  });

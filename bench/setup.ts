@@ -1,0 +1,85 @@
+/** A lab for one measurement, and timed commands on its controller. */
+import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { createGroup, inGroup } from '../test/lab/cgroup.ts';
+import { CLI } from '../test/lab/cli.ts';
+import { Lab, type LabOptions } from '../test/lab/lab.ts';
+import { slowWay } from '../test/lab/slow-network.ts';
+import type { Result } from '../test/setup/process.ts';
+
+const PI_ROUND_TRIP_MS = 20;
+/** A quarter of a core. The short period keeps the pauses below a round trip. */
+const PI_CPU = { quotaUs: 2500, periodUs: 10_000 };
+
+export interface SetupOptions extends LabOptions {
+  /** The controller is as slow as a Raspberry Pi on Wi-Fi. That applies to the baselines, too. */
+  isPiLike?: boolean;
+}
+
+export interface Setup {
+  lab: Lab;
+  /** For OpenSSH, which does not look for its files in `$HOME`. */
+  sshConfig: string;
+  /** @throws Error if the command exits with another code */
+  exec(command: readonly string[], code?: number): Promise<Result>;
+  wizard(args: readonly string[], code?: number): Promise<Result>;
+  /** Logs in to the first `count` hosts in parallel and runs a command. @returns milliseconds */
+  onHosts(command: string, count?: number): Promise<number>;
+}
+
+/** Arguments: ssh's configuration, the command, the addresses. */
+const IN_PARALLEL = `config=$1 command=$2; shift 2
+for address; do ssh -F "$config" "$address" "$command" & pids="$pids $!"; done
+for pid in $pids; do wait "$pid" || exit; done`;
+
+export async function withSetup<T>({ isPiLike, ...options }: SetupOptions, work: (setup: Setup) => Promise<T>) {
+  const lab = await Lab.start(options);
+  const delays: (() => Promise<void>)[] = [];
+  try {
+    const group = isPiLike ? await createSlowGroup(`${lab.ns}-controller`) : undefined;
+    if (isPiLike) for (const host of lab.hosts) delays.push(await slowWay(host, [lab], PI_ROUND_TRIP_MS));
+    const folder = join(lab.controller.home, '.ssh');
+    const sshConfig = join(folder, 'config');
+    await writeFile(
+      sshConfig,
+      `User pi\nIdentityFile ${folder}/id_ed25519\nUserKnownHostsFile ${folder}/known_hosts\nBatchMode yes\nLogLevel ERROR\n`,
+    );
+    const exec: Setup['exec'] = async (command, code = 0) => {
+      const [program = '', ...args] = group ? inGroup(group, command).flat() : command;
+      const result = await lab.controller.exec(program, args, { timeoutMs: 300_000 });
+      if (result.code === code) return result;
+      const output = result.stdout.slice(-2000) + result.stderr.slice(-2000);
+      throw new Error(`${command.join(' ')}: exit ${result.code}\n${output}`);
+    };
+    return await work({
+      lab,
+      sshConfig,
+      exec,
+      wizard: (args, code) => exec([process.execPath, CLI, ...args], code),
+      async onHosts(command, count) {
+        const addresses = lab.hosts.slice(0, count).map(({ address }) => address);
+        return (await exec(['sh', '-c', IN_PARALLEL, 'sh', sshConfig, command, ...addresses])).elapsedMs;
+      },
+    });
+  } finally {
+    for (const end of delays) await end();
+    await lab.stop();
+  }
+}
+
+async function createSlowGroup(name: string): Promise<string[]> {
+  const { quotaUs, periodUs } = PI_CPU;
+  // cgroup v2 has the first file, v1 the others.
+  const limits = { 'cpu.max': `${quotaUs} ${periodUs}`, 'cpu.cfs_period_us': periodUs, 'cpu.cfs_quota_us': quotaUs };
+  const limited = new Set<string>();
+  for (const procs of await createGroup(name))
+    for (const [file, value] of Object.entries(limits)) {
+      const path = join(dirname(procs), file);
+      if (!existsSync(path)) continue;
+      await writeFile(path, String(value));
+      limited.add(procs);
+    }
+  if (limited.size === 0) throw new Error('the cpu controller of cgroups is not enabled');
+  return [...limited];
+}
