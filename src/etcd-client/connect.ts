@@ -8,6 +8,7 @@ import { getErrorCode } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { memoizeRecent } from '../base/memoize.ts';
 import { unlessAborted } from '../base/parallel.ts';
+import { compareVersions } from '../etcd/versions.ts';
 import { dialDirectly } from '../hosts/dial.ts';
 import { DialError } from '../hosts/transport.ts';
 import { stripBrackets } from '../pki/hostname.ts';
@@ -58,10 +59,16 @@ export function getSecureContext({ caPem, certPem, keyPem }: Partial<TlsCredenti
   }
 }
 
+/**
+ * The first handshake message carries a P-256 key, which every etcd accepts. etcd 3.4 does not accept Node's default, X25519: it asks
+ * again for P-384, which costs a round trip and much more CPU time on both sides. OpenSSL 3.5 also sends its post-quantum key.
+ */
+const CURVES = `${compareVersions(process.versions.openssl, '3.5.0') < 0 ? '' : '*X25519MLKEM768:*'}P-256:X25519:P-384:P-521:X448`;
+
 /** All connections of a run present the same few files, and OpenSSL takes milliseconds to read them. */
 const createContext = memoizeRecent(8, (files: string) =>
   // As in Go, every certificate in the CA file is an anchor, including intermediates.
-  createSecureContext({ ...JSON.parse(files), minVersion: 'TLSv1.2', allowPartialTrustChain: true }),
+  createSecureContext({ ...JSON.parse(files), minVersion: 'TLSv1.2', ecdhCurve: CURVES, allowPartialTrustChain: true }),
 );
 
 /** @throws EndpointError with stage dns or tcp */

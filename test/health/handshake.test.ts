@@ -43,6 +43,18 @@ it.each([
   expect(seen).toEqual([servername, 'root', `GET /version HTTP/1.0\r\nHost: ${host}\r\n\r\n`]);
 });
 
+it.each([
+  // Like etcd 3.4, which would ask again for its first choice.
+  ['P-384:P-256', 'prime256v1'],
+  ['X25519', 'X25519'],
+  ['P-521', 'secp521r1'],
+])('agrees with a server that offers %s on %s', async (ecdhCurve, name) => {
+  const raw = await (await serve(pair, () => {}, { ecdhCurve })).dial();
+  const { socket } = await openTls(raw, at('pi1.home'), getSecureContext(credentials), { ...OPTIONS, chain: [] });
+  expect(socket.getEphemeralKeyInfo()).toMatchObject({ name });
+  socket.destroy();
+});
+
 describe('the certificate of a server', () => {
   it.each([
     ['pi1.home', undefined],
