@@ -76,14 +76,14 @@ const toAscii = (text) =>
 
 /**
  * @param {Map<string, string>} functions see {@link toFunctions}
- * @param {Record<string, string[]>} used the modules that each kind of run loads. What the first kind, the app, shares with others is
- * the first part: its first frame waits for no other module.
+ * @param {Record<string, string[]>} used the modules that each kind of run loads. Modules that the same kinds load share a part, and any
+ * other module is a part of its own. Without kinds, everything is in the first part.
  */
 export async function writeParts(folder, functions, used) {
   const kinds = Object.keys(used);
   const findPart = (name) => {
-    const [kind = 'rest', ...others] = kinds.filter((each) => used[each].includes(name));
-    return kinds.length === 0 || (kind === kinds[0] && others.length > 0) ? FIRST : kind;
+    const users = kinds.filter((each) => used[each].includes(name));
+    return users.length === kinds.length ? FIRST : users.join('-') || basename(name, '.js');
   };
   const places = new Map([...functions.keys()].map((name) => [name, findPart(name)]));
   const toId = (name) => `#${places.get(name)}/${name}`;

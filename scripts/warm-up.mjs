@@ -79,8 +79,9 @@ const terminal = { isTTY: true, columns: 80, rows: 24, setRawMode() {}, ref() {}
 const scripts = new Map();
 
 function open(part) {
-  const filename = join(folder, `${part}.js`);
-  if (!scripts.has(part)) scripts.set(part, new Script(readFileSync(filename, 'latin1'), { filename }));
+  // The compiled code keeps this name, so it must not be a path of the computer that builds.
+  const filename = `${part}.js`;
+  if (!scripts.has(part)) scripts.set(part, new Script(readFileSync(join(folder, filename), 'latin1'), { filename }));
   return scripts.get(part).runInThisContext();
 }
 
@@ -122,7 +123,6 @@ rmSync(home, { recursive: true });
 if (options.includes('--list'))
   await new Promise((done) => stdout.write(JSON.stringify({ app, doctor, commands }), done));
 else {
-  open('rest');
   for (const [part, script] of scripts) {
     const output = join(folder, `${part}.${process.version}-${process.arch}`);
     writeFileSync(`${output}.part`, script.createCachedData());

@@ -80,7 +80,9 @@ export async function inspectProfile(
   // Paths only: damaged files are part of the evidence.
   const bundles = profile.certificates.clients.map(({ commonName }) => state.clients.paths(commonName));
   const own = bundles.find(({ cert }) => existsSync(cert));
-  const questions = listFactQuestions(profile, undefined, { adopted, issued: {} }, await io.features?.loadJobs());
+  const ofPlan = listFactQuestions(profile, undefined, { adopted, issued: {} }, await io.features?.loadJobs());
+  // The inspection of etcd's files derives the public keys itself, and each one costs a start of openssl.
+  const questions = new Map([...ofPlan].map(([name, asked]) => [name, { ...asked, publicKeys: false }]));
   const what: InspectionScope = {
     source: 'profile',
     files: own === undefined ? {} : { cacert: own.ca, cert: own.cert, key: own.key },

@@ -3,7 +3,6 @@
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { pause } from '../../base/parallel.ts';
-import { explainLogs } from '../../doctor/explain.ts';
 import { getQuorum, listLoopbackMembers, listMembers } from '../../etcd/members.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import type { ClusterHealth } from '../../health/types.ts';
@@ -203,6 +202,7 @@ async function addLogs(context: ApplyContext, error: WizardError): Promise<Wizar
   // A lost host is the cause itself. The logs of the others add nothing.
   if (error.code === 'connect') return error;
   const logs = await readMemberLogs(context);
+  const { explainLogs } = await import('../../doctor/explain.ts');
   const meaning = explainLogs(logs, context.profileArg);
   return error.extend({
     why: meaning.map(({ sentence }) => sentence).join(' '),
