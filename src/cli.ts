@@ -35,6 +35,7 @@ export async function main(): Promise<void> {
   const { stdin, stdout, stderr, env: environment } = process;
   const interruption = new AbortController();
   handleSignals(interruption);
+  process.on('uncaughtException', reportCrash);
   let unwritten: NodeJS.ErrnoException | undefined;
   for (const stream of [stdout, stderr])
     stream.on('error', (error: NodeJS.ErrnoException) => {
@@ -123,6 +124,16 @@ async function reportError(thrown: unknown, io: CommandIo): Promise<number> {
   }
   if (io.flags.verbose && error.cause instanceof Error && error.code === 'bug') io.err(error.cause.stack ?? '');
   return error.exitCode;
+}
+
+/** Node would print a line of the bundle and a stack trace. Loads no module, since memory may have run out. */
+function reportCrash(thrown: unknown): never {
+  const { message, why, next, cause } = asWizardError(thrown);
+  const stack = process.argv.includes('--verbose') && cause instanceof Error ? cause.stack : undefined;
+  const text = clean(hideSecrets([message, why, ...next, stack].filter(Boolean).join('\n')));
+  // As the last listener, so that the app has left the alternate screen.
+  process.once('exit', () => process.stderr.write(`${text}\n`));
+  process.exit(EXIT.failed);
 }
 
 function takeSecrets(environment: NodeJS.ProcessEnv): Secrets {

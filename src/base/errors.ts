@@ -49,6 +49,7 @@ const CODES = {
   quorum: EXIT.failed,
   proof: EXIT.failed,
   unsupported: EXIT.failed,
+  'out-of-memory': EXIT.failed,
   bug: EXIT.failed,
 } as const;
 
@@ -165,12 +166,29 @@ export function asWizardError(thrown: unknown): WizardError {
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));
   // The reason of an aborted signal. Signals that time out have a TimeoutError.
   if (error.name === 'AbortError') return createInterruptedError({ cause: error });
+  if (isOutOfMemory(error)) return createMemoryError(error);
   return new WizardError('bug', t`Unexpected error: ${error.message}`, {
     why: t`This is a bug in etcd-wizard, not a problem with your hosts.`,
     next: [t`Run the command again with --verbose and report the output.`],
     cause: error,
   });
 }
+
+const isOutOfMemory = (error: Error): boolean =>
+  ['ENOMEM', 'ERR_MEMORY_ALLOCATION_FAILED'].includes(getErrorCode(error)) ||
+  (error instanceof RangeError && /allocation failed|could not allocate|out of memory/i.test(error.message));
+
+const createMemoryError = (cause: Error): WizardError =>
+  new WizardError('out-of-memory', t`This computer is out of memory.`, {
+    why: cause.message,
+    next: cause.message.startsWith('WebAssembly')
+      ? [
+          t`If "ulimit -v" limits the address space, raise the limit, or make Node reserve less:`,
+          'export NODE_OPTIONS=--disable-wasm-trap-handler',
+        ]
+      : [t`Close other programs or raise the memory limit, then try again.`],
+    cause,
+  });
 
 /** Ensures that an error after work has begun names the command that resumes it. */
 export function withResumeCommand(thrown: unknown, command: string): unknown {

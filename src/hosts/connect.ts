@@ -1,4 +1,4 @@
-/** Opens SSH connections to all hosts of a profile at once. Only this file loads ssh2, on first use. */
+/** Opens SSH connections to all hosts of a profile at once. */
 
 import { setMaxListeners } from 'node:events';
 import { asWizardError, WizardError } from '../base/errors.ts';
@@ -9,6 +9,7 @@ import { wrapClient } from './channel.ts';
 import type { Session } from './connection.ts';
 import { HostKeys } from './host-keys.ts';
 import { Identities } from './identities.ts';
+import { loadSsh2 } from './load-ssh2.ts';
 import { createLocalConnection } from './local.ts';
 import { installLoginKey } from './login-key.ts';
 import { type AcceptedSecrets, PromptQueue } from './prompter.ts';
@@ -73,7 +74,7 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
   const { signal, onState: report = () => undefined, onEnd, sudoPassword } = options;
   // All hosts share one signal, which is no listener leak.
   if (signal) setMaxListeners(0, signal);
-  const { default: ssh2 } = await import('ssh2');
+  const ssh2 = await loadSsh2();
   const prompter = new PromptQueue(options.questions, signal, options.accepted);
   const session: Session = {
     ssh2,

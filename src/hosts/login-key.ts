@@ -9,6 +9,7 @@ import type { KeyInstallation } from '../base/key-notice.ts';
 import { t } from '../base/language.ts';
 import { createQueue } from '../base/parallel.ts';
 import { quote } from '../base/quote.ts';
+import { loadSsh2 } from './load-ssh2.ts';
 import LOGIN_KEY_SCRIPT from './scripts/login-key.sh';
 import { DEFAULT_KEYS, type SshTarget } from './ssh-target.ts';
 import type { Transport } from './transport.ts';
@@ -73,7 +74,7 @@ export async function findOrCreateLoginKey(
 
 /** About one in a hundred keys that ssh2 generates is unreadable, by ssh2 and by ssh. */
 export async function createLoginKeyPair(comment: string): Promise<{ private: string; public: string }> {
-  const { utils } = (await import('ssh2')).default;
+  const { utils } = await loadSsh2();
   for (;;) {
     const pair = utils.generateKeyPairSync('ed25519', { comment });
     if (!(utils.parseKey(pair.private) instanceof Error)) return pair;
@@ -82,7 +83,7 @@ export async function createLoginKeyPair(comment: string): Promise<{ private: st
 
 /** @returns as in authorized_keys @throws Error for a damaged key */
 export async function formatAuthorizedKey(privateKey: string, comment: string): Promise<string> {
-  const parsed = (await import('ssh2')).default.utils.parseKey(privateKey);
+  const parsed = (await loadSsh2()).utils.parseKey(privateKey);
   if (parsed instanceof Error) throw parsed;
   return `${parsed.type} ${parsed.getPublicSSH().toString('base64')} ${comment}`;
 }

@@ -1,12 +1,17 @@
 /** Opens the Ink front ends. Ink is loaded on the first call, after the terminal was prepared. */
 import { setFlagsFromString } from 'node:v8';
 import type { AppServices, ExitReport, StartAt } from '../../../components/services.ts';
+import { assertWasmFits } from '../../base/memory.ts';
 import type { HealthSource } from '../../health/types.ts';
 import { prepareTerminal } from '../../terminal/prepare.ts';
 import type { RunEnd, StartRun } from '../run-types.ts';
 import type { InkIo } from './draw.tsx';
 
+let isLoaded = false;
+
 async function loadInk({ stdin, stdout, flags }: InkIo) {
+  if (!isLoaded) assertWasmFits();
+  isLoaded = true;
   const capabilities = prepareTerminal(flags, { env: process.env, stdin, stdout });
   return { capabilities, ...(await import('./draw.tsx')) };
 }
