@@ -11,9 +11,9 @@ import { listCatalogues, readCatalogue } from './languages.mjs';
 import { collectLicenses } from './licenses.mjs';
 import { toFunctions, writeParts } from './parts.mjs';
 import { scriptsForEsbuild } from './shell-scripts.mjs';
+import { describeVersion } from './version.mjs';
 
 const root = new URL('..', import.meta.url);
-const { version } = JSON.parse(await readFile(new URL('package.json', root), 'utf8'));
 
 /**
  * Packages that the bundle must not carry, since every start would wait for them: native parts that ssh2 does without, Ink's
@@ -191,7 +191,7 @@ export const bundleInMemory = () =>
     define: {
       'process.env.NODE_ENV': '"production"',
       'import.meta.url': 'undefined',
-      ETCD_WIZARD_VERSION: JSON.stringify(version),
+      ETCD_WIZARD_VERSION: JSON.stringify(describeVersion(fileURLToPath(root))),
     },
     plugins,
     logLevel: 'warning',

@@ -15,9 +15,9 @@ const newest = (path) => {
 };
 
 ensurePackages();
-const sources = Math.max(
-  ...['src', 'components', 'languages', 'scripts/build.mjs', 'package.json'].map((name) => newest(join(root, name))),
-);
+// The version names the commit, so a new commit needs a build, too.
+const INPUTS = ['src', 'components', 'languages', 'scripts', 'package.json', '.git/logs/HEAD'];
+const sources = Math.max(...INPUTS.map((name) => newest(join(root, name))));
 if (newest(join(root, 'dist/cli.js')) < sources) {
   console.error('etcd-wizard: building…');
   // Standard output belongs to the command.

@@ -1,5 +1,5 @@
 /** Every way to install the command, each from a copy of this checkout. `--prefix` keeps this machine's global packages out of it. */
-import { cp, lstat, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { cp, lstat, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -42,16 +42,17 @@ it('npm start reports an unreachable registry at once', async () => {
   expect(result.stderr).toMatch(/installing its packages.*\n.*cannot reach its registry \(connect ECONNREFUSED.*\n$/);
 });
 
-describe('the command runs after', { timeout: TIMEOUT_MS }, () => {
+describe('the command and its man page are there after', { timeout: TIMEOUT_MS }, () => {
   /** Installs into a prefix of its own. @returns the folder of the installed package */
-  async function install(name: string, source: string): Promise<string> {
+  async function install(name: string, source: string, version = manifest.version): Promise<string> {
     const prefix = join(scratch, name);
     // `npm start` has just filled npm's cache.
     const config = { npm_config_prefer_offline: 'true' };
     const { code, stderr } = await npm(['install', '--global', '--prefix', prefix, source], config);
     expect(code, stderr).toBe(0);
     const command = join(prefix, 'bin/etcd-wizard');
-    expect(await must(command, ['--version'])).toBe(`${manifest.version}\n`);
+    expect(await must(command, ['--version'])).toBe(`${version}\n`);
+    expect(await readFile(join(prefix, 'share/man/man1/etcd-wizard.1'), 'utf8')).toMatch(/^\.TH ETCD/);
     // Loads further parts of the bundle.
     const { stdout } = await run(command, ['doctor', '--explain', 'x509: certificate signed by unknown authority']);
     expect(stdout).toContain('CA');
@@ -78,6 +79,7 @@ describe('the command runs after', { timeout: TIMEOUT_MS }, () => {
     await git('init', '-q');
     await git('add', '.');
     await git('-c', 'user.name=test', '-c', 'user.email=test@localhost', 'commit', '-q', '--no-gpg-sign', '-m', 'test');
-    expect((await lstat(await install('git', `git+${pathToFileURL(checkout)}`))).isDirectory()).toBe(true);
+    const version = `${manifest.version}+${(await git('rev-parse', '--short=8', 'HEAD')).trim()}`;
+    expect((await lstat(await install('git', `git+${pathToFileURL(checkout)}`, version))).isDirectory()).toBe(true);
   });
 });

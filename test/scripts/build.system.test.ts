@@ -11,7 +11,7 @@ it('builds twice at once into the same folder', async () => {
   const dist = join(folder, 'dist');
   await Promise.all([bundle(dist), bundle(dist)]);
   expect(execFileSync(process.execPath, [join(dist, 'cli.js'), '--version'], { encoding: 'utf8' })).toMatch(
-    /^\d+\.\d+\.\d+\n$/,
+    /^\d+\.\d+\.\d+(\+[\w-]+)?\n$/,
   );
   expect(readdirSync(folder)).toEqual(['dist']);
 }, 120_000);

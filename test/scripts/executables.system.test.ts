@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import manifest from '../../package.json' with { type: 'json' };
+import { describeVersion } from '../../scripts/version.mjs';
 import { createCa } from '../../src/pki/ca.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
 import { findEtcd } from '../setup/etcd.ts';
@@ -46,7 +46,7 @@ describe.skipIf(!hasNodePackage())('the executable', () => {
   afterAll(() => rm(home, { recursive: true, force: true }));
 
   it('has the version', async () => {
-    expect(await wizard(['--version'])).toMatchObject({ code: 0, stdout: `${manifest.version}\n`, stderr: '' });
+    expect(await wizard(['--version'])).toMatchObject({ code: 0, stdout: `${describeVersion(root)}\n`, stderr: '' });
   });
 
   it('has the licences of its parts beside it', async () => {

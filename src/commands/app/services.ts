@@ -46,7 +46,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
     clusterActions: CLUSTER_MENU,
     isStopping: () => stopping > 0,
     waitForCleanup: async () => void (await Promise.all([...windingDown, kept])),
-    version: io.version,
+    version: io.version.replace(/\+.*/, ''),
     listProfiles: async () => (await store()).list(),
     loadProfile: async (name) => (await store()).load(name),
     async saveProfile(profile, options) {
