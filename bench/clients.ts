@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { Measurement } from '../test/doctor/clients/main.ts';
 import type { Result } from '../test/doctor/clients/matrix.ts';
 import { writeSection } from './page.ts';
-import { type Row, table, timeRow } from './report.ts';
+import { formatTable, type Row, table, timeRow } from './report.ts';
 
 const resolve = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 /** scripts/bench.mjs bundles the matrix into this folder. */
@@ -14,10 +14,6 @@ const FOLDER = '.cache/clients';
 const count = <T>(items: readonly T[], test: (item: T) => boolean): number => items.filter(test).length;
 const share = (part: number, whole: number): string =>
   `${part} of ${whole} (${((100 * part) / (whole || 1)).toFixed(1)} %)`;
-const formatTable = (head: string[], rows: (string | number)[][]): string =>
-  [`| ${head.join(' | ')} |`, `|${'---|'.repeat(head.length)}`, ...rows.map((row) => `| ${row.join(' | ')} |`)].join(
-    '\n',
-  );
 
 const listCells = (results: Result[]) => results.flatMap(({ cell }) => cell ?? []);
 const listControls = (results: Result[]) => results.flatMap(({ control }) => control ?? []);
@@ -41,7 +37,10 @@ function listGoals({ results, times }: Measurement): Row[] {
     row('… findings where the client works', `${blamed} of ${controls.length}`, 'none', blamed === 0),
     all('… the client connects after the printed commands and edits', working, fixes.length),
     all('… the answer has at most 8 lines and shows them', shown, cells.length),
-    timeRow('… wall time on loopback', times),
+    timeRow(
+      '… wall time on loopback',
+      times.map((elapsedMs) => ({ elapsedMs })),
+    ),
     row(
       '`doctor --explain`, client’s output: confidently wrong',
       share(wrong, cells.length),

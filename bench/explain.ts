@@ -43,7 +43,7 @@ export async function explain(runs: number, folder: string): Promise<Row[]> {
   await write(path);
   let peakKb = 0;
   const { parse, doctor } = await alternate(runs, {
-    parse: async () => (await run(process.execPath, ['-e', PARSE_LINES, path])).elapsedMs,
+    parse: () => run(process.execPath, ['-e', PARSE_LINES, path]),
     async doctor() {
       const running = start(process.execPath, [CLI, 'doctor', '--explain', path]);
       const ended = running.done.then(() => true);
@@ -51,7 +51,7 @@ export async function explain(runs: number, folder: string): Promise<Row[]> {
       while (!(await Promise.race([ended, sleep(25).then(() => false)])));
       const { code, stdout, stderr, elapsedMs } = await running.done;
       if (code !== 5 || !stdout.includes('expired')) throw new Error(`not explained: ${code} ${stderr.slice(0, 400)}`);
-      return elapsedMs;
+      return { elapsedMs };
     },
   });
   return [

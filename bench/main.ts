@@ -26,8 +26,8 @@ interface Part {
 
 const PI = { isPiLike: true };
 const PARTS: Record<string, Part> = {
-  cluster: { section: 'speed', needsLab: true, measure: () => newCluster(7) },
-  running: { section: 'speed', needsLab: true, measure: () => runningCluster(11) },
+  cluster: { section: 'speed', needsLab: true, measure: () => newCluster(15) },
+  running: { section: 'speed', needsLab: true, measure: () => runningCluster(15) },
   hosts: { section: 'speed', needsLab: true, measure: () => manyHosts(3) },
   frame: { section: 'speed', measure: (folder) => homeScreen(21, folder) },
   pane: { section: 'speed', needsLab: true, measure: () => healthPane(20) },
@@ -37,7 +37,7 @@ const PARTS: Record<string, Part> = {
   pi: {
     section: 'pi',
     needsLab: true,
-    measure: async () => [...(await newCluster(3, PI)), ...(await runningCluster(5, PI))],
+    measure: async () => [...(await newCluster(5, PI)), ...(await runningCluster(5, PI))],
   },
   clients: { measure: clients },
 };

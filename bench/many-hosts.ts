@@ -31,7 +31,7 @@ async function measure(runs: number, { lab, wizard, onHosts }: Setup): Promise<R
   const plan = (count: number) => async () => {
     const hosts = lab.hosts.slice(0, count).map(({ name, address }) => ({ name, address, ssh: { user: 'pi' } }));
     const profile = await lab.controller.profile({ name: `hosts${count}`, hosts }, { file: `hosts${count}.yaml` });
-    return (await wizard(['plan', profile, '--json'], 2)).elapsedMs;
+    return wizard(['plan', profile, '--json'], 2);
   };
   const { few, many, fewLogins, manyLogins } = await alternate(runs, {
     few: plan(FEW),

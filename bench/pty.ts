@@ -4,6 +4,8 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { quoteAll } from '../src/base/quote.ts';
 import { sleep } from '../test/setup/process.ts';
+import { readProcessCpu } from './cpu.ts';
+import type { Run } from './report.ts';
 
 const TIMEOUT_MS = 60_000;
 
@@ -26,35 +28,30 @@ export class Pty {
 
   #nextOutput = () => once(this.#child.stdout, 'data', { signal: AbortSignal.timeout(TIMEOUT_MS) });
 
-  /** @returns milliseconds since the start */
-  async shows(text: string): Promise<number> {
+  /** Times from the start of the command. */
+  async shows(text: string): Promise<Run> {
     while (!this.#output.includes(text)) await this.#nextOutput();
-    return performance.now() - this.#began;
+    return { elapsedMs: performance.now() - this.#began };
   }
 
-  /** @returns milliseconds until the first output */
-  async press(key: string): Promise<number> {
+  /** Times until the first output. */
+  async press(key: string): Promise<Run> {
     const pressed = performance.now();
     this.#child.stdin.write(key);
     await this.#nextOutput();
-    return performance.now() - pressed;
+    return { elapsedMs: performance.now() - pressed };
   }
 
   /** Watches the command without typing. */
   async watch(seconds: number): Promise<{ cpuPercent: number; bytesPerSecond: number; residentMb: number }> {
-    const { pid } = this.#child;
-    const folder = `/proc/${Number(await readFile(`/proc/${pid}/task/${pid}/children`, 'utf8'))}`;
-    const readTicks = async () => {
-      const fields = (await readFile(`${folder}/stat`, 'utf8')).replace(/^.*\) /, '').split(' ');
-      return Number(fields[11]) + Number(fields[12]);
-    };
-    const before = { ticks: await readTicks(), bytes: this.#output.length };
+    const script = this.#child.pid;
+    const pid = Number(await readFile(`/proc/${script}/task/${script}/children`, 'utf8'));
+    const before = { cpuMs: readProcessCpu(pid), bytes: this.#output.length };
     await sleep(seconds * 1000);
     return {
-      // A tick is a hundredth of a second.
-      cpuPercent: ((await readTicks()) - before.ticks) / seconds,
+      cpuPercent: (100 * (readProcessCpu(pid) - before.cpuMs)) / (seconds * 1000),
       bytesPerSecond: (this.#output.length - before.bytes) / seconds,
-      residentMb: (Number(/VmRSS:\s+(\d+)/.exec(await readFile(`${folder}/status`, 'utf8'))?.[1]) * 1024) / 1e6,
+      residentMb: (Number(/VmRSS:\s+(\d+)/.exec(await readFile(`/proc/${pid}/status`, 'utf8'))?.[1]) * 1024) / 1e6,
     };
   }
 

@@ -3,42 +3,52 @@
 export interface Row {
   what: string;
   measured: string;
+  cpu?: string;
   /** Absent for a baseline or a figure that only explains another. */
   bar?: string;
   met?: boolean;
 }
 
-/**
- * Runs the contestants in turn, so that other load on the machine affects all of them alike.
- * @returns the milliseconds of each one's runs
- */
+export interface Run {
+  elapsedMs: number;
+  /** CPU time in the lab: of the command with its child processes, and of the hosts. */
+  cpu?: { controllerMs: number; hostsMs: number };
+}
+
+/** Runs the contestants in turn, so that other load on the machine affects all of them alike. */
 export async function alternate<Name extends string>(
   runs: number,
-  contestants: Record<Name, () => Promise<number>>,
-): Promise<Record<Name, number[]>> {
+  contestants: Record<Name, () => Promise<Run>>,
+): Promise<Record<Name, Run[]>> {
   const names = Object.keys(contestants) as Name[];
-  const times = Object.fromEntries(names.map((name) => [name, [] as number[]])) as Record<Name, number[]>;
+  const times = Object.fromEntries(names.map((name) => [name, [] as Run[]])) as Record<Name, Run[]>;
   for (let run = 0; run < runs; run += 1) for (const name of names) times[name].push(await contestants[name]());
   return times;
 }
 
-export function median(values: readonly number[]): number {
+function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   const middle = (sorted.length - 1) / 2;
   return ((sorted[Math.floor(middle)] ?? Number.NaN) + (sorted[Math.ceil(middle)] ?? Number.NaN)) / 2;
 }
 
-export const formatMs = (ms: number): string => (ms >= 1000 ? `${(ms / 1000).toFixed(2)} s` : `${ms.toFixed(0)} ms`);
+const formatMs = (ms: number): string => (ms >= 1000 ? `${(ms / 1000).toFixed(2)} s` : `${ms.toFixed(0)} ms`);
+
+const listTimes = (runs: readonly Run[]): number[] => runs.map(({ elapsedMs }) => elapsedMs);
 
 /** The median, with the range if there are several runs. */
-export function timeRow(what: string, times: readonly number[]): Row {
+export function timeRow(what: string, runs: readonly Run[]): Row {
+  const times = listTimes(runs);
   const range = ` (${formatMs(Math.min(...times))} to ${formatMs(Math.max(...times))}, ${times.length} runs)`;
-  return { what, measured: formatMs(median(times)) + (times.length > 1 ? range : '') };
+  const cpus = runs.flatMap(({ cpu }) => cpu ?? []);
+  const parts = (['controllerMs', 'hostsMs'] as const).map((part) => formatMs(median(cpus.map((cpu) => cpu[part]))));
+  const measured = formatMs(median(times)) + (times.length > 1 ? range : '');
+  return { what, measured, ...(cpus.length > 0 && { cpu: parts.join(' + ') }) };
 }
 
 /** The ratio of two medians. */
-export function ratioRow(what: string, times: readonly number[], baseline: readonly number[], limit?: number): Row {
-  const ratio = median(times) / median(baseline);
+export function ratioRow(what: string, runs: readonly Run[], baseline: readonly Run[], limit?: number): Row {
+  const ratio = median(listTimes(runs)) / median(listTimes(baseline));
   const measured = `${ratio.toFixed(2)} ×`;
   return { what, measured, ...(limit !== undefined && { bar: `${limit} ×`, met: ratio <= limit }) };
 }
@@ -48,8 +58,19 @@ export function limitRow(what: string, value: number, limit: number, unit = ''):
   return { what, measured: format(value), bar: format(limit), met: value <= limit };
 }
 
+export const formatTable = (head: readonly string[], rows: readonly (string | number)[][]): string =>
+  [`| ${head.join(' | ')} |`, `|${'---|'.repeat(head.length)}`, ...rows.map((row) => `| ${row.join(' | ')} |`)].join(
+    '\n',
+  );
+
+/** Leaves out the columns that are empty. */
 export function table(rows: readonly Row[]): string {
-  const line = ({ what, measured, bar = '', met }: Row): string =>
-    `| ${what} | ${measured} | ${bar} | ${met === undefined ? '' : met ? 'yes' : '**no**'} |`;
-  return ['| what | measured | bar | met |', '|---|---|---|---|', ...rows.map(line)].join('\n');
+  const cells = rows.map(({ what, measured, cpu = '', bar = '', met }) => {
+    return [what, measured, cpu, bar, met === undefined ? '' : met ? 'yes' : '**no**'];
+  });
+  const isUsed = (_: string, column: number) => cells.some((row) => row[column] !== '');
+  return formatTable(
+    ['what', 'measured', 'CPU: controller + hosts', 'bar', 'met'].filter(isUsed),
+    cells.map((row) => row.filter(isUsed)),
+  );
 }

@@ -1,5 +1,5 @@
 /** `snapshot restore-keys` of many small keys that were just deleted, on three members on loopback. */
-import { mkdir, open, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EndpointClient } from '../src/etcd-client/endpoint.ts';
 import { waitForQuorum } from '../src/health/wait.ts';
@@ -8,7 +8,8 @@ import { TestCluster } from '../test/health/cluster.ts';
 import { CLI } from '../test/lab/cli.ts';
 import { etcdBinaries } from '../test/setup/etcd.ts';
 import { start } from '../test/setup/process.ts';
-import { type Row, ratioRow, timeRow } from './report.ts';
+import { readChildrenCpu, readProcessCpu } from './cpu.ts';
+import { type Row, type Run, ratioRow, timeRow } from './report.ts';
 
 const SMALL = 100_000;
 const PREFIX = 'bench/';
@@ -18,16 +19,14 @@ export async function restoreKeys(folder: string): Promise<Row[]> {
   const small = await measure(SMALL, folder);
   const large = await measure(10 * SMALL, folder);
   return [
-    timeRow('baseline: `snapshot restore-keys` of 100,000 keys', [small.ms]),
-    timeRow('**`snapshot restore-keys` of 1,000,000 keys**', [large.ms]),
-    ratioRow('… against 100,000', [large.ms], [small.ms], 12),
-    ratioRow('… CPU time of the command', [large.cpuMs], [small.cpuMs]),
-    ratioRow('… CPU time of the three members', [large.membersCpuMs], [small.membersCpuMs]),
+    timeRow('baseline: `snapshot restore-keys` of 100,000 keys', [small]),
+    timeRow('**`snapshot restore-keys` of 1,000,000 keys**', [large]),
+    ratioRow('… against 100,000', [large], [small], 12),
   ];
 }
 
 /** Times the whole command, from the start of Node to its exit, on a new cluster. */
-async function measure(count: number, folder: string) {
+async function measure(count: number, folder: string): Promise<Run> {
   const home = join(folder, String(count));
   const cluster = await TestCluster.create((await etcdBinaries('3.5')).etcd);
   const timeouts = { request: HOUR_MS };
@@ -47,16 +46,16 @@ async function measure(count: number, folder: string) {
     await awaitMembers();
     if ((await client.count(PREFIX)) !== 0) throw new Error('the keys were not deleted');
 
-    const before = { own: await readCpuMs('self', 'children'), members: await readMembersCpuMs(cluster) };
+    const before = { own: readChildrenCpu(), members: readMembersCpu(cluster) };
     const began = performance.now();
     const args = [CLI, 'snapshot', 'restore-keys', './bench.yaml', './keys.db', '--prefix', PREFIX, '--yes'];
     const env = { HOME: home, PATH: process.env.PATH ?? '' };
     const { code, stderr } = await start(process.execPath, args, { cwd: home, env, timeoutMs: HOUR_MS }).done;
-    const ms = performance.now() - began;
-    const cpuMs = (await readCpuMs('self', 'children')) - before.own;
-    const membersCpuMs = (await readMembersCpuMs(cluster)) - before.members;
+    const elapsedMs = performance.now() - began;
+    const controllerMs = readChildrenCpu() - before.own;
+    const hostsMs = readMembersCpu(cluster) - before.members;
     if (code !== 0 || (await client.count(PREFIX)) !== count) throw new Error(`not restored: ${stderr.slice(-600)}`);
-    return { ms, cpuMs, membersCpuMs };
+    return { elapsedMs, cpu: { controllerMs, hostsMs } };
   } finally {
     client.close();
     await cluster.remove();
@@ -84,12 +83,4 @@ async function fill(client: EndpointClient, count: number): Promise<void> {
     );
 }
 
-/** User and system time from proc(5), which counts in hundredths of a second. */
-async function readCpuMs(pid: number | 'self', of: 'own' | 'children'): Promise<number> {
-  const fields = (await readFile(`/proc/${pid}/stat`, 'utf8')).replace(/^.*\) /, '').split(' ');
-  const at = of === 'own' ? 11 : 13;
-  return 10 * (Number(fields[at]) + Number(fields[at + 1]));
-}
-
-const readMembersCpuMs = async ({ pids }: TestCluster): Promise<number> =>
-  (await Promise.all(pids.map((pid) => readCpuMs(pid, 'own')))).reduce((sum, ms) => sum + ms, 0);
+const readMembersCpu = ({ pids }: TestCluster): number => pids.reduce((sum, pid) => sum + readProcessCpu(pid), 0);

@@ -9,15 +9,15 @@ export const runningCluster = (runs: number, { isPiLike = false }: SetupOptions 
     const profile = await lab.controller.profile();
     await wizard(['replay', profile, '--yes']);
     const replay = async () => {
-      const { stdout, elapsedMs } = await wizard(['replay', profile, '--yes', '--json']);
+      const { stdout, ...run } = await wizard(['replay', profile, '--yes', '--json']);
       if (!stdout.includes('"nothing-to-do"')) throw new Error(`the replay had work to do:\n${stdout.slice(-2000)}`);
-      return elapsedMs;
+      return run;
     };
     const diagnose = (expected?: string) => async () => {
-      const { stdout, elapsedMs } = await wizard(['doctor', profile, '--json'], expected === undefined ? 0 : 5);
+      const { stdout, ...run } = await wizard(['doctor', profile, '--json'], expected === undefined ? 0 : 5);
       const { findings } = JSON.parse(stdout) as { findings: { id: string }[] };
       if (findings[0]?.id !== expected) throw new Error(`wrong diagnosis: ${stdout.slice(0, 2000)}`);
-      return elapsedMs;
+      return run;
     };
     const logins = () => onHosts('true');
     const healthy = await alternate(runs, { logins, replay, doctor: diagnose() });

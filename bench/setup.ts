@@ -7,6 +7,8 @@ import { CLI } from '../test/lab/cli.ts';
 import { Lab, type LabOptions } from '../test/lab/lab.ts';
 import { slowWay } from '../test/lab/slow-network.ts';
 import type { Result } from '../test/setup/process.ts';
+import { readChildrenCpu, readMachineCpu, readProcessCpu } from './cpu.ts';
+import type { Run } from './report.ts';
 
 const PI_ROUND_TRIP_MS = 20;
 /** A quarter of a core. The short period keeps the pauses below a round trip. */
@@ -22,10 +24,10 @@ export interface Setup {
   /** For OpenSSH, which does not look for its files in `$HOME`. */
   sshConfig: string;
   /** @throws Error if the command exits with another code */
-  exec(command: readonly string[], code?: number): Promise<Result>;
-  wizard(args: readonly string[], code?: number): Promise<Result>;
-  /** Logs in to the first `count` hosts in parallel and runs a command. @returns milliseconds */
-  onHosts(command: string, count?: number): Promise<number>;
+  exec(command: readonly string[], code?: number): Promise<Result & Run>;
+  wizard(args: readonly string[], code?: number): Promise<Result & Run>;
+  /** Logs in to the first `count` hosts in parallel and runs a command. */
+  onHosts(command: string, count?: number): Promise<Run>;
 }
 
 /** Arguments: ssh's configuration, the command, the addresses. */
@@ -47,8 +49,11 @@ export async function withSetup<T>({ isPiLike, ...options }: SetupOptions, work:
     );
     const exec: Setup['exec'] = async (command, code = 0) => {
       const [program = '', ...args] = group ? inGroup(group, command).flat() : command;
+      const before = { children: readChildrenCpu(), rest: readMachineCpu() - readProcessCpu('self') };
       const result = await lab.controller.exec(program, args, { timeoutMs: 300_000 });
-      if (result.code === code) return result;
+      const controllerMs = readChildrenCpu() - before.children;
+      const hostsMs = readMachineCpu() - readProcessCpu('self') - before.rest - controllerMs;
+      if (result.code === code) return { ...result, cpu: { controllerMs, hostsMs } };
       const output = result.stdout.slice(-2000) + result.stderr.slice(-2000);
       throw new Error(`${command.join(' ')}: exit ${result.code}\n${output}`);
     };
@@ -57,9 +62,9 @@ export async function withSetup<T>({ isPiLike, ...options }: SetupOptions, work:
       sshConfig,
       exec,
       wizard: (args, code) => exec([process.execPath, CLI, ...args], code),
-      async onHosts(command, count) {
+      onHosts(command, count) {
         const addresses = lab.hosts.slice(0, count).map(({ address }) => address);
-        return (await exec(['sh', '-c', IN_PARALLEL, 'sh', sshConfig, command, ...addresses])).elapsedMs;
+        return exec(['sh', '-c', IN_PARALLEL, 'sh', sshConfig, command, ...addresses]);
       },
     });
   } finally {
