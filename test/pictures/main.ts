@@ -6,6 +6,7 @@ import { labObstacle } from '../../scripts/prerequisites.mjs';
 import { Lab } from '../lab/lab.ts';
 import { Screen } from '../lab/screen.ts';
 import { sleep } from '../setup/process.ts';
+import { recordFirstEvening } from './record.ts';
 import { svg } from './svg.ts';
 
 const folder = fileURLToPath(new URL('../../docs/pictures', import.meta.url));
@@ -25,6 +26,8 @@ const TITLES = {
 const obstacle = labObstacle();
 if (obstacle !== undefined) throw new Error(`pictures are taken of real hosts: ${obstacle}`);
 await mkdir(folder, { recursive: true });
+await writeFile(join(folder, 'first-evening.svg'), await recordFirstEvening());
+console.error('docs/pictures/first-evening.svg');
 const lab = await Lab.start({ hosts: 3 });
 const screen = await Screen.shell(lab.controller, { env: { FORCE_COLOR: '1' } });
 

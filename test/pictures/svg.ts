@@ -70,19 +70,23 @@ function runsOf(line: string): Run[] {
 /** @param frame as tmux captures it with `-e`: text and SGR sequences alone */
 export function svg(frame: string, title: string, columns = 80): string {
   const lines = frame.replace(/\n+$/, '').split('\n');
-  const width = Math.ceil(columns * CELL + 32);
-  const height = lines.length * LINE + 58;
-  const body = lines.flatMap((line, row) =>
-    runsOf(line)
-      .filter(({ text, inverse }) => text.trim() !== '' || inverse)
-      .map(({ text, column, bold, dim, inverse, colour = FOREGROUND }) => {
-        const x = 16 + column * CELL;
-        const y = 50 + row * LINE;
-        const cells = [...text].length * CELL;
-        const back = inverse ? `<rect x="${x}" y="${y - 14}" width="${cells}" height="${LINE}" fill="${colour}"/>` : '';
-        return `${back}<text x="${x}" y="${y}" fill="${inverse ? BACKGROUND : colour}" textLength="${cells}" lengthAdjust="spacingAndGlyphs"${bold ? ' font-weight="bold"' : ''}${dim ? ' opacity="0.62"' : ''} xml:space="preserve">${escapeXml(text)}</text>`;
-      }),
-  );
+  return drawWindow(lines.flatMap(drawLine), title, { rows: lines.length, columns });
+}
+
+export const drawLine = (line: string, row: number): string[] =>
+  runsOf(line)
+    .filter(({ text, inverse }) => text.trim() !== '' || inverse)
+    .map(({ text, column, bold, dim, inverse, colour = FOREGROUND }) => {
+      const x = (16 + column * CELL).toFixed(1);
+      const y = 50 + row * LINE;
+      const cells = ([...text].length * CELL).toFixed(1);
+      const back = inverse ? `<rect x="${x}" y="${y - 14}" width="${cells}" height="${LINE}" fill="${colour}"/>` : '';
+      return `${back}<text x="${x}" y="${y}" fill="${inverse ? BACKGROUND : colour}" textLength="${cells}" lengthAdjust="spacingAndGlyphs"${bold ? ' font-weight="bold"' : ''}${dim ? ' opacity="0.62"' : ''} xml:space="preserve">${escapeXml(text)}</text>`;
+    });
+
+export function drawWindow(body: readonly string[], title: string, size: { rows: number; columns: number }): string {
+  const width = Math.ceil(size.columns * CELL + 32);
+  const height = size.rows * LINE + 58;
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" role="img" aria-label="${escapeXml(title)}">
 <title>${escapeXml(title)}</title>
 <rect width="${width}" height="${height}" rx="8" fill="${BACKGROUND}"/>
