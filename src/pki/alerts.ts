@@ -71,8 +71,9 @@ const NUMBERED = /\balert number (?<openssl>\d{1,3})\b|\bReceived alert \[(?<gnu
 const PACKED = /\berror:([0-9a-f]{8})\b/i;
 /** Alert names. Only received alerts: a sent one says nothing about the other end. */
 const NAMED: readonly RegExp[] = [
-  /(?:SSLV3|TLSV1|TLSV13)_ALERT_([A-Z_]{3,40})/,
-  /\b(?:sslv3|tlsv1|tlsv13) alert ([a-z ]{3,40})/,
+  // OpenSSL 3.2 renamed "sslv3" to "ssl/tls".
+  /(?:SSLV3|SSL\/TLS|TLSV1|TLSV13)_ALERT_([A-Z_]{3,40})/,
+  /\b(?:sslv3|ssl\/tls|tlsv1|tlsv13) alert ([a-z ]{3,40})/,
   /\breceived fatal alert: ?(\w{3,40})/i,
   /\bSSL_ERROR_(?:RX_)?(\w{3,40})_ALERT\b/,
   /\breceived (?:SERVER|CLIENT) ALERT: Fatal - ([\w ]{3,40})/,

@@ -6,6 +6,8 @@ describe('findAlert', () => {
     ['OpenSSL 1.1', 'error:14094412:SSL routines:ssl3_read_bytes:sslv3 alert bad certificate', 'bad certificate'],
     ['OpenSSL, packed number only', 'SSL_ERROR_SSL: error:14094410:SSL', 'handshake failure'],
     ['OpenSSL 3', 'error:0A00045C:SSL routines::tlsv13 alert certificate required', 'certificate required'],
+    ['OpenSSL 3.2', 'ssl/tls alert certificate expired', 'expired certificate'],
+    ['Node 22 and later', 'ERR_SSL_SSL/TLS_ALERT_CERTIFICATE_REVOKED', 'revoked certificate'],
     ['OpenSSL, alert number only', '(SSL alert number 48)', 'unknown certificate authority'],
     [
       'BoringSSL',
