@@ -89,7 +89,8 @@ export class LineSource {
 
   /** Releases a pipe so that the process can exit. A terminal is released after every prompt. */
   close(): void {
-    this.#pipe?.pause();
+    // Since Node 24, pausing a closed reader throws.
+    if (!this.#ended) this.#pipe?.pause();
   }
 
   #askTerminal(prompt: string, rejected: string): Promise<string> {
