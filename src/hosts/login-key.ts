@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { asWizardError, WizardError } from '../base/errors.ts';
 import type { KeyInstallation } from '../base/key-notice.ts';
 import { t } from '../base/language.ts';
@@ -34,7 +34,7 @@ export async function installLoginKey(
   try {
     const configured = identityFiles.map(({ path }) => path);
     const key = await inTurn(() => findOrCreateLoginKey(environment, configured));
-    if (key.isNew) result.newKey = key.path;
+    if (key.isNew) result.newKey = `~/.ssh/${basename(key.path)}`;
     await allowLoginKey(transport, key, signal);
   } catch (thrown) {
     const { message, why, next } = asWizardError(thrown);

@@ -38,7 +38,7 @@ test('is generated once for hosts that log in together, and a host that refuses 
     ),
   );
   expect(formatKeyNotice(results)).toBe(
-    `Could not install your SSH key on pi2, so a password is still required. No space left on device. Your SSH key is installed on pi1 and pi3. New key: ${join(home, '.ssh/id_ed25519')}.`,
+    `Could not install your SSH key on pi2, so a password is still required. No space left on device. Your SSH key is installed on pi1 and pi3. New key: ~/.ssh/id_ed25519.`,
   );
 });
 
