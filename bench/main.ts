@@ -1,4 +1,4 @@
-/** `npm run bench [-- PART…]`: prints the results. A run of all parts also updates docs/benchmarks.md. */
+/** `npm run bench [-- PART…]`: prints the results. A run of all parts also updates docs/benchmarks.md and the README. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { cpus, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ import { manyHosts } from './many-hosts.ts';
 import { newCluster } from './new-cluster.ts';
 import { writeSection } from './page.ts';
 import { healthPane } from './pane.ts';
-import { type Row, table } from './report.ts';
+import { formatTable, type Row, table } from './report.ts';
 import { restoreKeys } from './restore-keys.ts';
 import { runningCluster } from './running-cluster.ts';
 
@@ -55,6 +55,19 @@ async function describeRun(): Promise<string> {
   return `Version ${version}, measured on ${new Date().toISOString().slice(0, 10)} with Node ${process.versions.node} on ${machine}.`;
 }
 
+/** The README's table: the medians of what was measured with both controllers. */
+function summarize({ speed, pi }: Record<'speed' | 'pi', Row[]>): string {
+  const getMedian = (row?: Row) => row?.measured.replace(/ \(.*/, '') ?? '';
+  const rows = pi
+    .filter(({ what }) => what.startsWith('**'))
+    .map((row) => [
+      row.what.replaceAll('**', ''),
+      getMedian(speed.find(({ what }) => what === row.what)),
+      getMedian(row),
+    ]);
+  return formatTable(['', 'from a server', 'from a Pi-like controller'], rows);
+}
+
 const asked = process.argv.slice(2);
 const unknown = asked.filter((name) => !(name in PARTS));
 if (unknown.length > 0) {
@@ -78,5 +91,6 @@ for (const [name, part] of Object.entries(PARTS)) {
 if (asked.length === 0 && !hasFailed) {
   await writeSection('speed', `${await describeRun()}\n\n${table(sections.speed)}`);
   await writeSection('pi', table(sections.pi));
+  await writeSection('figures', summarize(sections), 'README.md');
 }
 process.exit(hasFailed ? 1 : 0);
