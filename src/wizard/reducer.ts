@@ -224,12 +224,17 @@ export function getFieldText(state: WizardState): string {
     : kept;
 }
 
+/** Such as `pi@` or `10.0.`, which is no mistake until it is entered. */
+const endsInPartialAddress = (typed: string): boolean =>
+  /(?:[@=]|(?:^|[\s,@=])(?:\d{1,3}\.){0,2}\d{1,3}\.?)$/.test(typed);
+
 /** Why the answer was rejected, otherwise what is wrong with the typed text. */
 export function getMessage(state: WizardState): string | undefined {
   if (state.error !== undefined) return state.error;
   // Each DNS name field shows its own error.
   if (getQuestion(state).kind === 'names') return undefined;
   const typed = state.typed[state.current];
+  if (state.current === 'hosts' && typed && endsInPartialAddress(typed)) return undefined;
   return typed === undefined || typed === ''
     ? describeUnreadableCa(state)
     : getQuestion(state).validate(typed, state.answers, state.context);

@@ -35,6 +35,16 @@ describe('the list of hosts', () => {
     await screen.shows(/❯ pi2.*pi2\.home[^❯]*also has 192\.168\.1\.7 \(wlan0\)/);
   });
 
+  test('reports an incomplete address when it is entered, not while it is typed', async () => {
+    const screen = drawWithHosts('hosts', []);
+    for (const character of 'pi@10.0.11.1 10.0.11') {
+      await screen.press(character);
+      expect(screen.text()).not.toContain('✗');
+    }
+    await screen.press(KEY.enter);
+    await screen.shows('✗');
+  });
+
   test('keeps a long name apart from the address beside it', async () => {
     await drawWithHosts('hosts', [host('a-host-with-a-very-long-name', '10.0.21.2')]).shows(
       /a-host\S*… {2}10\.0\.21\.2/,
