@@ -6,13 +6,16 @@ import { createGroup, inGroup } from '../test/lab/cgroup.ts';
 import { CLI } from '../test/lab/cli.ts';
 import { Lab, type LabOptions } from '../test/lab/lab.ts';
 import { slowWay } from '../test/lab/slow-network.ts';
-import type { Result } from '../test/setup/process.ts';
+import { type Result, run } from '../test/setup/process.ts';
 import { readChildrenCpu, readMachineCpu, readProcessCpu } from './cpu.ts';
 import type { Run } from './report.ts';
 
 const PI_ROUND_TRIP_MS = 20;
 /** A quarter of a core. The short period keeps the pauses below a round trip. */
 const PI_CPU = { quotaUs: 2500, periodUs: 10_000 };
+const MAX_PI_SHARE = PI_CPU.quotaUs / PI_CPU.periodUs;
+/** CPU time is counted in steps of 10 ms, and the kernel throttles a little late. */
+const CPU_SLACK_MS = 50;
 
 export interface SetupOptions extends LabOptions {
   /** The controller is as slow as a Raspberry Pi on Wi-Fi. That applies to the baselines, too. */
@@ -48,11 +51,18 @@ export async function withSetup<T>({ isPiLike, ...options }: SetupOptions, work:
       `User pi\nIdentityFile ${folder}/id_ed25519\nUserKnownHostsFile ${folder}/known_hosts\nBatchMode yes\nLogLevel ERROR\n`,
     );
     const exec: Setup['exec'] = async (command, code = 0) => {
-      const [program = '', ...args] = group ? inGroup(group, command).flat() : command;
+      const [program = '', ...args] = command;
+      const inLab = lab.controller.command(program, args);
+      // The group is joined first: `ip netns exec` mounts a new /sys, which has no cgroups.
+      const limited = group ? inGroup(group, inLab.flat()) : inLab;
       const before = { children: readChildrenCpu(), rest: readMachineCpu() - readProcessCpu('self') };
-      const result = await lab.controller.exec(program, args, { timeoutMs: 300_000 });
+      const result = await run(...limited, { cwd: lab.controller.home, env: lab.controller.env(), timeoutMs: 300_000 });
       const controllerMs = readChildrenCpu() - before.children;
       const hostsMs = readMachineCpu() - readProcessCpu('self') - before.rest - controllerMs;
+      if (group && controllerMs > result.elapsedMs * MAX_PI_SHARE + CPU_SLACK_MS)
+        throw new Error(
+          `the CPU limit does not hold: ${controllerMs} ms of CPU time in ${Math.round(result.elapsedMs)} ms`,
+        );
       if (result.code === code) return { ...result, cpu: { controllerMs, hostsMs } };
       const output = result.stdout.slice(-2000) + result.stderr.slice(-2000);
       throw new Error(`${command.join(' ')}: exit ${result.code}\n${output}`);
