@@ -184,7 +184,7 @@ describe('guide 002: etcd from release archives', () => {
     await rename(join(lab.controller.home, 'away'), join(lab.controller.home, '.cache'));
   });
 
-  it('upgrades to the next minor version one member at a time without a failed write, with limited clients', async () => {
+  it('upgrades to the next minor version one member at a time while writes continue, with limited clients', async () => {
     const file = parse(await readFile(stored(), 'utf8'));
     const clients = [{ commonName: 'root' }, { commonName: 'app', access: [{ prefix: '/app/', may: 'write' }] }];
     await writeFile(stored(), stringify({ ...file, certificates: { ...file.certificates, clients } }));

@@ -97,7 +97,14 @@ export async function whileUsing(lab: Lab, work: () => Promise<void>): Promise<s
 }
 
 /**
- * Does the work while somebody writes ten times a second.
+ * With TLS, etcd does not drain gRPC requests when it stops (`stopServers` in its embed package). A request that reaches a member at
+ * that moment gets one of these errors, however the member is stopped.
+ */
+const CUT_OFF =
+  '*"desc = malformed header: missing HTTP content-type"* | *"closed the stream without sending trailers"*';
+
+/**
+ * Does the work while somebody writes ten times a second. A write that a stopping member cuts off must succeed when it is repeated at once.
  * @param put etcdctl and its arguments; it waits longer than etcd does: 5 s and two election timeouts
  * @returns also how many writes there were and which failed. One may be lost on its way to a leader that hands over: etcd drops it, says in
  * the end that it timed out, and clients repeat it.
@@ -107,7 +114,11 @@ export async function countWrites(
   [command, args]: [string, string[]],
   work: () => Promise<Result>,
 ): Promise<{ result: Result; writes: number; failed: string[] }> {
-  const script = `set -f; while [ ! -e stop ]; do said=$("$0" "$@" 2>&1) && echo ok || echo failed: $said; sleep 0.1; done; rm stop`;
+  const script = `set -f
+    put() { said=$("$0" "$@" 2>&1); }
+    retry() { case $said in ${CUT_OFF}) put "$@" ;; *) false ;; esac; }
+    while [ ! -e stop ]; do { put "$@" || retry "$@"; } && echo ok || echo failed: $said; sleep 0.1; done
+    rm stop`;
   const writer = lab.controller.exec('sh', ['-c', script, command, ...args], { timeoutMs: 120_000 });
   const result = await work();
   await lab.controller.exec('touch', ['stop']);
