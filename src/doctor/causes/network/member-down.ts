@@ -233,6 +233,14 @@ export const memberDown: Cause = {
         'oc -n openshift-etcd logs etcd-{host} -c etcd --tail 50',
       ],
     },
+    // With TLS, etcd does not drain gRPC requests when it stops.
+    {
+      match: /desc = (?:malformed header: missing HTTP content-type|server closed the stream without sending trailers)/,
+      certainty: 'possible',
+      blames: 'nobody',
+      title: t`A member stopped or restarted during the request`,
+      instructions: t`If the error coincides with a restart or an upgrade, retry the request. Otherwise, check etcd’s log to find out why it stopped.`,
+    },
   ],
   checks: [
     detectStoppedMember,

@@ -119,7 +119,8 @@ export const proxyWithoutHttp2: Cause = {
         'frame header looked like an HTTP/1.1 header',
         /unexpected HTTP status code received from server: (?!404)\d{3}/,
         /received (?:the )?unexpected content-type "?text\/html/,
-        'malformed header: missing HTTP content-type',
+        // Without an HTTP status before it, this comes from a member that is stopping.
+        /(?<!desc = )malformed header: missing HTTP content-type/,
         /Hex dump for first \d bytes: 48545450|Trying to connect an http1\.x server/,
         'transport: missing content-type',
         /http2: server sent GOAWAY.{0,80}HTTP_1_1_REQUIRED/,
