@@ -31,7 +31,7 @@ export async function openApp(services: AppServices, io: InkIo, start: StartAt):
  * @param interval in milliseconds
  */
 export async function openHealthPane(io: InkIo, source: HealthSource, interval: number): Promise<'quit' | 'diagnose'> {
-  // The pane may run for days on small machines. This keeps the heap small: 87 MB resident instead of 111.
+  // The pane may run for days on small machines. This keeps the heap small, which saves about 20 MB.
   setFlagsFromString('--optimize-for-size');
   const { capabilities, renderHealthPane } = await loadInk(io);
   return renderHealthPane(io, capabilities, source, interval);
