@@ -235,7 +235,7 @@ export const memberDown: Cause = {
     },
     // With TLS, etcd does not drain gRPC requests when it stops.
     {
-      match: /desc = (?:malformed header: missing HTTP content-type|server closed the stream without sending trailers)/,
+      match: /(?<!\); )malformed header: missing HTTP content-type|server closed the stream without sending trailers/,
       certainty: 'possible',
       blames: 'nobody',
       title: t`A member stopped or restarted during the request`,

@@ -28,7 +28,7 @@ const BALANCER =
   /\b(?:behind|through|in front of)\b.{0,40}\b(?:ELB|ALB|NLB|load ?balancer|haproxy|nginx|envoy|ingress)\b|(?:servers?|endpoints?|address|hosts?)["']?[=: ]+\S{0,80}(?:load-?balancer|\belb\b|\blb\b|haproxy|ingress)/i;
 /** Connected, and cut off while speaking HTTP/2. */
 const CUT_OFF =
-  /transport is closing|code = (?:13|Internal)\b|RST_STREAM|GOAWAY|server preface|connection closed before|http2: /i;
+  /transport is closing|code = (?:13|Internal)\b|RST_STREAM|GOAWAY|server preface|connection closed before|http2: |missing HTTP content-type/i;
 
 /** A layer 7 balancer presents its own certificate and hides the client's from etcd. */
 const ENDS_TLS =
@@ -120,7 +120,7 @@ export const proxyWithoutHttp2: Cause = {
         /unexpected HTTP status code received from server: (?!404)\d{3}/,
         /received (?:the )?unexpected content-type "?text\/html/,
         // Without an HTTP status before it, this comes from a member that is stopping.
-        /(?<!desc = )malformed header: missing HTTP content-type/,
+        /\); malformed header: missing HTTP content-type/,
         /Hex dump for first \d bytes: 48545450|Trying to connect an http1\.x server/,
         'transport: missing content-type',
         /http2: server sent GOAWAY.{0,80}HTTP_1_1_REQUIRED/,
