@@ -19,7 +19,7 @@ const ALIKE = [
   'client-without-certificate',
   'http-to-tls-port',
 ];
-const USUAL: Readonly<Record<EtcdVersion, readonly string[]>> = {
+const USUAL: Partial<Record<EtcdVersion, readonly string[]>> = {
   '3.4': ALIKE,
   '3.5': ['server-san-missing', ...ALIKE.slice(1, 4), 'client-without-client-auth', 'key-mismatch', 'member-down'],
 };
@@ -106,7 +106,7 @@ const TIMEOUT = 90_000;
 /** `all`, or their ids with commas between them. A machine that runs all of them may be busy with more. */
 const asked = process.env.ETCD_WIZARD_TEST_FAULTS;
 const isRun = ({ id }: Fault, version: EtcdVersion): boolean =>
-  asked === undefined ? USUAL[version].includes(id) : asked === 'all' || asked.split(',').includes(id);
+  asked === undefined ? (USUAL[version] ?? []).includes(id) : asked === 'all' || asked.split(',').includes(id);
 
 export async function describeFaults(version: EtcdVersion): Promise<void> {
   const binaries = await findEtcd(version);

@@ -1,7 +1,7 @@
 /** Before the lab's first test: says what is missing, builds the command and the images, so that no test waits for them. */
 import { arm64Obstacle, labObstacle } from '../../scripts/prerequisites.mjs';
 import { packContainerRuntime } from '../setup/container-runtime.ts';
-import { etcdBinaries } from '../setup/etcd.ts';
+import { etcdBinaries, prepareEtcd } from '../setup/etcd.ts';
 import { findKubernetes } from '../setup/kubernetes.ts';
 import { hasNodePackage } from '../setup/node-package.ts';
 import { must, run } from '../setup/process.ts';
@@ -22,6 +22,8 @@ export async function setup(): Promise<void> {
   // The harness's own test does without the command; the others will fail and say so.
   if (built.code !== 0) console.error(`lab: the command could not be built:\n${built.stderr}`);
   console.error('lab: preparing images (a minute the first time, from then on out of the cache)…');
+  // Compiles while the images download.
+  const building = prepareEtcd('3.6', '3.7');
   for (const etcd of ETCD_VARIANTS)
     await imageLayers('bookworm', etcd).catch((error: unknown) => {
       if (etcd !== 'alpine') throw error;
@@ -54,6 +56,7 @@ export async function setup(): Promise<void> {
     await emulatedLibraries('arm64');
     hasNodePackage('arm64');
   }
+  await building;
 }
 
 export const teardown = removeStale;

@@ -3,10 +3,10 @@
  * Everything is kept in the tests' cache and rebuilt when its recipe changes.
  */
 import { copyFile, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { type Arch, debianMirror, NATIVE_ARCH, type Release } from '../setup/apt.ts';
 import { once, unmountUnder } from '../setup/cache.ts';
-import { type EtcdVersion, etcdBinaries } from '../setup/etcd.ts';
+import { DEFAULT_ETCD, type EtcdVersion, etcdBinaries } from '../setup/etcd.ts';
 import { must } from '../setup/process.ts';
 import { ALPINE_CUSTOMISE, COPY_PROGRAM, unpackAlpine } from './alpine.ts';
 import { emulate } from './emulator.ts';
@@ -26,13 +26,13 @@ export const ETCD_VARIANTS = [
 /**
  * What a host has of etcd when it boots:
  * `none`; `present`: Debian's package with its default member disabled; `package-default`: Debian's package as it
- * installs itself, its plain-http member running; `3.4`, `3.5`: bare binaries in /usr/local/bin, no package, no user.
+ * installs itself, its plain-http member running; `3.4`, `3.5`, `3.6`: bare binaries in /usr/local/bin, no package, no user.
  * `rpm`: nothing yet, on what stands in for Fedora: see rpm.ts.
  * `alpine`: nothing yet, on a real Alpine with OpenRC: see alpine.ts.
  * `consumers`: nothing, but the programs that hand-offs are for: see {@link CONSUMERS}.
  * `raspberry-pi`: nothing yet, on a host like Raspberry Pi OS, which is always Debian 13: see raspberry-pi.ts.
  */
-export type EtcdVariant = (typeof ETCD_VARIANTS)[number] | 'raspberry-pi';
+export type EtcdVariant = (typeof ETCD_VARIANTS)[number] | typeof DEFAULT_ETCD | 'raspberry-pi';
 
 /** Logins of every host. `root` too, by key only. */
 export const USERS = {
@@ -198,7 +198,7 @@ export async function imageLayers(
   if (etcd === 'raspberry-pi') return raspberryPiLayers();
   const base = await baseImage(release, init, arch);
   if (etcd === 'none') return [base];
-  if (etcd === '3.4' || etcd === '3.5') return [await binariesLayer(etcd, arch), base];
+  if (etcd === '3.4' || etcd === '3.5' || etcd === DEFAULT_ETCD) return [await binariesLayer(etcd, arch), base];
   if (etcd === 'rpm') return [await rpmLayer(base, release), base];
   if (etcd === 'consumers') return [await consumersLayer(base, release), base];
   const repository = await aptRepository(release, arch);
@@ -221,11 +221,14 @@ rm -rf /usr/sbin/policy-rc.d /repository`;
   return [layer, base];
 }
 
-function binariesLayer(version: EtcdVersion, arch: Arch): Promise<string> {
-  return once(named('layer-binaries', 'systemd', arch, version), { version, ...foreign(arch) }, async (folder) => {
-    const { etcd, etcdctl } = await etcdBinaries(version, arch);
+async function binariesLayer(version: EtcdVersion, arch: Arch): Promise<string> {
+  const { etcd, etcdctl } = await etcdBinaries(version, arch);
+  const programs = [etcd, etcdctl];
+  // Since 3.6, only etcdutl can restore a snapshot.
+  if (version === DEFAULT_ETCD) programs.push(join(dirname(etcd), 'etcdutl'));
+  return await once(named('layer-binaries', 'systemd', arch, version), { programs }, async (folder) => {
     await mkdir(join(folder, 'usr/local/bin'), { recursive: true });
-    await must('install', ['-m', '755', etcd, etcdctl, join(folder, 'usr/local/bin')]);
+    await must('install', ['-m', '755', ...programs, join(folder, 'usr/local/bin')]);
   });
 }
 

@@ -1,27 +1,37 @@
 /**
- * etcd binaries for tests, without installing (and so without starting) Debian's package: bookworm has 3.4, trixie 3.5,
- * and trixie's run on bookworm.
+ * etcd binaries for tests. 3.4 and 3.5 are Debian's, unpacked so that nothing starts: bookworm has 3.4, trixie 3.5, and trixie's run on
+ * bookworm. Later releases are built with Go.
  */
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { NATIVE_ARCH, type Release, unpackPackages } from './apt.ts';
+import { NATIVE_ARCH, unpackPackages } from './apt.ts';
+import { buildEtcd } from './build-etcd.ts';
 import { once } from './cache.ts';
 
 export interface EtcdBinaries {
   etcd: string;
+  /** From 3.5 on, etcdutl is in the same folder. */
   etcdctl: string;
-  /** The packages they come from. */
-  debs: string;
+  /** The Debian packages they come from, if any. */
+  debs?: string;
 }
-export type EtcdVersion = '3.4' | '3.5';
+/** `3.5` is Debian's patch release, which is too old for an upgrade to 3.6. */
+export type EtcdVersion = '3.4' | '3.5' | '3.5-latest' | '3.6' | '3.7';
 
-const RELEASES: Record<EtcdVersion, Release> = { '3.4': 'bookworm', '3.5': 'trixie' };
+/** The minor version that a new cluster gets. The first setup, the life cycle and the practice faults run on it. */
+export const DEFAULT_ETCD = '3.6' satisfies EtcdVersion;
+
+const RELEASES = { '3.4': 'bookworm', '3.5': 'trixie' } as const;
 
 /**
- * Paths of etcd and etcdctl for a processor, this machine's unless said otherwise; the first call downloads them (some seconds), later ones find them in the cache.
- * @throws Error where apt or a mirror is missing
+ * Paths of etcd and etcdctl, by default for this machine's processor. The first call downloads or builds them, later ones use the cache.
+ * @throws Error where apt, Go or a network is missing
  */
 export async function etcdBinaries(version: EtcdVersion, arch = NATIVE_ARCH): Promise<EtcdBinaries> {
+  if (version !== '3.4' && version !== '3.5') {
+    const built = await buildEtcd(version.replace('-latest', ''), arch);
+    return { etcd: join(built, 'etcd'), etcdctl: join(built, 'etcdctl') };
+  }
   const packages = ['etcd-server', 'etcd-client'];
   const foreign = arch === NATIVE_ARCH ? undefined : arch;
   const name = ['etcd', version, foreign].filter(Boolean).join('-');
@@ -34,7 +44,15 @@ export async function etcdBinaries(version: EtcdVersion, arch = NATIVE_ARCH): Pr
   return { etcd: join(folder, 'usr/bin/etcd'), etcdctl: join(folder, 'usr/bin/etcdctl'), debs: join(folder, 'debs') };
 }
 
-/** For `describe.skipIf`: undefined where this machine cannot have them (not Debian, no network). */
+/** For `describe.skipIf`: undefined where this machine cannot have them (not Debian, no Go, no network). */
 export async function findEtcd(version: EtcdVersion): Promise<EtcdBinaries | undefined> {
   return await etcdBinaries(version).catch(() => undefined);
+}
+
+/** Fills the cache one version at a time, so that each build reuses the previous one's work. Reports failures and never rejects. */
+export async function prepareEtcd(...versions: EtcdVersion[]): Promise<void> {
+  for (const version of versions)
+    await etcdBinaries(version).catch((error: Error) =>
+      console.error(`etcd ${version} is not available, so its tests are skipped: ${error.message}`),
+    );
 }

@@ -1,5 +1,5 @@
 /** Before the first test: everything that tests download. They have no network themselves. Later runs find it in the cache. */
-import { findEtcd } from './etcd.ts';
+import { prepareEtcd } from './etcd.ts';
 import { findMoto } from './moto.ts';
 import { hasNodePackage } from './node-package.ts';
 import { findRestic } from './restic.ts';
@@ -7,14 +7,14 @@ import { findServer } from './servers.ts';
 import { findVault } from './vault.ts';
 
 export async function setup(): Promise<void> {
-  for (const version of ['3.4', '3.5'] as const) {
-    if ((await findEtcd(version)) === undefined)
-      console.error(`etcd ${version} could not be fetched with apt: tests that start it are skipped`);
-  }
+  // Compiles while the rest downloads.
+  const building = prepareEtcd('3.6', '3.7');
+  await prepareEtcd('3.4', '3.5');
   await findServer('unbound');
   await findMoto();
   for (const release of ['bookworm', 'trixie'] as const) await findRestic(release);
   await findVault();
   if (!hasNodePackage(process.arch, 'macos', 'windows'))
     console.error('Node could not be fetched: the single executable is not tested');
+  await building;
 }

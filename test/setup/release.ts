@@ -1,4 +1,4 @@
-/** Release archives with the layout of etcd's own, made from the distribution's binaries. */
+/** Release archives with the layout of etcd's own, made from the tests' binaries. */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { copyFile, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
