@@ -1,18 +1,18 @@
 /** Healthy clusters of a real etcd in common layouts: the doctor has no finding and no guess. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { injectFault } from '../../src/sandbox/faults/fault.ts';
-import { findEtcd } from '../setup/etcd.ts';
+import { DEFAULT_ETCD, findEtcd } from '../setup/etcd.ts';
 import { CONTROLS } from './controls.ts';
 import { type FaultLab, openFaultLab } from './fault-lab.ts';
 import { formatFindings, ids, later } from './faults.ts';
 
 const TIMEOUT = 90_000;
 
-describe.skipIf((await findEtcd('3.5')) === undefined)('the doctor with a healthy cluster', () => {
+describe.skipIf((await findEtcd(DEFAULT_ETCD)) === undefined)('the doctor with a healthy cluster', () => {
   let lab: FaultLab;
   beforeAll(async () => {
-    const opened = await openFaultLab('3.5');
-    if (opened === undefined) throw new Error('no etcd 3.5');
+    const opened = await openFaultLab(DEFAULT_ETCD);
+    if (opened === undefined) throw new Error(`no etcd ${DEFAULT_ETCD}`);
     lab = opened;
   }, TIMEOUT);
   afterAll(() => lab?.close());

@@ -7,7 +7,7 @@ import type { Evidence } from '../../src/doctor/evidence.ts';
 import type { Diagnosis } from '../../src/doctor/types.ts';
 import type { Fault } from '../../src/sandbox/faults/fault.ts';
 import { FAULTS, getCauseId } from '../../src/sandbox/faults/index.ts';
-import { type EtcdVersion, findEtcd } from '../setup/etcd.ts';
+import { DEFAULT_ETCD, type EtcdVersion, findEtcd } from '../setup/etcd.ts';
 import { explained, type FaultLab, openFaultLab } from './fault-lab.ts';
 
 /** What is run without being asked for, each some seconds long: those that look like each other, and some of other kinds. */
@@ -20,8 +20,9 @@ const ALIKE = [
   'http-to-tls-port',
 ];
 const USUAL: Partial<Record<EtcdVersion, readonly string[]>> = {
-  '3.4': ALIKE,
-  '3.5': ['server-san-missing', ...ALIKE.slice(1, 4), 'client-without-client-auth', 'key-mismatch', 'member-down'],
+  [DEFAULT_ETCD]: [...ALIKE, 'server-san-missing', 'client-without-client-auth', 'key-mismatch', 'member-down'],
+  '3.5': ['server-san-missing', 'ca-same-name-other-key:peer', 'wrong-ca:client'],
+  '3.4': ['peer-san-missing', 'certificate-expired:peer', 'client-without-certificate'],
 };
 
 /**

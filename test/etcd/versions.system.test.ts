@@ -121,7 +121,7 @@ it('a member’s configuration file has every one of its settings', () => {
   }
 });
 
-const MINORS: EtcdVersion[] = ['3.4', '3.5'];
+const MINORS: EtcdVersion[] = ['3.4', '3.5', '3.6', '3.7'];
 /** Flags whose value etcd looks into while it reads its command line. */
 const SPECIAL: Readonly<Record<string, string>> = {
   'feature-gates': 'InitialCorruptCheck=true',
@@ -141,14 +141,16 @@ describe.each(MINORS)('the program of etcd %s', (minor) => {
   afterAll(async () => folder && (await rm(folder, { recursive: true })));
 
   it.skipIf(etcd === undefined)('accepts every flag that the table has for its version, and no other', async () => {
-    const there = FLAGS.filter((each) => each.there.has(version));
+    // A patch release that is newer than the table must still have the flags of the last one in it.
+    const listed = RELEASES.includes(version) ? version : `${minor}.${LAST_PATCHES[minor]}`;
+    const there = FLAGS.filter((each) => each.there.has(listed));
     const words = there
       .filter(({ type }) => type !== '-')
       .map(({ flag, type }) => `--${flag}=${SPECIAL[flag] ?? VALUES[type]?.[0]}`);
     expect(there.length).toBeGreaterThan(30);
     const taken = await run(etcd ?? '', ['--version', ...words]);
     expect(taken, taken.stderr).toMatchObject({ code: 0 });
-    const others = FLAGS.filter((each) => !each.there.has(version)).map(({ flag }) => flag);
+    const others = FLAGS.filter((each) => !each.there.has(listed)).map(({ flag }) => flag);
     const said = await Promise.all(others.map((flag) => run(etcd ?? '', ['--version', `--${flag}=1`])));
     others.forEach((flag, index) => {
       expect(said[index]?.stderr).toContain(`not defined: -${flag}`);

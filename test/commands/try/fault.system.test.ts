@@ -2,10 +2,10 @@
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { findEtcd } from '../../setup/etcd.ts';
+import { DEFAULT_ETCD, findEtcd } from '../../setup/etcd.ts';
 import { BuiltHome } from '../../support/home.ts';
 
-const binaries = await findEtcd('3.5');
+const binaries = await findEtcd(DEFAULT_ETCD);
 const home = new BuiltHome();
 const leftBehind = () => readdir(join(home.path, '.cache/etcd-wizard/try')).catch(() => []);
 
