@@ -6,12 +6,12 @@ import { formatFindings, ids } from '../doctor/faults.ts';
 import type { Lab } from './lab.ts';
 
 /** @returns what `health` reports */
-export async function expectAllWell(lab: Lab, path: string): Promise<ClusterHealth> {
+export async function expectAllWell(lab: Lab, path: string, env: Record<string, string> = {}): Promise<ClusterHealth> {
   const [plan, replay, health, doctor] = await Promise.all([
-    lab.run(['plan', path]),
-    lab.run(['replay', path]),
-    lab.run(['--json', 'health', path, '--once']),
-    lab.run(['--json', 'doctor', path]),
+    lab.run(['plan', path], { env }),
+    lab.run(['replay', path], { env }),
+    lab.run(['--json', 'health', path, '--once'], { env }),
+    lab.run(['--json', 'doctor', path], { env }),
   ]);
   for (const run of [plan, replay])
     expect(run, run.stdout + run.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining('nothing to do') });
