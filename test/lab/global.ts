@@ -23,7 +23,7 @@ export async function setup(): Promise<void> {
   if (built.code !== 0) console.error(`lab: the command could not be built:\n${built.stderr}`);
   console.error('lab: preparing images (a minute the first time, from then on out of the cache)…');
   // Compiles while the images download.
-  const building = prepareEtcd('3.6', '3.7');
+  const building = prepareEtcd('3.6', '3.7', '3.5-latest');
   for (const etcd of ETCD_VARIANTS)
     await imageLayers('bookworm', etcd).catch((error: unknown) => {
       if (etcd !== 'alpine') throw error;
@@ -32,6 +32,10 @@ export async function setup(): Promise<void> {
     });
   await imageLayers('trixie', 'present');
   await imageLayers('trixie', 'raspberry-pi');
+  // Its packages come from a Debian release that still changes. Only its own test should fail if they break.
+  await imageLayers('trixie', 'ubuntu').catch((error: unknown) =>
+    console.error('lab: the Ubuntu-like image could not be built:', error),
+  );
   await pythonLayer('bookworm');
   await extraRepository('bookworm', 'curl');
   await extraRepository('bookworm', 'restic');

@@ -4,7 +4,7 @@
  */
 import { copyFile, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { type Arch, debianMirror, NATIVE_ARCH, type Release } from '../setup/apt.ts';
+import { type Arch, debianMirror, NATIVE_ARCH, type Release, unpackPackages } from '../setup/apt.ts';
 import { once, unmountUnder } from '../setup/cache.ts';
 import { DEFAULT_ETCD, type EtcdVersion, etcdBinaries } from '../setup/etcd.ts';
 import { must } from '../setup/process.ts';
@@ -12,6 +12,7 @@ import { ALPINE_CUSTOMISE, COPY_PROGRAM, unpackAlpine } from './alpine.ts';
 import { emulate } from './emulator.ts';
 import { PI_CUSTOMISE, PI_RELEASE } from './raspberry-pi.ts';
 import { RPM_CUSTOMISE, rpmSources } from './rpm.ts';
+import { UBUNTU_BASE, UBUNTU_CUSTOMISE, UBUNTU_PACKAGES } from './ubuntu.ts';
 
 export const ETCD_VARIANTS = [
   'none',
@@ -31,12 +32,13 @@ export const ETCD_VARIANTS = [
  * `alpine`: nothing yet, on a real Alpine with OpenRC: see alpine.ts.
  * `consumers`: nothing, but the programs that hand-offs are for: see {@link CONSUMERS}.
  * `raspberry-pi`: nothing yet, on a host like Raspberry Pi OS, which is always Debian 13: see raspberry-pi.ts.
+ * `ubuntu`: nothing yet, on a host that resembles Ubuntu 26.04: see ubuntu.ts.
  */
-export type EtcdVariant = (typeof ETCD_VARIANTS)[number] | typeof DEFAULT_ETCD | 'raspberry-pi';
+export type EtcdVariant = (typeof ETCD_VARIANTS)[number] | typeof DEFAULT_ETCD | 'raspberry-pi' | 'ubuntu';
 
 /** Logins of every host. `root` too, by key only. */
 export const USERS = {
-  /** sudo without a password, except on `raspberry-pi` hosts. */
+  /** sudo without a password, except on `raspberry-pi` and `ubuntu` hosts. */
   pi: { password: 'raspberry' },
   /** sudo asks for the password. */
   pat: { password: 'correct horse' },
@@ -196,6 +198,7 @@ export async function imageLayers(
   if (arch !== NATIVE_ARCH) await emulate(arch);
   if (etcd === 'alpine') return [await alpineImage(release)];
   if (etcd === 'raspberry-pi') return raspberryPiLayers();
+  if (etcd === 'ubuntu') return ubuntuLayers();
   const base = await baseImage(release, init, arch);
   if (etcd === 'none') return [base];
   if (etcd === '3.4' || etcd === '3.5' || etcd === DEFAULT_ETCD) return [await binariesLayer(etcd, arch), base];
@@ -303,6 +306,17 @@ async function raspberryPiLayers(): Promise<string[]> {
     withLayer(base, folder, async (root) => {
       await copyFile('/etc/resolv.conf', join(root, 'etc/resolv.conf'));
       await must('chroot', [root, 'sh', '-c', customise], { timeoutMs: 600_000 });
+    }),
+  );
+  return [layer, base];
+}
+
+async function ubuntuLayers(): Promise<string[]> {
+  const base = await baseImage(UBUNTU_BASE, 'systemd', NATIVE_ARCH);
+  const layer = await once('layer-ubuntu', { base, UBUNTU_PACKAGES, UBUNTU_CUSTOMISE }, (folder) =>
+    withLayer(base, folder, async (root) => {
+      await unpackPackages('forky', UBUNTU_PACKAGES, root);
+      await must('chroot', [root, 'sh', '-c', UBUNTU_CUSTOMISE]);
     }),
   );
   return [layer, base];

@@ -15,6 +15,9 @@ import { aptRepository, type EtcdVariant, hostKey, type Init, imageLayers, pytho
 import { createLabNet, gateway, MANAGEMENT_NET, type Management, MEMBER_NET, plugHost } from './network.ts';
 import { PI_HOSTNAME, PI_RELEASE } from './raspberry-pi.ts';
 import { claimName, removeLab, removeStale } from './stale.ts';
+import { UBUNTU_BASE } from './ubuntu.ts';
+
+const FIXED_RELEASES: Partial<Record<EtcdVariant, Release>> = { 'raspberry-pi': PI_RELEASE, ubuntu: UBUNTU_BASE };
 
 export interface LabOptions {
   /** How many, named pi1, pi2, …; or their names. Default 3. */
@@ -91,7 +94,8 @@ export class Lab {
     const isPi = (index: number): boolean => variant(index) === 'raspberry-pi';
     const release = (index: number): Release =>
       (typeof options.release === 'object' ? options.release[index] : options.release) ??
-      (isPi(index) ? PI_RELEASE : 'bookworm');
+      FIXED_RELEASES[variant(index)] ??
+      'bookworm';
     const init = (index: number): Init =>
       (typeof options.init === 'object' ? options.init[index] : options.init) ?? 'systemd';
     const arch = (index: number): Arch =>

@@ -12,9 +12,10 @@ const USAGE = `Usage: npm run lab [-- OPTION…]
   --hosts N    1 to 9 hosts; default 3
   --etcd WHAT  none: not installed (default); present: installed, not running;
                package-default: running as Debian's package starts it;
-               raspberry-pi: not installed, on hosts like Raspberry Pi OS
+               raspberry-pi: not installed, on hosts like Raspberry Pi OS;
+               ubuntu: not installed, on hosts like Ubuntu 26.04
   --init WHAT  systemd (default) or openrc`;
-const ETCD: readonly EtcdVariant[] = ['none', 'present', 'package-default', 'raspberry-pi'];
+const ETCD: readonly EtcdVariant[] = ['none', 'present', 'package-default', 'raspberry-pi', 'ubuntu'];
 const INIT: readonly Init[] = ['systemd', 'openrc'];
 
 /** @throws Error naming the option that is wrong */

@@ -37,7 +37,7 @@ export function requireNetwork(what: string): void {
 
 /** Downloads packages of a release (not what they depend on) and unpacks them into `folder`. */
 export async function unpackPackages(
-  release: Release,
+  release: Release | 'forky',
   packages: readonly string[],
   folder: string,
   arch = NATIVE_ARCH,
