@@ -18,6 +18,8 @@ export function readReport(file, status) {
 function skipReason(file, missingTools) {
   if (file.includes('lab/arm64')) return arm64Obstacle();
   if (file.includes('lab/released-changes')) return 'they build released versions from the history of git';
+  if (/lab\/(first-evening|ubuntu|upgrade-path)|faults-none\.|try\/fault\./.test(file))
+    return 'they need a current etcd, which is built with Go; install Go or micromamba';
   if (file.includes('doctor/faults-') && process.env.ETCD_WIZARD_TEST_FAULTS !== 'all')
     return 'they take ten minutes; to run them: ETCD_WIZARD_TEST_FAULTS=all npm test -- --system faults';
   return missingTools.length > 0 ? `perhaps because ${missingTools.join(', ')} is missing` : undefined;
