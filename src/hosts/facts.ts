@@ -144,7 +144,7 @@ function createAnswerError(host: string, { stdout, stderr, code }: ExecResult): 
       .split('\n')
       .filter((line) => line.trim() !== '')
       .slice(-5);
-  return new WizardError('remote', t`The host does not appear to be a Linux host with a POSIX shell`, {
+  return new WizardError('remote', t`The host does not appear to be a Linux host with a POSIX shell.`, {
     host,
     step: STEP,
     why:

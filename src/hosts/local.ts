@@ -109,9 +109,12 @@ function start(line: string): RunningCommand {
   // A command that does not read all input closes the pipe. Its exit status decides.
   child.stdin.on('error', () => undefined);
   // Background processes may keep the pipes open after the script has ended.
-  child.on('exit', () =>
-    setTimeout(() => [child.stdout, child.stderr].forEach((stream) => void stream.destroy()), DRAIN_MS).unref(),
-  );
+  const closePipes = () => {
+    child.stdout.destroy();
+    child.stderr.destroy();
+  };
+  // After a stall, timers run before pending output is read. An immediate runs after it.
+  child.on('exit', () => setTimeout(() => setImmediate(closePipes), DRAIN_MS).unref());
   const ended = new Promise<Awaited<RunningCommand['ended']>>((resolve, reject) => {
     child.on('error', (cause) => reject(new WizardError('remote', t`could not start sh`, { why: cause.message })));
     child.on('close', (code, signal) => resolve({ code, signal: signal ?? undefined }));

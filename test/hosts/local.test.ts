@@ -34,6 +34,23 @@ describe('exec on this machine', () => {
     expect(new Set(heard)).toEqual(new Set(['stdout', 'stderr']));
   });
 
+  it('keeps the output of a command that ends while this process is stalled', async () => {
+    const stall = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+    const go = join(folder, 'go');
+    const late = transport.exec('until [ -e "$1" ]; do sleep 0.01; done; echo facts', { args: [go] });
+    // Node handles both exits together, before it has polled the pipe of the late command.
+    const early = transport.exec('echo early', {
+      onLine() {
+        writeFileSync(go, '');
+        stall(200);
+        setImmediate(() => stall(600));
+      },
+    });
+    stall(200);
+    await early;
+    expect((await late).stdout.toString()).toBe('facts\n');
+  });
+
   it('removes secrets, proxies and etcd’s settings from the environment', async () => {
     for (const name of [
       'VAULT_TOKEN',
