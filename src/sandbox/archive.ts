@@ -7,13 +7,17 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { readRegularFile } from '../base/regular-file.ts';
 import { sha256 } from '../base/sha256.ts';
-import { download, fetchText, findChecksum, toMirror } from '../engine/archive/download.ts';
+import { download, fetchText, findChecksum, MAX_ARCHIVE_BYTES, toMirror } from '../engine/archive/download.ts';
 import { findNewestRelease } from '../engine/archive/newest-release.ts';
+import { readArchive } from '../engine/archive/read.ts';
 import { findNewestPatch } from '../etcd/release-table.ts';
 import { buildChildEnvironment } from '../hosts/local.ts';
+import type { Resolved } from '../plan/controller-state.ts';
 import type { Emit } from '../plan/events.ts';
-import { RELEASES_URL } from '../profile/releases.ts';
+import { RELEASES_URL, type ReleasedArch } from '../profile/releases.ts';
+import { expandHome } from '../state/paths.ts';
 
 export interface ReleaseSource {
   /** Holds `vX.Y.Z/etcd-vX.Y.Z-linux-ARCH.tar.gz`, the same for macOS and Windows as `.zip`, and `vX.Y.Z/SHA256SUMS`. */
@@ -67,9 +71,35 @@ export async function fetchArchive(
     });
   const file = join(folder, fileName);
   await writeFile(file, archive);
-  const unpacked = `${name}/${program}${system === 'windows' ? '.exe' : ''}`;
+  return unpack(file, `${name}/${program}${system === 'windows' ? '.exe' : ''}`, folder);
+}
+
+/**
+ * Takes etcdctl from the archive that a cluster's hosts were installed from.
+ * @returns its path below `folder`; undefined if no such archive is on this computer and fits it
+ * @throws WizardError `install`
+ */
+export async function unpackClusterEtcdctl(
+  folder: string,
+  { cacheDir, archives = {}, version }: { cacheDir: string; archives: Resolved['archives']; version: string },
+): Promise<string | undefined> {
+  const goArch = GO_ARCH[arch()] as ReleasedArch;
+  const used = archives[goArch];
+  if (process.platform !== 'linux' || used?.version !== version) return undefined;
+  for (const path of [join(cacheDir, 'archives', `${used.sha256}.tar.gz`), expandHome(used.source)]) {
+    const read = await readRegularFile(path, MAX_ARCHIVE_BYTES).catch(() => undefined);
+    if (read === undefined || sha256(read.bytes) !== used.sha256) continue;
+    const { top } = await readArchive(read.bytes, goArch);
+    const file = join(folder, 'etcd.tar.gz');
+    await writeFile(file, read.bytes);
+    return unpack(file, `${top}/etcdctl`, folder);
+  }
+  return undefined;
+}
+
+async function unpack(file: string, unpacked: string, folder: string): Promise<string> {
   // The tar of macOS and Windows unpacks zip files, too.
-  const options = [system === 'linux' ? '-xzf' : '-xf', file, '-C', folder, '--no-same-owner', unpacked];
+  const options = [file.endsWith('.gz') ? '-xzf' : '-xf', file, '-C', folder, '--no-same-owner', unpacked];
   await promisify(execFile)('tar', options, { env: buildChildEnvironment() }).catch((cause: { stderr?: string }) => {
     throw new WizardError('install', t`Could not unpack the release archive.`, {
       // gzip begins with an empty line.

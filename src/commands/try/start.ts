@@ -59,7 +59,8 @@ export async function startAppCluster(
       },
       async openShell() {
         const { openEtcdctlShell } = await import('../../features/shell/run.ts');
-        await openEtcdctlShell(io, { name: current.title, ...cluster.access });
+        const versions = (await current.sample()).members.flatMap(({ sample }) => sample.version ?? []);
+        await openEtcdctlShell(io, { name: current.title, versions, ...cluster.access });
       },
     };
     if (fault !== undefined) await inject(fault, (text) => emit({ type: 'note', text }), signal);

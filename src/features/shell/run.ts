@@ -5,10 +5,16 @@ import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { listMembers } from '../../etcd/members.ts';
+import { findNewestPatch } from '../../etcd/release-table.ts';
+import { compareVersions, getMinorVersion, parseUpstreamVersion } from '../../etcd/versions.ts';
 import { createEventPrinter } from '../../frontends/event-printer.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import type { Resolved } from '../../plan/controller-state.ts';
+import { RELEASES_URL } from '../../profile/releases.ts';
 import { openProfile } from '../../profile/store.ts';
+import type { ReleaseSource } from '../../sandbox/archive.ts';
 import { findEtcdctl } from '../../sandbox/etcdctl.ts';
+import { ClusterState } from '../../state/cluster.ts';
 import { findBundle } from '../handoff/check.ts';
 
 /** @returns 0, whatever the last command in the shell returned. @throws WizardError without a client certificate or etcdctl */
@@ -18,19 +24,48 @@ export async function openShell(io: CommandIo, name: string, { client }: { clien
   if (bundle.credentials === undefined)
     throw new WizardError('state', t`etcdctl needs a client certificate.`, { why: bundle.why, next: bundle.next });
   const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
-  await openEtcdctlShell(io, { name: profile.name, endpoints, files: bundle.files });
+  const { resolved = {} } = await new ClusterState(io.paths.state, profile.name).read();
+  const { versions = {}, archives } = resolved;
+  await openEtcdctlShell(io, {
+    name: profile.name,
+    endpoints,
+    files: bundle.files,
+    versions: profile.hosts.flatMap((host) => versions[host.name] ?? profile.etcd.version ?? []),
+    archives,
+  });
   return EXIT.ok;
 }
 
+interface ShellCluster {
+  name: string;
+  endpoints: readonly string[];
+  files: { ca: string; cert: string; key: string };
+  /** Of the members' etcd, as far as known. */
+  versions: readonly string[];
+  archives?: Resolved['archives'];
+}
+
+/** The release of the newest member; undefined for the default. */
+function findRelease({ versions, archives = {} }: ShellCluster): ReleaseSource | undefined {
+  const version = versions
+    .flatMap((each) => parseUpstreamVersion(each) ?? [])
+    .sort(compareVersions)
+    .at(-1);
+  // The default etcdctl has all commands of 3.4.
+  if (version === undefined || compareVersions(version, '3.5.0') < 0) return undefined;
+  // A mirror has the release that the hosts got from it, but hardly the older one of a package.
+  if (Object.keys(archives).length > 0) return { baseUrl: RELEASES_URL, version };
+  return { baseUrl: RELEASES_URL, version: findNewestPatch(getMinorVersion(version) ?? '') ?? version };
+}
+
 /** @throws WizardError without etcdctl */
-export async function openEtcdctlShell(
-  io: CommandIo,
-  cluster: { name: string; endpoints: readonly string[]; files: { ca: string; cert: string; key: string } },
-): Promise<void> {
+export async function openEtcdctlShell(io: CommandIo, cluster: ShellCluster): Promise<void> {
   const { PATH: path = '' } = io.environment;
   const folder = await findEtcdctl({
     cacheDir: io.paths.cache,
     path,
+    release: findRelease(cluster),
+    archives: cluster.archives,
     emit: createEventPrinter(io),
     signal: io.signal,
   }).catch((thrown: unknown) => {

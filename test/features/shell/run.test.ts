@@ -1,7 +1,8 @@
 /** `shell`: the environment of the shell that it starts. */
 import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { archive, elf, sumOf, usual } from '../../engine/archive/fixtures.ts';
 import { pretendPlatform } from '../../setup/platform.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 
@@ -51,4 +52,30 @@ it('takes an etcdctl that was downloaded before, and says what is missing otherw
   cluster.clear('.local');
   shown.push(await show());
   await expect(shown.join('\n').replaceAll(`.${process.pid}.`, '.PID.')).toMatchFileSnapshot('run-missing.txt');
+});
+
+describe.runIf(process.platform === 'linux')('for a 3.6 cluster, with etcdctl 3.5 downloaded before', () => {
+  const arch = process.arch === 'arm64' ? 'arm64' : 'amd64';
+  const cache = (name: string) => at(`.cache/etcd-wizard/${name}`);
+
+  it.each([
+    ['takes etcdctl from the cached archive', 'cache', '3.6.17'],
+    ['takes etcdctl from the archive that the profile names', 'file', '3.6.17'],
+    ['tries to download 3.6, and falls back to 3.5', 'nowhere', '3.5.16'],
+  ])('%s', async (_title, place, expected) => {
+    const fetch = vi.spyOn(globalThis, 'fetch').mockImplementation(async () => new Response('', { status: 404 }));
+    onTestFinished(() => fetch.mockRestore());
+    const bytes = await archive(usual(`etcd-v3.6.17-linux-${arch}`, elf(arch)));
+    const used = { source: at('etcd.tar.gz'), sha256: sumOf(bytes), version: '3.6.17' };
+    await cluster.state.saveResolved({ token: 'token', versions: { pi1: '3.6.17' }, archives: { [arch]: used } });
+    for (const name of ['archives', 'etcdctl/3.5.16']) await mkdir(cache(name), { recursive: true });
+    await writeProgram('.cache/etcd-wizard/etcdctl/3.5.16/etcdctl', '');
+    await writeFile(cache(`archives/${used.sha256}.tar.gz`), place === 'cache' ? bytes : 'damaged');
+    await writeProgram('bin/tar', `PATH='${process.env.PATH}' exec tar "$@"`);
+    if (place === 'file') await writeFile(used.source, bytes);
+    await writeProgram('shell', `echo "$PATH" >${at('seen')}`);
+    await cluster.show('shell ./lab.yaml', { env: { SHELL: at('shell'), PATH: at('bin') } });
+    expect(await readFile(at('seen'), 'utf8')).toContain(cache(`etcdctl/${expected}`));
+    expect(fetch.mock.calls.some(([url]) => String(url).includes('/v3.6.17/'))).toBe(place === 'nowhere');
+  });
 });
