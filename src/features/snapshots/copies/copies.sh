@@ -33,6 +33,10 @@ state=$(sed -n 's/^copies: \([a-z]*\) .*/\1/p' copied 2>/dev/null)
 { { read -r _ && read -r _ newest name; } <copied; } 2>/dev/null
 saved=$(to_number "$saved") newest=$(to_number "$newest")
 [ -f "$file" ] || saved=0
+# A copy from the future means that a clock is or was wrong. Waiting for that date would stop all copies until then.
+now=$(date +%s)
+future=$(((now > saved ? now : saved) + 3600))
+[ "$newest" -le "$future" ] || newest=0 name=
 # Once in each interval, by the first host that has saved.
 is_due() { [ $((${1:-0} / every)) -lt $((saved / every)) ]; }
 [ -n "$how" ] || is_due "$newest" || exit "$status"
@@ -91,7 +95,8 @@ reads_back() {
 postpone() { report ok 'The first copy follows within two hours.'; exit "$status"; }
 
 list_copies "$work" >"$work/names" 9>&- || fail "$copy_to cannot be read: $(explain $? "$work/errors")"
-last=$(tail -n 1 "$work/names") own=${file##*/} patience=43200
+last=$(awk -F - -v future="$(date -u -d "@$future" +%Y%m%dT%H%M%SZ)" '$(NF - 2) <= future' "$work/names" | tail -n 1)
+own=${file##*/} patience=43200
 [ "$how" != begin ] || patience=120
 if [ -n "$last" ] && { [ "$saved" = 0 ] || [ "$last" = "$own" ] || { [ "$how" != now ] && ! is_due "$(seconds "$last")"; }; }; then
   # The run that made it may have ended before it could check it.
@@ -106,7 +111,7 @@ fi
 
 has_unlocked=
 ! remove_stale_locks 9>&- || has_unlocked=yes
-copies 43200 backup --quiet --json --tag @TAG@ --stdin --stdin-filename "$own" <"$file" >"$work/summary" 2>"$work/errors" 9>&- || {
+copies 43200 backup --quiet --json --tag @TAG@ --tag "$own" --stdin --stdin-filename "$own" <"$file" >"$work/summary" 2>"$work/errors" 9>&- || {
   why=$(explain $? "$work/errors")
   [ "$how" != begin ] || ! grep -q 'already locked' "$work/errors" || postpone
   fail "The copy to $copy_to failed: $why"
@@ -120,8 +125,10 @@ reads_back 43200 "$own" || {
 }
 name=$own newest=$(seconds "$own")
 # While another host is copying, the next copy deletes the old ones. Also after an unlock: that host may have begun just before it.
+# restic sorts by date, so the tag protects the new copy if the clock is behind.
 [ -n "$has_unlocked" ] ||
-  copies 43200 forget --quiet --tag @TAG@ --group-by '' --keep-last "$copy_keep" --prune --max-unused 50% >/dev/null 2>"$work/errors" 9>&- ||
+  copies 43200 forget --quiet --tag @TAG@ --group-by '' --keep-last "$copy_keep" --keep-tag "$own" --prune --max-unused 50% \
+    >/dev/null 2>"$work/errors" 9>&- ||
   grep -q 'already locked' "$work/errors" || fail "Old copies in $copy_to could not be deleted: $(explain $? "$work/errors")"
 report ok "Copied $own."
 exit "$status"

@@ -76,7 +76,14 @@ work=.$prefix.$$
 prune() {
   day='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]' time='[0-9][0-9][0-9][0-9][0-9][0-9]'
   set -- "../$prefix"-${day}T${time}Z-r*-*.db
-  while [ $# -gt "$keep" ]; do rm -f -- "$1"; shift; done
+  surplus=$(($# - keep))
+  for old; do
+    [ "$surplus" -gt 0 ] || break
+    # If the clock is behind, the latest snapshot has the earliest date.
+    [ "${old##*/}" != "${file##*/}" ] || continue
+    rm -f -- "$old"
+    surplus=$((surplus - 1))
+  done
 }
 
 needs_network=yes

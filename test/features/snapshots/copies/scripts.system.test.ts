@@ -132,6 +132,22 @@ describe.each(versions)('the restic of %s', { timeout: 60_000 }, (_, programs) =
       }
     });
 
+    it('and keeps the new copy when the earlier ones have later dates', async () => {
+      const to = await mkdtemp(join(disk, 'clock-'));
+      await setUp(to);
+      await save(900_000);
+      expect(await copy('begin')).toMatchObject({ code: 0 });
+      for (const hour of [900_001, 900_002]) {
+        const name = `--stdin-filename=${basename(await save(hour))}`;
+        const words = [...open(to), 'backup', '--tag=etcd-wizard', '--time=2072-09-02 00:00:00', '--stdin', name];
+        await run(join(programs ?? '', 'restic'), words, { input: `data of ${hour}` });
+      }
+      const path = `/${basename(await save(500_000))}`;
+      expect(await copy()).toMatchObject({ code: 0 });
+      expect((await restic(join(to, 'homelab'), 'dump', '--path', path, 'latest', path)).stdout).toBe('data of 500000');
+      expect(await copy()).toMatchObject({ code: 0, stderr: '' });
+    });
+
     it('and neither reports nor keeps a copy that does not read back', async () => {
       const to = await mkdtemp(join(disk, 'damaged-'));
       const count = async () => (await readdir(join(to, 'homelab/snapshots'))).length;

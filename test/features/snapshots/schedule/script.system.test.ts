@@ -96,6 +96,16 @@ describe.each(shells())('a host with $name', ({ use }) => {
     expect(left).toEqual(expect.arrayContaining(['homelab-20200101T000000Z-r1-0123456789ab.db', 'mine.db']));
   });
 
+  it.each([1, 2])('keeps the snapshot it has just saved when the clock is behind (keep: %i)', async (keep) => {
+    await setUpHost({ keep });
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    for (const year of [2997, 2998, 2999])
+      await writeFile(join(folder, `homelab-pi1-${year}0101T000000Z-r1-0123456789ab.db`), '');
+    expect(await save('now')).toMatchObject({ code: 0 });
+    expect(await readFile(readHostSnapshot(await last())?.path ?? '')).toEqual(SNAPSHOT);
+    expect(await list()).toHaveLength(keep);
+  });
+
   it('waits while etcd-wizard works on the host', async () => {
     await writeFile(at('run/etcd-wizard.lock'), '');
     expect(await save()).toMatchObject({ code: 0, stderr: '' });
