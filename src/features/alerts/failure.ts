@@ -1,4 +1,5 @@
-/** Checks that a host can send alerts. Pure, and light: the health pane loads it. */
+/** Reads the results of a host's alert timer. Pure, and light: the health pane loads it. */
+import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { formatMoment } from '../../etcd/snapshot-file.ts';
 import { readLastResult } from '../../plan/timer-result.ts';
@@ -12,4 +13,14 @@ export function findAlertFailure(result: string | undefined, now: number): strin
   if (last === undefined) return t`Not set up yet; a replay will set it up.`;
   if (last.state !== 'ok') return last.text;
   return now > last.at + GRACE_MS ? t`Its timer has not run since ${formatMoment(new Date(last.at))}.` : undefined;
+}
+
+/** @param result includes the timer's list of disk problems @returns the worst one, in sentences */
+export function findDiskFailure(result: string): string | undefined {
+  const [, readOnly] = /^disk: read-only (\S{1,300})$/m.exec(result) ?? [];
+  if (readOnly !== undefined)
+    return t`The disk with ${cleanLine(readOnly)} is read-only and may be failing. Run the doctor.`;
+  const [, full, used] = /^disk: full (\S{1,300}): (\d{1,3}%)$/m.exec(result) ?? [];
+  if (full === undefined) return undefined;
+  return t`The disk with ${cleanLine(full)} is ${used} full. Free up space on it.`;
 }

@@ -1,6 +1,11 @@
 /** The script by which hosts watch each other, run for three hosts under each shell of this machine, with fakes of curl and openssl. */
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { NOTIFY } from '../../../../src/etcd/host-timers.ts';
+import { createAlertsCheck } from '../../../../src/features/alerts/health.ts';
+import { createLocalTransport } from '../../../../src/hosts/local.ts';
+import type { Transport } from '../../../../src/hosts/transport.ts';
+import { profileOf } from '../../../etcd/fixtures.ts';
 import { shells } from '../../../hosts/shells.ts';
 import { run } from '../../../setup/process.ts';
 import { addressOf, at, down, HOSTS, readSent, readTitles, setUp, up, watch } from './watching-hosts.ts';
@@ -204,6 +209,29 @@ describe('hosts that watch each other', () => {
     expect(message).toContain('The disk on pi2 is read-only and may be failing. /var/lib/etcd/homelab');
     expect(message).toContain('pi2 cannot renew its certificates. Vault says "no"');
     expect(message).toContain('pi2 has not taken a snapshot recently. The disk is gone');
+  });
+
+  it('show a disk problem in the health report until it is over', async () => {
+    const local = createLocalTransport('pi2');
+    const move = (path: string) =>
+      path.replace(NOTIFY.memory, at('pi2/memory')).replace(NOTIFY.folder, at('pi2/notify'));
+    const host: Transport = {
+      ...local,
+      exec: (script, options) => local.exec(script, { args: options?.args?.map(move) }),
+    };
+    const check = async () => {
+      await watch(1, ['pi2']);
+      const { failures = [] } = await createAlertsCheck(profileOf(), { open: async () => host })();
+      return failures.filter(({ member }) => member === 'pi2');
+    };
+    await writeFile(at('used'), '95');
+    expect(await check()).toMatchObject([{ field: 'diskFailure', why: expect.stringContaining('95%') }]);
+    await writeFile(at('used'), '5');
+    expect(await check()).toEqual([]);
+    await writeFile(at('mounts'), '/dev/sda / ext4 ro 0 0\n');
+    expect(await check()).toMatchObject([{ field: 'diskFailure', why: expect.stringContaining('read-only') }]);
+    const readMode = async (name: string) => (await stat(at('pi2/memory', name))).mode & 0o777;
+    expect(await Promise.all(['.', 'disks', 'own'].map(readMode))).toEqual([0o711, 0o644, 0o600]);
   });
 
   it('report together what concerns all of them', async () => {
