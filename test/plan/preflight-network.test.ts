@@ -17,6 +17,11 @@ const NINE = Array.from({ length: 9 }, (_, index) => ({ name: `pi${index}`, addr
 const CASES: Case[] = [
   ['a controller behind the hosts', 'stop clock-skew pi1,pi2,pi3', clocks(90_000, true)],
   ['a controller ahead of the hosts', 'stop clock-skew pi1,pi2,pi3', clocks(-90_000, true)],
+  [
+    'hosts that are all 42 days behind without a time server',
+    'stop clock-skew pi1; stop clock-skew pi2; stop clock-skew pi3',
+    clocks(-42 * 86_400_000, false),
+  ],
   ['a host without any address', 'stop address-missing pi1', on('pi1', { addresses: [] })],
   ['a port that something unknown has', 'stop port-in-use pi1', taken],
   [

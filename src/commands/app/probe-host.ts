@@ -14,7 +14,7 @@ import { INTERNAL_INTERFACE, listOwnAddresses } from '../../hosts/own-addresses.
 import { getRootAccessCommand } from '../../hosts/service-commands.ts';
 import type { ConnectQuestions } from '../../hosts/transport.ts';
 import { isPackageDefault } from '../../plan/foreign-etcd.ts';
-import { getClockCommands } from '../../plan/preflight/time-service.ts';
+import { getClockCommands, getShiftCommands } from '../../plan/preflight/time-service.ts';
 import { hostSchema, type ProfileFile } from '../../profile/schema.ts';
 import { buildConnectOptions } from '../../runner/connect-options.ts';
 import { CA_FACTS, findCaInFacts } from '../../runner/find-ca.ts';
@@ -129,7 +129,7 @@ function listWarnings(facts: HostFacts, address: string): HostWarning[] {
   return flatten([
     off !== 0 && {
       text: t`its clock is ${formatDuration(off)} ${off < 0 ? t`behind: certificates would look "not yet valid"` : t`ahead: certificates would seem to expire early`}. Set the clock, then test again:`,
-      remedy: getClockCommands(facts),
+      remedy: [...getShiftCommands(facts, off), ...getClockCommands(facts)],
     },
     own !== 0 && {
       text: t`its clock is synced to a time server, but this computer is ${formatDuration(own)} ${own < 0 ? t`behind` : t`ahead`}. Set this computer’s clock, then test again:`,

@@ -1,9 +1,10 @@
 /** Checks of a host's clock and disks. */
 
 import { posix } from 'node:path';
-import { type ClockReading, CONTROLLER_CLOCK, findTrueClock, getClockError } from '../../base/clocks.ts';
+import { type ClockReading, CONTROLLER_CLOCK, findTrueClock, getClockError, SKEW_STOP_MS } from '../../base/clocks.ts';
 import { formatBytes, formatDuration, formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
 import { PACKAGE_FOLDER } from '../../etcd/packages.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
 import { listDataFolders } from '../../runtimes/layout.ts';
@@ -12,10 +13,14 @@ import { note, stop, warn } from '../finding.ts';
 import type { Action } from '../types.ts';
 import type { HostView } from '../view.ts';
 import type { Check } from './check.ts';
-import { getClockCommands, getInstallCommands, getTimeServiceChecks, groupCommands } from './time-service.ts';
+import {
+  getClockCommands,
+  getInstallCommands,
+  getShiftCommands,
+  getTimeServiceChecks,
+  groupCommands,
+} from './time-service.ts';
 
-/** Certificates are backdated, so small skew is harmless. From 30 s on, leases and log times mislead. */
-const SKEW_STOP_MS = 30_000;
 /** A new member preallocates two log segments of 64 MB; the database may grow to 2 GiB by default. */
 const DISK_STOP = 512 * 2 ** 20;
 const DISK_WARN = 3 * 2 ** 30;
@@ -49,7 +54,11 @@ function stopAtOwnClock(hosts: readonly HostView[], off: number): Findings {
   return stop('clock-skew', hosts, {
     what: t`This computer’s clock differs from the hosts’ clocks by ${formatDuration(off)}.`,
     why: t`${reason}, so this computer is probably ${off < 0 ? t`behind` : t`ahead`}: certificates issued on it would appear ${off < 0 ? t`shorter-lived than they are` : t`not yet valid`} on the hosts.`,
-    remedy: [t`Set this computer’s clock, then run the same command again:`, 'sudo timedatectl set-ntp true'],
+    remedy: [
+      t`Set this computer’s clock, then run the same command again:`,
+      'sudo timedatectl set-ntp true',
+      ...(kept.length > 0 ? [] : [t`If this computer’s clock is correct, set the hosts’ clocks instead.`]),
+    ],
   });
 }
 
@@ -58,12 +67,17 @@ function checkSkew({ name, facts }: HostView, right: ClockReading): Findings {
   const off = getClockError(facts.clock, right);
   const remedy = [
     t`Set the host’s clock and keep it in sync:`,
+    ...getShiftCommands(facts, off),
     ...getClockCommands(facts),
     ...(synchronised === false
       ? [t`It has not reached a time server. Check it on the host:`, ...getTimeServiceChecks(facts)]
       : []),
   ];
-  const what = t`${name}’s clock is ${formatDuration(off)} ${off < 0 ? t`behind` : t`ahead of`} the other clocks.`;
+  const direction = off < 0 ? t`behind` : t`ahead of`;
+  const what =
+    right === CONTROLLER_CLOCK
+      ? t`${name}’s clock is ${formatDuration(off)} ${direction} this computer’s clock.`
+      : t`${name}’s clock is ${formatDuration(off)} ${direction} the other clocks.`;
   if (getClockError(facts.clock, right, SKEW_STOP_MS) !== 0)
     return stop('clock-skew', [name], {
       what,
@@ -141,11 +155,17 @@ export const listUnwritable = (findings: readonly PreflightFinding[], actions: r
     ({ id, hosts }) => id === 'read-only' && actions.some(({ kind, host }) => kind === 'files' && hosts.includes(host)),
   );
 
+/** What filled a file system can be anywhere on it. */
+const findMountPoint = ({ mounts }: HostView['facts'], path: string): string =>
+  mounts.find((mount) => mount.path === path)?.point ?? path;
+
 /** @param path in the full file system; below /usr and / cleaning the package manager's cache is quickest */
 export const adviseOnFreeSpace = (facts: HostView['facts'], path: string): string[] => [
   t`Free up space on the host:`,
   ...toRootCommands(facts, [
-    facts.package.manager === 'apt' && /^\/($|usr\b)/.test(path) ? 'apt-get clean' : `du -xah ${path} | sort -h | tail`,
+    facts.package.manager === 'apt' && /^\/($|usr\b)/.test(path)
+      ? 'apt-get clean'
+      : `du -xah ${quote(findMountPoint(facts, path))} | sort -h | tail`,
   ]),
 ];
 

@@ -21,6 +21,12 @@ export function getClockCommands(facts: Machine): string[] {
   return toRootCommands(facts, [getInit(facts.init).restartTimeService(unit ?? service)]);
 }
 
+/** Corrects a clock whose time service reaches no server. The difference stays true until the user runs the command. */
+export function getShiftCommands(facts: Machine, offMs: number): string[] {
+  if (facts.clock.synchronised !== false) return [];
+  return toRootCommands(facts, [`date -s "@$(($(date +%s) + ${Math.round(-offMs / 1000)}))"`]);
+}
+
 export const getTimeServiceChecks = ({ clock: { service } }: Machine): string[] =>
   service === 'chronyd' ? ['chronyc tracking', 'chronyc sources'] : ['timedatectl timesync-status'];
 

@@ -46,6 +46,13 @@ export const DATES: ClusterCase[] = [
   ['proved certificate-not-yet-valid', 'an intermediate CA of the next hour', servesBelow({ notBefore: NOW + HOUR })],
   ['proved clock-wrong', 'a Pi whose clock is in 1970', hasClock(1000 - NOW)],
   ['proved clock-wrong', 'a clock that is two years ahead', hasClock(730 * DAY)],
+  [
+    'proved clock-wrong',
+    'all hosts are ten minutes behind without a time server',
+    ({ evidence }) => {
+      for (const member of evidence.members) member.clock = { skewMs: -600_000, errorMs: 30, synchronised: false };
+    },
+  ],
   ['likely clock-wrong', 'a drift of five seconds', hasClock(5000)],
   [
     'likely clock-wrong',

@@ -49,6 +49,12 @@ const detectClockDrift: Check = (evidence) =>
       certainty: Math.abs(off) >= ABSURD_MS ? 'proved' : 'likely',
       hosts: [host],
       text: t`The clock on ${formatSide(host)} is ${formatDuration(off)} ${off > 0 ? t`ahead` : t`behind`}${kept}; etcd warns at 1 s or more.`,
+      ...(synchronised === false && {
+        instructions: [
+          '…',
+          t`If no time server is reachable, set the current UTC time manually: sudo date -u -s "YYYY-MM-DD hh:mm:ss"`,
+        ],
+      }),
     };
   });
 
