@@ -9,6 +9,10 @@ import { type Cause, type Check, DOWN, type RemedyStep } from '../types.ts';
 const REFUSES =
   /(?:cluster cannot be downgraded|invalid downgrade;) \(current version: (?<program>\S+) is lower than determined cluster version: (?<data>[\d.]+\d)|invalid downgrade; server version is lower than determined/;
 
+/** Since 3.6, the check of the storage version comes first. Its error is repeated in the following lines. */
+const UNKNOWN_SCHEMA =
+  /(?:Failed to validate schema|bootstrap failed|discovery failed):? version "(?<data>3\.(?:[7-9]|\d\d))\.0" is not supported/;
+
 /** kubeadm's backup is of one member only. Restored next to running members, it would lack entries that it had acknowledged. */
 const FROM_KUBEADM: readonly RemedyStep[] = [
   t`With kubeadm, the image in /etc/kubernetes/manifests/etcd.yaml determines the version. Set it to the newer version, or retry the upgrade once the cause of the rollback is fixed.`,
@@ -19,18 +23,22 @@ const isByKubeadm = ({ manager, lines }: Evidence): boolean =>
   manager?.kind === 'static-pod' || lines.some(({ raw }) => /\bkubeadm\b/.test(raw));
 
 function readVersions({ message, error, fields }: LogLine): { program?: string; data?: string } | undefined {
-  const match = REFUSES.exec(`${message} ${error}`);
+  const text = `${message} ${error}`;
+  const match = REFUSES.exec(text) ?? UNKNOWN_SCHEMA.exec(text);
   if (match === null) return undefined;
   const { program = fields['current-server-version'], data = fields['determined-cluster-version'] } =
     match.groups ?? {};
   return { ...(program !== undefined && { program }), ...(data !== undefined && { data }) };
 }
 
+const findProgramVersion = ({ lines }: Evidence, { host }: LogLine): string | undefined =>
+  lines.findLast((line) => line.host === host && line.fields['etcd-version'] !== undefined)?.fields['etcd-version'];
+
 const detectOlderProgram: Check = (evidence) =>
   evidence.lines.flatMap((line) => {
     const versions = readVersions(line);
     if (versions === undefined) return [];
-    const { program, data } = versions;
+    const { program = findProgramVersion(evidence, line), data } = versions;
     const isKnown = program !== undefined && data !== undefined;
     const again = isKnown
       ? t`Start the latest patch release of etcd ${getMinorVersion(data)} on the same data: etcd ${program} cannot read it. No data is lost, and nothing needs to be deleted.`
