@@ -6,6 +6,7 @@ import type { LogLine } from '../../evidence.ts';
 import { CLIENT, isWildcardAddress, parseUrl } from '../../queries.ts';
 import { type Cause, type Check, type Pattern, withDefaults } from '../types.ts';
 import { ENDPOINT_PATTERNS, NAME_ENDPOINTS } from './request-wrong/endpoints.ts';
+import { detectMovedCommand } from './request-wrong/moved-commands.ts';
 import { REQUEST_PATTERNS } from './request-wrong/requests.ts';
 import { HEADER_TIMEOUT, isEndedWatch, readRecords, toRecordKey } from './shared.ts';
 
@@ -172,7 +173,7 @@ export const requestWrong: Cause = {
   title: t`The client’s command, option or request is wrong`,
   explanation: t`An argument or the endpoint is missing or malformed, the request exceeds etcd’s limits (1.5 MiB, 128 operations), or it refers to a member, key, lease, user or role that does not exist or already exists. The certificates, network and cluster are not the cause.`,
   patterns: [...ENDPOINT_PATTERNS, ...REQUEST_PATTERNS, ...LIBRARY_PATTERNS, ENDED_WATCH, OLD_PORT],
-  checks: [detectMissingEndpoint, detectGatewayRequest, detectMisplacedRecord],
+  checks: [detectMovedCommand, detectMissingEndpoint, detectGatewayRequest, detectMisplacedRecord],
   leadsTo: ['server-san-missing'],
   instructions: '{step}',
 };
