@@ -178,6 +178,9 @@ describe('notify', () => {
         title: expect.stringMatching(/^homelab: The disk on pi3 is nearly full\. \/var\/lib\/etcd\S*: 9\d%$/),
       },
     ]);
+    const readDiskFailure = async () =>
+      JSON.parse((await lab.run(['health', 'homelab', '--once', '--json'])).stdout).members[2].diskFailure;
+    expect(await readDiskFailure()).toMatch(/9\d%/);
     await third.sh('rm /var/lib/etcd/filling; systemctl stop etcd');
     const mountAgain = await damageDisk(third, '/var/lib/etcd');
     await watch(3, hosts);
@@ -185,6 +188,7 @@ describe('notify', () => {
     expect(messages.map(({ from }) => from).sort()).toEqual([hosts[0]?.address, third.address]);
     expect(messages.map(({ message, title }) => title + message).join('\n')).toContain('The disk on pi3 is read-only');
     expect((await lab.run(['doctor', 'homelab', '--verbose'])).stdout).toContain('is read-only');
+    expect(await readDiskFailure()).toContain('read-only');
     await mountAgain();
     await third.sh('systemctl start etcd');
     await watch(7, hosts);
