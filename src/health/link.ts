@@ -4,6 +4,8 @@ import { type Dial, parseAddress, TIMEOUTS, type Timeouts } from '../etcd-client
 import { EndpointClient } from '../etcd-client/endpoint.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { TlsCredentials } from '../pki/types.ts';
+import { watchIgnoredWrites } from './ignored-writes.ts';
+import { readMetrics } from './metrics.ts';
 import { sampleEndpoint } from './sample.ts';
 import type { Endpoint, Sample } from './types.ts';
 
@@ -14,6 +16,8 @@ export interface LinkOptions {
   fallback?: Dial | undefined;
   /** The member may still serve only plain HTTP, as in an adopted cluster, so that is tried too. */
   plain?: boolean | undefined;
+  /** Also checks that a leader applies writes, which takes a second connection. */
+  checksWrites?: boolean | undefined;
   timeouts?: Partial<Timeouts>;
 }
 
@@ -30,6 +34,7 @@ export function dialFrom(transport: Transport, url: string, timeoutMs = TIMEOUTS
 
 interface Route {
   client: EndpointClient;
+  readMetrics(): Promise<string>;
   viaSsh?: true;
 }
 
@@ -38,6 +43,7 @@ export class Link {
   readonly #routes: readonly Route[];
   /** The routes have both schemes. */
   readonly #isMixed: boolean;
+  readonly #checkWrites: ReturnType<typeof watchIgnoredWrites> | undefined;
   #active: Route;
   #pending: Promise<Sample> | undefined;
   last: Sample | undefined;
@@ -45,9 +51,13 @@ export class Link {
   /** @throws EndpointError for an invalid URL */
   constructor(endpoint: Endpoint, credentials: TlsCredentials, options: LinkOptions = {}) {
     this.endpoint = endpoint;
+    this.#checkWrites = options.checksWrites ? watchIgnoredWrites() : undefined;
     const { dial, fallback, plain, timeouts } = options;
     const createRoutes = (url: string): Route[] => [
-      { client: new EndpointClient(url, credentials, { dial, timeouts }) },
+      {
+        client: new EndpointClient(url, credentials, { dial, timeouts }),
+        readMetrics: () => readMetrics(url, credentials, dial),
+      },
       ...(fallback === undefined
         ? []
         : [
@@ -56,6 +66,7 @@ export class Link {
                 dial: fallback,
                 timeouts: { ...timeouts, connect: Math.max(DETOUR_MS, timeouts?.connect ?? 0) },
               }),
+              readMetrics: () => readMetrics(url, credentials, fallback),
               viaSsh: true as const,
             },
           ]),
@@ -112,9 +123,10 @@ export class Link {
     return reachable && !(this.#isMixed && (failure === 'plain-http' || failure === 'tls-on-http'));
   }
 
-  async #sample({ client, viaSsh }: Route): Promise<Sample> {
-    const sample = await sampleEndpoint(client, this.endpoint);
-    return viaSsh ? { ...sample, viaSsh } : sample;
+  async #sample(route: Route): Promise<Sample> {
+    let sample = await sampleEndpoint(route.client, this.endpoint);
+    if (this.#checkWrites) sample = await this.#checkWrites(sample, route);
+    return route.viaSsh ? { ...sample, viaSsh: true } : sample;
   }
 
   close(): void {

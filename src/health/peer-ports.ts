@@ -4,18 +4,10 @@
  * cannot connect there; a healthy cluster only gets requests for its metrics.
  */
 
-import { unlessAborted } from '../base/parallel.ts';
 import { formatMemberId, type MemberIdentity } from '../etcd/members.ts';
-import {
-  type Dial,
-  getSecureContext,
-  openTcp,
-  openTls,
-  parseAddress,
-  readFirstBytes,
-  TIMEOUTS,
-} from '../etcd-client/connect.ts';
+import { type Dial, openTcp, parseAddress, readFirstBytes, TIMEOUTS } from '../etcd-client/connect.ts';
 import type { TlsCredentials } from '../pki/types.ts';
+import { readMetrics } from './metrics.ts';
 import type { Sample } from './types.ts';
 
 export interface PeerPortAccess {
@@ -56,7 +48,7 @@ export function watchPeerPorts(access: PeerPortAccess): (samples: readonly Sampl
 /** Never rejects: a port that cannot be reached is not reported. */
 async function findPlainPeerPorts(up: readonly Sample[], access: PeerPortAccess): Promise<string[]> {
   if (up.length < 2) return [];
-  const reports = await Promise.all(up.map((sample) => readMetrics(sample, access).catch(() => '')));
+  const reports = await Promise.all(up.map((sample) => readReport(sample, access).catch(() => '')));
   const inactive = new Set(reports.flatMap((metrics) => [...metrics.matchAll(INACTIVE_PEER)].map(([, id]) => id)));
   const names = await Promise.all(
     up.map(async ({ memberId, endpoint: { name } }) => {
@@ -70,29 +62,10 @@ async function findPlainPeerPorts(up: readonly Sample[], access: PeerPortAccess)
 
 /** The gauge drops to 0 whenever connecting to that peer fails (rafthttp/peer_status.go). */
 const INACTIVE_PEER = /^etcd_network_active_peers\{Local="\w+",Remote="(\w+)"\} 0$/gm;
-/** etcd's metrics have 100 to 200 kB. */
-const MAX_METRICS_BYTES = 2 ** 20;
 
-async function readMetrics({ endpoint, tls, viaSsh }: Sample, access: PeerPortAccess): Promise<string> {
+async function readReport({ endpoint, tls, viaSsh }: Sample, access: PeerPortAccess): Promise<string> {
   if (tls !== 'verified') return '';
-  const address = parseAddress(endpoint.url);
-  const context = getSecureContext(access.credentials);
-  const raw = await openTcp(address, TIMEOUTS, viaSsh ? access.dialers?.get(endpoint.name) : undefined);
-  const { socket } = await openTls(raw, address, context, {
-    clientCertificate: true,
-    timeoutMs: TIMEOUTS.tls,
-    chain: [],
-  });
-  const read = async () => {
-    let text = '';
-    for await (const chunk of socket.setEncoding('latin1')) {
-      text += chunk;
-      if (text.length > MAX_METRICS_BYTES) break;
-    }
-    return text;
-  };
-  socket.write('GET /metrics HTTP/1.0\r\n\r\n');
-  return unlessAborted(read(), AbortSignal.timeout(TIMEOUTS.request)).finally(() => socket.destroy());
+  return readMetrics(endpoint.url, access.credentials, viaSsh ? access.dialers?.get(endpoint.name) : undefined);
 }
 
 /**

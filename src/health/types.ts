@@ -37,6 +37,8 @@ export interface Sample extends Partial<StatusFields> {
   complaint?: string;
   /** A linearizable read succeeded, so the member had a quorum at that moment. */
   quorumRead?: boolean;
+  /** It serves reads, but skips new log entries because its log ends before its database. */
+  ignoresWrites?: true;
   /** The endpoint's own certificate, leaf first. */
   chain: CertificateInfo[];
   /** etcd's message if its users and roles deny this client's read; other requests may be allowed. */

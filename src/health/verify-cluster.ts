@@ -39,7 +39,7 @@ const CHANNELS = 8;
  */
 export async function verifyCluster(options: VerificationOptions): Promise<Proof> {
   try {
-    return await withLinks(options, (links) => verify(options, links));
+    return await withLinks({ ...options, checksWrites: options.readOnly }, (links) => verify(options, links));
   } catch (thrown) {
     if (!options.signal.aborted) throw thrown;
     throw new WizardError(

@@ -29,6 +29,8 @@ export interface ClusterTarget {
   plain?: boolean;
   /** Members are only dialed from their own hosts, since their URLs have the loopback address. */
   fromHosts?: boolean;
+  /** Also finds a leader that ignores writes. */
+  checksWrites?: boolean;
   /** Of the database, by the members' settings. */
   quotaBytes?: number | undefined;
 }
@@ -41,6 +43,7 @@ export function createLinks(target: ClusterTarget): Link[] {
     return new Link({ name, url: clientUrl }, credentials, {
       timeouts,
       plain,
+      checksWrites: target.checksWrites,
       [fromHosts ? 'dial' : 'fallback']: transport
         ? dialFrom(transport, clientUrl, timeouts?.connect)
         : dialers?.get(name),

@@ -59,6 +59,7 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
       new Link(endpoint, options.credentials, {
         fallback: options.dialers?.get(endpoint.name),
         plain: options.plain,
+        checksWrites: true,
         timeouts: options.timeouts,
       }),
   );

@@ -138,6 +138,8 @@ export const CAUSE_IDS = [
   'data-deleted',
   'quota-exceeded',
   'data-inconsistent',
+  'writes-ignored',
+  'log-behind-database',
   'database-damaged',
   'restored-without-names',
   'restored-elsewhere',

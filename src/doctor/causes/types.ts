@@ -189,6 +189,7 @@ export type RemedyContext =
  * - data-copied: another member has its data.
  * - quorum-lost: more than half of the members are gone.
  * - alone: the cluster has only this member.
+ * - writes-ignored: the leader applies no writes, so a snapshot taken now stays current.
  * - no-release-fault: no known etcd bug looks like this. Implied for every destructive step.
  * - maybe-lost: the member is not known to be intact, that is, to have its data and not to have crashed.
  * - maybe-container: etcd is not known to run directly on its host.
@@ -201,6 +202,7 @@ export type Need =
   | 'data-copied'
   | 'quorum-lost'
   | 'alone'
+  | 'writes-ignored'
   | 'no-release-fault';
 
 /** A step that removes a member, moves data, restores a snapshot or forces a new cluster must have `needs`. */

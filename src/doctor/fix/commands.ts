@@ -290,10 +290,17 @@ function onItsHost(command: string, { certainty, hosts }: Finding, member: Membe
   return isHere ? command.replace(/^sudo /, '') : `ssh -t ${quote(host)} ${quote(command)}`;
 }
 
+/** etcdctl refuses to take a snapshot from several endpoints. */
+function chooseSnapshotSource(members: Evidence['members']): Evidence['members'] {
+  const up = members.filter(({ sample, raised }) => sample && !sample.failedAt && !raised?.includes('CORRUPT'));
+  return (up.length > 0 ? up : members).slice(0, 1);
+}
+
 /** Adds endpoints and credentials to an etcdctl command; endpoints that it already has stay. */
 function withClient(command: string, { client, members }: Evidence, slot: Slot): string {
   const rest = command.slice('etcdctl '.length);
-  const endpoints = members.flatMap(({ clientUrl }) => clientUrl ?? []);
+  const asked = rest.startsWith('snapshot save') ? chooseSnapshotSource(members) : members;
+  const endpoints = asked.flatMap(({ clientUrl }) => clientUrl ?? []);
   const flag = (name: string, file: { path: string } | undefined): string[] =>
     file === undefined || rest.includes(`${name} `) ? [] : [`${name}=${file.path}`];
   const given = [

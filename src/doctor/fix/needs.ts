@@ -127,6 +127,7 @@ const NEEDS: Readonly<Record<Need, NeedRule>> = {
   'data-copied': { holds: hasCopy },
   'quorum-lost': { holds: ({ evidence }) => evaluateQuorum(evidence).isMajorityGone, check: checkMembers },
   alone: { holds: isAlone, check: checkMembers },
+  'writes-ignored': { holds: ({ evidence }) => evidence.members.some(({ sample }) => sample?.ignoresWrites) },
   'no-release-fault': {
     holds: ({ suspectReleases }) => suspectReleases.length === 0 || undefined,
     check: checkRelease,

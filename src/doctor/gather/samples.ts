@@ -21,7 +21,8 @@ export function sampleMembers(
     /^https?:\/\/[^/]/.test(clientUrl) && URL.canParse(clientUrl) ? [{ name, clientUrl }] : [],
   );
   const own = certPem !== undefined && keyPem !== undefined && { certPem, keyPem };
-  return withLinks({ members: able, credentials: { caPem, ...own }, transports }, async (links) => {
+  const target = { members: able, credentials: { caPem, ...own }, transports, checksWrites: true };
+  return withLinks(target, async (links) => {
     const samples = await pollPastElection(
       () => sampleLinks(links, signal),
       (seen) => isLeaderless(evaluateSamples(seen, { members: able })),

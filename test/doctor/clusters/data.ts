@@ -24,6 +24,11 @@ const isUnlisted: Break = ({ evidence }) => {
 
 export const DATA: ClusterCase[] = [
   [
+    'proved writes-ignored',
+    'a member that skips new log entries',
+    hasPart('sample', { healthy: false, ignoresWrites: true }),
+  ],
+  [
     'proved data-dir-not-writable',
     'a write test as the service user failed, etcd is stopped',
     crashesWithDataDir({ denied: '/var/lib (mode 0700, root:root)' }),

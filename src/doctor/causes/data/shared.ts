@@ -66,3 +66,5 @@ export const findUpgradeFrom2 = memoizeByLog((lines): LogLine | undefined =>
 export const DEFAULT_ID = '8e9e05c52164694d';
 
 export const RESTORES = /\betcd(?:ctl|utl)\b.*\bsnapshot restore\b/;
+
+export const CHECK_DISK = t`Then check the host’s disk or SD card: it has lost data once and may be failing.`;

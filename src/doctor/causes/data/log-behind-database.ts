@@ -1,0 +1,84 @@
+import { formatDuration } from '../../../base/format.ts';
+import { groupBy } from '../../../base/group.ts';
+import { t } from '../../../base/language.ts';
+import { clusterIsHealthy } from '../../checks/contradictions.ts';
+import type { LogLine, MemberEvidence } from '../../evidence.ts';
+import { findMember } from '../../queries.ts';
+import { type Cause, type Check, DOWN, type Observation, onlyIf } from '../types.ts';
+import { CHECK_DISK } from './shared.ts';
+
+const RAFT_STATE = /^newRaft .{1,400} lastindex: (\d+),/;
+const RELATED = /^(?:repaired|failed to publish local member)/;
+/** Each attempt to publish the member adds one entry to the log, and takes this long with the default election timeout. */
+const PUBLISH_MS = 7000;
+
+const detectShortLog: Check = (evidence) =>
+  [...groupBy(evidence.lines, ({ host = '' }) => host)].flatMap(
+    ([host, lines]) => compareIndexes(lines, findMember(evidence, host)) ?? [],
+  );
+
+function compareIndexes(lines: readonly LogLine[], member: MemberEvidence | undefined): Observation | undefined {
+  const database = lines.findLast(({ message }) => message === 'restore consistentIndex');
+  const log = lines.findLast(({ message }) => RAFT_STATE.test(message));
+  if (database === undefined || log === undefined || member?.sample?.memberId !== undefined) return undefined;
+  const applied = Number(database.fields.index);
+  const logged = Number(RAFT_STATE.exec(log.message)?.[1]);
+  const since = lines.slice(lines.indexOf(log));
+  // A follower gets the entries back from its leader.
+  const isLeader = since.some(({ message }) => message.includes(' became leader at term '));
+  const isReady = since.some(({ message }) => message === 'ready to serve client requests');
+  if (!(applied > logged) || !isLeader || isReady) return undefined;
+  const [, login = 'HOST', sshPort = '22'] = /^(\S+@\S+):(\d+)\b/.exec(member?.host ?? '') ?? [];
+  return {
+    certainty: member?.process === undefined ? 'likely' : 'proved',
+    hosts: log.host === undefined ? [] : [log.host],
+    text: t`At startup, the log ended at entry ${logged}, but the database was at entry ${applied}.`,
+    lines: [database, log, ...lines.filter(({ message }) => RELATED.test(message))],
+    values: {
+      wait: formatDuration((applied - logged) * PUBLISH_MS),
+      database: `${member?.dataDir?.path ?? '/var/lib/etcd'}/member/snap/db`,
+      rescued: `${login}:etcd-rescue.db`,
+      sshPort,
+    },
+  };
+}
+
+const WAIT = t`Leave etcd running: its log catches up about {wait} after the start, and the data is kept.`;
+
+export const logBehindDatabase: Cause = {
+  id: 'log-behind-database',
+  family: 'data',
+  title: t`A member has lost part of its log and cannot finish starting`,
+  explanation: t`etcd cuts off a damaged write-ahead log at startup. If the database already has the lost entries, etcd skips the same number of new ones. Since 3.6, it serves no clients until then, and adds one entry every 7 seconds.`,
+  checks: [detectShortLog],
+  ruledOutBy: [clusterIsHealthy],
+  leadsTo: [...DOWN, 'start-timeout', 'silent-port', 'majority-lost'],
+  instructions: [
+    WAIT,
+    onlyIf(
+      'alone',
+      t`If that takes too long, stop etcd and restore a copy of {database} into a new data directory, with --skip-hash-check and the member’s own name and peer URL.`,
+    ),
+    CHECK_DISK,
+  ],
+  approach: t`Keep the data directory. Wait for the log to catch up, or restore the member’s own database.`,
+  remedies: {
+    profile: {
+      instructions: [
+        WAIT,
+        onlyIf(
+          'alone',
+          t`If that takes too long, stop etcd, turn its database into a snapshot by appending a checksum, and restore that. Delete both copies of etcd-rescue.db afterward.`,
+        ),
+        CHECK_DISK,
+      ],
+      commands: [
+        { text: ({ stop }) => stop, needs: ['alone'] },
+        onlyIf('alone', 'sudo install -m 600 -o "$(id -u)" {database} ~/etcd-rescue.db'),
+        onlyIf('alone', 'openssl dgst -sha256 -binary ~/etcd-rescue.db >> ~/etcd-rescue.db'),
+        onlyIf('alone', 'scp -P {sshPort} {rescued} .'),
+        onlyIf('alone', 'etcd-wizard snapshot restore PROFILE etcd-rescue.db'),
+      ],
+    },
+  },
+};

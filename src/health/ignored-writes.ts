@@ -1,0 +1,74 @@
+/**
+ * Finds a leader whose log ends before its database. etcd takes each new entry for one that it has applied already, and
+ * skips it without an answer, while reads keep working. From 3.6 on, such a member does not serve clients at all.
+ */
+
+import { t } from '../base/language.ts';
+import { getMinorVersion } from '../etcd/versions.ts';
+import type { EndpointClient } from '../etcd-client/endpoint.ts';
+import { EndpointError, ignoreEndpointError } from '../etcd-client/failure.ts';
+import { getMetric } from './metrics.ts';
+import type { Sample } from './types.ts';
+
+const AFFECTED = ['3.4', '3.5'];
+const CHECK_INTERVAL_MS = 30_000;
+/** One answer may be missed because a slow disk finishes just after the timeout. */
+const PROBES = 2;
+
+type Verdict = 'applies' | 'ignores' | 'unknown';
+
+interface Access {
+  client: EndpointClient;
+  readMetrics(): Promise<string>;
+}
+
+/** @returns a function that adds the finding to the samples of one member */
+export function watchIgnoredWrites(): (sample: Sample, access: Access) => Promise<Sample> {
+  let last: { verdict: Verdict; at: number; term: number | undefined } | undefined;
+  return async (sample, access) => {
+    const { quorumRead, memberId, leaderId, term, version = '' } = sample;
+    // A follower gets lost entries back from its leader.
+    if (!quorumRead || memberId !== leaderId || !AFFECTED.includes(getMinorVersion(version) ?? '')) {
+      last = undefined;
+      return sample;
+    }
+    // Entries are only lost at a start, so a good verdict lasts.
+    const isStale = last?.verdict !== 'applies' && performance.now() - (last?.at ?? 0) > CHECK_INTERVAL_MS;
+    if (last === undefined || last.term !== term || isStale)
+      last = { verdict: await checkWrites(access), at: performance.now(), term };
+    if (last.verdict !== 'ignores') return sample;
+    const complaint = t`ignores writes: part of its log is lost; run the doctor`;
+    return { ...sample, healthy: false, ignoresWrites: true, complaint };
+  };
+}
+
+async function checkWrites({ client, readMetrics }: Access): Promise<Verdict> {
+  const metrics = await readMetrics().catch(() => '');
+  if (getMetric(metrics, 'etcd_mvcc_put_total') > 0) return 'applies';
+  // Neither is proof: a restored member has more revisions than log entries too, and proposals fail in any outage.
+  const entries = getMetric(metrics, 'etcd_server_proposals_committed_total');
+  const isAhead = getMetric(metrics, 'etcd_debugging_mvcc_current_revision') > entries;
+  const hasFailed = getMetric(metrics, 'etcd_server_proposals_failed_total') > 0;
+  if (!isAhead && !hasFailed) return 'unknown';
+  return (await probeLog(client).catch(ignoreEndpointError)) ?? 'unknown';
+}
+
+/**
+ * Lists the alarms, which changes no data but passes through the log like a write. A slow member has not applied the
+ * entry when the request times out; a damaged one has gone past it.
+ * @throws EndpointError
+ */
+async function probeLog(client: EndpointClient): Promise<Verdict> {
+  for (let round = 0; round < PROBES; round++) {
+    const before = await client.status();
+    try {
+      await client.alarms();
+      return 'applies';
+    } catch (thrown) {
+      if (!(thrown instanceof EndpointError) || thrown.kind !== 'silent') throw thrown;
+    }
+    const { term, raftIndex, raftAppliedIndex } = await client.status();
+    if (term !== before.term || raftIndex === before.raftIndex || raftAppliedIndex < raftIndex) return 'unknown';
+  }
+  return 'ignores';
+}
