@@ -131,8 +131,10 @@ own() {
 } 2>/dev/null
 own >"$run/own"
 # For "etcd-wizard health", which does not run as root: without the line from the kernel's log.
-awk '$2 == "disk" { print "disk: full", $4, $5 } $2 == "frozen" { print "disk: read-only", $4 }' "$run/own" >"$run/disks.new" &&
-  chmod 644 "$run/disks.new" && mv -f "$run/disks.new" "$run/disks" && chmod go+x "$run"
+if [ -s "$run/own" ] || [ -s "$run/disks" ]; then
+  awk '$2 == "disk" { print "disk: full", $4, $5 } $2 == "frozen" { print "disk: read-only", $4 }' "$run/own" >"$run/disks.new" &&
+    chmod 644 "$run/disks.new" && mv -f "$run/disks.new" "$run/disks" && chmod go+x "$run"
+fi
 {
   grep -q '^member [^ ]* [23] 1 ' "$run/look.$me" || printf 'cause %s\n' "$(member_cause 2>/dev/null)"
   for member in $members; do cat "$run/look.${member%%=*}"; done
