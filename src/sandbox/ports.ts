@@ -2,37 +2,55 @@
 
 import { createServer, type Server } from 'node:net';
 import { t } from '../base/language.ts';
+import { createQueue } from '../base/parallel.ts';
 
 /** Below 32768, where Linux starts to assign ports to outgoing connections, which could take the port before etcd starts. */
 const RANGE = { from: 20_000, to: 32_700 } as const;
-const ATTEMPTS = 200;
+const BLOCK_SIZE = 50;
+const BLOCKS = (RANGE.to - RANGE.from) / BLOCK_SIZE;
+
+let block = process.pid % BLOCKS;
+/** The ports of this process's latest block that it has not tried yet. */
+let untried: number[] = [];
+const enqueue = createQueue();
+
+/** Free TCP ports on 127.0.0.1 that no other call gets while this process runs. @throws Error if hardly any port is free */
+export const findFreePorts = (count: number): Promise<number[]> =>
+  enqueue(async () => {
+    const ports: number[] = [];
+    while (ports.length < count) {
+      if (untried.length === 0) untried = await reserveBlock();
+      const port = untried.shift();
+      if (port === undefined) throw new Error(t`could not find ${count} free ports on 127.0.0.1`);
+      const server = await listen(port);
+      if (server === undefined) continue;
+      await new Promise((resolve) => server.close(resolve));
+      ports.push(port);
+    }
+    return ports;
+  });
 
 /**
- * Where the next search begins. A port is free again until etcd has started, so programs that search at the same time begin a
- * hundred ports apart.
+ * A port looks free until etcd has started, and whenever it is stopped. So a process reserves a block of ports by listening on the
+ * first one until it exits.
+ * @returns the block's other ports; none if all blocks are taken
  */
-let next = (process.pid * 100) % (RANGE.to - RANGE.from);
-
-/** Different free TCP ports on 127.0.0.1. All are held during the search. @throws Error if hardly any port is free */
-export async function findFreePorts(count: number): Promise<number[]> {
-  const held: Server[] = [];
-  try {
-    for (let attempt = 0; held.length < count; attempt++) {
-      if (attempt >= count + ATTEMPTS) throw new Error(t`could not find ${count} free ports on 127.0.0.1`);
-      const server = await listen(RANGE.from + next);
-      next = (next + 1) % (RANGE.to - RANGE.from);
-      if (server !== undefined) held.push(server);
-    }
-    return held.map((server) => (server.address() as { port: number }).port);
-  } finally {
-    await Promise.all(held.map((server) => new Promise((resolve) => server.close(resolve))));
+async function reserveBlock(): Promise<number[]> {
+  for (let attempt = 0; attempt < BLOCKS; attempt++) {
+    block = (block + 1) % BLOCKS;
+    const first = RANGE.from + block * BLOCK_SIZE;
+    const server = await listen(first);
+    if (server === undefined) continue;
+    server.unref();
+    return Array.from({ length: BLOCK_SIZE - 1 }, (_, index) => first + 1 + index);
   }
+  return [];
 }
 
 /** Undefined if the port is in use. */
 function listen(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
-    const server = createServer().once('error', () => resolve(undefined));
+    const server = createServer((socket) => socket.destroy()).on('error', () => resolve(undefined));
     server.listen(port, '127.0.0.1', () => resolve(server));
   });
 }
