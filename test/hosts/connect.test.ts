@@ -159,7 +159,7 @@ own=\${11}; ${guest}`,
   });
 
   it('logs in once, before any prompt for a password, and shares that login', async () => {
-    const guest = 'case $* in *-W*) echo "master session id: 2" >&2; exec cat;; esac; cat; echo oops >&2; exit 3';
+    const guest = 'case $* in *" -W "*) echo "master session id: 2" >&2; exec cat;; esac; cat; echo oops >&2; exit 3';
     fakeSsh(LOGS_IN, guest, 'forwardagent yes\\nchanneltimeout 5\\n');
     const transport = await open();
     const { code, stdout, stderr } = await transport.exec('cat', { input: Buffer.from('payload') });
