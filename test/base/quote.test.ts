@@ -11,6 +11,11 @@ describe('quoting for copied shell commands', () => {
     expect(evaluateInShell(quote(word))).toBe(word);
   });
 
+  it.each([...'$`\\";&|<>()*?#~\t'])('quote protects %j in an otherwise plain word', (character) => {
+    for (const word of [character, `${character}HOME`, `/et${character}`])
+      expect(evaluateInShell(quote(word))).toBe(word);
+  });
+
   it.each([
     ['~/ca.pem', '/home/pi/ca.pem'],
     ['~/my ca/root.pem', '/home/pi/my ca/root.pem'],

@@ -14,6 +14,7 @@ import type { Action } from '../../../src/plan/types.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { type ChangingMember, serveChanging } from '../../health/changing-members.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
+import { hurryDeadlines } from '../../support/fast.ts';
 import { nameHosts } from '../test-hosts.ts';
 
 type Start = Parameters<typeof startMember>[1];
@@ -171,6 +172,28 @@ it('prepared members are all waited for, also after one has failed', async () =>
     done.push(host);
   });
   expect(done).toEqual(['m2']);
+});
+
+describe('the restart of a member', () => {
+  const down = { leader: 0 };
+
+  it.each<[string, ChangingMember[]]>([
+    ['with three healthy members', [{}, {}, {}]],
+    ['if it is the only one of three that is down', [down, {}, {}]],
+    ['with two members, where the outage is unavoidable', [{}, {}]],
+    ['with one member', [{}]],
+  ])('is allowed %s', async (_, fakes) => {
+    await assertQuorumWithout((await prepare(fakes)).context, 'm1');
+  });
+
+  it.each<[string, ChangingMember[]]>([
+    ['another of three is down', [{}, down, {}]],
+    ['the other of two is down', [{}, down]],
+  ])('is refused if %s', async (_, fakes) => {
+    const { context } = await prepare(fakes);
+    hurryDeadlines(6000);
+    await expect(assertQuorumWithout(context, 'm1')).rejects.toMatchObject({ code: 'quorum', host: 'm1' });
+  });
 });
 
 it('an interruption ends the wait for an election', async () => {

@@ -9,24 +9,26 @@ import { listLeafSpecs } from '../../../src/plan/leaves.ts';
 import { formatOutcome, settle } from '../../engine/outcome.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
+import { hurryDeadlines } from '../../support/fast.ts';
 import { MemoryEtcd } from '../../support/memory-etcd.ts';
 
 type Answer = NonNullable<Parameters<typeof fakeTransport>[1]>;
 type Step = (context: ApplyContext, action: never, report: DrillReport) => Promise<void>;
-type Given = Partial<ApplyContext> & { isCrammed?: boolean };
+type Given = Partial<ApplyContext> & { isCrammed?: boolean; names?: string[]; lost?: string };
 
-/** Does a step on pi2 of two members. */
+/** Does a step on pi2, by default of two members. */
 async function perform(
   step: Step,
   action: object,
   answer: (etcd: MemoryEtcd) => Answer,
-  { isCrammed = false, ...more }: Given = {},
+  { isCrammed = false, names = ['pi1', 'pi2'], lost, ...more }: Given = {},
 ) {
   const etcd = Object.assign(new MemoryEtcd(), { isCrammed });
   onTestFinished(async () => void (await etcd.stop()));
   const hosts = [];
-  for (const [index, name] of ['pi1', 'pi2'].entries())
+  for (const [index, name] of names.entries())
     hosts.push({ name, address: '127.0.0.1', clientPort: await etcd.start(name), peerPort: 2380 + index });
+  if (lost !== undefined) await etcd.halt(lost);
   const calls: string[] = [];
   const events: unknown[] = [];
   const host = fakeTransport('pi2', (script, options) => {
@@ -188,6 +190,13 @@ describe('the pause', () => {
       return {};
     };
     expect(await pause(lose)).toMatch(/1 of \d+ keys were lost while pi2 was down\./);
+  });
+
+  it('stops no member if another one was lost since the plan', async () => {
+    hurryDeadlines(1000);
+    const shown = await pause(() => () => ({}), { names: ['pi1', 'pi2', 'pi3'], lost: 'pi3' });
+    expect(shown).toContain('code: quorum');
+    expect(shown).not.toContain('calls:');
   });
 
   it('stops no member if nothing can be written', async () => {
