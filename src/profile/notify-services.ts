@@ -73,6 +73,15 @@ export function parseNotifyVariables({
   return service === 'mail' ? { to, server: url, ...(login && { login }) } : { to };
 }
 
+/** Whether a secret that was given for one destination may go to the other: topics, rooms and recipients may differ. */
+export function isSameServer(one: NotifyDestination | undefined, other: NotifyDestination): boolean {
+  const identify = ({ to, server }: NotifyDestination) => {
+    const { service, parts = [] } = findService(to) ?? {};
+    return `${service} ${service === 'mail' ? server : parts[0]}`;
+  };
+  return one !== undefined && identify(one) === identify(other);
+}
+
 /** Hosts put it into curl's configuration, where a line break begins another option. A webhook's secret is its URL. */
 export const isValidSecret = ({ to }: Pick<NotifyDestination, 'to'>, secret: string): boolean =>
   to === 'webhook' ? /^https?:\/\/[^\s"\\]+$/.test(secret) && URL.canParse(secret) : !/\p{Cc}/u.test(secret);

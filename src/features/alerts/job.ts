@@ -7,7 +7,8 @@ import type { ApplyContext, HostJob } from '../../engine/options.ts';
 import { NOTIFY } from '../../etcd/host-timers.ts';
 import type { ActionOf } from '../../plan/types.ts';
 import { isValidSecret, needsSecret } from '../../profile/notify-services.ts';
-import { ALERTS_PLAN, SECRET_FILE } from './plan.ts';
+import { canMoveWithoutToken, isSetUpFor } from './host-secret.ts';
+import { ALERTS_PLAN, hasSecretFor, SECRET_FILE } from './plan.ts';
 
 declare module '../../engine/options.ts' {
   interface JobSecrets {
@@ -26,7 +27,7 @@ export const alertsJob: HostJob = {
   },
   async readInput({ profile, state, notifySecret }, facts) {
     // The hosts' secret comes first: another computer may have changed it.
-    const isOnHosts = facts.some(({ files }) => files[SECRET_FILE] !== undefined);
+    const isOnHosts = facts.some((each) => profile.notify && hasSecretFor(profile.notify, each));
     const secret = notifySecret ?? (isOnHosts ? undefined : await state.notifySecret.read(profile));
     return {
       ...(profile.notify && {
@@ -52,24 +53,32 @@ export async function setUpAlerts(context: ApplyContext, action: ActionOf<'host-
   });
 }
 
-/** From a host, else this computer's copy. @throws WizardError if none fits the service */
+/** From a host that uses the same server, else this computer's copy. @throws WizardError if none fits the service */
 async function findNotifySecret(context: ApplyContext, host: string): Promise<string> {
   const { profile, signal } = context;
   const { notify } = profile;
   if (notify === undefined || needsSecret(notify) === 'no') return '';
+  let isTokenOptional = false;
   const found = await findOnHosts(context, host, async (transport) => {
-    const { code, stdout } = await transport.exec('cat -- "$1" 2>/dev/null', {
-      args: [SECRET_FILE],
-      privileged: true,
-      signal,
-      label: t`read the password or token from another host`,
-    });
-    // An editor may have added the line break.
-    const secret = stdout.toString().replace(/\n$/, '');
+    const read = async (path: string) => {
+      const { code, stdout } = await transport.exec('cat -- "$1" 2>/dev/null', {
+        args: [path],
+        privileged: true,
+        signal,
+        label: t`read the password or token from another host`,
+      });
+      // An editor may have added the line break.
+      return code === 0 ? stdout.toString().replace(/\n$/, '') : undefined;
+    };
+    // The settings first: this run may replace both files in the meantime.
+    const settings = await read(NOTIFY.settings);
+    const secret = await read(SECRET_FILE);
+    if (secret === undefined) return undefined;
     registerSecret(secret);
-    return code === 0 && isValidSecret(notify, secret) ? secret : undefined;
+    isTokenOptional ||= canMoveWithoutToken(notify, sha256(secret));
+    return isSetUpFor(notify, settings) && isValidSecret(notify, secret) ? secret : undefined;
   });
-  const secret = found ?? (await context.state.notifySecret.read(profile));
+  const secret = found ?? (await context.state.notifySecret.read(profile)) ?? (isTokenOptional ? '' : undefined);
   if (secret !== undefined && isValidSecret(notify, secret)) return secret;
   throw new WizardError('state', t`No host has a valid password or token for ${notify.to}.`, {
     next: [t`To provide it:`, `etcd-wizard notify ${profile.name}`],

@@ -1,6 +1,7 @@
 /** Plans the job by which hosts send alerts. */
 
 import { posix } from 'node:path';
+import type { HostFacts } from '../../base/facts.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { sha256 } from '../../base/sha256.ts';
@@ -14,8 +15,9 @@ import type { Check } from '../../plan/preflight/check.ts';
 import { explainUpdate, isSetUp, readLastResult } from '../../plan/timer-result.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
-import { findService, isUnencrypted, needsSecret } from '../../profile/notify-services.ts';
+import { findService, isUnencrypted, type NotifyDestination, needsSecret } from '../../profile/notify-services.ts';
 import { findAlertFailure } from './failure.ts';
+import { canMoveWithoutToken, isSetUpFor } from './host-secret.ts';
 
 declare module '../../plan/types.ts' {
   interface FeatureActions {
@@ -40,11 +42,16 @@ export const SECRET_FILE = posix.join(NOTIFY.folder, 'secret');
 const planRemoval = (host: JobHost, why: string): Action[] =>
   planTimerRemoval(NOTIFY, host, { id: 'host-notify-end', title: t`turn off alerts`, why });
 
+export const hasSecretFor = (notify: NotifyDestination, { files }: HostFacts): boolean =>
+  files[SECRET_FILE] !== undefined && isSetUpFor(notify, files[NOTIFY.settings]?.content);
+
 /** A new host gets the secret from another one. */
-const knowsSecret = ({ input: { profile, notifySecret }, hosts }: ClusterView): boolean =>
-  notifySecret !== undefined ||
-  (profile.notify !== undefined && needsSecret(profile.notify) === 'no') ||
-  hosts.some(({ facts }) => facts.files[SECRET_FILE] !== undefined);
+const knowsSecret = ({ input, hosts }: ClusterView, notify: NotifyDestination): boolean =>
+  input.notifySecret !== undefined ||
+  needsSecret(notify) === 'no' ||
+  hosts.some(
+    ({ facts }) => hasSecretFor(notify, facts) || canMoveWithoutToken(notify, facts.files[SECRET_FILE]?.sha256),
+  );
 
 function planAlerts(cluster: ClusterView, view: HostView): Action[] {
   const { profile, alertFiles, notifySecret } = cluster.input;
@@ -52,7 +59,7 @@ function planAlerts(cluster: ClusterView, view: HostView): Action[] {
   if (layout.kind === 'embedded') return [];
   if (profile.notify === undefined) return planRemoval(view, t`The profile does not enable them.`);
   const wanted = alertFiles?.[name];
-  if (wanted === undefined || !knowsSecret(cluster)) return [];
+  if (wanted === undefined || !knowsSecret(cluster, profile.notify)) return [];
   const stale = wanted.files.filter(({ path, text }) => facts.files[path]?.content !== text);
   const last = readLastResult(facts.files[NOTIFY.result]?.content);
   const secret = facts.files[SECRET_FILE]?.sha256;
@@ -87,7 +94,7 @@ const checkAlerts: Check = (cluster) => {
   const { input, hosts, profileArg } = cluster;
   const { notify } = input.profile;
   if (notify === undefined) return [];
-  if (!knowsSecret(cluster))
+  if (!knowsSecret(cluster, notify))
     return warn('notify-secret-missing', hosts, {
       what: t`The hosts cannot send alerts to ${notify.to}: none of them has the password or token.`,
       why: t`It is not in the profile, and this computer has no copy.`,

@@ -10,6 +10,7 @@ import type { Interaction } from '../../plan/interaction.ts';
 import type { NotifySettings } from '../../profile/notify-schema.ts';
 import {
   findService,
+  isSameServer,
   isUnencrypted,
   isValidSecret,
   type NotifyService,
@@ -65,8 +66,8 @@ export async function buildRequest(
   };
   const { notify } = profile;
   if (notify === undefined) return request;
-  // A placeholder, so that a first plan shows the setup without asking for the secret.
-  if (options.dryRun) return { ...request, ...(loaded.file.notify === undefined && { notifySecret: '' }) };
+  // A placeholder, so that the plan for a new server shows the setup without asking for the secret.
+  if (options.dryRun) return { ...request, ...(!isSameServer(loaded.file.notify, notify) && { notifySecret: '' }) };
   const given = options.secretFile && (await readSecret(io, options.secretFile));
   return {
     ...request,

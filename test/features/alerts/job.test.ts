@@ -3,6 +3,7 @@ import { afterEach, expect, it } from 'vitest';
 import { forgetKnown } from '../../../src/base/secrets/known.ts';
 import { sha256 } from '../../../src/base/sha256.ts';
 import type { ConvergeOptions } from '../../../src/engine/options.ts';
+import { NOTIFY } from '../../../src/etcd/host-timers.ts';
 import { alertsJob, setUpAlerts } from '../../../src/features/alerts/job.ts';
 import { SECRET_FILE } from '../../../src/features/alerts/plan.ts';
 import { type Files, setUp } from '../../engine/apply/set-up-job.ts';
@@ -10,6 +11,8 @@ import { profileOf } from '../../etcd/fixtures.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
 
 afterEach(forgetKnown);
+
+const formatSettings = (url: string) => `service=ntfy\nurl=${url}\ntopic=a\n`;
 
 it.each<[string, Record<string, Files>, given: string | undefined, used: string]>([
   ['its own', { pi1: { [SECRET_FILE]: 'tk_own' }, pi2: { [SECRET_FILE]: 'tk_other' } }, undefined, 'tk_own'],
@@ -20,8 +23,18 @@ it.each<[string, Record<string, Files>, given: string | undefined, used: string]
     undefined,
     'tk_third',
   ],
+  [
+    'another host’s if its own is for another server',
+    {
+      pi1: { [SECRET_FILE]: 'tk_old', [NOTIFY.settings]: formatSettings('https://old.example') },
+      pi2: { [SECRET_FILE]: 'tk_new' },
+    },
+    undefined,
+    'tk_new',
+  ],
   ['the one that the user gives', { pi1: { [SECRET_FILE]: 'tk_own' } }, 'tk_given', 'tk_given'],
 ])('a host sends messages with %s as its token', async (_which, hosts, notifySecret, used) => {
+  for (const files of Object.values(hosts)) files[NOTIFY.settings] ??= formatSettings('https://ntfy.example');
   const { installed } = await setUp(setUpAlerts, hosts, { notifySecret });
   expect(Object.keys(installed)).toEqual(['pi1']);
   expect(installed.pi1?.match(/tk_\w+/g)).toEqual([used]);

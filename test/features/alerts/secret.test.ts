@@ -52,6 +52,8 @@ it.each<[NotifyOptions, object | undefined]>([
   expect({ notify: edit?.apply(profile.file).notify, when: edit?.when, notifySecret }).toEqual({
     notify,
     when: 'planned',
+    // Another server needs a new secret, for which a dry run has a placeholder.
+    notifySecret: options.server === 'smtps://other.example' ? '' : undefined,
   });
 });
 

@@ -14,6 +14,7 @@ const NOTICES: Scenes[string] = [
   running({ notify: { to: 'ntfy:https://ntfy.sh/homelab' } }),
   given({ alertFiles: wanted }),
   ...WRITTEN,
+  file('pi1', NOTIFY.settings, 'service=ntfy\nurl=https://ntfy.sh\ntopic=homelab\n'),
   file('pi1', NOTIFY.result, OK),
   file('pi1', SECRET_FILE, undefined, { sha256: 'old' }),
 ];
