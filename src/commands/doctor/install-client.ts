@@ -23,6 +23,8 @@ import { type ClientFiles, type ConsumerKind, OWN_CLIENT } from '../../profile/h
 import { openProfile } from '../../profile/store.ts';
 import { confirmAction } from '../../runner/confirm.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { chooseClient } from './choose-client.ts';
 import { type ClientInspection, type ClientTarget, inspectClient } from './client.ts';
 import { type InspectOptions, toConnectHost } from './inspect.ts';
 import { canIssue, issueClient } from './issue-client.ts';
@@ -100,7 +102,8 @@ export async function installClientFiles(io: CommandIo, request: InstallRequest)
   const kind = HANDOFFS[test.config.program.id];
   const isCaOnly = host !== undefined && hasValidCertificate(test);
   const loaded = await openProfile(io, name);
-  const own = isCaOnly ? undefined : nameOwnClient(test);
+  const state = new ClusterState(io.paths.state, loaded.profile.name);
+  const own = isCaOnly ? undefined : await chooseClient(test, nameOwnClient(test), loaded.profile, state);
   const isKnown = loaded.profile.certificates.clients.some(({ commonName }) => commonName === own);
   const isNew = own !== undefined && !isKnown && canIssue(loaded);
   if (isNew && !(await issueClient(io, loaded, own, request))) return undefined;
