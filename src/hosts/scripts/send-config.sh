@@ -1,5 +1,8 @@
-## `send_config PATH`: prints a configuration file without the private keys that it may contain, as PEM or as base64 of PEM. The line
-## numbers stay. A binary file, which might be a key, is not sent.
+## `send_config PATH`: prints a configuration file without the private keys that it may contain, as PEM or as base64 of PEM or DER.
+## The line numbers stay. A binary file, which might be a key, is not sent.
+## `marks` has, in base64, what base/secrets/keys.ts recognizes: "-----BEGIN" and OpenSSH's header; a SEQUENCE that begins with a
+## version, for each form of its length; PKCS#5's identifier and "PRIVATE KEY-", each at three offsets.
+## The placeholder begins like encoded PEM, so that it is not taken for a path.
 
 send_config() {
   if [ ! -e "$1" ]; then say refused "$1" missing
@@ -10,7 +13,25 @@ send_config() {
   elif [ -n "$(tr '\000' '\001' <"$1" | tr -cd '\001-\006\016-\032' | head -c 1)" ]; then say refused "$1" binary
   else
     say config "$1"
-    awk '{
+    awk 'BEGIN {
+      marks = "LS0tLS1CRUdJT|b3BlbnNzaC1rZXktdjE"
+      marks = marks "|(^|/)(M[A-I].CAQ[A-HM-P]|MI[E-H].AgE[ABD]|MI[I-L]..[AQgw]IBA[A-Zw-z])"
+      marks = marks "|KoZIhvcNAQ[U-X]|qGSIb3DQEF|qhkiG9w0BB[Q-Za-f]|UFJJVkFURSBLRVkt|BSSVZBVEUgS0VZL|QUklWQVRFIEtFWS"
+    }
+    function strip(text,   out, word) {
+      encoded = 0
+      while (match(text, /[A-Za-z0-9+\/]+/)) {
+        out = out substr(text, 1, RSTART - 1); word = substr(text, RSTART, RLENGTH); text = substr(text, RSTART + RLENGTH)
+        if (word !~ marks) { out = out word; continue }
+        width = length(word)
+        while (width >= 40 && match(text, /^( |\\[nr])+[A-Za-z0-9+\/]+/) && substr(text, RLENGTH + 1) !~ /^([_:.-]|=["\047]?[A-Za-z0-9\/.])/) {
+          width = RLENGTH; text = substr(text, RLENGTH + 1)
+        }
+        sub(/^=+/, "", text); out = out "LS0tremoved"; encoded = 1
+      }
+      return out text
+    }
+    {
       rest = $0; kept = ""
       if (secret) { match(rest, /^[ \t]*/); kept = substr(rest, 1, RLENGTH) }
       while (match(rest, secret ? "END [A-Z0-9 ]*PRIVATE KEY" : "BEGIN [A-Z0-9 ]*PRIVATE KEY")) {
@@ -18,8 +39,8 @@ send_config() {
         rest = substr(rest, RSTART + RLENGTH); secret = !secret
       }
       if (!secret) kept = kept rest
-      if (encoded && kept ~ /^[ \t]*[A-Za-z0-9+\/=]+[ \t\r]*$/) kept = ""
-      else encoded = gsub(/LS0tLS1CRUdJT[A-Za-z0-9+\/=]*/, "removed", kept)
+      if (encoded && kept ~ /^[ \t]*[A-Za-z0-9+\/]*=*["\047\\,; \t\r]*$/ && kept ~ /[A-Za-z0-9+\/=]/) sub(/[A-Za-z0-9+\/=]+/, "", kept)
+      else kept = strip(kept)
       print kept
     }' <"$1" | base64
   fi

@@ -1,5 +1,6 @@
 /** `doctor --client` against a real etcd, on this computer and through a real sshd. test/doctor/clients has the real clients. */
 
+import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
@@ -98,6 +99,13 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
       expect((await run(applyEdits(text, findings[0]?.fix.edits ?? []))).findings).toEqual([]);
     });
 
+    it('never takes a key without PEM markers for a path', async () => {
+      const body = readFileSync(own('client-key.pem'), 'utf8').replace(/-----.*-----|\n/g, '');
+      const { stdout } = await run(patroni().replace(own('client-key.pem'), body));
+      expect(stdout).not.toContain(body.slice(50, 70));
+      expect(stdout).not.toContain('removed');
+    });
+
     it('takes the roles of an unknown program’s files from their content', async () => {
       const files = ['client-key.pem', 'client.pem', 'ca.pem'].map((name, index) => {
         copyFileSync(own(name), join(world.folder, `${index}.pem`));
@@ -177,7 +185,19 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
   it.each(shells())('leaves keys that stand in a configuration on their host under $name', async (shell) => {
     const key = readFileSync(own('client-key.pem'), 'utf8');
     const encoded = Buffer.from(key).toString('base64');
+    const rsa = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey;
+    const bodies = [
+      createPrivateKey(key).export({ format: 'der', type: 'pkcs8' }),
+      createPrivateKey(key).export({ format: 'der', type: 'sec1' }),
+      generateKeyPairSync('ed25519').privateKey.export({ format: 'der', type: 'pkcs8' }),
+      rsa.export({ format: 'der', type: 'pkcs1' }),
+      rsa.export({ format: 'der', type: 'pkcs8', cipher: 'aes-256-cbc', passphrase: 'hunter2' }),
+      Buffer.from(`Bag Attributes\n${key}`),
+    ].map((bytes) => bytes.toString('base64'));
     const forms = [
+      ...bodies.flatMap((body) =>
+        ['', ' ', '\\n', '\n  '].map((gap) => `key: "${body.match(/.{1,64}/g)?.join(gap)}"\n`),
+      ),
       `block: |\n${key.replace(/^(?=.)/gm, '  ')}`,
       `quoted: ${JSON.stringify(key)}\n`,
       `data: ${encoded}\n`,

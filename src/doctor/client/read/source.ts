@@ -1,6 +1,7 @@
 /** What all formats have in common: settings with their positions in the text, and changes at such positions. */
 
 import { memoizeWeakly } from '../../../base/memoize.ts';
+import { hideKeys } from '../../../base/secrets/keys.ts';
 import { uniqueBy } from '../../../base/unique.ts';
 import type { Edit } from '../../types.ts';
 import type { ClientFileRole } from '../evidence.ts';
@@ -175,7 +176,8 @@ export const findText = (section: Pick<Section, 'fields'>, keys?: readonly strin
 export const isPlainWord = (text: string): boolean => /^[\w./][\w@+=:./-]*$/.test(text) && !text.endsWith(':');
 
 /** PEM or Base64 in place of a path. */
-export const isInline = (text: string): boolean => /-----BEGIN|\n|^data:|^LS0t|^[\w+/=]{200}/.test(text);
+export const isInline = (text: string): boolean =>
+  /-----BEGIN|\n|^data:|^LS0t|^[\w+/=]{200}/.test(text) || hideKeys(text) !== text;
 
 const BEFORE_VALUE = /^ {0,40}(?:- )?(?:[\w.-]{1,60}(?:[:=] ?| {1,20}))?["']?$/;
 const AFTER_VALUE = /^["']?[;\\ \r]{0,9}$/;
