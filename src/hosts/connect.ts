@@ -152,6 +152,8 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
       const target = await (resolving ?? resolveTarget(name, address, ssh, options));
       report(name, 'connecting', `${target.user}@${target.hostname}`);
       if (!isOwnLogin(target, options)) return await openByAnyKey(host, target);
+      const removals = await session.hostKeys.listForeignKeyRemovals(target);
+      if (removals.length > 0) return await openByAnyKey(host, target).catch(explainOwnAddress(target, removals));
       report(name, 'connected', t`this computer`);
       return new SshTransport(createLocalConnection(), target, { prompter, sudoPassword, onClose: async () => {} });
     } catch (thrown) {
@@ -161,6 +163,19 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
     }
   };
 }
+
+/** The usual advice, to start sshd or trust the new key, would turn this computer into the member. */
+const explainOwnAddress =
+  ({ host, hostname }: SshTarget, removals: readonly string[]) =>
+  (thrown: unknown): never => {
+    const error = asWizardError(thrown);
+    if (error.code !== 'connect' && error.code !== 'host-key-changed') throw error;
+    throw new WizardError(error.code, error.message, {
+      ...error,
+      why: t`This computer has the address ${hostname}, but the host key recorded for it belongs to another machine.`,
+      next: [t`Connect to the cluster’s network. If this computer really is ${host}, remove the old key:`, ...removals],
+    });
+  };
 
 const withReason = (error: WizardError, more: string): WizardError =>
   new WizardError(error.code, error.message, { ...error, why: [error.why, more].filter(Boolean).join(' ') });

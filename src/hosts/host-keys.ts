@@ -23,6 +23,7 @@ import {
   readKeyType,
   verifyHostKey,
 } from './known-hosts.ts';
+import { readOwnHostKeys } from './own-host-keys.ts';
 import type { PromptQueue } from './prompter.ts';
 import { listsKey } from './revoked-keys.ts';
 import { formatEndpoint, formatSshCommand, type SshTarget } from './ssh-target.ts';
@@ -56,6 +57,20 @@ export class HostKeys {
     const all = await this.#entries(target);
     const current = dropReplaced(all, getName(target));
     return current.length < all.length ? current.map(formatEntry).join('') : undefined;
+  }
+
+  /**
+   * On another network, this computer may get a member's address.
+   * @returns commands that forget the keys recorded for the address; none unless they are another machine's
+   */
+  async listForeignKeyRemovals(target: SshTarget): Promise<string[]> {
+    const name = getName(target);
+    const recorded = dropReplaced(await this.#entries(target), name).filter(
+      ({ marker, names }) => marker === undefined && coversName(names, name),
+    );
+    const own = await readOwnHostKeys();
+    if (recorded.some(({ key }) => own.some((each) => each.equals(key)))) return [];
+    return unique(recorded.map(({ file }) => formatRemoval(target, file)));
   }
 
   /**

@@ -53,11 +53,14 @@ export interface TargetOptions {
 }
 
 /** Logging in would only lead to this computer and the current user, so no SSH server, host key or password is needed. */
-export const isOwnLogin = ({ hostname, port, user, jump }: SshTarget, { environment }: TargetOptions): boolean =>
+export const isOwnLogin = (
+  { hostname, port, user, jump }: Pick<SshTarget, 'hostname' | 'port' | 'jump'> & Pick<SshSettings, 'user'>,
+  { environment }: TargetOptions,
+): boolean =>
   port === 22 &&
   jump.length === 0 &&
   listOwnAddresses().includes(hostname) &&
-  user === (environment.USER ?? userInfo().username);
+  (user === undefined || user === (environment.USER ?? userInfo().username));
 
 /** ssh tries these without any configuration. */
 export const DEFAULT_KEYS = ['id_ed25519', 'id_ecdsa', 'id_rsa'] as const;

@@ -3,6 +3,7 @@
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
+import { isOwnLogin } from '../../hosts/ssh-target.ts';
 import { METRICS_URL } from '../../profile/names.ts';
 import type { Profile, ProfileHost, SshSettings } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
@@ -78,7 +79,14 @@ function listVault(vault: NonNullable<Profile['ca']['vault']>): string[] {
   ];
 }
 
+/** By the profile alone: no name from it is passed to ssh before the user has accepted it. */
+function isThisComputer(address: string, { host = address, port = 22, user, jump = 'none' }: SshSettings): boolean {
+  const login = { hostname: host, port, user, jump: jump.toLowerCase() === 'none' ? [] : [jump] };
+  return isOwnLogin(login, { environment: process.env });
+}
+
 function formatSsh({ address, ssh }: { address: string; ssh: SshSettings }): string {
+  if (isThisComputer(address, ssh)) return t`this computer`;
   const way = `${ssh.user === undefined ? '' : `${ssh.user}@`}${ssh.host ?? address}${ssh.port === undefined ? '' : t` port ${ssh.port}`}`;
   const key = ssh.identityFile === undefined ? '' : t`, key ${ssh.identityFile}`;
   return t`over ssh ${way}${ssh.jump === undefined ? '' : t` through ${ssh.jump}`}${key}`;
