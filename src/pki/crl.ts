@@ -1,6 +1,15 @@
 /** Parses certificate revocation lists as far as etcd reads them: it ignores their dates. */
 import { formatSerial } from './certificate.ts';
-import { type Der, expectTag, readElements, readSequence, readSmallInteger, readTime, TAG } from './der-reader.ts';
+import {
+  type Der,
+  DerError,
+  expectTag,
+  readElements,
+  readSequence,
+  readSmallInteger,
+  readTime,
+  TAG,
+} from './der-reader.ts';
 import { formatName } from './distinguished-name.ts';
 
 /** etcd reads the CRL on every handshake, so real lists are smaller. */
@@ -29,13 +38,21 @@ export function parseCrl(der: Buffer): Crl | undefined {
       issuer: formatName(expectTag(issuer, TAG.sequence).raw),
       thisUpdate: readTime(thisUpdate),
       ...(next && { nextUpdate: readTime(next) }),
-      serials: revoked
-        .slice(0, MAX_SERIALS)
-        .map(({ content }) => formatSerial(expectTag(readElements(content)[0], TAG.integer).content)),
+      serials: revoked.slice(0, MAX_SERIALS).map(readSerial),
     };
   } catch {
     return undefined;
   }
+}
+
+/** @throws DerError for an entry that makes Go reject the whole list */
+function readSerial(entry: Der): string {
+  const [serial, revokedAt] = readElements(entry.content);
+  readTime(revokedAt);
+  const { content } = expectTag(serial, TAG.integer);
+  const [first, second = 0x80] = content;
+  if (first === undefined || (first === 0 && second < 0x80)) throw new DerError('a bad integer');
+  return formatSerial(content);
 }
 
 const isTime = (element: Der | undefined): boolean =>

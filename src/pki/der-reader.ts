@@ -26,7 +26,7 @@ export const TAG = {
   set: 0x31,
 } as const;
 
-class DerError extends Error {}
+export class DerError extends Error {}
 
 /** Splits bytes into consecutive elements. @throws DerError */
 export function readElements(bytes: Buffer): Der[] {

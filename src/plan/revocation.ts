@@ -21,6 +21,9 @@ import { hasExternalCa } from './requests.ts';
 import type { Action, FileChange } from './types.ts';
 import { type ClusterView, getTrustedCas, type HostView, tryInspect } from './view.ts';
 
+/** Holds the revoked certificates as JSON, so that snapshots carry them. */
+export const REVOKED_KEY = 'etcd-wizard/revoked';
+
 const PORTS = ['client', 'peer'] as const;
 
 /** Identifies a CA, also once its certificate was renewed for the same key. */

@@ -23,6 +23,7 @@ import { LastHealthy } from './last-healthy.ts';
 import { NotifySecret } from './notify-secret.ts';
 import { OperationsFile } from './operations.ts';
 import { RequestFolder } from './requests/folder.ts';
+import { repairRevoked } from './revoked.ts';
 
 type Issued = ControllerState['issued'];
 /** Determined once; absent fields are not known yet. */
@@ -101,11 +102,13 @@ export class ClusterState {
       this.operations.read(),
     ]);
     const { certificates = [] } = this.revocation ?? {};
-    const recorded = record?.resolved?.revoked ?? [];
+    // 1.0.0 recorded a snapshot's entries unchecked.
+    const recorded = record?.resolved?.revoked?.map(repairRevoked) ?? [];
     const added = certificates.filter(({ serial }) => recorded.every((each) => each.serial !== serial));
+    const revoked = [...recorded, ...added];
     return {
       ...record,
-      ...(added.length > 0 && { resolved: { ...record?.resolved, revoked: [...recorded, ...added] } }),
+      ...(revoked.length > 0 && { resolved: { ...record?.resolved, revoked } }),
       ca: { ...(client && { client }), ...(peer && { peer }) },
       issued,
       clients,

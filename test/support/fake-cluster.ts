@@ -217,7 +217,8 @@ export class FakeCluster extends Home {
     for (const name of NAMES) {
       const host = this.hosts[name];
       for (const each of [host.files, host.names, host.routes]) each.clear();
-      for (const [path, file] of structuredClone(moment.files.get(name) ?? [])) host.files.set(path, file);
+      for (const [path, file] of structuredClone(moment.files.get(name) ?? []))
+        host.files.set(path, { ...file, ...(file.bytes && { bytes: Buffer.from(file.bytes) }) });
       Object.assign(host, { records: [], refusesLogins: false, network: Object.values(ADDRESSES) });
       host.answer = this.#pair ? () => ({}) : (request) => this.#answer(name, request);
     }
@@ -347,7 +348,7 @@ export class FakeCluster extends Home {
       'cat -- "$1"',
       (name, [path = '']) => {
         const file = this.hosts[name].files.get(path);
-        return file ? { stdout: file.text } : { code: 1 };
+        return file ? { stdout: file.bytes ?? file.text } : { code: 1 };
       },
     ],
     ['starts_at_boot', () => undefined],

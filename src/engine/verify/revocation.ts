@@ -8,13 +8,13 @@ import { listMembers } from '../../etcd/members.ts';
 import type { ClusterTarget } from '../../health/wait.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { inspectCertificate } from '../../pki/certificate.ts';
+import { parseCrl } from '../../pki/crl.ts';
+import { REVOKED_KEY } from '../../plan/revocation.ts';
+import { getLayout } from '../../runtimes/index.ts';
 import { readClientCredentials } from '../../state/cluster.ts';
 import type { ConvergeOptions } from '../options.ts';
 
-/** Holds the revoked certificates as JSON. A restore reads it from the snapshot, which may be newer than the pack. */
-export const REVOKED_KEY = 'etcd-wizard/revoked';
-
-type Run = Pick<ConvergeOptions, 'state' | 'profile' | 'signal' | 'profileName' | 'operation'>;
+type Run = Pick<ConvergeOptions, 'state' | 'profile' | 'signal' | 'profileName' | 'operation' | 'emit'>;
 
 /** Dials every member with a revoked certificate, if its key is here. @throws WizardError `proof` if a member answers */
 export async function verifyRevocation(
@@ -48,16 +48,25 @@ export async function verifyRevocation(
 }
 
 /**
- * @param isReadOnly the run had nothing to do, and writes only to finish a revocation
+ * Writes the list into the cluster if it is missing there or was changed.
+ * @param isReadOnly the run had nothing to do, and has not recorded what other computers revoked yet
  * @throws WizardError `proof`
  */
-export async function storeRevocations({ state }: Run, target: ClusterTarget, isReadOnly: boolean): Promise<void> {
-  const { resolved, operations = [] } = await state.read();
-  if (!resolved?.revoked?.length || (isReadOnly && operations.every(({ kind }) => kind !== 'revocation'))) return;
-  const value = JSON.stringify(resolved.revoked);
+export async function storeRevocations(run: Run, target: ClusterTarget, isReadOnly: boolean): Promise<void> {
+  const { revoked = [] } = (await run.state.read()).resolved ?? {};
+  if (revoked.length === 0) return;
   const { askWithQuorum } = await import('../../health/wait.ts');
+  const { matchesRevoked, parseRevokedKey } = await import('../../state/revoked-key.ts');
   await askWithQuorum(target, async (client) => {
-    if ((await client.get(REVOKED_KEY)) !== value) await client.put(REVOKED_KEY, value);
+    const value = await client.get(REVOKED_KEY);
+    if (matchesRevoked(value, revoked)) return;
+    const unrecorded = isReadOnly ? await readSerialsOnHosts(run, target) : new Set<string>();
+    for (const { serial } of revoked) unrecorded.delete(serial);
+    const wanted = [...revoked, ...parseRevokedKey(value).entries.filter(({ serial }) => unrecorded.has(serial))];
+    if (matchesRevoked(value, wanted)) return;
+    await client.put(REVOKED_KEY, JSON.stringify(wanted));
+    if (isReadOnly)
+      run.emit({ type: 'note', text: t`Rewrote the key ${REVOKED_KEY}, which was missing or had changed.` });
   }).catch((cause: Error) => {
     throw new WizardError('proof', t`The certificate revocation list could not be stored in the cluster.`, {
       step: 'proof',
@@ -65,4 +74,17 @@ export async function storeRevocations({ state }: Run, target: ClusterTarget, is
       cause,
     });
   });
+}
+
+async function readSerialsOnHosts({ profile, signal }: Run, { transports }: ClusterTarget): Promise<Set<string>> {
+  const lists = [...(transports ?? [])].map(async ([name, transport]) => {
+    const { stdout } = await transport.exec('cat -- "$1" 2>/dev/null', {
+      args: [getLayout(profile, { name, init: transport.init }).revocations],
+      privileged: true,
+      signal,
+      label: t`read the certificate revocation list`,
+    });
+    return parseCrl(stdout)?.serials ?? [];
+  });
+  return new Set((await Promise.all(lists)).flat());
 }

@@ -35,4 +35,10 @@ export const certs: Feature = {
     renewal: { describe: () => t`Certificate renewal has not finished.` },
   },
   loadJob: async () => (await import('./host-renewal/job.ts')).renewalJob,
+  async createHealthCheck({ profile, state }) {
+    // Damaged records must not prevent the report.
+    const known = await state.read().catch(() => undefined);
+    if (!known?.resolved?.revoked?.length) return undefined;
+    return (await import('./revoke/health.ts')).createRevokedKeyCheck(profile, state);
+  },
 };

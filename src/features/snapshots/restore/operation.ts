@@ -7,7 +7,7 @@ import { MOVE_MS } from '../../../engine/apply/host-actions.ts';
 import { runScript } from '../../../engine/apply/run-script.ts';
 import type { ApplyContext, ConvergeOptions, Operation } from '../../../engine/options.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
-import type { RestoreRecord, RevokedCertificate } from '../../../plan/controller-state.ts';
+import type { RestoreRecord } from '../../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../../plan/types.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 import { formatBytes } from '../../../terminal/units.ts';
@@ -24,8 +24,6 @@ export interface RestoreRequest extends RestoreInput, RestoreRecord {
   memberIds: string[];
   /** The cluster served clients when the file was checked. */
   isServing?: boolean;
-  /** The certificates that were revoked when the snapshot was taken. */
-  revoked?: RevokedCertificate[];
 }
 
 export const createRestore = (restore: RestoreRequest): Operation => ({
@@ -38,7 +36,7 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
   },
   hasOwnRecord: true,
   async open(state) {
-    if (restore.revoked?.length) state.revocation = { certificates: restore.revoked };
+    if (restore.revocations?.added.length) state.revocation = { certificates: restore.revocations.added };
     return createRestore(restore);
   },
   plan: planRestore(restore),

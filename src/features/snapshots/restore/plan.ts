@@ -16,6 +16,7 @@ import type { OperationPlan } from '../../../plan/operation.ts';
 import type { Action, ActionKind } from '../../../plan/types.ts';
 import type { ClusterView, HostView } from '../../../plan/view.ts';
 import { getRestoredMark, getRestoreFolder } from '../../../runtimes/layout.ts';
+import { checkRevocations, type SnapshotRevocations } from './check-revocations.ts';
 
 /** Steps that leave a running member alone. Without etcd's tools nothing can be restored. */
 const BEFORE_STOP: readonly ActionKind[] = ['install-package', 'send-archive', 'switch-etcd', 'ensure-user'];
@@ -33,6 +34,8 @@ export interface RestoreInput {
   kubernetes: boolean;
   /** It brings users that limit clients. */
   limitsClients?: true;
+  /** Absent if the user chose to skip them. */
+  revocations?: SnapshotRevocations;
   /** The user named the cluster whose data are replaced. */
   isNamed: boolean;
   /** Its present revision. */
@@ -42,7 +45,10 @@ export interface RestoreInput {
 }
 
 export const planRestore = (restore: RestoreInput): OperationPlan => ({
-  check: (cluster) => describe(cluster, restore),
+  check: (cluster) => [
+    describe(cluster, restore),
+    restore.revocations && checkRevocations(cluster, restore.revocations, restore.command),
+  ],
   arrange: (cluster, actions) => ({ actions: arrange(cluster, restore, actions) }),
 });
 

@@ -33,6 +33,7 @@ export interface RestoreOptions extends CopyReadOptions {
   dryRun?: boolean;
   over?: string;
   otherCluster?: boolean;
+  skipRevocations?: boolean;
   takeOver?: string[];
 }
 
@@ -91,7 +92,7 @@ export async function buildRequest(
     token: before?.token ?? `${profile.name}-${randomBytes(4).toString('hex')}`,
     begunAt: before?.begunAt ?? Date.now(),
     kubernetes: keepsKubernetes(profile),
-    revoked: await readRevocations(path, io.signal),
+    ...(!options.skipRevocations && { revocations: await readRevocations(path, known, io.signal) }),
     ...(found.limitsClients && { limitsClients: true }),
     // Also of another snapshot: it left members without their data.
     ...(known.restore?.exchanges && { exchanges: true }),
@@ -124,7 +125,7 @@ async function openSnapshot<File extends SnapshotContent>(
   { profile }: LoadedProfile,
   reference: string,
   file: string,
-  { over, otherCluster = false, takeOver = [] }: RestoreOptions,
+  { over, otherCluster = false, skipRevocations = false, takeOver = [] }: RestoreOptions,
   read: (path: string) => Promise<File>,
 ) {
   const path = resolve(expandHome(file, io.environment.HOME || undefined));
@@ -134,6 +135,7 @@ async function openSnapshot<File extends SnapshotContent>(
     ...['etcd-wizard', 'snapshot', 'restore', reference, path],
     ...(over === undefined ? [] : ['--over', over]),
     ...(otherCluster ? ['--other-cluster'] : []),
+    ...(skipRevocations ? ['--skip-revocations'] : []),
     ...takeOver.flatMap((host) => ['--take-over', host]),
   ]);
   const known = await state.read();

@@ -1,0 +1,51 @@
+/** Whether new snapshots would carry the right revocations, for the health report. */
+
+import { t } from '../../../base/language.ts';
+import { nameProgram } from '../../../base/program-name.ts';
+import { listMembers } from '../../../etcd/members.ts';
+import type { FeatureCheck, FeatureHealth } from '../../../health/types.ts';
+import { withLinks } from '../../../health/wait.ts';
+import { REVOKED_KEY } from '../../../plan/revocation.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { type ClusterState, readMemberAccess } from '../../../state/cluster.ts';
+import { matchesRevoked } from '../../../state/revoked-key.ts';
+
+/** Each check opens connections of its own. */
+const INTERVAL_MS = 60_000;
+
+/** Only the first sample waits for the answer. */
+export function createRevokedKeyCheck(profile: Profile, state: ClusterState): FeatureCheck {
+  let last: FeatureHealth | undefined;
+  let dueAt = 0;
+  return async () => {
+    if (performance.now() >= dueAt) {
+      dueAt = performance.now() + INTERVAL_MS;
+      const refresh = async () => {
+        // Members that are down are reported elsewhere.
+        last = await checkRevokedKey(profile, state).catch(() => ({}));
+      };
+      if (last === undefined) await refresh();
+      else void refresh();
+    }
+    return last ?? {};
+  };
+}
+
+/** @throws if the records are damaged or no member answers */
+async function checkRevokedKey(profile: Profile, state: ClusterState): Promise<FeatureHealth> {
+  const { resolved: { revoked = [] } = {}, operations, restore } = await state.read();
+  // An unfinished run is reported anyway, and stores the list when it ends.
+  if (revoked.length === 0 || operations || restore) return {};
+  const access = await readMemberAccess(profile, state);
+  if (access === undefined) return {};
+  const value = await withLinks({ members: listMembers(profile), ...access }, (links) =>
+    Promise.any(links.map(({ client }) => client.get(REVOKED_KEY))),
+  );
+  if (matchesRevoked(value, revoked)) return {};
+  const command = nameProgram(`etcd-wizard replay ${profile.name}`);
+  return {
+    warnings: [
+      t`the key ${REVOKED_KEY} is missing or differs from this computer’s records, so new snapshots may have the wrong revocations. To fix it: ${command}`,
+    ],
+  };
+}

@@ -1,0 +1,85 @@
+/** What a restore's plan says about revoked certificates. Pure. */
+
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
+import { parseCrl } from '../../../pki/crl.ts';
+import { writeCrl } from '../../../pki/crl-writer.ts';
+import type { RevokedCertificate } from '../../../plan/controller-state.ts';
+import { type Findings, stop, warn } from '../../../plan/finding.ts';
+import { getRevocations, listRefusedSerials, REVOKED_KEY } from '../../../plan/revocation.ts';
+import { type ClusterView, getTrustedCas, tryInspect } from '../../../plan/view.ts';
+
+export interface SnapshotRevocations {
+  /** Those that this computer has no record of. */
+  added: RevokedCertificate[];
+  /** How many entries are unusable. */
+  ignored: number;
+}
+
+const MAX_SHOWN_SERIALS = 5;
+
+/** @param command runs this restore again */
+export function checkRevocations(
+  cluster: ClusterView,
+  { added, ignored }: SnapshotRevocations,
+  command: string,
+): Findings {
+  const why = t`A snapshot keeps its revocations in the key ${REVOKED_KEY}, which any client with write access can change.`;
+  const skip = [t`To restore without the snapshot’s revocations:`, `${command} --skip-revocations`];
+  if (locksOutClients(cluster, added))
+    return stop('revocations-unusable', [], {
+      what: t`The certificate revocation list would make etcd reject every client.`,
+      why,
+      remedy: skip,
+    });
+  const onHosts = new Set(cluster.hosts.flatMap(({ layout, facts }) => listRefusedSerials(layout, facts)));
+  const serials = added.map(({ serial }) => serial).filter((serial) => !onHosts.has(serial));
+  const { clients, names } = nameCertificates(cluster, serials);
+  const exports = clients.map(
+    (client) =>
+      `etcd-wizard certs export ${cluster.profileArg} --client ${quote(client)} --out ${quote(`./${client}`)} --force`,
+  );
+  return [
+    ignored > 0 &&
+      warn('snapshot-revocations-ignored', [], {
+        what: t`Revocations in the snapshot that are invalid, for another CA or over the limit are ignored: ${ignored}.`,
+        why,
+      }),
+    serials.length > 0 &&
+      warn('snapshot-revocations', [], {
+        what: t`The restore revokes certificates that only the snapshot lists as revoked: ${formatList(names)}.`,
+        why,
+        remedy: [
+          ...skip,
+          ...(exports.length > 0 ? [t`Otherwise, give each client its new certificate afterward:`, ...exports] : []),
+        ],
+      }),
+  ];
+}
+
+/** Reads the list back while the members still run. An external CA may not be known before the plan. */
+function locksOutClients(cluster: ClusterView, added: readonly RevokedCertificate[]): boolean {
+  const { revoked } = getRevocations(cluster);
+  if (revoked.length === 0) return false;
+  if (parseCrl(writeCrl(cluster.input.profile.name, revoked)) === undefined) return true;
+  return getTrustedCas(cluster, 'client').some((ca) => added.some(({ serial }) => serial === ca.serial));
+}
+
+/** Names come from this computer's certificates, since those in the snapshot may be false. */
+function nameCertificates({ input }: ClusterView, serials: readonly string[]): Record<'clients' | 'names', string[]> {
+  const owners = new Map(
+    input.profile.certificates.clients.map(({ commonName }) => [
+      tryInspect(input, input.state.clients[commonName] ?? '')?.serial,
+      commonName,
+    ]),
+  );
+  const clients = serials.flatMap((serial) => owners.get(serial) ?? []);
+  const others = serials.filter((serial) => !owners.has(serial));
+  const names = [
+    ...clients.map((client) => t`client "${client}"`),
+    ...others.slice(0, MAX_SHOWN_SERIALS).map((serial) => t`serial number ${serial}`),
+  ];
+  if (others.length > MAX_SHOWN_SERIALS) names.push(t`${others.length - MAX_SHOWN_SERIALS} more`);
+  return { clients, names };
+}

@@ -1,0 +1,28 @@
+/** The copy of the revoked certificates in etcd, which snapshots carry. By default every client can write it, so it is untrusted. */
+import { parseJson } from '../base/objects.ts';
+import type { RevokedCertificate } from '../plan/controller-state.ts';
+import { revokedCertificates } from './packed-files.ts';
+import { repairRevoked } from './revoked.ts';
+
+/** As JSON; a real entry has about 250 characters. */
+const MAX_ENTRY_LENGTH = 1000;
+
+/** One bad entry does not discard the others. `invalid` counts a value that is no list as one entry. */
+export function parseRevokedKey(value = '[]'): { entries: RevokedCertificate[]; invalid: number } {
+  const list = parseJson(value);
+  if (!Array.isArray(list)) return { entries: [], invalid: 1 };
+  const entries = list
+    .flatMap((each) => revokedCertificates.element.safeParse(each).data ?? [])
+    .filter((each) => JSON.stringify(each).length <= MAX_ENTRY_LENGTH)
+    .map(repairRevoked);
+  return { entries, invalid: list.length - entries.length };
+}
+
+/** Whether the key revokes exactly these certificates. Order, dates and names differ between computers that manage one cluster. */
+export function matchesRevoked(value: string | undefined, revoked: readonly RevokedCertificate[]): boolean {
+  if (value === JSON.stringify(revoked)) return true;
+  const { entries, invalid } = parseRevokedKey(value);
+  if (invalid > 0 || entries.length !== revoked.length) return false;
+  const stored = new Map(entries.map(({ serial, authorities }) => [serial, authorities]));
+  return revoked.every(({ serial, authorities }) => authorities.some((id) => stored.get(serial)?.includes(id)));
+}

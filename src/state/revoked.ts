@@ -1,0 +1,16 @@
+/** Keeps revoked certificates in a form that a CRL can hold. etcd rejects every client while it cannot parse its CRL. */
+import type { RevokedCertificate } from '../plan/controller-state.ts';
+
+/** A CRL has four digits for the year. */
+const END_OF_DATES = Date.UTC(10_000, 0);
+
+/** An impossible date becomes 0, for unknown: etcd ignores it, and the certificate must stay revoked. */
+export function repairRevoked(entry: RevokedCertificate): RevokedCertificate {
+  // DER allows no padding in an integer.
+  const digits = entry.serial.replace(/^0+(?=.)/, '');
+  return {
+    ...entry,
+    serial: digits.length % 2 === 0 ? digits : `0${digits}`,
+    at: entry.at >= 0 && entry.at < END_OF_DATES ? entry.at : 0,
+  };
+}
