@@ -61,6 +61,12 @@ describe('a restore', () => {
     expect(listRefused()).toEqual([real.serial, 'AC']);
   });
 
+  it('does not let a snapshot grow the list beyond 1,000 entries', async () => {
+    await record([real, ...Array.from({ length: 998 }, (_, index) => ({ ...real, serial: `${1000 + index}` }))]);
+    expect(await restore([{ serial: 'AB' }, { serial: 'AC' }])).toContain('"snapshot-revocations-ignored"');
+    expect(listRefused()).toHaveLength(1000);
+  });
+
   it('names a valid client that only the snapshot revokes by its real name', async () => {
     const shown = await restore([{ serial: getSerial(known.clients.root), client: 'decoy' }]);
     expect(shown).toMatch(/"snapshot-revocations".*--skip-revocations.*--client root/);
