@@ -26,6 +26,8 @@ export interface SnapshotContent {
   members: { /** Hexadecimal. */ id: string; name: string; peerUrls: string[] }[];
   /** etcd's authentication is enabled and managed by etcd-wizard. */
   limitsClients?: true;
+  /** The minor version of its data format, such as 3.6. etcd records it from 3.6 on. */
+  storageVersion?: string;
 }
 
 /** @returns why the size cannot be that of a snapshot */
@@ -48,12 +50,15 @@ export async function readSnapshotContent(read: ReadAt): Promise<SnapshotContent
   const compactions = meta.flatMap(({ key, value }) =>
     /CompactRev$/.test(key.toString()) ? [readRevision(value)] : [],
   );
+  const stored = meta.find(({ key }) => key.toString() === 'storageVersion')?.value.toString();
+  const [storageVersion] = /^\d{1,3}\.\d{1,3}/.exec(stored ?? '') ?? [];
   return {
     // A new cluster begins with revision 1, which has no key.
     revision: last === undefined ? 1 : readRevision(last),
     compacted: Math.max(0, ...compactions),
     members: members.flatMap(({ key, value }) => parseMember(key, value)),
     ...(isManaged && { limitsClients: true }),
+    ...(storageVersion && { storageVersion }),
   };
 }
 

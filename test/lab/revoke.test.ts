@@ -118,7 +118,7 @@ describe('a revoked client', () => {
   it('stays out of a restored cluster, also if a client has added an entry that no CRL can hold', async () => {
     const { etcdctl } = await etcdBinaries('3.5');
     const tls = ['--cacert=found/ca.pem', '--cert=found/laptop.pem', '--key=found/laptop-key.pem'];
-    const useKey = (verb: string, argument: string) =>
+    const accessKey = (verb: string, argument: string) =>
       lab.controller.exec(etcdctl, [
         `--endpoints=https://${lab.host(0).address}:2379`,
         ...tls,
@@ -126,8 +126,10 @@ describe('a revoked client', () => {
         'etcd-wizard/revoked',
         argument,
       ]);
-    const [entry] = JSON.parse((await useKey('get', '--print-value-only')).stdout);
-    expect((await useKey('put', JSON.stringify([{ ...entry, serial: '0000AB', at: entry.at * 1000 }]))).code).toBe(0);
+    const [entry] = JSON.parse((await accessKey('get', '--print-value-only')).stdout);
+    expect((await accessKey('put', JSON.stringify([{ ...entry, serial: '0000AB', at: entry.at * 1000 }]))).code).toBe(
+      0,
+    );
     await run('snapshot', 'save', 'homelab', '--to', 'saved');
     const [file = ''] = await readdir(join(lab.controller.home, 'saved'));
     await run('snapshot', 'restore', 'homelab', `saved/${file}`, '--over', 'homelab', '--yes');

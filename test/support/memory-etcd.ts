@@ -263,7 +263,7 @@ export class MemoryEtcd {
   }
 
   /** The database of a member, and its checksum. */
-  formatSnapshot(): Buffer {
+  formatSnapshot(storageVersion?: string): Buffer {
     const keys = [...this.keys.keys()].map((key, index) => ({ key: revision(2 + index), value: this.#formatKey(key) }));
     const members = this.members.map(({ id, name }) => ({
       key: id.toString(16),
@@ -273,7 +273,10 @@ export class MemoryEtcd {
       page(2, [bucket('key', 3), bucket('members', 4), bucket('meta', 5)]),
       page(3, [...keys, { key: revision(this.revision), value: '' }]),
       page(4, members),
-      page(5, [{ key: 'finishedCompactRev', value: revision(this.#compacted) }]),
+      page(5, [
+        { key: 'finishedCompactRev', value: revision(this.#compacted) },
+        ...(storageVersion ? [{ key: 'storageVersion', value: storageVersion }] : []),
+      ]),
     ];
     const database = Buffer.concat([...formatHeads(6), ...pages]);
     return Buffer.concat([database, createHash('sha256').update(database).digest()]);

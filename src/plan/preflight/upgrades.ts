@@ -42,11 +42,14 @@ export const checkUpgrades: Check = (cluster) => {
     .concat(storageVersion);
   // The leader raises the cluster's version only once it has heard that of every member (etcdserver, decideClusterVersion).
   const isUndone = allowed.undoesUpgrade === true && able.length < hosts.length;
+  // Members that could not start with a snapshot's data start together with a newer etcd, which is no rolling upgrade.
+  const isRestoring = allowed.newToken !== undefined && input.state.restore?.exchanges === true && !cluster.serves;
   const moving = hosts.flatMap((view): VersionChange[] => {
     const change = findVersionChange(view);
     // All releases of a minor version fit the data.
     const mayReturn = view.podVersion !== undefined || allowed.undoesUpgrade === true;
     if (!change || (mayReturn && getMinorVersion(change.from) === getMinorVersion(change.to))) return [];
+    if (isRestoring && compareVersions(change.to, change.from) > 0) return [];
     const problem = findUpgradeProblem(change.from, change.to, isUndone ? [change.to] : serving);
     const source = view.podVersion !== undefined ? 'image' : view.archive ? 'archive' : 'package';
     return [{ name: view.name, ...change, source, problem }];

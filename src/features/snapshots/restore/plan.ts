@@ -17,6 +17,7 @@ import type { Action, ActionKind } from '../../../plan/types.ts';
 import type { ClusterView, HostView } from '../../../plan/view.ts';
 import { getRestoredMark, getRestoreFolder } from '../../../runtimes/layout.ts';
 import { checkRevocations, type SnapshotRevocations } from './check-revocations.ts';
+import { checkStorageVersion } from './check-version.ts';
 
 /** Steps that leave a running member alone. Without etcd's tools nothing can be restored. */
 const BEFORE_STOP: readonly ActionKind[] = ['install-package', 'send-archive', 'switch-etcd', 'ensure-user'];
@@ -34,6 +35,8 @@ export interface RestoreInput {
   kubernetes: boolean;
   /** It brings users that limit clients. */
   limitsClients?: true;
+  /** Absent before etcd 3.6. */
+  storageVersion?: string;
   /** Absent if the user chose to skip them. */
   revocations?: SnapshotRevocations;
   /** The user named the cluster whose data are replaced. */
@@ -46,6 +49,7 @@ export interface RestoreInput {
 
 export const planRestore = (restore: RestoreInput): OperationPlan => ({
   check: (cluster) => [
+    checkStorageVersion(cluster, restore.storageVersion, restore.command),
     describe(cluster, restore),
     restore.revocations && checkRevocations(cluster, restore.revocations, restore.command),
   ],

@@ -88,6 +88,7 @@ export async function buildRequest(
     memberIds: found.members.map(({ id }) => id),
     checksum: found.checksum,
     revision: found.revision,
+    storageVersion: found.storageVersion,
     ...(at !== undefined && { at }),
     token: before?.token ?? `${profile.name}-${randomBytes(4).toString('hex')}`,
     begunAt: before?.begunAt ?? Date.now(),

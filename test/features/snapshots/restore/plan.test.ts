@@ -3,7 +3,17 @@ import { createRestore, type RestoreRequest } from '../../../../src/features/sna
 import { planCluster } from '../../../../src/plan/plan.ts';
 import type { Plan } from '../../../../src/plan/types.ts';
 import { getRestoredMark } from '../../../../src/runtimes/layout.ts';
-import { factsOf, filesOf, healthyWorld, newWorld, rootFile, stopsOf, type World } from '../../../plan/fixtures.ts';
+import {
+  carryOut,
+  factsOf,
+  filesOf,
+  healthyWorld,
+  newWorld,
+  rootFile,
+  stopsOf,
+  type World,
+} from '../../../plan/fixtures.ts';
+import { podWorld } from '../../../plan/worlds.ts';
 import { changed, planOperation, readPlan, stopAll } from '../../plans.ts';
 import { RESTORE } from './request.ts';
 
@@ -53,6 +63,17 @@ describe('a restore', () => {
     factsOf(world, 'pi1').files[mark] = rootFile(mark, `${RESTORE.token}\n`);
     expect(steps(plan(world))[0]).toBe('1 move-aside');
     expect(steps(plan(world), 'pi2')[0]).toBe('0 snapshot-restore');
+  });
+
+  it('continues with a newer etcd that a rolling upgrade could not reach in one step', () => {
+    const world = podWorld({ etcd: { version: '3.6.4', token: RESTORE.token } });
+    const first = planCluster(world.input);
+    carryOut(world, first, first.actions);
+    stopAll(world);
+    world.input.profile.etcd.version = '3.7.4';
+    expect(stopsOf(plan(world))).toContain('upgrade-step');
+    world.input.state.restore = { ...RESTORE, exchanges: true };
+    expect(stopsOf(plan(world, { storageVersion: '3.7' }))).toBe('');
   });
 
   it('only starts members that have the data of the snapshot already', () => {

@@ -1,0 +1,52 @@
+/** Checks that the members' etcd can open a snapshot. etcdutl restores a newer one without complaint. Pure. */
+
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { findNewestPatch } from '../../../etcd/release-table.ts';
+import { compareVersions } from '../../../etcd/versions.ts';
+import { type Findings, stop, warn } from '../../../plan/finding.ts';
+import type { ClusterView } from '../../../plan/view.ts';
+
+/** Earlier versions ignore the storage version, and leave it in the data. */
+const FIRST_TO_CHECK = '3.6';
+
+/**
+ * Covers hosts that already have the snapshot's data, too: 1.0.0 began such restores, which cannot finish.
+ * @param needed the snapshot's storage version @param command runs this restore again
+ */
+export function checkStorageVersion(cluster: ClusterView, needed: string | undefined, command: string): Findings {
+  if (needed === undefined || compareVersions(needed, FIRST_TO_CHECK) <= 0) return [];
+  const older = cluster.hosts.filter(({ version }) => version !== undefined && compareVersions(version, needed) < 0);
+  if (older.length === 0) return [];
+  const versions = unique(older.flatMap(({ version }) => version ?? []));
+  const what = t`The snapshot is from etcd ${needed}, but ${formatList(older)} would run etcd ${formatList(versions)}.`;
+  const remedy = [
+    ...listProfileChanges(cluster, findNewestPatch(needed) ?? `${needed}.0`),
+    t`Then restore again, which also installs that version:`,
+    command,
+  ];
+  if (versions.some((version) => compareVersions(version, FIRST_TO_CHECK) >= 0))
+    return stop('snapshot-too-new', older, {
+      what,
+      why: t`etcd refuses to start with data from a newer minor version.`,
+      remedy,
+    });
+  return warn('snapshot-blocks-upgrade', older, {
+    what,
+    why: t`This version can use the data, but a later upgrade to etcd ${FIRST_TO_CHECK} will fail.`,
+    remedy,
+  });
+}
+
+/** Unlike `upgrade`, this also works on empty hosts and during an unfinished restore. */
+function listProfileChanges({ hosts, input, profileArg }: ClusterView, version: string): string[] {
+  const edit = `etcd-wizard profile edit ${profileArg}`;
+  if (hosts.some(({ runtime }) => runtime.runsImage))
+    return [t`Set etcd.version (and etcd.image, if the profile has one) to ${version} or later.`, edit];
+  return [
+    ...(input.profile.etcd.program === undefined ? [] : [t`Remove etcd.program from the profile.`]),
+    t`In the profile, set etcd.install to archive and etcd.version to ${version}. If it lists etcd.archives, remove them or list that version’s archives:`,
+    edit,
+  ];
+}
