@@ -215,6 +215,8 @@ async function verify({ options, members, stamp }: Run, applied: Applied): Promi
   if (waiting && plan.actions.every(({ kind }) => ['request', 'adopt-ca', 'rotate-ca'].includes(kind)))
     return { outcome: 'waiting', waiting };
   if (!waiting) await options.operation.beforeVerification?.(options, plan);
+  // All its steps are done. If the verification fails, a replay repeats it without starting over.
+  if (!waiting && options.operation.beginsAnew) await endOperations(options);
   const [summary, changed] = await Promise.all([
     verifyRun(options, members, false, peerCredentials),
     readChangedHosts(options, members),
