@@ -103,3 +103,7 @@ export function compareMemberList<Listed extends ListedMember, Expected extends 
     surplus: list.filter((each) => !found.includes(each)),
   };
 }
+
+/** The members with the peer URLs that the cluster has for them. */
+export const withListedPeerUrls = (members: readonly Member[], list: readonly ListedMember[] = []): Member[] =>
+  members.map((member) => ({ ...member, peerUrl: findListed(list, member)?.peerUrls[0] ?? member.peerUrl }));

@@ -175,6 +175,17 @@ export function findUpgradeProblem(
   return undefined;
 }
 
+/**
+ * A cluster runs at the minor version of its oldest member, or at that of its storage during a downgrade. etcd refuses to join a newer one.
+ * @param members their versions; undefined where unknown
+ */
+export function canJoin(version: string, members: readonly (string | undefined)[], storageVersion?: string): boolean {
+  const isNewer = (other?: string) =>
+    other !== undefined && compareVersions(getMinorVersion(other), getMinorVersion(version)) > 0;
+  if (storageVersion !== undefined && !isNewer(storageVersion)) return true;
+  return members.length === 0 || !members.every(isNewer);
+}
+
 /** `etcdctl downgrade` prepares the data of a running cluster for the minor version before (downgrade_3_6.md). */
 export const canDowngrade = (version: string): boolean => compareVersions(version, '3.6.0') >= 0;
 

@@ -32,6 +32,15 @@ export function dialFrom(transport: Transport, url: string, timeoutMs = TIMEOUTS
   };
 }
 
+/** The same where there is no other way to the member, so it also has to work if sshd forbids forwarding. */
+export function dialOnHost(transport: Transport, url: string, timeoutMs = TIMEOUTS.connect): Dial {
+  return async () => {
+    const { dialFromHost } = await import('../hosts/pipe.ts');
+    const { host, port } = parseAddress(url);
+    return dialFromHost(transport, host, port, timeoutMs);
+  };
+}
+
 interface Route {
   client: EndpointClient;
   readMetrics(): Promise<string>;

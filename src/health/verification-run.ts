@@ -21,6 +21,8 @@ export interface VerificationOptions extends ClusterTarget {
   readOnly: boolean;
   /** Further members that are down: another one left the cluster without them. */
   skipped?: readonly string[] | undefined;
+  /** An address change is unfinished, so the cluster may list other peer URLs. */
+  isMidMove?: boolean;
   emit: Emit;
   signal: AbortSignal;
 }

@@ -9,12 +9,12 @@ import type { EtcdUsers } from '../etcd/users.ts';
 import type { Dial, Timeouts } from '../etcd-client/connect.ts';
 import { EndpointError, ignoreEndpointError } from '../etcd-client/failure.ts';
 import { readUsers } from '../etcd-client/users.ts';
-import type { Transport } from '../hosts/transport.ts';
+import { DialError, type Transport } from '../hosts/transport.ts';
 import type { TlsCredentials } from '../pki/types.ts';
 import type { Emit } from '../plan/events.ts';
 import type { ObservedCluster } from '../plan/input.ts';
 import { evaluateHealth } from './evaluate.ts';
-import { dialFrom, Link } from './link.ts';
+import { dialFrom, dialOnHost, Link } from './link.ts';
 import type { ClusterHealth, MemberHealth, Sample } from './types.ts';
 
 export interface ClusterTarget {
@@ -38,6 +38,9 @@ export interface ClusterTarget {
 /** One link a member, in the members' order. The caller closes them. */
 export function createLinks(target: ClusterTarget): Link[] {
   const { members, credentials, transports, dialers, timeouts, plain, fromHosts } = target;
+  const dial = fromHosts ? dialOnHost : dialFrom;
+  // Without its host's connection, a loopback URL would lead to this computer.
+  const unconnected: Dial | undefined = fromHosts ? () => Promise.reject(new DialError('closed', 'SSH')) : undefined;
   return members.map(({ name, clientUrl }) => {
     const transport = transports?.get(name);
     return new Link({ name, url: clientUrl }, credentials, {
@@ -45,8 +48,8 @@ export function createLinks(target: ClusterTarget): Link[] {
       plain,
       checksWrites: target.checksWrites,
       [fromHosts ? 'dial' : 'fallback']: transport
-        ? dialFrom(transport, clientUrl, timeouts?.connect)
-        : dialers?.get(name),
+        ? dial(transport, clientUrl, timeouts?.connect)
+        : (dialers?.get(name) ?? unconnected),
     });
   });
 }
@@ -180,8 +183,7 @@ export async function waitForQuorum(
           reported.set(host, reason);
         }
         const now = performance.now();
-        for (const { name, sample } of health.members)
-          if (sample.failure !== 'timeout' && sample.failure !== 'unreachable') lastSeen.set(name, now);
+        for (const { name, sample } of health.members) if (!isHostAbsent(sample, target)) lastSeen.set(name, now);
         const isGone = health.members.some(({ name }) => now - (lastSeen.get(name) ?? began) > ABSENT_MS);
         if (isGone || now - began > timeoutMs)
           throw new WizardError(
@@ -201,6 +203,12 @@ export async function waitForQuorum(
       throw new WizardError('interrupted', t`Interrupted while waiting for quorum.`, { cause: thrown });
     throw thrown;
   }
+}
+
+/** A member that is dialed only from its own host cannot be seen again once that SSH connection is lost. */
+function isHostAbsent({ failure, failedAt }: Sample, { fromHosts }: ClusterTarget): boolean {
+  if (fromHosts && failedAt === 'tcp') return failure !== 'refused';
+  return failure === 'timeout' || failure === 'unreachable';
 }
 
 /** Why each member is not ready yet; empty if all are. Pure. */

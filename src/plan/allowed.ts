@@ -10,8 +10,12 @@ export interface Allowed {
   joining?: string;
   /** Members that are down, and are left as they are. */
   off?: readonly string[];
+  /** Members that have not finished joining or leaving. The cluster may list them, and they are left as they are. */
+  outsiders?: readonly string[];
   /** Peer URLs change in the cluster, too: from http to https, or to those of the profile. */
   peerUrls?: 'https' | 'profile';
+  /** An address change is unfinished. Members keep the URLs that the cluster lists, and only a joining host is set up. */
+  isMidMove?: true;
   /** All members get new data, which this token identifies. */
   newToken?: string;
   /** Users that limit clients come with that data, and the profile may have no such limits. */

@@ -3,6 +3,7 @@
 import type { FileFact } from '../base/facts.ts';
 import { formatCount } from '../base/format.ts';
 import { t } from '../base/language.ts';
+import { unique } from '../base/unique.ts';
 import { countDaysLeft, isRenewalDue } from '../pki/expiry.ts';
 import type { CertificateInfo, LeafSpec } from '../pki/types.ts';
 import { hasOwnAuthority } from '../profile/authority.ts';
@@ -11,6 +12,7 @@ import { listEffectiveNames } from './allowed-names.ts';
 import type { RequestRecord } from './controller-state.ts';
 import type { PlanInput } from './input.ts';
 import { chainsTo, findLeafProblems, findNearestCa, listLeafSpecs } from './leaves.ts';
+import { listKeptAddresses } from './moves.ts';
 import { findNewerRequest, findOpenRequest, getPendingKeyPath, isAcceptedImport } from './requests.ts';
 import { isRevoked } from './revocation.ts';
 import { canSign } from './rotation.ts';
@@ -38,20 +40,26 @@ function listLeaves(cluster: ClusterView): LeafSpec[] {
   });
 }
 
-export const checkHostCertificates = (cluster: ClusterView, { name, layout, facts }: HostView): DueLeaf[] =>
-  listLeaves(cluster)
-    .filter(({ host }) => host === name)
-    .map((leaf) => {
-      const { cert, key } = getPairPaths(layout, leaf);
-      const file = facts.files[cert];
-      const checked = checkLeaf(cluster, leaf, file && (file.content ?? ''), (found) =>
-        findKeyReasons(cluster.input, leaf, found, facts.files[key]),
-      );
-      return {
-        ...checked,
-        request: findOpenRequest(cluster.input, leaf, facts.files[getPendingKeyPath(layout, leaf)]),
-      };
-    });
+function listHostLeaves(cluster: ClusterView, view: HostView): LeafSpec[] {
+  const kept = listKeptAddresses(cluster, view);
+  return listLeaves(cluster)
+    .filter(({ host }) => host === view.name)
+    .map((leaf) => (leaf.role === 'client' ? leaf : { ...leaf, ipAddresses: unique([...leaf.ipAddresses, ...kept]) }));
+}
+
+export const checkHostCertificates = (cluster: ClusterView, view: HostView): DueLeaf[] =>
+  listHostLeaves(cluster, view).map((leaf) => {
+    const { layout, facts } = view;
+    const { cert, key } = getPairPaths(layout, leaf);
+    const file = facts.files[cert];
+    const checked = checkLeaf(cluster, leaf, file && (file.content ?? ''), (found) =>
+      findKeyReasons(cluster.input, leaf, found, facts.files[key]),
+    );
+    return {
+      ...checked,
+      request: findOpenRequest(cluster.input, leaf, facts.files[getPendingKeyPath(layout, leaf)]),
+    };
+  });
 
 /** Checks the client certificates that stay on this machine. */
 export const checkClientCertificates = (cluster: ClusterView): DueLeaf[] =>

@@ -1,4 +1,5 @@
 /** Renders a host's text files: the member's configuration and the files of its service manager. */
+import { listMembers, withListedPeerUrls } from '../etcd/members.ts';
 import { buildEnvironment, buildMemberSettings } from '../runtimes/settings.ts';
 import type { RenderedFile } from '../runtimes/types.ts';
 import { getAllowedNames } from './allowed-names.ts';
@@ -15,7 +16,7 @@ export interface MemberFiles {
 
 export function renderMemberFiles(cluster: ClusterView, view: HostView): MemberFiles {
   const { host, layout, runtime, goArch, version = '0.0.0' } = view;
-  const { profile } = cluster.input;
+  const { profile, allowed, observed } = cluster.input;
   const allowedNames = getAllowedNames(cluster, view);
   const { ports: revocations } = getRevocations(cluster);
   const built = buildMemberSettings(profile, host, {
@@ -26,6 +27,7 @@ export function renderMemberFiles(cluster: ClusterView, view: HostView): MemberF
     joins: hasJoined(cluster, view),
     revocations,
     peerScheme: view.peerScheme,
+    peers: allowed.isMidMove && withListedPeerUrls(listMembers(profile), observed?.members),
   });
   const settings = built.filter((setting) => !isCompactionLeftOut(cluster, view, setting));
   const environment = buildEnvironment(goArch, version);

@@ -2,6 +2,8 @@
 
 import { formatCount, formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
+import { uniqueBy } from '../base/unique.ts';
+import { findListed, listMembers } from '../etcd/members.ts';
 import { countDaysLeft, isRenewalDue } from '../pki/expiry.ts';
 import type { LeafSpec } from '../pki/types.ts';
 import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
@@ -23,6 +25,7 @@ import { listUnwritable } from './preflight/machine.ts';
 import { canNeedRequests } from './requests.ts';
 import { listRevoked, noteRevocation } from './revocation.ts';
 import { planPhase } from './rotation-phases.ts';
+import { refuseIfUnsafe } from './safety/refuse.ts';
 import type { Action, Plan } from './types.ts';
 import { planUsers } from './users.ts';
 import { buildClusterView, type ClusterView, type HostView, isRunning } from './view.ts';
@@ -33,6 +36,10 @@ import { buildClusterView, type ClusterView, type HostView, isRunning } from './
  */
 export function planCluster(input: PlanInput, operation: OperationPlan = {}): Plan {
   const cluster = buildClusterView(input);
+  return refuseIfUnsafe(cluster, buildPlan(input, cluster, operation));
+}
+
+function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationPlan): Plan {
   const { state, token, hosts } = cluster;
   const versions = {
     ...input.state.resolved?.versions,
@@ -48,7 +55,9 @@ export function planCluster(input: PlanInput, operation: OperationPlan = {}): Pl
     ...(Object.keys(archives).length > 0 && { archives }),
     ...(revoked.length > 0 && { revoked }),
   };
-  const base = { cluster: input.profile.name, state, resolved };
+  const down = hosts.map(({ name }) => name).filter((name) => !input.observed?.serving.includes(name));
+  const isDegraded = state === 'running' && down.length > 0;
+  const base = { cluster: input.profile.name, state, resolved, ...(isDegraded && { down }) };
   if (operation.replace) return { ...base, ...operation.replace(cluster) };
   const findings = preflight(cluster, operation.check);
   if (findings.some(({ severity }) => severity === 'stop'))
@@ -133,14 +142,14 @@ function requestsComeFirst(cluster: ClusterView, requests: RequestPlan | undefin
 }
 
 /** Certificates that the plan needs signed, in its order. */
-export const listLeavesToSign = ({ actions }: Plan): LeafSpec[] =>
-  actions.flatMap((action) =>
-    action.kind === 'issue-client'
-      ? [action.leaf]
-      : action.kind === 'files' || action.kind === 'request'
-        ? action.leaves
-        : [],
-  );
+export function listLeavesToSign({ actions }: Plan): LeafSpec[] {
+  const leaves = actions.flatMap((action) => {
+    if (action.kind === 'issue-client') return [action.leaf];
+    return action.kind === 'files' || action.kind === 'request' ? action.leaves : [];
+  });
+  // A move issues certificates twice, first with more addresses.
+  return uniqueBy(leaves, ({ id }) => id);
+}
 
 /**
  * An external CA is examined, which may need a login to Vault, only if something has to be signed, or if the profile names another place
@@ -207,10 +216,10 @@ const planClients = (cluster: ClusterView): Action[] =>
         }),
   );
 
-/** While adopted members still run as they were built, a change of members leaves all others as they are. */
+/** While adopted members still run as they were built, or a move is unfinished, a change of members leaves all others as they are. */
 const isParticipant = ({ input: { allowed }, hosts }: ClusterView) => {
   const isMixed = allowed.postpones && hosts.some(({ former }) => former !== undefined);
-  return ({ name }: HostView): boolean => !isMixed || name === allowed.joining;
+  return ({ name }: HostView): boolean => !(isMixed || allowed.isMidMove) || name === allowed.joining;
 };
 
 /** Members that are down come first, the leader last: each change of leader costs an election. */
@@ -229,15 +238,18 @@ function notePackageLists(views: readonly HostView[]): PreflightFinding {
 }
 
 /** With one or two members a restart interrupts the quorum. */
-export function warnOfOutage({ input: { profile } }: ClusterView, actions: readonly Action[]): Findings {
+export function warnOfOutage({ input: { profile, observed } }: ClusterView, actions: readonly Action[]): Findings {
   const restarts = actions.filter((action) => action.kind === 'restart' && action.wasRunning);
   const restarted = [...new Set(restarts.map(({ host }) => host))];
   // Counts the profile's hosts, since unreachable ones have a member, too.
-  if (profile.hosts.length > 2 || restarted.length === 0) return [];
+  const learners = observed?.members.filter(({ isLearner }) => isLearner) ?? [];
+  const isPromoted = (name: string) => actions.some(({ kind, host }) => kind === 'member-promote' && host === name);
+  const voters = listMembers(profile).filter((member) => !findListed(learners, member) || isPromoted(member.name));
+  if (voters.length > 2 || restarted.length === 0) return [];
   return warn('restart-outage', restarted, {
     what: t`The cluster will be unavailable for a few seconds while ${formatList(restarted, t`restarts`, t`restart`)}.`,
     why:
-      profile.hosts.length === 1
+      voters.length === 1
         ? t`Its only member is restarted.`
         : t`With two members, quorum needs both; with three, one could restart without downtime.`,
   });

@@ -25,6 +25,8 @@ export interface Plan {
   removal?: true;
   /** Members' addresses are changing, so each member is reached on the loopback address of its host. */
   scattered?: true;
+  /** Members of a running cluster that do not serve. No step waits for them before their own start. */
+  down?: string[];
   /** Set while signed certificates are missing. Steps that need them are planned when they are there. */
   waiting?: Waiting;
 }

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { getUnsupportedArch } from '../etcd/arch.ts';
 import { buildKubeadmSettings } from '../etcd/kubeadm-settings.ts';
-import { formatUrlHost, listMembers } from '../etcd/members.ts';
+import { formatUrlHost, listMembers, type Member } from '../etcd/members.ts';
 import type { EnvironmentVariable, Setting } from '../etcd/setting.ts';
 import { ALLOWED_NAME_FLAGS } from '../etcd/setting.ts';
 import { compareVersions } from '../etcd/versions.ts';
@@ -37,6 +37,7 @@ export function buildMemberSettings(
     peerScheme = 'https',
     joins = false,
     revocations = [],
+    peers,
   }: {
     version: string;
     token: string;
@@ -48,6 +49,8 @@ export function buildMemberSettings(
     revocations?: readonly Anchor[];
     /** It was added to a running cluster and gets the membership from the other members. */
     joins?: boolean;
+    /** The initial cluster, if members are not at the profile's URLs. */
+    peers?: readonly Pick<Member, 'name' | 'peerUrl'>[];
   },
 ): Setting[] {
   const members = listMembers(profile);
@@ -75,7 +78,7 @@ export function buildMemberSettings(
     ['listen-peer-urls', `${peerScheme}://${address}:${member.peerPort}`],
     ['initial-advertise-peer-urls', member.peerUrl.replace(/^https/, peerScheme)],
     ['listen-metrics-urls', getMetricsUrl(profile, host, followsKubeadm)],
-    ['initial-cluster', members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')],
+    ['initial-cluster', (peers ?? members).map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')],
     ['initial-cluster-state', joins ? 'existing' : 'new'],
     ['initial-cluster-token', token],
     ['cert-file', layout.certificates.server.cert],

@@ -127,7 +127,7 @@ describe('replay of a running cluster', () => {
     expect(quorum, quorum.stdout).toMatchObject({ code: 1 });
     expect(quorum.stderr).toContain('pi1 cannot be restarted now: the cluster would lose quorum.');
     expect(quorum.stderr).toContain(
-      '2 of 3 up, no fault tolerance. Without pi1, 1 of 3 would remain; quorum needs 2. This run did not change any hosts.',
+      'Not serving requests: pi2. Without pi1, 1 of 3 would remain; quorum needs 2.',
     );
     expect(await readFileTrees()).toEqual(before);
     expect((await pids()).slice(1)).toEqual(running.slice(1));

@@ -4,6 +4,7 @@ import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { forEachHost } from '../../base/parallel.ts';
 import { getQuorum } from '../../etcd/members.ts';
+import { getRound, isStart, listRounds, listTurns, type Turn } from '../../plan/rounds.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ApplyContext, Preparation, Steps } from '../options.ts';
 import { sendArchive, switchPrograms } from './archive.ts';
@@ -27,13 +28,11 @@ import { setUsers } from './users.ts';
 
 const SENDS_AT_ONCE = 6;
 
-const isPreparation = (action: Action): action is Preparation => action.kind !== 'start' && action.kind !== 'restart';
-
 /** @throws WizardError of the failed action; completed actions stay, and the next run continues from there */
 export async function applyPlan(context: ApplyContext): Promise<void> {
   const { actions } = context.plan;
   for (const action of actions.filter(({ host }) => host === 'controller'))
-    if (isPreparation(action)) await prepare(context, action);
+    if (!isStart(action)) await prepare(context, action);
 
   // Asks for a passphrase and detects an unusable key before any host is changed.
   if (actions.some((action) => action.kind === 'files' && needsCa(action))) await context.authority();
@@ -42,28 +41,20 @@ export async function applyPlan(context: ApplyContext): Promise<void> {
   const sending = actions.filter((action) => action.kind === 'send-archive');
   await forEachHost(sending, (action) => prepare(context, action), SENDS_AT_ONCE);
 
-  const rounds = [...new Set(actions.map(getRound))].sort((a, b) => a - b);
-  for (const round of rounds) {
+  for (const [round, ofRound] of listRounds(actions)) {
     await context.operation.beforeRound?.(context, round);
-    await applyRound(
-      context,
-      actions.filter((action) => getRound(action) === round),
-    );
+    await applyRound(context, ofRound);
   }
 }
-
-const getRound = ({ round = 1 }: Action): number => round;
 
 /** Applies the actions of one round on the hosts. Archives are there already. */
 async function applyRound(context: ApplyContext, all: readonly Action[]): Promise<void> {
   const takeOvers = all.filter(isTakeOver(context));
   await takeOverHosts(context, takeOvers, (action) => prepare(context, action));
   const actions = all.filter((action) => !takeOvers.some(({ id }) => id === action.id));
-  const hosts = [...new Set(actions.map(({ host }) => host))].filter((host) => host !== 'controller');
-  const of = (host: string) => actions.filter((action) => action.host === host);
-  const starts = (host: string) => of(host).find((action) => action.kind === 'start' || action.kind === 'restart');
-  const prepareHost = async (host: string) => {
-    const steps = of(host).filter((action) => isPreparation(action) && action.kind !== 'send-archive') as Preparation[];
+  const turns = listTurns(actions);
+  const prepareHost = async (turn: Turn) => {
+    const steps = turn.steps.filter(({ kind }) => kind !== 'send-archive');
     // Writing a few small files does not disturb the measurement, unlike an installation.
     const isLast = ({ kind }: Action) => kind === 'files' || kind === 'measure-disk';
     for (const action of steps) if (!isLast(action)) await prepare(context, action);
@@ -75,12 +66,12 @@ async function applyRound(context: ApplyContext, all: readonly Action[]): Promis
     context.plan.state === 'running' ||
     (actions.some((action) => action.kind === 'restart' && action.wasRunning) && (await hasQuorum(context)));
   if (!serves && actions.every((action) => getRound(action) === 1)) {
-    const prepared: string[] = [];
-    const listStarts = (names: readonly string[]) => names.map(starts).filter((action) => action !== undefined);
+    const prepared: Turn[] = [];
+    const listStarts = (some: readonly Turn[]) => some.flatMap(({ start }) => start ?? []);
     try {
-      await forEachHost(hosts, async (host) => {
-        await prepareHost(host);
-        prepared.push(host);
+      await forEachHost(turns, async (turn) => {
+        await prepareHost(turn);
+        prepared.push(turn);
       });
     } catch (thrown) {
       const isAtOnce = (await context.state.read()).rotation?.atOnce === true;
@@ -88,25 +79,27 @@ async function applyRound(context: ApplyContext, all: readonly Action[]): Promis
         await startPrepared(context, listStarts(prepared), perform);
       throw thrown;
     }
-    const together = listStarts(hosts);
+    const together = listStarts(turns);
     if (together.length > 0) await startTogether(context, together, perform);
     return;
   }
   // To keep the quorum, hosts with a restart follow one by one with health checks between; the others run at once.
-  const quiet = hosts.filter((host) => starts(host) === undefined);
+  const quiet = turns.filter(({ start }) => start === undefined);
   if (context.operation.isGradual) {
     const served = await listServingMembers(context);
-    for (const host of quiet) {
-      await prepareHost(host);
-      if (served.includes(host)) await assertMemberServes(context, host);
+    for (const turn of quiet) {
+      await prepareHost(turn);
+      if (served.includes(turn.host)) await assertMemberServes(context, turn.host);
     }
   } else await forEachHost(quiet, prepareHost);
-  for (const host of hosts) {
-    const start = starts(host);
+  for (const [index, turn] of turns.entries()) {
+    const { host, start } = turn;
     if (start === undefined) continue;
     if (start.kind === 'restart' && start.wasRunning) await assertQuorumWithout(context, host);
-    await prepareHost(host);
-    await perform(context, start, () => startMember(context, start));
+    await prepareHost(turn);
+    const later = turns.slice(index + 1).map((each) => each.host);
+    const excused = later.filter((name) => context.plan.down?.includes(name));
+    await perform(context, start, () => startMember(context, start, excused));
   }
 }
 

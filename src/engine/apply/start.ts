@@ -7,11 +7,11 @@ import { getQuorum, listLoopbackMembers, listMembers } from '../../etcd/members.
 import { compareVersions } from '../../etcd/versions.ts';
 import type { ClusterHealth } from '../../health/types.ts';
 import { sampleCluster, waitForQuorum } from '../../health/wait.ts';
-import type { Action, ActionOf } from '../../plan/types.ts';
+import type { StartAction } from '../../plan/rounds.ts';
+import type { Action } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
 
-type StartAction = ActionOf<'start' | 'restart'>;
 type Perform = (context: ApplyContext, action: Action, work: () => Promise<void>) => Promise<void>;
 
 /** Lines of every start and of level info, which would hide the cause. */
@@ -66,11 +66,18 @@ export async function startPrepared(
   );
 }
 
-/** Starts or restarts one member and waits until the whole cluster is healthy. */
-export async function startMember(context: ApplyContext, action: StartAction): Promise<void> {
+/**
+ * Starts or restarts one member and waits until the whole cluster is healthy.
+ * @param excused members that are down until a later step
+ */
+export async function startMember(
+  context: ApplyContext,
+  action: StartAction,
+  excused: readonly string[] = [],
+): Promise<void> {
   const health = await explainFailure(context, async () => {
     await startService(context, action, context.signal);
-    return await waitForHealth(context);
+    return await waitForHealth(context, excused);
   });
   assertVersions(context, [action], health);
 }
@@ -168,9 +175,11 @@ export async function assertMemberServes(context: ApplyContext, host: string): P
 export const waitForMembers = (context: ApplyContext): Promise<ClusterHealth> =>
   explainFailure(context, () => waitForHealth(context));
 
-async function waitForHealth(context: ApplyContext): Promise<ClusterHealth> {
+async function waitForHealth(context: ApplyContext, excused: readonly string[] = []): Promise<ClusterHealth> {
   const { signal, emit } = context;
-  return await waitForQuorum(await getHealthTarget(context), { signal, timeoutMs: START_MS, emit });
+  const target = await getHealthTarget(context);
+  const members = target.members.filter(({ name }) => !excused.includes(name));
+  return await waitForQuorum({ ...target, members }, { signal, timeoutMs: START_MS, emit });
 }
 
 export const getHealthTarget = async ({ profile, transports, credentials, plain, plan }: ApplyContext) => ({

@@ -27,7 +27,7 @@ export async function verifyRun(
   peers?: ReadonlyMap<string, TlsCredentials>,
 ): Promise<string[]> {
   const { profile, state, emit, signal } = options;
-  const { renews, off = [] } = options.operation.allowed;
+  const { renews, isMidMove, off = [], outsiders = [] } = options.operation.allowed;
   const { verifyCluster } = await import('../../health/verify-cluster.ts');
   const access = await requireMemberAccess(profile, state);
   const { credentials } = access;
@@ -45,7 +45,8 @@ export async function verifyRun(
       peerCredentials: (host) => peers?.get(host),
       transports,
       readOnly,
-      skipped: off,
+      isMidMove,
+      skipped: [...off, ...outsiders],
       emit,
       signal,
     });

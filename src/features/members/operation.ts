@@ -8,13 +8,13 @@ import { adviseLogins } from '../../runner/advise-logins.ts';
 import { dropConsents } from '../../state/rebuild-command.ts';
 import type { MemberChange } from './plan.ts';
 import { planMemberChange } from './plan.ts';
-import { settleMembers } from './settle.ts';
+import { listOutsiders, settleMembers } from './settle.ts';
 import { MEMBER_STEPS, setOldAddress } from './steps.ts';
 import { MEMBER_UPDATE } from './update.ts';
 
 /** One member leaves, joins, or is replaced. */
 export function createMemberChange(request: MemberChange): Operation {
-  const { command, leaves, joins, leavingId, retires, formerUrls, skipped } = request;
+  const { command, leaves, joins, leavingId, retires, formerUrls, skipped, isMidMove } = request;
   return {
     command,
     allowed: {
@@ -23,6 +23,7 @@ export function createMemberChange(request: MemberChange): Operation {
       leaving: leavingId,
       joining: joins,
       off: skipped,
+      isMidMove,
       takeOverCommand: command,
     },
     plan: planMemberChange(request),
@@ -33,10 +34,20 @@ export function createMemberChange(request: MemberChange): Operation {
       members: unique([leaves?.name, joins].filter((name) => name !== undefined)),
       decided: { formerUrls, ...(leavingId !== undefined && { leavingId }), ...(retires && { retires }) },
     },
-    open: async (state) => createMemberChange(continueChange(request, await state.operations.read())),
+    async open(state) {
+      const operations = await state.operations.read();
+      const isMoving = operations.some(({ kind }) => kind === 'addresses');
+      return createMemberChange({ ...continueChange(request, operations), ...(isMoving && { isMidMove: true }) });
+    },
     async settle(run, transports) {
       const { hosts, ...decided } = await settleMembers(run, request, transports);
-      return { ...run, profile: { ...run.profile, hosts }, operation: createMemberChange({ ...request, ...decided }) };
+      // Members that have not moved yet may lack the profile's names in their certificates.
+      const addressing = isMidMove ? 'ip' : run.profile.addressing;
+      return {
+        ...run,
+        profile: { ...run.profile, hosts, addressing },
+        operation: createMemberChange({ ...request, ...decided }),
+      };
     },
     steps: MEMBER_STEPS,
     headline: ({ cluster }) => describeChange(cluster, leaves?.name, joins),
@@ -53,13 +64,27 @@ function describeChange(cluster: string, left: string | undefined, joined: strin
 }
 
 /** Members keep their data and get the peer URLs of the profile. */
-export const createMemberUpdate = (request: Pick<MemberChange, 'command' | 'formerUrls'>): Operation => ({
+export const createMemberUpdate = (request: Pick<MemberChange, 'command' | 'formerUrls' | 'skipped'>): Operation => ({
   command: request.command,
-  allowed: { postpones: true, interrupts: true, peerUrls: 'profile', takeOverCommand: request.command },
+  allowed: {
+    postpones: true,
+    interrupts: true,
+    peerUrls: 'profile',
+    outsiders: request.skipped,
+    takeOverCommand: request.command,
+  },
   plan: MEMBER_UPDATE,
   formerUrls: request.formerUrls,
   journal: { kind: 'addresses', members: [], decided: { formerUrls: request.formerUrls } },
   open: async (state) => createMemberUpdate(continueChange(request, await state.operations.read())),
+  async settle(run, transports) {
+    const outsiders = await listOutsiders(run, transports);
+    if (outsiders.length === 0) return run;
+    const hosts = run.profile.hosts.filter(({ name }) => !outsiders.includes(name));
+    // The cluster lists a member without a name until its first start.
+    const operation = createMemberUpdate({ ...request, skipped: [...outsiders, ''] });
+    return { ...run, profile: { ...run.profile, hosts }, operation };
+  },
   steps: { 'old-address': setOldAddress },
   headline: ({ cluster }) => t`The member addresses of ${cluster} were updated.`,
 });

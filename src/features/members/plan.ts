@@ -14,9 +14,10 @@ import { readClusterName } from '../../etcd/render.ts';
 import { planAction } from '../../plan/action.ts';
 import { getPresentVersion } from '../../plan/archive-actions.ts';
 import { type Findings, flattenFindings, note, stop, warn } from '../../plan/finding.ts';
-import { planJobRemovals } from '../../plan/host-jobs.ts';
+import { LAST_ROUND, planJobRemovals } from '../../plan/host-jobs.ts';
 import type { OperationPlan } from '../../plan/operation.ts';
 import { listAdopted, noteKept, stopForAdopted } from '../../plan/preflight/adopted.ts';
+import { getRound, isStart, toRound } from '../../plan/rounds.ts';
 import { planMemberStop, planMoveAside } from '../../plan/stop-member.ts';
 import type { Action } from '../../plan/types.ts';
 import { formatUpgradeCommand } from '../../plan/upgrade-command.ts';
@@ -24,6 +25,7 @@ import type { ClusterView } from '../../plan/view.ts';
 import type { ProfileHost } from '../../profile/schema.ts';
 import { getLayout, getRuntime } from '../../runtimes/index.ts';
 import { listDataFolders } from '../../runtimes/layout.ts';
+import { checkJoiningVersion } from './joining-version.ts';
 
 /** As asked for by `member`; the profile has been changed accordingly. */
 export interface MemberChange {
@@ -46,6 +48,8 @@ export interface MemberChange {
   leavingServes?: boolean;
   /** Members that are off and have nothing to do with the change. */
   skipped?: string[];
+  /** An address change is unfinished. */
+  isMidMove?: true;
 }
 
 export const planMemberChange = (change: MemberChange): OperationPlan => ({
@@ -53,6 +57,7 @@ export const planMemberChange = (change: MemberChange): OperationPlan => ({
     checkAdopted(cluster, change),
     change.joins !== undefined && checkControlPlane(cluster),
     checkRelease(cluster, change),
+    checkJoiningVersion(cluster, change.command),
   ],
   arrange: (cluster, actions) => ({
     actions: arrange(cluster, change, actions),
@@ -60,7 +65,7 @@ export const planMemberChange = (change: MemberChange): OperationPlan => ({
   }),
 });
 
-/** Puts the removal before all other steps, and the start of a newcomer between its announcement and its promotion. */
+/** The removal comes first. A newcomer starts between its announcement and its promotion; other members restart after that. */
 function arrange(cluster: ClusterView, change: MemberChange, actions: Action[]): Action[] {
   const { observed } = cluster.input;
   const removal = planRemoval(cluster);
@@ -70,7 +75,12 @@ function arrange(cluster: ClusterView, change: MemberChange, actions: Action[]):
     return [...removal, ...(change.skipped ? [] : actions), ...planRetirement(cluster)];
   const { name, member } = joining;
   const listed = findListed(observed?.members ?? [], member);
-  const starts = ({ host, kind }: Action) => host === name && (kind === 'start' || kind === 'restart');
+  const starts = actions.filter((action) => action.host === name && isStart(action));
+  // Until the promotion, the cluster may have no member to spare.
+  const restarted = actions.filter((action) => action.host !== name && isStart(action)).map(({ host }) => host);
+  const postponed = actions.filter((action) => restarted.includes(action.host) && getRound(action) === 1);
+  // Users are set up once all members run their final version.
+  const last = actions.filter((action) => postponed.length > 0 && getRound(action) === 3);
   const announcement = planAction('member-add', name, {
     title: t`add it to the cluster as a learner at ${member.peerUrl}`,
     why: t`A learner receives all data but cannot vote yet.`,
@@ -88,10 +98,12 @@ function arrange(cluster: ClusterView, change: MemberChange, actions: Action[]):
   return [
     ...removal,
     ...planRetirement(cluster),
-    ...actions.filter((action) => !starts(action)),
+    ...toRound(LAST_ROUND, last),
+    ...actions.filter((action) => ![...starts, ...postponed, ...last].includes(action)),
     ...(listed ? [] : announcement),
-    ...actions.filter(starts).map((action) => ({ ...action, round: 2 })),
+    ...toRound(2, starts),
     ...(listed && !listed.isLearner && listed.name !== '' ? [] : promotion),
+    ...toRound(3, postponed),
   ];
 }
 

@@ -1,5 +1,6 @@
 /** Prepares a change of the cluster's members: who leaves, whether the quorum allows it, and which hosts take part. */
 
+import { isIP } from 'node:net';
 import { WizardError } from '../../base/errors.ts';
 import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -10,6 +11,7 @@ import { requireMemberAccess } from '../../engine/verify/run.ts';
 import { type EtcdMember, findListed, formatMemberId, getQuorum, listMembers } from '../../etcd/members.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { ObservedCluster } from '../../plan/input.ts';
+import { listUrlHosts } from '../../plan/moves.ts';
 import type { Profile, ProfileHost } from '../../profile/schema.ts';
 import type { MemberChange } from './plan.ts';
 import { describeQuorum } from './plan.ts';
@@ -23,12 +25,8 @@ export async function settleMembers(
   request: MemberChange,
   transports: ReadonlyMap<string, Transport>,
 ): Promise<{ hosts: ProfileHost[] } & Pick<MemberChange, 'leavingId' | 'leavingServes' | 'skipped'>> {
-  const { profile, state, signal } = options;
-  const observed = await observeMembers(profile, {
-    ...(await requireMemberAccess(profile, state)),
-    transports,
-    signal,
-  });
+  const { profile } = options;
+  const observed = await observe(options, transports, request.isMidMove === true);
   if (observed === undefined || observed.serving.length === 0) throw createQuorumError(options, observed);
   const leaving = request.continues
     ? observed.members.find(({ id }) => id === request.leavingId)
@@ -46,10 +44,40 @@ export async function settleMembers(
     ({ name }) => taking.some((member) => member.name === name) && !skipped.includes(name),
   );
   return {
-    hosts,
+    hosts: request.isMidMove ? hosts.map((host) => toPresentAddress(host, members)) : hosts,
     ...(skipped.length > 0 && { skipped }),
     ...(leaving && { leavingId: leaving.id, leavingServes: observed.serving.includes(leaving.name) }),
   };
+}
+
+async function observe(
+  { profile, state, signal }: ConvergeOptions,
+  transports: ReadonlyMap<string, Transport>,
+  moves: boolean,
+): Promise<ObservedCluster | undefined> {
+  return observeMembers(profile, { ...(await requireMemberAccess(profile, state)), transports, signal }, moves);
+}
+
+/** A member publishes its client URL when it starts, so that is where it listens. */
+function toPresentAddress(host: ProfileHost, members: readonly EtcdMember[]): ProfileHost {
+  const [address = ''] = listUrlHosts(findListed(members, host)?.clientUrls);
+  return isIP(address) === 0 ? host : { ...host, address };
+}
+
+/**
+ * Hosts that an unfinished change of members has left outside the cluster. A move goes on without them, since that change cannot be
+ * finished before the others find each other again.
+ */
+export async function listOutsiders(
+  options: ConvergeOptions,
+  transports: ReadonlyMap<string, Transport>,
+): Promise<string[]> {
+  const changes = (await options.state.operations.read()).filter(({ kind }) => kind === 'members');
+  const names = options.profile.hosts.map(({ name }) => name);
+  const changing = names.filter((name) => changes.some(({ members }) => members.includes(name)));
+  if (changing.length === 0) return [];
+  const observed = await observe(options, transports, true);
+  return changing.filter((name) => !observed?.members.some((member) => member.name === name));
 }
 
 /**

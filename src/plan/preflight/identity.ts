@@ -108,6 +108,7 @@ export const checkIdentity: Check = ({ input: { observed, allowed }, profileArg,
         !known.includes(member.peerUrl) &&
           !becomesHttps(known, member.peerUrl) &&
           allowed.peerUrls !== 'profile' &&
+          !allowed.isMidMove &&
           stop('peer-address-changed', [name], {
             what: t`${name} is registered in the cluster as ${formatList(known)}, but the profile specifies ${member.peerUrl}.`,
             why: t`Peer addresses are stored in the cluster itself; changing only a configuration file has no effect.`,
@@ -186,7 +187,7 @@ export const checkMembership: Check = ({ input: { profile, observed, allowed }, 
   const isStarted = (host: string) => !observed && hosts.some(({ name, hasStarted }) => name === host && hasStarted);
   const missing = difference.missing.flatMap(({ host }) => (host === allowed.joining || isStarted(host) ? [] : host));
   const unknown = compareMemberList(observed?.members ?? [], expected).surplus.filter(
-    ({ name }) => !allowed.off?.includes(name),
+    ({ name }) => !allowed.off?.includes(name) && !allowed.outsiders?.includes(name),
   );
   const surplus = unknown.map(({ name, peerUrls }) => name || formatList(peerUrls));
   const why = t`A replay never changes cluster membership; members are added or removed one at a time, with a quorum check before each step.`;

@@ -3,22 +3,32 @@
 import { isIP } from 'node:net';
 import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { quoteAll } from '../../base/quote.ts';
 import { formatReverseName } from '../../pki/ip.ts';
 import { stop, warn } from '../finding.ts';
 import { listLeafSpecs } from '../leaves.ts';
-import { findUnexpectedSources, isPeerAccepted } from '../peer-sources.ts';
-import { inspectFile } from '../view.ts';
+import { hasAddress, listOldHosts } from '../moves.ts';
+import { findUnexpectedSources, isPeerAccepted, type UnexpectedSource } from '../peer-sources.ts';
+import { type ClusterView, inspectFile } from '../view.ts';
 import type { Check } from './check.ts';
 import { adviseOnCloudInit } from './names.ts';
 
 /** With this feature gate etcd 3.6 dials from its advertised address, which must not be a name then. */
 const FROM_OWN_ADDRESS = 'SetMemberLocalAddr';
 
-export const checkPeerSources: Check = ({ input, hosts, state }) => {
+/** Before etcd 3.6 it has the prefix "experimental-". */
+const SKIP_CHECK = 'peer-skip-client-san-verification';
+
+/** Connections between members that would be rejected with the certificates that the profile asks for. */
+export function listRefusedSources({ input, hosts }: ClusterView): UnexpectedSource[] {
   const { profile, facts } = input;
+  const skips = ([flag, value]: [string, unknown]) => flag.endsWith(SKIP_CHECK) && String(value) === 'true';
+  // During a move, certificates have both addresses.
+  if (input.allowed.isMidMove) return [];
+  if (input.embedded || Object.entries(profile.etcd.extraArgs).some(skips)) return [];
   const binds = new RegExp(`(^|,)${FROM_OWN_ADDRESS}=true(,|$)`).test(String(profile.etcd.extraArgs['feature-gates']));
   if (binds && profile.addressing === 'ip') return [];
-  const refused = findUnexpectedSources(profile, facts).filter(({ from, to, address }) => {
+  return findUnexpectedSources(profile, facts).filter(({ from, to, address }) => {
     const view = hosts.find(({ name }) => name === from);
     const there = facts.find(({ host }) => host === to);
     const pair = view?.layout.certificates.peer;
@@ -32,17 +42,54 @@ export const checkPeerSources: Check = ({ input, hosts, state }) => {
       })
     );
   });
+}
+
+/** A member that already runs at its address keeps its open connections. One that starts there or moves there has none. */
+function needsNewConnections(cluster: ClusterView, name: string): boolean {
+  const { input, hosts, state } = cluster;
+  if (state === 'new' || name === input.allowed.joining) return true;
+  const view = hosts.find((each) => each.name === name);
+  if (view === undefined || input.allowed.peerUrls !== 'profile') return false;
+  return listOldHosts(cluster, view).some((old) => hasAddress(view, old));
+}
+
+/** One command for all members, since they reject each other until the last one has moved. */
+function adviseMove({ profileArg, hosts }: ClusterView, refused: readonly UnexpectedSource[]): string[] {
+  const members = hosts.filter(({ hasStarted }) => hasStarted).map(({ name }) => name);
+  const moves = new Map(
+    refused.filter(({ from }) => members.includes(from)).map(({ from, address }) => [from, address]),
+  );
+  const flags = [...moves].flatMap(([name, address]) => ['--address', `${name}=${address}`]);
+  return [
+    t`To move the members to the addresses they connect from, keeping all data:`,
+    `etcd-wizard member update ${profileArg} ${quoteAll(flags)}`,
+  ];
+}
+
+export const checkPeerSources: Check = (cluster) => {
+  const { input, hosts } = cluster;
+  const { profile } = input;
+  const refused = listRefusedSources(cluster);
+  // Otherwise the members are on several networks, and only the user knows which one is meant.
+  const hasOneSourceEach = refused.every(
+    ({ from, address }) =>
+      refused.filter((each) => each.from === from && each.address === address).length === profile.hosts.length - 1,
+  );
   const pairs = new Map(refused.map((each) => [`${each.from} ${each.address}`, each]));
   return [...pairs.values()].map(({ from, address }) => {
     const by = refused.filter((each) => each.from === from && each.address === address).map(({ to }) => to);
     const own = profile.hosts.find(({ name }) => name === from);
     const name = own?.dnsNames[0];
-    const report = state === 'new' ? stop : warn;
+    const report = needsNewConnections(cluster, from) ? stop : warn;
+    const canMove = hasOneSourceEach && hosts.some((view) => view.name === from && view.hasStarted);
     return report('peer-source', [from, ...by], {
       what: t`${from} would connect to ${formatList(by)} from ${address} instead of its address in the profile, ${own?.address}.`,
       why: t`Members check the source address of each connection: the certificate of ${from} must include that address or a name that resolves to it. ${formatList(by)} would reject ${from} (${address} "does not match any of DNSNames") because ${name === undefined ? t`its certificate has no names` : t`${pluralize(by.length, t`it finds`, t`they find`)} none of the certificate’s names for that address`}.`,
       remedy: [
-        t`Set the address of ${from} to ${address} in the profile, or have ${from} connect from ${own?.address}. To check the source address, run this on ${from}:`,
+        ...(canMove ? adviseMove(cluster, refused) : []),
+        canMove
+          ? t`Or have ${from} connect from ${own?.address}. To check the source address, run this on ${from}:`
+          : t`Set the address of ${from} to ${address} in the profile, or have ${from} connect from ${own?.address}. To check the source address, run this on ${from}:`,
         `ip route get ${profile.hosts.find((each) => each.name === by[0])?.address}`,
         ...(name === undefined
           ? []

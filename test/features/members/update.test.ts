@@ -44,16 +44,15 @@ it('members without a quorum need no old addresses if only their peer port chang
   ]);
 });
 
-it('one member of a cluster that works moves without old addresses, its certificates first', () => {
+it('one member of a cluster that works moves without old addresses', () => {
   const world = build(3);
   const { observed } = world.input;
   move(world, { pi3: '10.0.12.3' }).input.observed = observed;
   expect(findings(world)).not.toContain('members-scattered');
-  expect(planMemberUpdate(world).scattered).toBeUndefined();
+  expect(planMemberUpdate(world).scattered).toBe(true);
   expect(steps(world).filter((step) => step.includes('pi3') || step.includes('old-address'))).toEqual([
-    '1 files:pi3',
     '2 member-update:pi3',
-    '2 files:pi3:moved',
+    '2 files:pi3',
     '2 restart:pi3',
   ]);
 });

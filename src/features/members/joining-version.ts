@@ -1,0 +1,52 @@
+/** Checks that a new member's etcd can join the cluster. Pure. */
+
+import { t } from '../../base/language.ts';
+import { quote, quoteAll } from '../../base/quote.ts';
+import { findListed, formatUrlHost } from '../../etcd/members.ts';
+import { findNewestPatch } from '../../etcd/release-table.ts';
+import { canJoin, compareVersions, getMinorVersion } from '../../etcd/versions.ts';
+import { getPresentVersion } from '../../plan/archive-actions.ts';
+import { type Findings, stop } from '../../plan/finding.ts';
+import { formatUpgradeCommand } from '../../plan/upgrade-command.ts';
+import type { ClusterView, HostView } from '../../plan/view.ts';
+
+/** The member that leaves does not count: without it, etcd raises the cluster's version to that of the others. */
+export function checkJoiningVersion(cluster: ClusterView, command: string): Findings {
+  const { hosts, input } = cluster;
+  const joining = hosts.find(({ name }) => name === input.allowed.joining);
+  if (joining?.version === undefined || input.observed?.serving.includes(joining.name)) return [];
+  const { name, version } = joining;
+  const versions = hosts.filter((view) => view !== joining).map(getPresentVersion);
+  if (canJoin(version, versions, input.observed?.storageVersion)) return [];
+  const [oldest = ''] = versions.filter((each) => each !== undefined).sort(compareVersions);
+  const needed = getMinorVersion(oldest);
+  return stop('member-too-old', [name], {
+    what: t`${name} cannot join with etcd ${version}: the other members run ${needed}.`,
+    why: t`etcd does not join a cluster that has a newer minor version.`,
+    remedy: [
+      t`Install etcd ${needed} on ${name}, for example by upgrading its operating system, then run:`,
+      command,
+      ...adviseRelease(cluster, joining, findNewestPatch(oldest) ?? oldest),
+    ],
+  });
+}
+
+function adviseRelease({ input, leaving, profileArg }: ClusterView, joining: HostView, version: string): string[] {
+  const upgrade = formatUpgradeCommand(input.profile, profileArg, version);
+  if (upgrade === undefined) return [];
+  const { name, host, member } = joining;
+  // An upgrade needs every host of the profile to be a working member.
+  const hasBegun = input.state.operations?.some(({ members }) => members.includes(name));
+  const isListed = findListed(input.observed?.members ?? [], member) !== undefined;
+  const removed = leaving?.name || (hasBegun || isListed ? name : undefined);
+  const { user, port } = host.ssh;
+  const address = port === undefined ? host.address : `${formatUrlHost(host.address)}:${port}`;
+  const flags = ['--address', user === undefined ? address : `${user}@${address}`];
+  if (host.dnsNames[0] !== undefined) flags.push('--dns-name', host.dnsNames[0]);
+  return [
+    t`Or switch the cluster to the official etcd release, which runs on every host:`,
+    ...(removed === undefined ? [] : [`etcd-wizard member remove ${profileArg} ${quote(removed)}`]),
+    upgrade,
+    `etcd-wizard member add ${profileArg} ${quoteAll([name, ...flags])}`,
+  ];
+}

@@ -1,0 +1,58 @@
+/** Where members are now, while the profile already has their new addresses. Pure. */
+
+import { isIP } from 'node:net';
+import { unique } from '../base/unique.ts';
+import { type EtcdMember, findListed, normalizeUrl } from '../etcd/members.ts';
+import { stripBrackets } from '../pki/hostname.ts';
+import { isLoopback, normalizeIp } from '../pki/ip.ts';
+import { OLD_ADDRESSES_FILE } from './questions.ts';
+import { type ClusterView, type HostView, inspectFile } from './view.ts';
+
+/** The names and addresses in these URLs. */
+export const listUrlHosts = (urls: readonly string[] = []): string[] =>
+  urls.filter((url) => URL.canParse(url)).map((url) => normalizeIp(stripBrackets(new URL(url).hostname)));
+
+/** An old address that was added for the time of a move does not count. */
+export function hasAddress({ facts }: HostView, address: string): boolean {
+  if (facts.files[OLD_ADDRESSES_FILE]?.content?.includes(`address del ${address}/`)) return false;
+  return facts.addresses.some((each) => normalizeIp(each.address) === address);
+}
+
+/** The host's entry in the cluster's member list, if its member has data. */
+export const findEntry = ({ input }: ClusterView, { member, hasStarted }: HostView): EtcdMember | undefined =>
+  hasStarted ? findListed(input.observed?.members ?? [], member) : undefined;
+
+export const hasOldPeerUrl = ({ peerUrls }: EtcdMember, { member }: HostView): boolean =>
+  !peerUrls.map(normalizeUrl).includes(normalizeUrl(member.peerUrl));
+
+/** The names and addresses at which the member listens or is dialed, unless they are the profile's. */
+export function listOldHosts(cluster: ClusterView, view: HostView): string[] {
+  const { process, current, runtime, host, member, hasStarted } = view;
+  if (!hasStarted) return [];
+  // After an interruption, the process may be older than its configuration.
+  const running = process && runtime.readProcessSettings(process, {});
+  const listeners = [running, current].flatMap((settings) => settings?.ETCD_LISTEN_PEER_URLS?.split(',') ?? []);
+  const { peerUrls = [], clientUrls = [] } = findEntry(cluster, view) ?? {};
+  const wanted = [normalizeIp(host.address), ...listUrlHosts([member.peerUrl])];
+  return unique(listUrlHosts([...listeners, ...peerUrls, ...clientUrls])).filter((each) => !wanted.includes(each));
+}
+
+export function isMoving(cluster: ClusterView, view: HostView): boolean {
+  const entry = findEntry(cluster, view);
+  return (entry !== undefined && hasOldPeerUrl(entry, view)) || listOldHosts(cluster, view).length > 0;
+}
+
+/**
+ * Old addresses that stay in a host's certificates until all members have moved. Clients dial them until the member's turn, and the host
+ * may dial from them as long as another member is on the old network.
+ */
+export function listKeptAddresses(cluster: ClusterView, view: HostView): string[] {
+  const { input, hosts } = cluster;
+  // A member that joins during a move dials peers on both networks.
+  if (input.allowed.isMidMove) return unique(Object.values(view.facts.sources ?? {}).map(normalizeIp));
+  if (input.allowed.peerUrls !== 'profile' || !hosts.some((each) => isMoving(cluster, each))) return [];
+  const certified = inspectFile(input, view.facts.files[view.layout.certificates.peer.cert])?.ipAddresses ?? [];
+  return unique([...listOldHosts(cluster, view), ...certified.map(normalizeIp)])
+    .filter((each) => isIP(each) !== 0 && !isLoopback(each) && each !== normalizeIp(view.host.address))
+    .filter((address) => hasAddress(view, address));
+}

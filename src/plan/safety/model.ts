@@ -1,0 +1,120 @@
+/** A small model of a running cluster, and what each action does to it. Pure. */
+
+import { isIP } from 'node:net';
+import { type EtcdMember, findListed, formatMemberId } from '../../etcd/members.ts';
+import type { Names } from '../../pki/hostname.ts';
+import { getPresentVersion } from '../archive-actions.ts';
+import { hasAddress, listUrlHosts } from '../moves.ts';
+import type { Action, ActionOf } from '../types.ts';
+import { type ClusterView, type HostView, inspectFile, isRunning } from '../view.ts';
+
+export interface ModelMember {
+  name: string;
+  id?: string;
+  /** Absent if its host takes no part in the run. */
+  view?: HostView;
+  votes: boolean;
+  isRunning: boolean;
+  /** It runs and takes part in the quorum. */
+  isUp: boolean;
+  /** The names and addresses at which clients reach it. */
+  endpoints: string[];
+  /** Those that it gets with its next start, if its configuration was written. */
+  nextEndpoints?: string[];
+  /** What its certificates are valid for; absent if unknown. */
+  server?: Names;
+  peer?: Names;
+  version?: string;
+}
+
+export function buildModel(cluster: ClusterView): ModelMember[] {
+  const { input, hosts, leaving } = cluster;
+  const { members = [], serving = [] } = input.observed ?? {};
+  const entries = hosts.map(({ member }) => findListed(members, member));
+  const describeOther = ({ id, name, isLearner }: EtcdMember): ModelMember => {
+    const isUp = serving.includes(name);
+    return { id, name: name || formatMemberId(id), votes: !isLearner, isRunning: isUp, isUp, endpoints: [] };
+  };
+  return [
+    ...hosts.map((view, index) => describeHost(cluster, view, entries[index])),
+    ...members.filter((each) => !entries.includes(each)).map(describeOther),
+    ...(leaving ? [describeOther(leaving)] : []),
+  ];
+}
+
+function describeHost({ input }: ClusterView, view: HostView, entry: EtcdMember | undefined): ModelMember {
+  const { name, facts, layout, former } = view;
+  const isUp = input.observed?.serving.includes(name) === true;
+  // An adopted member uses other files.
+  const read = (role: 'server' | 'peer') =>
+    former ? undefined : inspectFile(input, facts.files[layout.certificates[role].cert]);
+  const configured = view.current?.ETCD_ADVERTISE_CLIENT_URLS?.split(',');
+  const listReachable = (urls?: string[]) =>
+    listUrlHosts(urls).filter((each) => isIP(each) === 0 || hasAddress(view, each));
+  return {
+    name,
+    id: entry?.id,
+    view,
+    votes: entry?.isLearner === false,
+    isRunning: isUp || isRunning(view),
+    isUp,
+    endpoints: listReachable(entry?.clientUrls),
+    nextEndpoints: configured && listReachable(configured),
+    server: read('server'),
+    peer: read('peer'),
+    version: getPresentVersion(view),
+  };
+}
+
+const STOPPED = { isRunning: false, isUp: false };
+
+/** @returns the members after the action */
+export function applyAction(members: readonly ModelMember[], action: Action): ModelMember[] {
+  if (action.kind === 'member-remove') return members.filter(({ id }) => id !== action.memberId);
+  return members.map((member) => (member.name === action.host ? { ...member, ...getChange(member, action) } : member));
+}
+
+function getChange(member: ModelMember, action: Action): Partial<ModelMember> {
+  switch (action.kind) {
+    case 'member-promote':
+      return { votes: true, isUp: member.isRunning };
+    case 'stop-foreign':
+      return action.id.startsWith('stop-member:') ? STOPPED : {};
+    case 'old-address':
+      return action.stops ? STOPPED : assumeRepaired(member);
+    case 'mend':
+      return assumeRepaired(member);
+    case 'files':
+      return { ...writeFiles(member, action), ...(action.whileStopped && STOPPED) };
+    case 'start':
+    case 'restart':
+      return {
+        isRunning: true,
+        isUp: true,
+        endpoints: member.nextEndpoints ?? member.endpoints,
+        version: member.view?.version,
+      };
+    default:
+      return {};
+  }
+}
+
+/**
+ * The plan does not know why a member is down, and its service manager keeps restarting it. If a step does not help, the engine's own
+ * quorum check stops the run.
+ */
+const assumeRepaired = ({ isUp, view }: ModelMember): Partial<ModelMember> => ({
+  isUp: isUp || view?.hasStarted === true,
+});
+
+function writeFiles(member: ModelMember, { files, leaves }: ActionOf<'files'>): Partial<ModelMember> {
+  const { view } = member;
+  const isConfigured = view !== undefined && files.some(({ path }) => path === view.layout.confFile);
+  const isRepair = files.some(({ content }) => content.kind !== 'text');
+  return {
+    server: leaves.find(({ role }) => role === 'server') ?? member.server,
+    peer: leaves.find(({ role }) => role === 'peer') ?? member.peer,
+    ...(isConfigured && { nextEndpoints: listUrlHosts([view.member.clientUrl]) }),
+    ...(isRepair && assumeRepaired(member)),
+  };
+}

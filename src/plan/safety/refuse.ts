@@ -1,0 +1,54 @@
+/** Stops a plan that has a hazard, before anything is changed. Pure. */
+
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { getQuorum } from '../../etcd/members.ts';
+import { flattenFindings, type PreflightFinding, stop } from '../finding.ts';
+import { checkPeerSources } from '../preflight/peer-source.ts';
+import { isStart } from '../rounds.ts';
+import type { Plan } from '../types.ts';
+import type { ClusterView } from '../view.ts';
+import { findHazard, type Hazard, listVoters } from './find-hazard.ts';
+
+export function refuseIfUnsafe(cluster: ClusterView, plan: Plan): Plan {
+  const hazard = findHazard(cluster, plan);
+  if (hazard === undefined) return plan;
+  const stops = explain(cluster, plan, hazard);
+  const others = plan.findings.filter(({ id }) => stops.every((each) => each.id !== id));
+  return { ...plan, findings: [...stops, ...others], actions: [] };
+}
+
+const HARM = {
+  quorum: t`The cluster would lose quorum.`,
+  certificate: t`Clients would reject the member’s certificate.`,
+  version: t`The member’s etcd is older than the cluster.`,
+};
+
+/** A hazard that does not follow from the state of the hosts is the planner's fault. */
+function explain(cluster: ClusterView, { actions }: Plan, { kind, action, members }: Hazard): PreflightFinding[] {
+  if (kind === 'isolated')
+    return flattenFindings(checkPeerSources(cluster)).map((each) => ({ ...each, severity: 'stop' }));
+  const { host, title } = action;
+  const voters = listVoters(members);
+  const others = voters.filter(({ name }) => name !== host);
+  const down = others.filter(({ isUp }) => !isUp);
+  const staysDown = down.filter(({ name }) => !actions.some((each) => each.host === name && isStart(each)));
+  if (kind === 'quorum' && isStart(action) && staysDown.length > 0)
+    return [
+      stop('restart-loses-quorum', [host, ...staysDown], {
+        what: t`${host} cannot be restarted now: the cluster would lose quorum.`,
+        why: t`Not serving requests: ${formatList(down)}. Without ${host}, ${others.length - down.length} of ${voters.length} would remain; quorum needs ${getQuorum(voters.length)}.`,
+        remedy: [t`Bring up the other members first:`, `etcd-wizard doctor ${cluster.profileArg}`],
+      }),
+    ];
+  return [
+    stop('unsafe-plan', [host], {
+      what: t`This plan has an unsafe step on ${host}: ${title}.`,
+      why: `${HARM[kind]} ${t`This is a bug in etcd-wizard, not a problem with your hosts.`}`,
+      remedy: [
+        t`Please report it. If other changes are pending, applying them first may help:`,
+        `etcd-wizard replay ${cluster.profileArg}`,
+      ],
+    }),
+  ];
+}
