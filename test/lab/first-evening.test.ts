@@ -1,4 +1,5 @@
 /** What a new user gets: the app with its default answers, on fresh Raspberry Pi hosts whose sudo asks for a password. */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { NEW_CLUSTER_RELEASE } from '../../src/etcd/new-cluster-release.ts';
 import { DEFAULT_ETCD, findEtcd } from '../setup/etcd.ts';
@@ -7,8 +8,9 @@ import { expectAllWell } from './all-well.ts';
 import { USERS } from './image.ts';
 import { Lab } from './lab.ts';
 import { serveReleases } from './mirror.ts';
+import { listPrinted, plugCable } from './outside-events.ts';
 import { Screen } from './screen.ts';
-import { askEtcd } from './while-writing.ts';
+import { askEtcd, startClient } from './while-writing.ts';
 
 describe.skipIf((await findEtcd(DEFAULT_ETCD)) === undefined)('the first evening', () => {
   let lab: Lab;
@@ -59,6 +61,25 @@ describe.skipIf((await findEtcd(DEFAULT_ETCD)) === undefined)('the first evening
     const exported = await lab.run(['certs', 'export', 'homelab', '--client', 'root', '--out', 'root'], { env });
     expect(exported, exported.stderr).toMatchObject({ code: 0 });
     expect(await askEtcd(lab, 'put', 'greeting', 'hello')).toBe('OK\n');
+    expect(await askEtcd(lab, 'get', 'greeting', '--print-value-only')).toBe('hello\n');
+  });
+
+  it('moves from Wi-Fi to cable with the command that the plan prints, and loses no write', async () => {
+    const listEndpoints = () => lab.hosts.map(({ address }) => `https://${address}:2379`);
+    const wireless = listEndpoints();
+    for (const host of lab.hosts) await plugCable(lab, host);
+    const files = '--cacert /etc/etcd/ssl/ca.pem --cert /etc/etcd/ssl/client.pem --key /etc/etcd/ssl/client-key.pem';
+    const expectNoLostWrite = await startClient(
+      lab.host(0),
+      `etcdctl --endpoints ${[...wireless, ...listEndpoints()].join(',')} ${files}`,
+    );
+    const [move = []] = listPrinted((await lab.run(['plan', 'homelab'], { env })).stdout);
+    const moved = await lab.run([...move, '--yes'], { env });
+    expect(moved, moved.stdout + moved.stderr).toMatchObject({ code: 0 });
+    await expectAllWell(lab, 'homelab', env);
+    await expectNoLostWrite();
+
+    for (const host of lab.hosts) await host.sh('ip address flush dev eth0');
     expect(await askEtcd(lab, 'get', 'greeting', '--print-value-only')).toBe('hello\n');
   });
 });

@@ -48,9 +48,9 @@ export interface BootOptions {
 export class Host {
   readonly name: string;
   /** What etcd listens on and advertises. */
-  readonly address: string;
+  address: string;
   /** What SSH is reached at: the same, unless the lab has a management network. */
-  readonly sshAddress: string;
+  sshAddress: string;
   /** DNS name that the lab's resolver has for it, beside `NAME` and `NAME.lan`. */
   readonly dnsName: string;
   /** Network namespace. */
@@ -187,6 +187,15 @@ export class Host {
         if (existsSync(`/run/netns/${this.ns}`)) await setAddresses(this.ns, addresses);
       });
     }
+  }
+
+  /** A DHCP server gives the host another address, which it also has after a boot. It loses all others. */
+  async renumber(address: string): Promise<void> {
+    await must('ip', ['-n', this.ns, 'address', 'flush', 'scope', 'global']);
+    this.#settings.addresses.address = address;
+    await setAddresses(this.ns, this.#settings.addresses);
+    this.address = address;
+    this.sshAddress = this.#settings.addresses.management ?? address;
   }
 
   /** Port 22 is listened on: read from the kernel's table, so that no connection disturbs sshd. */

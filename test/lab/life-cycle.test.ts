@@ -1,10 +1,12 @@
 /**
- * Features in combination: a seed draws a sequence of operations and faults, and the same invariants are checked after each step.
+ * Features in combination: a seed draws a sequence of operations, faults and outside events, and the same invariants are checked after each step.
  * ETCD_WIZARD_TEST_STEPS=12 draws that many steps from a new seed and prints it; ETCD_WIZARD_TEST_SEED repeats a seed.
  */
+
 import { afterAll, expect, it } from 'vitest';
 import { chooseSeed, createRandom } from '../doctor/measures/random.ts';
 import { Cluster } from './life-cycle/cluster.ts';
+import { EVENTS } from './life-cycle/events.ts';
 import { type Fault, runWithFault } from './life-cycle/faults.ts';
 import { expectInvariants } from './life-cycle/invariants.ts';
 import { exportPack, FEATURES, STEPS, type StepContext } from './life-cycle/steps.ts';
@@ -16,6 +18,8 @@ const random = createRandom(seed);
 const features = (['users', 'alerts', 'copies'] as const).filter(() => asked === 0 || random.below(3) > 0);
 const drawn = Array.from({ length: asked || 2 }, () => random.pick(Object.keys(STEPS)));
 const steps = asked > 0 ? drawn : [...drawn, 'fire'];
+const events = asked > 0 ? steps.map(() => random.pick(Object.keys(EVENTS))) : ['package', 'cable', 'dhcp'];
+const install = asked > 0 && random.below(3) === 0 ? 'package' : 'archive';
 
 let cluster: Cluster;
 afterAll(() => cluster?.stop());
@@ -34,7 +38,7 @@ it(
     const begun = Date.now();
     const log = (text: string) =>
       asked > 0 && process.stderr.write(`seed ${seed}, ${Math.round((Date.now() - begun) / 1000)} s: ${text}\n`);
-    cluster = await Cluster.start();
+    cluster = await Cluster.start(install);
     const createContext = (draw: () => Fault | undefined): StepContext => ({
       cluster,
       random,
@@ -43,15 +47,21 @@ it(
     await cluster.run('replay', 'homelab', '--yes');
     for (const feature of features) await FEATURES[feature](createContext(() => undefined));
     await exportPack(cluster);
-    for (const step of steps) {
-      log(`── ${step}`);
+    for (const [index, step] of steps.entries()) {
+      const event = events[index] ?? '';
+      log(`── ${event}, then ${step} (${install})`);
       cluster.startWriting();
+      await EVENTS[event]?.(createContext(drawFault));
+      // The pack has the profile, with the hosts' addresses.
+      if (event === 'dhcp' || event === 'cable') await exportPack(cluster);
       await STEPS[step]?.(createContext(drawFault));
+      // The settings for the new version stay pending through operations that change nothing else.
+      if (event === 'package') await cluster.run('replay', 'homelab', '--yes');
       // As a user does whom the wizard tells so. A later fire fails if it did not.
       if ((await expectInvariants(cluster)).isPackOutdated) await exportPack(cluster);
     }
     expect(cluster.acknowledged.length).toBeGreaterThan(steps.length);
     log(`passed, with ${cluster.acknowledged.length} acknowledged writes`);
   },
-  (3 + 3 * steps.length) * 60_000,
+  (3 + 5 * steps.length) * 60_000,
 );

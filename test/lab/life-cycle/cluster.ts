@@ -1,25 +1,31 @@
 /** A cluster on lab hosts with a client that keeps writing, and a model of what the cluster should be like. */
+
 import { readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
 import { parse, stringify } from 'yaml';
 import type { ProfileFile } from '../../../src/profile/schema.ts';
-import { etcdBinaries } from '../../setup/etcd.ts';
+import { DEFAULT_ETCD, etcdBinaries } from '../../setup/etcd.ts';
 import { type Result, type Running, start } from '../../setup/process.ts';
+import { release } from '../../setup/release.ts';
 import { findRestic } from '../../setup/restic.ts';
 import type { Host } from '../host.ts';
-import { extraRepository } from '../image.ts';
+import { extraRepository, USERS } from '../image.ts';
 import { Lab } from '../lab.ts';
+import { serveReleases } from '../mirror.ts';
 
 export const STATE = '.local/state/etcd-wizard/homelab';
 const PROFILE = '.config/etcd-wizard/profiles/homelab.yaml';
 const TOKEN = 'tk_AgQdq7mVBoFD37zQVN29RhuMzNIz2';
 const PACKAGES = ['curl', 'restic'];
 
+/** The default release, or Debian 12's package. */
+type Install = 'archive' | 'package';
+
 export class Cluster {
   readonly lab: Lab;
-  /** For the command: restic reads the copies. */
+  /** For the command: restic reads the copies, and sudo asks for a password. */
   readonly env: Record<string, string>;
   members: Host[];
   /** The features that are switched on. */
@@ -27,7 +33,11 @@ export class Cluster {
   /** Files with revoked certificates and their keys. */
   revoked: string[] = [];
   readonly acknowledged: string[] = [];
-  /** What all members run, once they were upgraded. */
+  /** How the cluster was first set up. */
+  install: Install = 'archive';
+  /** The one host whose package gets upgraded. With more, the others could not join again. */
+  upgraded: Host | undefined;
+  /** What all members run, if it comes from a release archive. */
   version: string | undefined;
   readonly #etcdctl: string;
   readonly #alertService: Running;
@@ -37,7 +47,7 @@ export class Cluster {
 
   private constructor(lab: Lab, etcdctl: string, restic: string) {
     this.lab = lab;
-    this.env = { PATH: `${restic}:${process.env.PATH}` };
+    this.env = { PATH: `${restic}:${process.env.PATH}`, ETCD_WIZARD_SUDO_PASSWORD: USERS.pat.password };
     this.members = lab.hosts.slice(0, 3);
     this.#etcdctl = etcdctl;
     const script = fileURLToPath(new URL('../fake-ntfy.mjs', import.meta.url));
@@ -47,16 +57,21 @@ export class Cluster {
   }
 
   /** Four hosts for members and one for copies. The profile is saved, and nothing is applied yet. */
-  static async start(): Promise<Cluster> {
-    const lab = await Lab.start({ hosts: ['pi1', 'pi2', 'pi3', 'pi4', 'nas'] });
+  static async start(install: Install): Promise<Cluster> {
+    const lab = await Lab.start({ hosts: ['pi1', 'pi2', 'pi3', 'pi4', 'nas'], changesAddresses: true });
     const cluster = new Cluster(lab, (await etcdBinaries('3.5')).etcdctl, (await findRestic('bookworm')) ?? '');
     for (const name of PACKAGES) await symlink(await extraRepository('bookworm', name), join(lab.www, name));
     await Promise.all(lab.hosts.map(addRepositories));
     for (const [name, secret] of Object.entries({ token: TOKEN, passphrase: 'correct horse' }))
       await writeFile(join(lab.controller.home, name), secret, { mode: 0o600 });
+    cluster.install = install;
+    if (install === 'archive') {
+      Object.assign(cluster.env, await serveReleases(lab, DEFAULT_ETCD));
+      cluster.version = (await release(DEFAULT_ETCD)).version;
+    }
     const profile = await lab.controller.profile({
-      hosts: cluster.members.map(({ name, address }) => ({ name, address, ssh: { user: 'pi' } })),
-      etcd: { install: 'package', extraArgs: { 'quota-backend-bytes': 12 * 2 ** 20 } },
+      hosts: cluster.members.map(({ name, address }) => ({ name, address, ssh: { user: 'pat' } })),
+      etcd: { install, version: cluster.version, extraArgs: { 'quota-backend-bytes': 12 * 2 ** 20 } },
       certificates: { clients: [{ commonName: 'root' }, { commonName: 'laptop' }] },
     });
     await cluster.run('profile', 'import', profile, '--yes');

@@ -12,7 +12,7 @@ const listNames = (hosts: readonly { name: string }[]): string[] => hosts.map(({
 /** @returns whether `health` calls the newest pack out of date */
 export async function expectInvariants(cluster: Cluster): Promise<{ isPackOutdated: boolean }> {
   const { lab, members, features, version } = cluster;
-  const health = await expectAllWell(lab, 'homelab');
+  const health = await expectAllWell(lab, 'homelab', cluster.env);
   expect(health.unfinished).toBeUndefined();
   expect(listNames(health.members)).toEqual(listNames(members));
   if (version) expect(health.members.map(({ sample }) => sample.version)).toEqual(members.map(() => version));

@@ -13,7 +13,7 @@ export interface StepContext {
   change(...args: string[]): Promise<void>;
 }
 
-type Step = (context: StepContext) => Promise<void>;
+export type Step = (context: StepContext) => Promise<void>;
 
 const PASSPHRASE = ['--passphrase-file', 'passphrase', '--yes'];
 
@@ -94,11 +94,20 @@ export const STEPS: Record<string, Step> = {
       cluster.members = others;
       await change('member', 'remove', 'homelab', host.name);
     } else if (kind === 'add') {
-      await change('member', 'add', 'homelab', spare.name, '--address', `pi@${spare.address}`);
+      await change('member', 'add', 'homelab', spare.name, '--address', `pat@${spare.address}`);
       cluster.members = [...members, spare];
     } else if (kind === 'move') {
       cluster.members = others;
-      await change('member', 'replace', 'homelab', host.name, '--name', spare.name, '--address', `pi@${spare.address}`);
+      await change(
+        'member',
+        'replace',
+        'homelab',
+        host.name,
+        '--name',
+        spare.name,
+        '--address',
+        `pat@${spare.address}`,
+      );
       cluster.members = [...others, spare];
     } else {
       await cluster.reflash(host);
@@ -118,7 +127,7 @@ export const STEPS: Record<string, Step> = {
     expect(await cluster.etcdctl(['del', 'ballast'])).toMatchObject({ code: 0 });
   },
   async upgrade({ cluster, change }) {
-    const { folder, name, version } = await release('3.5');
+    const { folder, name, version } = await release(cluster.install === 'archive' ? '3.7' : '3.5');
     await change('upgrade', 'homelab', '--archive', join(folder, `${name}.tar.gz`));
     cluster.version = version;
   },

@@ -1,0 +1,49 @@
+/** Outside events between operations, each with what its owner does about it. */
+import { expect } from 'vitest';
+import { waitFor } from '../../setup/process.ts';
+import type { Host } from '../host.ts';
+import { changeLease, formatMove, listPrinted, loseData, plugCable, upgradePackage } from '../outside-events.ts';
+import type { Cluster } from './cluster.ts';
+import type { Step, StepContext } from './steps.ts';
+
+/** One member, some or all. */
+const drawHosts = ({ cluster: { members }, random }: StepContext): Host[] =>
+  random.shuffle(members).slice(random.below(members.length));
+
+/** Runs the first `member` command that the plan prints. */
+async function followPlan({ cluster, change }: StepContext): Promise<void> {
+  const { stdout } = await cluster.lab.run(['plan', 'homelab'], { env: cluster.env });
+  const command = listPrinted(stdout).find(([first]) => first === 'member');
+  expect(command, stdout).toBeDefined();
+  await change(...(command ?? []));
+}
+
+const waitForMembers = (cluster: Cluster) =>
+  waitFor('all members serve', async () => (await cluster.etcdctl(['endpoint', 'health'])).code === 0, 90_000);
+
+export const EVENTS: Record<string, Step> = {
+  async dhcp(context) {
+    const hosts = drawHosts(context);
+    for (const host of hosts) await changeLease(context.cluster.lab, host);
+    await context.change(...formatMove(hosts));
+  },
+  async cable(context) {
+    for (const host of drawHosts(context)) await plugCable(context.cluster.lab, host);
+    await followPlan(context);
+  },
+  async package({ cluster, random }) {
+    cluster.upgraded ??= random.pick(cluster.members);
+    await upgradePackage(cluster.upgraded);
+    await waitForMembers(cluster);
+  },
+  async reboot(context) {
+    const hosts = drawHosts(context);
+    await Promise.all(hosts.map((host) => host.shutdown()));
+    await Promise.all(hosts.map((host) => host.boot()));
+    await waitForMembers(context.cluster);
+  },
+  async 'lost data'(context) {
+    await loseData(context.random.pick(context.cluster.members));
+    await followPlan(context);
+  },
+};
