@@ -19,6 +19,13 @@ export function listNextReleases(present: string, known: readonly string[] = LAT
   return supported.length > 0 ? supported : allowed;
 }
 
+/** @returns the releases that a cluster must run, in order, before it can be upgraded to `to` */
+export function listIntermediateReleases(from: string, to: string): string[] {
+  if (findUpgradeProblem(from, to)?.first === undefined) return [];
+  const next = listNextReleases(from).at(-1);
+  return next === undefined ? [] : [next, ...listIntermediateReleases(next, to)];
+}
+
 /** @returns the lowest version by host name; undefined without any */
 export const findOldest = (versions: Readonly<Record<string, string>> = {}): string | undefined =>
   Object.values(versions).sort(compareVersions)[0];

@@ -12,8 +12,8 @@ const VERSIONS = ['3.5-latest', '3.6', '3.7'] as const;
 const binaries = await Promise.all(VERSIONS.map(findEtcd));
 
 /** @returns the arguments of each upgrade command in the output */
-const listUpgradeCommands = ({ stdout, stderr }: Result): string[] =>
-  `${stdout}${stderr}`.match(/(?<=etcd-wizard )upgrade homelab --to [\d.]+\d/g) ?? [];
+const listUpgradeCommands = (output: string): string[] =>
+  output.match(/(?<=etcd-wizard )upgrade homelab --to [\d.]+\d/g) ?? [];
 
 // In CI, a release that could not be built must fail a test.
 describe.skipIf(binaries.includes(undefined) && !process.env.CI)('a cluster on Debian’s etcd 3.5', () => {
@@ -53,13 +53,11 @@ describe.skipIf(binaries.includes(undefined) && !process.env.CI)('a cluster on D
   });
   afterAll(() => lab?.stop());
 
-  it('cannot skip the latest 3.5, and gets there with the suggested command', async () => {
-    await run(`upgrade homelab --to ${findNewestPatch('3.6')}`, 1);
-    const [command = ''] = listUpgradeCommands(await run('upgrade homelab'));
-    await expectUpgrade(command, '3.5');
-  });
-
-  it.each(['3.6', '3.7'])('upgrades to %s', async (minor) => {
-    await expectUpgrade(`upgrade homelab --to ${findNewestPatch(minor)}`, minor);
-  });
+  it('reaches 3.7 with the commands that the refusal of a direct upgrade lists', async () => {
+    const { stderr } = await run(`upgrade homelab --to ${findNewestPatch('3.7')}`, 1);
+    const commands = listUpgradeCommands(stderr);
+    expect(commands).toHaveLength(3);
+    expect(listUpgradeCommands((await run('upgrade homelab')).stdout)).toEqual(commands.slice(0, 1));
+    for (const [index, minor] of ['3.5', '3.6', '3.7'].entries()) await expectUpgrade(commands[index] ?? '', minor);
+  }, 540_000);
 });

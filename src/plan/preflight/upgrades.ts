@@ -3,6 +3,7 @@
 import { formatList } from '../../base/format.ts';
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
+import { listIntermediateReleases } from '../../etcd/next-releases.ts';
 import { getEtcdPackages } from '../../etcd/packages.ts';
 import {
   canDowngrade,
@@ -16,6 +17,7 @@ import { hasLimitedClients } from '../../profile/client-access.ts';
 import { findVersionChange, getPresentVersion } from '../archive-actions.ts';
 import type { Findings } from '../finding.ts';
 import { note, stop } from '../finding.ts';
+import { formatUpgradeCommand } from '../upgrade-command.ts';
 import { pausesUsers } from '../users.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import type { Check } from './check.ts';
@@ -104,11 +106,14 @@ function refuseDowngrade({ profileArg }: ClusterView, members: Members, change: 
 }
 
 function refuseSkippedVersion(
-  { input: { allowed }, profileArg }: ClusterView,
+  { input: { allowed, profile }, profileArg }: ClusterView,
   members: Members,
   change: VersionChange,
 ): Findings {
-  const { to, source, problem: { first } = {} } = change;
+  const { from, to, source, problem: { first } = {} } = change;
+  const steps = listIntermediateReleases(from, to);
+  // Each step rewrites the profile's version, so a repeated replay would stop short. A repeated upgrade names its target.
+  if (!allowed.savesSnapshot) steps.push(to);
   return stop('upgrade-step', members, {
     what: t`${describeChange(members, change)}: too far for a single upgrade.`,
     why:
@@ -130,6 +135,7 @@ function refuseSkippedVersion(
             ]
           : [
               t`Upgrade to etcd ${first} first (${first.split('.').length === 3 ? t`or later` : t`its latest patch version`}), then run this profile again.`,
+              ...steps.flatMap((version) => formatUpgradeCommand(profile, profileArg, version) ?? []),
             ],
   });
 }
