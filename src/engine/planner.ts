@@ -12,11 +12,13 @@ import type { ControllerState, UnfinishedOperation } from '../plan/controller-st
 import type { PlanInput } from '../plan/input.ts';
 import { getJournalKind } from '../plan/journal-kinds.ts';
 import { listLeavesToSign, needsAuthority, planCluster } from '../plan/plan.ts';
+import { planRevokedKey } from '../plan/revocation.ts';
 import type { Plan } from '../plan/types.ts';
 import { readMemberAccess } from '../state/cluster.ts';
 import { type Gathered, gather, inspectFormerHost, pickMembers } from './gather.ts';
 import { isFinishedBy } from './journal.ts';
 import type { ConvergeOptions } from './options.ts';
+import { isRevokedKeyOutdated } from './verify/revocation.ts';
 
 /**
  * Reads the hosts and plans. With the locks that the run has taken since, the last plan is returned if it is recent and no other run has
@@ -83,7 +85,7 @@ export async function createPlanner(
     };
     const reading = await readUntilStable(read, signal);
     facts = reading.input.facts;
-    return completePlan(options, source, reading);
+    return withRevokedKey(options, transports, await completePlan(options, source, reading));
   };
   let last: { at: number; plan: Plan } | undefined;
   return async (locks) => {
@@ -118,6 +120,21 @@ async function completePlan(options: ConvergeOptions, source: CaSource, reading:
     state: { ...input.state, requests: answered.requests },
     authority: { ...authority, findings: [...authority.findings, ...listCertificateFindings(answered)] },
   });
+}
+
+/** Every run that changes something stores the revocations in etcd. An otherwise empty replay needs an action for that. */
+async function withRevokedKey(
+  options: ConvergeOptions,
+  transports: ReadonlyMap<string, Transport>,
+  plan: Plan,
+): Promise<Plan> {
+  const { revoked } = plan.resolved;
+  const [host] = options.profile.hosts;
+  const isEmpty =
+    plan.actions.length === 0 && !plan.waiting && plan.findings.every(({ severity }) => severity !== 'stop');
+  if (!isEmpty || options.operation.plan || revoked === undefined || host === undefined) return plan;
+  if (!(await isRevokedKeyOutdated(options, transports, revoked))) return plan;
+  return { ...plan, actions: planRevokedKey(host.name) };
 }
 
 /** A run does not warn about the unfinished operations that it continues. A dry run names them all. */

@@ -14,6 +14,7 @@ import { readPem } from '../pki/pem.ts';
 import type { Anchor, CertificateInfo } from '../pki/types.ts';
 import { listClientsByRights } from '../profile/client-access.ts';
 import type { Layout } from '../runtimes/layout.ts';
+import { planAction } from './action.ts';
 import type { RevokedCertificate } from './controller-state.ts';
 import { type Findings, warn } from './finding.ts';
 import { chainsTo } from './leaves.ts';
@@ -161,3 +162,9 @@ export function noteRevocation(cluster: ClusterView, actions: readonly Action[])
       }),
   ];
 }
+
+export const planRevokedKey = (host: string): Action[] =>
+  planAction('store-revocations', host, {
+    title: t`rewrite the key ${REVOKED_KEY}`,
+    why: t`It is missing or has changed, so new snapshots would have the wrong revocations.`,
+  });

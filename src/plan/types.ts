@@ -124,6 +124,8 @@ export type Action = ActionBase &
     | { kind: 'snapshot-place'; folder: string; dataDir: string; walDir?: string }
     /** Makes etcd's own users and roles those of the profile. `pauses`: only switches them off, until a later action of this kind. */
     | { kind: 'users'; pauses?: true }
+    /** Rewrites the copy of the revocations in etcd. */
+    | { kind: 'store-revocations' }
     | FeatureAction
     /** Runs its commands as shown, until one fails. With `removes` or `writes` it does that instead, and the commands are equivalents. */
     | { kind: 'mend'; removes?: { packages: string[]; manager: PackageManager }; writes?: TextFile[] }

@@ -7,6 +7,7 @@ import { getQuorum } from '../../etcd/members.ts';
 import { getRound, isStart, listRounds, listTurns, type Turn } from '../../plan/rounds.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ApplyContext, Preparation, Steps } from '../options.ts';
+import { storeRevocations } from '../verify/revocation.ts';
 import { sendArchive, switchPrograms } from './archive.ts';
 import { adoptAuthority, issueClient, mintAuthorities } from './authority.ts';
 import { needsCa, putFiles } from './files.ts';
@@ -17,6 +18,7 @@ import { importClient, makeRequests } from './requests.ts';
 import {
   assertMemberServes,
   assertQuorumWithout,
+  getHealthTarget,
   hasQuorum,
   listServingMembers,
   startMember,
@@ -121,6 +123,7 @@ const STEPS: Partial<Steps> = {
   'measure-disk': measureDisk,
   files: putFiles,
   users: setUsers,
+  'store-revocations': async (context) => storeRevocations(context, await getHealthTarget(context), false),
 };
 
 /** Each step takes the actions of its own kind. */

@@ -8,13 +8,12 @@ import { listMembers } from '../../etcd/members.ts';
 import type { ClusterTarget } from '../../health/wait.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { inspectCertificate } from '../../pki/certificate.ts';
-import { parseCrl } from '../../pki/crl.ts';
+import type { RevokedCertificate } from '../../plan/controller-state.ts';
 import { REVOKED_KEY } from '../../plan/revocation.ts';
-import { getLayout } from '../../runtimes/index.ts';
-import { readClientCredentials } from '../../state/cluster.ts';
+import { readClientCredentials, readMemberAccess } from '../../state/cluster.ts';
 import type { ConvergeOptions } from '../options.ts';
 
-type Run = Pick<ConvergeOptions, 'state' | 'profile' | 'signal' | 'profileName' | 'operation' | 'emit'>;
+type Run = Pick<ConvergeOptions, 'state' | 'profile' | 'signal' | 'profileName' | 'operation'>;
 
 /** Dials every member with a revoked certificate, if its key is here. @throws WizardError `proof` if a member answers */
 export async function verifyRevocation(
@@ -49,24 +48,21 @@ export async function verifyRevocation(
 
 /**
  * Writes the list into the cluster if it is missing there or was changed.
- * @param isReadOnly the run had nothing to do, and has not recorded what other computers revoked yet
+ * @param isReadOnly the run had nothing to do, and writes only to finish a revocation or a restore
  * @throws WizardError `proof`
  */
-export async function storeRevocations(run: Run, target: ClusterTarget, isReadOnly: boolean): Promise<void> {
-  const { revoked = [] } = (await run.state.read()).resolved ?? {};
-  if (revoked.length === 0) return;
+export async function storeRevocations(
+  { state }: Pick<Run, 'state'>,
+  target: ClusterTarget,
+  isReadOnly: boolean,
+): Promise<void> {
+  const { resolved: { revoked = [] } = {}, operations = [], restore } = await state.read();
+  const isFinishing = restore !== undefined || operations.some(({ kind }) => kind === 'revocation');
+  if (revoked.length === 0 || (isReadOnly && !isFinishing)) return;
   const { askWithQuorum } = await import('../../health/wait.ts');
-  const { matchesRevoked, parseRevokedKey } = await import('../../state/revoked-key.ts');
+  const value = JSON.stringify(revoked);
   await askWithQuorum(target, async (client) => {
-    const value = await client.get(REVOKED_KEY);
-    if (matchesRevoked(value, revoked)) return;
-    const unrecorded = isReadOnly ? await readSerialsOnHosts(run, target) : new Set<string>();
-    for (const { serial } of revoked) unrecorded.delete(serial);
-    const wanted = [...revoked, ...parseRevokedKey(value).entries.filter(({ serial }) => unrecorded.has(serial))];
-    if (matchesRevoked(value, wanted)) return;
-    await client.put(REVOKED_KEY, JSON.stringify(wanted));
-    if (isReadOnly)
-      run.emit({ type: 'note', text: t`Rewrote the key ${REVOKED_KEY}, which was missing or had changed.` });
+    if ((await client.get(REVOKED_KEY)) !== value) await client.put(REVOKED_KEY, value);
   }).catch((cause: Error) => {
     throw new WizardError('proof', t`The certificate revocation list could not be stored in the cluster.`, {
       step: 'proof',
@@ -76,15 +72,18 @@ export async function storeRevocations(run: Run, target: ClusterTarget, isReadOn
   });
 }
 
-async function readSerialsOnHosts({ profile, signal }: Run, { transports }: ClusterTarget): Promise<Set<string>> {
-  const lists = [...(transports ?? [])].map(async ([name, transport]) => {
-    const { stdout } = await transport.exec('cat -- "$1" 2>/dev/null', {
-      args: [getLayout(profile, { name, init: transport.init }).revocations],
-      privileged: true,
-      signal,
-      label: t`read the certificate revocation list`,
-    });
-    return parseCrl(stdout)?.serials ?? [];
-  });
-  return new Set((await Promise.all(lists)).flat());
+/** Whether snapshots would carry other revocations than these. False if no member answers. */
+export async function isRevokedKeyOutdated(
+  { profile, state }: Run,
+  transports: ReadonlyMap<string, Transport>,
+  revoked: readonly RevokedCertificate[],
+): Promise<boolean> {
+  const access = await readMemberAccess(profile, state);
+  if (access === undefined) return false;
+  const { askWithQuorum } = await import('../../health/wait.ts');
+  const { matchesRevoked } = await import('../../state/revoked-key.ts');
+  const target = { members: listMembers(profile), transports, ...access };
+  return askWithQuorum(target, async (client) => !matchesRevoked(await client.get(REVOKED_KEY), revoked)).catch(
+    () => false,
+  );
 }

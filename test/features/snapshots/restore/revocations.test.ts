@@ -95,7 +95,8 @@ describe('a replay', () => {
   ])('rewrites a key that a client has %s, as health advises', async (_, change) => {
     change();
     expect(await cluster.show('health lab --once')).toContain(KEY);
-    await cluster.expectRun('replay lab', 0, KEY);
+    await cluster.expectRun('plan lab --json', 2, '"store-revocations"');
+    await cluster.expectRun('replay lab --yes', 0, KEY);
     expect(JSON.parse(cluster.etcd.keys.get(KEY) ?? '')).toEqual([real]);
     expect(await cluster.show('health lab --once')).not.toContain(KEY);
   });
