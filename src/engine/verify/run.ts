@@ -79,7 +79,7 @@ export async function verifyRun(
       why: [...proof.problems, ...meaning.map(({ sentence }) => sentence)].join(' '),
       next: [
         ...new Set(meaning.flatMap(({ next }) => next)),
-        ...['health', 'replay'].map((command) => `etcd-wizard ${command} ${quote(options.profileName)}`),
+        ...['health', 'doctor', 'replay'].map((command) => `etcd-wizard ${command} ${quote(options.profileName)}`),
       ],
     });
   }
