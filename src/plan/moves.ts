@@ -12,11 +12,12 @@ import { type ClusterView, type HostView, inspectFile } from './view.ts';
 export const listUrlHosts = (urls: readonly string[] = []): string[] =>
   urls.filter((url) => URL.canParse(url)).map((url) => normalizeIp(stripBrackets(new URL(url).hostname)));
 
-/** An old address that was added for the time of a move does not count. */
-export function hasAddress({ facts }: HostView, address: string): boolean {
-  if (facts.files[OLD_ADDRESSES_FILE]?.content?.includes(`address del ${address}/`)) return false;
-  return facts.addresses.some((each) => normalizeIp(each.address) === address);
-}
+/** The host has this old address only for the time of a move. */
+export const isBorrowed = ({ facts }: HostView, address: string): boolean =>
+  facts.files[OLD_ADDRESSES_FILE]?.content?.includes(`address del ${address}/`) === true;
+
+export const hasAddress = (view: HostView, address: string): boolean =>
+  !isBorrowed(view, address) && view.facts.addresses.some((each) => normalizeIp(each.address) === address);
 
 /** The host's entry in the cluster's member list, if its member has data. */
 export const findEntry = ({ input }: ClusterView, { member, hasStarted }: HostView): EtcdMember | undefined =>

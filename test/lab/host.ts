@@ -153,6 +153,11 @@ export class Host {
   async boot({ addressAfterMs = 0 }: BootOptions = {}): Promise<void> {
     if (this.#machine !== undefined) throw new Error(`${this.name} is running`);
     const { id, hostname, addresses, changesAddresses } = this.#settings;
+    // The namespace outlives the container, but a real host forgets temporary addresses and routes.
+    if (changesAddresses)
+      await must('ip', ['-n', this.ns, '-batch', '-'], {
+        input: 'address flush scope global dynamic\nroute flush table all proto boot\n',
+      });
     if (addressAfterMs === 0) await setAddresses(this.ns, addresses);
     else await dropAddresses(this.ns, addresses);
     const machine = [

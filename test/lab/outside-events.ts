@@ -40,7 +40,7 @@ export async function plugCable(lab: Lab, host: Host, network = MEMBER_NET): Pro
     host.ns,
     `address add ${address}/24 dev ${device} noprefixroute`,
     `link set ${device} up`,
-    `route prepend ${network}.0/24 dev ${device} src ${address}`,
+    `route prepend ${network}.0/24 dev ${device} src ${address} proto static`,
   );
   host.address = address;
   host.sshAddress = address;

@@ -23,9 +23,9 @@ async function run(args: readonly string[] = [], code = 0, cli?: string): Promis
   return listPrinted(result.stdout);
 }
 
-async function build(options: LabOptions = { etcd: '3.6' }, cli?: string): Promise<void> {
+async function build(options: LabOptions = { etcd: '3.6' }, cli?: string, profile = {}): Promise<void> {
   lab = await Lab.start({ ...options, changesAddresses: true });
-  await run(['profile', 'import', await lab.controller.profile({}, { user: 'pat' })], 0, cli);
+  await run(['profile', 'import', await lab.controller.profile(profile, { user: 'pat' })], 0, cli);
   await run(['replay', 'homelab'], 0, cli);
   await lab.run(['certs', 'export', 'homelab', '--client', 'root', '--out', 'root'], { cli });
   await askEtcd(lab, 'put', 'before', 'the change');
@@ -99,6 +99,13 @@ describe('a way out', { timeout: 400_000 }, () => {
     await killAt(2, REPLACE);
     await changeLease(lab, lab.host(1));
     await run(formatMove([lab.host(1)]));
+    await resume();
+    await expectWhole();
+  });
+
+  it('for a move to cable in kubeadm’s layout, where certificates change only with a restart', async () => {
+    await build({ etcd: '3.6' }, undefined, { runtime: 'systemd', certificates: { directory: '/etc/kubernetes/pki' } });
+    for (const host of lab.hosts) await plugCable(lab, host);
     await resume();
     await expectWhole();
   });

@@ -7,7 +7,7 @@ import { quoteAll } from '../../base/quote.ts';
 import { formatReverseName } from '../../pki/ip.ts';
 import { stop, warn } from '../finding.ts';
 import { listLeafSpecs } from '../leaves.ts';
-import { hasAddress, listOldHosts } from '../moves.ts';
+import { hasAddress, isBorrowed, listOldHosts } from '../moves.ts';
 import { findUnexpectedSources, isPeerAccepted, type UnexpectedSource } from '../peer-sources.ts';
 import { type ClusterView, inspectFile } from '../view.ts';
 import type { Check } from './check.ts';
@@ -30,6 +30,7 @@ export function listRefusedSources({ input, hosts }: ClusterView): UnexpectedSou
   if (binds && profile.addressing === 'ip') return [];
   return findUnexpectedSources(profile, facts).filter(({ from, to, address }) => {
     const view = hosts.find(({ name }) => name === from);
+    if (view && isBorrowed(view, address)) return false;
     const there = facts.find(({ host }) => host === to);
     const pair = view?.layout.certificates.peer;
     const kept = pair && inspectFile(input, view.facts.files[pair.cert]);

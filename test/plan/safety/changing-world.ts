@@ -87,9 +87,12 @@ export class ChangingWorld {
     if (action.kind === 'start' || action.kind === 'restart')
       Object.assign(entry, { name: host, clientUrls: [this.#settings(host)?.ETCD_ADVERTISE_CLIENT_URLS] });
     if (action.kind === 'old-address') {
-      const { files } = factsOf(this.world, host);
+      const facts = factsOf(this.world, host);
+      const { files } = facts;
+      facts.sources = Object.fromEntries(action.peers.map(({ now }) => [now, action.source]));
       this.#borrowed.set(host, action.own);
-      if (action.peers.length > 0 || action.own) files[OLD_ADDRESSES_FILE] = rootFile(OLD_ADDRESSES_FILE, '');
+      if (action.peers.length > 0 || action.own)
+        files[OLD_ADDRESSES_FILE] = rootFile(OLD_ADDRESSES_FILE, action.own && `address del ${action.own}/32`);
       else delete files[OLD_ADDRESSES_FILE];
       if (action.stops) this.stop(host);
     }
