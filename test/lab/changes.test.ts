@@ -126,9 +126,7 @@ describe('replay of a running cluster', () => {
     await lab.host(1).sh('systemctl kill -s CONT etcd');
     expect(quorum, quorum.stdout).toMatchObject({ code: 1 });
     expect(quorum.stderr).toContain('pi1 cannot be restarted now: the cluster would lose quorum.');
-    expect(quorum.stderr).toContain(
-      'Not serving requests: pi2. Without pi1, 1 of 3 would remain; quorum needs 2.',
-    );
+    expect(quorum.stderr).toContain('Not serving requests: pi2. Without pi1, 1 of 3 would remain; quorum needs 2.');
     expect(await readFileTrees()).toEqual(before);
     expect((await pids()).slice(1)).toEqual(running.slice(1));
     expect(await replay('--yes')).toMatchObject({ code: 0 });

@@ -95,7 +95,10 @@ const CASES: Readonly<Record<string, Case>> = {
   'a release for another processor': { release: broken },
   'an interruption': { release: usual, isInterrupted: true },
   'an etcdctl that is installed': { wanted: 'etcdctl', programs: { etcdctl: program('') } },
-  'an etcdctl in the cache': { wanted: 'etcdctl', cache: { 'etcdctl/.1.part/etcdctl': '', 'etcdctl/3.5.2/etcdctl': '' } },
+  'an etcdctl in the cache': {
+    wanted: 'etcdctl',
+    cache: { 'etcdctl/.1.part/etcdctl': '', 'etcdctl/3.5.2/etcdctl': '' },
+  },
   'an etcdctl of a release': { wanted: 'etcdctl', release: usual },
   'no etcdctl': { wanted: 'etcdctl' },
 };
