@@ -25,6 +25,25 @@ export interface ClusterAction extends Action {
   operation?: AppOperation;
   /** The app lists it on a page of its feature instead. Its key still works everywhere. */
   isOnPage?: true;
+  /**
+   * Printed commands that become keys, by their words before the cluster's name, such as `snapshot restore`. Each gets
+   * the words after the name, and returns undefined if the app cannot do what they say.
+   */
+  steps?: Readonly<Record<string, (args: readonly string[]) => AppStep | undefined>>;
+}
+
+/** What the app does instead of a printed command. */
+export interface AppStep {
+  /** Shown beside the key: "write the names to /etc/hosts". */
+  title: string;
+  /** Default: the next free digit. */
+  key?: string | undefined;
+  /** Starts at once, with its plan. */
+  operation?: AppOperation;
+  /** Opens if there is no operation. Default: what the menu entry does. */
+  page?: string;
+  /** Selected first on that page. */
+  member?: string;
 }
 
 export const UPGRADE_KEY = 'u';

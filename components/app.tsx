@@ -1,6 +1,6 @@
 /** Root component of the app. It shows one screen at a time; routes/ builds each screen and connects it to the next. */
 import { type ReactNode, useState } from 'react';
-import { ClusterMenu } from './failure.ts';
+import { ClusterMenu } from './command-keys.ts';
 import { Keys } from './keys.tsx';
 import { type Destination, findStart } from './navigate.ts';
 import { type AppOptions, Router } from './router.tsx';
@@ -28,7 +28,7 @@ function Screens(options: AppOptions): ReactNode {
   if (app.place === undefined) app.open(findStart(options.start ?? { start: 'home' }));
   // The sandbox has no menu.
   const isSandbox = app.place?.pane?.source.tried !== undefined;
-  const menu = isSandbox ? undefined : { actions: app.services.clusterActions, open: app.openAction };
+  const menu = isSandbox ? undefined : { actions: app.services.clusterActions, open: app.openStep };
   return <ClusterMenu.Provider value={menu}>{screen}</ClusterMenu.Provider>;
 }
 

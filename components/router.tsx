@@ -2,6 +2,7 @@
 import type { ReactNode } from 'react';
 import { t } from '../src/base/language.ts';
 import { nameProgram } from '../src/base/program-name.ts';
+import type { ClusterStep } from './command-keys.ts';
 import { type Destination, followAction, UNCHANGED } from './navigate.ts';
 import { type OpenPage, type Place, revealFault } from './places.ts';
 import { PromptQueue } from './prompt-queue.ts';
@@ -56,6 +57,13 @@ export class Router {
   openAction = (action: string, name: string): void => {
     const hasProblem = this.memory.profiles?.some((each) => each.name === name && each.problem !== undefined) ?? false;
     this.open(followAction(this.services.clusterActions, action, name, hasProblem));
+  };
+
+  /** Does what a printed command would. */
+  openStep = ({ action, cluster: name, operation, page, member }: ClusterStep): void => {
+    if (operation !== undefined) this.open({ to: 'run', name, options: { operation } });
+    else if (page !== undefined) this.open({ to: 'page', page: { name, page, member } });
+    else this.openAction(action, name);
   };
 
   show(place: Place): void {

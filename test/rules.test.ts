@@ -80,6 +80,7 @@ const PURE = [
   // Reads how the program was started, which never changes.
   'src/base/program-name.ts',
   'src/base/quote.ts',
+  'src/base/shell-words.ts',
   'src/base/time.ts',
   'src/base/unique.ts',
   ...['evaluate', 'format', 'login-steps', 'parts', 'plan', 'policy', 'types'].map(

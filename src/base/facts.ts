@@ -127,6 +127,8 @@ export interface HostFacts {
   user: string;
   uid: number;
   privilege: Privilege;
+  /** Commands run without SSH. */
+  isThisComputer?: true | undefined;
   hostname: string;
   machineId?: string;
   os: { id: string; versionId: string; name: string };

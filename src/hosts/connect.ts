@@ -155,7 +155,12 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
       const removals = await session.hostKeys.listForeignKeyRemovals(target);
       if (removals.length > 0) return await openByAnyKey(host, target).catch(explainOwnAddress(target, removals));
       report(name, 'connected', t`this computer`);
-      return new SshTransport(createLocalConnection(), target, { prompter, sudoPassword, onClose: async () => {} });
+      return new SshTransport(createLocalConnection(), target, {
+        prompter,
+        sudoPassword,
+        onClose: async () => {},
+        isThisComputer: true,
+      });
     } catch (thrown) {
       const error = asWizardError(thrown);
       report(name, 'failed', error.message);

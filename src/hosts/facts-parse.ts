@@ -22,6 +22,7 @@ export interface ParseContext {
   user: string;
   uid: number;
   privilege: Privilege;
+  isThisComputer?: true | undefined;
   clock: { skewMs: number; errorMs: number };
   /** The host's clock during the report, epoch milliseconds. */
   hostNow: number;
@@ -54,6 +55,7 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     user: context.user,
     uid: context.uid,
     privilege: context.privilege,
+    ...(context.isThisComputer && { isThisComputer: true }),
     hostname: field('hostname') ?? '',
     machineId: field('machineid'),
     os: { id: os.ID ?? '', versionId: os.VERSION_ID ?? '', name: os.PRETTY_NAME ?? '' },

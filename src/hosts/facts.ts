@@ -86,7 +86,7 @@ export async function inspectHost(
     skewMs: Math.round(clock.epochMs - middle),
     errorMs: Math.ceil((back - sent) / 2 + clock.resolutionMs),
   };
-  const context = { host, questions, user, uid, privilege, clock: measured };
+  const context = { host, questions, user, uid, privilege, clock: measured, isThisComputer: transport.isThisComputer };
   // The local transport has no prompt for a sudo password, so the facts of the current user have to do.
   const { records } = report;
   const describe = (found: readonly FactRecord[], at: number): HostReport => {

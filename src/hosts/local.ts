@@ -37,6 +37,7 @@ export function createLocalTransport(host: string): Transport {
     kind: 'local',
     label: t`this computer`,
     privilege: undefined,
+    isThisComputer: true,
     async exec(script, options = {}) {
       const { args, privileged, label: step } = options;
       if (privileged) transport.privilege ??= await probe(host, options);

@@ -1,6 +1,34 @@
-/** Commands that need root, as a user would type them. */
+/** Commands for hosts, as a user would type them. */
 import type { HostFacts, Privilege } from '../base/facts.ts';
-import { quote } from '../base/quote.ts';
+import { quote, quotePath } from '../base/quote.ts';
+import type { SshSettings } from '../profile/schema.ts';
+
+/** A member or a client's host, as the profile has it. */
+export interface HostLogin {
+  address: string;
+  ssh: SshSettings;
+}
+
+/**
+ * One line to paste on this computer, which runs the commands on the host and stops at the first that fails. They get a
+ * terminal, where sudo can ask for its password, so do not redirect their input or output.
+ * @param access the host's facts or transport, if it was reached
+ */
+export function formatOnHost(
+  { address, ssh }: HostLogin,
+  commands: readonly string[],
+  access?: Pick<HostFacts, 'isThisComputer'>,
+): string {
+  const script = commands.join(' && ');
+  if (access?.isThisComputer) return script;
+  const words = ['ssh', '-t'];
+  if (ssh.identityFile !== undefined) words.push('-i', quotePath(ssh.identityFile));
+  if (ssh.jump !== undefined) words.push('-J', quote(ssh.jump));
+  if (ssh.port !== undefined) words.push('-p', String(ssh.port));
+  const host = ssh.host ?? address;
+  words.push(quote(ssh.user === undefined ? host : `${ssh.user}@${host}`), quote(script));
+  return words.join(' ');
+}
 
 export function toRootCommands(
   { privilege }: { privilege: Privilege | undefined },
@@ -13,7 +41,8 @@ export function toRootCommands(
 /** The command with which root lets a user become root, by the distribution's own tools. */
 export function getRootAccessCommand(manager: HostFacts['package']['manager'], user: string): string {
   if (manager === 'apk') return `apk add doas && echo ${quote(`permit nopass ${user} as root`)} >>/etc/doas.conf`;
+  // After a plain `su`, /usr/sbin is not on the PATH.
   return manager === 'dnf'
-    ? `dnf install sudo && usermod -aG wheel ${quote(user)}`
-    : `apt-get install sudo && usermod -aG sudo ${quote(user)}`;
+    ? `dnf install sudo && /usr/sbin/usermod -aG wheel ${quote(user)}`
+    : `apt-get install sudo && /usr/sbin/usermod -aG sudo ${quote(user)}`;
 }

@@ -40,12 +40,14 @@ export interface SshTransportOptions {
   sudoPassword: string | undefined;
   /** Releases what the connection depends on, such as that to a bastion. */
   onClose: () => Promise<void>;
+  isThisComputer?: true;
 }
 
 export class SshTransport implements Transport {
   readonly kind = 'ssh';
   readonly host: string;
   readonly label: string;
+  readonly isThisComputer: true | undefined;
   privilege: Privilege | undefined;
   readonly #connection: SshConnection;
   readonly #target: SshTarget;
@@ -63,7 +65,9 @@ export class SshTransport implements Transport {
     this.#target = target;
     this.#options = options;
     this.host = target.host;
-    this.#account = { host: target.host, user: target.user, testCommand: formatSshCommand(target, 'sudo', 'true') };
+    this.isThisComputer = options.isThisComputer;
+    const testCommand = options.isThisComputer ? 'sudo true' : formatSshCommand(target, 'sudo', 'true');
+    this.#account = { host: target.host, user: target.user, testCommand };
     this.label = `${target.user}@${formatEndpoint(target)}`;
     connection.onError((error) => {
       this.#lostBecause = error.message;

@@ -44,6 +44,8 @@ export interface Transport {
   readonly label: string;
   /** How commands get root privileges; set by the facts script, else probed at the first privileged call. */
   privilege: Privilege | undefined;
+  /** Commands run without SSH. */
+  readonly isThisComputer?: true | undefined;
   /** What starts the host's services; set by the facts script. */
   init?: InitSystem;
   /**
