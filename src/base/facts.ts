@@ -153,7 +153,8 @@ export interface HostFacts {
     /** Its unit name: ntpsec and openntpd both run as ntpd. Without `service`: an installed time service that is not running. */
     unit?: string;
   };
-  addresses: { interface: string; address: string; dynamic: boolean }[];
+  /** `isTemporary`: an IPv6 privacy address, which expires within days. */
+  addresses: { interface: string; address: string; dynamic: boolean; isTemporary?: true }[];
   /** name → its addresses from the host's own resolver (hosts file and DNS); empty when unknown. */
   resolves: Record<string, string[]>;
   /** cloud-init rewrites /etc/hosts at every boot (`manage_etc_hosts`), as on Raspberry Pi OS. Only if that file was asked for. */
@@ -205,7 +206,13 @@ export interface HostFacts {
   /** The kernel command line switches the memory cgroup off, as a Raspberry Pi's firmware does by default. */
   memoryCgroup?: false;
   /** A running firewall of the host itself. */
-  firewall?: 'firewalld';
+  firewall?: 'firewalld' | 'ufw' | 'nftables' | 'iptables';
+  /** With nftables: the input chains that refuse packets, as "FAMILY TABLE CHAIN". */
+  firewallChains?: string[];
+  /** With nftables or iptables: the file that its rules are loaded from at boot. */
+  firewallFile?: string;
+  /** With a firewall: the address that the SSH connection comes from. */
+  sshClient?: string;
   selinux?: 'enforcing' | 'permissive';
   /** Paths of private keys in the folders that were asked for as `replaced`. */
   replacedKeys?: string[];

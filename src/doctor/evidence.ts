@@ -138,6 +138,10 @@ export interface MemberEvidence {
   sshError?: ErrorCode;
   /** The host presents a new SSH key that the user has not confirmed. */
   hasNewHostKey?: true;
+  /** The other member that answers at this one's address. */
+  answersAs?: string;
+  /** It was recognized at another member's address. */
+  newAddress?: string;
   /** The member of a saved cluster has run before, and its host has nothing left of it. */
   isReinstalled?: true;
   clientUrl?: string;

@@ -3,6 +3,7 @@
 import { ChangedKeyError } from '../base/changed-host-keys.ts';
 import { type ErrorCode, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { OtherMemberError } from '../base/moved-hosts.ts';
 import type { UnreachableHost } from '../plan/input.ts';
 
 /** @throws WizardError `interrupted`, or `no-terminal` for prompts that could not be answered: these say nothing about the hosts */
@@ -35,6 +36,8 @@ const ANSWERED: readonly ErrorCode[] = [
 
 export function toUnreachableHost(host: string, error: WizardError): UnreachableHost {
   const { code, message, step, why, next } = error;
+  if (error instanceof OtherMemberError)
+    return { host, what: message, reason: why ?? '', next: [], answersAs: error.owner };
   const changed = error instanceof ChangedKeyError && { changedKey: error.key };
   if (ANSWERED.includes(code)) return { host, what: message, reason: why ?? '', next: [...next], ...changed };
   // The finding already states that the host could not be reached.

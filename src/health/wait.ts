@@ -113,9 +113,11 @@ export const observeCluster = (
       ]);
       const [storageVersion, ...others] = new Set(samples.map((sample) => sample.storageVersion));
       const leader = samples.find(({ memberId, leaderId }) => memberId !== undefined && memberId === leaderId);
+      const viaSsh = samples.filter((sample) => sample.viaSsh && sample.reachable).map(({ endpoint }) => endpoint.name);
       return {
         ...list,
         serving: samples.filter(({ quorumRead }) => quorumRead).map(({ endpoint }) => endpoint.name),
+        ...(viaSsh.length > 0 && { viaSsh }),
         ...(leader && { leader: leader.endpoint.name }),
         ...(storageVersion && others.length === 0 && { storageVersion }),
         ...(users && { users }),

@@ -7,7 +7,7 @@ import type { ProfileHost } from '../profile/schema.ts';
 import { BastionPool, listBastions } from './bastions.ts';
 import { wrapClient } from './channel.ts';
 import type { Session } from './connection.ts';
-import { HostKeys } from './host-keys.ts';
+import { HostKeys, type KnownMember } from './host-keys.ts';
 import { Identities } from './identities.ts';
 import { loadSsh2 } from './load-ssh2.ts';
 import { createLocalConnection } from './local.ts';
@@ -44,7 +44,10 @@ export interface ConnectOptions extends TargetOptions {
   keepaliveMs?: number;
 }
 
-export type ConnectHost = Pick<ProfileHost, 'name' | 'address' | 'ssh'>;
+export interface ConnectHost extends Pick<ProfileHost, 'name' | 'address' | 'ssh'> {
+  /** Where a member was last seen. The host key recorded there identifies it at any address. */
+  lastSeen?: { address: string; hasMoved: boolean };
+}
 
 /**
  * Connects to all hosts in parallel, with one connection a host and one shared connection to each bastion.
@@ -57,11 +60,26 @@ export async function openTransports(
   // The ssh program reads its configuration while ssh2 loads.
   const targets = hosts.map(({ name, address, ssh }) => resolveTarget(name, address, ssh, options));
   for (const target of targets) target.catch(() => undefined); // `open` reports it
-  const open = await createConnector(options);
+  const open = await createConnector(options, listKnownMembers(hosts, targets, options));
   const opened = hosts.map(
     async (host, index) => [host.name, await open(host, targets[index]).catch(asWizardError)] as const,
   );
   return new Map(await Promise.all(opened));
+}
+
+async function listKnownMembers(
+  hosts: readonly ConnectHost[],
+  targets: readonly Promise<SshTarget>[],
+  options: TargetOptions,
+): Promise<KnownMember[]> {
+  const members = hosts.map(async ({ name, address, ssh, lastSeen }, index) => {
+    if (lastSeen === undefined || ssh.host !== undefined) return [];
+    const resolving =
+      lastSeen.address === address ? targets[index] : resolveTarget(name, lastSeen.address, ssh, options);
+    const target = await resolving?.catch(() => undefined);
+    return target ? [{ target, hasMoved: lastSeen.hasMoved }] : [];
+  });
+  return (await Promise.all(members)).flat();
 }
 
 /** Connects to one host. @throws WizardError */
@@ -70,7 +88,7 @@ export const openTransport = async (host: ConnectHost, options: ConnectOptions):
 
 type Open = (host: ConnectHost, resolving?: Promise<SshTarget>) => Promise<SshTransport>;
 
-async function createConnector(options: ConnectOptions): Promise<Open> {
+async function createConnector(options: ConnectOptions, members?: Promise<KnownMember[]>): Promise<Open> {
   const { signal, onState: report = () => undefined, onEnd, sudoPassword } = options;
   // All hosts share one signal, which is no listener leak.
   if (signal) setMaxListeners(0, signal);
@@ -80,7 +98,7 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
     ssh2,
     prompter,
     isPasswordPreset: options.isPasswordPreset ?? false,
-    hostKeys: new HostKeys(options.ownKnownHosts, prompter, options.acceptNewHostKeys),
+    hostKeys: new HostKeys(options.ownKnownHosts, prompter, options.acceptNewHostKeys, await members),
     identities: new Identities(ssh2, prompter),
     signal,
     readyMs: options.readyMs ?? 15_000,

@@ -1,4 +1,5 @@
 /** Turns the output of the facts script into HostFacts. Skips unreadable lines. Pure. */
+
 import { isUtf8 } from 'node:buffer';
 import type { DataDirFact, FactQuestions, FileFact, HostFacts, Privilege, ServiceFact } from '../base/facts.ts';
 import { isInitName } from '../base/facts.ts';
@@ -7,6 +8,7 @@ import {
   listLines,
   parseAddresses,
   parseEtcdProcesses,
+  parseFirewall,
   parseListeners,
   parseMounts,
   parseOpenssl,
@@ -95,7 +97,7 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     cores: Number(field('cores') ?? 0),
     memoryBytes: Number(field('memory') ?? 0) * 1024,
     memoryCgroup: field('memorycgroup') === 'off' ? false : undefined,
-    firewall: field('firewall') === 'firewalld' ? 'firewalld' : undefined,
+    ...parseFirewall(records),
     selinux: selinux ? SELINUX_MODES[selinux] : undefined,
     lastRelease: field('released'),
     replacedKeys: context.questions.replaced && listLines(records, 'replaced'),

@@ -13,7 +13,8 @@ export function parseAddresses(records: readonly FactRecord[]): HostFacts['addre
     if (address === undefined) return [];
     const [device = name] = name.split('@');
     const leased = family === 'inet' && (leases.has(`index:${index}`) || leases.has(`name:${device}`));
-    return [{ interface: device, address, dynamic: leased || /\bdynamic\b/.test(line) }];
+    const temporary = /\btemporary\b/.test(line) && { isTemporary: true as const };
+    return [{ interface: device, address, dynamic: leased || /\bdynamic\b/.test(line), ...temporary }];
   });
   if (addresses.length > 0) return addresses;
   let device = '';
@@ -268,4 +269,17 @@ function parseDnfPackage(lines: readonly string[]): Pick<HostFacts['package'], '
   if (name !== undefined) return { name, candidate };
   const lacksLists = lines.some((line) => !line.startsWith('@') && /cache|ignoring|error|fail/i.test(line));
   return lines.includes('@end 0') && !lacksLists ? { none: true } : {};
+}
+
+const FIREWALLS = ['firewalld', 'ufw', 'nftables', 'iptables'] as const;
+
+/** These values end up in commands that the user pastes. */
+export function parseFirewall(records: readonly FactRecord[]): Partial<HostFacts> {
+  const firewall = FIREWALLS.find((name) => listLines(records, 'firewall').includes(name));
+  const chains = listLines(records, 'firewallchain').filter((each) => /^(?:inet|ip6?)(?: \w[\w.-]*){2}$/.test(each));
+  return {
+    firewall,
+    firewallChains: firewall === 'nftables' ? chains : undefined,
+    firewallFile: listLines(records, 'firewallfile').find((path) => /^\/etc\/(?:\w+\/)?\w[\w.-]*$/.test(path)),
+  };
 }

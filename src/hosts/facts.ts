@@ -91,6 +91,7 @@ export async function inspectHost(
   const { records } = report;
   const describe = (found: readonly FactRecord[], at: number): HostReport => {
     const facts = parseFacts(found, { ...context, hostNow: at });
+    if (facts.firewall) facts.sshClient = /^@etcd-wizard-client ([\da-f.:]+)$/m.exec(text)?.[1];
     transport.init = facts.init;
     return { facts, records: [...found] };
   };

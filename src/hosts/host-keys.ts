@@ -7,6 +7,7 @@ import type { ServerHostKeyAlgorithm } from 'ssh2';
 import { type ChangedHostKey, ChangedKeyError, getFingerprintCommand } from '../base/changed-host-keys.ts';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { OtherMemberError } from '../base/moved-hosts.ts';
 import { createQueue } from '../base/parallel.ts';
 import { quote } from '../base/quote.ts';
 import { unique } from '../base/unique.ts';
@@ -28,7 +29,15 @@ import type { PromptQueue } from './prompter.ts';
 import { listsKey } from './revoked-keys.ts';
 import { formatEndpoint, formatSshCommand, type SshTarget } from './ssh-target.ts';
 
+/** A member's host, at the address where it was last seen. */
+export interface KnownMember {
+  target: SshTarget;
+  /** The user says that the same host has a new address. */
+  hasMoved: boolean;
+}
+
 export class HostKeys {
+  readonly #members: readonly KnownMember[];
   readonly #own: string;
   readonly #prompter: PromptQueue;
   readonly #acceptNew: boolean;
@@ -40,7 +49,8 @@ export class HostKeys {
   readonly #enqueue = createQueue();
 
   /** @param own the wizard's own known_hosts, the only file that is written */
-  constructor(own: string, prompter: PromptQueue, acceptNew: boolean) {
+  constructor(own: string, prompter: PromptQueue, acceptNew: boolean, members: readonly KnownMember[] = []) {
+    this.#members = members;
     this.#own = own;
     this.#prompter = prompter;
     this.#acceptNew = acceptNew;
@@ -49,7 +59,9 @@ export class HostKeys {
   /** Algorithms to offer, those of known keys first. */
   async algorithms(target: SshTarget): Promise<ServerHostKeyAlgorithm[]> {
     const entries = dropReplaced(await this.#entries(target), getName(target));
-    return listHostKeyAlgorithms(entries, target.knownHostsHost, target.knownHostsPort);
+    const isKnown = entries.some(({ names }) => coversName(names, getName(target)));
+    const { knownHostsHost, knownHostsPort } = isKnown ? target : (this.#findMember(target)?.target ?? target);
+    return listHostKeyAlgorithms(entries, knownHostsHost, knownHostsPort);
   }
 
   /** A known_hosts file without the host's replaced keys, which ssh would still accept; undefined if there are none. */
@@ -87,12 +99,45 @@ export class HostKeys {
     if (verdict.state === 'revoked')
       throw createRevokedError(target, key, `${verdict.entry.file}:${verdict.entry.line}`);
     const entry = this.#createEntry(names, key);
-    if (verdict.state === 'changed') entry.replaces = await this.#confirmChange(target, key, verdict.entry, all);
+    if (await this.#recognize(target, key, verdict.state === 'changed')) {
+      const others = all.filter((each) => !each.marker && coversName(each.names, names) && !each.key.equals(key));
+      if (others.length > 0) entry.replaces = unique(others.map((each) => formatFingerprint(each.key)));
+    } else if (verdict.state === 'changed') entry.replaces = await this.#confirmChange(target, key, verdict.entry, all);
     else if (!this.#acceptNew && !(await this.#prompter.acceptHostKey(describeKey(target, key))))
       throw createUnknownError(target, entry.type, formatFingerprint(key));
     this.#accepted.push(entry);
     this.#unrecorded.add(entry);
     return 'new';
+  }
+
+  #findMember({ host }: SshTarget): KnownMember | undefined {
+    return this.#members.find(({ target }) => target.host === host);
+  }
+
+  /**
+   * @returns true if the member had this key at its former address
+   * @throws WizardError if the key shows that this is another host
+   */
+  async #recognize(target: SshTarget, key: Buffer, isChanged: boolean): Promise<boolean> {
+    const member = this.#findMember(target);
+    if (member === undefined) return false;
+    const own = await this.#verifyOnFile(member.target, key);
+    if (own.state === 'known') return true;
+    if (own.state === 'revoked') throw createRevokedError(target, key, `${own.entry.file}:${own.entry.line}`);
+    // New hosts that were cloned from one image share their key.
+    if (!isChanged && !member.hasMoved) return false;
+    for (const other of this.#members) {
+      const { state } = await this.#verifyOnFile(other.target, key);
+      if (state === 'known') throw new OtherMemberError(target.host, target.hostname, other.target.host);
+    }
+    if (!isChanged && own.state === 'changed' && !this.#acceptNew) throw createStrangerError(target, member.target);
+    return false;
+  }
+
+  /** Ignores the keys accepted in this run: hosts that swapped addresses replace each other's. */
+  async #verifyOnFile(target: SshTarget, key: Buffer) {
+    const entries = (await this.#entries(target)).filter((entry) => !this.#accepted.includes(entry));
+    return verifyHostKey(dropReplaced(entries, getName(target)), target.knownHostsHost, target.knownHostsPort, key);
   }
 
   /**
@@ -232,6 +277,13 @@ function createMovedError(target: SshTarget, owner: KnownHostEntry, entry: Known
     formatRemoval(target, entry.file),
   ]);
 }
+
+const createStrangerError = (target: SshTarget, former: SshTarget): WizardError =>
+  createKeyError(target, 'unknown', t`It is not the key that ${target.host} had at ${former.hostname}.`, [
+    t`Check the address: it probably belongs to another device.`,
+    t`If the host has a new key, accept it by connecting once:`,
+    formatSshCommand(target),
+  ]);
 
 /** As with ssh, no host is trusted while the list cannot be read. */
 async function assertNotRevoked(target: SshTarget, key: Buffer): Promise<void> {

@@ -61,6 +61,8 @@ export interface UnreachableHost {
   next: string[];
   /** Set if the host presents a new SSH key that the user has not confirmed. */
   changedKey?: ChangedHostKey;
+  /** The member whose SSH key was presented at this host's address. */
+  answersAs?: string;
 }
 
 export interface AuthorityFacts {
@@ -107,6 +109,8 @@ export interface ObservedCluster {
   members: EtcdMember[];
   /** Voting members that completed a read with a quorum. Members with an alarm still vote. */
   serving: string[];
+  /** Members that this computer reached only through SSH. */
+  viaSsh?: string[];
   /** Member name of the leader, which is restarted last. */
   leader?: string;
   /** Minor version whose format the data of all members has; absent before etcd 3.6. After `etcdctl downgrade enable` it is an older one. */

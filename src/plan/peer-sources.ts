@@ -2,7 +2,10 @@
  * Source addresses of connections between members. A member accepts a peer if its certificate has the source address, or a name
  * that resolves to it (etcd's client/pkg/transport/listener_tls.go, checkCertSAN and isHostInDNS).
  */
+
 import type { HostFacts } from '../base/facts.ts';
+import { t } from '../base/language.ts';
+import { formatOnHost, type HostLogin, toRootCommands } from '../hosts/service-commands.ts';
 import { normalizeIp } from '../pki/ip.ts';
 import type { Profile } from '../profile/schema.ts';
 
@@ -55,3 +58,26 @@ export function isPeerAccepted(
     backwards || names.some((name) => (resolves[name] ?? []).some((each) => normalizeIp(each) === normalizeIp(address)))
   );
 }
+
+/** @returns how to stop a host from dialing from this address, if it is a temporary one */
+export function adviseOnTemporary(
+  host: HostLogin,
+  facts: HostFacts,
+  source: string,
+): [text: string, command: string] | undefined {
+  const entry = facts.addresses.find(({ address }) => normalizeIp(address) === normalizeIp(source));
+  if (!entry?.isTemporary || !/^[\w.-]+$/.test(entry.interface)) return undefined;
+  const file = '/etc/sysctl.d/99-etcd-stable-address.conf';
+  const [write, load = ''] = toRootCommands(facts, [`tee ${file}`, `sysctl -p ${file}`]);
+  return [
+    t`${source} is a temporary IPv6 address and will expire. Turn off IPv6 privacy extensions on ${facts.host}, also in NetworkManager or netplan if they enable them:`,
+    formatOnHost(host, [`echo net/ipv6/conf/${entry.interface}/use_tempaddr=0 | ${write}`, load], facts),
+  ];
+}
+
+/** Otherwise the members are on several networks, and only the user knows which one is meant. */
+export const hasOneSourceEach = ({ hosts }: Profile, sources: readonly UnexpectedSource[]): boolean =>
+  sources.every(
+    ({ from, address }) =>
+      sources.filter((each) => each.from === from && each.address === address).length === hosts.length - 1,
+  );

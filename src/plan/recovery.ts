@@ -4,22 +4,28 @@ import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 
 export interface Recovery {
-  /** `data-lost`: the host still has the member's configuration. */
-  problem: 'reinstalled' | 'data-lost' | 'unreachable';
+  /** `data-lost`: the host still has the member's configuration. `moved`: members answer at each other's addresses. */
+  problem: 'reinstalled' | 'data-lost' | 'unreachable' | 'moved';
   hosts: string[];
   /** The other members. `none`: the problem affects all hosts. */
   others: 'quorum' | 'no-quorum' | 'none';
   /** Why the hosts could not be reached. */
   reasons?: string[];
+  /** By member name, where hosts that moved were recognized. */
+  addresses?: Record<string, string>;
 }
 
 export function describeProblem({ problem, hosts }: Pick<Recovery, 'problem' | 'hosts'>): string {
   const names = formatList(hosts);
   const isOne = hosts.length === 1;
   if (problem === 'unreachable') return isOne ? t`${names} is unreachable` : t`${names} are unreachable`;
+  if (problem === 'moved') return t`These hosts have new addresses: ${names}`;
   if (problem === 'data-lost') return isOne ? t`${names} has lost its data` : t`${names} have lost their data`;
   return isOne ? t`${names} looks reinstalled` : t`These hosts look reinstalled: ${names}`;
 }
+
+export const describeNewAddresses = (addresses: Readonly<Record<string, string>>): string[] =>
+  Object.entries(addresses).map(([name, address]) => t`${name} is now at ${address}.`);
 
 /** The cause of a `preflight` error: the findings that stop the plan. */
 export class BlockedPlan {
@@ -34,6 +40,8 @@ export function findRecovery(thrown: unknown): Recovery | undefined {
   if (!(thrown instanceof BlockedPlan)) return undefined;
   const { stops } = thrown;
   const all = stops.flatMap(({ recovery }) => recovery ?? []);
+  const moved = all.find(({ problem }) => problem === 'moved');
+  if (moved) return moved;
   const off = all.filter(({ problem }) => problem === 'unreachable');
   // Other problems must stay in view.
   if (off.length > 0 && all.length < stops.length) return undefined;

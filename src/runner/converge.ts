@@ -15,6 +15,7 @@ import { withSigningCa } from '../plan/rotation.ts';
 import type { ProfileFile } from '../profile/schema.ts';
 import { type LoadedProfile, ProfileStore } from '../profile/store.ts';
 import { ClusterState } from '../state/cluster.ts';
+import { withLastSeen } from '../state/last-seen.ts';
 import { createRunId } from '../state/run-id.ts';
 import { readSecretFile } from '../state/secret-file.ts';
 import { type AccessOptions, buildConnectOptions } from './connect-options.ts';
@@ -59,6 +60,10 @@ export async function convergeOverSsh(
           signal,
         })
       : undefined;
+  const listMembers = async () => {
+    const beforeMove = operation.allowed.peerUrls === 'profile' ? request.profile.file.hosts : undefined;
+    return withLastSeen(profile.hosts, await state.read(), beforeMove);
+  };
   return converge({
     ...request,
     operation,
@@ -73,8 +78,8 @@ export async function convergeOverSsh(
     journalKinds: io.features?.journalKinds,
     ...secrets,
     waitsForCertificates: io.interactive && !io.flags.json,
-    connect: () =>
-      openTransports([...profile.hosts, ...(operation.formerHost ? [operation.formerHost] : [])], {
+    connect: async () =>
+      openTransports([...(await listMembers()), ...(operation.formerHost ? [operation.formerHost] : [])], {
         ...buildConnectOptions(io, interaction, signal, access),
         onState: (host, state, detail) => emit({ type: 'host', host, state, detail }),
         onWait: (host, reason) => emit({ type: 'waiting', host, reason }),

@@ -98,6 +98,22 @@ describe.skipIf(MISSING !== undefined)('openTransport', () => {
       });
     });
 
+    test.each([
+      ['its own key', '', true, undefined],
+      ['another key', '', false, 'host-key-unknown'],
+      ['a revoked key', '@revoked ', true, 'host-key-revoked'],
+    ])('decides without a prompt on a member that moved and presents %s', async (name, marker, isSame, code) => {
+      const key = isSame ? sshd.hostKey : makeKey(join(world.folder, name));
+      known(`${marker}[127.0.0.2]:${sshd.port} ${publicKey(key)}\n`);
+      const { asked, questions } = scripted();
+      const { ssh } = world.host(sshd);
+      const lastSeen = { address: '127.0.0.2', hasMoved: true };
+      const host = { name: 'pi1', address: '127.0.0.1', ssh: { ...ssh, host: undefined }, lastSeen };
+      const [opened] = (await openTransports([host], world.options({ questions, acceptNewHostKeys: false }))).values();
+      expect(opened instanceof Error ? opened.code : await opened?.close()).toBe(code);
+      expect(asked).toEqual([]);
+    });
+
     test('refuses a revoked key', async () => {
       known(`@revoked * ${publicKey(sshd.hostKey)}\n`);
       await expect(openTransport(world.host(sshd), world.options())).rejects.toMatchObject({

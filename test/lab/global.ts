@@ -39,6 +39,7 @@ export async function setup(): Promise<void> {
   await pythonLayer('bookworm');
   await extraRepository('bookworm', 'curl');
   await extraRepository('bookworm', 'restic');
+  for (const firewall of ['ufw', 'nftables', 'iptables-persistent']) await extraRepository('bookworm', firewall);
   await findRestic('bookworm');
   await extraRepository('bookworm', ...MAIL_SERVER);
   for (const etcd of ['present', '3.5'] as const) await imageLayers('bookworm', etcd, 'openrc');

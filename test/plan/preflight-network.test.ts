@@ -1,5 +1,7 @@
 /** What stands between hosts: clocks, addresses, ports and routes. */
+
 import { it } from 'vitest';
+import type { HostFacts } from '../../src/base/facts.ts';
 import type { DialFact } from '../../src/plan/input.ts';
 import { newWorld, on, type World } from './fixtures.ts';
 import { type Case, check, checkTexts } from './preflight-cases.ts';
@@ -13,6 +15,12 @@ const dialled =
     input.dials.push({ from: 'pi1', to: 'pi2', port, outcome, ...(detail && { detail }) });
 const taken = on('pi1', ({ listeners }) => listeners.push({ port: 2379, address: '*' }));
 const NINE = Array.from({ length: 9 }, (_, index) => ({ name: `pi${index}`, address: `10.0.${index}.1` }));
+
+const FIREWALLS: Partial<HostFacts>[] = [
+  { firewall: 'ufw' },
+  { firewall: 'nftables', firewallChains: ['inet filter input'], firewallFile: '/etc/nftables.conf' },
+  { firewall: 'iptables' },
+];
 
 const CASES: Case[] = [
   ['a controller behind the hosts', 'stop clock-skew pi1,pi2,pi3', clocks(90_000, true)],
@@ -42,6 +50,27 @@ const CASES: Case[] = [
       on('pi2', { firewall: 'firewalld' })(world);
       dialled('peer', 'unresolved')(world);
     },
+  ],
+  ...FIREWALLS.map(
+    (facts): Case => [
+      `${facts.firewall} on one host`,
+      'stop blocked pi1,pi3,pi2',
+      (world) => {
+        on('pi2', { ...facts, sshClient: '10.0.0.9' })(world);
+        world.input.profile.consumers = [{ kind: 'k3s', hosts: [{ address: '10.0.0.7', ssh: {} }] }];
+        for (const from of ['pi1', 'pi3', 'controller'])
+          for (const port of ['client', 'peer'] as const)
+            world.input.dials.push({ from, to: 'pi2', port, outcome: 'timeout' });
+      },
+    ],
+  ),
+  [
+    'a temporary source address',
+    'stop peer-source pi1,pi2',
+    on('pi1', (facts) => {
+      facts.addresses.push({ interface: 'eth0', address: 'fd00::abcd', dynamic: true, isTemporary: true });
+      facts.sources = { '10.0.21.1': 'fd00::abcd' };
+    }),
   ],
   ['nine members', 'note many-members', undefined, { hosts: NINE }],
 ];

@@ -223,16 +223,14 @@ describe('preflight checks of a running cluster', () => {
     );
   });
 
-  it('have hosts that exchanged their addresses get them back, and replace no member', () => {
+  it('have hosts that exchanged their addresses updated, and replace no member', () => {
     const world = healthyWorld();
     const [one, two] = ['pi1', 'pi2'].map((name) => factsOf(world, name));
     if (one && two) [one.files, two.files] = [two.files, one.files];
     const findings = findingsOf(world).filter(({ id }) => id === 'name-changed');
     expect(findings.flatMap(({ remedy }) => remedy)).toEqual([
       expect.any(String),
-      'pi2: 10.0.21.1',
-      expect.any(String),
-      'pi1: 10.0.11.1',
+      'etcd-wizard member update homelab --address pi1=10.0.21.1 --address pi2=10.0.11.1',
     ]);
   });
 

@@ -130,6 +130,7 @@ describe('the options of a run', () => {
     for (const host of Object.values(cluster.hosts)) host.refusesLogins = true;
     let given: unknown;
     const opened = {
+      allowed: {},
       async settle(options: unknown) {
         given = options;
         throw new WizardError('quorum', 'It ends here.');

@@ -1,4 +1,4 @@
-/** Asks where a member’s host is: of a new one, or of one that has moved. */
+/** Asks where a member’s host is: of a new one, or of a replacement. */
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
@@ -14,7 +14,10 @@ import { useTextInput } from '../../widgets/text-input.ts';
 /** A change of a cluster's members, as `member` takes it. */
 export interface MemberEdit {
   verb: 'add' | 'remove' | 'replace' | 'update';
-  name: string;
+  /** Absent with `addresses`. */
+  name?: string;
+  /** New addresses, by member name. */
+  addresses?: Record<string, string>;
   /** Also as user@address:port. */
   address?: string;
   dnsName?: string;
@@ -23,21 +26,19 @@ export interface MemberEdit {
 
 export interface MemberFormProps {
   profile: Profile;
-  /** The member that is replaced or has a new address; absent: one more joins. */
+  /** The member that is replaced; absent: one more joins. */
   member?: string;
-  /** It stays the same member, at another address. */
-  hasMoved?: boolean;
   onDone(edit: MemberEdit): void;
   onCancel(): void;
 }
 
-export function MemberForm({ profile, member, hasMoved = false, onDone, onCancel }: MemberFormProps): ReactNode {
+export function MemberForm({ profile, member, onDone, onCancel }: MemberFormProps): ReactNode {
   const { columns } = useWindowSize();
   const former = profile.hosts.find(({ name }) => name === member);
   const others = profile.hosts.filter((host) => host !== former);
   const [text, setText] = useState(() => {
     if (former === undefined) return '';
-    return hasMoved ? formatLogin(former) : formatHost({ ...former, zone: undefined });
+    return formatHost({ ...former, zone: undefined });
   });
   const [problem, setProblem] = useState<string>();
   const change = (next: string) => {
@@ -50,7 +51,6 @@ export function MemberForm({ profile, member, hasMoved = false, onDone, onCancel
     if (host === undefined || more.length > 0 || failed.length > 0)
       return setProblem(describeFailures(failed) ?? t`Type one host, such as pi@10.0.11.4.`);
     const address = formatLogin(host);
-    if (former !== undefined && hasMoved) return onDone({ verb: 'update', name: former.name, address });
     // Names that stay are not given: only one could be.
     const keepsNames = host.name === former?.name && host.dnsNames.join() === former.dnsNames.join();
     const place = keepsNames ? { address } : { address, dnsName: host.dnsNames[0] };
@@ -60,12 +60,7 @@ export function MemberForm({ profile, member, hasMoved = false, onDone, onCancel
         : { verb: 'replace', name: former.name, newName: host.name, ...place },
     );
   };
-  const title =
-    former === undefined
-      ? t`   add a member`
-      : hasMoved
-        ? t`   new address for ${former.name}`
-        : t`   replace ${former.name}`;
+  const title = former === undefined ? t`   add a member` : t`   replace ${former.name}`;
   const { field, warning } = useTextInput({ value: text, placeholder: 'pi@10.0.11.4', onChange: change });
   useBindings(
     [
@@ -82,9 +77,7 @@ export function MemberForm({ profile, member, hasMoved = false, onDone, onCancel
         paragraph(
           former === undefined
             ? t`Which host will it run on? The wizard installs etcd on it while the other members keep running.`
-            : hasMoved
-              ? t`What is the host’s new address? The member keeps its data; certificates and settings are updated.`
-              : t`Which host will replace it? Leave this unchanged to reuse the same host with a new disk or a fresh install.`,
+            : t`Which host will replace it? Leave this unchanged to reuse the same host with a new disk or a fresh install.`,
           columns - 2,
           { indent: 1 },
         ),

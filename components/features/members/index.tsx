@@ -1,5 +1,5 @@
 import type { Pages } from '../../feature.ts';
-import type { NoOptions } from '../../operations.ts';
+import type { AppOperation, NoOptions } from '../../operations.ts';
 import type { MemberEdit } from './form.tsx';
 import { MembersPage } from './page.tsx';
 
@@ -11,15 +11,22 @@ declare module '../../operations.ts' {
   }
 }
 
+const getMoves = (last: AppOperation | undefined) => (last?.kind === 'members' ? last.edit.addresses : {});
+
 const showMembers =
-  (isReplacing: boolean): Pages[string] =>
+  (form?: 'replace' | 'addresses'): Pages[string] =>
   ({ onOperate, onMember, ...props }) => (
     <MembersPage
       {...props}
-      isReplacing={isReplacing && props.last === undefined}
+      isReplacing={form === 'replace' && props.last === undefined}
+      moves={form === 'addresses' ? getMoves(props.last) : undefined}
       onHealth={onMember}
       onEdit={(edit) => onOperate({ kind: 'members', edit })}
     />
   );
 
-export const members: Pages = { members: showMembers(false), 'replace-member': showMembers(true) };
+export const members: Pages = {
+  members: showMembers(),
+  'replace-member': showMembers('replace'),
+  'new-addresses': showMembers('addresses'),
+};

@@ -10,6 +10,7 @@ import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import type { ClusterPageProps } from '../../services.ts';
 import { useLoaded } from '../../use-loaded.ts';
 import { useSelect } from '../../widgets/select.ts';
+import { AddressForm, listChanged } from './addresses.tsx';
 import type { MemberEdit } from './form.tsx';
 import { MemberForm } from './form.tsx';
 import { renderMemberTable, sampleHealth } from './table.ts';
@@ -19,6 +20,8 @@ export interface MembersPageProps extends ClusterPageProps {
   member?: string;
   /** Starts with the form that replaces `member`. */
   isReplacing?: boolean;
+  /** Starts with the form for new addresses, unless the profile has these by now. */
+  moves?: Record<string, string>;
   message?: string;
   /** Opens the details of a member. */
   onHealth(index: number): void;
@@ -30,6 +33,9 @@ export function MembersPage(props: MembersPageProps): ReactNode {
   const { value: saved, error } = useLoaded(() => services.loadProfile(name));
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
   if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
+  const { moves, member, onEdit } = props;
+  if (moves && (Object.keys(moves).length === 0 || listChanged(saved.profile, moves).length > 0))
+    return <AddressForm profile={saved.profile} member={member} known={moves} onDone={onEdit} onCancel={onBack} />;
   return <Members {...props} profile={saved.profile} />;
 }
 
@@ -83,8 +89,10 @@ function Members({
       },
     { keys: ['escape', 'q'], hint: t`back`, run: onBack },
   ]);
+  if (form?.hasMoved)
+    return <AddressForm profile={profile} member={form.member} onDone={onEdit} onCancel={() => setForm(undefined)} />;
   if (form !== undefined)
-    return <MemberForm profile={profile} {...form} onDone={onEdit} onCancel={() => setForm(undefined)} />;
+    return <MemberForm profile={profile} member={form.member} onDone={onEdit} onCancel={() => setForm(undefined)} />;
   return (
     <Frame
       title={line(bold(name), dim(t`   members`))}

@@ -1,12 +1,15 @@
-/** What the app and the plain-text menu say and offer when hosts are off or were reinstalled. */
+/** What the app and the plain-text menu say and offer when hosts are off, have moved or were reinstalled. */
 
 import { t } from '../../../src/base/language.ts';
 import type { Recovery } from '../../../src/plan/recovery.ts';
+import { describeNewAddresses } from '../../../src/plan/recovery.ts';
 
 export type RecoveryChoice = { key: string; title: string; detail: string } & (
   | { id: 'retry' | 'snapshot' | 'restore' | 'start-empty' }
   /** `replace` keeps the host; `move` asks for another one. */
   | { id: 'replace' | 'move' | 'remove'; member: string }
+  /** `asked`: hosts whose new address is not among `addresses`. */
+  | { id: 'update'; addresses: Record<string, string>; asked: string[] }
 );
 
 const RETRY: RecoveryChoice = { id: 'retry', key: 'r', title: t`Check again`, detail: t`changes nothing` };
@@ -31,7 +34,7 @@ const START_EMPTY: RecoveryChoice = {
 
 /** The first choice is the recommended one. Each change shows its plan first. */
 export function offerRecovery(cluster: string, recovery: Recovery): { text: string[]; choices: RecoveryChoice[] } {
-  const { problem, hosts, others, reasons = [] } = recovery;
+  const { problem, hosts, others, reasons = [], addresses = {} } = recovery;
   const member = hosts[0] ?? '';
   const works = t`${cluster} still has quorum, so it keeps working and its data is safe.`;
   // A member can only join while all others are serving.
@@ -43,17 +46,25 @@ export function offerRecovery(cluster: string, recovery: Recovery): { text: stri
     detail: t`you can add it again later`,
   };
   const replace = { member, key: 'm', title: t`Replace ${member}` };
+  const update = { id: 'update' as const, key: 'c', addresses, asked: hosts.filter((host) => !(host in addresses)) };
+  if (problem === 'moved')
+    return {
+      text: describeNewAddresses(addresses),
+      choices: [{ ...update, title: t`Use the new addresses`, detail: t`all data is kept` }, RETRY],
+    };
   if (problem === 'unreachable') {
+    const title = hosts.length === 1 ? t`Has its address changed?` : t`Have their addresses changed?`;
+    const choices = [RETRY, { ...update, title, detail: t`all data is kept` }];
     const text = [
-      ...(reasons.length > 0 ? reasons : [t`Check the power and the network connection.`]),
+      ...(reasons.length === 1 ? reasons : [t`Check the power and the network connection.`]),
       t`A member that comes back rejoins automatically.`,
     ];
     if (others === 'none')
-      return { text: [...text, t`Also check that this computer is on the same network.`], choices: [RETRY] };
+      return { text: [...text, t`Also check that this computer is on the same network.`], choices };
     if (others === 'no-quorum')
-      return { text: [...text, t`${cluster} is down until more than half of its members are up.`], choices: [RETRY] };
+      return { text: [...text, t`${cluster} is down until more than half of its members are up.`], choices };
     const move = remove || { ...replace, id: 'move' as const, detail: t`if its host is gone for good` };
-    return { text: [...text, works], choices: [RETRY, move] };
+    return { text: [...text, works], choices: [...choices, move] };
   }
   if (others === 'none')
     return {

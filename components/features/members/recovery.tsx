@@ -27,6 +27,15 @@ function followChoice(name: string, choice: RecoveryChoice): Destination | undef
     case 'replace':
     case 'remove':
       return run({ kind: 'members', edit: { verb: choice.id, name: choice.member } });
+    case 'update': {
+      const { addresses, asked } = choice;
+      const last: AppOperation = { kind: 'members', edit: { verb: 'update', addresses } };
+      if (asked.length === 0) return run(last);
+      return {
+        to: 'page',
+        page: { name, page: 'new-addresses', member: asked.length === 1 ? asked[0] : undefined, last },
+      };
+    }
     case 'move':
       return { to: 'page', page: { name, page: 'replace-member', member: choice.member } };
     case 'snapshot':

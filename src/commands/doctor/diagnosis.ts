@@ -8,7 +8,9 @@ import { addPeerTlsCommands } from '../../doctor/fix/peer-tls.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
 
 export { listChanges, recordHealthy } from '../../doctor/changes/list.ts';
+export { addNetworkRemedies } from '../../doctor/fix/network.ts';
 export { hasAnyMember, markBlankHosts } from '../../doctor/gather/blank-hosts.ts';
+export { markMovedHosts } from '../../doctor/gather/moved-hosts.ts';
 
 export interface Inspection {
   evidence: Evidence;

@@ -25,6 +25,7 @@ import type { LoadedProfile } from '../../profile/store.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { findRunningMembers, type RunningMember } from '../../sandbox/running.ts';
 import { ClusterState } from '../../state/cluster.ts';
+import { withLastSeen } from '../../state/last-seen.ts';
 import type { Inspection } from './diagnosis.ts';
 import type { EndpointOptions } from './options.ts';
 
@@ -90,24 +91,33 @@ export async function inspectProfile(
     questions,
   };
   const located = locateProfile(profile, here?.folders);
+  located.hosts = withLastSeen(located.hosts, known);
   const evidence = await withHosts(io, located, options, (opened) => gather(io, what, located, opened, options));
   if (own === undefined)
     evidence.gaps.push({
       what: t`no client certificate for ${profile.name} on this computer: connected to its members without one`,
     });
-  const { diagnoseEvidence, hasAnyMember, listChanges, markBlankHosts, recordHealthy } = await loadDiagnosis();
+  const {
+    diagnoseEvidence,
+    hasAnyMember,
+    listChanges,
+    markBlankHosts,
+    markMovedHosts,
+    recordHealthy,
+    addNetworkRemedies,
+  } = await loadDiagnosis();
   const changedAt = await state.lastDoneAt();
   // An embedded cluster is broken on purpose: what was changed is the riddle.
   if (here !== undefined) return diagnoseEvidence({ ...evidence, changedAt });
   const before = await state.lastHealthy.read();
   const sinceHealthy = before && listChanges(before, evidence, questions);
   const wasBuilt = bootstrappedAt !== undefined;
-  const marked = markBlankHosts({ ...evidence, changedAt, sinceHealthy }, profile, wasBuilt);
+  const marked = markBlankHosts(markMovedHosts({ ...evidence, changedAt, sinceHealthy }, profile), profile, wasBuilt);
   const isNotSetUp = !wasBuilt && !isSetUpElsewhere(profile, known) && !hasAnyMember(marked);
   const inspection = diagnoseEvidence({ ...marked, ...(isNotSetUp && { isNotSetUp }) });
   const healthy = inspection.diagnosis.findings.length === 0 ? recordHealthy(evidence, before) : undefined;
   if (healthy) await state.lastHealthy.save(healthy);
-  return inspection;
+  return { ...inspection, diagnosis: addNetworkRemedies(inspection.diagnosis, inspection.evidence, profile) };
 }
 
 /** @throws WizardError `usage`, `interrupted` */

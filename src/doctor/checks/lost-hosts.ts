@@ -1,29 +1,41 @@
-/** Hosts that are off or were reinstalled, and what the user can decide about them. */
+/** Hosts that are off, have moved or were reinstalled, and what the user can decide about them. */
 
 import { getQuorum } from '../../etcd/members.ts';
 import type { Recovery } from '../../plan/recovery.ts';
-import type { Evidence, MemberEvidence } from '../evidence.ts';
-import { NO_ANSWER_CODE } from './dials.ts';
+import type { DialEvidence, Evidence, MemberEvidence } from '../evidence.ts';
+import { isRefused, NO_ANSWER_CODE } from './dials.ts';
 import { evaluateQuorum } from './quorum.ts';
+
+export const isUnanswered = ({ stage, code = '' }: DialEvidence): boolean =>
+  stage === 'tcp' && NO_ANSWER_CODE.test(code);
 
 /** Neither SSH nor any port of etcd responds, to this computer or to another member. */
 export const listOffHosts = ({ members, dials }: Evidence): string[] =>
   members.flatMap(({ name, sshError }) => {
     const own = dials.filter(({ to }) => to === name);
-    const isSilent =
-      own.length > 0 && own.every(({ stage, code = '' }) => stage === 'tcp' && NO_ANSWER_CODE.test(code));
+    const isSilent = own.length > 0 && own.every(isUnanswered);
     return sshError === 'connect' && isSilent ? name : [];
   });
 
+/** Also hosts whose address refuses SSH and etcd alike: another device may have it now. */
+export const listAbsentHosts = ({ members, dials }: Evidence): string[] =>
+  members.flatMap(({ name, sshError }) => {
+    const own = dials.filter(({ to }) => to === name);
+    const isClosed = own.length > 0 && own.every((dial) => isRefused(dial) || isUnanswered(dial));
+    return sshError === 'connect' && isClosed ? name : [];
+  });
+
 /** Every run stops at such a host before it changes anything. */
-export const blocksRuns = ({ sshError, isReinstalled }: MemberEvidence): boolean =>
-  isReinstalled === true || ['connect', 'host-key-changed', 'host-key-revoked'].includes(sshError ?? '');
+export const blocksRuns = ({ sshError, isReinstalled, answersAs }: MemberEvidence): boolean =>
+  answersAs !== undefined ||
+  isReinstalled === true ||
+  ['connect', 'host-key-changed', 'host-key-revoked'].includes(sshError ?? '');
 
 /** No other fix can run before this is settled. An unreachable host comes first: it may have the data. */
 export function findLostHosts(evidence: Evidence): Recovery | undefined {
   const { members, isNotSetUp } = evidence;
   if (isNotSetUp) return undefined;
-  const off = listOffHosts(evidence);
+  const off = listAbsentHosts(evidence);
   const blank = members.flatMap(({ name, isReinstalled }) => (isReinstalled ? name : []));
   const { hasQuorum } = evaluateQuorum(evidence);
   const describe = (problem: Recovery['problem'], hosts: string[]): Recovery => ({
@@ -31,6 +43,9 @@ export function findLostHosts(evidence: Evidence): Recovery | undefined {
     hosts,
     others: hosts.length === members.length ? 'none' : hasQuorum ? 'quorum' : 'no-quorum',
   });
+  const found = members.flatMap(({ name, newAddress }) => (newAddress ? [[name, newAddress]] : []));
+  const moved = members.flatMap(({ name, answersAs, newAddress }) => ((answersAs ?? newAddress) ? name : []));
+  if (found.length > 0) return { ...describe('moved', [...moved, ...off]), addresses: Object.fromEntries(found) };
   if (off.length > 0) return describe('unreachable', off);
   // Members that are only stopped can still form a quorum, and a host that was not inspected may have the data.
   const isInspected = members.every(({ sshError }) => sshError === undefined);

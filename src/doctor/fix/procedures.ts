@@ -3,6 +3,7 @@
 import { t } from '../../base/language.ts';
 import { anyOf } from '../any-of.ts';
 import type { Cause, Need, RemedyStep } from '../causes/types.ts';
+import { describePlaceholders, isComplete } from '../report/placeholders.ts';
 import type { Finding, Procedure } from '../types.ts';
 import type { Situation } from './needs.ts';
 
@@ -39,6 +40,9 @@ export function describeProcedure(
   { id, fix }: Pick<Finding, 'id' | 'fix'>,
   causes: readonly Cause[],
 ): string | undefined {
+  const [first = ''] = fix.commands;
+  if (/^etcd-wizard member update .*--address /.test(first) && !isComplete(first))
+    return t`Check the power and the network. If an address has changed, run: ${describePlaceholders(first)}`;
   // A later step is shown only with all the others, so it cannot lose its warning.
   const steps = [fix.words[0] ?? '', ...fix.commands];
   return (

@@ -5,6 +5,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, createInterruptedError, WizardError } from '../../base/errors.ts';
 import type { FactQuestions } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
+import { OtherMemberError } from '../../base/moved-hosts.ts';
 import { unlessAborted } from '../../base/parallel.ts';
 import { findListed, normalizeUrl } from '../../etcd/members.ts';
 import { formatDetour } from '../../health/warnings.ts';
@@ -113,7 +114,11 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
 
 const describeSshError = (host: Transport | WizardError | undefined): Partial<MemberEvidence> =>
   host instanceof WizardError
-    ? { sshError: host.code, ...(host instanceof ChangedKeyError && { hasNewHostKey: true }) }
+    ? {
+        sshError: host.code,
+        ...(host instanceof ChangedKeyError && { hasNewHostKey: true }),
+        ...(host instanceof OtherMemberError && { answersAs: host.owner }),
+      }
     : {};
 
 /** Members whose configured peer URL differs from the one in the member list, which the others dial. */

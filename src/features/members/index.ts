@@ -1,10 +1,22 @@
 /** Adds, removes, replaces and readdresses members. */
 
+import type { AppStep } from '../../../components/actions.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { UNKNOWN_ADDRESS } from '../../base/moved-hosts.ts';
 import type { Feature } from '../../runner/feature.ts';
 import { defineMemberCommands } from './command.ts';
 import { membersOperation } from './operations.ts';
+
+/** `member update` with `--address NAME=IP` only. */
+function toUpdateStep(args: readonly string[]): AppStep | undefined {
+  const pairs = args.filter((each) => each !== '--address').map((each) => each.split('='));
+  if (pairs.some(({ length }) => length !== 2)) return undefined;
+  if (pairs.some(([, address]) => address === UNKNOWN_ADDRESS))
+    return { title: t`enter the new addresses`, page: 'new-addresses' };
+  const edit = { verb: 'update' as const, addresses: Object.fromEntries(pairs) };
+  return { title: t`update the addresses`, operation: { kind: 'members', edit } };
+}
 
 export const members: Feature = {
   commands: { member: defineMemberCommands },
@@ -15,6 +27,7 @@ export const members: Feature = {
       key: 'm',
       title: t`Members`,
       detail: t`view, add, remove or replace members`,
+      steps: { 'member update': toUpdateStep },
       plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).showMembers(tools, name) }),
     },
   ],

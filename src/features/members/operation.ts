@@ -10,6 +10,7 @@ import type { MemberChange } from './plan.ts';
 import { planMemberChange } from './plan.ts';
 import { listOutsiders, settleMembers } from './settle.ts';
 import { MEMBER_STEPS, setOldAddress } from './steps.ts';
+import { swapMembers } from './swap-step.ts';
 import { MEMBER_UPDATE } from './update.ts';
 
 /** One member leaves, joins, or is replaced. */
@@ -85,7 +86,7 @@ export const createMemberUpdate = (request: Pick<MemberChange, 'command' | 'form
     const operation = createMemberUpdate({ ...request, skipped: [...outsiders, ''] });
     return { ...run, profile: { ...run.profile, hosts }, operation };
   },
-  steps: { 'old-address': setOldAddress },
+  steps: { 'old-address': setOldAddress, 'member-swap': swapMembers },
   headline: ({ cluster }) => t`The member addresses of ${cluster} were updated.`,
 });
 

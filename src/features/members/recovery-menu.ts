@@ -14,6 +14,16 @@ import { startEmpty } from './start-empty.ts';
 /** @returns false if the user went back, so that the choices still apply */
 async function follow(tools: MenuTools, name: string, choice: RecoveryChoice): Promise<boolean> {
   const { io, prompter } = tools;
+  if (choice.id === 'update') {
+    const addresses = { ...choice.addresses };
+    for (const host of choice.asked) {
+      const address = await prompter.text(t`New address of ${host} (blank if unchanged): `);
+      if (address !== '') addresses[host] = address;
+    }
+    if (Object.keys(addresses).length === 0) return false;
+    const { outcome } = await membersOperation.perform(io, name, { verb: 'update', member: undefined, addresses });
+    return outcome !== 'declined';
+  }
   if ('member' in choice) {
     const { id, member } = choice;
     const address =

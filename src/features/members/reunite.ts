@@ -12,13 +12,14 @@ import { t } from '../../base/language.ts';
 import { findListed } from '../../etcd/members.ts';
 import { normalizeIp } from '../../pki/ip.ts';
 import { planAction } from '../../plan/action.ts';
-import { type Findings, note, stop } from '../../plan/finding.ts';
+import { type Findings, note } from '../../plan/finding.ts';
 import { hasAddress, listKeptAddresses } from '../../plan/moves.ts';
 import { OLD_ADDRESSES_FILE } from '../../plan/questions.ts';
 import { isStart, toRound } from '../../plan/rounds.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
 import { planUpdate, splitActions, stopsForFiles } from './move-steps.ts';
+import { listDisplaced } from './swap.ts';
 
 const hasOldAddresses = ({ facts }: HostView): boolean => facts.files[OLD_ADDRESSES_FILE] !== undefined;
 
@@ -33,14 +34,18 @@ const getFormerUrls = ({ current, member }: HostView): string[] =>
   (current?.ETCD_INITIAL_ADVERTISE_PEER_URLS ?? member.peerUrl).split(',');
 
 /** True until all members have their new peer URLs, if they had no quorum without the old ones. */
-export const needsReunion = ({ serves, hosts }: ClusterView): boolean =>
-  (!serves || hosts.some(hasOldAddresses)) &&
-  hosts.some((view) => view.hasStarted && !getFormerUrls(view).includes(view.member.peerUrl));
+export function needsReunion(cluster: ClusterView): boolean {
+  const { serves, hosts } = cluster;
+  if (serves && !hosts.some(hasOldAddresses)) return false;
+  if (listDisplaced(cluster).length > 0) return true;
+  return hosts.some((view) => view.hasStarted && !getFormerUrls(view).includes(view.member.peerUrl));
+}
 
-/** By host, if it has lost its address. */
-const listLostAddresses = ({ hosts }: ClusterView): Map<string, string> =>
+/** By host, if it has lost its address and can borrow it. */
+const listLostAddresses = (cluster: ClusterView): Map<string, string> =>
   new Map(
-    hosts.flatMap((view) => {
+    cluster.hosts.flatMap((view) => {
+      if (listDisplaced(cluster).includes(view)) return [];
       const address = findFormerAddress(view);
       return address === undefined || hasAddress(view, address) ? [] : [[view.name, address] as const];
     }),
@@ -51,9 +56,10 @@ export function planReunion(cluster: ClusterView, view: HostView, actions: reado
   const { name, host, facts, member, layout } = view;
   const { observed } = cluster.input;
   const own = former.get(name);
+  const displaced = listDisplaced(cluster);
   const device = facts.addresses.find(({ address }) => normalizeIp(address) === normalizeIp(host.address))?.interface;
   const peers = cluster.hosts.flatMap((each) => {
-    const [before, now] = [findFormerAddress(each), each.host.address];
+    const [before, now] = [displaced.includes(each) ? undefined : findFormerAddress(each), each.host.address];
     return each.name === name ? [] : [{ before: before ?? now, now }];
   });
   const routes = { device: device ?? '', peers };
@@ -68,6 +74,10 @@ export function planReunion(cluster: ClusterView, view: HostView, actions: reado
     source: own ?? host.address,
     ...(own !== undefined && { own }),
   });
+  const lent = former.size > 0 ? lend : [];
+  // Without a quorum, the swap starts all members.
+  if (displaced.includes(view))
+    return [...lent, ...(cluster.serves ? toRound(2, actions) : actions.filter((action) => !isStart(action)))];
   const start = planAction('restart', name, {
     id: `restart:${name}:before`,
     title: t`start the member with its old settings, along with the others`,
@@ -104,7 +114,7 @@ export function planReunion(cluster: ClusterView, view: HostView, actions: reado
           wasRunning: true,
         })),
   ];
-  return [...(former.size > 0 ? lend : []), ...early, ...(cluster.serves ? [] : start), ...toRound(2, change)];
+  return [...lent, ...early, ...(cluster.serves || displaced.length > 0 ? [] : start), ...toRound(2, change)];
 }
 
 /** Also after an interrupted run that had changed all members already. */
@@ -133,21 +143,7 @@ export function checkReunion(cluster: ClusterView): Findings {
   const changes = hosts.flatMap(({ name, host }) =>
     former.has(name) ? [t`${name} moved from ${former.get(name)} to ${host.address}`] : [],
   );
-  const taken = hosts.flatMap(({ name, host }) => {
-    const before = [...former].find(([each, address]) => each !== name && address === normalizeIp(host.address))?.[0];
-    return before === undefined ? [] : [{ name, before, address: host.address }];
-  });
   const what = t`The members of ${input.profile.name} still have their data but cannot find each other: ${formatList(changes)}.`;
-  if (taken.length > 0)
-    return stop('addresses-exchanged', taken, {
-      what,
-      why: t`${formatList(taken.map(({ name, before, address }) => t`${name} now has ${address}, which belonged to ${before}`))}. As a result, ${formatList([...new Set(taken.map(({ before }) => before))])} cannot use the old address during the change.`,
-      remedy: [
-        t`No data is lost. In the router’s DHCP settings, reserve each host’s previous address:`,
-        ...[...former].map(([name, address]) => `${name}: ${address}`),
-        t`Restart the hosts and put these addresses back in the profile; the cluster will then work as before.`,
-      ],
-    });
   return note('members-scattered', [...former.keys()], {
     what,
     why: t`Each host also gets its old address for a few minutes, unless another device has taken it. The members then reconnect and switch to their new addresses one at a time. All data is kept.`,

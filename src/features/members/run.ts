@@ -22,6 +22,8 @@ export interface MemberOptions {
   member: string | undefined;
   /** Also as user@address:port; `update` takes several. */
   address?: string | string[];
+  /** New addresses by member name, in place of `address`. */
+  addresses?: Record<string, string>;
   dnsName?: string;
   /** Of the new member. */
   name?: string;
@@ -47,12 +49,21 @@ export async function buildRequest(
   _io: CommandIo,
   loaded: LoadedProfile,
   reference: string,
-  { verb, member, address = [], dnsName, name: other, takeOver = [], despiteFaults: acceptsFaults }: MemberOptions,
+  {
+    verb,
+    member,
+    address = [],
+    addresses,
+    dnsName,
+    name: other,
+    takeOver = [],
+    despiteFaults: acceptsFaults,
+  }: MemberOptions,
 ): Promise<ConvergeRequest> {
   const change = {
     verb,
     name: member,
-    ...readAddresses(member, [address].flat()),
+    ...(addresses ? { addresses } : readAddresses(member, [address].flat())),
     dnsName,
     newName: verb === 'replace' ? other : undefined,
   };

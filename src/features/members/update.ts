@@ -19,6 +19,7 @@ import type { ClusterView, HostView } from '../../plan/view.ts';
 import { planFinalCertificates, planUpdate, splitActions, stopsForFiles } from './move-steps.ts';
 import { checkControlPlane } from './plan.ts';
 import { checkReunion, needsReunion, planOldAddressRemoval, planReunion } from './reunite.ts';
+import { checkSwap, listDisplaced, planSwap } from './swap.ts';
 
 /** The member as the cluster lists it, if its peer URL there is another one. */
 function findMoved(cluster: ClusterView, view: HostView): EtcdMember | undefined {
@@ -33,6 +34,7 @@ const hasMovingMember = (cluster: ClusterView): boolean => cluster.hosts.some((v
  * with any restarts that other members need.
  */
 function planMove(cluster: ClusterView, view: HostView, actions: Action[]): Action[] {
+  if (listDisplaced(cluster).includes(view)) return toRound(2, actions);
   const listed = findMoved(cluster, view);
   const takesTurn = cluster.serves && hasMovingMember(cluster) && actions.some(isStart);
   if (listed === undefined && !takesTurn) return actions;
@@ -79,11 +81,12 @@ export const MEMBER_UPDATE: OperationPlan = {
     stopForAdopted(cluster, t`Members can be moved once they all use this cluster’s configuration.`),
     checkControlPlane(cluster),
     checkLearners(cluster),
+    checkSwap(cluster),
     checkReunion(cluster),
   ],
   arrangeHost,
   arrange: (cluster, actions) => ({
-    actions: [...planOldAddressRemoval(cluster), ...orderTurns(cluster, actions)],
+    actions: [...planOldAddressRemoval(cluster), ...planSwap(cluster), ...orderTurns(cluster, actions)],
     ...((needsReunion(cluster) || cluster.hosts.some((view) => listOldHosts(cluster, view).length > 0)) && {
       scattered: true,
     }),

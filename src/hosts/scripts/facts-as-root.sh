@@ -2,6 +2,7 @@
 ## which replace the PATH. The clock comes first, since its arrival is timed.
 
 printf '\n@etcd-wizard-clock %s\n' "$(date +%s%N)"
+printf '@etcd-wizard-client %s\n' "${SSH_CONNECTION%% *}"
 boot=$2 elevated_boot=$3
 input=$(cat)
 id=$(LC_ALL=C id)

@@ -68,7 +68,7 @@ for dir in /proc/[0-9]*; do
 done
 set -f
 . ./time-service.sh
-[ -z "$firewall" ] || say firewall "$firewall"
+. ./facts-firewall.sh
 [ -r /sys/fs/selinux/enforce ] && read -r line </sys/fs/selinux/enforce && say selinux "$line"
 
 if has ss; then lines ss "$(ss -ltnp 2>/dev/null | head -n 500)"

@@ -3,13 +3,17 @@
 import { describeChangedKeys } from '../../base/changed-host-keys.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { adviseNewAddresses, listNewAddresses } from '../../base/moved-hosts.ts';
 import { getRootAccessCommand, toRootCommands } from '../../hosts/service-commands.ts';
 import { getInit } from '../../runtimes/init.ts';
 import { note, stop, warn } from '../finding.ts';
+import type { Recovery } from '../recovery.ts';
 import type { HostView } from '../view.ts';
 import type { Check } from './check.ts';
+import { formatCorrectedMove, listSilentHosts } from './moved.ts';
 
-export const checkConnections: Check = ({ input, state, profileArg }) => {
+export const checkConnections: Check = (cluster) => {
+  const { input, state, profileArg } = cluster;
   const { profile, observed, unreachable } = input;
   const runs =
     observed && state === 'running'
@@ -18,6 +22,11 @@ export const checkConnections: Check = ({ input, state, profileArg }) => {
   const keys = unreachable.flatMap(({ changedKey }) => changedKey ?? []);
   const changed = keys.length > 1 ? unreachable.filter(({ changedKey }) => changedKey !== undefined) : [];
   const others = unreachable.filter((each) => !changed.includes(each));
+  const wasBuilt = runs !== '' || input.state.bootstrappedAt !== undefined;
+  const silent = wasBuilt ? listSilentHosts(cluster).filter((host) => host !== input.allowed.joining) : [];
+  const move = [adviseNewAddresses(silent.length), formatCorrectedMove(cluster, listNewAddresses(silent))];
+  let rest: Recovery['others'] = runs === '' ? 'no-quorum' : 'quorum';
+  if (silent.length === profile.hosts.length) rest = 'none';
   const findings = others.map(({ host, what, reason, next }) => {
     const address = profile.hosts.find(({ name }) => name === host)?.address ?? '';
     // Names the old address, since the new host may have the same.
@@ -25,12 +34,16 @@ export const checkConnections: Check = ({ input, state, profileArg }) => {
       t`If the host is permanently gone, replace it:`,
       `etcd-wizard member replace ${profileArg} ${host} --address ${address}`,
     ];
-    const isOff = runs !== '' && what === undefined && !observed?.serving.includes(host);
+    const isOff = silent.includes(host);
+    const remedy = [...next];
+    if (isOff && rest === 'quorum') remedy.push(...move, ...replacement);
+    // One command moves all of them.
+    else if (host === silent.at(-1)) remedy.push(...move);
     return stop('unreachable', [host], {
-      ...(isOff && { recovery: { problem: 'unreachable', hosts: [host], others: 'quorum', reasons: [reason] } }),
+      ...(isOff && { recovery: { problem: 'unreachable', hosts: [host], others: rest, reasons: [reason] } }),
       what: what ?? t`${host} could not be reached.`,
       why: `${reason}${runs}`.trim(),
-      remedy: runs === '' || what !== undefined ? next : [...next, ...replacement],
+      remedy,
     });
   });
   if (changed.length === 0) return findings;

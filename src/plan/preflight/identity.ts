@@ -88,11 +88,11 @@ export const checkIdentity: Check = ({ input: { observed, allowed }, profileArg,
       hasStarted && [
         owner !== undefined &&
           stop('name-changed', [name], {
-            what: t`${host.address} is now the address of ${before}, but the profile assigns it to ${name}.`,
-            why: t`Hosts have swapped addresses, in the profile or on the network. The members’ data is intact.`,
+            what: t`The member on ${host.address} is named ${before}, not ${name}.`,
+            why: t`${before} is also at ${owner.address}, so its settings or its disk were copied.`,
             remedy: [
-              t`If the addresses are mixed up in the profile, match each name to its own address. Otherwise, restore the hosts’ addresses (you can reserve them in your router’s DHCP settings) and reboot the hosts:`,
-              `${before}: ${owner.address}`,
+              t`Restore the settings of ${name}, or replace the member:`,
+              formatCommand('member', 'replace', profileArg, quote(name)),
             ],
           }),
         before !== name &&

@@ -41,15 +41,9 @@ import {
   isCoveredByKubeadm,
 } from './kubeadm.ts';
 import { checkClocks, checkDiskSpace, checkFileSystems, checkWriteAccess } from './machine.ts';
+import { checkMovedHosts } from './moved.ts';
 import { checkMulticastNames, checkNameResolution, checkNamesAfterBoot } from './names.ts';
-import {
-  checkDuplicates,
-  checkMemberCount,
-  checkOpenMetrics,
-  checkOwnAddress,
-  checkPorts,
-  checkRoutes,
-} from './network.ts';
+import { checkDuplicates, checkMemberCount, checkOpenMetrics, checkOwnAddress, checkPorts } from './network.ts';
 import {
   checkConflictingFiles,
   checkForeignEtcd,
@@ -60,6 +54,7 @@ import {
 import { checkPackageRelease } from './package-release.ts';
 import { checkPeerSources } from './peer-source.ts';
 import { checkRelease, checkReleaseTable } from './release.ts';
+import { checkRoutes } from './routes.ts';
 import { checkFlags, checkInstallation, checkVersions } from './software.ts';
 import { checkUpgrades } from './upgrades.ts';
 
@@ -79,6 +74,7 @@ const byRuntime =
       .map((blocker) => blocker && stop(blocker.id, blocker.hosts, blocker));
 
 const CHECKS: readonly Check[] = [
+  checkMovedHosts,
   checkConnections,
   onHosts(checkPrivileges),
   checkReadAccess,
@@ -160,6 +156,8 @@ export function preflight(cluster: ClusterView, own: Check = () => []): Prefligh
   // These cause all other findings, so they are reported alone.
   const first = found.find(({ id }) => ['restore-unfinished', 'uninstall-unfinished', 'runtime-changed'].includes(id));
   if (first) return [first];
+  const moved = found.find(({ recovery }) => recovery?.problem === 'moved');
+  if (moved) return [moved];
   // A changed source also changes the CAs: reported once.
   const another = found.some(({ id }) => id === 'ca-source-changed');
   return keepUnfinished(withoutUnmountedData(found))

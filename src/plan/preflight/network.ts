@@ -1,10 +1,9 @@
-/** Checks of addresses, ports, connections between hosts, and the number of members. */
+/** Checks of addresses, ports and the number of members. */
 
 import { isIP } from 'node:net';
-import { formatCertificate } from '../../base/certificate-name.ts';
 import { formatList, formatTolerance } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { getPort, getQuorum, listMembers } from '../../etcd/members.ts';
+import { getPort, getQuorum } from '../../etcd/members.ts';
 import { isOpenMetricsUrl, listOpenMetrics } from '../../etcd/metrics.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
 import { isLoopback, normalizeIp } from '../../pki/ip.ts';
@@ -128,65 +127,6 @@ export const checkOpenMetrics: Check = ({ input: { profile }, hosts }) => {
       why: t`This way Prometheus needs no certificate, which would also give it access to the data. Metrics include member names and addresses, sizes and counts, but no keys or values.`,
     })
   );
-};
-
-/** "Refused" counts as reachable: the packet arrived, and nothing listens yet. */
-export const checkRoutes: Check = ({ input: { dials, profile }, hosts }) => {
-  const members = listMembers(profile);
-  const FAILED = { timeout: t`no response at all`, unresolved: t`its name does not resolve`, unreachable: t`no route` };
-  const failed = dials.flatMap((dial) =>
-    dial.outcome in FAILED ? [{ ...dial, outcome: dial.outcome as keyof typeof FAILED }] : [],
-  );
-  const blocked = failed
-    .filter(({ from }) => from !== 'controller')
-    .map(({ from, to, port, outcome, detail }) => {
-      const facts = hosts.find(({ name }) => name === to)?.facts;
-      const [source, target] = [from, to].map((name) => members.find((member) => member.name === name));
-      const [clientPort, peerPort] = [target?.clientPort, target?.peerPort];
-      const typed = (...commands: string[]) => toRootCommands({ privilege: facts?.privilege }, commands);
-      // firewalld rejects packets with "no route to host", which then means the firewall, not the route.
-      if (outcome !== 'unresolved' && facts?.firewall !== undefined)
-        return stop('blocked', [from, to], {
-          what: t`${from} cannot reach ${to}’s ${formatCertificate(port)} port: firewalld rejects the connection.`,
-          why: t`firewalld is running on ${to} and accepts only allowed connections.`,
-          remedy: [
-            t`Open etcd’s ports on ${to}:`,
-            ...typed(
-              `firewall-cmd --permanent --add-port=${clientPort}/tcp --add-port=${peerPort}/tcp`,
-              'firewall-cmd --reload',
-            ),
-            t`This opens them to any client that can reach the host. etcd itself still requires a certificate.`,
-          ],
-        });
-      return stop('blocked', [from, to], {
-        what: t`${from} cannot reach ${to}’s ${port} port: ${FAILED[outcome]}.`,
-        why:
-          outcome === 'timeout'
-            ? t`A closed port returns "refused" immediately; no response means that a firewall between the hosts is dropping packets.`
-            : (detail ?? t`The network between the hosts does not carry this traffic.`),
-        remedy: [
-          t`Allow TCP from ${from} to ${to}, on ${to} or on the router between them, for example:`,
-          ...typed(
-            `ufw allow proto tcp from ${source?.address} to any port ${port === 'client' ? clientPort : peerPort}`,
-          ),
-        ],
-      });
-    });
-  const unchecked = [...new Set(dials.flatMap(({ from, outcome }) => (outcome === 'unchecked' ? [from] : [])))];
-  const noRoute = [...new Set(failed.flatMap(({ from, to }) => (from === 'controller' ? [to] : [])))];
-  return [
-    ...blocked,
-    unchecked.length > 0 &&
-      note('dial-unchecked', unchecked, {
-        what: t`Whether ${formatList(unchecked, t`reaches`, t`reach`)} the other members is not checked in advance.`,
-        why: t`The SSH server does not allow forwarding (AllowTcpForwarding no), and the host has no tool that can test the connection.`,
-      }),
-    noRoute.length > 0 &&
-      note('controller-no-route', noRoute, {
-        what: t`This computer has no direct route to ${formatList(noRoute)}’s etcd ports.`,
-        why: t`Health checks and the final verification use the SSH connections instead. Clients on this computer cannot reach those ports either.`,
-      }),
-  ];
 };
 
 export const checkMemberCount: Check = ({ input: { profile } }) => {

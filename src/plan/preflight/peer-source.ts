@@ -3,12 +3,18 @@
 import { isIP } from 'node:net';
 import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { quoteAll } from '../../base/quote.ts';
+import { formatMoveCommand } from '../../base/moved-hosts.ts';
 import { formatReverseName } from '../../pki/ip.ts';
 import { stop, warn } from '../finding.ts';
 import { listLeafSpecs } from '../leaves.ts';
 import { hasAddress, isBorrowed, listOldHosts } from '../moves.ts';
-import { findUnexpectedSources, isPeerAccepted, type UnexpectedSource } from '../peer-sources.ts';
+import {
+  adviseOnTemporary,
+  findUnexpectedSources,
+  hasOneSourceEach,
+  isPeerAccepted,
+  type UnexpectedSource,
+} from '../peer-sources.ts';
 import { type ClusterView, inspectFile } from '../view.ts';
 import type { Check } from './check.ts';
 import { adviseOnCloudInit } from './names.ts';
@@ -60,10 +66,9 @@ function adviseMove({ profileArg, hosts }: ClusterView, refused: readonly Unexpe
   const moves = new Map(
     refused.filter(({ from }) => members.includes(from)).map(({ from, address }) => [from, address]),
   );
-  const flags = [...moves].flatMap(([name, address]) => ['--address', `${name}=${address}`]);
   return [
     t`To move the members to the addresses they connect from, keeping all data:`,
-    `etcd-wizard member update ${profileArg} ${quoteAll(flags)}`,
+    formatMoveCommand(profileArg, Object.fromEntries(moves)),
   ];
 }
 
@@ -71,22 +76,19 @@ export const checkPeerSources: Check = (cluster) => {
   const { input, hosts } = cluster;
   const { profile } = input;
   const refused = listRefusedSources(cluster);
-  // Otherwise the members are on several networks, and only the user knows which one is meant.
-  const hasOneSourceEach = refused.every(
-    ({ from, address }) =>
-      refused.filter((each) => each.from === from && each.address === address).length === profile.hosts.length - 1,
-  );
   const pairs = new Map(refused.map((each) => [`${each.from} ${each.address}`, each]));
   return [...pairs.values()].map(({ from, address }) => {
     const by = refused.filter((each) => each.from === from && each.address === address).map(({ to }) => to);
     const own = profile.hosts.find(({ name }) => name === from);
     const name = own?.dnsNames[0];
     const report = needsNewConnections(cluster, from) ? stop : warn;
-    const canMove = hasOneSourceEach && hosts.some((view) => view.name === from && view.hasStarted);
+    const canMove = hasOneSourceEach(profile, refused) && hosts.some((view) => view.name === from && view.hasStarted);
+    const view = hosts.find((each) => each.name === from);
+    const temporary = view && adviseOnTemporary(view.host, view.facts, address);
     return report('peer-source', [from, ...by], {
       what: t`${from} would connect to ${formatList(by)} from ${address} instead of its address in the profile, ${own?.address}.`,
       why: t`Members check the source address of each connection: the certificate of ${from} must include that address or a name that resolves to it. ${formatList(by)} would reject ${from} (${address} "does not match any of DNSNames") because ${name === undefined ? t`its certificate has no names` : t`${pluralize(by.length, t`it finds`, t`they find`)} none of the certificate’s names for that address`}.`,
-      remedy: [
+      remedy: temporary ?? [
         ...(canMove ? adviseMove(cluster, refused) : []),
         canMove
           ? t`Or have ${from} connect from ${own?.address}. To check the source address, run this on ${from}:`

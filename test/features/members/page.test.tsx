@@ -1,6 +1,7 @@
 /** The members of a saved cluster in the app, and the form for a member's host. */
 
 import { describe, expect, test, vi } from 'vitest';
+import { AddressForm } from '../../../components/features/members/addresses.tsx';
 import { MemberForm, type MemberFormProps } from '../../../components/features/members/form.tsx';
 import type { AppServices } from '../../../components/services.ts';
 import { WizardError } from '../../../src/base/errors.ts';
@@ -54,14 +55,14 @@ describe('the members page', () => {
     await screen.press('x');
     await screen.shows('Nothing was changed.');
     await screen.press(KEY.down, 'c');
-    await screen.matchesSnapshot('new address for pi2');
+    await screen.matchesSnapshot('new addresses');
     await screen.press(KEY.clear, 'pi@10.0.22.1', KEY.enter);
     await screen.shows('Nothing was changed.');
     expect(operate.mock.calls.map(([, operation]) => 'edit' in operation && operation.edit)).toMatchObject([
       { verb: 'add', name: 'pi4', address: 'pi@10.0.41.1' },
       { verb: 'replace', name: 'pi2', newName: 'pi2', address: '10.0.21.1' },
       { verb: 'remove', name: 'pi1' },
-      { verb: 'update', name: 'pi2', address: 'pi@10.0.22.1' },
+      { verb: 'update', addresses: { pi2: 'pi@10.0.22.1' } },
     ]);
     // All of its names stay.
     expect(operate.mock.calls[1]?.[1]).not.toHaveProperty('edit.dnsName');
@@ -127,16 +128,22 @@ test.each<[string, Partial<MemberFormProps>, Record<string, unknown>]>([
       '10.0.31.1': '▲ 10.0.31.1 is already used by pi3.',
     },
   ],
-  [
-    'one that has moved',
-    { member: 'pi2', hasMoved: true },
-    {
-      '10.0.22.1': { verb: 'update', name: 'pi2', address: '10.0.22.1' },
-      'pi@10.0.22.1:2222': { verb: 'update', name: 'pi2', address: 'pi@10.0.22.1:2222' },
-    },
-  ],
 ])('the host of %s', async (_name, member, answers) => {
   const given: Record<string, unknown> = {};
   for (const text of Object.keys(answers)) given[text] = await type(text === '' ? undefined : text, member);
   expect(given).toEqual(answers);
+});
+
+test.each<[string[], unknown]>([
+  [['10.0.22.1'], { pi2: '10.0.22.1' }],
+  [['pi@10.0.22.1:2222'], { pi2: 'pi@10.0.22.1:2222' }],
+  [['10.0.31.1', '10.0.21.1'], { pi2: '10.0.31.1', pi3: '10.0.21.1' }],
+  [['10.0.31.1'], undefined],
+  [['10.0.21.1'], undefined],
+  [['10.0.22'], undefined],
+])('the form for new addresses turns %j into %j', async (lines, addresses) => {
+  const onDone = vi.fn();
+  const form = draw(<AddressForm {...{ profile, onDone, onCancel() {} }} member="pi2" />);
+  for (const text of lines) await form.press(text, KEY.enter);
+  expect(onDone.mock.calls[0]?.[0].addresses).toEqual(addresses);
 });

@@ -67,6 +67,17 @@ describe('the app', () => {
     await screen.shows('Which host will replace it?');
   });
 
+  it('asks for new addresses if no host answers', async () => {
+    const screen = await diagnose({ ...ALL, problem: 'unreachable' });
+    await screen.matchesSnapshot('Have their addresses changed?');
+    await screen.press('c');
+    await screen.shows('new addresses');
+    await screen.press('10.0.12.1', KEY.enter, KEY.enter, '10.0.12.3', KEY.enter);
+    await screen.shows('Plan for homelab');
+    const addresses = { pi1: '10.0.12.1', pi3: '10.0.12.3' };
+    expect(screen.operations()).toEqual([{ kind: 'members', edit: { verb: 'update', addresses } }]);
+  });
+
   it('leads from a blocked replay to the snapshots, and never starts empty on Enter', async () => {
     const error = new WizardError('preflight', 'No data.', {
       cause: new BlockedPlan([{ id: 'data-lost', recovery: ALL }]),

@@ -29,8 +29,15 @@ it('a host that kept its address dials the old address of the other one, and kee
   expect(formatOutcome({ scattered, findings, actions: shown })).toMatchSnapshot();
 });
 
-it('hosts that have each other’s addresses are told which ones to reserve', () => {
-  const { findings } = planMemberUpdate(move(build(3), { pi1: '10.0.11.2', pi2: '10.0.12.2' }));
+it('two hosts that swapped addresses get their new files, and then their peer URLs together', () => {
+  const world = move(build(3), { pi1: '10.0.11.2', pi2: '10.0.11.1' });
+  expect(steps(world)).toEqual(expect.arrayContaining(['1 files:pi1', '1 files:pi2', '2 member-swap:pi1']));
+  on('pi2', { etcd: { path: '/usr/bin/etcd', version: '3.5.13' } })(world);
+  expect(findings(world)).toContain('addresses-exchanged');
+});
+
+it('hosts that all have each other’s addresses are told which ones to reserve', () => {
+  const { findings } = planMemberUpdate(move(build(2), { pi1: '10.0.11.2', pi2: '10.0.11.1' }));
   expect(formatOutcome(findings)).toMatchSnapshot();
 });
 

@@ -1,5 +1,8 @@
 import { t } from '../../../base/language.ts';
+import { formatMoveCommand, listNewAddresses } from '../../../base/moved-hosts.ts';
 import { unique } from '../../../base/unique.ts';
+import { describeNewAddresses, describeProblem } from '../../../plan/recovery.ts';
+import { findLostHosts } from '../../checks/lost-hosts.ts';
 import { quoteStatement } from '../../context/support.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
@@ -33,12 +36,24 @@ const detectFormerAddress: Check = ({ source, lines, userContext = [] }) => {
   };
 };
 
+const detectMovedHosts: Check = (evidence) => {
+  const lost = findLostHosts(evidence);
+  if (lost?.addresses === undefined) return [];
+  return {
+    hosts: lost.hosts,
+    title: describeProblem(lost),
+    text: describeNewAddresses(lost.addresses).join(' '),
+    instructions: t`Update the members’ addresses; all data is kept:`,
+    commands: [formatMoveCommand('PROFILE', listNewAddresses(lost.hosts, lost.addresses))],
+  };
+};
+
 export const formerAddress: Cause = {
   id: 'former-address',
   family: 'start',
   title: t`The members still try to reach each other at their old addresses`,
   explanation: t`etcd stores every member’s peer URLs in its data. Changing a host’s address or its settings does not update them.`,
-  checks: [detectFormerAddress],
+  checks: [detectFormerAddress, detectMovedHosts],
   suggestedBy: { 'address-changed': 1 },
   leadsTo: ['peer-unreachable', 'member-down'],
   instructions: [

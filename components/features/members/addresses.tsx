@@ -1,0 +1,116 @@
+/** Asks for the new addresses of hosts that have moved. */
+
+import { type ReactNode, useState } from 'react';
+import { t } from '../../../src/base/language.ts';
+import type { Profile } from '../../../src/profile/schema.ts';
+import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { parseHosts } from '../../../src/wizard/host-lines.ts';
+import { Frame } from '../../frame.tsx';
+import { LEVEL, useBindings } from '../../keys.tsx';
+import { BLANK, bold, dim, line, notice, paragraph } from '../../lines.ts';
+import { useTextInput } from '../../widgets/text-input.ts';
+import type { MemberEdit } from './form.tsx';
+
+interface AddressFormProps {
+  profile: Profile;
+  /** The one that has moved; absent: Enter goes through all hosts. */
+  member?: string | undefined;
+  /** Filled in, by member name. */
+  known?: Record<string, string> | undefined;
+  onDone(edit: MemberEdit): void;
+  onCancel(): void;
+}
+
+/** Lines of the screen that are not hosts. */
+const OTHER_ROWS = 12;
+
+const parseAddress = (text: string): string | undefined => {
+  const { hosts, failed } = parseHosts(`host=${text}`, []);
+  return hosts.length === 1 && failed.length === 0 ? hosts[0]?.address : undefined;
+};
+
+/** The entries that differ from the profile. */
+export const listChanged = ({ hosts }: Profile, typed: Record<string, string>): [string, string][] =>
+  hosts.flatMap(({ name, address }): [string, string][] => {
+    const text = typed[name]?.trim() ?? '';
+    return text === '' || parseAddress(text) === address ? [] : [[name, text]];
+  });
+
+function findProblem(profile: Profile, typed: Record<string, string>): { at?: number; text: string } | undefined {
+  const { hosts } = profile;
+  const changed = new Map(listChanged(profile, typed));
+  if (changed.size === 0) return { text: t`Type at least one new address.` };
+  const addresses = hosts.map(({ name, address }) => parseAddress(changed.get(name) ?? address));
+  if (addresses.includes(undefined))
+    return { at: addresses.indexOf(undefined), text: t`Type an IP address, such as 10.0.11.4.` };
+  for (const [index, { name }] of hosts.entries()) {
+    const at = addresses.findIndex((each, other) => other !== index && each === addresses[index]);
+    if (changed.has(name) && at >= 0)
+      return { at, text: t`${name} and ${hosts[at]?.name} have the same address ${addresses[index]}.` };
+  }
+  return undefined;
+}
+
+export function AddressForm({ profile, member, known = {}, onDone, onCancel }: AddressFormProps): ReactNode {
+  const { columns, rows } = useWindowSize();
+  const { hosts } = profile;
+  const [typed, setTyped] = useState(known);
+  const [index, setIndex] = useState(
+    Math.max(
+      0,
+      hosts.findIndex(({ name }) => name === member),
+    ),
+  );
+  const [problem, setProblem] = useState<string>();
+  const selected = hosts[index]?.name ?? '';
+  const change = (text: string) => {
+    setProblem(undefined);
+    setTyped((before) => ({ ...before, [selected]: text }));
+  };
+  const move = (by: number) => setIndex((index + by + hosts.length) % hosts.length);
+  const submit = () => {
+    const found = findProblem(profile, typed);
+    if (found === undefined)
+      return onDone({ verb: 'update', addresses: Object.fromEntries(listChanged(profile, typed)) });
+    setProblem(found.text);
+    setIndex(found.at ?? index);
+  };
+  const { field } = useTextInput({ value: typed[selected] ?? '', placeholder: t`unchanged`, onChange: change });
+  const isLast = member !== undefined || index === hosts.length - 1;
+  useBindings(
+    [
+      { keys: ['enter'], hint: isLast ? t`show plan` : t`next host`, run: isLast ? submit : () => move(1) },
+      { keys: ['tab', 'down'], hint: t`other host`, run: () => move(1) },
+      { keys: ['up'], run: () => move(-1) },
+      { keys: ['ctrl-u'], hint: t`clear`, run: () => change('') },
+      { keys: ['escape'], hint: t`cancel`, run: onCancel },
+    ],
+    { level: LEVEL.widget },
+  );
+  // IPv6 addresses leave no room for the old one.
+  const labels = hosts.map(({ name, address }) => (address.length > columns / 3 ? name : `${name}  ${address}`));
+  const width = Math.max(...labels.map(({ length }) => length));
+  const lines = hosts.map(({ name }, at) => {
+    const label = `${labels[at]?.padEnd(width)} → `;
+    if (at === index) return line(' ❯ ', bold(label), field(columns - width - 7));
+    return line('   ', label, typed[name] || dim(t`unchanged`));
+  });
+  const room = Math.max(3, rows - OTHER_ROWS);
+  const first = Math.max(0, index + 1 - room);
+  return (
+    <Frame
+      title={line(bold(profile.name), dim(t`   new addresses`))}
+      body={[
+        paragraph(
+          t`Type the new address of each host that has one. You can find them in your router’s list of devices. All data is kept.`,
+          columns - 2,
+          { indent: 1 },
+        ),
+        BLANK,
+        lines.slice(first, first + room),
+        problem !== undefined && [BLANK, notice('warn', problem, columns - 2)],
+      ]}
+      about={t`Each host is recognized by its SSH host key, so mixed-up addresses do no harm. Nothing changes until you review the plan.`}
+    />
+  );
+}

@@ -1,0 +1,89 @@
+/** Remedies for network faults that need the profile: its logins, addresses and clients. */
+
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { formatMoveCommand, listNewAddresses } from '../../base/moved-hosts.ts';
+import { unique } from '../../base/unique.ts';
+import { adviseOnFirewall, OPEN_PORTS } from '../../plan/firewall.ts';
+import { adviseOnTemporary, findUnexpectedSources, hasOneSourceEach } from '../../plan/peer-sources.ts';
+import type { Profile } from '../../profile/schema.ts';
+import type { CauseId } from '../causes/ids.ts';
+import { isUnanswered, listAbsentHosts } from '../checks/lost-hosts.ts';
+import type { Evidence } from '../evidence.ts';
+import type { Diagnosis, Finding } from '../types.ts';
+
+/** A replay does not fix these faults. */
+const withRemedy = ({ withProfile: _, ...finding }: Finding, words: string[], commands: string[]): Finding => ({
+  ...finding,
+  fix: { words, commands },
+});
+
+/** A new address is likelier than a lost host, and costs no data, so it comes before the other steps. */
+function askForAddresses(finding: Finding, hosts: readonly string[]): Finding {
+  const { words, commands } = finding.withProfile ?? finding.fix;
+  const question = t`If a host’s address has changed, update the member instead of replacing it; all data is kept.`;
+  return {
+    ...finding,
+    withProfile: {
+      ...finding.withProfile,
+      words: words.toSpliced(1, 0, question),
+      commands: [formatMoveCommand('PROFILE', listNewAddresses(hosts)), ...commands],
+    },
+  };
+}
+
+function openFirewalls(finding: Finding, { members, dials }: Evidence, profile: Profile): Finding {
+  const advice = members.flatMap(({ name, facts }) => {
+    const isBlocked = dials.some((dial) => dial.to === name && isUnanswered(dial));
+    return (isBlocked && facts && adviseOnFirewall(profile, facts)) || [];
+  });
+  if (advice.length === 0) return finding;
+  const words = [OPEN_PORTS, ...unique(advice.flatMap(({ notes }) => notes))];
+  return withRemedy(
+    finding,
+    words,
+    advice.map(({ command }) => command),
+  );
+}
+
+/** A replay issues certificates only for the profile's addresses. */
+function followSources(finding: Finding, { members }: Evidence, profile: Profile): Finding {
+  const all = members.flatMap(({ facts }) => facts ?? []);
+  const sources = findUnexpectedSources(profile, all).filter(({ from }) => finding.hosts.includes(from));
+  if (sources.length === 0) return finding;
+  const temporary = sources.flatMap(({ from, address }) => {
+    const host = profile.hosts.find(({ name }) => name === from);
+    const facts = all.find((each) => each.host === from);
+    const advice = host && facts && adviseOnTemporary(host, facts, address);
+    return advice ? [advice] : [];
+  });
+  if (temporary.length > 0)
+    return withRemedy(
+      finding,
+      unique(temporary.map(([text]) => text)),
+      unique(temporary.map(([, command]) => command)),
+    );
+  if (!hasOneSourceEach(profile, sources)) return { ...finding, fix: { ...finding.fix, by: undefined } };
+  const addresses = Object.fromEntries(sources.map(({ from, address }) => [from, address]));
+  const words = [t`To move the members to the addresses they connect from, keeping all data:`];
+  return withRemedy(finding, words, [formatMoveCommand('PROFILE', addresses)]);
+}
+
+const OF_ABSENT_HOSTS: readonly string[] = ['peer-unreachable', 'member-down'] satisfies CauseId[];
+
+export function addNetworkRemedies(diagnosis: Diagnosis, evidence: Evidence, profile: Profile): Diagnosis {
+  const absent = evidence.isNotSetUp ? [] : listAbsentHosts(evidence);
+  const findings = diagnosis.findings.map((finding) => {
+    const { id, hosts } = finding;
+    if (OF_ABSENT_HOSTS.includes(id) && hosts.some((host) => absent.includes(host)))
+      return askForAddresses(finding, absent);
+    if (id === 'peer-unreachable') return openFirewalls(finding, evidence, profile);
+    return id === 'peer-source-not-in-san' ? followSources(finding, evidence, profile) : finding;
+  });
+  // Keeping this computer out may be intended, so it is not a finding.
+  const closed = evidence.members.filter(({ facts, sample }) => facts?.firewall && sample?.viaSsh);
+  if (closed.length === 0) return { ...diagnosis, findings };
+  const command = `etcd-wizard plan ${profile.name}`;
+  const gap = t`the firewall on ${formatList(closed)} may block this computer; "${command}" shows the rules to add`;
+  return { ...diagnosis, findings, gaps: [gap, ...diagnosis.gaps] };
+}

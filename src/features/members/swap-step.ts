@@ -1,0 +1,60 @@
+/** Changes the peer URLs of members that have each other's addresses. */
+
+import { t } from '../../base/language.ts';
+import { changeThroughApi } from '../../engine/apply/members.ts';
+import { startTogether } from '../../engine/apply/start.ts';
+import type { ApplyContext } from '../../engine/options.ts';
+import { findListed } from '../../etcd/members.ts';
+import type { EndpointClient } from '../../etcd-client/endpoint.ts';
+import { EndpointError } from '../../etcd-client/failure.ts';
+import { planAction } from '../../plan/action.ts';
+import { cannotMoveLearner } from '../../plan/preflight/release.ts';
+import { isStart } from '../../plan/rounds.ts';
+import type { ActionOf } from '../../plan/types.ts';
+
+type Swap = ActionOf<'member-swap'>;
+
+/** Members on slow disks take long to start. */
+const QUORUM_MS = 180_000;
+
+/** etcd refuses a URL that another member has. That member keeps its old address, by which an interrupted run finds it. */
+const toUnusedPort = (url: string): string => url.replace(/:\d+$/, ':1');
+
+async function updateUrls(client: EndpointClient, wanted: Swap['members']): Promise<void> {
+  for (const { name, peerUrl } of wanted) {
+    const { members } = await client.members();
+    const own = findListed(members, { name });
+    if (own === undefined) throw new EndpointError('etcd', 'etcd', t`the cluster has no member ${name}`);
+    const holder = members.find(({ peerUrls }) => peerUrls.includes(peerUrl));
+    if (holder === own) continue;
+    if (own.isLearner && cannotMoveLearner((await client.status()).version))
+      throw new EndpointError('etcd', 'etcd', t`it is still a learner, and this etcd version would never promote it`);
+    if (holder) await client.updateMember(holder.id, [toUnusedPort(peerUrl)]);
+    await client.updateMember(own.id, [peerUrl]);
+  }
+}
+
+/** A member that cannot reach the leader finishes its start only after the change, so both run at once. */
+export async function swapMembers(context: ApplyContext, action: Swap): Promise<void> {
+  const failed = new AbortController();
+  const both = { ...context, signal: AbortSignal.any([context.signal, failed.signal]) };
+  const starts = action.starts
+    .flatMap((host) => planAction('restart', host, { title: '', why: '', wasRunning: false }))
+    .filter(isStart);
+  const change = {
+    step: 'member update',
+    code: 'quorum' as const,
+    refused: t`The peer URL of ${action.host} could not be updated in the cluster.`,
+    unconfirmed: t`etcd did not confirm the membership change for ${action.host}.`,
+    retryMs: QUORUM_MS,
+  };
+  try {
+    await Promise.all([
+      starts.length > 0 && startTogether(both, starts, (_context, _start, work) => work()),
+      changeThroughApi(both, action, change, (client) => updateUrls(client, action.members)),
+    ]);
+  } catch (thrown) {
+    failed.abort();
+    throw thrown;
+  }
+}

@@ -1,0 +1,48 @@
+## Part of the facts script, whose functions and variables it uses.
+## The firewall that filters incoming connections. firewalld and ufw own the rules below them, and are found without starting a program.
+
+if [ -z "$firewall" ] && has ufw && [ -r /etc/ufw/ufw.conf ]; then
+  while read -r line; do [ "$line" != ENABLED=yes ] || firewall=ufw; done </etc/ufw/ufw.conf
+fi
+uses_iptables=yes
+if [ -z "$firewall" ] && [ "$uid" = 0 ] && has nft; then
+  IFS=$NL uses_iptables= table= chain= filtering=
+  ## Not the whole rule set, which has thousands of lines on a Kubernetes node.
+  for line in $(nft list chains 2>/dev/null); do
+    case $line in
+      'table '*) table=${line#table } table=${table%%' {'*} ;;
+      *'chain '*' {'*) chain=${line#*chain } chain=${chain%%' {'*} ;;
+      *'type filter hook input '*)
+        case "$table $chain" in
+          ip*' filter INPUT') uses_iptables=yes; continue ;;
+          *' INPUT' | *' kube-proxy '* | *' f2b-table '*) case $line in *'policy accept'*) continue ;; esac ;;
+        esac
+        case $line in *'policy accept'*) line=$(nft list chain "${table% *}" "${table#* }" "$chain" 2>/dev/null) ;; esac
+        case $line in *drop* | *reject*) firewall=nftables filtering=$filtering$NL${table#* }; say firewallchain "$table $chain" ;; esac
+        ;;
+    esac
+  done
+  IFS=' '
+  { read -r line </proc/net/ip_tables_names; } 2>/dev/null && uses_iptables=yes
+fi
+if [ -z "$firewall" ] && [ "$uid" = 0 ] && [ -n "$uses_iptables" ] && has iptables; then
+  case $(iptables -S INPUT 2>/dev/null) in *' DROP'* | *' REJECT'*) firewall=iptables ;; esac
+fi
+case $firewall in
+  nftables)
+    ## A rule for a table that the file does not define would keep all of it from loading.
+    for path in /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/nftables.nft; do
+      [ -f "$path" ] || continue
+      IFS=$NL
+      for table in $filtering; do grep -Eq "^(add )?table( [a-z6]+)? $table( |\{|\$)" "$path" || continue 2; done
+      say firewallfile "$path"
+    done
+    IFS=' '
+    ;;
+  iptables)
+    for path in /etc/iptables/rules.v4 /etc/sysconfig/iptables /etc/iptables/iptables.rules /etc/iptables/rules-save; do
+      [ ! -f "$path" ] || say firewallfile "$path"
+    done
+    ;;
+esac
+[ -z "$firewall" ] || say firewall "$firewall"

@@ -1,0 +1,80 @@
+/** Checks that the members and this computer reach each member's ports. */
+
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
+import { listMembers, type Member } from '../../etcd/members.ts';
+import { type Findings, note, stop, warn } from '../finding.ts';
+import { adviseOnFirewall, OPEN_PORTS } from '../firewall.ts';
+import type { DialFact } from '../input.ts';
+import type { ClusterView } from '../view.ts';
+import type { Check } from './check.ts';
+
+/** "Refused" counts as reachable: the packet arrived, and nothing listens yet. */
+const FAILURES: Partial<Record<DialFact['outcome'], string>> = {
+  timeout: t`no response at all`,
+  unresolved: t`its name does not resolve`,
+  unreachable: t`no route`,
+};
+
+function describeFirewall({ input: { profile, facts } }: ClusterView, name: string) {
+  const own = facts.find(({ host }) => host === name);
+  const advice = own && adviseOnFirewall(profile, own);
+  return (
+    advice && {
+      why: t`The host’s firewall (${own.firewall}) accepts only allowed connections.`,
+      remedy: [OPEN_PORTS, advice.command, ...advice.notes],
+    }
+  );
+}
+
+/** @param failed the other members' dials to this one */
+function reportBlocked(cluster: ClusterView, member: Member, failed: readonly DialFact[]): Findings {
+  const [first] = failed;
+  if (first === undefined) return [];
+  const { name, clientPort, peerPort } = member;
+  const sources = unique(failed.map(({ from }) => from)).sort();
+  const ports = unique(failed.map(({ port }) => String(port === 'client' ? clientPort : peerPort))).sort();
+  // A firewall that rejects packets causes "no route to host".
+  const firewall = first.outcome !== 'unresolved' && describeFirewall(cluster, name);
+  return stop('blocked', [...sources, name], {
+    what: t`${formatList(sources)} cannot reach ${name} on TCP ${formatList(ports)}: ${FAILURES[first.outcome]}.`,
+    why:
+      first.outcome === 'timeout'
+        ? t`A closed port returns "refused" immediately; no response means that a firewall between the hosts is dropping packets.`
+        : (first.detail ?? t`The network between the hosts does not carry this traffic.`),
+    remedy: [
+      t`Allow TCP ${clientPort} and ${peerPort} from the other members to ${name}, and ${clientPort} from clients. Check the router, the hypervisor and any cloud security group.`,
+    ],
+    ...firewall,
+  });
+}
+
+export const checkRoutes: Check = (cluster) => {
+  const { dials, profile, observed } = cluster.input;
+  const failed = dials.filter(({ outcome }) => outcome in FAILURES);
+  const listBlocked = (name: string) => failed.filter(({ from, to }) => to === name && from !== 'controller');
+  const unchecked = unique(dials.flatMap(({ from, outcome }) => (outcome === 'unchecked' ? from : [])));
+  const closed = unique(failed.flatMap(({ from, to }) => (from === 'controller' ? to : [])));
+  const noRoute = closed.filter((name) => describeFirewall(cluster, name) === undefined);
+  return [
+    listMembers(profile).map((member) => {
+      const { name } = member;
+      if (listBlocked(name).length > 0) return reportBlocked(cluster, member, listBlocked(name));
+      const isClosed = closed.includes(name) || observed?.viaSsh?.includes(name);
+      const firewall = isClosed && describeFirewall(cluster, name);
+      const what = t`Clients on this computer cannot reach ${name}.`;
+      return firewall && warn('controller-no-route', [name], { what, ...firewall });
+    }),
+    unchecked.length > 0 &&
+      note('dial-unchecked', unchecked, {
+        what: t`Whether ${formatList(unchecked, t`reaches`, t`reach`)} the other members is not checked in advance.`,
+        why: t`The SSH server does not allow forwarding (AllowTcpForwarding no), and the host has no tool that can test the connection.`,
+      }),
+    noRoute.length > 0 &&
+      note('controller-no-route', noRoute, {
+        what: t`This computer has no direct route to ${formatList(noRoute)}’s etcd ports.`,
+        why: t`Health checks and the final verification use the SSH connections instead. Clients on this computer cannot reach those ports either.`,
+      }),
+  ];
+};
