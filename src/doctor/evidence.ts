@@ -5,6 +5,7 @@ import type { HostFacts } from '../base/facts.ts';
 import type { EffectiveSetting } from '../etcd/effective-settings.ts';
 import type { Sample } from '../health/types.ts';
 import type { Directive, EtcdService, RunningProxy } from '../hosts/discovery/types.ts';
+import type { HostLogin } from '../hosts/service-commands.ts';
 import type { Crl } from '../pki/crl.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import type { Change } from './changes/compare.ts';
@@ -134,6 +135,8 @@ export interface MemberEvidence {
   name: string;
   /** SSH target: pi@10.0.11.1. Absent without SSH access. */
   host?: string;
+  /** How the user logs in to it. */
+  login?: HostLogin;
   /** Why there is no SSH connection, if one was tried. */
   sshError?: ErrorCode;
   /** The host presents a new SSH key that the user has not confirmed. */

@@ -9,6 +9,7 @@ import { quoteAll } from '../base/quote.ts';
 import { isWindows } from '../base/system.ts';
 import type { SshSettings } from '../profile/schema.ts';
 import { listOwnAddresses } from './own-addresses.ts';
+import type { HostLogin } from './service-commands.ts';
 import { readSshConfig, splitPaths } from './ssh-config.ts';
 import type { AnswerKeyOffer } from './transport.ts';
 
@@ -21,6 +22,8 @@ export interface IdentityFile {
 export interface SshTarget {
   /** Member name, or the name of a bastion. */
   host: string;
+  /** What it was resolved from. */
+  login?: HostLogin;
   hostname: string;
   port: number;
   user: string;
@@ -88,6 +91,7 @@ export async function resolveTarget(
   const hostKeyAlias = values.get('hostkeyalias');
   const target: SshTarget = {
     host,
+    login: { address, ssh: settings },
     hostname: targetName,
     port,
     user: settings.user ?? values.get('user') ?? localUser,
@@ -157,8 +161,10 @@ export function formatEndpoint(target: Pick<SshTarget, 'hostname' | 'port'>): st
 /** The command to try the connection manually, with a terminal if it runs a command. */
 export function formatSshCommand(target: SshTarget, ...command: string[]): string {
   const jump = target.jump.length > 0 ? ['-J', target.jump.join(',')] : [];
+  // The resolved address no longer matches an alias in ~/.ssh/config, so its keys are named, too.
+  const keys = target.identityFiles.flatMap(({ path, from }) => (from === 'default' ? [] : ['-i', path]));
   const tty = command.length > 0 ? ['-t'] : [];
-  return `ssh ${quoteAll([...tty, ...jump, '-p', String(target.port), `${target.user}@${target.hostname}`, ...command])}`;
+  return `ssh ${quoteAll([...tty, ...keys, ...jump, '-p', String(target.port), `${target.user}@${target.hostname}`, ...command])}`;
 }
 
 const isOn = (value: string | undefined): boolean => value === 'yes' || value === 'true';

@@ -47,6 +47,7 @@ export class SshTransport implements Transport {
   readonly kind = 'ssh';
   readonly host: string;
   readonly label: string;
+  readonly login: Transport['login'];
   readonly isThisComputer: true | undefined;
   privilege: Privilege | undefined;
   readonly #connection: SshConnection;
@@ -65,6 +66,7 @@ export class SshTransport implements Transport {
     this.#target = target;
     this.#options = options;
     this.host = target.host;
+    this.login = target.login;
     this.isThisComputer = options.isThisComputer;
     const testCommand = options.isThisComputer ? 'sudo true' : formatSshCommand(target, 'sudo', 'true');
     this.#account = { host: target.host, user: target.user, testCommand };

@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import type { ChangedHostKey } from '../base/changed-host-keys.ts';
 import type { InitSystem, Privilege } from '../base/facts.ts';
 import type { KeyInstallation } from '../base/key-notice.ts';
+import type { HostLogin } from './service-commands.ts';
 
 /** Bytes, or a function that opens a stream, so that large inputs need little memory. */
 export type ExecInput = Buffer | (() => AsyncIterable<Buffer>);
@@ -42,6 +43,8 @@ export interface Transport {
   readonly kind: 'ssh' | 'local';
   /** For messages: `pi@10.0.11.1:22`. */
   readonly label: string;
+  /** For commands that the user is to run on the host. */
+  readonly login?: HostLogin | undefined;
   /** How commands get root privileges; set by the facts script, else probed at the first privileged call. */
   privilege: Privilege | undefined;
   /** Commands run without SSH. */

@@ -8,6 +8,7 @@ import { isInitName } from '../../base/facts.ts';
 import { quote } from '../../base/quote.ts';
 import { unique } from '../../base/unique.ts';
 import { findListed, formatMemberId } from '../../etcd/members.ts';
+import { formatOnHost, toRootCommands } from '../../hosts/service-commands.ts';
 import {
   type Evidence,
   type FileRole,
@@ -287,7 +288,11 @@ function onItsHost(command: string, { certainty, hosts }: Finding, member: Membe
   if (certainty !== 'proved' || hosts.length !== 1 || host === undefined) return '';
   // A member of a `try` cluster runs here, as this user.
   const isHere = member?.process?.manager === TRY_MANAGER || member?.notRunning?.manager === TRY_MANAGER;
-  return isHere ? command.replace(/^sudo /, '') : `ssh -t ${quote(host)} ${quote(command)}`;
+  const bare = command.replace(/^sudo /, '');
+  if (isHere) return bare;
+  const { login = { address: host, ssh: {} }, facts } = member ?? {};
+  const commands = bare === command ? [command] : toRootCommands({ privilege: facts?.privilege }, [bare]);
+  return formatOnHost(login, commands, facts);
 }
 
 /** etcdctl refuses to take a snapshot from several endpoints. */

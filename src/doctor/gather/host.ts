@@ -64,6 +64,7 @@ export async function gatherHost(
   const member: MemberEvidence = {
     name,
     host: transport.label,
+    ...(transport.login && { login: transport.login }),
     clientUrl,
     peerUrl,
     settings: [],

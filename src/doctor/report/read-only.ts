@@ -26,7 +26,7 @@ const SUBSTITUTION = /\$\(([^()]*)\)/g;
 
 /** Also in its parts: behind a pipe, and within $(…). */
 export function looksOnly(command: string): boolean {
-  const remote = /^ssh (?:-t )?\S+ (["'])(.*)\1$/.exec(command)?.[2];
+  const remote = /^ssh (?:-t )?(?:-[iJp] \S+ )*\S+ (["'])(.*)\1$/.exec(command)?.[2];
   const plain = (remote ?? command).replace(/ ?\d?(?:<|>) ?\/dev\/null|2>&1|'[^']*'|\\;/g, '');
   const inner = [...plain.matchAll(SUBSTITUTION)].map(([, each = '']) => each);
   const all = [plain.replace(SUBSTITUTION, '_'), ...inner].join(';').replace(/"(?:[^"$`]|\$(?!\())*"/g, '_');

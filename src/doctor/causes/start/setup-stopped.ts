@@ -113,7 +113,7 @@ const detectFailedTask: Check = ({ lines, printed = [] }) => {
         ? t`etcd is ready only when more than half of the members in its --initial-cluster respond. Check the log for addresses that it cannot reach: port 2380 blocked by a firewall, a member that was not started or data from an earlier attempt.`
         : t`Fix the problem in the inventory or playbook variables, not on the host, and rerun the playbook.`,
     ],
-    commands: ['ssh {host} sudo journalctl -u etcd -n 50 --no-pager', 'ssh {host} systemctl cat etcd'],
+    commands: ['ssh -t {host} sudo journalctl -u etcd -n 50 --no-pager', 'ssh {host} systemctl cat etcd'],
   };
 };
 
