@@ -16,7 +16,6 @@ const MENU_ENTRIES: Readonly<Record<string, string>> = {
   notify: 'notify',
   plan: 'replay',
   replay: 'replay',
-  'snapshot list': 'backups',
   'snapshot save': 'snapshot',
   uninstall: 'uninstall',
   upgrade: 'upgrade',

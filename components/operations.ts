@@ -1,6 +1,7 @@
 /** What the screens can start on a saved cluster, and the values they propose for it. */
 
 import type { Change, KeyTable } from '../src/etcd/key-folder.ts';
+import type { RunContext } from '../src/plan/interaction.ts';
 import type { ProfileFile } from '../src/profile/schema.ts';
 import type { DoctorReport } from './doctor-services.ts';
 
@@ -24,6 +25,17 @@ export type AppOperation = { [Kind in AppOperationKind]: OperationOf<Kind> }[App
 export interface Proposal {
   value: string;
   text: string;
+}
+
+/** For a page that logs in to hosts, which may ask for passwords. */
+export type HostAccess = Pick<RunContext, 'interaction' | 'signal'>;
+
+export interface BackupList {
+  /** The newest first. */
+  proposals: Proposal[];
+  /** Names the places that could not be read. */
+  warning?: string;
+  reasons?: string[];
 }
 
 /** The keys in a snapshot. */

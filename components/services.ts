@@ -24,7 +24,7 @@ import type {
 import type { ClusterAction } from './actions.ts';
 import type { DoctorServices } from './doctor-services.ts';
 import type { BackupFact } from './features/snapshots/actions.ts';
-import type { AppOperation, OpenedSnapshot, Proposal, Upgrades } from './operations.ts';
+import type { AppOperation, BackupList, HostAccess, OpenedSnapshot, Proposal, Upgrades } from './operations.ts';
 import type { Pane } from './places.ts';
 
 export interface SavedProfile {
@@ -202,12 +202,12 @@ export interface AppServices {
   importCertificates(name: string, files: string): Promise<void>;
   /** Shows a plan before hosts are changed. A failed run also resolves. */
   operate(name: string, operation: AppOperation, run: RunContext): Promise<RunResult>;
-  /** Paths in the present folder and from before upgrades, the newest first. Never rejects. */
-  listSnapshots(name: string): Promise<Proposal[]>;
+  /** Backups on the hosts, off-site and on this computer. @throws WizardError if the profile cannot be read */
+  listSnapshots(name: string, access: HostAccess): Promise<BackupList>;
   /** Asks the hosts without prompts. @throws WizardError */
   readLastBackup(name: string): Promise<BackupFact[]>;
   /** Reads its keys, and compares them with the cluster's. @throws WizardError for a file that is no snapshot */
-  openSnapshot(name: string, file: string): Promise<OpenedSnapshot>;
+  openSnapshot(name: string, file: string, access: HostAccess): Promise<OpenedSnapshot>;
   /** Quick checks before the operation starts. @throws WizardError if the operation would be refused */
   checkOperation(name: string, operation: AppOperation): Promise<void>;
   /** @throws WizardError if its etcd cannot be upgraded from here */

@@ -20,6 +20,8 @@ export interface ProposalScreenProps {
   proposals: readonly Proposal[];
   /** The value from an earlier visit. */
   initial?: string | undefined;
+  /** Above the proposals. */
+  warning?: string | undefined;
   /** Below the proposals. */
   hint?: string | undefined;
   message?: string | undefined;
@@ -85,6 +87,7 @@ export function ProposalScreen(props: ProposalScreenProps): ReactNode {
       title={title}
       head={[
         paragraph(description, columns - 2, { indent: 1 }),
+        props.warning !== undefined && notice('warn', props.warning, columns - 2),
         BLANK,
         line(' ', dim(`${label}: `), field(columns - label.length - 4)),
         warning !== undefined && notice('warn', warning, columns - 2),

@@ -51,7 +51,7 @@ describe('passwords for several hosts', () => {
 });
 
 describe('a refused login', () => {
-  const SEE = ['or try ssh directly:', 'ssh -p 22 pat@10.0.11.1'];
+  const SEE = ['or try ssh directly:', "ssh -i '/my key' -p 22 pat@10.0.11.1"];
   const WITH_KEY: Partial<SshTarget> = { identityFiles: [{ path: KEY.label, from: 'config' }] };
 
   it('names too many keys, unusable ones, and a user that was only assumed', async () => {

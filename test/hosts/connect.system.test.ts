@@ -141,7 +141,7 @@ describe.skipIf(MISSING !== undefined)('SSH connections', () => {
         why: expect.stringContaining('nothing is listening'),
       });
       expect(error.message).toContain(`${user}@127.0.0.1:${port}`);
-      expect(error.next).toContain(`ssh -p ${port} ${user}@127.0.0.1`);
+      expect(error.next).toContain(`ssh -i ${world.key} -p ${port} ${user}@127.0.0.1`);
     });
 
     test('report a host name that does not resolve', async () => {

@@ -75,7 +75,9 @@ describe('copies of snapshots', () => {
 
   it('are listed and restored, also on a new computer while no host is there', async () => {
     const listed = await run('snapshot', 'list', 'homelab');
-    const [, name = ''] = /snapshot restore homelab (homelab-\S+\.db)$/m.exec(listed) ?? [];
+    const [, name = ''] = /^(homelab-\S+\.db) .*off-site/m.exec(listed) ?? [];
+    // The host's own file is damaged, so only the copy can serve.
+    for (const host of members) await host.sh(`truncate -c -s 4096 /var/backups/etcd-snapshots/homelab/${name}`);
     await askEtcd(lab, 'put', 'kept', 'changed');
     await run('snapshot', 'restore', 'homelab', name, '--over', 'homelab', '--yes');
     expect(await askEtcd(lab, 'get', 'kept', '--print-value-only')).toBe('outside\n');

@@ -93,9 +93,8 @@ describe('snapshot', () => {
 
     const listed = await lab.run(['snapshot', 'list', 'homelab']);
     expect(listed, listed.stdout + listed.stderr).toMatchObject({ code: 0 });
-    const [, copy = '', name = ''] = /^ {2}ssh (.* > (\S+))$/m.exec(listed.stderr) ?? [];
-    const login = '-F none -i .ssh/id_ed25519 -o UserKnownHostsFile=.ssh/known_hosts -o BatchMode=yes';
-    expect(await lab.controller.exec('sh', ['-c', `ssh ${login} ${copy}`])).toMatchObject({ code: 0 });
+    const [name = ''] = /^homelab-pi\S+/m.exec(listed.stdout) ?? [];
+    expect(await lab.run(['snapshot', 'show', name])).toMatchObject({ code: 0 });
     fromHost = join(lab.controller.home, name);
   }, 120_000);
 

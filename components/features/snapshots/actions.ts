@@ -15,7 +15,7 @@ export const listBackupActions = (settings: SnapshotSettings | undefined): Actio
     detail: settings ? t`already on; checks the setup on each host` : t`the hosts take a snapshot every day`,
   },
   { id: 'snapshot', title: t`Back up now`, detail: t`save all data to a file in this folder` },
-  { id: 'restore', title: t`Restore`, detail: t`recover the data from a snapshot file` },
+  { id: 'restore', title: t`Restore`, detail: t`recover the data from a backup` },
   { id: 'restore-keys', title: t`Restore selected keys`, detail: t`from a snapshot; other keys are kept` },
   { id: 'copies', title: t`Copy off-site`, detail: settings?.copies?.to ?? t`to another computer, a disk or S3` },
   ...(settings

@@ -7,19 +7,23 @@ import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, type Line, line, notice, ok, paragraph, renderPointer } from '../../lines.ts';
 import type { AppOperation, OpenedSnapshot } from '../../operations.ts';
+import type { PromptQueue } from '../../prompt-queue.ts';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import type { ClusterPageProps } from '../../services.ts';
-import { useLoaded } from '../../use-loaded.ts';
 import { useSelect } from '../../widgets/select.ts';
 import { type KeysRow, listRows } from './keys-rows.ts';
+import { useFromHosts } from './use-from-hosts.tsx';
 
 export interface KeysPageProps extends ClusterPageProps {
   file: string;
+  prompts: PromptQueue;
   onOperate(operation: AppOperation): void;
 }
 
-export function KeysPage({ name, file, services, onOperate, onBack }: KeysPageProps): ReactNode {
-  const { value: snapshot, error } = useLoaded(() => services.openSnapshot(name, file));
+export function KeysPage({ name, file, services, prompts, onOperate, onBack }: KeysPageProps): ReactNode {
+  const loaded = useFromHosts(prompts, (access) => services.openSnapshot(name, file, access));
+  const { value: snapshot, error, question } = loaded;
+  if (question !== undefined) return question;
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
   if (snapshot === undefined)
     return <LoadingScreen name={name} what={t`reading the keys in the snapshot`} onBack={onBack} />;
@@ -32,7 +36,7 @@ function KeysList({
   snapshot,
   onOperate,
   onBack,
-}: Omit<KeysPageProps, 'services'> & { snapshot: OpenedSnapshot }): ReactNode {
+}: Omit<KeysPageProps, 'services' | 'prompts'> & { snapshot: OpenedSnapshot }): ReactNode {
   const { columns } = useWindowSize();
   /** Folders that are open, with the row that was selected in each. */
   const [path, setPath] = useState<readonly { prefix: string; row: number }[]>([{ prefix: '', row: 0 }]);

@@ -2,43 +2,45 @@
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
-import { nameProgram } from '../../../src/base/program-name.ts';
-import type { OperationPageProps } from '../../feature.ts';
+import type { PageProps } from '../../feature.ts';
 import { bold, dim, line } from '../../lines.ts';
-import { LoadingScreen } from '../../screens/message-screens.tsx';
+import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import { ProposalScreen, type ProposalScreenProps } from '../../screens/proposal-screen.tsx';
-import { useLoaded } from '../../use-loaded.ts';
 import { KeysPage } from './keys-page.tsx';
+import { useFromHosts } from './use-from-hosts.tsx';
 
 export function RestorePage({
   name,
   services,
+  prompts,
   message,
   last,
   onlyKeys = false,
   onOperate,
   onBack,
-}: OperationPageProps & { onlyKeys?: boolean }): ReactNode {
-  const { value: snapshots } = useLoaded(() => services.listSnapshots(name));
-  const isScheduled = useLoaded(() => services.loadProfile(name)).value?.profile.snapshots !== undefined;
+}: PageProps & { onlyKeys?: boolean }): ReactNode {
+  const { value: list, error, question } = useFromHosts(prompts, (access) => services.listSnapshots(name, access));
   const [opened, setOpened] = useState<string>();
   if (opened !== undefined)
-    return <KeysPage {...{ name, services, onOperate }} file={opened} onBack={() => setOpened(undefined)} />;
-  if (snapshots === undefined) return <LoadingScreen name={name} what={t`looking for snapshots`} onBack={onBack} />;
+    return <KeysPage {...{ name, services, prompts, onOperate }} file={opened} onBack={() => setOpened(undefined)} />;
+  if (question !== undefined) return question;
+  if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
+  if (list === undefined) return <LoadingScreen name={name} what={t`looking for snapshots`} onBack={onBack} />;
+  const chosen = last?.kind === 'restore' || last?.kind === 'restore-keys' ? last.file : undefined;
   const shared = {
     label: t`File`,
     placeholder: t`type the path to a snapshot`,
     isPath: true,
-    proposals: snapshots,
-    initial: last?.kind === 'restore' || last?.kind === 'restore-keys' ? last.file : undefined,
+    proposals: list.proposals,
+    // After its download a backup is listed by its path.
+    initial: list.proposals.find(({ value }) => value === `./${chosen}`)?.value ?? chosen,
+    warning: list.warning,
     hint: [
-      snapshots.length === 0 && t`No snapshots of ${name} in this folder.`,
-      t`To take one, go back and choose Back up now; one running member is enough.`,
-      isScheduled &&
-        nameProgram(t`To download a scheduled backup from a host, run "etcd-wizard snapshot list ${name}".`),
-    ]
-      .filter(Boolean)
-      .join(' '),
+      list.proposals.length > 0
+        ? t`A backup on a host or off-site is downloaded to this folder first.`
+        : `${t`No backups found.`} ${t`To take one, go back and choose Back up now; one running member is enough.`}`,
+      ...(list.reasons ?? []),
+    ].join('\n'),
     message,
     onBack,
   } satisfies Partial<ProposalScreenProps>;

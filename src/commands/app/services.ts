@@ -133,11 +133,12 @@ const createPageServices = (
   AppServices,
   'listSnapshots' | 'readLastBackup' | 'openSnapshot' | 'listUpgrades' | 'readRunningCluster' | 'renderHandoff'
 > => ({
-  listSnapshots: async (name) => (await import('../../features/snapshots/proposals.ts')).listSnapshots(io, name),
+  listSnapshots: async (name, access) =>
+    (await import('../../features/snapshots/proposals.ts')).listSnapshots(io, name, access),
   readLastBackup: async (name) =>
     (await import('../../features/snapshots/schedule/status.ts')).readLastBackup(io, name),
-  openSnapshot: async (name, file) =>
-    (await import('../../features/snapshots/proposals.ts')).openSnapshot(io, name, file),
+  openSnapshot: async (name, file, access) =>
+    (await import('../../features/snapshots/proposals.ts')).openSnapshot(io, name, file, access),
   listUpgrades: async (name) => (await import('../../features/upgrade/releases.ts')).listUpgrades(io, name),
   async readRunningCluster({ hosts, caKey }, interaction, onReading, signal) {
     const { readRunningCluster, splitLogins, splitPaths } = await import('../../features/adopt/adoption.ts');

@@ -9,6 +9,7 @@ import type { PackOptions, SaveOptions } from './save.ts';
 import type { ScheduleOptions } from './schedule/run.ts';
 import type { ShowOptions } from './show.ts';
 
+const FILE = 'snapshot file, or a name from "snapshot list" to download';
 const FROM = 'current location of the off-site copies, in --copy-to format; default: the configured one';
 
 export function defineSnapshotCommands(snapshot: CliCommand): void {
@@ -74,7 +75,7 @@ function addReadingCommands(snapshot: CliCommand): void {
   snapshot
     .command('list')
     .profileArgument()
-    .description('list each host’s latest scheduled snapshot, and the off-site copies')
+    .description('list the backups on the hosts, off-site and in this folder, newest first')
     .examples('etcd-wizard snapshot list homelab', 'etcd-wizard snapshot list homelab --from /media/usb')
     .option('--from <place>', FROM)
     .accessOptions()
@@ -83,7 +84,7 @@ function addReadingCommands(snapshot: CliCommand): void {
     );
   snapshot
     .command('show')
-    .argument('<file>', 'the snapshot')
+    .argument('<file>', FILE)
     .argument('[prefix]', 'key prefix, such as /registry/configmaps/; default: all keys')
     .description('browse the keys in a snapshot and see what has changed since')
     .examples(
@@ -92,6 +93,8 @@ function addReadingCommands(snapshot: CliCommand): void {
       'etcd-wizard snapshot show FILE --compare homelab',
     )
     .option('--compare <profile>', 'also show which keys have been deleted or changed in this cluster')
+    .option('--from <place>', FROM)
+    .accessOptions()
     .runs(async (io, file: string, prefix: string | undefined, options: ShowOptions) =>
       (await import('./show.ts')).showSnapshot(io, file, prefix, options),
     );
@@ -99,7 +102,7 @@ function addReadingCommands(snapshot: CliCommand): void {
     .command('restore')
     .profileArgument()
     // Optional for the parser only: until 0.1.0 the command took none.
-    .argument('[file]', 'snapshot file, or the name of an off-site copy to download')
+    .argument('[file]', FILE)
     .description('restore a snapshot on all members; their current data is moved aside')
     .examples(
       'etcd-wizard snapshot restore homelab homelab-20261220T143000Z-r1234-0a1b2c3d4e5f.db',
@@ -118,7 +121,7 @@ function addReadingCommands(snapshot: CliCommand): void {
   snapshot
     .command('restore-keys')
     .profileArgument()
-    .argument('<file>', 'the snapshot')
+    .argument('<file>', FILE)
     .description('restore selected keys from a snapshot into a running cluster; other keys are not changed')
     .examples(
       'etcd-wizard snapshot restore-keys homelab FILE --key /registry/configmaps/default/settings',
@@ -128,6 +131,8 @@ function addReadingCommands(snapshot: CliCommand): void {
     .repeatableOption('--prefix <prefix>', 'all keys with this prefix')
     .option('--deleted', 'only restore deleted keys; keep newer values')
     .option('--without-lease', 'include keys whose lease has expired; they are restored without a lease')
+    .option('--from <place>', FROM)
+    .accessOptions()
     .dryRunOption()
     .runs(async (io, profile: string, file: string, options: RestoreKeysOptions) =>
       (await import('./keys/run.ts')).runRestoreKeys(io, profile, file, options),

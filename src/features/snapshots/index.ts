@@ -5,6 +5,8 @@ import type { Feature } from '../../runner/feature.ts';
 import { defineSnapshotCommands } from './command.ts';
 import { operations } from './operations.ts';
 
+const CHOOSE = { title: t`choose a backup to restore`, key: 'b' };
+
 export const snapshots: Feature = {
   commands: { snapshot: defineSnapshotCommands },
   menu: [
@@ -22,8 +24,12 @@ export const snapshots: Feature = {
       id: 'restore',
       position: 11,
       title: t`Restore a snapshot`,
-      detail: t`recover the data from a snapshot file`,
+      detail: t`recover the data from a backup`,
       isOnPage: true,
+      steps: {
+        'snapshot list': (args) => (args.length === 0 ? CHOOSE : undefined),
+        'snapshot restore': (args) => (args.join(' ') === 'FILE' ? CHOOSE : undefined),
+      },
       plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).restoreWithPrompts(tools, name) }),
     },
     {

@@ -1,141 +1,111 @@
-/** `snapshot list`: the scheduled snapshots on the hosts. */
+/** `snapshot list`: every backup of a cluster, the newest first. */
 
+import { resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
-import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
+import { EXIT, WizardError } from '../../base/errors.ts';
+import { formatRelativeTime } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { nameProgram } from '../../base/program-name.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
-import { SNAPSHOTS } from '../../etcd/host-timers.ts';
-import { formatMoment, parseSnapshotName } from '../../etcd/snapshot-file.ts';
+import { parseSnapshotName } from '../../etcd/snapshot-file.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
 import { formatError, formatTable } from '../../frontends/text.ts';
-import type { Transport } from '../../hosts/transport.ts';
-import type { Interaction } from '../../plan/interaction.ts';
-import type { Profile } from '../../profile/schema.ts';
 import { openProfile } from '../../profile/store.ts';
-import { readTimerResult } from '../../runner/check-timers.ts';
-import { buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
 import { formatBytes } from '../../terminal/units.ts';
+import { type Backup, type FoundBackups, findBackups, formatPlaces, mergeBackups } from './backups/find.ts';
 import { type CopyReadOptions, listCopies } from './copies/read.ts';
-import { findSnapshotFailure, type HostSnapshot, readHostSnapshot } from './schedule/failure.ts';
 
-interface Row {
-  host: string;
-  newest?: HostSnapshot;
-  problem?: string;
-  isUnread?: true;
-}
-
-/** @returns 0, or 6 if a host could not be read. @throws WizardError */
-export async function listSnapshots(given: CommandIo, reference: string, access: CopyReadOptions): Promise<number> {
-  const io = await loadSecretFiles(given, access);
+/** @returns 0, or 6 if a host or the copies could not be read. @throws WizardError */
+export async function listSnapshots(given: CommandIo, reference: string, options: CopyReadOptions): Promise<number> {
+  const io = await loadSecretFiles(given, options);
   const { profile } = await openProfile(io, reference);
-  const { snapshots: settings } = profile;
-  const questions = await createInteraction(io);
-  const getCopies = () => readCopyList(io, profile, access, questions);
-  if (access.from !== undefined) {
-    const copies = await getCopies();
-    if (copies.problem !== undefined) throw copies.problem;
-    if (io.flags.json) io.out(formatJsonLine({ copies: copies.names.map(describeName) }));
-    else for (const line of formatCopies(copies.names, access.from, reference, access.from)) io.out(line);
+  const request = { profile, options, questions: await createInteraction(io) };
+  if (options.from !== undefined) {
+    const names = await listCopies(io, request);
+    if (io.flags.json) io.out(formatJsonLine({ copies: names.map(describeCopy) }));
+    else if (names.length === 0) io.out(t`There are no copies in ${options.from} yet.`);
+    else printBackups(io, mergeBackups(names.map((name) => ({ name, isOffSite: true }))), reference, options.from);
     return EXIT.ok;
   }
-  if (settings === undefined)
-    throw new WizardError('bad-input', t`${profile.name} has no scheduled backups.`, {
-      next: [t`To schedule a daily snapshot on each host:`, `etcd-wizard snapshot schedule ${quote(reference)}`],
-    });
-  const read = async ([host, transport]: [string, Transport | WizardError]): Promise<Row> => {
-    if (transport instanceof WizardError) return { host, problem: transport.message, isUnread: true };
-    const result = await readTimerResult(transport, SNAPSHOTS);
-    return { host, newest: readHostSnapshot(result), problem: findSnapshotFailure(result, settings, Date.now()) };
-  };
-  const connect = buildConnectOptions(io, questions, io.signal, access);
-  const rows = await withTransports(profile.hosts, connect, (opened) => Promise.all([...opened].map(read)));
-  const copies = settings.copies && (await getCopies());
-  if (io.flags.json)
-    io.out(
-      formatJsonLine({
-        snapshots: rows.map(toJson),
-        ...(copies && { copies: copies.names.map(describeName) }),
-        ...(copies?.problem && { copiesProblem: copies.problem.message }),
-      }),
-    );
-  else {
-    const table = rows.map(({ host, newest }) => [
-      host,
-      newest ? formatMoment(new Date(newest.at)) : 'none',
-      newest ? formatBytes(newest.bytes) : '-',
-    ]);
-    for (const line of formatTable([['host', t`latest snapshot`, 'size'], ...table])) io.out(line);
-    for (const { host, problem } of rows) if (problem !== undefined) io.err(cleanLine(`▲ ${host}: ${problem}`));
-    for (const line of await describeCopy(profile, rows, connect)) io.err(line);
-    if (copies && settings.copies) {
-      const { problem, names } = copies;
-      if (problem === undefined) for (const line of formatCopies(names, settings.copies.to, reference)) io.out(line);
-      else for (const line of formatError(problem)) io.err(line);
+  const found = await findBackups(io, request);
+  const { backups, hosts, copies } = found;
+  if (io.flags.json) {
+    if (profile.snapshots === undefined) {
+      const error = createUnscheduledError(profile.name, reference);
+      io.out(formatJsonLine({ ...error.toJSON(), backups: backups.map(describeBackup) }));
+      return error.exitCode;
     }
+    io.out(formatJsonLine(toJson(found)));
+  } else {
+    printBackups(io, backups, reference);
+    printProblems(io, found, profile.snapshots?.copies?.to);
+    if (profile.snapshots === undefined) throw createUnscheduledError(profile.name, reference);
   }
-  return copies?.problem !== undefined || rows.some(({ isUnread }) => isUnread) ? EXIT.unknown : EXIT.ok;
+  return copies?.error !== undefined || hosts.some(({ isUnread }) => isUnread) ? EXIT.unknown : EXIT.ok;
 }
 
-async function readCopyList(
-  io: CommandIo,
-  profile: Profile,
-  options: CopyReadOptions,
-  questions: Interaction,
-): Promise<{ names: string[]; problem?: WizardError }> {
-  try {
-    return { names: await listCopies(io, { profile, options, questions }) };
-  } catch (thrown) {
-    const problem = asWizardError(thrown);
-    if (problem.code === 'interrupted') throw problem;
-    return { names: [], problem };
+/** Scripts rely on its exit code, so it also follows a list of older backups. */
+const createUnscheduledError = (cluster: string, reference: string): WizardError =>
+  new WizardError('bad-input', t`${cluster} has no scheduled backups.`, {
+    next: [t`To schedule a daily snapshot on each host:`, `etcd-wizard snapshot schedule ${quote(reference)}`],
+  });
+
+function printBackups(io: CommandIo, backups: readonly Backup[], reference: string, from?: string): void {
+  const [newest] = backups;
+  if (newest === undefined) {
+    io.err(t`No backups found.`);
+    return;
   }
+  const rows = backups.map((backup) => [
+    backup.name,
+    formatRelativeTime(backup.at.getTime(), Date.now()),
+    backup.bytes === undefined ? '-' : formatBytes(backup.bytes),
+    formatPlaces(backup),
+  ]);
+  for (const line of formatTable([[t`name`, t`taken`, t`size`, t`location`], ...rows])) io.out(line, 'as-is');
+  const printCommand = (...words: string[]) =>
+    io.out(nameProgram(`  ${quoteAll(['etcd-wizard', 'snapshot', ...words, ...(from ? ['--from', from] : [])])}`));
+  io.out('');
+  io.out(t`To see what has changed since a backup and restore selected keys:`);
+  printCommand('show', newest.name, '--compare', reference);
+  io.out(t`To restore all data:`);
+  printCommand('restore', reference, newest.name);
 }
 
-const describeName = (name: string) => ({ file: name, at: parseSnapshotName(name)?.at.toISOString() });
-
-/** Lines of text; `--json` has all. */
-const MOST_COPIES = 30;
-
-function formatCopies(names: readonly string[], to: string, reference: string, from?: string): string[] {
-  const [first] = names;
-  if (first === undefined) return ['', t`There are no copies in ${to} yet.`];
-  const rows = names
-    .slice(0, MOST_COPIES)
-    .map((name) => [formatMoment(parseSnapshotName(name)?.at ?? new Date(0)), name]);
-  return [
-    '',
-    t`Copies in ${to}:`,
-    ...formatTable(rows),
-    ...(names.length > rows.length ? [t`${names.length - rows.length} more not shown; use --json to list all.`] : []),
-    t`To restore one, specify its name:`,
-    `  ${quoteAll(['etcd-wizard', 'snapshot', 'restore', reference, first, ...(from ? ['--from', from] : [])])}`,
-  ];
+function printProblems(io: CommandIo, { hosts, copies }: FoundBackups, to: string | undefined): void {
+  for (const { host, problem, error, isUnread } of hosts) {
+    if (problem !== undefined) io.err(cleanLine(`▲ ${host}: ${problem}`));
+    if (error === undefined || isUnread) continue;
+    const reason = [error.withoutHost, error.code === 'remote' && error.why].filter(Boolean).join(' ');
+    io.err(cleanLine(`▲ ${host}: ${t`Older backups are not listed.`} ${reason}`));
+  }
+  if (copies?.error !== undefined) for (const line of formatError(copies.error)) io.err(line);
+  else if (to !== undefined && copies?.names.length === 0) io.out(t`There are no copies in ${to} yet.`);
 }
 
-const toJson = ({ host, newest, problem }: Row) => ({
-  host,
-  ...(newest && { at: new Date(newest.at).toISOString(), bytes: newest.bytes, file: newest.path }),
-  ...(problem !== undefined && { problem }),
+const describeCopy = (name: string) => ({ file: name, at: parseSnapshotName(name)?.at.toISOString() });
+
+const describeBackup = ({ name, at, revision, bytes, hosts, isOffSite, path }: Backup) => ({
+  name,
+  at: at.toISOString(),
+  revision,
+  bytes,
+  hosts,
+  offSite: isOffSite ?? false,
+  path: path && resolve(path),
 });
 
-/** Only root of the host may read it. */
-async function describeCopy(
-  { hosts }: Profile,
-  rows: readonly Row[],
-  options: { environment: NodeJS.ProcessEnv },
-): Promise<string[]> {
-  const [latest] = rows.toSorted((a, b) => (b.newest?.at ?? 0) - (a.newest?.at ?? 0));
-  const host = hosts.find(({ name }) => name === latest?.host);
-  if (latest?.newest === undefined || host === undefined) return [];
-  const { formatSshCommand, resolveTarget } = await import('../../hosts/ssh-target.ts');
-  const { path } = latest.newest;
-  const ssh = formatSshCommand(await resolveTarget(host.name, host.address, host.ssh, options)).replace(' -p 22 ', ' ');
-  return [
-    t`To download the latest one for "snapshot restore":`,
-    `  ${ssh} sudo cat ${quote(path)} > ${quote(path.slice(path.lastIndexOf('/') + 1))}`,
-  ];
-}
+const toJson = ({ backups, hosts, copies }: FoundBackups) => ({
+  snapshots: hosts.map(({ host, newest, problem, error }) => ({
+    host,
+    ...(newest && { at: new Date(newest.at).toISOString(), bytes: newest.bytes, file: newest.path }),
+    problem,
+    listProblem: error?.message,
+  })),
+  copies: copies?.names.map(describeCopy),
+  copiesProblem: copies?.error?.message,
+  backups: backups.map(describeBackup),
+});

@@ -9,6 +9,7 @@ import { listRows } from '../../../components/features/snapshots/keys-rows.ts';
 import { t } from '../../base/language.ts';
 import { formatKey, parseKey } from '../../etcd/key-text.ts';
 import type { PlainMenuEntry } from '../../frontends/plain/menu.ts';
+import { createInteraction } from '../../frontends/run.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { BACK, chooseOrType } from '../../runner/menu-prompts.ts';
 import { scheduleOperation } from './operations.ts';
@@ -36,17 +37,33 @@ export async function listBackupEntries(tools: MenuTools, name: string): Promise
   return listBackupActions(snapshots).map(({ id, title, detail }) => ({ label: title, detail, run: runs[id] }));
 }
 
+/** With piped answers, a login prompt would consume the line that is meant for the next menu. */
+async function getAccess({ io }: MenuTools) {
+  const interactive = io.interactive && io.stdin.isTTY === true;
+  return { interaction: await createInteraction({ ...io, interactive }), signal: io.signal };
+}
+
+async function chooseBackup(tools: MenuTools, name: string): Promise<string | undefined> {
+  const { services, prompter } = tools;
+  const { proposals, warning, reasons = [] } = await services.listSnapshots(name, await getAccess(tools));
+  if (warning !== undefined) prompter.printText(`▲ ${warning}`);
+  for (const reason of reasons) prompter.printText(reason);
+  if (proposals.length === 0) prompter.printText(t`No backups found.`);
+  return chooseOrType(prompter, t`Which snapshot? Number or path`, proposals);
+}
+
 /** Runs `snapshot restore` with a file that is proposed or typed. */
-export async function restoreWithPrompts({ io, services, prompter }: MenuTools, name: string): Promise<void> {
-  const file = await chooseOrType(prompter, t`Which snapshot? Number or path`, await services.listSnapshots(name));
-  if (file !== undefined) await (await import('./restore/run.ts')).restoreFromFile(io, name, file, {});
+export async function restoreWithPrompts(tools: MenuTools, name: string): Promise<void> {
+  const file = await chooseBackup(tools, name);
+  if (file !== undefined) await (await import('./restore/run.ts')).restoreFromFile(tools.io, name, file, {});
 }
 
 /** Opens folder after folder of a snapshot, until the user chooses a key, or all that was deleted in a folder. */
-async function restoreKeysWithPrompts({ io, services, prompter }: MenuTools, name: string): Promise<void> {
-  const file = await chooseOrType(prompter, t`Which snapshot? Number or path`, await services.listSnapshots(name));
+async function restoreKeysWithPrompts(tools: MenuTools, name: string): Promise<void> {
+  const { io, services, prompter } = tools;
+  const file = await chooseBackup(tools, name);
   if (file === undefined) return;
-  const snapshot = await services.openSnapshot(name, file);
+  const snapshot = await services.openSnapshot(name, file, await getAccess(tools));
   if (snapshot.problem !== undefined) prompter.printText(snapshot.problem);
   const { runRestoreKeys } = await import('./keys/run.ts');
   const open = [''];

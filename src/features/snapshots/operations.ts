@@ -26,7 +26,7 @@ export const operations: Feature['operations'] = {
       return restoreOperation.start(io, name, { file, asks: true }, run);
     },
     async check(io, name, { file }) {
-      if ((await import('./copies/read.ts')).isCopyName(io, file)) return;
+      if ((await import('./backups/fetch.ts')).isBackupName(file)) return;
       await (await import('./restore/run.ts')).checkSnapshot(io, name, file);
     },
   },
@@ -39,10 +39,11 @@ export const operations: Feature['operations'] = {
   },
 };
 
-/** Downloads the snapshot if `file` names a remote copy. @returns its local path */
+/** Downloads the snapshot if `file` names a backup elsewhere. @returns its local path */
 async function fetchFile(io: CommandIo, name: string, file: string, run: RunContext): Promise<string> {
-  const { fetchIfCopy } = await import('./copies/read.ts');
+  const { fetchBackup } = await import('./backups/fetch.ts');
   const { profile } = await (await import('../../profile/store.ts')).openProfile(io, name);
   const report = (text: string) => run.emit({ type: 'note', text });
-  return fetchIfCopy(io, file, { profile, options: {}, questions: run.interaction, report });
+  const request = { profile, reference: name, options: {}, questions: run.interaction, report };
+  return fetchBackup({ ...io, signal: run.signal }, file, request);
 }

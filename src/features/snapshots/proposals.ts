@@ -1,88 +1,70 @@
 /** Snapshots that the app proposes to restore. */
 
-import { readdir, stat } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
-import type { OpenedSnapshot, Proposal } from '../../../components/operations.ts';
+import { resolve } from 'node:path';
+import type { BackupList, HostAccess, OpenedSnapshot, Proposal } from '../../../components/operations.ts';
 import { asWizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
-import { formatMoment, parseSnapshotName } from '../../etcd/snapshot-file.ts';
-import { REFUSE_PROMPTS } from '../../frontends/headless.ts';
+import { unique } from '../../base/unique.ts';
+import { formatMoment } from '../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import type { Profile } from '../../profile/schema.ts';
+import { formatTable } from '../../frontends/text.ts';
 import { openProfile } from '../../profile/store.ts';
 import { expandHome } from '../../state/paths.ts';
 import { formatBytes } from '../../terminal/units.ts';
-import { getUpgradeFolder } from '../upgrade/run.ts';
-import { fetchIfCopy, listCopies } from './copies/read.ts';
+import { fetchBackup } from './backups/fetch.ts';
+import { type Backup, findBackups, formatPlaces } from './backups/find.ts';
 import { openKeys } from './keys/open.ts';
 import { compareWith } from './show.ts';
 
-/** Milliseconds. The list is needed most while hosts are down. */
-const COPIES_MS = 10_000;
+/** Milliseconds. restic retries for minutes, which would hold back the other backups. */
+const COPIES_MS = 30_000;
 
-/** Never rejects. @returns those of this cluster in the present folder, from before upgrades, and copies elsewhere, the newest first */
-export async function listSnapshots(io: CommandIo, name: string): Promise<Proposal[]> {
-  const profile = await openProfile(io, name).then(
-    (loaded) => loaded.profile,
-    () => undefined,
+const withSignal = (io: CommandIo, { signal }: HostAccess): CommandIo => ({
+  ...io,
+  signal: AbortSignal.any([io.signal, signal]),
+});
+
+/** @throws WizardError if the profile cannot be read */
+export async function listSnapshots(io: CommandIo, name: string, access: HostAccess): Promise<BackupList> {
+  const { profile } = await openProfile(io, name);
+  const request = { profile, options: {}, questions: access.interaction };
+  const { backups, hosts, copies } = await findBackups(withSignal(io, access), request, COPIES_MS);
+  const proposals = toProposals(backups);
+  const failed = [...hosts, { host: t`off-site`, error: copies?.error }].filter(({ error }) => error !== undefined);
+  if (failed.length === 0) return { proposals };
+  return {
+    proposals,
+    warning: t`Some backups may be missing. Could not read: ${failed.map(({ host }) => host).join(', ')}.`,
+    reasons: unique(failed.map(({ error }) => [error?.headline, error?.why].filter(Boolean).join(' '))),
+  };
+}
+
+function toProposals(backups: readonly Backup[]): Proposal[] {
+  const rows = formatTable(
+    backups.map((backup) => [
+      formatMoment(backup.at),
+      t`revision ${backup.revision}`,
+      backup.bytes === undefined ? '' : formatBytes(backup.bytes),
+      formatPlaces(backup),
+    ]),
   );
-  // Scheduled snapshots have the host's name after the cluster's.
-  const prefixes = [name, ...(profile?.hosts ?? []).map((host) => `${name}-${host.name}`)];
-  const [files, copies] = await Promise.all([
-    findSnapshots(io, name, prefixes, '.'),
-    profile?.snapshots?.copies ? listCopyProposals(io, profile, profile.snapshots.copies.to) : [],
-  ]);
-  const isHere = (copy: Proposal) => files.some(({ value }) => value === `./${copy.value}`);
-  return [...files, ...copies.filter((copy) => !isHere(copy))];
-}
-
-/** By their names, under which they are fetched. */
-async function listCopyProposals(io: CommandIo, profile: Profile, to: string): Promise<Proposal[]> {
-  const signal = AbortSignal.any([io.signal, AbortSignal.timeout(COPIES_MS)]);
-  const request = { profile, options: {}, questions: REFUSE_PROMPTS };
-  const names = await listCopies({ ...io, signal }, request).catch(() => []);
-  return names.flatMap((value) => {
-    const known = parseSnapshotName(value);
-    return known ? [{ value, text: [formatMoment(known.at), t`revision ${known.revision}`, to].join('   ') }] : [];
-  });
-}
-
-/** @param prefixes of the files' names */
-export async function findSnapshots(
-  io: Pick<CommandIo, 'paths'>,
-  cluster: string,
-  prefixes: readonly string[],
-  folder: string,
-): Promise<Proposal[]> {
-  const found = await Promise.all([
-    listFolder(folder, prefixes, []),
-    listFolder(getUpgradeFolder(io, cluster), prefixes, [t`before an upgrade`]),
-  ]);
-  return found.flat().sort((a, b) => b.at - a.at);
-}
-
-async function listFolder(
-  folder: string,
-  prefixes: readonly string[],
-  notes: string[],
-): Promise<(Proposal & { at: number })[]> {
-  const names = await readdir(folder).catch((): string[] => []);
-  const found = names.map(async (name) => {
-    const known = parseSnapshotName(name);
-    if (known === undefined || !prefixes.includes(known.cluster)) return [];
-    const value = folder === '.' ? `./${name}` : join(folder, name);
-    const { size } = await stat(value).catch(() => ({ size: 0 }));
-    const facts = [formatMoment(known.at), t`revision ${known.revision}`, formatBytes(size), ...notes];
-    return [{ value, text: facts.join('   '), at: known.at.getTime() }];
-  });
-  return (await Promise.all(found)).flat();
+  return backups.map(({ name, path }, index) => ({ value: path ?? name, text: rows[index] ?? name }));
 }
 
 /** @throws WizardError for a file that is no snapshot */
-export async function openSnapshot(io: CommandIo, name: string, file: string): Promise<OpenedSnapshot> {
+export async function openSnapshot(
+  given: CommandIo,
+  name: string,
+  file: string,
+  access: HostAccess,
+): Promise<OpenedSnapshot> {
+  const io = withSignal(given, access);
   const { profile } = await openProfile(io, name);
-  const found = await fetchIfCopy(io, file, {
-    ...{ profile, options: {}, questions: REFUSE_PROMPTS },
+  const found = await fetchBackup(io, file, {
+    profile,
+    reference: name,
+    options: {},
+    questions: access.interaction,
     // The page shows that it is at work.
     report: () => undefined,
   });

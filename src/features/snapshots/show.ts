@@ -10,17 +10,21 @@ import { abbreviateKey, formatKey, parseKey } from '../../etcd/key-text.ts';
 import { formatMoment, parseSnapshotName } from '../../etcd/snapshot-file.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import { createInteraction } from '../../frontends/run.ts';
 import { formatTable } from '../../frontends/text.ts';
-import { openProfile } from '../../profile/store.ts';
+import { openProfile, ProfileStore } from '../../profile/store.ts';
+import { loadSecretFiles } from '../../runner/converge.ts';
 import { withSavedTarget } from '../../runner/saved-target.ts';
 import { expandHome } from '../../state/paths.ts';
 import { formatBytes } from '../../terminal/units.ts';
+import { fetchBackup, isBackupName } from './backups/fetch.ts';
+import type { CopyReadOptions } from './copies/read.ts';
 import { askCluster } from './keys/ask-cluster.ts';
 import { type Comparison, compareKeys } from './keys/compare.ts';
 import { openKeys } from './keys/open.ts';
 import type { KeySource } from './keys/snapshot-keys.ts';
 
-export interface ShowOptions {
+export interface ShowOptions extends CopyReadOptions {
   /** A profile. */
   compare?: string;
 }
@@ -31,12 +35,14 @@ const MOST_CHANGES = 20;
 
 /** @returns 0 @throws WizardError `bad-input` for a file that is no snapshot, and if no key begins so */
 export async function showSnapshot(
-  io: CommandIo,
+  given: CommandIo,
   file: string,
   begins: string | undefined,
-  { compare }: ShowOptions,
+  options: ShowOptions,
 ): Promise<number> {
-  const path = resolve(expandHome(file, io.environment.HOME || undefined));
+  const { compare } = options;
+  const io = await loadSecretFiles(given, options);
+  const path = resolve(expandHome(await locateFile(io, file, options), io.environment.HOME || undefined));
   const prefix = parseKey(begins ?? '');
   const { source: snapshot, revision } = await openKeys(path, { prefix, signal: io.signal });
   try {
@@ -68,6 +74,21 @@ export async function showSnapshot(
   } finally {
     await snapshot.close();
   }
+}
+
+/** A backup's name begins with its cluster's. One that is not saved here must be named with --compare. */
+async function locateFile(io: CommandIo, file: string, options: ShowOptions): Promise<string> {
+  if (!isBackupName(file)) return file;
+  const reference = options.compare ?? (await findSavedCluster(io, file));
+  if (reference === undefined) return file;
+  const { profile } = await openProfile(io, reference);
+  return fetchBackup(io, file, { profile, reference, options, questions: await createInteraction(io) });
+}
+
+async function findSavedCluster(io: CommandIo, file: string): Promise<string | undefined> {
+  const names = (await new ProfileStore(io.paths.config).list()).map(({ name }) => name);
+  // The longest match: "lab-2-pi1-…" belongs to lab-2 rather than lab.
+  return names.filter((name) => file.startsWith(`${name}-`)).sort((a, b) => b.length - a.length)[0];
 }
 
 /** @param reference of the profile @throws WizardError */

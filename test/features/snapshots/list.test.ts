@@ -18,13 +18,9 @@ beforeEach(() => {
   pi2.answer = () => report('ok', 2);
 });
 
-it('shows the newest snapshot of each host, and how to copy the latest', async () => {
+it('reports the newest snapshot of each host', async () => {
   await cluster.expectRun(LIST, 65, 'lab has no scheduled backups.');
   await cluster.configure('snapshots: { every: 1d, keep: 3 }');
-  await cluster.expectRun(LIST, 0, [
-    'UTC 2.1 MB pi2',
-    'ssh -p SSH USER@10.0.11.1 sudo cat /var/backups/etcd/lab-1.db > lab-1.db',
-  ]);
   await cluster.expectRun(`${LIST} --json`, 0, '"bytes":2097152,"file":"/var/backups/etcd/lab-1.db"},{"host":"pi2"');
 });
 
@@ -39,7 +35,7 @@ it('says why a host has no snapshot, and exits with 6 if one cannot be asked', a
   await cluster.expectRun(`${LIST} --json`, 6, '{"host":"pi1","problem":"Not set up yet');
 });
 
-it('shows the copies elsewhere, as many as fit, through the first host that reads them', async () => {
+it('shows the copies elsewhere through the first host that reads them', async () => {
   const nameCopy = (index: number) =>
     `lab-pi1-20261${Math.floor(index / 20)}${10 + (index % 20)}T143000Z-r${index}-0123456789ab.db`;
   /** @param copies how many there are, the oldest first, or why they cannot be read */
@@ -67,7 +63,7 @@ it('shows the copies elsewhere, as many as fit, through the first host that read
   await cluster.expectRun(LIST, 0, 'etcd-wizard snapshot restore ./lab.yaml lab-pi1-TIME-r1-CHECKSUM.db');
   serve(pi1, 31);
   await cluster.expectRun(`${LIST} --from pi@nas.home:/old`, 0, [
-    '1 more not shown',
+    '-r0-CHECKSUM.db',
     '-r30-CHECKSUM.db --from pi@nas.home:/old',
   ]);
 });

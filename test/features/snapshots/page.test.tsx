@@ -72,13 +72,13 @@ describe('the restore of a snapshot', () => {
 
   test('says how to save one if there is none', async () => {
     const screen = await openCluster(
-      { services: { listSnapshots: async () => [] } },
+      { services: { listSnapshots: async () => ({ proposals: [] }) } },
       'b',
       KEY.down,
       KEY.down,
       KEY.enter,
     );
-    await screen.shows('No snapshots of homelab in this folder.');
+    await screen.shows('No backups found.');
     expect(screen.text()).not.toContain('show plan');
   });
 });

@@ -6,7 +6,7 @@ import type { ScheduleOptions } from '../../../src/features/snapshots/schedule/r
 import { RequestHome, runAround } from '../request-home.ts';
 
 const home = new RequestHome();
-const NEXT = ['To list the snapshots on the hosts:', '  etcd-wizard snapshot list lab'];
+const NEXT = ['To list the backups:', '  etcd-wizard snapshot list lab'];
 
 it.each<[ScheduleOptions, 'healthy' | 'declined', string[]]>([
   [{ every: '12h' }, 'healthy', NEXT],

@@ -1,7 +1,6 @@
 /** Reads copies of snapshots: with restic on this computer, which also works once all hosts are gone, else through a host. */
-import { closeSync, existsSync, openSync, rmSync, writeSync } from 'node:fs';
-import { rename } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { isWindows } from '../../../base/system.ts';
@@ -9,12 +8,12 @@ import { COPIES } from '../../../etcd/host-timers.ts';
 import { parseSnapshotName } from '../../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { createLocalTransport } from '../../../hosts/local.ts';
-import type { ConnectQuestions, Transport } from '../../../hosts/transport.ts';
+import type { ConnectQuestions, ExecOptions, Transport } from '../../../hosts/transport.ts';
 import { describeSshLogin, getRepository, parseCopyPlace } from '../../../profile/copies-schema.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
 import { ClusterState } from '../../../state/cluster.ts';
-import { expandHome } from '../../../state/paths.ts';
+import { download } from '../file/download.ts';
 import { resolveCopyPlace } from './place.ts';
 import { READ_COPIES, READ_COPIES_ON_HOST } from './scripts.ts';
 
@@ -23,78 +22,43 @@ export interface CopyReadOptions extends AccessOptions {
   from?: string;
 }
 
-interface Request {
+type Opened = ReadonlyMap<string, Transport | WizardError>;
+
+export interface BackupRequest {
   profile: Profile;
   options: CopyReadOptions;
   questions: ConnectQuestions;
-  /** Reports that a copy is being fetched. Default: a line for a terminal. */
-  report?: (text: string) => void;
+  /** Connections to the hosts, if they are already open. */
+  opened?: Opened;
 }
 
 /** Milliseconds; the script has a limit of its own. */
 const LIST_MS = 150_000;
-const FETCH_MS = 12 * 3600_000;
 /** On the user's computer restic may come from Homebrew. */
 const LOCAL_PATH = 'PATH=$PATH:/usr/local/bin:/opt/homebrew/bin';
 
 /** @returns names, the newest first @throws WizardError */
-export async function listCopies(io: CommandIo, request: Request): Promise<string[]> {
-  const output = await readCopies(io, request, '', (transport, script, run) =>
-    transport.exec(script, { ...run, timeoutMs: LIST_MS }),
-  );
+export async function listCopies(io: CommandIo, request: BackupRequest): Promise<string[]> {
+  const output = await readCopies(io, request, '', (run) => run({ timeoutMs: LIST_MS }));
   const names = output.toString().split('\n');
   return names.filter((name) => parseSnapshotName(name) !== undefined).reverse();
 }
 
-const toPath = (io: CommandIo, file: string): string => resolve(expandHome(file, io.environment.HOME || undefined));
-
-/** It is no file here, but may be a copy elsewhere. */
-export const isCopyName = (io: CommandIo, file: string): boolean =>
-  parseSnapshotName(file) !== undefined && !existsSync(toPath(io, file));
-
-/**
- * What is no file here may be the name of a copy, which is brought into the present folder.
- * @returns the path of a file @throws WizardError
- */
-export async function fetchIfCopy(io: CommandIo, file: string, request: Request): Promise<string> {
-  const { profile, options } = request;
-  const path = toPath(io, file);
-  if (!isCopyName(io, file) || (options.from ?? profile.snapshots?.copies) === undefined) return file;
-  const { report = (text: string) => void (io.flags.json || io.err(text)) } = request;
-  report(t`Fetching ${file}`);
-  const part = `${path}.part`;
-  await readCopies(io, request, file, async (transport, script, run) => {
-    // The file has all secrets of the cluster.
-    rmSync(part, { force: true });
-    const handle = openSync(part, 'wx', 0o600);
-    try {
-      return await transport.exec(script, {
-        ...run,
-        timeoutMs: FETCH_MS,
-        onData: (bytes) => {
-          for (let written = 0; written < bytes.length; ) written += writeSync(handle, bytes, written);
-        },
-      });
-    } finally {
-      closeSync(handle);
-    }
-  }).catch((thrown: unknown) => {
-    rmSync(part, { force: true });
-    throw thrown;
-  });
-  await rename(part, path);
-  return path;
+/** Saves it in the current folder. @throws WizardError */
+export async function downloadCopy(io: CommandIo, name: string, request: BackupRequest): Promise<void> {
+  await readCopies(io, request, name, (run) => download(name, (options) => run(options).then(() => true)));
 }
 
-type Run = Pick<NonNullable<Parameters<Transport['exec']>[1]>, 'args' | 'signal' | 'label' | 'privileged'>;
-
-/** @param name of a copy, or empty */
-async function readCopies(
+/**
+ * @param name of a copy, or empty
+ * @param attempt called for one machine after another, until it succeeds
+ */
+async function readCopies<T>(
   io: CommandIo,
-  { profile, options, questions }: Request,
+  { profile, options, questions, opened }: BackupRequest,
   name: string,
-  exec: (transport: Transport, script: string, run: Run) => ReturnType<Transport['exec']>,
-): Promise<Buffer> {
+  attempt: (run: (options: ExecOptions) => Promise<Buffer>) => Promise<T>,
+): Promise<T> {
   const to =
     options.from === undefined
       ? profile.snapshots?.copies?.to
@@ -106,9 +70,15 @@ async function readCopies(
     });
   const repository = getRepository(profile.name, to);
   const { login, port } = describeSshLogin(to);
-  const read = async (transport: Transport, secrets: string, privileged: boolean): Promise<Buffer> => {
+  const read = async (
+    transport: Transport,
+    secrets: string,
+    privileged: boolean,
+    more: ExecOptions,
+  ): Promise<Buffer> => {
     const script = privileged ? READ_COPIES_ON_HOST : `${LOCAL_PATH}\n${READ_COPIES}`;
-    const { code, stdout, stderr } = await exec(transport, script, {
+    const { code, stdout, stderr } = await transport.exec(script, {
+      ...more,
       args: [secrets, repository, login, port, name],
       privileged,
       signal: io.signal,
@@ -123,16 +93,16 @@ async function readCopies(
   const { folder } = new ClusterState(io.paths.state, profile.name).copies;
   const isHere = place.kind !== 'disk' || existsSync(join(to, profile.name));
   const canRead = isHere && !isWindows() && existsSync(join(folder, 'password')) && (await hasRestic(here));
-  if (canRead) return read(here, folder, false);
-  return withTransports(profile.hosts, buildConnectOptions(io, questions, io.signal, options), async (opened) => {
+  if (canRead) return attempt((more) => read(here, folder, false, more));
+  const readThroughHosts = async (transports: Opened): Promise<T> => {
     const failures: WizardError[] = [];
-    for (const transport of opened.values()) {
+    for (const transport of transports.values()) {
       try {
         if (transport instanceof WizardError) throw transport;
-        return await read(transport, COPIES.folder, true);
+        return await attempt((more) => read(transport, COPIES.folder, true, more));
       } catch (thrown) {
         const failure = asWizardError(thrown);
-        if (failure.code === 'interrupted') throw failure;
+        if (failure.code === 'interrupted' || failure.code === 'state') throw failure;
         failures.push(failure);
       }
     }
@@ -144,7 +114,9 @@ async function readCopies(
         ...(isHere ? [t`Install restic on this computer and the same command will read the copies directly.`] : []),
       ],
     });
-  });
+  };
+  if (opened !== undefined) return readThroughHosts(opened);
+  return withTransports(profile.hosts, buildConnectOptions(io, questions, io.signal, options), readThroughHosts);
 }
 
 const hasRestic = async (here: Transport): Promise<boolean> =>

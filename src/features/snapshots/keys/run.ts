@@ -11,16 +11,18 @@ import { createInteraction, runWithFrontend } from '../../../frontends/run.ts';
 import type { RunEnd } from '../../../frontends/run-types.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
 import { openProfile } from '../../../profile/store.ts';
+import { loadSecretFiles } from '../../../runner/converge.ts';
 import { withSavedTarget } from '../../../runner/saved-target.ts';
 import { ClusterState } from '../../../state/cluster.ts';
 import { expandHome } from '../../../state/paths.ts';
-import { fetchIfCopy } from '../copies/read.ts';
+import { fetchBackup } from '../backups/fetch.ts';
+import type { CopyReadOptions } from '../copies/read.ts';
 import { askCluster } from './ask-cluster.ts';
 import type { Choice } from './chosen.ts';
 import { openKeys } from './open.ts';
 import { describeNothing, type KeysRequest, readKeysPlan, restoreKeys } from './restore.ts';
 
-export interface RestoreKeysOptions {
+export interface RestoreKeysOptions extends CopyReadOptions {
   key: string[];
   prefix: string[];
   deleted?: boolean;
@@ -30,7 +32,7 @@ export interface RestoreKeysOptions {
 
 /** @returns 0; with `--dry-run` as `plan` @throws WizardError */
 export async function runRestoreKeys(
-  io: CommandIo,
+  given: CommandIo,
   reference: string,
   named: string,
   options: RestoreKeysOptions,
@@ -43,8 +45,9 @@ export async function runRestoreKeys(
         t`Then select them with --key or --prefix.`,
       ],
     });
+  const io = await loadSecretFiles(given, options);
   const { profile } = await openProfile(io, reference);
-  const file = await fetchIfCopy(io, named, { profile, options: {}, questions: await createInteraction(io) });
+  const file = await fetchBackup(io, named, { profile, reference, options, questions: await createInteraction(io) });
   // Reading gigabytes takes a while.
   if (!io.flags.json) io.err(t`Checking ${cleanLine(basename(file))}`);
   return withKeys(io, reference, file, options, async (request) => {

@@ -24,7 +24,8 @@ import { loadSecretFiles } from '../../../runner/converge.ts';
 import { type OperationRequest, runRequest } from '../../../runner/run.ts';
 import { ClusterState, readMemberAccess } from '../../../state/cluster.ts';
 import { expandHome } from '../../../state/paths.ts';
-import { type CopyReadOptions, fetchIfCopy } from '../copies/read.ts';
+import { fetchBackup } from '../backups/fetch.ts';
+import type { CopyReadOptions } from '../copies/read.ts';
 import { inspectSnapshotFile, readSnapshotFile } from '../file/read.ts';
 import { createRestore, type RestoreRequest } from './operation.ts';
 import { readRevocations } from './revocations.ts';
@@ -47,12 +48,17 @@ export async function restoreFromFile(
   if (named === undefined)
     throw new WizardError('usage', t`Which snapshot do you want to restore?`, {
       why: t`A restore replaces every member’s data from a single file.`,
-      next: [t`Specify the file:`, quoteAll(['etcd-wizard', 'snapshot', 'restore', reference, 'FILE'])],
+      next: [
+        t`Specify the file:`,
+        quoteAll(['etcd-wizard', 'snapshot', 'restore', reference, 'FILE']),
+        t`To list the backups:`,
+        quoteAll(['etcd-wizard', 'snapshot', 'list', reference]),
+      ],
     });
   const io = await loadSecretFiles(given, options);
   const loaded = await openProfile(io, reference);
   const { profile } = loaded;
-  const file = await fetchIfCopy(io, named, { profile, options, questions: await createInteraction(io) });
+  const file = await fetchBackup(io, named, { profile, reference, options, questions: await createInteraction(io) });
   // Reading gigabytes takes a while.
   if (!io.flags.json) io.err(t`Checking ${cleanLine(basename(file))}`);
   return runRequest(io, await buildRequest(io, loaded, reference, { ...options, file }), options);

@@ -59,7 +59,7 @@ export async function buildRequest(
     async around(converge, run) {
       const { copies } = profile.snapshots ?? {};
       const isSet = ({ outcome }: RunEnd) => outcome !== 'declined' && profile.snapshots !== undefined;
-      const next = [t`To list the snapshots on the hosts:`, `  etcd-wizard snapshot list ${quote(reference)}`];
+      const next = [t`To list the backups:`, `  etcd-wizard snapshot list ${quote(reference)}`];
       const asksForCopies = to !== undefined || options.copyLoginFile || options.copyPasswordFile;
       if (copies === undefined || !asksForCopies) {
         const end = await converge(request, run);

@@ -2,6 +2,7 @@
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
+import { HOST_BACKUPS, MISSING } from '../../../../src/features/snapshots/backups/on-hosts.ts';
 import { READ_COPIES_ON_HOST } from '../../../../src/features/snapshots/copies/scripts.ts';
 import { FakeCluster } from '../../../support/fake-cluster.ts';
 
@@ -23,6 +24,7 @@ beforeEach(async () => {
   await cluster.configure(COPIES);
   for (const [name, host] of Object.entries({ pi1, pi2 }))
     host.answer = ({ script, args }) => {
+      if (script === HOST_BACKUPS) return { code: MISSING };
       if (script !== READ_COPIES_ON_HOST) return {};
       asked.push(`${name} ${args.slice(1).join(' ')}`);
       return { stdout: cluster.etcd.formatSnapshot() };
@@ -42,7 +44,10 @@ it('fetches the copy whole into this folder, for its owner alone', async () => {
 
 it('leaves nothing of a copy that breaks off, and says why', async () => {
   for (const host of [pi1, pi2])
-    host.answer = () => ({ code: 1, stdout: 'SQLite', stderr: 'first\nthe connection broke off\n' });
+    host.answer = ({ script }) =>
+      script === HOST_BACKUPS
+        ? { code: MISSING }
+        : { code: 1, stdout: 'SQLite', stderr: 'first\nthe connection broke off\n' };
   const { code, stderr } = await restore();
   expect(code).not.toBe(0);
   expect(stderr).toContain(`The copies in ${PLACE} cannot be read.`);
@@ -57,7 +62,7 @@ it('takes a file of that name that is here, and asks no host for it', async () =
   expect(asked).toEqual([]);
 });
 
-it('looks nowhere else if the profile has no copies', async () => {
+it('reads no copies if the profile has no copies', async () => {
   await cluster.configure();
   expect((await restore()).stderr).toContain(NAME);
   expect(asked).toEqual([]);

@@ -1,0 +1,84 @@
+/** Turns the name of a backup into a file on this computer. */
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { asWizardError, WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { quoteAll } from '../../../base/quote.ts';
+import { unique } from '../../../base/unique.ts';
+import { parseSnapshotName } from '../../../etcd/snapshot-file.ts';
+import type { CommandIo } from '../../../frontends/io.ts';
+import type { ProfileHost } from '../../../profile/schema.ts';
+import { buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
+import { getUpgradeFolder } from '../../upgrade/run.ts';
+import { type BackupRequest, downloadCopy } from '../copies/read.ts';
+import { downloadFromHost } from './on-hosts.ts';
+
+interface FetchRequest extends BackupRequest {
+  /** The profile as the user typed it. */
+  reference: string;
+  /** Announces a download. Default: a line for a terminal. */
+  report?: (text: string) => void;
+}
+
+/** It is not a file in the current folder, but may be a backup elsewhere. */
+export const isBackupName = (file: string): boolean =>
+  parseSnapshotName(file) !== undefined && !existsSync(resolve(file));
+
+/**
+ * Downloads a backup into the current folder. A path is returned as it is.
+ * @throws WizardError
+ */
+export async function fetchBackup(io: CommandIo, file: string, request: FetchRequest): Promise<string> {
+  if (!isBackupName(file)) return file;
+  const { profile, options, report = (text: string) => void (io.flags.json || io.err(text)) } = request;
+  const fromUpgrade = join(getUpgradeFolder(io, profile.name), file);
+  if (existsSync(fromUpgrade)) return fromUpgrade;
+  const sources = listSources(io, file, request);
+  if (sources.length === 0) return file;
+  report(t`Fetching ${file}`);
+  const failures: WizardError[] = [];
+  for (const source of sources) {
+    try {
+      if (await source()) return resolve(file);
+    } catch (thrown) {
+      const failure = asWizardError(thrown);
+      // `state`: this computer cannot store it, wherever it comes from.
+      if (failure.code === 'interrupted' || failure.code === 'state' || options.from !== undefined) throw failure;
+      failures.push(failure);
+    }
+  }
+  throw createFetchError(file, request, failures);
+}
+
+/** In the order of likelihood. Each returns false if it does not have the backup. */
+function listSources(io: CommandIo, name: string, request: FetchRequest): (() => Promise<boolean>)[] {
+  const { profile, options, questions } = request;
+  const fromCopies = () => downloadCopy(io, name, request).then(() => true);
+  if (options.from !== undefined) return [fromCopies];
+  const fromHost = (host: ProfileHost) => () =>
+    withTransports([host], buildConnectOptions(io, questions, io.signal, options), async (opened) => {
+      const transport = opened.get(host.name);
+      if (transport instanceof WizardError) throw transport;
+      return transport !== undefined && downloadFromHost(transport, profile, name, io.signal);
+    });
+  const hosts = name.startsWith(`${profile.name}-`) ? profile.hosts : [];
+  const hasTaken = (host: ProfileHost) => parseSnapshotName(name)?.cluster === `${profile.name}-${host.name}`;
+  return [
+    ...hosts.filter(hasTaken).map(fromHost),
+    ...(profile.snapshots?.copies ? [fromCopies] : []),
+    // Hosts may share a network disk, or have the disk of a former member.
+    ...hosts.filter((host) => !hasTaken(host)).map(fromHost),
+  ];
+}
+
+function createFetchError(name: string, { profile, reference }: FetchRequest, failures: WizardError[]): WizardError {
+  const list = [t`Choose another backup:`, quoteAll(['etcd-wizard', 'snapshot', 'list', reference])];
+  const [first] = failures;
+  if (first === undefined)
+    return new WizardError('bad-input', t`${name} is not in this folder or on any host.`, { next: list });
+  // Without scheduled backups it is most likely a file in another folder.
+  return new WizardError(profile.snapshots ? first.code : 'bad-input', t`${name} cannot be downloaded.`, {
+    why: unique(failures.map(({ headline, why }) => [headline, why].filter(Boolean).join(' '))).join('\n'),
+    next: [...first.next, ...list],
+  });
+}

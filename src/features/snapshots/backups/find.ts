@@ -1,0 +1,107 @@
+/** Finds every backup of a cluster: on its hosts, off-site and on this computer. */
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { asWizardError, WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { parseSnapshotName } from '../../../etcd/snapshot-file.ts';
+import type { CommandIo } from '../../../frontends/io.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
+import { getUpgradeFolder } from '../../upgrade/run.ts';
+import { type BackupRequest, listCopies } from '../copies/read.ts';
+import { type HostBackups, listOnHost } from './on-hosts.ts';
+
+/** One snapshot, with all places that have it. */
+export interface Backup {
+  name: string;
+  at: Date;
+  revision: number;
+  /** Unknown if it is only off-site. */
+  bytes?: number;
+  hosts: string[];
+  isOffSite?: true;
+  /** On this computer. */
+  path?: string;
+  isFromUpgrade?: boolean;
+}
+
+type Sighting = Partial<Backup> & { name: string };
+
+interface Copies {
+  names: string[];
+  error?: WizardError;
+}
+
+export interface FoundBackups {
+  /** The newest first. */
+  backups: Backup[];
+  hosts: HostBackups[];
+  copies: Copies | undefined;
+}
+
+/**
+ * A place that cannot be read does not hide the others.
+ * @param copiesMs how long to wait for the off-site copies
+ * @throws WizardError only `interrupted`
+ */
+export function findBackups(io: CommandIo, request: BackupRequest, copiesMs?: number): Promise<FoundBackups> {
+  const { profile, questions, options } = request;
+  return withTransports(profile.hosts, buildConnectOptions(io, questions, io.signal, options), async (opened) => {
+    const hosts = await Promise.all([...opened].map((each) => listOnHost(each, profile, io.signal)));
+    const copies = profile.snapshots?.copies && (await findCopies(io, { ...request, opened }, copiesMs));
+    const backups = mergeBackups([
+      ...hosts.flatMap(({ host, files }) => files.map((file) => ({ ...file, hosts: [host] }))),
+      ...(copies?.names ?? []).map((name): Sighting => ({ name, isOffSite: true })),
+      ...(await listFolder(getUpgradeFolder(io, profile.name), profile)),
+      ...(await listFolder('.', profile)),
+    ]);
+    return { backups, hosts, copies };
+  });
+}
+
+async function findCopies(io: CommandIo, request: BackupRequest, limitMs: number | undefined): Promise<Copies> {
+  const signal = limitMs === undefined ? io.signal : AbortSignal.any([io.signal, AbortSignal.timeout(limitMs)]);
+  try {
+    return { names: await listCopies({ ...io, signal }, request) };
+  } catch (thrown) {
+    if (signal.aborted && !io.signal.aborted)
+      return { names: [], error: new WizardError('timeout', t`Listing the off-site copies timed out.`) };
+    const error = asWizardError(thrown);
+    if (error.code === 'interrupted') throw error;
+    return { names: [], error };
+  }
+}
+
+async function listFolder(folder: string, { name: cluster, hosts }: Profile): Promise<Sighting[]> {
+  // Scheduled snapshots have the host's name after the cluster's.
+  const prefixes = [cluster, ...hosts.map((host) => `${cluster}-${host.name}`)];
+  const all = await readdir(folder).catch((): string[] => []);
+  const names = all.filter((name) => prefixes.includes(parseSnapshotName(name)?.cluster ?? ''));
+  return Promise.all(
+    names.map(async (name) => {
+      const path = folder === '.' ? `./${name}` : join(folder, name);
+      const { size } = await stat(path).catch(() => ({ size: 0 }));
+      return { name, path, bytes: size, isFromUpgrade: folder !== '.' };
+    }),
+  );
+}
+
+/** A name includes the checksum, so equal names are the same snapshot. @returns the newest first */
+export function mergeBackups(sightings: readonly Sighting[]): Backup[] {
+  const byName = new Map<string, Backup>();
+  for (const sighting of sightings) {
+    const parsed = parseSnapshotName(sighting.name);
+    if (parsed === undefined) continue;
+    const known = byName.get(sighting.name);
+    const hosts = [...(known?.hosts ?? []), ...(sighting.hosts ?? [])];
+    byName.set(sighting.name, { ...known, ...sighting, at: parsed.at, revision: parsed.revision, hosts });
+  }
+  return [...byName.values()].sort((a, b) => b.at.getTime() - a.at.getTime() || b.revision - a.revision);
+}
+
+export function formatPlaces({ hosts, isOffSite, path, isFromUpgrade }: Backup): string {
+  const places = [...hosts];
+  if (isOffSite) places.push(t`off-site`);
+  if (path !== undefined) places.push(isFromUpgrade ? t`before an upgrade` : t`this folder`);
+  return places.join(', ');
+}

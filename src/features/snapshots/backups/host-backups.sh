@@ -1,0 +1,19 @@
+## Arguments: the folder of a cluster's snapshots, and the name of the one to print. Without a name it lists all: size, then name.
+set -u
+LC_ALL=C; export LC_ALL
+fail() { printf '%s\n' "$1" >&2; exit 1; }
+. ../../../hosts/scripts/enter.sh
+folder=$1 name=$2
+[ -d "$folder" ] || exit @MISSING@
+enter "$folder"
+# As when saving: another account must not supply the data. On a network's disk root's files may belong to nobody.
+owner=$(stat -c %u .)
+case $owner in
+  "$(id -u)" | 65534) ;;
+  *) ! grep -q "^[^:]*:[^:]*:$owner:" /etc/passwd || fail "$folder does not belong to root" ;;
+esac
+if [ -n "$name" ]; then
+  [ -f "./$name" ] && [ ! -h "./$name" ] || exit @MISSING@
+  exec cat "./$name"
+fi
+find . -maxdepth 1 -type f -name '*.db' -exec stat -c '%s %n' {} +

@@ -1,0 +1,98 @@
+/** Lists and downloads the snapshots that hosts keep. Only root can read them; etcd need not be running. */
+import { posix } from 'node:path';
+import { asWizardError, WizardError } from '../../../base/errors.ts';
+import { fillScript } from '../../../base/fill-script.ts';
+import { t } from '../../../base/language.ts';
+import { SNAPSHOTS } from '../../../etcd/host-timers.ts';
+import { parseSnapshotName } from '../../../etcd/snapshot-file.ts';
+import type { ExecOptions, Transport } from '../../../hosts/transport.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { getSnapshotFolder, snapshots } from '../../../profile/snapshots-schema.ts';
+import { readTimerResult } from '../../../runner/check-timers.ts';
+import { download } from '../file/download.ts';
+import { findSnapshotFailure, type HostSnapshot, readHostSnapshot } from '../schedule/failure.ts';
+import template from './host-backups.sh';
+
+/** The script's exit code if the folder or file does not exist. */
+export const MISSING = 44;
+export const HOST_BACKUPS = fillScript(template, { MISSING });
+
+export interface HostBackups {
+  host: string;
+  files: { name: string; bytes: number }[];
+  /** As its timer reports it. */
+  newest?: HostSnapshot | undefined;
+  /** Why it has no recent snapshot, or why it could not be asked. */
+  problem?: string | undefined;
+  isUnread?: true;
+  /** Why `files` may be incomplete. */
+  error?: WizardError;
+}
+
+/** Turning backups off keeps the snapshots, so the default directory is searched then. */
+const getSettings = (profile: Profile) => profile.snapshots ?? snapshots.parse({});
+
+/** @returns undefined if the host does not have it */
+async function runScript(transport: Transport, profile: Profile, name: string, options: ExecOptions) {
+  const { code, stdout, stderr } = await transport.exec(HOST_BACKUPS, {
+    ...options,
+    args: [getSnapshotFolder(profile.name, getSettings(profile)), name],
+    privileged: true,
+    label: t`read the backups`,
+  });
+  if (code === 0) return stdout;
+  if (code === MISSING) return undefined;
+  throw new WizardError('remote', t`The backups on ${transport.host} cannot be read.`, {
+    host: transport.host,
+    why: stderr.toString().trim().split('\n').at(-1),
+  });
+}
+
+/** Avoids asking for the sudo password of a host that has never taken a backup. */
+async function mayHaveBackups(transport: Transport, profile: Profile, signal: AbortSignal): Promise<boolean> {
+  if (profile.snapshots !== undefined) return true;
+  const args = [getSettings(profile).directory];
+  return (await transport.exec('test -d "$1"', { args, signal, label: t`read the backups` })).code === 0;
+}
+
+/** @throws WizardError only `interrupted` */
+export async function listOnHost(
+  [host, transport]: [string, Transport | WizardError],
+  profile: Profile,
+  signal: AbortSignal,
+): Promise<HostBackups> {
+  let timer: Pick<HostBackups, 'newest' | 'problem'> | undefined;
+  try {
+    if (transport instanceof WizardError) throw transport;
+    if (!(await mayHaveBackups(transport, profile, signal))) return { host, files: [] };
+    const result = await readTimerResult(transport, SNAPSHOTS);
+    const problem = profile.snapshots && findSnapshotFailure(result, profile.snapshots, Date.now());
+    timer = { newest: readHostSnapshot(result), problem };
+    const output = (await runScript(transport, profile, '', { signal })) ?? '';
+    const lines = [...output.toString().matchAll(/^(\d{1,15}) \.\/(\S+)$/gm)];
+    const files = lines.map(([, bytes, name = '']) => ({ name, bytes: Number(bytes) }));
+    return { host, ...timer, files: files.filter(({ name }) => name.startsWith(`${profile.name}-`)) };
+  } catch (thrown) {
+    const error = asWizardError(thrown);
+    if (error.code === 'interrupted') throw error;
+    if (timer === undefined) return { host, files: [], problem: error.message, isUnread: true, error };
+    // Every user can read which one is the newest.
+    const { newest } = timer;
+    return { host, ...timer, files: newest ? [{ name: posix.basename(newest.path), bytes: newest.bytes }] : [], error };
+  }
+}
+
+/** @returns false if the host does not have it @throws WizardError */
+export async function downloadFromHost(
+  transport: Transport,
+  profile: Profile,
+  name: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (!(await mayHaveBackups(transport, profile, signal))) return false;
+  return download(name, async (options, getChecksum) => {
+    if ((await runScript(transport, profile, name, { ...options, signal })) === undefined) return false;
+    if (getChecksum().startsWith(parseSnapshotName(name)?.checksum ?? '')) return true;
+    throw new WizardError('proof', t`The backup on ${transport.host} is corrupt: its checksum does not match.`);
+  });
+}

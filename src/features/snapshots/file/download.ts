@@ -1,0 +1,55 @@
+/** Saves the output of a command as a snapshot file in the current folder. */
+import { createHash } from 'node:crypto';
+import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import type { ExecOptions } from '../../../hosts/transport.ts';
+
+const DOWNLOAD_MS = 12 * 3600_000;
+
+/**
+ * The file gets its name only once it is complete.
+ * @param receive runs the command with these options, and returns whether to keep the file
+ * @throws WizardError `state` if the file cannot be written
+ */
+export async function download(
+  name: string,
+  receive: (options: ExecOptions, getChecksum: () => string) => Promise<boolean>,
+): Promise<boolean> {
+  const part = resolve(`${name}.part`);
+  const handle = write(() => {
+    rmSync(part, { force: true });
+    // The file has all secrets of the cluster.
+    return openSync(part, 'wx', 0o600);
+  });
+  const hash = createHash('sha256');
+  const onData = (bytes: Buffer) => {
+    hash.update(bytes);
+    write(() => writeFileSync(handle, bytes));
+  };
+  try {
+    try {
+      if (!(await receive({ onData, timeoutMs: DOWNLOAD_MS }, () => hash.digest('hex')))) return false;
+      write(() => fsyncSync(handle));
+    } finally {
+      closeSync(handle);
+    }
+    write(() => renameSync(part, resolve(name)));
+    return true;
+  } finally {
+    rmSync(part, { force: true });
+  }
+}
+
+function write<T>(work: () => T): T {
+  try {
+    return work();
+  } catch (cause) {
+    throw new WizardError('state', t`The snapshot cannot be written to ${resolve()}.`, {
+      why: `${(cause as Error).message}.`,
+      next: [t`Start the wizard in a folder that you can write to and that has enough free space.`],
+      cause,
+    });
+  }
+}
