@@ -1,8 +1,9 @@
 /** The keys in a snapshot, like folders: some are marked, and only these come back. */
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useContext, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { formatKey } from '../../../src/etcd/key-text.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { ClusterMenu, type ClusterStep } from '../../command-keys.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, type Line, line, notice, ok, paragraph, renderPointer } from '../../lines.ts';
@@ -21,10 +22,19 @@ export interface KeysPageProps extends ClusterPageProps {
 }
 
 export function KeysPage({ name, file, services, prompts, onOperate, onBack }: KeysPageProps): ReactNode {
+  const menu = useContext(ClusterMenu);
   const loaded = useFromHosts(prompts, (access) => services.openSnapshot(name, file, access));
   const { value: snapshot, error, question } = loaded;
   if (question !== undefined) return question;
-  if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
+  if (error !== undefined) {
+    // Another backup is chosen on the page that led here, which may restore only keys.
+    const open = (step: ClusterStep) => (step.action === 'restore' ? onBack() : menu?.open(step));
+    return (
+      <ClusterMenu.Provider value={menu && { ...menu, open }}>
+        <ErrorScreen error={error} onBack={onBack} />
+      </ClusterMenu.Provider>
+    );
+  }
   if (snapshot === undefined)
     return <LoadingScreen name={name} what={t`reading the keys in the snapshot`} onBack={onBack} />;
   return <KeysList {...{ name, file, snapshot, onOperate, onBack }} />;

@@ -40,7 +40,7 @@ export function RestorePage({
         ? t`A backup on a host or off-site is downloaded to this folder first.`
         : `${t`No backups found.`} ${t`To take one, go back and choose Back up now; one running member is enough.`}`,
       ...(list.reasons ?? []),
-    ].join('\n'),
+    ].join(' '),
     message,
     onBack,
   } satisfies Partial<ProposalScreenProps>;

@@ -37,11 +37,7 @@ export async function listBackupEntries(tools: MenuTools, name: string): Promise
   return listBackupActions(snapshots).map(({ id, title, detail }) => ({ label: title, detail, run: runs[id] }));
 }
 
-/** With piped answers, a login prompt would consume the line that is meant for the next menu. */
-async function getAccess({ io }: MenuTools) {
-  const interactive = io.interactive && io.stdin.isTTY === true;
-  return { interaction: await createInteraction({ ...io, interactive }), signal: io.signal };
-}
+const getAccess = async ({ io }: MenuTools) => ({ interaction: await createInteraction(io), signal: io.signal });
 
 async function chooseBackup(tools: MenuTools, name: string): Promise<string | undefined> {
   const { services, prompter } = tools;

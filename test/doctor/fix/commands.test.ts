@@ -59,6 +59,9 @@ describe('commands of a finding', () => {
     const command = () =>
       fillCommands({ findings: [finding], harmless: [] }, evidence).findings[0]?.fix.commands.join('\n');
     expect(command()).toBe(`ssh -t ${member.host} 'sudo mv /srv/old /srv/aside'`);
+    member.host = 'pi@10.0.20.12:2222';
+    member.login = { address: '10.0.20.12', ssh: { user: 'pi', port: 2222, jump: 'gate' } };
+    expect(command()).toBe("ssh -t -J gate -p 2222 pi@10.0.20.12 'sudo mv /srv/old /srv/aside'");
     member.process = { pid: 1, user: 'someone', manager: TRY_MANAGER };
     expect(command()).toBe('mv /srv/old /srv/aside');
   });

@@ -71,7 +71,8 @@ it('the menu opens a snapshot without a client certificate, and says why it cann
   cluster.clear('.local');
   await expectMenu(
     cluster,
-    ['backups', 'restore selected keys', '1', '<', '<'],
+    // The host's key is no longer known either, and is declined.
+    ['backups', 'restore selected keys', 'n', '1', '<', '<'],
     'client certificate',
     'All keys It contains no keys.',
   );

@@ -70,6 +70,18 @@ describe('the restore of a snapshot', () => {
     expect(screen.operations()).toEqual([]);
   });
 
+  test('is one key away from an error that recommends it', async () => {
+    const openSnapshot = async () => {
+      throw new WizardError('remote', 'It is gone.', { next: ['etcd-wizard snapshot restore homelab FILE'] });
+    };
+    const screen = await openCluster({ services: { openSnapshot } }, 'b', ...TO_RESTORE);
+    await screen.shows('❯ 2026-12-20');
+    await screen.press('\x14');
+    await screen.shows('b  choose a backup');
+    await screen.press('b');
+    await screen.shows('❯ 2026-12-20');
+  });
+
   test('says how to save one if there is none', async () => {
     const screen = await openCluster(
       { services: { listSnapshots: async () => ({ proposals: [] }) } },

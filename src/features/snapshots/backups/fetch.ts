@@ -4,7 +4,6 @@ import { join, resolve } from 'node:path';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { quoteAll } from '../../../base/quote.ts';
-import { unique } from '../../../base/unique.ts';
 import { parseSnapshotName } from '../../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import type { ProfileHost } from '../../../profile/schema.ts';
@@ -72,13 +71,15 @@ function listSources(io: CommandIo, name: string, request: FetchRequest): (() =>
 }
 
 function createFetchError(name: string, { profile, reference }: FetchRequest, failures: WizardError[]): WizardError {
-  const list = [t`Choose another backup:`, quoteAll(['etcd-wizard', 'snapshot', 'list', reference])];
+  const list = [t`To list the backups:`, quoteAll(['etcd-wizard', 'snapshot', 'list', reference])];
   const [first] = failures;
   if (first === undefined)
     return new WizardError('bad-input', t`${name} is not in this folder or on any host.`, { next: list });
+  // Later failures are of hosts that were unlikely to have it.
+  const reasons = failures.slice(0, 2).map(({ headline, why }) => [headline, why].filter(Boolean).join(' '));
   // Without scheduled backups it is most likely a file in another folder.
   return new WizardError(profile.snapshots ? first.code : 'bad-input', t`${name} cannot be downloaded.`, {
-    why: unique(failures.map(({ headline, why }) => [headline, why].filter(Boolean).join(' '))).join('\n'),
+    why: reasons.join('\n'),
     next: [...first.next, ...list],
   });
 }
