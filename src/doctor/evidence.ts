@@ -135,7 +135,6 @@ export interface MemberEvidence {
   name: string;
   /** SSH target: pi@10.0.11.1. Absent without SSH access. */
   host?: string;
-  /** How the user logs in to it. */
   login?: HostLogin;
   /** Why there is no SSH connection, if one was tried. */
   sshError?: ErrorCode;
