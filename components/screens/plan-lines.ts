@@ -1,4 +1,4 @@
-/** Renders a plan: what stops it, then its steps, then warnings and notes, which are one line until they are opened. */
+/** Renders a plan: what stops it, then its steps, then warnings and notes, whose reasons and remedies open on request. */
 
 import { formatCount } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
@@ -72,15 +72,17 @@ export function renderPlan(plan: Plan, cells: number, rows: number): PlanRows {
 
 const SEVERITIES = { stop: 'bad', warn: 'warn', note: 'note' } as const;
 
-/** The hosts that share a finding stay visible at the end of its line. */
+/** A warning is wrapped, because its point may come last. A note is cut, but keeps the hosts that share it. */
 function foldFinding(finding: PreflightFinding, cells: number): PlanEntry {
   const { severity, what, hosts } = finding;
   const room = cells - POINTER_CELLS - 1;
+  const details = (wide: number) => flatten(renderFinding(finding, wide));
+  if (severity === 'warn') return { lines: notice('warn', what, room, 0), details };
   const [whole = BLANK] = notice(SEVERITIES[severity], what, Number.POSITIVE_INFINITY, 0);
   const names = ` (${hosts.join(', ')})`;
   const end = what.slice(0, -1).endsWith(names) && width(names) < room / 2 ? names : '';
   const shown = width(whole) <= room ? whole : line(cut(whole, room - width(end)), span(end, whole.spans.at(-1)?.role));
-  return { lines: [shown], details: (wide) => flatten(renderFinding(finding, wide)) };
+  return { lines: [shown], details };
 }
 
 const renderFinding = ({ severity, what, why, remedy }: PreflightFinding, cells: number): Rows => [

@@ -128,9 +128,9 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
 /** A long list of steps pushes the warnings out of sight, and nobody should confirm without seeing them. */
 function renderHiddenWarnings(steps: readonly PlanEntry[], warnings: readonly PlanEntry[], room: number): Rows {
   const [first] = warnings;
-  if (first === undefined || steps.flatMap(({ lines }) => lines).length + 1 + warnings.length <= room) return [];
+  if (first === undefined || [...steps, ...warnings].flatMap(({ lines }) => lines).length + 1 <= room) return [];
   return [
-    line(' ', first.lines[0]),
+    first.lines.map((each) => line(' ', each)),
     warnings.length > 1 &&
       line(' ', warn(t`▲ ${formatCount(warnings.length, 'warning')} in all, listed below the steps`)),
   ];

@@ -9,6 +9,7 @@ import type { LeafSpec } from '../pki/types.ts';
 import { type FolderSpec, getPairPaths, type Ownership } from '../runtimes/layout.ts';
 import type { RenderedFile } from '../runtimes/types.ts';
 import { listProgramChanges } from './archive-actions.ts';
+import { listCertificateChanges } from './certificate-changes.ts';
 import { checkHostCertificates, type DueLeaf, isDue } from './certificates.ts';
 import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember } from './foreign-etcd.ts';
 import { renderMemberFiles } from './member-files.ts';
@@ -26,6 +27,8 @@ export interface HostFiles {
   folders?: FolderSpec[];
   /** Certificates to issue; all of a host's together if their folder is switched as a whole. */
   leaves?: LeafSpec[];
+  /** How they differ from the present ones. */
+  changes?: string[];
   /** The service is not enabled at boot yet. */
   enable?: boolean;
   restart?: string[];
@@ -74,6 +77,7 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
     files,
     folders: folders.map(({ folder }) => folder),
     leaves: certificates.leaves,
+    changes: certificates.changes,
     enable,
     restart: [
       ...(renews
@@ -183,6 +187,7 @@ function planCertificates(cluster: ClusterView, view: HostView) {
   return {
     files,
     leaves: due.map(({ leaf }) => leaf),
+    changes: listCertificateChanges(due),
     reasons: [...new Set(reasons)],
     trustChanged,
     // The member does not use client certificates.

@@ -149,7 +149,16 @@ function planLogParent({ name, hasStarted, layout, runtime, facts }: HostView): 
 
 export function buildFilesAction(
   { name, layout, runtime, facts }: HostView,
-  { files, reasons, folders = [], leaves = [], enable = false, whileStopped, expiredKeys = [] }: HostFiles,
+  {
+    files,
+    reasons,
+    folders = [],
+    leaves = [],
+    changes = [],
+    enable = false,
+    whileStopped,
+    expiredKeys = [],
+  }: HostFiles,
 ): Action[] {
   if (reasons.length === 0) return [];
   const written = files.filter(({ change }) => change !== 'mode');
@@ -159,7 +168,8 @@ export function buildFilesAction(
   const relabel =
     facts.selinux === undefined ? [] : listOutermostPaths([...folders, ...written, ...(switched ? [switched] : [])]);
   const texts = written.filter(isPlain).map(({ path }) => path);
-  const parts = [...(certificates ? [t`certificates and keys in ${layout.certificateRoot}`] : []), ...texts];
+  const changed = changes.length > 0 ? ` (${changes.join('; ')})` : '';
+  const parts = [...(certificates ? [t`certificates and keys in ${layout.certificateRoot}` + changed] : []), ...texts];
   const title = [
     ...(parts.length > 0 ? [t`write ${parts.join(', ')}`] : []),
     ...(written.length < files.length || (parts.length === 0 && folders.length > 0)

@@ -198,7 +198,7 @@ function findValidityProblem(info: CertificateInfo, now: number): string[] {
   return getLifeShare(info, now) >= REISSUE ? [t`it expires in ${formatCount(days, 'day')}`] : [];
 }
 
-function compareNames(wanted: readonly string[], found: readonly string[], canonical: (text: string) => string) {
+export function compareNames(wanted: readonly string[], found: readonly string[], canonical: (text: string) => string) {
   const [left, right] = [wanted.map(canonical), found.map(canonical)];
   return {
     missing: wanted.filter((_, index) => !right.includes(left[index] ?? '')),

@@ -181,10 +181,10 @@ describe('the plan screen', () => {
     }),
   );
 
-  test('keeps a warning to one line with its hosts until it is opened', async () => {
+  test('shows a whole warning with its hosts, and its reason once it is opened', async () => {
     const { shows, press, text } = plan({ columns: 80, rows: 40 }, undefined, { findings: warnings });
     await shows('y apply');
-    expect(text()).toMatch(/verify .*\n\n +▲ The host stores .*… \(pi1, pi2, pi3\)\n\n/);
+    expect(text()).toMatch(/verify .*\n\n +▲ The host stores .*\n.*slow card \(pi1, pi2, pi3\)\.\n\n/);
     await press(KEY.end, KEY.enter);
     await shows('It wears out.');
   });

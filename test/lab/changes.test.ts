@@ -64,7 +64,9 @@ describe('replay of a running cluster', () => {
     const [trees, running] = [await readFileTrees(), await pids()];
     const { result, writes, failed } = await whileWriting(() => replay('--yes'));
     expect(result, result.stderr).toMatchObject({ code: 0 });
-    expect(result.stdout).toMatch(/\n {2}pi2 {2}write certificates and keys in \/etc\/etcd\/ssl {2}\(8 files\)/);
+    expect(result.stdout).toMatch(
+      /\n {2}pi2 {2}write certificates and keys in \/etc\/etcd\/ssl \(add etcd\.az2\.home\) {2}\(8 files\)/,
+    );
     expect((await readFileTrees()).map((tree, index) => tree === trees[index])).toEqual([true, false, true]);
     expect(await pids()).toEqual(running);
     expect(failed).toEqual([]);

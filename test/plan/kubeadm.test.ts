@@ -164,7 +164,7 @@ describe('kubeadm’s layout under systemd', () => {
   it('stops at files of another Kubernetes until --take-over names the host', () => {
     const world = newWorld(KUBEADM);
     const path = `${PKI}/apiserver-etcd-client.crt`;
-    factsOf(world, 'pi2').files[path] = rootFile(path, '{}');
+    factsOf(world, 'pi2').files[path] = rootFile(path, JSON.stringify({ dnsNames: [], ipAddresses: [] }));
     const severe = () => plan(world).findings.filter(({ severity }) => severity !== 'note');
     expect(severe()).toMatchObject([{ id: 'kubernetes-files', severity: 'stop', hosts: ['pi2'] }]);
     expect(severe()[0]?.remedy.at(-1)).toBe('etcd-wizard replay homelab --take-over pi2');

@@ -34,7 +34,7 @@ describe('the printed plan', () => {
     };
     const why = 'server certificate: it does not include etcd.example';
     expect(formatPlan(planCluster(world.input)).slice(1)).toEqual([
-      '  pi2 pi3 pi1  write certificates and keys in /etc/etcd/ssl  (24 files)',
+      '  pi2 pi3 pi1  write certificates and keys in /etc/etcd/ssl (add etcd.example)  (24 files)',
       `                 pi2: ${why}; etcd is not enabled at boot.`,
       `                 pi3: ${why}.`,
       `                 pi1: ${why}.`,
