@@ -6,6 +6,7 @@ import { isObject } from '../base/objects.ts';
 import { type SelectionOptions, selectFromLists } from './answers-selection.ts';
 import { validateLine } from './file-paths.ts';
 import { describeFailures, listUnresolvedNames, type ParsedHosts, parseHosts } from './host-lines.ts';
+import { noteUnusedJumpHost } from './host-lists/notes.ts';
 import type { HostProposal, ListResult } from './host-lists/types.ts';
 import { type HostLookups, readAnyList, resolveInOrder } from './host-lookups.ts';
 import { editHost } from './hosts.ts';
@@ -42,9 +43,10 @@ export async function readHostAnswers(
   options: SelectionOptions = {},
 ): Promise<HostAnswers> {
   const read: Entry[] = [];
-  if (isObject(value))
-    read.push({ where: '', value, list: (await import('./host-lists/documents.ts')).readValue(value) });
-  else
+  if (isObject(value)) {
+    const list = (await import('./host-lists/documents.ts')).readValue(value);
+    read.push({ where: '', value, list: list && noteUnusedJumpHost(JSON.stringify(value), list) });
+  } else
     for (const [index, entry] of (Array.isArray(value) ? value : [value ?? '']).entries())
       read.push({
         where: Array.isArray(value) ? `[${index}]` : '',

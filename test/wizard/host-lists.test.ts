@@ -215,3 +215,17 @@ describe('the readers of host lists', () => {
     }
   });
 });
+
+it.each([
+  'Host pi*\n  ProxyJump gate\nHost pi1\n  HostName 10.0.0.1\nHost pi2\n  HostName 10.0.0.2',
+  'Host *\n  ProxyJump gate\nHost pi1\n  HostName 10.0.0.1\nHost pi2\n  HostName 10.0.0.2\n  ProxyJump other',
+  'name,ip,jump host\npi1,10.0.0.1,gate\npi2,10.0.0.2,gate',
+  '[etcd]\npi1 ansible_host=10.0.0.1\n[bastion]\ngate ansible_host=10.0.0.9',
+  '[etcd]\npi1 ansible_host=10.0.0.1\n[all:vars]\nansible_ssh_args="-J gate"',
+  'nodes:\n  - address: 10.0.0.1\n    role: [etcd]\nbastion_host:\n  address: 10.0.0.9',
+  'ssh pi@10.0.0.1 -J gate',
+])('mentions the jump host that it does not import from %j', async (text) => {
+  const { hosts, note } = parseHosts(await readListOrDocument(text), []);
+  expect(hosts[0]?.address).toBe('10.0.0.1');
+  expect(note).toContain('~/.ssh/config');
+});

@@ -3,6 +3,7 @@ import { t } from '../../base/language.ts';
 import { readAssignments } from './assignments.ts';
 import { readIniInventory } from './inventory.ts';
 import { readLines } from './lines.ts';
+import { noteUnusedJumpHost } from './notes.ts';
 import { readPrinted } from './printed.ts';
 import { readSettings } from './settings.ts';
 import { isTitleLine, readTable } from './tables.ts';
@@ -15,7 +16,7 @@ const READERS: readonly ListReader[] = [readIniInventory, readAssignments, readS
 
 export function readList(text: string): ListResult {
   const normal = normalizeText(text);
-  return typeof normal === 'string' ? readText(normal) : normal;
+  return typeof normal === 'string' ? noteUnusedJumpHost(normal, readText(normal)) : normal;
 }
 
 function readText(text: string): ListResult {
@@ -35,7 +36,10 @@ export const isDocument = (text: string): boolean =>
 export async function readListOrDocument(text: string): Promise<ListResult> {
   const normal = normalizeText(text);
   if (typeof normal !== 'string') return normal;
-  if (!isDocument(normal)) return readText(normal);
+  return noteUnusedJumpHost(normal, isDocument(normal) ? await readAsDocument(normal) : readText(normal));
+}
+
+async function readAsDocument(normal: string): Promise<ListResult> {
   const { readDocument, explainSyntaxError } = await import('./documents.ts');
   const document = readIniInventory(normal) ?? readDocument(normal);
   const list = applyReaders(normal, [() => document, ...READERS]);

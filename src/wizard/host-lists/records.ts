@@ -7,6 +7,7 @@ import { isDnsName, isUnspecified, MEMBER_NAME } from '../../profile/names.ts';
 import { isPublicAddress } from './addresses.ts';
 import { compareRecords } from './differences.ts';
 import { isEvidenceTitle, isStateTitle, readEvidence } from './evidence.ts';
+import { IGNORED_PROXY } from './notes.ts';
 import { FIELD_TITLES, findField, isAddressTitle, type ListField, normalizeTitle } from './titles.ts';
 import type { Evidence, ListEntry, ListedAddress, ListedHost } from './types.ts';
 import { findAddresses, findLabeledAddresses, isAddressLike, isInterface, splitValues, trimAddress } from './words.ts';
@@ -84,7 +85,7 @@ function toEntry({ record, line, groups = [], ...known }: ListedRecord): ListEnt
 
 function describeIgnored(record: HostRecord, { ssh = {} }: ListedHost): string | undefined {
   if (ssh.jump === undefined && /proxy(?:command|jump)|(?:^|\s)-J/i.test(readSshArguments(record)))
-    return t`The list’s SSH proxy setting was ignored; set it for these hosts in ~/.ssh/config.`;
+    return IGNORED_PROXY;
   return ssh.port === undefined && hasServicePort(record)
     ? t`Port ${readPort(record.port)} in the list belongs to another service, so it is not used for SSH.`
     : undefined;

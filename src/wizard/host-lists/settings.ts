@@ -4,6 +4,7 @@
  */
 import { t } from '../../base/language.ts';
 import { isEvidenceTitle, MAC, NETWORK_SETTINGS } from './evidence.ts';
+import { IGNORED_PROXY } from './notes.ts';
 import { type HostRecord, readName, toEntries } from './records.ts';
 import { findField, normalizeTitle } from './titles.ts';
 import type { HostList, ListReader } from './types.ts';
@@ -107,7 +108,14 @@ function toList(groups: readonly Group[]): HostList | undefined {
     };
   });
   const isSurvey = hosts.some(({ values, details }) => details?.mac || (values.host && values.hostname));
-  return { entries: toEntries(records), scope: isSurvey ? 'survey' : 'inventory' };
+  const hasSharedProxy = groups.some(
+    (each) => (each.values.proxyjump ?? each.details?.proxycommand) && /[*?]/.test(each.values.host ?? ''),
+  );
+  return {
+    entries: toEntries(records),
+    scope: isSurvey ? 'survey' : 'inventory',
+    ...(hasSharedProxy && { note: IGNORED_PROXY }),
+  };
 }
 
 /** `Host` and `HostName` of `~/.ssh/config` may be addresses. */
