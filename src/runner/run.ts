@@ -44,7 +44,7 @@ async function adviseNewPack(io: CommandIo, { profile, profileName, operation }:
     return describeOutdatedPack(state, (await openProfile(io, profileName)).profile, profileArg);
   // Earlier versions kept no record of their packs.
   return operation?.journal?.kind === 'revocation'
-    ? t`If you keep a pack of this cluster, export a new one: ${formatExportCommand(profileArg)}`
+    ? t`If you keep an export of this cluster, create a new one: ${formatExportCommand(profileArg)}`
     : undefined;
 }
 

@@ -54,5 +54,5 @@ export async function describeOutdatedPack(
 ): Promise<string | undefined> {
   const pack = await readLastPack(state);
   if (pack === undefined || pack.digest === (await computeDigest(state, profile))) return undefined;
-  return t`The pack from ${formatMoment(pack.at)} is out of date: settings, certificates or secrets have changed. Export a new one: ${formatExportCommand(profileArg)}`;
+  return t`The export from ${formatMoment(pack.at)} is out of date: settings, certificates or secrets have changed. Export a new one: ${formatExportCommand(profileArg)}`;
 }

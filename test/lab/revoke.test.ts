@@ -73,7 +73,7 @@ describe('a revoked client', () => {
     await lab.controller.exec('sh', ['-c', 'umask 077; echo correct horse >passphrase']);
     await run('profile', 'export', 'homelab', '--with-state', '--passphrase-file', 'passphrase');
     expect(await run('certs', 'revoke', 'homelab', 'root', '--yes')).toMatch(
-      /Every member rejects the revoked certificate.*The pack from .* is out of date/s,
+      /Every member rejects the revoked certificate.*The export from .* is out of date/s,
     );
     expect([await listAccepting('old-root', 'root'), await listAccepting('lost')]).toEqual([[], []]);
     await run('plan', 'homelab');

@@ -86,7 +86,7 @@ export async function preparePack({ paths }: Pick<CommandIo, 'paths'>, { profile
     return [
       ...(lacksSecret
         ? [
-            t`The pack does not include the alert service’s secret. To add it, run "etcd-wizard notify ${name}" and export again.`,
+            t`The export does not include the alert service’s secret. To add it, run "etcd-wizard notify ${name}" and export again.`,
           ]
         : []),
       hasOwnAuthority(profile)
