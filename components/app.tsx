@@ -46,5 +46,8 @@ function route(app: Router, next: Destination): void {
   else if (next.to === 'import') openImport(app);
   else if (next.to === 'clone') openClone(app, next.name);
   else if (next.to === 'forget') openForget(app, next.name);
-  else app.exit({ aside: next.aside });
+  else if (next.to === 'error') {
+    app.page = next.returnsTo;
+    app.showError(next.error);
+  } else app.exit({ aside: next.aside });
 }

@@ -12,6 +12,7 @@ export type Destination =
   | { to: 'home'; message?: string | undefined }
   | { to: 'page'; page: OpenPage }
   | { to: 'health'; name: string; leaveAfter?: boolean }
+  | { to: 'error'; error: unknown; returnsTo: OpenPage }
   | { to: 'run'; name: string; options?: RunOptions }
   | { to: 'doctor'; start: DoctorStart; pane?: Pane | undefined; leaveAfter?: boolean }
   | { to: 'wizard'; draft?: WizardDraft | undefined }
@@ -38,6 +39,7 @@ export function findStart(start: StartAt): Destination {
     case 'sandbox':
       return { to: 'sandbox', pane: start.pane };
     case 'cluster':
+      if (start.error) return { to: 'error', error: start.error, returnsTo: { name: start.name, isLive: true } };
       return { to: 'health', name: start.name };
     case 'home':
       return { to: 'back', message: start.message };

@@ -9,11 +9,18 @@ import type { DoctorReport } from './doctor-services.ts';
 export interface Operations {
   /**
    * renew: only certificates, those that are due or all. fixes: findings to fix beyond the cluster's own files.
-   * downloadProblem: why the wizard could not download a newer etcd.
+   * downloadProblem: why the wizard could not download a newer etcd. preparesVault: sets up Vault first.
+   * writesNames: also adds the members' names to their /etc/hosts.
    */
-  replay: { renew?: 'due' | 'all'; fixes?: DoctorReport; downloadProblem?: string };
+  replay: {
+    renew?: 'due' | 'all';
+    fixes?: DoctorReport;
+    downloadProblem?: string;
+    preparesVault?: boolean;
+    writesNames?: true;
+  };
   /** Applied to the profile once the plan is accepted. */
-  settings: { apply(file: ProfileFile): ProfileFile };
+  settings: { apply(file: ProfileFile): ProfileFile; writesNames?: true };
 }
 
 export type NoOptions = Record<never, never>;

@@ -9,6 +9,8 @@ import type { AppOperation } from './operations.ts';
 export interface Place {
   screen: ReactNode;
   stop?: AbortController;
+  /** What the run screen was opened with. */
+  run?: { name: string; options: RunOptions };
   pane?: Pane;
 }
 

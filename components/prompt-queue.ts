@@ -40,7 +40,7 @@ export class PromptQueue {
   /** Given with a password, for the other hosts of the same cluster. */
   consent: PasswordConsent | undefined;
   /** The user's last choice, which is the default for the next host. */
-  #usesKey = true;
+  readonly #usesKey = { reading: false, changing: true };
   #keyResults: KeyInstallation[] = [];
   readonly #listeners = new Set<() => void>();
 
@@ -68,6 +68,7 @@ export class PromptQueue {
       replaceHostKey: (key) => ask((answer) => ({ kind: 'changed-key', keys: [key], answer })),
       sendCredentials: (target) => ask((answer) => ({ kind: 'credentials', target, answer })),
       secret: async (secret) => {
+        const mode = secret.isReadOnly ? 'reading' : 'changing';
         // An empty answer takes the password that another host has accepted.
         const typed =
           secret.mayBeEmpty && this.consent?.isForAll
@@ -75,14 +76,14 @@ export class PromptQueue {
             : await ask<string | undefined>((answer) => ({
                 kind: 'secret',
                 secret,
-                ...(secret.answerKeyOffer && { usesKey: this.#usesKey }),
+                ...(secret.answerKeyOffer && { usesKey: this.#usesKey[mode] }),
                 answer: (text, consent, usesKey) => {
                   if (text !== undefined) this.consent = consent ?? this.consent;
-                  this.#usesKey = usesKey ?? this.#usesKey;
+                  this.#usesKey[mode] = usesKey ?? this.#usesKey[mode];
                   answer(text);
                 },
               }));
-        const usesKey = typed !== undefined && this.#usesKey;
+        const usesKey = typed !== undefined && this.#usesKey[mode];
         secret.answerKeyOffer?.(usesKey ? (result) => this.#keyResults.push(result) : undefined);
         registerSecret(typed);
         return typed;

@@ -51,6 +51,8 @@ export type HostProbe =
       addresses?: HostAddress[];
       /** The default source of etcd on this host. */
       etcd?: EtcdSource;
+      hostname?: string;
+      hasKubelet?: boolean;
     }
   | {
       state: 'failed';
@@ -80,8 +82,6 @@ export interface ExitReport {
   /** Summaries of runs and errors, in order. */
   messages: (string | { error: unknown })[];
   failed?: { error: unknown };
-  /** A saved profile whose Vault has to be set up next. */
-  prepare?: string;
   /** A program that needs the terminal. The app opens again afterwards. */
   aside?: { run: 'shell' | 'edit'; name: string } | { run: 'sandbox'; pane: Pane };
 }
@@ -91,7 +91,8 @@ export type StartAt =
   | { start: 'doctor' }
   /** name: the cluster to select. */
   | { start: 'home'; name?: string; message?: string }
-  | { start: 'cluster'; name: string }
+  /** error: why its shell did not open. */
+  | { start: 'cluster'; name: string; error?: unknown }
   | { start: 'sandbox'; pane: Pane }
   /** draft: preset answers. */
   | { start: 'new'; draft?: WizardDraft }

@@ -1,8 +1,18 @@
 /** Chooses the service that a run screen calls. */
+
+import type { Answers } from '../src/wizard/types.ts';
+import type { AppOperation } from './operations.ts';
 import type { RunOptions } from './places.ts';
 import type { PromptQueue } from './prompt-queue.ts';
 import type { RunScreenProps } from './screens/run-screen.tsx';
 import type { AppServices, RunResult } from './services.ts';
+
+/** @param answers of a cluster that the wizard has just saved */
+export const toReplay = ({ downloadProblem, caSource, vaultReady }: Answers = {}): AppOperation => ({
+  kind: 'replay',
+  ...(downloadProblem && { downloadProblem }),
+  ...(caSource === 'vault' && { preparesVault: vaultReady === 'prepare' }),
+});
 
 export const startRun =
   (
@@ -12,8 +22,7 @@ export const startRun =
     { draft, pane, ...options }: RunOptions,
   ): RunScreenProps['start'] =>
   async (emit, signal) => {
-    const { downloadProblem } = draft?.answers ?? {};
-    const { operation = { kind: 'replay', ...(downloadProblem && { downloadProblem }) } } = options;
+    const { operation = toReplay(draft?.answers) } = options;
     const run = { interaction, emit, signal };
     if (pane !== undefined) return services.fixEmbedded(operation, run);
     const result = await services.operate(name, operation, run);

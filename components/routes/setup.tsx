@@ -9,17 +9,17 @@ import type { Router } from '../router.tsx';
 import { RunScreen } from '../screens/run-screen.tsx';
 import { Wizard } from '../screens/wizard/wizard.tsx';
 import type { RunResult } from '../services.ts';
-import { startRun } from '../start-run.ts';
+import { startRun, toReplay } from '../start-run.ts';
 import { prepareClone, withDraft, withSavedDraft } from '../wizard-services.ts';
 import { withRecovery } from './recovery.tsx';
 
 export function openWizard(app: Router, services = app.services): void {
-  const onSaved = ({ name }: { name: string }, preparesVault: boolean, draft: WizardDraft) => {
+  const onSaved = ({ name }: { name: string }, draft: WizardDraft) => {
     app.page = undefined;
-    if (!preparesVault) return openRun(app, name, { leaveAfter: true, draft });
-    // Vault is set up in plain-text mode, so that its commands and credentials stay in the terminal.
-    app.messages.push(t`${name} is saved.`);
-    app.exit({ prepare: name });
+    // After "save only", the home screen says that Enter sets it up.
+    app.memory.chosen = name;
+    app.memory.profiles = undefined;
+    openRun(app, name, { leaveAfter: true, draft });
   };
   const onDraft = (hasDraft: boolean) => {
     app.hasDraft = hasDraft;
@@ -38,11 +38,23 @@ export function openClone(app: Router, name: string): void {
   }, app.showError);
 }
 
-export function openRun(app: Router, name: string, options: RunOptions = {}): void {
+/** Writing the names continues the run that they blocked, with its answers or unsaved settings. */
+function continueBlockedRun({ place }: Router, name: string, next: RunOptions): RunOptions {
+  if (next.operation?.kind !== 'replay' || !next.operation.writesNames || place?.run?.name !== name) return next;
+  const { options } = place.run;
+  const { operation = toReplay(options.draft?.answers) } = options;
+  const isReplay = operation.kind === 'replay' && !operation.renew && !operation.fixes;
+  return isReplay || operation.kind === 'settings'
+    ? { ...options, operation: { ...operation, writesNames: true } }
+    : next;
+}
+
+export function openRun(app: Router, name: string, given: RunOptions = {}): void {
+  const options = continueBlockedRun(app, name, given);
   const { services, prompts, memory } = app;
   const { signal } = app.options;
   const { draft, operation, pane } = options;
-  const appliesProfile = operation === undefined || operation.kind === 'settings';
+  const appliesProfile = operation === undefined || operation.kind === 'settings' || 'writesNames' in operation;
   const isFirst = draft !== undefined || (appliesProfile && memory.statuses.get(name)?.state === 'new');
   const openNextStep = (action: string, { summary }: RunResult) => {
     app.messages.push(...summary);
@@ -76,7 +88,7 @@ export function openRun(app: Router, name: string, options: RunOptions = {}): vo
       next={isFirst ? buildNextSteps(openNextStep) : undefined}
     />
   );
-  app.show({ screen, stop, pane });
+  app.show({ screen, stop, pane, run: { name, options } });
 }
 
 function leaveRun(app: Router, name: string, options: RunOptions, result: RunResult): void {

@@ -3,6 +3,7 @@
 import { type ReactNode, useEffect, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { type Checks, recordCheck } from '../../src/doctor/progress.ts';
+import { asReadOnly } from '../../src/plan/interaction.ts';
 import { useTicker, useWindowSize } from '../../src/terminal/ink.ts';
 import { formatClock } from '../../src/terminal/units.ts';
 import type { DoctorJob } from '../doctor-services.ts';
@@ -104,7 +105,7 @@ function useJob<Result>({ run, prompts, onDone, onFailed }: DoctorRunProps<Resul
   useEffect(() => {
     let isShown = true;
     const job: DoctorJob = {
-      interaction: prompts.interaction,
+      interaction: asReadOnly(prompts.interaction),
       signal: stop.signal,
       emit: (event) => isShown && setChecks((known) => recordCheck(known, event)),
       say: (text) => isShown && setNotes((known) => [...known, text]),

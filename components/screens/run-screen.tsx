@@ -11,7 +11,7 @@ import { type Binding, LEVEL, useBindings } from '../keys.tsx';
 import { BLANK, bold, dim, line, paragraph, type Rows } from '../lines.ts';
 import { type PromptQueue, usePrompt } from '../prompt-queue.ts';
 import type { RunResult } from '../services.ts';
-import { renderSteps } from '../steps.ts';
+import { renderSteps, type StepName } from '../steps.ts';
 import { useAbort } from '../use-abort.ts';
 import { PromptScreen } from './prompt-screen.tsx';
 import { addEvidence, type FailureActions, useRunFailure } from './run-failure.tsx';
@@ -116,10 +116,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
   return (
     <Frame
       key="run"
-      title={[
-        canChange && [renderSteps(isSuccess(result?.outcome) ? 'done' : 'start', columns - 2), BLANK],
-        renderRunTitle(view),
-      ]}
+      title={[canChange && [renderSteps(getStep(progress, result), columns - 2), BLANK], renderRunTitle(view)]}
       body={
         result === undefined
           ? renderRunBody(view)
@@ -135,6 +132,12 @@ export function RunScreen(props: RunScreenProps): ReactNode {
       about={t`Each row is a host, each column a step. Next to each host is what it is doing or waiting for. It is safe to stop: the next run resumes where you left off.`}
     />
   );
+}
+
+/** A blocked plan has no actions. */
+function getStep({ plan }: RunProgress, result: RunResult | undefined): StepName | 'done' {
+  if (isSuccess(result?.outcome)) return 'done';
+  return plan?.actions.length || plan?.waiting ? 'start' : 'plan';
 }
 
 const renderLogFrame = (view: RunView, log: readonly LogEntry[], prompt: Rows): ReactNode => (

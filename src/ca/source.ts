@@ -11,7 +11,8 @@ export async function createCaSource(options: SourceOptions): Promise<CaSource> 
     return createExistingSource({ ...options, ask: createPassphrasePrompt(options, 'existing-ca'), askOwn: ask });
   }
   const { createVaultSource } = await import('./vault/source.ts');
-  return createVaultSource(options);
+  const { addSavedCredentials } = await import('./vault/saved-credentials.ts');
+  return createVaultSource({ ...options, vault: await addSavedCredentials(options.state.folder, options.vault) });
 }
 
 /** Uses the passphrase from flags or the environment first; prompts without one and after a refusal. */

@@ -86,7 +86,11 @@ export class PromptQueue {
   searchInTurn<T>(account: string, search: () => Promise<T>): Promise<T> {
     const enqueue = this.#accepted.searches.get(account) ?? createQueue();
     this.#accepted.searches.set(account, enqueue);
-    return enqueue(search);
+    this.#questions.onQueued?.(true);
+    return enqueue(() => {
+      this.#questions.onQueued?.(false);
+      return search();
+    });
   }
 
   /** Asks for a one-time code, which is never kept. */

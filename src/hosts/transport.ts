@@ -112,7 +112,11 @@ export interface ConnectQuestions {
     isNew?: true;
     /** Present if an SSH key could replace this password. */
     answerKeyOffer?: AnswerKeyOffer;
+    /** The user expects no changes on the host, so the key is declined by default. */
+    isReadOnly?: true;
   }): Promise<string | undefined>;
+  /** The host starts or stops waiting for the password prompts of other hosts. */
+  onQueued?(isQueued: boolean): void;
 }
 
 export interface RemoteFile {

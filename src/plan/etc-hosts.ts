@@ -15,6 +15,11 @@ export function parseHostsLine(line: string): { address: string; names: string[]
 
 const parseHosts = (text = '') => text.split('\n').flatMap((line) => parseHostsLine(line) ?? []);
 
+export const isInHostsFile = ({ files }: HostFacts, name: string): boolean =>
+  parseHosts(files[ETC_HOSTS]?.content).some(({ names }) =>
+    names.some((each) => each.toLowerCase() === name.toLowerCase()),
+  );
+
 export const getShortHostname = ({ hostname }: HostFacts): string => hostname.toLowerCase().replace(/\..*/, '');
 
 /** The names that a word of a hosts line stands for, in lowercase. cloud-init's FQDN is among those that it put on a loopback address. */

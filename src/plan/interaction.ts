@@ -34,3 +34,9 @@ export interface RunContext {
   emit: Emit;
   signal: AbortSignal;
 }
+
+/** For a diagnosis, which installs an SSH key only if the user asks for it. */
+export const asReadOnly = (interaction: Interaction): Interaction => ({
+  ...interaction,
+  secret: (question) => interaction.secret({ ...question, isReadOnly: true }),
+});

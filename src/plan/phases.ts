@@ -5,6 +5,7 @@ import type { Action, Phase, Plan } from './types.ts';
 
 /** In chronological order. */
 export const PHASE_NAMES: Record<Phase, string> = {
+  vault: t`set up Vault`,
   connect: t`connect`,
   renewal: t`test renewal`,
   certificates: t`generate certificates`,

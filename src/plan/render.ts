@@ -107,7 +107,7 @@ export function formatActionDiff(action: Action): string[] {
   const head = [
     `${formatPlace(action.host)}: ${action.title}`,
     `  ${action.why}`,
-    ...action.commands.map((command) => `  $ ${command}`),
+    ...action.commands.flatMap((command) => `  $ ${command}`.split('\n')),
   ];
   const body =
     action.kind === 'files'

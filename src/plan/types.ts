@@ -60,7 +60,7 @@ export type Phase =
   | ('connect' | 'certificates' | 'distribute' | 'start' | 'verify')
   | ('install' | 'apply' | 'restart' | 'users' | 'schedule')
   | ('join' | 'leave' | 'stop' | 'remove' | 'restore')
-  | ('compact' | 'defragment' | 'renewal' | 'failover');
+  | ('compact' | 'defragment' | 'renewal' | 'failover' | 'vault');
 
 export type Action = ActionBase &
   (

@@ -34,3 +34,6 @@ export const isUnspecified = (address: string): boolean => /^(0+\.){3}0+$|^(0*:)
 /** etcd's version in an image's tag (`registry.k8s.io/etcd:3.6.8-0`), undefined when it has none. */
 export const parseImageVersion = (image: string): string | undefined =>
   /:v?(\d+\.\d+\.\d+)(?:-\d+)?(?:@|$)/.exec(image)?.[1];
+
+/** Usually resolved by multicast DNS, which the official builds of etcd and etcdctl do not use. */
+export const isMulticastName = (name = ''): boolean => name.toLowerCase().endsWith('.local');

@@ -14,6 +14,7 @@ import {
   type PresetAnswers,
 } from './preset-answers.ts';
 import { MULTI_VALUE_KINDS } from './questions/common.ts';
+import { hasDnsNames } from './questions/names.ts';
 import { QUESTIONS } from './questions.ts';
 import { acceptCaFile, findNewCaFile, getFieldText, getMessage, reduce, startWizard, toDraft } from './reducer.ts';
 import { listAskedQuestions } from './sequence.ts';
@@ -63,6 +64,9 @@ export async function fillWizard(
     const download = question.id === 'archives' && answer === undefined && findUncheckedDownload(state.answers);
     if (download && lookups.checkDownload)
       state = reduce(state, { type: 'seenDownload', ...(await lookups.checkDownload(download)) });
+    // Given names replace the hosts' .local names, which alone would default to IP addresses.
+    if (question.id === 'addressing' && given.has('names') && hasDnsNames(state.answers.hosts))
+      state = reduce(state, { type: 'type', id: 'addressing', text: 'dns' });
     const before: WizardState = { ...state, current: question.id };
     const attempt = answer === undefined ? acceptDefault(before) : await applyAnswer(before, question, answer, lookups);
     warnings.push(...(attempt.warnings ?? []));

@@ -4,7 +4,7 @@ import type { ProfileFile } from '../profile/schema.ts';
 import { addDefaults } from './defaults.ts';
 import { QUESTIONS } from './questions.ts';
 import { buildProfile } from './to-profile.ts';
-import type { Answers, CaFacts, Question, QuestionId, WizardDraft } from './types.ts';
+import type { Answers, CaFacts, ProfilePart, Question, QuestionId, WizardDraft } from './types.ts';
 
 export interface ConvertedProfile {
   answers: Answers;
@@ -44,10 +44,22 @@ const NOT_CLONED: readonly QuestionId[] = [
   'allowedClient',
   'allowedPeer',
 ];
-/**
- * Prefilled for confirmation: the address that receives credentials, and names that resolve to the original cluster.
- */
-const TO_CONFIRM: readonly QuestionId[] = ['vaultAddress', 'vaultMount', 'extraSans', 'sanTable'];
+/** Prefilled for confirmation: the address that receives credentials, and the mount that signs for the original cluster. */
+const TO_CONFIRM: readonly QuestionId[] = ['vaultAddress', 'vaultMount'];
+
+/** Settings without a question that suit any answers. Alerts and off-site copies are left out: they need secrets. */
+const CLONED_FIELDS = ['extraArgs', 'clientPort', 'peerPort', 'metricsUrl', 'dataDir', 'walDir'] as const;
+
+function pickClonedSettings({ name, etcd = {}, snapshots }: ProfileFile, dropped: readonly string[]): ProfilePart {
+  const isOwnFolder = (value: unknown) => typeof value === 'string' && value.split('/').includes(name);
+  const fields = CLONED_FIELDS.filter((field) => dropped.includes(`etcd.${field}`) && !isOwnFolder(etcd[field]));
+  const { copies: _copies, ...backups } = snapshots ?? {};
+  return {
+    etcd: Object.fromEntries(fields.map((field) => [field, etcd[field]])),
+    // `snapshots: {}` turns daily backups on, but the wizard leaves out empty sections.
+    ...(snapshots && { snapshots: { every: '1d', ...backups } }),
+  };
+}
 
 /**
  * Keeps the settings and asks for the name, the hosts and everything to confirm, then opens the review. Token,
@@ -63,15 +75,21 @@ export function buildCloneDraft(file: ProfileFile): { draft: WizardDraft; droppe
   );
   const asked: QuestionId[] = [
     ...NOT_CLONED,
-    ...TO_CONFIRM.filter((id) => id !== 'extraSans' || id in typed),
+    ...TO_CONFIRM,
+    // Extra names resolve to the original cluster.
+    ...(answers.extraSans?.length ? (['extraSans'] as const) : []),
     'sanTable',
+    // The new hosts may have no DNS names.
+    ...(answers.addressing === 'dns' ? (['addressing'] as const) : []),
     // This CA or mount already signs for the original cluster.
     ...(caUse === 'dedicated' ? (['caUse'] as const) : []),
     ...(vaultUse === 'dedicated' ? (['vaultUse'] as const) : []),
     // A CA on a host of the original cluster has no answer.
     ...(caSource === undefined ? (['caSource'] as const) : []),
   ];
-  const given = omit(answers, asked);
+  const cloned = pickClonedSettings(file, dropped);
+  const lost = findDroppedFields(file, { ...answers, cloned, caSeen: ASSUMED_CA });
+  const given = omit({ ...answers, cloned }, asked);
   const kept = addDefaults(
     given,
     (question, now) =>
@@ -87,7 +105,7 @@ export function buildCloneDraft(file: ProfileFile): { draft: WizardDraft; droppe
       editing: true,
     },
     // The clone gets new hosts, so their settings are not lost.
-    dropped: dropped.filter((field) => !field.startsWith('hosts')),
+    dropped: lost.filter((field) => !field.startsWith('hosts')),
   };
 }
 

@@ -41,14 +41,16 @@ export interface ParsedHosts {
  * and addresses must be unique.
  * @param list its text, or what a reader made of it
  * @param resolved addresses of DNS names that are used as addresses
+ * @param marksUnnamed generated names may be replaced by the hosts' own. Scripts rely on the generated ones.
  */
 export function parseHosts(
   list: string | ListResult,
   existing: readonly HostAnswer[],
   resolved: ResolvedNames = {},
+  marksUnnamed = false,
 ): ParsedHosts {
   const read = applyPreselection(typeof list === 'string' ? readList(list) : list);
-  if (!('problem' in read)) return addEntries(read, existing, resolved);
+  if (!('problem' in read)) return addEntries(read, existing, resolved, marksUnnamed);
   // What was typed on one line can be corrected there.
   const line = typeof list === 'string' && !list.includes('\n') ? list : '';
   return { hosts: [...existing], failed: [{ line, message: read.problem }] };
@@ -80,6 +82,7 @@ function addEntries(
   { entries, note }: HostList,
   existing: readonly HostAnswer[],
   resolved: ResolvedNames,
+  marksUnnamed: boolean,
 ): ParsedHosts {
   const hosts = [...existing];
   const failed: ParsedHosts['failed'] = [];
@@ -95,7 +98,8 @@ function addEntries(
           ? toOwnHost(host, hosts, resolved)
           : toHostAnswer({ ...host, name: host.name ?? pickFreeName(hosts, names) }, hosts, resolved, login);
     if (outcome.ok) {
-      hosts.push(outcome.value);
+      const isNamed = 'name' in host && host.name === outcome.value.name;
+      hosts.push(marksUnnamed && !isNamed ? { ...outcome.value, isUnnamed: true } : outcome.value);
       if (hasUnusableName) renamed.push(`${outcome.value.name}=${outcome.value.address}`);
       continue;
     }

@@ -38,7 +38,7 @@ export function changeHosts(
           typed: { ...state.typed, hosts: later },
           proposal: prepareReview(proposal, hosts),
         };
-      const { hosts: all, failed, note } = parseHosts(list, hosts, action.resolved);
+      const { hosts: all, failed, note } = parseHosts(list, hosts, action.resolved, !action.isUnattended);
       const lines = [...failed.map((each) => each.line), later].filter((each) => each !== '');
       const others = failed.filter(({ line }) => line !== '').length - 1;
       const more = others > 0 ? t` Left to fix after that: ${formatCount(others, 'host')}.` : '';

@@ -122,6 +122,8 @@ const clearProbeResults = ({
   arch: _arch,
   addresses: _addresses,
   etcd: _etcd,
+  hostname: _hostname,
+  hasKubelet: _hasKubelet,
   ...host
 }: HostAnswer): HostAnswer => host;
 
@@ -130,7 +132,7 @@ function changeField(host: HostAnswer, field: HostField, text: string): Result<H
   switch (field) {
     case 'name':
       return MEMBER_NAME.test(text)
-        ? succeed({ ...host, name: text })
+        ? succeed({ ...host, name: text, isUnnamed: undefined })
         : fail(t`Invalid member name: use letters, digits, "-", "_" and ".".`);
     case 'address': {
       const address = trimAddress(text);

@@ -63,7 +63,7 @@ export function importHosts(
   const refused: string[] = [];
   for (const each of chosen) {
     const nameless = each.name === '' || hosts.some(({ name }) => name.toLowerCase() === each.name.toLowerCase());
-    const host = nameless ? { ...each, name: pickFreeName(hosts) } : each;
+    const host: HostAnswer = nameless ? { ...each, name: pickFreeName(hosts), isUnnamed: true } : each;
     const problem = hosts.length >= MAX_HOSTS ? t`You can add at most ${MAX_HOSTS} hosts.` : findClash(host, hosts);
     if (problem === undefined) hosts.push(host);
     else refused.push(problem);

@@ -5,6 +5,7 @@ import { recordDownload } from './automatic-install.ts';
 import { isPkcs12 } from './file-paths.ts';
 import { changeHosts, clearError } from './host-list.ts';
 import { getProbeKey } from './hosts.ts';
+import { applyHostnames } from './member-names.ts';
 import { listChosen } from './multi-select.ts';
 import { normalizeAnswer } from './questions/common.ts';
 import { QUESTIONS } from './questions.ts';
@@ -129,12 +130,12 @@ function clearDependentAnswers(id: QuestionId, answers: Answers): Answers {
 /** The host may have been changed or removed while its connection test ran. */
 function recordHostProbe(
   state: WizardState,
-  { host, ca, arch, addresses, etcd }: Extract<WizardAction, { type: 'seenHost' }>,
+  { host, ca, arch, addresses, etcd, hostname, hasKubelet }: Extract<WizardAction, { type: 'seenHost' }>,
 ): WizardState {
   const hosts = state.answers.hosts?.map((each) =>
-    getProbeKey(each) === getProbeKey(host) ? { ...each, ca, arch, addresses, etcd } : each,
+    getProbeKey(each) === getProbeKey(host) ? { ...each, ca, arch, addresses, etcd, hostname, hasKubelet } : each,
   );
-  return hosts === undefined ? state : { ...state, answers: { ...state.answers, hosts } };
+  return hosts === undefined ? state : { ...state, answers: { ...state.answers, hosts: applyHostnames(hosts) } };
 }
 
 /** After an edit, returns to where it began unless another question is open. */
@@ -154,7 +155,8 @@ const findNew = (sequence: readonly Question[], { answered }: WizardState): Ques
 
 /** From the review or another page. Opening the review itself is not an edit. */
 function openQuestion({ origin: _before, ...state }: WizardState, id: QuestionId): WizardState {
-  if (id !== 'review') return { ...state, current: id, editing: true, origin: state.current };
+  const beforeEdit = { id, answers: state.answers, answered: state.answered };
+  if (id !== 'review') return { ...state, current: id, editing: true, origin: state.current, beforeEdit };
   // The user has seen the check, which takes no answer.
   const isSeen = getQuestion(state).kind === 'check' && !state.answered.includes(state.current);
   return { ...state, answered: [...state.answered, ...(isSeen ? [state.current] : [])], current: id, editing: false };
@@ -163,17 +165,26 @@ function openQuestion({ origin: _before, ...state }: WizardState, id: QuestionId
 /** A question outside the guided sequence. */
 const isAside = ({ origin = 'review' }: WizardState): boolean => origin !== 'review';
 
-const endEdit = ({ origin = 'review', ...state }: WizardState): WizardState => ({
+const endEdit = ({ origin = 'review', beforeEdit: _done, ...state }: WizardState): WizardState => ({
   ...state,
   current: origin,
   editing: false,
 });
 
+/** A choice such as Vault is useless without the answers that follow it. */
+function undoIncompleteEdit(state: WizardState): WizardState {
+  const { beforeEdit } = state;
+  const { id, step, kind } = getQuestion(state);
+  if (beforeEdit === undefined || beforeEdit.id === id || kind === 'check') return state;
+  if (findQuestion(beforeEdit.id)?.step !== step) return state;
+  return { ...state, answers: { ...beforeEdit.answers, hosts: state.answers.hosts }, answered: beforeEdit.answered };
+}
+
 function back(state: WizardState): WizardState {
   const plain = clearError(state);
   const { isGuided } = state.context;
   // A clone without hosts has nothing to return to.
-  if (state.editing && isGuided) return state.answers.hosts === undefined ? plain : endEdit(plain);
+  if (state.editing && isGuided) return state.answers.hosts === undefined ? plain : endEdit(undoIncompleteEdit(plain));
   // Neither has a review with open questions.
   if (state.editing && findOpenQuestion(state) === undefined) return endEdit(plain);
   const sequence = listSequence(state);

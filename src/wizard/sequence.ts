@@ -25,13 +25,17 @@ export function applyOnlyChoices(answers: Answers): Answers {
 /** Asked of every new cluster. */
 const MAIN: readonly QuestionId[] = ['hosts', 'topology'];
 
+const isSkipped = ({ id, isGenerated }: Question, { answers, answered }: WizardState): boolean =>
+  isGenerated?.(answers) === true && !answered.includes(id);
+
 /** The guided sequence of questions. */
 export function listSequence(state: WizardState): Question[] {
   const asked = listAskedQuestions(state.answers);
   if (!state.context.isGuided) return asked;
+  const isShown = (each: Question) => (each.step === 'authority' && !isSkipped(each, state)) || needsUser(each, state);
   return [
     ...MAIN.flatMap((id) => asked.find((each) => each.id === id) ?? []),
-    ...asked.filter((each) => !MAIN.includes(each.id) && (each.step === 'authority' || needsUser(each, state))),
+    ...asked.filter((each) => !MAIN.includes(each.id) && isShown(each)),
   ];
 }
 
@@ -39,18 +43,21 @@ export function listSequence(state: WizardState): Question[] {
 export function needsUser(question: Question, { context, answers, answered, typed }: WizardState): boolean {
   if (question.kind === 'review' || answered.includes(question.id)) return false;
   if (!context.isGuided || typed[question.id] !== undefined) return true;
-  return question.step === 'authority' && question.id !== 'caSource'
+  return question.step === 'authority' && question.id !== 'caSource' && !question.isGenerated?.(answers)
     ? true
     : question.validate(question.default(answers, context), answers, context) !== undefined;
 }
 
 /** What was not asked keeps its default. */
-export function acceptDefaults({ context, answers, answered }: WizardState): Pick<WizardState, 'answers' | 'answered'> {
+export function acceptDefaults(state: WizardState): Pick<WizardState, 'answers' | 'answered'> {
+  const { context, answers, answered } = state;
   if (!context.isGuided) return { answers, answered };
   const isOpen = (question: Question, given: Answers): boolean =>
     question.kind !== 'review' && !answered.includes(question.id) && isAsked(question, given);
   const all = applyOnlyChoices(addDefaults(answers, isOpen, context));
-  return { answers: all, answered: listAskedQuestions(all).map(({ id }) => id) };
+  // Generated names stay open, so that they follow a later change of the cluster's name.
+  const accepted = listAskedQuestions(all).filter((each) => !isSkipped(each, state));
+  return { answers: all, answered: accepted.map(({ id }) => id) };
 }
 
 export function listSteps(

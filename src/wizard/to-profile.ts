@@ -28,7 +28,7 @@ export function buildProfile(answers: Answers): ProfileFile {
   if (name === undefined || hosts.length === 0 || !hasCa)
     throw new RangeError('the wizard is not finished: the name, the hosts or the CA are missing');
   const parts = QUESTIONS.filter(({ when }) => when(answers)).map((question) => writeAnswer(question, answers));
-  return removeEmpty([{ schemaVersion: 1 }, ...parts].reduce<unknown>(merge, ORDER)) as ProfileFile;
+  return removeEmpty([{ schemaVersion: 1 }, answers.cloned, ...parts].reduce<unknown>(merge, ORDER)) as ProfileFile;
 }
 
 const writeAnswer = ({ id, profileField, toProfile }: Question, answers: Answers): unknown =>

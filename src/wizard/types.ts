@@ -62,6 +62,12 @@ export interface HostAnswer {
   addresses?: HostAddress[];
   /** Where etcd comes from there by default, from the connection test. */
   etcd?: EtcdSource;
+  /** The host's own name without its domain, from the connection test. */
+  hostname?: string;
+  /** From the connection test. */
+  hasKubelet?: boolean;
+  /** The user gave no name, so the member's name follows `hostname`. */
+  isUnnamed?: true;
 }
 
 export interface HostAddress {
@@ -99,6 +105,8 @@ export interface Answers {
   downloadProblem?: string;
   /** The newest patch release for new clusters that this check found. */
   newestRelease?: string;
+  /** Settings of the original cluster that no question covers. */
+  cloned?: ProfilePart;
 }
 
 export interface DownloadCheck {
@@ -109,7 +117,7 @@ export interface DownloadCheck {
 }
 
 /** Filled in by checks instead of questions. */
-type DiscoveredAnswer = 'caFoundAt' | 'caHere' | 'caSeen' | 'downloadProblem' | 'newestRelease';
+type DiscoveredAnswer = 'caFoundAt' | 'caHere' | 'caSeen' | 'cloned' | 'downloadProblem' | 'newestRelease';
 export type QuestionId = Exclude<keyof Answers, DiscoveredAnswer> | 'names' | 'caCheck' | 'review';
 
 /**
@@ -169,6 +177,8 @@ export interface Question {
   choices?(answers: Answers): Choice[];
   /** False if these answers make the question irrelevant. A question with a single choice is never asked. */
   when(answers: Answers): boolean;
+  /** The default names something that the wizard itself creates, so the guided sequence skips the question. */
+  isGenerated?(answers: Answers): boolean;
   /** Initial text of the field; valid where possible. */
   default(answers: Answers, context: WizardContext): string;
   /** @returns an error message while the user types; undefined if the text is valid */
@@ -235,6 +245,8 @@ export interface WizardState {
   /** One answer is edited from the review, or from `origin`: `next` and `back` return there. */
   editing: boolean;
   origin?: QuestionId;
+  /** The edited question, and the answers to restore if the user cancels a follow-up question. */
+  beforeEdit?: { id: QuestionId; answers: Answers; answered: QuestionId[] };
   status: 'asking' | 'done' | 'cancelled';
 }
 
@@ -266,7 +278,7 @@ export type WizardAction =
   /** Result of the connection test for the host with this address and login. */
   | ({ type: 'seenHost'; host: Pick<HostAnswer, 'address' | 'ssh'>; ca: FoundCa | undefined } & Pick<
       HostAnswer,
-      'arch' | 'addresses' | 'etcd'
+      'arch' | 'addresses' | 'etcd' | 'hostname' | 'hasKubelet'
     >)
   | { type: 'seenCa'; file: string; ca: CaFile }
   /** Whether etcd's releases can be downloaded: '' or the reason why not. */

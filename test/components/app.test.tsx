@@ -338,6 +338,17 @@ describe('the app', () => {
     expect(screen.onExit.mock.calls).toEqual([[{ messages: [{ error }] }]]);
   });
 
+  test('shows why a shell did not open before it returns to the cluster', async () => {
+    const { shows, press } = open({
+      start: 'cluster',
+      name: 'homelab',
+      error: new WizardError('install', 'No etcdctl.'),
+    });
+    await shows('No etcdctl.');
+    await press(KEY.enter);
+    await shows('latency');
+  });
+
   test('exits from the doctor if a command has opened it', async () => {
     const { shows, press, onExit } = open({ start: 'doctor' });
     await shows('homelab');

@@ -42,7 +42,7 @@ describe('cloning a cluster', () => {
       draft: { version: 1, answers: { name: 'half' }, answered: ['name'], typed: {}, current: 'topology' },
     });
     await screen.shows('y continue');
-    await screen.matchesSnapshot('etcd.extraArgs, runtime');
+    await screen.matchesSnapshot('ask about: runtime');
     await screen.press(KEY.escape);
     await screen.shows('Nothing was changed.');
     expect(screen.fake.drafts).toEqual([]);

@@ -189,6 +189,19 @@ describe('a running diagnosis', () => {
     await screen.shows('2 letters');
   });
 
+  test('installs no SSH key by default', async () => {
+    const answerKeyOffer = vi.fn();
+    const diagnose: DoctorServices['diagnose'] = async (_target, { secret }) => {
+      await secret({ id: 'pi1', kind: 'ssh-password', prompt: 'Password', retry: false, answerKeyOffer });
+      return fakeReport({ title: 'finished' });
+    };
+    const screen = show({ services: { diagnose }, start: DIAGNOSIS });
+    await screen.shows('[ ] use a key');
+    await screen.press('hunter22', KEY.enter);
+    await screen.shows('finished');
+    expect(answerKeyOffer).toHaveBeenCalledExactlyOnceWith(undefined);
+  });
+
   test('reports its failure', async () => {
     const screen = show({
       services: { diagnose: async () => Promise.reject(new Error('the disk is on fire')) },

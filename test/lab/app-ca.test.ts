@@ -5,12 +5,15 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { describeVault } from '../ca/vault/under-test.ts';
 import { answerLines, answerScreens } from './answer-wizard.ts';
+import { enterSudoPassword, expectWorkingShell, openWithEtcdctl } from './app-steps.ts';
+import { USERS } from './image.ts';
 import { Lab } from './lab.ts';
 import { MEMBER_NET } from './network.ts';
 import { Screen } from './screen.ts';
 import { LabVault, VAULT_NAME } from './vault.ts';
 
 const PASSPHRASE = 'correct horse battery';
+const env = { ETCD_WIZARD_SUDO_PASSWORD: USERS.pat.password };
 const CLEAN = ' ; echo status $?';
 const EC = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256'];
 const USAGE = ['-addext', 'keyUsage=critical,keyCertSign,cRLSign'];
@@ -47,11 +50,11 @@ const subjectOf = async (host: number, file: string): Promise<string> =>
 
 describe('wizard with an existing CA', () => {
   it('creates an etcd CA below an encrypted root CA and prompts for its passphrase once', async () => {
-    screen = await Screen.shell(lab.controller);
+    screen = await openWithEtcdctl(lab);
     await screen.type(`$EW new${CLEAN}`);
     await answerScreens(screen, {}, 'hosts');
-    await screen.paste('pi@10.77.0.11', 'pi@10.77.0.12', 'pi@10.77.0.13');
-    await screen.shows(/pi2 .*● Debian[\s\S]*pi3 .*● Debian[\s\S]*3 members/);
+    await screen.paste('pat@10.77.0.11', 'pat@10.77.0.12', 'pat@10.77.0.13');
+    await enterSudoPassword(screen);
     await answerScreens(screen, { caSource: 'existing', caFile: '~/my ca/ca.crt' }, 'caKey');
     await screen.shows(/❯ ~\/my ca\/ca\.key[\s\S]*the file next to the certificate/);
     await answerScreens(screen, {}, 'caUse');
@@ -67,9 +70,8 @@ describe('wizard with an existing CA', () => {
     // The passphrase is not asked for again.
     await screen.shows(/homelab on pi1, pi2 and pi3[\s\S]*y apply/);
     await screen.press('y');
-    await screen.shows(/100 %[\s\S]*✓ \S+ is healthy: /, 90_000);
-    await screen.press('Enter');
-    await screen.shows(/homelab +● healthy +3 of 3 up, tolerates 1 failure/);
+    await expectWorkingShell(screen);
+    await screen.shows(/homelab +● healthy +3 of 3 up/);
     await screen.press('q');
     await screen.until(/^status 0$/m);
     expect(await screen.text()).not.toContain(PASSPHRASE);
@@ -78,7 +80,7 @@ describe('wizard with an existing CA', () => {
     expect(subject).not.toMatch(/subject=.*Homelab Root CA/);
     const left = await lab.controller.exec('grep', ['-rl', PASSPHRASE, '.config', '.local', '.cache']);
     expect(left.stdout).toBe('');
-    expect(await lab.run(['replay', 'homelab', '--yes'])).toMatchObject({ code: 0 });
+    expect(await lab.run(['replay', 'homelab', '--yes'], { env })).toMatchObject({ code: 0 });
   });
 
   it('offers the CA that kubeadm left on a host and signs with it in plain-text mode', async () => {
@@ -116,42 +118,48 @@ describeVault('wizard with a Vault over https', () => {
   afterAll(async () => await vault?.stop());
 
   async function answerUntilVault(name: string, host: string): Promise<void> {
-    screen = await Screen.shell(lab.controller);
-    await screen.type(`$EW new${CLEAN}`);
+    screen = await openWithEtcdctl(lab);
+    await screen.type(`$EW${CLEAN}`);
+    await screen.shows(/New cluster/);
+    await screen.press('n');
     await answerScreens(screen, {}, 'hosts');
     await screen.type(host);
-    await screen.shows(/[●▲] Debian/);
+    await enterSudoPassword(screen);
     await answerScreens(screen, { name });
     const answers = { caSource: 'Vault', vaultAddress: vault.address(LISTENER), vaultCa: `~/${vault.caFile}` };
     await answerScreens(screen, answers, 'vaultReady');
   }
 
-  it('sets up an empty Vault with an AppRole user per host and keeps the token off the screen', async () => {
-    await answerUntilVault('vaulted', 'pi5=pi@10.77.0.15');
+  it('sets up an empty Vault in the app, also after a postponement, and keeps the token off the screen', async () => {
+    await answerUntilVault('vaulted', 'pat@10.77.0.15');
     await answerScreens(screen, { vaultReady: 'needs setup' }, 'vaultAuth');
     await screen.shows(/❯ AppRole/);
-    await answerScreens(screen, { vaultAuth: 'user and password' }, 'vaultMount');
-    await screen.shows(/❯ pki-vaulted/);
-    await answerScreens(screen);
     await screen.press('Enter');
-    await screen.until(/Set up Vault now\?/);
+    await screen.shows(/❯ Show the plan/);
     await screen.press('Enter');
     // Not "may it be sent there?": the address was typed just now.
     await screen.shows(/Token for Vault at https:/);
     await screen.type(vault.rootToken);
-    await screen.shows(/Create the \d+ resources marked with \+\?/);
-    await screen.type('y');
-    await screen.shows(/Check the hosts and show the plan now\?/);
+    await screen.shows(/● Plan[\s\S]*set up Vault[\s\S]*pki-vaulted[\s\S]*y apply[\s\S]*s save only/);
+    await screen.press('s');
+    await screen.shows(/❯ vaulted[\s\S]*press Enter to set it up/);
+    await screen.shows(/vaulted +○ new/);
     await screen.press('Enter');
-    await screen.shows(/Plan for vaulted[\s\S]*y apply/);
+    await screen.shows(/set up Vault[\s\S]*y apply/);
     await screen.press('y');
-    await screen.until(/^status 0$/m, 90_000);
+    await screen.shows(/trust Vault at[\s\S]*y apply/);
+    await screen.press('y');
+    await expectWorkingShell(screen);
+    await screen.press('q');
+    await screen.until(/^status 0$/m);
+    const renewed = await lab.run(['certs', 'renew', 'vaulted', '--all', '--yes'], { env });
+    expect(renewed, renewed.stderr).toMatchObject({ code: 0 });
     expect(await screen.text()).toContain('vaulted is healthy: 1 of 1 up');
     expect(await screen.text()).not.toContain(vault.rootToken);
   });
 
   it('checks a prepared Vault, reports a missing role and stores the token nowhere', async () => {
-    await answerUntilVault('second', 'pi5=pi@10.77.0.15');
+    await answerUntilVault('second', 'pat@10.77.0.15');
     await answerScreens(screen, { vaultMount: 'pki-vaulted' }, 'vaultUse');
     await screen.press('Down', 'Enter');
     await screen.shows(/Vault token required/);

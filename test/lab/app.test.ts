@@ -1,18 +1,21 @@
 /** The program as a person meets it: a real terminal, real hosts, from the first key to the prompt that is left. */
 
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { expectPrompt, listLockedHosts, REPORT_END } from './after-command.ts';
 import { answerLines, answerScreens } from './answer-wizard.ts';
+import { enterSudoPassword, expectWorkingShell, openWithEtcdctl } from './app-steps.ts';
 import { cable } from './faults.ts';
+import { USERS } from './image.ts';
 import { Lab } from './lab.ts';
+import { listPrinted } from './outside-events.ts';
 import { Screen } from './screen.ts';
 
 let lab: Lab;
 let screen: Screen;
 beforeAll(async () => {
-  lab = await Lab.start({ hosts: 4 });
+  lab = await Lab.start({ hosts: 6 });
 });
 afterAll(async () => await lab?.stop());
 afterEach(async () => await screen?.close());
@@ -60,8 +63,8 @@ describe('wizard', () => {
     await screen.paste('pi@10.77.0.12', 'pi3=pi@10.77.0.13');
     await screen.shows(/pi2 .*● Debian[\s\S]*pi3 .*● Debian[\s\S]*3 members/);
     await answerScreens(screen, {}, 'sanTable');
-    await screen.shows(/pi2 also has 192\.168\.9\.7 \(eth0\)[\s\S]*a add 192\.168\.9\.7/);
-    await screen.press('a');
+    await screen.shows(/pi2 also has 192\.168\.9\.7 \(eth0\)[\s\S]*tab add 192\.168\.9\.7/);
+    await screen.press('Tab');
     await screen.shows(/other names +192\.168\.9\.7/);
     await answerScreens(screen);
     await screen.press('Enter');
@@ -172,5 +175,44 @@ describe('health pane', () => {
     await screen.shows(/● healthy +3 of 3 up, tolerates 1 failure/, 60_000);
     await screen.press('q');
     await expectPrompt(screen, 0);
+  });
+});
+
+describe('names without a DNS server', () => {
+  it('are written with a key, and etcdctl works although this computer cannot resolve them', async () => {
+    await rm(join(lab.controller.home, '.local/state/etcd-wizard/wizard-draft.json'), { force: true });
+    screen = await openWithEtcdctl(lab);
+    await screen.type(`$EW new${REPORT_END}`);
+    await screen.shows(/Which hosts will run etcd/);
+    await screen.paste('pat@10.77.0.16', 'pat@10.77.0.15');
+    await screen.shows(/waiting for a password/);
+    await enterSudoPassword(screen);
+    await answerScreens(screen, { name: 'attic' });
+    await answerScreens(screen, { addressing: 'by DNS name' }, 'names');
+    await screen.shows(/● Topology[\s\S]*pi6[\s\S]*pi5/);
+    await screen.type('pi6.attic.home');
+    await screen.type('pi5.attic.home');
+    await screen.shows(/❯ Show the plan/);
+    await screen.press('Enter');
+    await screen.shows(/● Plan[\s\S]*w {2}write the names/);
+    await screen.press('w');
+    await screen.shows(/● Plan[\s\S]*\/etc\/hosts[\s\S]*y apply/);
+    await screen.press('y');
+    await screen.shows(/review the rest[\s\S]*y apply/);
+    await screen.press('y');
+    await expectWorkingShell(screen);
+    expect(await lab.host(4).sh('getent hosts pi6.attic.home')).toContain('10.77.0.16');
+  });
+
+  it('give way to IP addresses although the members cannot find each other', async () => {
+    const env = { ETCD_WIZARD_SUDO_PASSWORD: USERS.pat.password };
+    await lab.run(['handoff', 'dns', 'attic', '--install-hosts', '--remove', '--yes'], { env });
+    for (const host of lab.hosts.slice(4)) await host.sh('systemctl stop etcd');
+    const file = join(lab.controller.home, '.config/etcd-wizard/profiles/attic.yaml');
+    await writeFile(file, (await readFile(file, 'utf8')).replace('addressing: dns', 'addressing: ip'));
+    const [update = []] = listPrinted((await lab.run(['plan', 'attic'], { env })).stdout);
+    const updated = await lab.run([...update, '--yes'], { env });
+    expect(updated, updated.stdout + updated.stderr).toMatchObject({ code: 0 });
+    expect(await lab.run(['plan', 'attic'], { env })).toMatchObject({ code: 0 });
   });
 });

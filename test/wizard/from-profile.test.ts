@@ -178,6 +178,19 @@ describe('cloning a profile', () => {
       expect(JSON.stringify([clone, state])).not.toContain(gone);
   });
 
+  it.each([
+    [{}, { every: '1d' }, []],
+    [{ every: '6h', keep: 3 }, { every: '6h', keep: 3 }, []],
+    [{ every: '2d', copies: { to: '/mnt/nas' } }, { every: '2d' }, ['snapshots.copies']],
+  ])('keeps the backups %j and etcd’s flags, and needs no DNS names', (snapshots, expected, dropped) => {
+    const etcd = { extraArgs: { 'heartbeat-interval': 200 }, clientPort: 12379 };
+    const file: ProfileFile = { ...buildProfile(BASE), addressing: 'dns', snapshots, etcd };
+    const clone = buildProfile(walk(file, { hosts }).state.answers);
+    expect(clone).toMatchObject({ addressing: 'ip', etcd });
+    expect(clone.snapshots).toEqual(expected);
+    expect(buildCloneDraft(file).dropped).toEqual(dropped);
+  });
+
   it('drops the "dedicated" CA use, which cannot hold for two clusters', () => {
     const ca = buildCloneDraft(buildProfile({ ...EXISTING, caUse: 'dedicated' })).draft;
     expect(ca.answers).toMatchObject({ caSource: 'existing', caFile: '~/ca.crt', caKey: '~/ca.key' });
@@ -203,14 +216,14 @@ describe('cloning a profile', () => {
     expect(asked).not.toContain('vaultAuth');
   });
 
-  it('asks the user to confirm additional SANs, which resolve to the source cluster', () => {
+  it('leaves out additional SANs, which resolve to the source cluster', () => {
     for (const [id, more] of [
       ['extraSans', { certificates: 'own', clients: ['me'], extraSans: ['etcd.home'] }],
       ['sanTable', { certificates: 'usual', sanTable: ['etcd.home'] }],
     ] satisfies [string, Partial<Answers>][]) {
       const { draft } = buildCloneDraft(buildProfile({ ...BASE, ...more }));
-      expect(draft.typed).toEqual({ [id]: 'etcd.home' });
-      expect(JSON.stringify(draft.answers)).not.toContain('etcd.home');
+      expect(draft.answered).not.toContain(id);
+      expect(JSON.stringify(draft)).not.toContain('etcd.home');
     }
   });
 });

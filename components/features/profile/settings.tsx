@@ -37,7 +37,7 @@ export function Settings({ name, services, prompts, onChange, onBack }: Settings
       prompts={prompts}
       settingsOf={name}
       onCancel={() => onBack()}
-      onSaved={(_profile, _prepare, { answers }) => onChange((file) => changeSettings(file, draft.answers, answers))}
+      onSaved={(_profile, { answers }) => onChange((file) => changeSettings(file, draft.answers, answers))}
     />
   );
 }

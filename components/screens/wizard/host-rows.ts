@@ -6,6 +6,7 @@ import type { WindowSize } from '../../../src/terminal/ink.ts';
 import { wrap } from '../../../src/terminal/width.ts';
 import { formatLogin } from '../../../src/wizard/hosts.ts';
 import type { suggestHosts } from '../../../src/wizard/import.ts';
+import { findDistinctHostname } from '../../../src/wizard/member-names.ts';
 import { describeAddressing, describeLocalNames } from '../../../src/wizard/questions/names.ts';
 import type { Answers, HostAnswer } from '../../../src/wizard/types.ts';
 import { fitsTallWindow } from '../../frame.tsx';
@@ -61,6 +62,7 @@ export function renderHosts(
     const fitting = [found, short].find((one) => width(left) + width(one) <= columns);
     return [
       fitting === undefined ? [left, line('     ', width(found) + 5 <= columns ? found : short)] : line(left, fitting),
+      renderIdentity(each, hosts, columns),
       isChosen && renderAddresses(each, columns),
       renderProbeDetails(probe, isOpen || isChosen, isOpen || isChosen || isOnlyFailure, columns),
     ];
@@ -127,6 +129,16 @@ function renderProbeDetails(
       paragraph(probe.why, columns - 2, { indent: 5, role: chosen ? undefined : 'dim' }),
     chosen && probe.next.map((text) => renderStep(text, columns, 5)),
   ];
+}
+
+/** The host's own name, if the member has another, and its jump host. */
+function renderIdentity(host: HostAnswer, hosts: readonly HostAnswer[], columns: number): Rows {
+  const hostname = findDistinctHostname(host, hosts);
+  const parts = [
+    hostname !== undefined && hostname !== host.name.toLowerCase() && t`its hostname is ${hostname}`,
+    host.ssh.jump !== undefined && t`via ${host.ssh.jump}`,
+  ].filter(Boolean);
+  return parts.length > 0 && paragraph(parts.join(', '), columns - 7, { indent: 5, role: 'dim' });
 }
 
 /** DNS names that do not fit into the row, and further addresses that clients may use. */

@@ -15,8 +15,8 @@ export function useLogins(
   hosts: readonly HostAnswer[],
   dispatch: (action: WizardAction) => void,
 ) {
-  const probes = useProbes(services, prompts, hosts, (host, { ca, arch, addresses, etcd }) =>
-    dispatch({ type: 'seenHost', host, ca, arch, addresses, etcd }),
+  const probes = useProbes(services, prompts, hosts, (host, { ca, arch, addresses, etcd, hostname, hasKubelet }) =>
+    dispatch({ type: 'seenHost', host, ca, arch, addresses, etcd, hostname, hasKubelet }),
   );
   /** The list is complete, and some hosts are still connecting. */
   const [isWaiting, setWaiting] = useState(false);

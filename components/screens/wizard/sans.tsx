@@ -6,7 +6,7 @@ import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { getFieldText } from '../../../src/wizard/reducer.ts';
 import { listSanHints } from '../../../src/wizard/sans.ts';
 import { LEVEL, useBindings } from '../../keys.tsx';
-import { accent, BLANK, dim, line, notice, renderPointer } from '../../lines.ts';
+import { accent, BLANK, line, notice, renderPointer } from '../../lines.ts';
 import { useTextInput } from '../../widgets/text-input.ts';
 import { renderMessage, renderSanTable } from './common.ts';
 import { QuestionFrame, type QuestionProps } from './question-frame.tsx';
@@ -15,7 +15,6 @@ export function SansQuestion(props: QuestionProps): ReactNode {
   const { state, question, dispatch } = props;
   const { columns } = useWindowSize();
   const text = getFieldText(state);
-  const [writing, setWriting] = useState(false);
   const [wanted, setRow] = useState(0);
   const refused = question.validate(text, state.answers, state.context) !== undefined;
   const answers = refused ? state.answers : { ...state.answers, ...question.parse(text, state.answers) };
@@ -26,31 +25,22 @@ export function SansQuestion(props: QuestionProps): ReactNode {
   const type = (next: string) => dispatch({ type: 'type', text: next });
   const input = useTextInput({
     value: text,
-    active: writing,
     placeholder: t`none; e.g. etcd.home 10.0.11.9`,
     onChange: type,
   });
   useBindings(
     [
       { keys: ['enter'], hint: t`next`, run: () => dispatch({ type: 'next', text }) },
-      !writing && [
-        pointed !== undefined && {
-          keys: ['a'],
-          hint: t`add ${pointed.add}`,
-          help: t`adds it to every server certificate`,
-          run: () => type(`${text} ${pointed.add}`.trim()),
-        },
-        open.length > 1 && [
-          { keys: ['up'], label: '↑↓', hint: t`move`, run: () => setRow(Math.max(0, row - 1)) },
-          { keys: ['down'], run: () => setRow(Math.min(open.length - 1, row + 1)) },
-        ],
-      ],
-      {
+      pointed !== undefined && {
         keys: ['tab'],
-        hint: writing ? t`done typing` : t`other names`,
-        help: t`extra names and addresses for every server certificate`,
-        run: () => setWriting(!writing),
+        hint: t`add ${pointed.add}`,
+        help: t`adds it to every server certificate`,
+        run: () => type(`${text.trim()} ${pointed.add} `.trimStart()),
       },
+      open.length > 1 && [
+        { keys: ['up'], label: '↑↓', hint: t`move`, run: () => setRow(Math.max(0, row - 1)) },
+        { keys: ['down'], run: () => setRow(Math.min(open.length - 1, row + 1)) },
+      ],
     ],
     { level: LEVEL.widget },
   );
@@ -62,13 +52,13 @@ export function SansQuestion(props: QuestionProps): ReactNode {
         hints.length > 0 && BLANK,
         hints.map((hint) => {
           const [first, ...more] = notice(hint.severity, hint.text, columns - 5, 0);
-          return [line(' ', renderPointer(hint === pointed && !writing), first), more.map((each) => line('   ', each))];
+          return [line(' ', renderPointer(hint === pointed), first), more.map((each) => line('   ', each))];
         }),
         BLANK,
-        line('   ', accent(t`other names  `), writing ? input.field(columns - 17) : text === '' ? dim(t`none`) : text),
+        line('   ', accent(t`other names  `), input.field(columns - 17)),
         renderMessage(props, columns, input.warning),
       ]}
-      startsAtTop={!writing}
+      startsAtTop={state.typed[question.id] === undefined}
     />
   );
 }

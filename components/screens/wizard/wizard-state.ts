@@ -11,11 +11,8 @@ import { useLatest } from '../../use-latest.ts';
 export interface WizardStateOptions {
   services: AppServices;
   onDraft?(hasDraft: boolean): void;
-  /**
-   * @param preparesVault Vault has to be set up before the first run
-   * @param draft the answers at the review, in case the user wants to change one
-   */
-  onSaved(profile: ProfileFile, preparesVault: boolean, draft: WizardDraft): void;
+  /** @param draft the answers at the review, in case the user wants to change one */
+  onSaved(profile: ProfileFile, draft: WizardDraft): void;
 }
 
 export function useWizardState(options: WizardStateOptions, start: () => WizardState) {
@@ -84,5 +81,5 @@ async function submit({ services, onSaved }: WizardStateOptions, state: WizardSt
   const profile = buildProfile(answers);
   await services.saveProfile(profile);
   await services.saveDraft(undefined);
-  onSaved(profile, answers.caSource === 'vault' && answers.vaultReady === 'prepare', draft);
+  onSaved(profile, draft);
 }

@@ -5,7 +5,7 @@ import { t } from '../../../src/base/language.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { getMessage, getQuestion, reduce, startWizard, toDraft } from '../../../src/wizard/reducer.ts';
 import { acceptDefaults } from '../../../src/wizard/sequence.ts';
-import type { Question, WizardContext, WizardDraft } from '../../../src/wizard/types.ts';
+import type { Question, WizardContext, WizardDraft, WizardState } from '../../../src/wizard/types.ts';
 import { Frame } from '../../frame.tsx';
 import { LEVEL, useBindings } from '../../keys.tsx';
 import { bold, dim, line } from '../../lines.ts';
@@ -92,7 +92,7 @@ function WizardQuestions(props: WizardProps & { context: WizardContext; draft: W
     return <PromptScreen prompt={prompt} consent={{ isForAll: true }} onUser={logins.changeUser} />;
   const title =
     settingsOf === undefined
-      ? renderSteps(hosts.length === 0 ? 'hosts' : getStep(question), columns - 2)
+      ? renderSteps(getStep(question, state), columns - 2)
       : line(bold(settingsOf), dim(t`   settings`));
   if (logins.isWaiting) return <ConnectingScreen title={title} logins={logins} />;
   // The topology is the first question after the logins.
@@ -132,6 +132,9 @@ function renderQuestion(
   }
 }
 
-/** Questions that are only reached from the settings count as the plan step. */
-const getStep = ({ id, step }: Question): StepName =>
-  id === 'hosts' || id === 'topology' ? id : step === 'authority' || step === 'certificates' ? 'certificates' : 'plan';
+/** The settings can be opened early, so their questions belong to the first step that is not done yet. */
+function getStep({ id, step }: Question, { answers, answered }: WizardState): StepName {
+  if (id === 'hosts' || !answers.hosts?.length) return 'hosts';
+  if (id === 'topology' || !answered.includes('topology')) return 'topology';
+  return step === 'authority' || step === 'certificates' || !answered.includes('caSource') ? 'certificates' : 'plan';
+}

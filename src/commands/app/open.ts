@@ -21,7 +21,7 @@ export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> 
   }
   if (left.aside?.run === 'sandbox') left.aside.pane.source.close();
   messages.push(...left.messages);
-  const { failed, prepare } = left;
+  const { failed } = left;
   const stopping = services.isStopping();
   if (stopping) io.err(t`Stopping the members on this computer…`);
   await services.waitForCleanup();
@@ -32,10 +32,6 @@ export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> 
       for (const line of (await import('../../frontends/text.ts')).formatError(asWizardError(each.error))) io.out(line);
   }
   if (failed !== undefined) throw failed.error;
-  if (prepare !== undefined && !io.signal.aborted) {
-    const { prepareThenReplay } = await import('./prepare-then-replay.ts');
-    return prepareThenReplay(io, prepare);
-  }
   return io.signal.aborted ? EXIT.interrupted : EXIT.ok;
 }
 
@@ -64,8 +60,12 @@ async function runAside(
   }
   const { name, run } = aside;
   if (run === 'shell') {
-    await (await import('../../features/shell/run.ts')).openShell(io, name, {}).catch(fail);
-    return { start: 'cluster', name };
+    try {
+      await (await import('../../features/shell/run.ts')).openShell(io, name, {});
+      return { start: 'cluster', name };
+    } catch (error) {
+      return { start: 'cluster', name, error };
+    }
   }
   await (await import('../../features/profile/edit.ts')).editProfile({ ...io, err }, name).catch(fail);
   return { start: 'home', name, message: said.slice(-2).join(' ') };

@@ -1,4 +1,4 @@
-/** After a wizard whose Vault is not set up yet: prepares Vault, then replays, each after confirmation. */
+/** After a plain-text wizard whose Vault is not set up yet: prepares Vault, then replays, each after confirmation. */
 
 import { existsSync } from 'node:fs';
 import { EXIT } from '../../base/errors.ts';
@@ -14,8 +14,6 @@ import type { AccessOptions } from '../../runner/connect-options.ts';
  * @returns 0, also if the user postpones it
  */
 export async function prepareThenReplay(io: CommandIo, name: string, access: AccessOptions = {}): Promise<number> {
-  // The app unreferenced stdin on exit. Without this, Node would exit before the answer.
-  if (io.stdin.isTTY) io.stdin.ref();
   const prompter = createPrompter(io);
   const later = () =>
     prompter.print('', t`When you are ready:`, `  etcd-wizard vault prepare ${name}`, `  etcd-wizard replay ${name}`);

@@ -13,6 +13,7 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { INTERNAL_INTERFACE, listOwnAddresses } from '../../hosts/own-addresses.ts';
 import { getRootAccessCommand } from '../../hosts/service-commands.ts';
 import type { ConnectQuestions } from '../../hosts/transport.ts';
+import { getShortHostname } from '../../plan/etc-hosts.ts';
 import { isPackageDefault } from '../../plan/foreign-etcd.ts';
 import { getClockCommands, getShiftCommands } from '../../plan/preflight/time-service.ts';
 import { hostSchema, type ProfileFile } from '../../profile/schema.ts';
@@ -45,8 +46,9 @@ export async function probeHost(
   const { gatherFacts } = await import('../../hosts/facts.ts');
   let ended = false;
   let watching = false;
+  const onQueued = (isQueued: boolean) => onWait?.(isQueued ? t`waiting for a password` : t`checking the system`);
   const transport = await openTransport(hostSchema.parse(host), {
-    ...buildConnectOptions(io, questions, signal),
+    ...buildConnectOptions(io, { ...questions, onQueued }, signal),
     keepaliveMs: KEEPALIVE_MS,
     onWait: (_host, reason) => onWait?.(reason),
     onEnd: () => {
@@ -75,6 +77,8 @@ export async function probeHost(
       arch: cleanLine(getGoArch(facts)),
       addresses: listReachableAddresses(facts),
       etcd: findEtcdSource(facts),
+      hostname: cleanLine(getShortHostname(facts)),
+      hasKubelet: facts.kubelet !== undefined,
       ...(ca !== undefined && { ca }),
     };
   } finally {

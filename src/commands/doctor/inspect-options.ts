@@ -3,6 +3,7 @@ import { cleanLine } from '../../base/clean.ts';
 import type { EmitCheck } from '../../doctor/progress.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
+import { asReadOnly } from '../../plan/interaction.ts';
 import type { InspectOptions } from './inspect.ts';
 import type { DoctorOptions } from './options.ts';
 
@@ -10,7 +11,7 @@ export async function createInspectOptions(io: CommandIo, options: DoctorOptions
   const withFiles = await (await import('../../runner/converge.ts')).loadSecretFiles(io, options);
   return {
     access: options,
-    interaction: await createInteraction(withFiles),
+    interaction: asReadOnly(await createInteraction(withFiles)),
     emit: createCheckReporter(io),
     signal: io.signal,
     timeout: options.timeout,

@@ -52,14 +52,15 @@ export async function runPlainWizard(
       const lines = wrapLines(formatProbe(host.name, probe), prompter.cells);
       probes.set(getProbeKey(host), probe);
       if (probe.state === 'failed') return { lines, refusesLogin: io.interactive && probe.refusesLogin };
-      const { ca, arch, addresses, etcd } = probe;
+      const { ca, arch, addresses, etcd, hostname, hasKubelet } = probe;
       return {
         lines,
         ...(ca && { ca }),
         ...(arch !== undefined && { arch }),
         ...(addresses && { addresses }),
         // Scripts that pipe their answers get the package, as from the first release on: they may have no internet.
-        ...(io.interactive && { etcd }),
+        // They also keep the generated member names.
+        ...(io.interactive && { etcd, hostname, hasKubelet }),
       };
     },
     checkCa: async (present) => {

@@ -16,6 +16,7 @@ import { cannotMoveLearner } from '../../plan/preflight/release.ts';
 import { getRound, isStart, toRound } from '../../plan/rounds.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
+import { checkFormerNames, planFormerNames } from './former-names.ts';
 import { planFinalCertificates, planUpdate, splitActions, stopsForFiles } from './move-steps.ts';
 import { checkControlPlane } from './plan.ts';
 import { checkReunion, needsReunion, planOldAddressRemoval, planReunion } from './reunite.ts';
@@ -60,6 +61,7 @@ function arrangeHost(cluster: ClusterView, view: HostView, actions: Action[]): A
   const plan = needsReunion(cluster) ? planReunion : planMove;
   const own = actions.filter((action) => getRound(action) === 1);
   return [
+    ...planFormerNames(cluster, view),
     ...plan(cluster, view, own),
     ...planFinalCertificates(cluster, view),
     ...actions.filter((action) => !own.includes(action)),
@@ -83,6 +85,7 @@ export const MEMBER_UPDATE: OperationPlan = {
     checkLearners(cluster),
     checkSwap(cluster),
     checkReunion(cluster),
+    checkFormerNames(cluster),
   ],
   arrangeHost,
   arrange: (cluster, actions) => ({

@@ -16,6 +16,16 @@ export const replay: Feature = {
       key: 'a',
       title: t`Apply settings`,
       detail: t`update the hosts to match; shows the plan first`,
+      steps: {
+        'handoff dns': (args) =>
+          args.join(' ') === '--install-hosts'
+            ? {
+                title: t`write the names to /etc/hosts; shows the plan first`,
+                key: 'w',
+                operation: { kind: 'replay', writesNames: true },
+              }
+            : undefined,
+      },
       plain(tools, name) {
         let listEntries = (): PlainMenuEntry[] => [];
         const run = async () => {
@@ -27,13 +37,14 @@ export const replay: Feature = {
   ],
   operations: {
     replay: {
-      start: async (io, name, operation, run) =>
-        replayOperation.start(
-          io,
-          name,
-          { ...(await getFix(operation)), downloadProblem: operation.downloadProblem },
-          run,
-        ),
+      async start(io, name, operation, run) {
+        const { downloadProblem, writesNames, preparesVault } = operation;
+        const options = { ...(await getFix(operation)), downloadProblem, writesNames };
+        const { withVaultSetup } = await import('../vault/pending-setup.ts');
+        return withVaultSetup(io, { name, isRequested: preparesVault }, run, () =>
+          replayOperation.start(io, name, options, run),
+        );
+      },
     },
     settings: { start: settingsOperation.start },
   },

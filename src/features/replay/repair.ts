@@ -22,19 +22,23 @@ import type { Action } from '../../plan/types.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
 import { checkExtraArgs } from '../../profile/extra-args.ts';
 import { createRenewal } from '../certs/renew/operation.ts';
-import { listHostsLines } from '../handoff/render/dns.ts';
-import { editHostsFiles } from '../handoff/render/hosts-file.ts';
+import { NAME_FINDINGS, noteNamesFirst, planNames, WRITE_NAMES } from './write-names.ts';
 
 export interface Fix {
   /** Certificates only: those that are due, or all. */
   renew?: 'due' | 'all';
   /** Verified faults outside the cluster's own files. */
   remediation?: Remediation;
+  /** Adds the members' names to their /etc/hosts. */
+  writesNames?: true;
 }
 
 /** @returns undefined for a replay */
-export const createFix = (profileName: string, { renew, remediation }: Fix): Operation | undefined =>
-  renew ? createRenewal(profileName, renew) : remediation && createRepair(profileName, remediation);
+export function createFix(profileName: string, { renew, remediation, writesNames }: Fix): Operation | undefined {
+  if (renew) return createRenewal(profileName, renew);
+  if (remediation) return createRepair(profileName, remediation);
+  return writesNames && { allowed: {}, plan: WRITE_NAMES };
+}
 
 const createRepair = (profileName: string, remediation: Remediation): Operation => ({
   allowed: { replacesCaFiles: true, ...(remediation.peerTls && { peerUrls: 'https' }) },
@@ -49,13 +53,7 @@ const planRepair = (remediation: Remediation): OperationPlan => ({
 });
 
 /** Preflight stops at them: certificates issued by a wrong clock are wrong, too, and members dial each other by name. */
-const OBSTACLES: ReadonlySet<string> = new Set([
-  'clock-skew',
-  'name-unresolved',
-  'name-elsewhere',
-  'name-loopback',
-  'name-lost-at-boot',
-]);
+const OBSTACLES: ReadonlySet<string> = new Set(['clock-skew', ...NAME_FINDINGS]);
 
 function planObstaclesFirst(cluster: ClusterView, remediation: Remediation, findings: readonly PreflightFinding[]) {
   const others = findings.filter(({ id }) => !OBSTACLES.has(id));
@@ -74,14 +72,7 @@ function planObstaclesFirst(cluster: ClusterView, remediation: Remediation, find
             why: t`Certificate validation depends on a correct clock. The remaining steps are planned and shown afterward.`,
           }),
         ]),
-    ...(names.length === 0
-      ? []
-      : [
-          note('names-first', listHosts(names), {
-            what: t`The member names will be added on ${formatList(listHosts(names))} first.`,
-            why: t`Members connect to each other by these names. The remaining steps are planned and shown afterward.`,
-          }),
-        ]),
+    ...(names.length === 0 ? [] : [noteNamesFirst(names)]),
   ];
   return { findings: [...others, ...first], actions, unfinished: true as const };
 }
@@ -137,23 +128,14 @@ function planFolderFixes(remediation: Remediation, { name, layout }: HostView): 
  * also written where the next boot would lose a name.
  */
 function planNameFixes(cluster: ClusterView, { names = [] }: Remediation, view: HostView): Action[] {
-  const { input, hosts, profileArg } = cluster;
-  const isNeeded = hosts.some((target) =>
+  const isNeeded = cluster.hosts.some((target) =>
     target.host.dnsNames.some(
       (name) =>
         (names.includes(view.name) && !leadsTo(target, view.facts.resolves[name])) ||
         (names.length > 0 && isLostAtBoot(view, target, name)),
     ),
   );
-  const edits = isNeeded ? editHostsFiles(input.profile, view.facts, input.facts) : [];
-  if (edits.length === 0) return [];
-  return planAction('mend', view.name, {
-    id: `names:${view.name}`,
-    title: t`add the members’ addresses to ${formatList(edits.map(({ path }) => path))}: ${listHostsLines(input.profile.hosts).join(', ')}`,
-    why: t`The host must resolve each member’s name, even after a reboot. Conflicting entries are commented out.`,
-    commands: [`etcd-wizard handoff dns ${profileArg} --install-hosts`],
-    writes: edits.map(({ before: _, ...file }) => file),
-  });
+  return isNeeded ? planNames(cluster, view) : [];
 }
 
 /** Home folders stay closed: the data should move elsewhere instead. */

@@ -6,10 +6,12 @@ import { parseProfile } from '../../profile/parse.ts';
 import type { Profile, ProfileFile } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 import type { OperationRequest } from '../../runner/run.ts';
+import { WRITE_NAMES } from './write-names.ts';
 
 export interface SettingsOptions {
   /** Called again with the profile as it is when it is written. */
   apply(file: ProfileFile): ProfileFile;
+  writesNames?: true;
 }
 
 /** @throws WizardError `bad-input` */
@@ -17,7 +19,7 @@ export async function buildRequest(
   _io: CommandIo,
   loaded: LoadedProfile,
   reference: string,
-  { apply }: SettingsOptions,
+  { apply, writesNames }: SettingsOptions,
 ): Promise<OperationRequest> {
   const parsed = parseProfile(apply(loaded.file));
   if (!parsed.ok)
@@ -30,6 +32,7 @@ export async function buildRequest(
     edit: { apply, when: 'planned' },
     operation: {
       allowed: {},
+      ...(writesNames && { plan: WRITE_NAMES }),
       headline: ({ state }) => (state === 'new' ? undefined : describeChange(loaded.profile, parsed.profile)),
     },
   };

@@ -4,7 +4,6 @@ import { delimiter } from 'node:path';
 import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
-import { listMembers } from '../../etcd/members.ts';
 import { findNewestPatch } from '../../etcd/release-table.ts';
 import { compareVersions, getMinorVersion, parseUpstreamVersion } from '../../etcd/versions.ts';
 import { createEventPrinter } from '../../frontends/event-printer.ts';
@@ -16,6 +15,7 @@ import type { ReleaseSource } from '../../sandbox/archive.ts';
 import { findEtcdctl } from '../../sandbox/etcdctl.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { findBundle } from '../handoff/check.ts';
+import { listUsableEndpoints } from './endpoints.ts';
 
 /** @returns 0, whatever the last command in the shell returned. @throws WizardError without a client certificate or etcdctl */
 export async function openShell(io: CommandIo, name: string, { client }: { client?: string }): Promise<number> {
@@ -23,9 +23,9 @@ export async function openShell(io: CommandIo, name: string, { client }: { clien
   const bundle = await findBundle(io, profile, quote(name), 'etcdctl', { client, format: 'env', check: false });
   if (bundle.credentials === undefined)
     throw new WizardError('state', t`etcdctl needs a client certificate.`, { why: bundle.why, next: bundle.next });
-  const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
-  const { resolved = {} } = await new ClusterState(io.paths.state, profile.name).read();
-  const { versions = {}, archives } = resolved;
+  const state = await new ClusterState(io.paths.state, profile.name).read();
+  const endpoints = await listUsableEndpoints(profile, state);
+  const { versions = {}, archives } = state.resolved ?? {};
   await openEtcdctlShell(io, {
     name: profile.name,
     endpoints,

@@ -1,24 +1,20 @@
 /** `vault prepare`. */
 
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
-import { VaultClient } from '../../ca/vault/client.ts';
-import { confirmAddress } from '../../ca/vault/confirm-address.ts';
-import { findCredential } from '../../ca/vault/credentials.ts';
-import { readHealth } from '../../ca/vault/health.ts';
-import type { VaultIdentity as LoginIdentity } from '../../ca/vault/identity.ts';
-import { Logins } from '../../ca/vault/logins.ts';
-import { inspectSteps } from '../../ca/vault/prepare/inspect.ts';
+import { type InspectedStep, inspectSteps } from '../../ca/vault/prepare/inspect.ts';
 import { listLogins } from '../../ca/vault/prepare/login-steps.ts';
 import { getVaultSettings } from '../../ca/vault/prepare/parts.ts';
 import { performTask, requireTaskRights, type Task } from '../../ca/vault/prepare/perform.ts';
 import { planSteps } from '../../ca/vault/prepare/plan.ts';
 import type { PrepareStep } from '../../ca/vault/prepare/types.ts';
 import { listCredentialVariables, writeCredentials } from '../../ca/vault/prepare/write-credentials.ts';
+import { getSavedCredentialsPath } from '../../ca/vault/saved-credentials.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { openLogFile } from '../../frontends/log-file.ts';
@@ -27,9 +23,11 @@ import type { Profile } from '../../profile/schema.ts';
 import { type LoadedProfile, openProfile, ProfileStore } from '../../profile/store.ts';
 import { confirmAction, reportDeclined } from '../../runner/confirm.ts';
 import { ClusterState } from '../../state/cluster.ts';
+import { createAdminLogin } from './admin-login.ts';
 import { withNewHosts } from './new-hosts.ts';
 import type { PrepareCommandOptions } from './report.ts';
 import { formatTask, type PrepareRun, printSteps, reportOutcome, toJsonDocument } from './report.ts';
+import { endPendingSetup } from './setup-marker.ts';
 
 /**
  * Sets up what a profile needs in Vault, after confirmation, and writes the new credentials to a file.
@@ -42,42 +40,33 @@ export async function prepareVault(io: CommandIo, name: string, options: Prepare
   const steps = planSteps(profile, options.rootMount);
   const renewals = parseNewCredentials(profile, options.newCredentials);
   const report = (text: string) => io.err(cleanLine(text));
-  const client = new VaultClient(settings, { signal: io.signal, profileArg: quote(name), now: Date.now, report });
-  const interaction = await createInteraction(io);
-  const { environment } = io;
-  const sources = { profile: profile.name, origin: client.origin, given: io.secrets.vault, environment, interaction };
-  const logins = new Logins(client, sources);
+  const login = createAdminLogin(io, {
+    profile,
+    name,
+    report,
+    interaction: await createInteraction(io),
+    signal: io.signal,
+  });
   try {
     const canPrompt = io.interactive && !io.flags.json;
-    if (options.dryRun && !canPrompt && (await findCredential(USER_LOGIN, sources)) === undefined) {
+    if (options.dryRun && !canPrompt && !(await login.hasToken())) {
       const shown = steps.map((step) => ({ step }));
       if (io.flags.json) io.out(formatJsonLine(toJsonDocument(settings, shown)));
       else printSteps(io.out, settings, shown);
       io.err(t`Vault was not checked because no token is set. Set VAULT_TOKEN to skip what already exists.`);
       return EXIT.changes;
     }
-    // Checked before asking for a token. To other requests, an uninitialised Vault answers "sealed".
-    await readHealth(client);
-    await confirmAddress({
-      origin: client.origin,
-      caFile: settings.caFile,
-      now: Date.now,
-      what: t`your Vault token`,
-      folder: new ClusterState(io.paths.state, profile.name).folder,
-      environment: io.environment,
-      interaction: await createInteraction(io),
-    });
-    const session = await logins.open(USER_LOGIN);
-    const credentialsPath = resolve(options.out ?? `./${profile.name}-vault-credentials.env`);
+    const session = await login.open();
+    const saved = getSavedCredentialsPath(new ClusterState(io.paths.state, profile.name).folder);
+    const credentialsPath = resolve(
+      options.out ?? (existsSync(saved) ? saved : `./${profile.name}-vault-credentials.env`),
+    );
     const prepared = { loaded, joinCommands, name, settings, session, renewals, options, credentialsPath };
     return await applySteps(io, prepared, steps);
   } finally {
-    await logins.close();
-    await client.close();
+    await login.close();
   }
 }
-
-const USER_LOGIN: LoginIdentity = { key: 'prepare', auth: 'token', mount: 'token', subjects: [], label: t`Your token` };
 
 /** Finds the logins for `--new-credentials`, which takes a host, a client or a login. @throws WizardError `usage` */
 function parseNewCredentials(profile: Profile, named: readonly string[]): Set<string> {
@@ -98,12 +87,7 @@ async function applySteps(io: CommandIo, prepared: PrepareRun, steps: readonly P
   const looked = await inspectSteps(session, steps, Date.now());
   // With --json, standard output is one final document, so the steps go to standard error.
   printSteps(io.flags.json ? io.err : io.out, settings, looked);
-  const stops = looked.filter(({ state }) => state.state === 'stop');
-  if (stops.length > 0)
-    throw new WizardError('preflight', t`This Vault cannot be prepared with the current profile.`, {
-      why: stops.map(({ state }) => state.seen ?? '').join('\n'),
-      next: [t`Choose different names under ca.vault in the profile, or specify another mount with --root-mount.`],
-    });
+  assertNoConflict(looked);
   const tasks: Task[] = looked.flatMap((each): Task[] => {
     if (each.state.state === 'missing') return [{ inspected: each, work: 'make' }];
     const isRenewed = each.step.kind === 'identity' && renewals.has(each.step.identity.name);
@@ -137,6 +121,7 @@ async function applySteps(io: CommandIo, prepared: PrepareRun, steps: readonly P
     log?.error(error);
     throw error;
   }
+  await endPendingSetup(new ClusterState(io.paths.state, loaded.profile.name));
   reportOutcome(io, looked, prepared, {
     all,
     inFile: await listCredentialVariables(prepared.credentialsPath),
@@ -144,6 +129,16 @@ async function applySteps(io: CommandIo, prepared: PrepareRun, steps: readonly P
     skipped: doChanges ? [] : changes,
   });
   return EXIT.ok;
+}
+
+/** @throws WizardError `preflight` if something else in Vault is in the way */
+export function assertNoConflict(looked: readonly InspectedStep[]): void {
+  const stops = looked.filter(({ state }) => state.state === 'stop');
+  if (stops.length > 0)
+    throw new WizardError('preflight', t`This Vault cannot be prepared with the current profile.`, {
+      why: stops.map(({ state }) => state.seen ?? '').join('\n'),
+      next: [t`Choose different names under ca.vault in the profile, or specify another mount with --root-mount.`],
+    });
 }
 
 const buildRetryCommand = (
@@ -197,8 +192,13 @@ async function confirmChanges(
 }
 
 /** Creates the secrets of new logins and writes them to a file. */
-async function prepareCredentials(
-  { loaded: { profile }, name, settings, credentialsPath: path }: PrepareRun,
+export async function prepareCredentials(
+  {
+    loaded: { profile },
+    name,
+    settings,
+    credentialsPath: path,
+  }: Pick<PrepareRun, 'loaded' | 'name' | 'settings' | 'credentialsPath'>,
   tasks: readonly Task[],
 ): Promise<void> {
   const logins = tasks.flatMap(({ inspected: { step }, work }) =>

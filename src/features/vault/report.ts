@@ -120,7 +120,10 @@ export function reportOutcome(
 }
 
 /** With token authentication there are no logins: the user creates tokens with the policy. */
-function listTokenCommands({ loaded: { profile }, settings }: PrepareRun): string[] {
+export function listTokenCommands({
+  loaded: { profile },
+  settings,
+}: Pick<PrepareRun, 'loaded' | 'settings'>): string[] {
   if (settings.auth !== 'token') return [];
   return listLogins(profile).map(
     (identity) =>

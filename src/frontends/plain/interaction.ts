@@ -68,7 +68,10 @@ export function createPlainInteraction(io: Parameters<typeof createPrompter>[0])
         const typed = await askSecret(prompter, question);
         // --yes promises a run without confirmations, and does not cover the key.
         if (typed !== undefined && question.answerKeyOffer && !io.flags?.yes) {
-          usesKey ??= await prompter.confirm(t`Use an SSH key from now on instead of a password?`, true);
+          usesKey ??= await prompter.confirm(
+            t`Use an SSH key from now on instead of a password?`,
+            !question.isReadOnly,
+          );
           // Queued, because the prompt of the next host may be open.
           const report = (result: KeyInstallation) =>
             void enqueue(async () => prompter.printText(formatKeyNotice([result])));

@@ -4,7 +4,8 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { isLoopback, normalizeIp } from '../../pki/ip.ts';
-import { resolveAfterBoot } from '../etc-hosts.ts';
+import { isMulticastName } from '../../profile/names.ts';
+import { isInHostsFile, resolveAfterBoot } from '../etc-hosts.ts';
 import { stop, warn } from '../finding.ts';
 import type { HostView } from '../view.ts';
 import type { Check } from './check.ts';
@@ -34,6 +35,14 @@ const offerInstall = (profileArg: string): string[] => [
   `etcd-wizard handoff dns ${profileArg} --install-hosts`,
 ];
 
+/** The same for every finding, so that the advice is shown once. */
+const listMissingRecords = (views: readonly HostView[]): string[] =>
+  views.flatMap(({ host: { address, dnsNames } }) =>
+    dnsNames
+      .filter((name) => views.some(({ facts }) => !facts.resolves[name]?.length))
+      .map((name) => `${address} ${name}`),
+  );
+
 /** A member's advertised name must resolve to it on every host. Its other names only matter to clients. */
 export const checkNameResolution: Check = ({ input: { profile }, hosts, profileArg }) =>
   hosts.map((target) =>
@@ -49,15 +58,13 @@ export const checkNameResolution: Check = ({ input: { profile }, hosts, profileA
           report('name-unresolved', unknown, {
             what: t`${name} does not resolve on ${formatList(unknown)}.`,
             why: advertised
-              ? t`Members use this name to connect to ${target.name}.`
+              ? t`Members connect to each other by name.`
               : t`${target.name}’s certificate will be valid for this name, but clients on those hosts cannot use it.`,
             remedy: [
-              t`Add a DNS record, or a line to /etc/hosts on these hosts:`,
-              record,
-              ...adviseOnCloudInit(unknown),
-              t`To get records for your DNS server, or have the wizard manage /etc/hosts on the members:`,
-              `etcd-wizard handoff dns ${profileArg} --format routeros`,
+              t`Without a DNS server, let the wizard manage /etc/hosts on the members:`,
               `etcd-wizard handoff dns ${profileArg} --install-hosts`,
+              t`Or add these records to your DNS server:`,
+              ...listMissingRecords(hosts),
             ],
           }),
         hosts.map((view) => {
@@ -120,8 +127,10 @@ export const checkNamesAfterBoot: Check = ({ input: { profile }, hosts, profileA
   });
 };
 
-export const checkMulticastNames: Check = ({ input: { profile }, hosts }) => {
-  const local = hosts.filter(({ host }) => host.dnsNames[0]?.toLowerCase().endsWith('.local'));
+export const checkMulticastNames: Check = ({ input: { profile }, hosts, profileArg }) => {
+  const needsMulticast = (name = '') =>
+    isMulticastName(name) && !hosts.every(({ facts }) => isInHostsFile(facts, name));
+  const local = hosts.filter(({ host }) => needsMulticast(host.dnsNames[0]));
   if (profile.addressing !== 'dns' || local.length === 0) return [];
   return warn('mdns-name', local, {
     what: t`${formatList(
@@ -130,6 +139,9 @@ export const checkMulticastNames: Check = ({ input: { profile }, hosts }) => {
       t`are names`,
     )} in the .local domain.`,
     why: t`These names usually rely on multicast DNS, which etcd’s resolver does not use: the host can resolve them, but etcd cannot.`,
-    remedy: [t`Use names from a DNS server or from /etc/hosts, or set addressing: ip in the profile.`],
+    remedy: [
+      t`Use names from a DNS server or from /etc/hosts, or set addressing: ip in the profile.`,
+      ...offerInstall(profileArg),
+    ],
   });
 };

@@ -3,7 +3,8 @@ import { t } from '../../base/language.ts';
 import { isDnsName } from '../../profile/names.ts';
 import { getSharedUse } from '../ca-capabilities.ts';
 import { abbreviate } from '../hosts.ts';
-import type { Answers, QuestionEntry } from '../types.ts';
+import type { Answers, QuestionEntry, WizardContext } from '../types.ts';
+import { getClusterName } from './cluster.ts';
 
 declare module '../types.ts' {
   interface Answers {
@@ -20,8 +21,10 @@ function validateAllowedName(text: string, example: string): string | undefined 
   return isDnsName(name) ? undefined : t`"${abbreviate(name)}" is not a DNS name such as ${example}.`;
 }
 
-const defaultClientName = ({ name = 'etcd' }: Answers): string => `clients.${name}.etcd`;
-const defaultMemberName = ({ name = 'etcd' }: Answers): string => `members.${name}.etcd`;
+const defaultClientName = (answers: Answers, context: WizardContext): string =>
+  `clients.${getClusterName(answers, context)}.etcd`;
+const defaultMemberName = (answers: Answers, context: WizardContext): string =>
+  `members.${getClusterName(answers, context)}.etcd`;
 
 export const ALLOWED: readonly QuestionEntry[] = [
   {
@@ -34,7 +37,7 @@ export const ALLOWED: readonly QuestionEntry[] = [
     when: isLimitedByName,
     default: defaultClientName,
     profileField: 'ca.allowedNames.client',
-    validate: (text, answers) => validateAllowedName(text, defaultClientName(answers)),
+    validate: (text, answers, context) => validateAllowedName(text, defaultClientName(answers, context)),
   },
   {
     id: 'allowedPeer',
@@ -46,8 +49,8 @@ export const ALLOWED: readonly QuestionEntry[] = [
     when: isLimitedByName,
     default: defaultMemberName,
     profileField: 'ca.allowedNames.peer',
-    validate: (text, answers) =>
-      validateAllowedName(text, defaultMemberName(answers)) ??
+    validate: (text, answers, context) =>
+      validateAllowedName(text, defaultMemberName(answers, context)) ??
       (text.trim().toLowerCase() === answers.allowedClient?.toLowerCase()
         ? t`This must differ from the client name, or any client could connect as a member.`
         : undefined),

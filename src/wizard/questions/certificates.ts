@@ -166,7 +166,7 @@ export const CERTIFICATES: readonly QuestionEntry[] = [
     title: t`What each certificate will cover`,
     label: t`Extra names`,
     why: t`A certificate lists the names and addresses its host can be reached at (its SANs). Using any other fails with "certificate is valid for …, not …", the most common TLS error. Make sure the table has every name and address you will use. Server certificates are presented to clients, peer certificates to other members. Anything you add goes into every server certificate.`,
-    hint: () => t`nothing is issued yet; the members’ own addresses and names are covered`,
+    hint: () => t`the members’ own addresses and names are always covered`,
     validate: validateNames,
     parse: (text) => ({ sanTable: splitNames(text) }),
     toProfile: (answers) => ({ certificates: { extraSans: listExtraSans(answers) } }),

@@ -1,3 +1,4 @@
+import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { removeAccents } from '../../base/remove-accents.ts';
 import { listConsumerKinds } from '../../profile/consumers.ts';
@@ -6,7 +7,7 @@ import { NAME_RULE, OPEN_METRICS_URL, PROFILE_NAME } from '../../profile/names.t
 import { CONSUMERS, listConsumerChoices, listConsumers, listDefaultConsumers } from '../consumers.ts';
 import { splitWords } from '../hosts.ts';
 import { drawFirstHost, illustrateExternal, illustrateStacked } from '../topology-pictures.ts';
-import type { Consumer, QuestionEntry } from '../types.ts';
+import type { Answers, Consumer, QuestionEntry, WizardContext } from '../types.ts';
 
 declare module '../types.ts' {
   interface Answers {
@@ -25,6 +26,15 @@ function pickFreeClusterName(taken: readonly string[]): string {
     const name = number === 1 ? 'homelab' : `homelab-${number}`;
     if (!taken.includes(name)) return name;
   }
+}
+
+/** The guided sequence does not ask for the name, so it stays unanswered until the end. */
+export const getClusterName = ({ name }: Answers, context?: WizardContext): string =>
+  name ?? pickFreeClusterName(context?.takenNames ?? []);
+
+function describeMissingKubelet({ hosts = [] }: Answers): string | undefined {
+  const names = hosts.filter(({ hasKubelet }) => hasKubelet === false).map(({ name }) => name);
+  return names.length === 0 ? undefined : t`Needs kubeadm’s kubelet, which is missing on ${formatSome(names)}.`;
 }
 
 export const CLUSTER: readonly QuestionEntry[] = [
@@ -59,7 +69,7 @@ export const CLUSTER: readonly QuestionEntry[] = [
     title: t`Should etcd run on its own or inside Kubernetes?`,
     label: t`Topology`,
     why: t`External: etcd runs as a separate service. Its clients (Kubernetes, K3s, your own apps) can run on the same hosts or elsewhere. Stacked: etcd runs on the control plane hosts of a kubeadm cluster. This needs fewer machines, but a host failure affects both. For stacked, start with hosts that do not have Kubernetes yet: set up etcd first, then kubeadm.`,
-    hint: () => t`external: works with everything`,
+    hint: () => t`external: works with everything; choose it for K3s`,
     default: () => 'external',
     choices: (answers) => [
       {
@@ -71,7 +81,7 @@ export const CLUSTER: readonly QuestionEntry[] = [
       {
         value: 'stacked',
         label: t`stacked`,
-        detail: t`Runs on kubeadm’s hosts: fewer machines, but they fail together.`,
+        detail: describeMissingKubelet(answers) ?? t`Runs on kubeadm’s hosts: fewer machines, but they fail together.`,
         ...illustrateStacked(answers),
       },
     ],
@@ -98,7 +108,7 @@ export const CLUSTER: readonly QuestionEntry[] = [
       {
         value: 'static-pod',
         label: t`the kubelet, as a static pod`,
-        detail: t`In a container; needs a kubelet and a container runtime.`,
+        detail: describeMissingKubelet(answers) ?? t`In a container; needs a kubelet and a container runtime.`,
         picture: drawFirstHost(answers, ['systemd', '  └─ kubelet', '       └─ container with etcd']),
         failure: t`The kubelet restarts etcd if it stops. If the kubelet or container runtime does not start, neither does etcd.`,
       },

@@ -1,5 +1,6 @@
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { isMulticastName } from '../../profile/names.ts';
 import type { Answers, HostAnswer, QuestionEntry } from '../types.ts';
 
 declare module '../types.ts' {
@@ -8,8 +9,11 @@ declare module '../types.ts' {
   }
 }
 
+export const hasDnsNames = (hosts: readonly HostAnswer[] = []): boolean =>
+  hosts.length > 0 && hosts.every(({ dnsNames }) => dnsNames.length > 0);
+
 const guessAddressing = (hosts: readonly HostAnswer[]): 'ip' | 'dns' =>
-  hosts.length > 0 && hosts.every(({ dnsNames }) => dnsNames.length > 0) ? 'dns' : 'ip';
+  hasDnsNames(hosts) && !hosts.some(({ dnsNames }) => isMulticastName(dnsNames[0])) ? 'dns' : 'ip';
 
 /** Which hosts lack a DNS name, and whether members will use names or addresses. */
 export function describeAddressing({ hosts = [], addressing = guessAddressing(hosts) }: Answers): string {
@@ -25,7 +29,7 @@ export function describeAddressing({ hosts = [], addressing = guessAddressing(ho
 
 /** Undefined unless members would use names that only mDNS may resolve. */
 export function describeLocalNames({ hosts = [], addressing = guessAddressing(hosts) }: Answers): string | undefined {
-  const local = hosts.flatMap((each) => each.dnsNames).filter((name) => name.toLowerCase().endsWith('.local'));
+  const local = hosts.flatMap((each) => each.dnsNames).filter(isMulticastName);
   return addressing === 'dns' && local.length > 0
     ? t`${local.join(', ')}: etcd does not use mDNS, so .local names work only if a DNS server resolves them.`
     : undefined;
@@ -60,7 +64,8 @@ export const NAMES: readonly QuestionEntry[] = [
       },
     ],
     toProfile: ({ addressing = 'ip' }) => ({ addressing }),
-    fromProfile: ({ addressing }, { hosts = [] }) => ({ addressing: addressing ?? guessAddressing(hosts) }),
+    // A profile without this field uses .local names, too.
+    fromProfile: ({ addressing }, { hosts }) => ({ addressing: addressing ?? (hasDnsNames(hosts) ? 'dns' : 'ip') }),
   },
   {
     id: 'names',

@@ -3,7 +3,7 @@
 import { t } from '../../base/language.ts';
 import { readCaUse } from '../ca-capabilities.ts';
 import { PATH_QUESTION, parsePath, validatePath } from '../file-paths.ts';
-import type { Answers, QuestionEntry } from '../types.ts';
+import type { Answers, QuestionEntry, WizardContext } from '../types.ts';
 import {
   isPlainHttp,
   normalizeUrl,
@@ -12,6 +12,7 @@ import {
   validateVaultId,
   validateVaultName,
 } from '../vault-fields.ts';
+import { getClusterName } from './cluster.ts';
 
 declare module '../types.ts' {
   interface Answers {
@@ -54,8 +55,8 @@ const isPrepared = ({ vaultReady }: Answers): boolean => vaultReady === 'prepare
  * A mount and logins that the wizard creates are named after the cluster, so they cannot clash with others in that
  * Vault.
  */
-const getDefaultLogin = (answers: Answers): string =>
-  isPrepared(answers) ? `${answers.name ?? 'etcd'}-{host}` : 'etcd-{host}';
+const getDefaultLogin = (answers: Answers, context?: WizardContext): string =>
+  isPrepared(answers) ? `${getClusterName(answers, context)}-{host}` : 'etcd-{host}';
 
 /** Shows what `{host}` becomes, such as "etcd-pi1, etcd-pi2, …". */
 function formatExample(pattern: string, { hosts = [] }: Answers): string {
@@ -214,6 +215,7 @@ export const VAULT: readonly QuestionEntry[] = [
     why: t`The role ID is the public half of an AppRole login; you are prompted for the secret ID when it is needed. If each host has its own AppRole with a matching role ID, use {host} in place of the member name. You can paste a random role ID (letters, digits and dashes) as is; it is then used for all hosts.`,
     hint: (answers) => t`{host} stands for the member name: ${formatExample(getDefaultLogin(answers), answers)}`,
     when: (answers) => isVault(answers) && answers.vaultAuth === 'approle',
+    isGenerated: isPrepared,
     default: getDefaultLogin,
     validate: (text) => validateVaultId(text.trim(), t`a role ID`),
     profileField: 'ca.vault.roleId',
@@ -226,6 +228,7 @@ export const VAULT: readonly QuestionEntry[] = [
     why: t`With one user per host, each user can get certificates only for that host, which limits the damage if a password is stolen: use {host} in place of the member name. A single user for all hosts also works. You are prompted for passwords when they are needed. Your own certificate, root, is requested as the user with "root" in place of {host}.`,
     hint: (answers) => t`{host} stands for the member name: ${formatExample(getDefaultLogin(answers), answers)}`,
     when: (answers) => isVault(answers) && answers.vaultAuth === 'userpass',
+    isGenerated: isPrepared,
     default: getDefaultLogin,
     validate: (text) => validateVaultId(text.trim(), t`a username`),
     profileField: 'ca.vault.username',
@@ -239,7 +242,8 @@ export const VAULT: readonly QuestionEntry[] = [
     hint: (answers) =>
       isPrepared(answers) ? t`a dedicated mount, so other certificates are rejected` : t`pki is the usual name`,
     when: isVault,
-    default: (answers) => (isPrepared(answers) ? `pki-${answers.name ?? 'etcd'}` : 'pki'),
+    isGenerated: isPrepared,
+    default: (answers, context) => (isPrepared(answers) ? `pki-${getClusterName(answers, context)}` : 'pki'),
     validate: (text) => validateVaultName(text.trim(), t`a mount such as pki`),
     parse: (text) => ({ vaultMount: text.trim().replace(/\/$/, '') }),
     profileField: 'ca.vault.mount',
@@ -253,6 +257,7 @@ export const VAULT: readonly QuestionEntry[] = [
     hint: (answers) =>
       t`one per host: ${formatExample('etcd-{host}', answers)}, and etcd-root for your own certificate`,
     when: isVault,
+    isGenerated: isPrepared,
     default: () => 'host',
     choices: () => [
       { value: 'host', label: t`one per host`, detail: t`etcd-{host}; {host} stands for the member name.` },

@@ -138,7 +138,8 @@ describe('etcd-wizard --plain with piped input', () => {
     expect(await draft()).toBe(before);
     const { code, stderr } = await menu('homelab', 'clone', 'y', 'copy');
     expect({ code, asked: stderr.includes('host 1> ') }).toEqual({ code: 64, asked: true });
-    expect(JSON.parse(await draft()).answers).toMatchObject({ name: 'copy', addressing: 'dns' });
+    expect(JSON.parse(await draft()).answers).toMatchObject({ name: 'copy', topology: 'external' });
+    expect(JSON.parse(await draft()).answered).not.toContain('addressing');
   });
 
   it('deletes a profile only after confirmation', async () => {
@@ -173,8 +174,8 @@ Nothing was changed.`);
   });
 
   it('with settings that no question asks for a clone names them', async () => {
-    const fields = 'hosts: [{ name: pi1, address: 10.0.11.1 }]\netcd: { extraArgs: { snapshot-count: "7" } }';
+    const fields = 'hosts: [{ name: pi1, address: 10.0.11.1 }]\nruntime: openrc';
     const { stderr } = await menu(fields, 'clone');
-    expect(stderr).toContain('The wizard does not ask about these; add them to the new profile:\netcd.extraArgs\n');
+    expect(stderr).toContain('The wizard does not ask about these; add them to the new profile: runtime\n');
   });
 });

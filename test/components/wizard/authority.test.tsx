@@ -1,7 +1,7 @@
 /** The wizard's CA questions on screen: keys, secret prompts and the CA check. */
 
 import { resolve } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import type { AuthorityProbe } from '../../../components/services.ts';
 import type { Answers, QuestionId } from '../../../src/wizard/types.ts';
 import type { FakeOptions } from '../../terminal/fixtures/services.ts';
@@ -59,7 +59,6 @@ describe('an existing CA in the wizard', () => {
     };
     expect(services.saved).toMatchObject([{ name: 'lab', ca }]);
     expect(services.probed).toMatchObject([{ name: 'lab', ca }]);
-    expect(onSaved.mock.calls[0]?.[1]).toBe(false);
   });
 
   test('refuses a key as the certificate, and proposes the key that belongs to a corrected path', async () => {
@@ -194,7 +193,7 @@ describe('the wizard with Vault', () => {
     await drawing.shows(words);
   });
 
-  test('saves the profile and exits to "vault prepare" if Vault is not set up yet', async () => {
+  test('saves the profile and sets up Vault in the first run', async () => {
     const answers: Answers = {
       ...VAULT,
       vaultReady: 'prepare',
@@ -208,11 +207,13 @@ describe('the wizard with Vault', () => {
       { ...LAB, ...answers, vaultNamespace: '' },
       answered.filter((id) => id !== 'vaultRoles'),
     );
+    const operate = vi.spyOn(services, 'operate');
     const screen = drawApp(services, { start: 'new' });
     const { onExit } = screen;
     await waitForQuestion(screen);
     await screen.press(KEY.enter);
-    await waitFor(() => expect(onExit).toHaveBeenCalledWith({ messages: ['lab is saved.'], prepare: 'lab' }));
+    await waitFor(() => expect(operate.mock.lastCall?.[1]).toEqual({ kind: 'replay', preparesVault: true }));
+    expect(onExit).not.toHaveBeenCalled();
     expect(services.saved).toMatchObject([{ ca: { source: 'vault', dedicated: true } }]);
   });
 });

@@ -145,15 +145,15 @@ describe('the names of hosts', () => {
     expect(await waitForQuestion(screen, 'names')).not.toMatchObject({ id: 'names' });
   });
 
-  test('in certificates get a suggested address on a, and typed names after Tab', async () => {
+  test('in certificates get a suggested address on Tab, and typed names at once', async () => {
     const addresses = {
       '10.0.21.2': ['192.168.1.7', '192.168.2.7'].map((address) => ({ address, interface: 'wlan0' })),
     };
     const { press, shows, matchesSnapshot, state } = drawWithHosts('sanTable', HOSTS, { addresses });
     await matchesSnapshot('192.168.1.7 (wlan0)');
-    await press(KEY.down, KEY.up, 'a');
+    await press(KEY.down, KEY.up, KEY.tab);
     await shows('other names  192.168.1.7');
-    await press(KEY.tab, ' x$y12');
+    await press('x$y12');
     await shows('"x$y12" is not a DNS name or an IP address');
     await press(KEY.enter, '\x17', 'etcd.home', KEY.enter);
     expect(state().answers.sanTable).toEqual(['192.168.1.7', 'etcd.home']);

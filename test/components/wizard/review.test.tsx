@@ -102,7 +102,7 @@ describe('the wizard', () => {
       answered: expect.arrayContaining(['hosts']),
       typed: {},
     };
-    await waitFor(() => expect(onSaved.mock.calls).toMatchObject([[{ name: 'lab' }, false, draft]]));
+    await waitFor(() => expect(onSaved.mock.calls).toMatchObject([[{ name: 'lab' }, draft]]));
   });
 
   test('waits for the check of a download that the user has overtaken', async () => {
@@ -113,7 +113,7 @@ describe('the wizard', () => {
     await press(KEY.enter);
     await waitFor(() => expect(calls).toHaveLength(2));
     calls[1]?.resolve({ problem: 'No route.' });
-    await waitFor(() => expect(onSaved.mock.lastCall?.[2].answers.downloadProblem).toBe('No route.'));
+    await waitFor(() => expect(onSaved.mock.lastCall?.[1].answers.downloadProblem).toBe('No route.'));
   });
 
   test('saves the newest patch release that the check has found', async () => {

@@ -1,0 +1,19 @@
+/** The logins that the app created in Vault. They stay in the cluster's state folder, like the key of its own CA. */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { readCredentialsFile } from './credentials-file.ts';
+import { getVariable } from './identity.ts';
+import type { VaultSecrets } from './secrets.ts';
+
+export const getSavedCredentialsPath = (folder: string): string => join(folder, 'vault-credentials.env');
+
+/** Credentials from the environment or a flag take precedence. @throws WizardError `bad-input` for an unusable file */
+export async function addSavedCredentials(folder: string, given?: VaultSecrets): Promise<VaultSecrets | undefined> {
+  const path = getSavedCredentialsPath(folder);
+  // A saved secret of one host would override a given one for all hosts.
+  const hasShared = [getVariable('approle'), getVariable('userpass')].some((name) => given?.byVariable[name]);
+  if (hasShared || !existsSync(path)) return given;
+  const { byVariable } = await readCredentialsFile(path);
+  return { ...given, byVariable: { ...byVariable, ...given?.byVariable } };
+}

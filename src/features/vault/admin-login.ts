@@ -1,0 +1,53 @@
+/** Logs in with the user's own token, which may set up Vault. */
+
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { VaultClient } from '../../ca/vault/client.ts';
+import { confirmAddress } from '../../ca/vault/confirm-address.ts';
+import { findCredential } from '../../ca/vault/credentials.ts';
+import { readHealth } from '../../ca/vault/health.ts';
+import type { VaultIdentity } from '../../ca/vault/identity.ts';
+import { Logins } from '../../ca/vault/logins.ts';
+import { getVaultSettings } from '../../ca/vault/prepare/parts.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { RunContext } from '../../plan/interaction.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { ClusterState } from '../../state/cluster.ts';
+
+const USER_LOGIN: VaultIdentity = { key: 'prepare', auth: 'token', mount: 'token', subjects: [], label: t`Your token` };
+
+interface LoginOptions extends Pick<RunContext, 'interaction' | 'signal'> {
+  profile: Profile;
+  /** The profile as typed by the user. */
+  name: string;
+  report(text: string): void;
+}
+
+export function createAdminLogin(io: CommandIo, { profile, name, interaction, signal, report }: LoginOptions) {
+  const settings = getVaultSettings(profile);
+  const client = new VaultClient(settings, { signal, profileArg: quote(name), now: Date.now, report });
+  const { environment } = io;
+  const sources = { profile: profile.name, origin: client.origin, given: io.secrets.vault, environment, interaction };
+  const logins = new Logins(client, sources);
+  return {
+    hasToken: async () => (await findCredential(USER_LOGIN, sources)) !== undefined,
+    async open() {
+      // Checked before asking for a token. To other requests, an uninitialised Vault answers "sealed".
+      await readHealth(client);
+      await confirmAddress({
+        origin: client.origin,
+        caFile: settings.caFile,
+        now: Date.now,
+        what: t`your Vault token`,
+        folder: new ClusterState(io.paths.state, profile.name).folder,
+        environment,
+        interaction,
+      });
+      return logins.open(USER_LOGIN);
+    },
+    async close() {
+      await logins.close();
+      await client.close();
+    },
+  };
+}

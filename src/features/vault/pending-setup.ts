@@ -1,0 +1,27 @@
+/** Puts the setup of Vault before a cluster's first run in the app. */
+
+import type { CommandIo } from '../../frontends/io.ts';
+import type { RunEnd } from '../../frontends/run-types.ts';
+import type { RunContext } from '../../plan/interaction.ts';
+import { openProfile } from '../../profile/store.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { beginPendingSetup, endPendingSetup, isSetupPending } from './setup-marker.ts';
+
+/** @param cluster.isRequested absent: only a setup that was requested earlier is resumed */
+export async function withVaultSetup(
+  io: CommandIo,
+  { name, isRequested }: { name: string; isRequested?: boolean },
+  run: RunContext,
+  replay: () => Promise<RunEnd>,
+): Promise<RunEnd> {
+  const loaded = await openProfile(io, name);
+  const state = new ClusterState(io.paths.state, loaded.profile.name);
+  if (isRequested) await beginPendingSetup(state);
+  else if (isRequested === false) await endPendingSetup(state);
+  if (loaded.profile.ca.source !== 'vault' || !isSetupPending(state)) return replay();
+  const setup = await (await import('./setup.ts')).setUpVault(io, loaded, name, run);
+  if (setup.outcome === 'declined') return setup;
+  await endPendingSetup(state);
+  const { outcome, summary } = await replay();
+  return { outcome, summary: [...summary, ...setup.summary] };
+}

@@ -1,0 +1,13 @@
+/** Remembers that Vault needs setup, which the profile does not say, for a user who postpones or interrupts it. */
+
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { ClusterState } from '../../state/cluster.ts';
+import { writeAtomic } from '../../state/files.ts';
+
+const getPath = ({ folder }: ClusterState): string => join(folder, 'vault-setup-pending');
+
+export const isSetupPending = (state: ClusterState): boolean => existsSync(getPath(state));
+export const beginPendingSetup = (state: ClusterState) => writeAtomic(getPath(state), '', 0o600);
+export const endPendingSetup = (state: ClusterState) => rm(getPath(state), { force: true });

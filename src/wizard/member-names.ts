@@ -1,0 +1,35 @@
+/** Names members after their hosts, so that "pi1 is down" means the machine that calls itself pi1. */
+import { MEMBER_NAME } from '../profile/names.ts';
+import { pickFreeName } from './hosts.ts';
+import type { HostAnswer } from './types.ts';
+
+/** Defaults of OS images, which identify no machine, and the names of this computer and its client in a plan. */
+const UNUSABLE = /^(localhost|raspberrypi|debian|ubuntu|dietpi|alpine|controller|root)$/i;
+
+const isSame = (one: string, other = ''): boolean => one.toLowerCase() === other.toLowerCase();
+
+/** The host's own name, if it tells the host apart from the others. */
+export function findDistinctHostname(host: HostAnswer, hosts: readonly HostAnswer[]): string | undefined {
+  const { hostname = '' } = host;
+  if (!MEMBER_NAME.test(hostname) || UNUSABLE.test(hostname)) return undefined;
+  return hosts.some((other) => other !== host && isSame(hostname, other.hostname)) ? undefined : hostname;
+}
+
+/** Names that the user gave stay. A host without a distinct name of its own keeps a generated one. */
+export function applyHostnames(hosts: readonly HostAnswer[]): HostAnswer[] {
+  const given = hosts.filter(({ isUnnamed }) => !isUnnamed).map(({ name }) => name);
+  const wanted = hosts.map((host) => {
+    if (!host.isUnnamed) return host.name;
+    const hostname = findDistinctHostname(host, hosts);
+    return given.some((name) => isSame(name, hostname)) ? undefined : hostname;
+  });
+  const kept = hosts.map(({ name, hostname }, index) => {
+    const isFree = ![hostname, ...wanted].some((other) => isSame(name, other));
+    return wanted[index] ?? (isFree ? name : undefined);
+  });
+  const reserved = kept.filter((name) => name !== undefined);
+  const named: HostAnswer[] = [];
+  for (const [index, host] of hosts.entries())
+    named.push({ ...host, name: kept[index] ?? pickFreeName(named, reserved) });
+  return named;
+}
