@@ -61,10 +61,8 @@ it('the app builds a cluster that is healthy after a reboot of all hosts', async
   await screen.shows(/Which CA signs the certificates/);
   await screen.press('Enter');
 
-  await screen.shows(/After a reboot, [\s\S]*etcd-wizard handoff dns homelab --install-hosts[\s\S]*⏎ check again/);
-  const handoff = await run('handoff', 'dns', 'homelab', '--install-hosts', '--yes');
-  expect(handoff, handoff.stderr).toMatchObject({ code: 0 });
-  await screen.press('Enter');
+  await screen.shows(/After a reboot, [\s\S]*w {2}write the names[\s\S]*⏎ check again/);
+  await screen.press('w');
 
   await screen.shows(/install etcd-server and etcd-client[\s\S]*y apply/);
   // At the first boot cloud-init fetches the lists.
