@@ -47,7 +47,9 @@ function listNext(remedies: string[], { operation: { command }, profileName, isU
       ...remedies,
       isUnsaved ? t`Fix that, then run the same command again.` : `etcd-wizard plan ${quote(profileName)}`,
     ];
-  return remedies.some((line) => line.startsWith(command)) ? remedies : [...remedies, t`Then run this again:`, command];
+  // A corrected move replaces the one that was tried.
+  const same = /^etcd-wizard member update \S+ /.exec(command)?.[0] ?? command;
+  return remedies.some((line) => line.startsWith(same)) ? remedies : [...remedies, t`Then run this again:`, command];
 }
 
 /** The first actions are done, but the facts that they should provide are still missing. */

@@ -101,7 +101,10 @@ export class HostKeys {
     const entry = this.#createEntry(names, key);
     if (await this.#recognize(target, key, verdict.state === 'changed')) {
       const others = all.filter((each) => !each.marker && coversName(each.names, names) && !each.key.equals(key));
-      if (others.length > 0) entry.replaces = unique(others.map((each) => formatFingerprint(each.key)));
+      if (others.length > 0) {
+        entry.replaces = unique(others.map((each) => formatFingerprint(each.key)));
+        entry.member = target.host;
+      }
     } else if (verdict.state === 'changed') entry.replaces = await this.#confirmChange(target, key, verdict.entry, all);
     else if (!this.#acceptNew && !(await this.#prompter.acceptHostKey(describeKey(target, key))))
       throw createUnknownError(target, entry.type, formatFingerprint(key));
@@ -121,22 +124,23 @@ export class HostKeys {
   async #recognize(target: SshTarget, key: Buffer, isChanged: boolean): Promise<boolean> {
     const member = this.#findMember(target);
     if (member === undefined) return false;
-    const own = await this.#verifyOnFile(member.target, key);
+    const own = await this.#verifyMember(member.target, key);
     if (own.state === 'known') return true;
     if (own.state === 'revoked') throw createRevokedError(target, key, `${own.entry.file}:${own.entry.line}`);
     // New hosts that were cloned from one image share their key.
     if (!isChanged && !member.hasMoved) return false;
     for (const other of this.#members) {
-      const { state } = await this.#verifyOnFile(other.target, key);
+      const { state } = await this.#verifyMember(other.target, key);
       if (state === 'known') throw new OtherMemberError(target.host, target.hostname, other.target.host);
     }
     if (!isChanged && own.state === 'changed' && !this.#acceptNew) throw createStrangerError(target, member.target);
     return false;
   }
 
-  /** Ignores the keys accepted in this run: hosts that swapped addresses replace each other's. */
-  async #verifyOnFile(target: SshTarget, key: Buffer) {
-    const entries = (await this.#entries(target)).filter((entry) => !this.#accepted.includes(entry));
+  /** Ignores other members that have taken this one's address: their keys are recorded even if the move is not applied. */
+  async #verifyMember(target: SshTarget, key: Buffer) {
+    const others = this.#members.map((each) => each.target.host).filter((name) => name !== target.host);
+    const entries = (await this.#entries(target)).filter(({ member = '' }) => !others.includes(member));
     return verifyHostKey(dropReplaced(entries, getName(target)), target.knownHostsHost, target.knownHostsPort, key);
   }
 

@@ -17,6 +17,8 @@ export interface KnownHostEntry {
   line: number;
   /** Fingerprints of the host's former keys, from the comment `replaces=…` that the wizard writes. */
   replaces?: string[];
+  /** The member that was recognized at another host's address, from the comment `member=…` after that one. */
+  member?: string;
 }
 
 export type HostKeyVerdict =
@@ -30,18 +32,23 @@ export function parseKnownHosts(text: string, file: string): KnownHostEntry[] {
   return text.split('\n').flatMap((raw, index): KnownHostEntry[] => {
     const fields = raw.trim().split(/\s+/);
     const marker = fields[0]?.startsWith('@') ? fields.shift()?.slice(1) : undefined;
-    const [names, type, encoded, comment] = fields;
+    const [names, type, encoded, comment, more] = fields;
     if (!names || names.startsWith('#') || !type || !encoded) return [];
     if (marker !== undefined && marker !== 'revoked' && marker !== 'cert-authority') return [];
     const key = Buffer.from(encoded, 'base64');
     if (readKeyType(key) !== type) return [];
     const replaces = /^replaces=(.+)/.exec(comment ?? '')?.[1]?.split(',');
-    return [{ marker, names, type, key, file, line: index + 1, ...(replaces && { replaces }) }];
+    const member = replaces && /^member=(.+)/.exec(more ?? '')?.[1];
+    return [
+      { marker, names, type, key, file, line: index + 1, ...(replaces && { replaces }), ...(member && { member }) },
+    ];
   });
 }
 
-export const formatEntry = ({ marker, names, type, key, replaces }: KnownHostEntry): string =>
-  `${marker ? `@${marker} ` : ''}${names} ${type} ${key.toString('base64')}${replaces ? ` replaces=${replaces.join(',')}` : ''}\n`;
+export function formatEntry({ marker, names, type, key, replaces, member }: KnownHostEntry): string {
+  const comments = [replaces && `replaces=${replaces.join(',')}`, member && `member=${member}`];
+  return `${[marker && `@${marker}`, names, type, key.toString('base64'), ...comments].filter(Boolean).join(' ')}\n`;
+}
 
 /**
  * Drops the keys of one host that a later entry replaces. That leaves the user's own files as they are. Revocations always stay.

@@ -110,5 +110,3 @@ export function adviseOnFirewall(profile: Profile, facts: HostFacts): { command:
     notes.push(t`To keep these rules after a reboot, also add them to the file or script that sets up the firewall.`);
   return { command: formatOnHost(host, commands, facts), notes };
 }
-
-export const OPEN_PORTS = t`Open etcd’s ports to the other members and to clients:`;

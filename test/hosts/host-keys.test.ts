@@ -177,3 +177,16 @@ describe('a host key', () => {
     await expect(keys.record(target, mine)).rejects.toMatchObject({ code: 'state', host: target.host });
   });
 });
+
+it('remembers whose key is whose after a swap of addresses that was planned but not applied', async () => {
+  const [file, own] = [join(folder, 'swapped'), join(folder, 'swapped-own')];
+  writeFileSync(file, line('10.0.0.1', mine) + line('10.0.0.2', other));
+  const at = (host: string, end: number) => ({ ...targetOf(`10.0.0.${end}`), host, knownHostsFiles: [file] });
+  const members = [at('pi1', 1), at('pi2', 2)].map((target) => ({ target, hasMoved: true }));
+  const open = () => new HostKeys(own, {} as PromptQueue, false, members);
+  const keys = open();
+  expect(await keys.verify(at('pi1', 2), mine)).toBe('new');
+  await keys.record(at('pi1', 2), mine);
+  expect(await open().verify(at('pi2', 1), other)).toBe('new');
+  await expect(open().verify(at('pi2', 3), mine)).rejects.toMatchObject({ code: 'host-key-changed', owner: 'pi1' });
+});

@@ -52,7 +52,7 @@ describe('new addresses', { timeout: 400_000 }, () => {
     const [move = []] = listPrinted(report);
     await run(lab, [...move, '--dry-run'], 2);
     const { findings } = JSON.parse((await lab.run(['doctor', 'homelab', '--json'], { env })).stdout);
-    expect(findings).toMatchObject([{ id: 'peer-unreachable', hosts: ['pi1', 'pi2'] }]);
+    expect(findings).toMatchObject([{ id: 'peer-unreachable', hosts: ['pi1', 'pi2'] }, { id: 'former-address' }]);
     expect(await runUntil(lab.controller, [...move, '--yes', '--json'], 5, 'SIGKILL', { env })).toMatchObject({
       sent: true,
     });
@@ -120,7 +120,8 @@ describe('other clusters', { timeout: 600_000 }, () => {
     await build(lab);
 
     await lab.host(2).sh('ufw allow 22/tcp && ufw --force enable');
-    expect(await run(lab, ['plan', 'homelab'])).toContain('ufw prepend allow');
+    // A warning while the members' open connections last, and a stop after that.
+    expect((await lab.run(['plan', 'homelab'], { env })).stdout).toContain('ufw prepend allow');
     expect(await pasteCommands(lab, await run(lab, ['doctor', 'homelab', '--verbose'], 5))).toBe(1);
 
     // Rules live in the network namespace, which outlives a lab host's reboot.

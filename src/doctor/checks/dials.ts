@@ -97,7 +97,7 @@ function checkConnection(dial: DialEvidence, evidence: Evidence): Verdict[] {
   // If other hosts reach the port, only this route is affected.
   const others = unique(
     evidence.dials
-      .filter((each) => each.to === to && each.url === url && each.from !== from && hasReachedTls(each))
+      .filter((each) => each.to === to && each.url === url && each.from !== from && !each.viaSsh && hasReachedTls(each))
       .map((each) => formatSide(each.from)),
   );
   const reaching = others.length > 0 ? t` and ${others.join(', ')} can reach that port` : '';

@@ -4,12 +4,13 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { formatMoveCommand, listNewAddresses } from '../../base/moved-hosts.ts';
 import { unique } from '../../base/unique.ts';
-import { adviseOnFirewall, OPEN_PORTS } from '../../plan/firewall.ts';
+import { adviseOnFirewall } from '../../plan/firewall.ts';
 import { adviseOnTemporary, findUnexpectedSources, hasOneSourceEach } from '../../plan/peer-sources.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { CauseId } from '../causes/ids.ts';
 import { isUnanswered, listAbsentHosts } from '../checks/lost-hosts.ts';
 import type { Evidence } from '../evidence.ts';
+import { isIpAddress } from '../queries.ts';
 import type { Diagnosis, Finding } from '../types.ts';
 
 /** A replay does not fix these faults. */
@@ -38,7 +39,7 @@ function openFirewalls(finding: Finding, { members, dials }: Evidence, profile: 
     return (isBlocked && facts && adviseOnFirewall(profile, facts)) || [];
   });
   if (advice.length === 0) return finding;
-  const words = [OPEN_PORTS, ...unique(advice.flatMap(({ notes }) => notes))];
+  const words = [t`Open etcd’s ports in the host’s firewall.`, ...unique(advice.flatMap(({ notes }) => notes))];
   return withRemedy(
     finding,
     words,
@@ -69,14 +70,36 @@ function followSources(finding: Finding, { members }: Evidence, profile: Profile
   return withRemedy(finding, words, [formatMoveCommand('PROFILE', addresses)]);
 }
 
+const OF_NEW_SOURCES: readonly string[] = ['peer-source-not-in-san', 'certificate-of-other-member'] satisfies CauseId[];
+
+/** The others reject a member that dials from its new address. That says where it is, not that its certificate is wrong. */
+function mergeNewSources(findings: readonly Finding[], absent: readonly string[]): Finding[] {
+  const lost = findings.find((finding) => isAboutAbsent(finding, absent));
+  const rejections = findings.filter(
+    ({ id, hosts }) => OF_NEW_SOURCES.includes(id) && hosts.length > 0 && hosts.every(isIpAddress),
+  );
+  if (lost === undefined || rejections.length === 0) return [...findings];
+  const sources = formatList(unique(rejections.flatMap(({ hosts }) => hosts)));
+  const evidence = [
+    t`Members see peer connections from outside the profile: ${sources}.`,
+    ...[lost, ...rejections].flatMap((each) => each.evidence),
+  ];
+  return findings
+    .filter((finding) => !rejections.includes(finding))
+    .map((finding) => (finding === lost ? { ...finding, evidence } : finding))
+    .map((finding) => (rejections.some(({ id }) => id === finding.under) ? { ...finding, under: undefined } : finding));
+}
+
 const OF_ABSENT_HOSTS: readonly string[] = ['peer-unreachable', 'member-down'] satisfies CauseId[];
+
+const isAboutAbsent = ({ id, hosts }: Finding, absent: readonly string[]): boolean =>
+  OF_ABSENT_HOSTS.includes(id) && hosts.some((host) => absent.includes(host));
 
 export function addNetworkRemedies(diagnosis: Diagnosis, evidence: Evidence, profile: Profile): Diagnosis {
   const absent = evidence.isNotSetUp ? [] : listAbsentHosts(evidence);
-  const findings = diagnosis.findings.map((finding) => {
-    const { id, hosts } = finding;
-    if (OF_ABSENT_HOSTS.includes(id) && hosts.some((host) => absent.includes(host)))
-      return askForAddresses(finding, absent);
+  const findings = mergeNewSources(diagnosis.findings, absent).map((finding) => {
+    const { id } = finding;
+    if (isAboutAbsent(finding, absent)) return askForAddresses(finding, absent);
     if (id === 'peer-unreachable') return openFirewalls(finding, evidence, profile);
     return id === 'peer-source-not-in-san' ? followSources(finding, evidence, profile) : finding;
   });

@@ -98,7 +98,10 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
       : await gatherConnections(request, runCheck, { members: moved, via: sshTransports, credentials, signal });
   const isOld = ({ to, port }: DialEvidence): boolean => port === 'peer' && moved.some(({ name }) => name === to);
   const dials = markFailedNames([...dialled.filter((dial) => !isOld(dial)), ...again], members);
-  const around = [...new Set(dials.flatMap((dial) => (dial.viaSsh === true && dial.stage !== 'tcp' ? dial.to : [])))];
+  // Firewalls usually open the peer port only to members.
+  const direct = dials.filter(({ from, port, viaSsh }) => from === 'controller' && port === 'client' && !viaSsh);
+  const others = dials.filter(({ to }) => direct.every((each) => each.to !== to));
+  const around = [...new Set(others.flatMap((dial) => (dial.viaSsh === true && dial.stage !== 'tcp' ? dial.to : [])))];
   if (around.length > 0) gaps.push({ what: formatDetour(around) });
   return renameMembers({
     source: request.source,

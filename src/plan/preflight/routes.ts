@@ -5,7 +5,7 @@ import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { listMembers, type Member } from '../../etcd/members.ts';
 import { type Findings, note, stop, warn } from '../finding.ts';
-import { adviseOnFirewall, OPEN_PORTS } from '../firewall.ts';
+import { adviseOnFirewall } from '../firewall.ts';
 import type { DialFact } from '../input.ts';
 import type { ClusterView } from '../view.ts';
 import type { Check } from './check.ts';
@@ -23,7 +23,7 @@ function describeFirewall({ input: { profile, facts } }: ClusterView, name: stri
   return (
     advice && {
       why: t`The host’s firewall (${own.firewall}) accepts only allowed connections.`,
-      remedy: [OPEN_PORTS, advice.command, ...advice.notes],
+      remedy: [t`Open etcd’s ports to the other members and to clients:`, advice.command, ...advice.notes],
     }
   );
 }
