@@ -11,6 +11,7 @@ import { nameProgram } from '../src/base/program-name.ts';
 import { hideSecrets } from '../src/base/secrets/hide.ts';
 import { isCommand } from '../src/terminal/plain-lines.ts';
 import { displayWidth, take, wrap } from '../src/terminal/width.ts';
+import { foldSshCommand } from './fold-ssh.ts';
 import type { Role } from './theme.ts';
 
 export interface Span {
@@ -139,6 +140,8 @@ export const notice = (severity: keyof typeof MARKS, text: string, cells: number
 
 /** Renders a step to take, with this program's commands as the user can type them. A command stays whole if it fits. */
 export function renderStep(step: string, cells: number, indent: number): Line[] {
+  const folded = foldSshCommand(step, cells - indent - 2);
+  if (folded) return folded.map((each) => line(' '.repeat(indent), span(each, 'accent')));
   const text = nameProgram(step);
   const role = isCommand(text) ? 'accent' : undefined;
   return width(text) + indent + 1 <= cells

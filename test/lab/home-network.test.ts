@@ -1,8 +1,9 @@
 /** Firewalls and new DHCP leases, handled with the keys and commands that the screen offers. */
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { build, install, moveInApp, pasteCommands, reach, renumber, run, saveProfile } from './home-network.ts';
+import { build, install, moveInApp, pasteCommands, reach, renumber, saveProfile } from './home-network.ts';
 import { Lab } from './lab.ts';
+import { Screen } from './screen.ts';
 
 describe('on a home network', { timeout: 400_000 }, () => {
   let lab: Lab;
@@ -15,7 +16,16 @@ describe('on a home network', { timeout: 400_000 }, () => {
   it('etcdctl works from the controller after the commands for ufw', async () => {
     await install(lab, lab.hosts, 'ufw');
     await Promise.all(lab.hosts.map((host) => host.sh('ufw allow 22/tcp && ufw --force enable')));
-    expect(await pasteCommands(lab, await run(lab, ['plan', 'homelab'], 1))).toBe(3);
+    const screen = await Screen.shell(lab.controller, { rows: 50 });
+    try {
+      await screen.type('$EW');
+      await screen.shows(/❯ homelab/);
+      await screen.press('Enter');
+      await reach(screen, /3 problems block[\s\S]*check again/);
+      expect(await pasteCommands(lab, await screen.visible())).toBe(3);
+    } finally {
+      await screen.close();
+    }
     await build(lab);
   });
 

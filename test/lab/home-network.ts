@@ -53,7 +53,9 @@ export async function renumber(lab: Lab, ends: readonly number[]): Promise<void>
 
 /** Pastes each printed ssh command into a terminal. @returns how many there were */
 export async function pasteCommands(lab: Lab, output: string): Promise<number> {
-  const commands = [...output.matchAll(/^[\s$]*(?:change +)?(?:\$ )?(ssh -t .+)$/gm)].map(([, line = '']) => line);
+  const commands = [...output.matchAll(/^[\s$]*(?:change +)?(?:\$ )?(ssh -t (?:.+\\\n)*.+)$/gm)].map(
+    ([, line = '']) => line,
+  );
   for (const command of commands) {
     const screen = await Screen.shell(lab.controller);
     try {
