@@ -104,7 +104,7 @@ export function followRun(name: string, options: RunOptions, { outcome }: RunRes
   }
   // The pages of certificates and members show the result themselves.
   const returnsToPage = renew !== undefined || ['rotate-ca', 'revoke', 'members'].includes(operation?.kind ?? '');
-  const hasLeftPage = leaveAfter || operation?.kind === 'settings';
+  const hasLeftPage = leaveAfter || operation?.kind === 'settings' || operation?.kind === 'connect';
   if (!returnsToPage && (outcome === 'healthy' || (outcome === 'nothing-to-do' && hasLeftPage)))
     return { to: 'health', name, leaveAfter };
   if (outcome === 'removed') return { to: 'home' };

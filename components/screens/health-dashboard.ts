@@ -141,7 +141,7 @@ function buildCertificates(view: View, cells: number): Panel {
   const { health, source, hasRenewalTimer, now } = view;
   // The certificate of an unverified server may belong to anything.
   const verified = health.members.filter(({ sample }) => sample.tls === 'verified');
-  const [first] = health.members
+  const [first] = [...health.members, ...(health.clientExpiry ? [health.clientExpiry] : [])]
     .filter(({ daysLeft }) => daysLeft !== undefined)
     .toSorted((one, other) => (one.daysLeft ?? 0) - (other.daysLeft ?? 0));
   const [ca] = verified

@@ -15,6 +15,7 @@ import { isSamePlan } from '../plan/compare-plans.ts';
 import type { RevokedCertificate } from '../plan/controller-state.ts';
 import type { PlanInput } from '../plan/input.ts';
 import type { PlanChange } from '../plan/interaction.ts';
+import { isVerified } from '../plan/phases.ts';
 import type { Plan, Waiting } from '../plan/types.ts';
 import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
 import { addProgress, assertNoStop, createUnfinishedError } from './failures.ts';
@@ -83,6 +84,7 @@ async function connectAndRun(given: ConvergeOptions): Promise<RoundResult> {
     // Interrupted before any change. Later errors already report the progress.
     throw error.code === 'interrupted' && error.next.length === 0 ? addProgress(error, new Set(), options) : error;
   } finally {
+    await options.clients?.close();
     await Promise.all([...transports.values()].map((transport) => transport.close().catch(() => undefined)));
   }
 }
@@ -124,8 +126,13 @@ async function runPhases(run: Run): Promise<RoundResult> {
   }
 }
 
-const makePlan = async ({ options, planNow }: Run, locks?: readonly HeldLock[]): Promise<Plan> =>
-  options.state.acceptedWarnings.mark(await planNow(locks));
+async function makePlan({ options, planNow, members }: Run, locks?: readonly HeldLock[]): Promise<Plan> {
+  const plan = await options.state.acceptedWarnings.mark(await planNow(locks));
+  if (options.clients === undefined || !isVerified(plan) || isStopped(plan)) return plan;
+  return options.clients.extendPlan(options, plan, members);
+}
+
+const isStopped = ({ findings }: Plan): boolean => findings.some(({ severity }) => severity === 'stop');
 
 /** @throws WizardError `preflight` if a finding stops the plan */
 function showPlan(options: ConvergeOptions, plan: Plan): void {
@@ -190,12 +197,13 @@ async function apply(
     plan = await makePlan(run);
     if (plan.unfinished) throw createUnfinishedError(plan);
     // Setting a clock may have been the only action. A plan that a finding stops has none either.
-    const isStopped = plan.findings.some(({ severity }) => severity === 'stop');
-    if ((isStopped || plan.actions.length > 0) && !(await confirmAgain(options, plan, 'continued')))
+    if ((isStopped(plan) || plan.actions.length > 0) && !(await confirmAgain(options, plan, 'continued')))
       return { outcome: 'declined', plan, summary: [t`The first plan was applied; nothing else was changed.`] };
     await begin(run, plan);
   }
-  await applyPlan({ ...context, plan });
+  const actions = plan.actions.filter(({ kind }) => kind !== 'client-files');
+  await applyPlan({ ...context, plan: { ...plan, actions } });
+  await options.clients?.apply(options, plan, stamp, touched);
   const formerUrls = options.operation.formerUrls ?? listAdoptedUrls(known);
   return { plan, peerCredentials: context.peerCredentials, formerUrls };
 }
@@ -230,7 +238,9 @@ async function verify({ options, members, stamp }: Run, applied: Applied): Promi
   await options.state.journal({ at: new Date(options.now()).toISOString(), action: 'proof', state: 'done' });
   const advice = await adviseClients(options, members, formerUrls);
   const headline = options.operation.headline?.(plan);
-  return { outcome: 'healthy', plan, summary: [...(headline ? [headline] : []), ...summary, ...advice, ...concluded] };
+  const clients = (await options.clients?.conclude(options, plan)) ?? [];
+  const details = [...summary, ...clients, ...advice, ...concluded];
+  return { outcome: 'healthy', plan, summary: headline ? [headline, ...details] : details };
 }
 
 /** A plan without actions needs neither a confirmation nor a lock. */
@@ -240,7 +250,9 @@ async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Pr
   const summary = plan.removal ? [] : [unchangedHeadline, ...(await verifyRun(options, members, true))];
   // The run that applied the plan may have been killed before it recorded the result.
   await recordDecisions(options, plan);
-  return { outcome: 'nothing-to-do', plan, summary: [...summary, ...(await conclude(options, plan, stamp))] };
+  const concluded = await conclude(options, plan, stamp);
+  const clients = (await options.clients?.conclude(options, plan)) ?? [];
+  return { outcome: 'nothing-to-do', plan, summary: [...summary, ...clients, ...concluded] };
 }
 
 /** After a change of members, or from http to https, their clients may have old endpoints. */

@@ -51,6 +51,8 @@ export interface ConvergeOptions extends JobSecrets {
   /** Absent for an embedded cluster, which has no hosts. */
   jobs?: readonly HostJob[];
   journalKinds?: JournalKinds;
+  /** Absent if no client has installed files. */
+  clients?: ClientUpdater | undefined;
   /** Called with what a plan was made of. */
   onPlanned?(input: PlanInput): void;
   /** Opens the CA, which may be on one of the connected hosts. */
@@ -124,6 +126,16 @@ export interface HostJob extends JobPlan {
   /** Stores its decisions before the first host is changed. */
   record?(run: ConvergeOptions): Promise<void>;
   steps: Partial<Steps>;
+}
+
+/** Keeps the files on the clients' hosts in step with the cluster. Its actions come after all others. */
+export interface ClientUpdater {
+  extendPlan(run: ConvergeOptions, plan: Plan, members: ReadonlyMap<string, Transport>): Promise<Plan>;
+  /** Skips a host that fails. */
+  apply(run: ConvergeOptions, plan: Plan, stamp: string, touched: Set<string>): Promise<void>;
+  /** @returns what the user has to do on those hosts @throws WizardError if a requested connection does not work */
+  conclude(run: ConvergeOptions, plan: Plan): Promise<string[]>;
+  close(): Promise<void>;
 }
 
 export const REPLAY: Operation = { allowed: {} };

@@ -3,8 +3,9 @@
 import { nameProgram } from '../base/program-name.ts';
 import type { RememberedSecrets } from '../ca/remembered-secrets.ts';
 import type { VaultSecrets } from '../ca/vault/secrets.ts';
-import type { HostJob } from '../engine/options.ts';
+import type { ClientUpdater, HostJob } from '../engine/options.ts';
 import type { FeatureCheck } from '../health/types.ts';
+import type { ConnectOptions } from '../hosts/connect.ts';
 import type { AcceptedSecrets } from '../hosts/prompter.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { JournalKinds } from '../plan/journal-kinds.ts';
@@ -41,10 +42,22 @@ export interface HealthAccess {
   throttle<T>(read: () => Promise<T>): () => Promise<T>;
 }
 
+export interface ClientAccess {
+  /** With the signal of the run. */
+  io: CommandIo;
+  /** With all members, also those that a change of members leaves out because they are down. */
+  profile: Profile;
+  /** As typed by the user. */
+  profileName: string;
+  state: ClusterState;
+  connect: ConnectOptions;
+}
+
 /** What the registered features add to every run. The engine gets it from here, and imports no feature. */
 export interface FeatureHooks {
   journalKinds: JournalKinds;
   loadJobs(): Promise<HostJob[]>;
+  createClientUpdater(access: ClientAccess): Promise<ClientUpdater | undefined>;
   createHealthChecks(access: HealthAccess): Promise<FeatureCheck[]>;
 }
 

@@ -50,6 +50,7 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
   const days = members.flatMap((member) => member.daysLeft ?? []);
   const quota = Math.min(...members.flatMap(({ quotaBytes }) => quotaBytes ?? []));
   const forecast = forecastSize(options.sizes ?? [], quota);
+  const clientExpiry = options.features?.find((feature) => feature.clientExpiry)?.clientExpiry;
   const successes = options.features?.flatMap((feature) => feature.successes ?? []) ?? [];
   return {
     state,
@@ -63,6 +64,7 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
     term: leaderSample?.term ?? (terms.length > 0 ? Math.max(...terms) : undefined),
     clusterId,
     daysLeft: days.length > 0 ? Math.min(...days) : undefined,
+    ...(clientExpiry && { clientExpiry }),
     ...(forecast && { fullInDays: forecast.days }),
     members,
     // Upgrade advice would compete with the command that resumes the unfinished operation.

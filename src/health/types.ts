@@ -89,6 +89,8 @@ export interface ClusterHealth {
   remarks: string[];
   /** Operations that were started from this computer and have not finished. Absent if there are none. */
   unfinished?: readonly Unfinished[];
+  /** The first certificate to expire of those that this computer installed for clients. */
+  clientExpiry?: { name: string; daysLeft: number; isShortLived: boolean } | undefined;
   /** Warning about the running etcd release, if any. */
   release?: ReleaseWarning;
   /** When backups and other precautions last worked, epoch milliseconds. */
@@ -156,6 +158,7 @@ export interface FeatureHealth {
   /** Says that no host could be asked. Features share that cause, so only the first one is shown. */
   unchecked?: string | undefined;
   warnings?: string[];
+  clientExpiry?: ClusterHealth['clientExpiry'];
 }
 
 export interface Success {

@@ -24,6 +24,7 @@ export const PHASE_NAMES: Record<Phase, string> = {
   failover: t`test failover`,
   users: t`set up users`,
   schedule: t`schedule`,
+  clients: t`configure clients`,
   verify: t`verify`,
 };
 
@@ -49,6 +50,7 @@ const PHASE_OF: Partial<Record<Action['kind'], Phase>> = {
   'member-promote': 'join',
   start: 'start',
   users: 'users',
+  'client-files': 'clients',
 };
 
 export function getPhase(plan: Plan, action: Action): Phase {

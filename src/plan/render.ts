@@ -109,6 +109,7 @@ export function formatActionDiff(action: Action): string[] {
     `  ${action.why}`,
     ...action.commands.flatMap((command) => `  $ ${command}`.split('\n')),
   ];
+  if (action.kind === 'client-files') return [...head, ...action.files].map(cleanLine);
   const body =
     action.kind === 'files'
       ? [

@@ -4,6 +4,7 @@ import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import { isRenewalDue } from '../pki/expiry.ts';
+import { isInstalledAutomatically } from '../profile/consumers.ts';
 import type { Profile } from '../profile/schema.ts';
 import { planAction } from './action.ts';
 import { isTrustUpdateOnly } from './adopted.ts';
@@ -51,18 +52,14 @@ const formatPhase = (phase: Phase): string =>
 
 type Clients = Pick<Profile, 'certificates' | 'consumers'>;
 
-/** Consumers that `--install` copies to, then clients whose files are copied by hand. */
-const listExports = ({ certificates, consumers }: Clients, profileArg: string): string[] => [
-  ...consumers.flatMap((each) =>
-    typeof each === 'object' && each.kind !== 'etcdctl' && each.hosts.length > 0
-      ? `etcd-wizard handoff ${each.kind} ${profileArg} --install`
-      : [],
-  ),
-  ...certificates.clients.map(
-    ({ commonName }) =>
-      `etcd-wizard certs export ${profileArg} --client ${quote(commonName)} --out ${quote(`./${commonName}`)} --force`,
-  ),
-];
+/** The plan itself updates the copies that were installed from here. */
+const listExports = (profile: Clients, profileArg: string): string[] =>
+  profile.certificates.clients
+    .filter(({ commonName }) => !isInstalledAutomatically(profile, commonName))
+    .map(
+      ({ commonName }) =>
+        `etcd-wizard certs export ${profileArg} --client ${quote(commonName)} --out ${quote(`./${commonName}`)} --force`,
+    );
 
 /** What external clients need before the next phase, with the commands that export it. */
 const listClientNeeds = (profile: Clients, phase: Phase, profileArg: string): string[] =>

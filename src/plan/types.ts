@@ -58,7 +58,7 @@ interface ActionBase {
 /** A column of the run screen. */
 export type Phase =
   | ('connect' | 'certificates' | 'distribute' | 'start' | 'verify')
-  | ('install' | 'apply' | 'restart' | 'users' | 'schedule')
+  | ('install' | 'apply' | 'restart' | 'users' | 'schedule' | 'clients')
   | ('join' | 'leave' | 'stop' | 'remove' | 'restore')
   | ('compact' | 'defragment' | 'renewal' | 'failover' | 'vault');
 
@@ -126,6 +126,8 @@ export type Action = ActionBase &
     | { kind: 'users'; pauses?: true }
     /** Rewrites the copy of the revocations in etcd. */
     | { kind: 'store-revocations' }
+    /** Writes the files of a program that uses the cluster. Its host need not be a member. */
+    | { kind: 'client-files'; program: string; files: string[] }
     | FeatureAction
     /** Runs its commands as shown, until one fails. With `removes` or `writes` it does that instead, and the commands are equivalents. */
     | { kind: 'mend'; removes?: { packages: string[]; manager: PackageManager }; writes?: TextFile[] }

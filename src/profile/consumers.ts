@@ -1,6 +1,69 @@
-import type { ProfileFile } from './schema.ts';
+/** The programs that use a cluster, and the hosts they run on. */
+import { uniqueBy } from '../base/unique.ts';
+import { OWN_CLIENT } from './handoffs.ts';
+import type { Profile, ProfileFile, ProfileHost } from './schema.ts';
+
+type Consumer = Exclude<Profile['consumers'][number], string>;
+export type ClientKind = Consumer['kind'];
+/** A host that is not a member is named by its address. */
+export type ClientHost = Pick<ProfileHost, 'name' | 'address' | 'ssh'>;
+
+export const CLIENT_TITLES: Record<ClientKind, string> = {
+  etcdctl: 'etcdctl',
+  kubeadm: 'kubeadm',
+  k3s: 'K3s',
+  patroni: 'Patroni',
+  prometheus: 'Prometheus',
+};
+
+/** The value of `--hosts` that disconnects a program from all its hosts. */
+export const NO_HOSTS = 'none';
 
 /** The kinds of a profile's consumers, each once. */
 export const listConsumerKinds = ({ consumers }: Required<Pick<ProfileFile, 'consumers'>>) => [
   ...new Set(consumers.map((each) => (typeof each === 'string' ? each : each.kind))),
 ];
+
+const listEntries = ({ consumers }: Pick<Profile, 'consumers'>): Consumer[] =>
+  consumers.filter((each) => typeof each === 'object');
+
+export function listConsumerHosts(profile: Profile, kind: ClientKind): ClientHost[] {
+  const entries = listEntries(profile).filter((each) => each.kind === kind);
+  const members = profile.hosts.filter(({ name }) => entries.some((each) => each.members?.includes(name)));
+  const others = entries.flatMap(({ hosts }) => hosts.map((host) => ({ name: host.address, ...host })));
+  return uniqueBy([...members, ...others], ({ address }) => address);
+}
+
+export const getOwnClient = (kind: ClientKind): string => (kind === 'etcdctl' ? kind : OWN_CLIENT[kind]);
+
+/** The programs whose files and settings every run keeps up to date, with the certificate that each one uses. */
+export const listConnected = (profile: Pick<Profile, 'consumers'>): { kind: ClientKind; client: string }[] =>
+  listEntries(profile)
+    .filter(({ connected }) => connected)
+    .map(({ kind, client = getOwnClient(kind) }) => ({ kind, client }));
+
+/** Its certificate is for a connected program alone, so nobody has to export it. */
+export const isInstalledAutomatically = (profile: Pick<Profile, 'consumers'>, commonName: string): boolean =>
+  listConnected(profile).some(({ kind, client }) => client === commonName && client === getOwnClient(kind));
+
+/**
+ * Keeps programs on their machines when the members change. A member that leaves becomes an ordinary host, since the
+ * program on it needs the new endpoints.
+ * @param renamed the old and the new name of a replaced member
+ */
+export function followMembers(before: ProfileFile, after: ProfileFile, renamed?: [string, string]): ProfileFile {
+  if (after.consumers === undefined) return after;
+  const findNow = (name: string | undefined) => after.hosts.find((host) => host.name === name);
+  const consumers = after.consumers.map((consumer) => {
+    if (typeof consumer === 'string') return consumer;
+    const names = consumer.members?.map((name) => (name === renamed?.[0] ? renamed[1] : name));
+    const left = before.hosts.filter(({ name }) => names?.includes(name) && !findNow(name));
+    const moved = (consumer.hosts ?? []).map((host) => {
+      const member = before.hosts.find(({ address }) => address === host.address);
+      return { ...host, address: findNow(member?.name)?.address ?? host.address };
+    });
+    const hosts = [...moved, ...left.map(({ address, ssh }) => ({ address, ...(ssh && { ssh }) }))];
+    return { ...consumer, ...(names && { members: names.filter(findNow) }), ...(hosts.length > 0 && { hosts }) };
+  });
+  return { ...after, consumers };
+}

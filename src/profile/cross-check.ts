@@ -39,6 +39,7 @@ export function checkAcrossFields(parsed: Parsed): ProfileProblem[] {
     if (anonymous && ca.source === 'vault')
       report(['certificates', 'clients', index, 'anonymous'], anonymous, t`false: Vault requires a common name`);
   checkClientAccess(parsed, report);
+  checkConsumers(parsed, report);
   for (const [flag, expected] of checkExtraArgs(parsed.etcd.extraArgs))
     report(['etcd', 'extraArgs', flag], parsed.etcd.extraArgs[flag], expected);
   return [...problems.values()];
@@ -166,4 +167,13 @@ function reportRepeated<T>(
     const first = keys.indexOf(keys[index] ?? '');
     if (first < index) report([...path, index, field], item[field], expected.replace('%', `${path.at(-1)}[${first}]`));
   });
+}
+
+function checkConsumers({ consumers, hosts }: Parsed, report: ReportProblem): void {
+  const names = hosts.map(({ name }) => name);
+  for (const [index, consumer] of consumers.entries()) {
+    if (typeof consumer === 'string') continue;
+    for (const [at, name] of (consumer.members ?? []).entries())
+      if (!names.includes(name)) report(['consumers', index, 'members', at], name, t`one of ${names.join(', ')}`);
+  }
 }

@@ -57,5 +57,14 @@ export interface Rendered {
   /** Why the client will not work with this cluster. It is shown before everything else. */
   warning?: { text: string; isUpgradable: boolean };
   /** A file that belongs to these settings alone: --install writes it, too. */
-  file?: { path: string; content: string; isSecret?: boolean };
+  file?: SettingsFile;
+}
+
+export interface SettingsFile {
+  path: string;
+  content: string;
+  /** It gets the owner and mode of the client's key. */
+  isSecret?: boolean;
+  /** Default: 0644. */
+  mode?: number;
 }

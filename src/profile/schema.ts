@@ -118,12 +118,18 @@ const certificates = z.strictObject({
     .default([{ commonName: 'root' }]),
 });
 
-const consumerKind = oneOf(['etcdctl', 'kubeadm', 'k3s', 'patroni', 'prometheus']);
+export const consumerKind = oneOf(['etcdctl', 'kubeadm', 'k3s', 'patroni', 'prometheus']);
 const consumer = z.union(
   [
     consumerKind,
     z.strictObject({
       kind: consumerKind,
+      /** Every run keeps its files and settings up to date. Otherwise only `handoff --install` puts files there. */
+      connected: z.boolean().optional(),
+      /** Default: the client named after the program. */
+      client: client.shape.commonName.optional(),
+      /** Members that it runs on, by name, so that it follows their addresses. */
+      members: z.array(memberName).optional(),
       hosts: z.array(z.strictObject({ address: hostOrIp, ssh: ssh.default({}) })).default([]),
     }),
   ],

@@ -48,6 +48,10 @@ export async function convergeOverSsh(
   const operation = (await request.operation?.open?.(state)) ?? request.operation ?? REPLAY;
   const profile = withSigningCa(request.profile.profile, await state.cas.rotation());
   const jobs = (await io.features?.loadJobs()) ?? [];
+  const connect = buildConnectOptions(io, interaction, signal, access);
+  const clientAccess = { io: { ...io, signal }, profile, profileName: request.profileName, state, connect };
+  // An operation that replaces the replay, such as a restart, changes nothing that clients have.
+  const clients = operation.plan?.replace ? undefined : await io.features?.createClientUpdater(clientAccess);
   const secrets: JobSecrets = {};
   for (const job of jobs) Object.assign(secrets, await job.loadSecrets?.(profile, state, request));
   const archives =
@@ -75,6 +79,7 @@ export async function convergeOverSsh(
     ...run,
     ...(archives && { archives }),
     jobs,
+    clients,
     journalKinds: io.features?.journalKinds,
     ...secrets,
     waitsForCertificates: io.interactive && !io.flags.json,

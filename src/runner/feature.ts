@@ -3,7 +3,7 @@ import type { ClusterAction } from '../../components/actions.ts';
 import type { AppOperationKind, OperationOf } from '../../components/operations.ts';
 import type { AppServices } from '../../components/services.ts';
 import type { HostJob } from '../engine/options.ts';
-import type { CommandIo, HealthAccess } from '../frontends/io.ts';
+import type { CommandIo, FeatureHooks, HealthAccess } from '../frontends/io.ts';
 import type { PlainMenuEntry } from '../frontends/plain/menu.ts';
 import type { Prompter } from '../frontends/plain/prompter.ts';
 import type { RunEnd } from '../frontends/run-types.ts';
@@ -24,6 +24,8 @@ export interface Feature {
   journal?: JournalKinds;
   /** What it has the hosts do on a timer. Every plan includes it. */
   loadJob?(): Promise<HostJob>;
+  /** Undefined if no client has installed files. Only one feature has this. */
+  createClientUpdater?: FeatureHooks['createClientUpdater'];
   /** Its part of a saved cluster's health report; undefined if it has none for this profile. */
   createHealthCheck?(access: HealthAccess): Promise<FeatureCheck | undefined>;
 }

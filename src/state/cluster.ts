@@ -19,6 +19,7 @@ import { ClientLog } from './client-log.ts';
 import { ClientBundles } from './clients.ts';
 import { CopySecretFiles } from './copies.ts';
 import { appendLine, prepareFolder, readIfExists, readJson, writeAtomic, writeJson } from './files.ts';
+import { InstalledClients } from './installed-clients.ts';
 import { LastHealthy } from './last-healthy.ts';
 import { NotifySecret } from './notify-secret.ts';
 import { OperationsFile } from './operations.ts';
@@ -65,6 +66,7 @@ export class ClusterState {
   readonly cas: CaFiles;
   readonly clientLog: ClientLog;
   readonly clients: ClientBundles;
+  readonly installedClients: InstalledClients;
   readonly operations: OperationsFile;
   readonly acceptedWarnings: AcceptedWarnings;
   readonly lastHealthy: LastHealthy;
@@ -80,6 +82,7 @@ export class ClusterState {
     this.requests = new RequestFolder(this.folder, cluster);
     this.cas = new CaFiles(this.folder);
     this.clientLog = new ClientLog(this.#path('issued-clients.ndjson'));
+    this.installedClients = new InstalledClients(this.#path('installed-clients.json'));
     this.operations = new OperationsFile(this.#path('operations.json'));
     this.acceptedWarnings = new AcceptedWarnings(this.#path('accepted-warnings.json'));
     this.lastHealthy = new LastHealthy(this.#path('last-healthy.json'));

@@ -34,6 +34,7 @@ import { RELEASED_ARCHES } from '../profile/releases.ts';
 import { hostSchema } from '../profile/schema.ts';
 import { getKeyFile, getNextKeyFile } from './cas.ts';
 import type { ClusterRecord } from './cluster.ts';
+import { installedClients } from './installed-clients.ts';
 import { rebuildCommand } from './rebuild-command.ts';
 import { MAX_RESPONSE_BYTES, parseCaResponse } from './requests/ca-response.ts';
 import { renderRequestsReadme } from './requests/readme.ts';
@@ -260,6 +261,7 @@ const PACKED_FILES: readonly (readonly [RegExp, Read])[] = [
   [/^database-sizes\.json$/, json(() => z.array(z.object({ at: z.number(), bytes: z.number() })))],
   [/^journal\.ndjson$/, lines(journalLine)],
   [/^issued-clients\.ndjson$/, lines(clientLine)],
+  [/^installed-clients\.json$/, json(() => installedClients)],
   [/^clients\/[\w.][\w.:@-]*\.pem$/, pem({ keys: true, certificates: true })],
   [/^clients\/\w[\w.:@-]*\.pending$/, KEY],
   [/^clients\/\w[\w.:@-]*\.password$/, (bytes) => password.parse(bytes.toString())],

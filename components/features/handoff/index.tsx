@@ -1,4 +1,12 @@
+import type { ClientKind } from '../../../src/profile/consumers.ts';
 import type { Pages } from '../../feature.ts';
 import { Handoffs } from './page.tsx';
+
+declare module '../../operations.ts' {
+  interface Operations {
+    /** hosts: as `handoff --hosts` takes them. */
+    connect: { program: ClientKind; hosts: string };
+  }
+}
 
 export const handoff: Pages = { handoffs: Handoffs };

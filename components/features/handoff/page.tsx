@@ -1,4 +1,4 @@
-/** Shows the configuration for programs that use the cluster, for copying or saving. */
+/** Lists the programs that can use the cluster, and shows their configuration for copying or saving. */
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
@@ -14,27 +14,49 @@ import { SaveScreen } from '../../screens/save-screen.tsx';
 import { TextPage, toCommandLine, toPageText } from '../../screens/text-page.tsx';
 import type { ClusterPageProps } from '../../services.ts';
 import { useLoaded } from '../../use-loaded.ts';
+import { ClientHosts } from './hosts.tsx';
 import { FILE_EXTENSIONS, FORMAT_DESCRIPTIONS, HANDOFF_TARGETS, type HandoffTarget } from './targets.ts';
 
-export function Handoffs({ name, services, onAction, onBack }: PageProps): ReactNode {
-  const [chosen, setChosen] = useState(0);
-  const [open, setOpen] = useState(false);
+export function Handoffs({ name, services, last, message, onOperate, onAction, onBack }: PageProps): ReactNode {
+  const before = last?.kind === 'connect' ? last : undefined;
+  const [chosen, setChosen] = useState(
+    Math.max(
+      0,
+      HANDOFF_TARGETS.findIndex(({ kind }) => kind === before?.program),
+    ),
+  );
+  const [view, setView] = useState<'list' | 'hosts' | 'text'>(before ? 'hosts' : 'list');
   const consumer = HANDOFF_TARGETS[chosen];
-  if (open && consumer !== undefined)
-    return <HandoffText {...{ name, services, consumer, onAction }} onBack={() => setOpen(false)} />;
+  if (view === 'hosts' && consumer !== undefined && consumer.kind !== 'dns')
+    return (
+      <ClientHosts
+        {...{ name, services, message, onOperate }}
+        program={consumer.kind}
+        initial={before?.program === consumer.kind ? before.hosts : undefined}
+        onShowSettings={() => setView('text')}
+        onBack={() => setView('list')}
+      />
+    );
+  if (view !== 'list' && consumer !== undefined)
+    return (
+      <HandoffText
+        {...{ name, services, consumer, onAction }}
+        onBack={() => setView(view === 'text' ? 'hosts' : 'list')}
+      />
+    );
   return (
     <MenuScreen
       title={line(bold(name), dim(t`   connect a client`))}
-      head={[line(' ', dim(t`What will use the cluster? Nothing will be changed.`)), BLANK]}
+      head={[line(' ', dim(t`What will use the cluster?`)), BLANK]}
       entries={HANDOFF_TARGETS.map((target, index) => ({
         ...target,
         run: () => {
           setChosen(index);
-          setOpen(true);
+          setView('hosts');
         },
       }))}
       initial={chosen}
-      about={t`Shows ready-to-paste configuration for a client: the cluster’s endpoints and the certificate paths. It never contains a key.`}
+      about={t`Installs a client’s certificate and settings on its hosts, and keeps them up to date. Nothing changes until you review the plan.`}
       onBack={onBack}
     />
   );

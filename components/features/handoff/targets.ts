@@ -13,44 +13,34 @@ export interface HandoffTarget {
 
 const [HOSTS_FILE, ...DNS_FORMATS] = FORMATS.dns;
 
-const copyCertificates = (where: string) => ({
-  description: t`To copy the certificates to ${where}:`,
-  options: '--install',
-});
-
 export const HANDOFF_TARGETS: readonly HandoffTarget[] = [
   {
     title: 'etcdctl',
     detail: t`the command-line client, in a shell`,
     kind: 'etcdctl',
     formats: FORMATS.etcdctl,
-    installs: [{ description: t`To set it up on the members for user pi:`, options: '--install --user pi' }],
+    installs: [],
   },
   {
     title: 'kubeadm',
     detail: t`Kubernetes, using this etcd`,
     kind: 'kubeadm',
     formats: FORMATS.kubeadm,
-    installs: [copyCertificates(t`the hosts listed under consumers in the profile`)],
+    installs: [],
   },
   {
     title: 'K3s',
     detail: t`K3s with this etcd as its datastore`,
     kind: 'k3s',
     formats: FORMATS.k3s,
-    installs: [copyCertificates(t`the servers listed under consumers in the profile`)],
+    installs: [],
   },
   {
     title: 'Prometheus',
     detail: t`scrapes the members’ metrics`,
     kind: 'prometheus',
     formats: FORMATS.prometheus,
-    installs: [
-      {
-        description: t`To copy its files to the hosts listed under consumers in the profile:`,
-        options: '--install',
-      },
-    ],
+    installs: [],
   },
   {
     title: t`DNS server`,
@@ -71,7 +61,7 @@ export const HANDOFF_TARGETS: readonly HandoffTarget[] = [
     detail: t`PostgreSQL, using this etcd for leader election`,
     kind: 'patroni',
     formats: FORMATS.patroni,
-    installs: [copyCertificates(t`the hosts listed under consumers in the profile`)],
+    installs: [],
   },
 ];
 

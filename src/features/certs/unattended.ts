@@ -1,5 +1,6 @@
 /** `certs renew --due`: for cron and timers. Never prompts, and is silent if nothing is due. */
 
+import { cleanLine } from '../../base/clean.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { formatCount, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -15,6 +16,7 @@ import { openProfile } from '../../profile/store.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { convergeOverSsh, loadSecretFiles } from '../../runner/converge.ts';
 import { ClusterState } from '../../state/cluster.ts';
+import { hasOutdatedCopies } from '../handoff/connect/copies.ts';
 import { readCertificateTable } from './list.ts';
 import { createRenewal } from './renew/operation.ts';
 import { type TextfileOptions, updateTextfile } from './textfile.ts';
@@ -29,12 +31,14 @@ export async function renewUnattended(given: CommandIo, name: string, access: Te
   const profile = await openProfile(io, name);
   const cluster = profile.profile.name;
   const { rows } = await readCertificateTable(io, profile.profile);
-  const { bootstrappedAt } = await new ClusterState(io.paths.state, cluster).read();
+  const records = new ClusterState(io.paths.state, cluster);
+  const { bootstrappedAt } = await records.read();
   const leaves = rows.filter((row) => !isCa(row));
   // The timer may be older than the cluster.
   const isNew = bootstrappedAt === undefined && leaves.every(({ state }) => state === 'missing');
   // The records of this machine decide whether the hosts are contacted at all. They may be off while nothing is due.
-  const plan = isNew || leaves.every(({ state }) => state === 'fine') ? undefined : await renewDue(io, name, access);
+  const isDue = leaves.some(({ state }) => state !== 'fine') || (await hasOutdatedCopies(profile.profile, records));
+  const plan = isDue && !isNew ? await renewDue(io, name, access) : undefined;
   const renewed = plan === undefined ? [] : listRenewed(plan);
   if (io.flags.json) io.out(formatJsonLine({ renewed }));
   else if (renewed.length > 0) io.out(t`${cluster}: renewed the certificates of ${formatList(renewed)}.`);
@@ -56,7 +60,11 @@ async function renewDue(io: CommandIo, name: string, access: AccessOptions): Pro
     return (await convergeOverSsh(io, request, access, { interaction, emit, signal: io.signal })).plan;
   };
   // Without changes a run would end with a verification of the cluster, which is the task of `health`.
-  const { actions, waiting } = await converge(true);
+  const { actions, waiting, findings } = await converge(true);
+  // Nobody reads the plan, and these need the user.
+  for (const { id, what, remedy } of findings)
+    if (id === 'client-outdated' || id === 'client-restart')
+      for (const line of [what, ...remedy]) io.err(cleanLine(line));
   return actions.length > 0 || waiting ? converge(false) : undefined;
 }
 

@@ -31,6 +31,8 @@ export interface HandoffOptions extends AccessOptions {
   bundle?: string;
   check: boolean;
   install?: boolean;
+  hosts?: string;
+  dryRun?: boolean;
   user?: string;
   member?: string;
   ptr?: boolean;

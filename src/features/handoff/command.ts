@@ -30,12 +30,12 @@ const KINDS: Record<HandoffKind, { description: string; install?: string; lines:
   k3s: {
     description: 'K3s datastore settings: config.yaml, environment or flags',
     install: 'copy the three files to the servers listed under "consumers" in the profile',
-    lines: ['etcd-wizard handoff k3s homelab', 'etcd-wizard handoff k3s homelab --format env --install'],
+    lines: ['etcd-wizard handoff k3s homelab --hosts pi1,pi2,pi3', 'etcd-wizard handoff k3s homelab --format env'],
   },
   patroni: {
     description: 'the etcd3 section of a Patroni configuration',
     install: 'copy the three files to the hosts listed under "consumers" in the profile',
-    lines: ['etcd-wizard handoff patroni homelab'],
+    lines: ['etcd-wizard handoff patroni homelab --hosts pi@db1,pi@db2', 'etcd-wizard handoff patroni homelab'],
   },
   prometheus: {
     description: 'a Prometheus scrape job; needs no certificate if the members expose a metrics port',
@@ -76,6 +76,8 @@ export function defineHandoffCommands(handoff: CliCommand): void {
         .option('--remove', 'with --install-hosts: remove the entries');
     else
       command
+        .option('--hosts <list>', 'connect it on these hosts and keep it up to date: members, user@host, or "none"')
+        .dryRunOption()
         .option(
           '--client <name>',
           'client whose certificate to use; default: the one named after the program, or the first',

@@ -1,23 +1,27 @@
 /** `handoff k3s|kubeadm|patroni|prometheus --install`: copies the client's files to the hosts under `consumers` in the profile. */
+
 import { dirname } from 'node:path/posix';
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
+import type { HostFacts } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
 import { sha256 } from '../../base/sha256.ts';
+import { unique } from '../../base/unique.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { dialFrom } from '../../health/link.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { inspectCertificates } from '../../pki/certificate.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
-import type { ConsumerKind, Rendered } from '../../profile/handoffs.ts';
+import { listConsumerHosts } from '../../profile/consumers.ts';
+import type { ConsumerKind, Rendered, SettingsFile } from '../../profile/handoffs.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { type Bundle, checkMembers, checkMetrics, formatMetricsCheck } from './check.ts';
 import { gatherFileFacts, type Install, type InstallPrompts, installOnHosts, isInstalled } from './install.ts';
 import { findOtherLogin } from './login.ts';
-import { getInstallPlace, type InstallPlace, listConsumerHosts } from './render/places.ts';
+import { getInstallPlace, type InstallPlace, listConnectSteps } from './render/places.ts';
 
 export interface InstallResult {
   /** Hosts, by address. */
@@ -29,22 +33,21 @@ export interface InstallResult {
 interface ConsumerFiles {
   profile: Profile;
   place: InstallPlace;
-  /** Written to the program's own place. */
-  settings: Rendered['file'];
   /** The program keeps its own certificate and key. */
   isCaOnly?: boolean;
 }
 
 /** The hosts of a consumer in the profile, and where its files go. @throws WizardError `bad-input` if there are none */
-export function locateConsumer(profile: Profile, kind: ConsumerKind): { hosts: ConnectHost[]; place: InstallPlace } {
-  const hosts = listConsumerHosts(profile, kind).map((host) => ({ name: host.address, ...host }));
+export function locateConsumer(
+  profile: Profile,
+  profileArg: string,
+  kind: ConsumerKind,
+): { hosts: ConnectHost[]; place: InstallPlace } {
+  const hosts = listConsumerHosts(profile, kind);
   if (hosts.length > 0) return { hosts, place: getInstallPlace(kind, profile.name) };
   throw new WizardError('bad-input', t`The profile lists no ${kind} hosts.`, {
     why: t`--install copies files to the hosts listed under consumers.`,
-    next: [
-      t`Add them to the profile:`,
-      `consumers: [{ kind: ${kind}, hosts: [{ address: 10.0.40.1, ssh: { user: pi } }] }]`,
-    ],
+    next: listConnectSteps(profile, profileArg, kind).map((line) => line.trim()),
   });
 }
 
@@ -54,7 +57,12 @@ export function locateConsumer(profile: Profile, kind: ConsumerKind): { hosts: C
  */
 export async function installFiles(
   io: CommandIo,
-  given: ConsumerFiles & { kind: string; hosts: readonly ConnectHost[]; bundle: Bundle | undefined },
+  given: ConsumerFiles & {
+    kind: string;
+    hosts: readonly ConnectHost[];
+    bundle: Bundle | undefined;
+    settings: Rendered['file'];
+  },
   access: AccessOptions,
   prompts?: InstallPrompts,
 ): Promise<InstallResult> {
@@ -74,7 +82,7 @@ export async function installFiles(
     access,
     question: login ? t`Copy these files and change the password of etcd user ${login.user}?` : t`Copy these files?`,
     areMembers: false,
-    plan: (transport) => planInstall(io, transport, { ...given, client }),
+    plan: (transport) => planConsumerFiles(io, transport, { ...given, client, settings: settings ? [settings] : [] }),
     async verify(transport) {
       const from = (url: string) => dialFrom(transport, url);
       const checked = await (credentials ? checkMembers(profile, credentials, { from }) : checkMetrics(profile, from));
@@ -98,42 +106,39 @@ export async function installFiles(
   return { changed, ok: problems.length === 0 };
 }
 
-async function planInstall(
+interface WantedFiles extends ConsumerFiles {
+  client: (Required<TlsCredentials> & { name: string }) | undefined;
+  settings: readonly SettingsFile[];
+  /** To include in the facts. */
+  services?: string[];
+}
+
+/** @throws WizardError `preflight` without the program's account, or if another etcd's CA is in the way */
+export async function planConsumerFiles(
   io: CommandIo,
   transport: Transport,
-  {
-    profile,
-    place,
-    isCaOnly,
-    client,
-    settings,
-  }: ConsumerFiles & { client: (Required<TlsCredentials> & { name: string }) | undefined },
-): Promise<Install> {
+  { profile, place, isCaOnly, client, settings, services = [] }: WantedFiles,
+): Promise<Install & { facts: HostFacts }> {
   const { files, modes, owner, group, account } = place;
   const root = { owner: 'root', group: 'root' };
-  const folders = [
-    ...(client ? place.folders : []),
-    ...(settings && !settings.isSecret ? [{ path: dirname(settings.path), mode: 0o755, ...root }] : []),
-  ];
+  const readable = settings.filter(({ isSecret }) => !isSecret);
+  const folders = client ? [...place.folders] : [];
+  for (const path of unique(readable.map((each) => dirname(each.path))))
+    if (folders.every((each) => each.path !== path)) folders.push({ path, mode: 0o755, ...root });
   if (client && account !== undefined) await assertAccount(io, transport, account);
   const wanted = [
     ...(client ? listFiles(place, client).slice(0, isCaOnly ? 1 : undefined) : []),
-    ...(settings
-      ? [
-          {
-            path: settings.path,
-            content: Buffer.from(settings.content),
-            ...(settings.isSecret ? { mode: modes.key, owner, group } : { mode: 0o644, ...root }),
-          },
-        ]
-      : []),
+    ...settings.map(({ path, content, isSecret, mode = 0o644 }) => ({
+      path,
+      content: Buffer.from(content),
+      ...(isSecret ? { mode: modes.key, owner, group } : { mode, ...root }),
+    })),
   ];
+  const paths = [files.ca, files.cert, ...[...folders, ...readable].map(({ path }) => path)];
   const facts = await gatherFileFacts(io, transport, {
-    files: [
-      ...[files.ca, files.cert, ...folders.map(({ path }) => path)].filter((path) => path !== files.key),
-      ...(settings && !settings.isSecret ? [settings.path] : []),
-    ],
-    secrets: [files.key, ...(settings?.isSecret ? [settings.path] : [])],
+    files: paths.filter((path) => path !== files.key),
+    secrets: [files.key, ...settings.filter(({ isSecret }) => isSecret).map(({ path }) => path)],
+    services,
   });
   const before = facts.files[files.ca]?.content;
   // A control plane with its own etcd keeps that CA at the same path.
@@ -153,17 +158,12 @@ async function planInstall(
   }
   const open = wanted.filter((file) => !isInstalled(facts, file, sha256(file.content)));
   return {
-    changes: open.flatMap(({ path, mode }) =>
-      path === settings?.path && !settings.isSecret
-        ? [
-            `${path}:`,
-            ...settings.content
-              .trimEnd()
-              .split('\n')
-              .map((line) => `+ ${line}`),
-          ]
-        : [t`${path} (client ${client?.name}, ${mode.toString(8)} ${owner}:${group})`],
-    ),
+    facts,
+    changes: open.flatMap(({ path, mode }) => {
+      const text = readable.find((each) => each.path === path)?.content.trimEnd();
+      if (text === undefined) return t`${path} (client ${client?.name}, ${mode.toString(8)} ${owner}:${group})`;
+      return [`${path}:`, ...text.split('\n').map((line) => `+ ${line}`)];
+    }),
     // Existing folders keep their owner and mode.
     folders: folders.filter(({ path }) => facts.files[path] === undefined),
     files: open,

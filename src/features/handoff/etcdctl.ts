@@ -18,6 +18,7 @@ import { getLayout } from '../../runtimes/index.ts';
 import type { Layout } from '../../runtimes/layout.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import type { Bundle, HandoffOptions } from './check.ts';
+import { listEndpoints, recordInstall } from './connect/copies.ts';
 import { gatherFileFacts, type Install, installOnHosts, isInstalled } from './install.ts';
 import { BUNDLE, bundleFolders, isOurScript, PROFILE_SCRIPT, renderProfileScript } from './render/etcdctl.ts';
 import testTemplate from './test-etcdctl.sh';
@@ -61,7 +62,7 @@ export async function installEtcdctl(
     access,
     question: t`Write these files?`,
     areMembers: true,
-    plan: (transport, backup) => planInstall(io, transport, { profile, backup, user, sent }),
+    plan: (transport, backup) => planEtcdctlFiles(io, transport, { profile, backup, user, sent }),
     verify: (transport) => testEtcdctl(io, transport, user),
   });
   if (changed === 'declined') return reportDeclined(io);
@@ -70,25 +71,31 @@ export async function installEtcdctl(
     const issued = await state.issued();
     for (const host of changed) {
       const pem = sent?.credentials?.certPem ?? issued[`${host}/client`]?.certificatePem;
-      if (pem !== undefined) await state.clientLog.add(pem, t`${user} on ${host}`);
+      if (pem === undefined) continue;
+      await state.clientLog.add(pem, t`${user} on ${host}`);
+      await recordInstall(state, { kind: 'etcdctl', host, user, endpoints: listEndpoints(profile) }, pem);
     }
   }
   if (io.flags.json) io.out(formatJsonLine({ changed, problems: problems.map(cleanLine) }));
-  if (user !== undefined && client === undefined && changed.length > 0)
-    io.err(t`The bundle is a copy of each host’s own client certificate. Run this again after "certs renew".`);
   return problems.length === 0 ? EXIT.ok : EXIT.failed;
 }
 
-async function planInstall(
+type SentClient = Pick<Bundle, 'client' | 'credentials'>;
+
+interface WantedFiles {
+  profile: Profile;
+  /** The folder for replaced files, to name it in the changes. */
+  backup?: string;
+  user: string | undefined;
+  /** Default: the host's own client. */
+  sent: SentClient | undefined;
+}
+
+export async function planEtcdctlFiles(
   io: CommandIo,
   transport: Transport,
-  {
-    profile,
-    backup,
-    user,
-    sent,
-  }: { profile: Profile; backup: string; user: string | undefined; sent: Bundle | undefined },
-): Promise<Install> {
+  { profile, backup, user, sent }: WantedFiles,
+): Promise<Install & { facts: HostFacts }> {
   const layout = getLayout(profile, { name: transport.host });
   const account = user === undefined ? undefined : await findAccount(io, transport, user);
   const own = { ca: layout.trust.client, ...layout.certificates.client };
@@ -101,7 +108,12 @@ async function planInstall(
   });
   const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
   const script = renderProfileScript(profile.name, { endpoints, version: facts.etcdctl?.version }, own);
-  const install: Install & Pick<FileBundle, 'folders'> = { changes: [], folders: [], files: [] };
+  const install: Install & Pick<FileBundle, 'folders'> & { facts: HostFacts } = {
+    facts,
+    changes: [],
+    folders: [],
+    files: [],
+  };
   const root = { owner: 'root', group: 'root' };
   const file = { path: PROFILE_SCRIPT, content: Buffer.from(script), mode: 0o644, ...root };
   if (!isInstalled(facts, file, sha256(file.content))) {
@@ -125,7 +137,7 @@ async function planInstall(
 }
 
 function listBundleFiles(
-  sent: Bundle | undefined,
+  sent: SentClient | undefined,
   { host }: Transport,
   layout: Layout,
   facts: HostFacts,

@@ -107,7 +107,7 @@ export async function installOnHosts(
 export const gatherFileFacts = (
   io: CommandIo,
   transport: Transport,
-  asked: Partial<Pick<FactQuestions, 'files' | 'secrets' | 'names' | 'etcdctl'>>,
+  asked: Partial<Pick<FactQuestions, 'files' | 'secrets' | 'names' | 'etcdctl' | 'services'>>,
 ): Promise<HostFacts> => gatherFacts(transport, asked, { signal: io.signal });
 
 /** Compares content, mode and owner. @param sha256 hex, of the content */

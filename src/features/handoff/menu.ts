@@ -1,18 +1,42 @@
 /** Hand-offs in the plain-text menu. */
+
 import { FORMAT_DESCRIPTIONS, HANDOFF_TARGETS } from '../../../components/features/handoff/targets.ts';
 import { t } from '../../base/language.ts';
 import type { Menu, PlainMenuEntry } from '../../frontends/plain/menu.ts';
+import { type ClientKind, listConsumerHosts } from '../../profile/consumers.ts';
 import { FORMATS, HANDOFFS, type HandoffKind } from '../../profile/handoffs.ts';
 import type { MenuTools } from '../../runner/feature.ts';
-import { saveWithPrompts } from '../../runner/menu-prompts.ts';
+import { BACK, saveWithPrompts } from '../../runner/menu-prompts.ts';
+import { connectOperation } from './connect/operation.ts';
 
 /** Answers that come through a pipe choose by number or name, so both stay, also those of the forms below. */
-export const listHandoffEntries = (tools: MenuTools, name: string): PlainMenuEntry[] =>
-  HANDOFFS.map((kind) => ({
+export const listHandoffEntries = (tools: MenuTools, name: string): PlainMenuEntry[] => [
+  ...HANDOFFS.map((kind) => ({
     label: kind,
     detail: HANDOFF_TARGETS.find((target) => target.kind === kind)?.detail,
     menu: buildFormatsMenu(tools, name, kind),
-  }));
+  })),
+  {
+    label: 'connect',
+    detail: t`install a client’s certificate and settings on its hosts`,
+    menu: buildConnectMenu(tools, name),
+  },
+];
+
+function buildConnectMenu({ io, services, prompter }: MenuTools, name: string): Menu {
+  const connect = async (program: ClientKind) => {
+    const { profile } = await services.loadProfile(name);
+    const known = listConsumerHosts(profile, program);
+    const usual = (known.length > 0 ? known : profile.hosts).map((host) => host.name).join(',');
+    const typed = (await prompter.text(t`Hosts (members or user@host) [${usual}]`)).trim();
+    if (typed !== BACK) await connectOperation.run(io, name, { program, hosts: typed || usual });
+  };
+  const programs = HANDOFFS.filter((kind) => kind !== 'dns');
+  return {
+    title: t`What will use the cluster?`,
+    entries: () => programs.map((program) => ({ label: program, run: () => connect(program) })),
+  };
+}
 
 /** Prints a form; the last one printed can be saved to a file. */
 function buildFormatsMenu({ io, services, prompter }: MenuTools, name: string, kind: HandoffKind): Menu {

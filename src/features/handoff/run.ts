@@ -24,6 +24,8 @@ import {
   formatMetricsCheck,
   type HandoffOptions,
 } from './check.ts';
+import { listEndpoints, recordInstall } from './connect/copies.ts';
+import { connectOperation } from './connect/operation.ts';
 import type { InstallResult } from './consumers.ts';
 import { renderDns } from './render/dns.ts';
 import { renderEtcdctl } from './render/etcdctl.ts';
@@ -48,6 +50,8 @@ export async function runHandoff(
   options: HandoffOptions,
 ): Promise<number> {
   assertOptionsFit(kind, options);
+  if (options.hosts !== undefined && kind !== 'dns')
+    return connectOperation.run(given, name, { ...options, program: kind, hosts: options.hosts });
   const io = await loadSecretFiles(given, options);
   const { profile } = await openProfile(io, name);
   const profileArg = quote(name);
@@ -65,11 +69,18 @@ export async function runHandoff(
   if (!install || kind === 'etcdctl' || kind === 'dns') return printHandoff(io, kind, options, handoff);
   const { installFiles, locateConsumer } = await import('./consumers.ts');
   const { bundle, file: settings } = handoff;
-  const installed = await installFiles(
-    io,
-    { profile, kind, bundle, settings, ...locateConsumer(profile, kind) },
-    options,
-  );
+  const consumer = locateConsumer(profile, profileArg, kind);
+  const installed = await installFiles(io, { profile, kind, bundle, settings, ...consumer }, options);
+  if (installed.changed !== 'declined') {
+    const state = new ClusterState(io.paths.state, profile.name);
+    const before = await state.installedClients.read();
+    for (const { name: host } of consumer.hosts) {
+      // Settings that this format does not write stay as they were.
+      const kept = before.find((each) => each.kind === kind && each.host === host)?.endpoints;
+      const endpoints = settings && format !== 'alerts' ? listEndpoints(profile) : kept;
+      await recordInstall(state, { kind, host, endpoints }, bundle?.credentials?.certPem);
+    }
+  }
   printHandoff(io, kind, options, { ...handoff, installed });
   return installed.ok ? EXIT.ok : EXIT.failed;
 }
@@ -79,6 +90,10 @@ function assertOptionsFit(kind: HandoffKind, options: HandoffOptions): void {
   const refuse = (what: string, next: string): never => {
     throw new WizardError('usage', what, { next: [next] });
   };
+  if (options.hosts !== undefined && (user ?? bundle ?? member) !== undefined)
+    refuse(t`--hosts cannot be combined with --user, --bundle or --member.`, t`Pass only one of them.`);
+  if (options.dryRun && options.hosts === undefined)
+    refuse(t`--dry-run requires --hosts.`, '--hosts pi1,pi2,pi3 --dry-run');
   if (user !== undefined && !install) refuse(t`--user requires --install.`, t`Pass both: --install --user pi`);
   if (member !== undefined && install)
     refuse(t`--member prints a file, while --install copies other files.`, t`Pass only one of them.`);

@@ -4,6 +4,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { isOwnLogin } from '../../hosts/ssh-target.ts';
+import { getOwnClient } from '../../profile/consumers.ts';
 import { METRICS_URL } from '../../profile/names.ts';
 import type { Profile, ProfileHost, SshSettings } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
@@ -18,11 +19,7 @@ export function listReach({ profile, path: source }: Pick<LoadedProfile, 'profil
   return [
     t`${source} would access:`,
     ...hosts.map(formatHost),
-    ...consumers.flatMap((consumer) =>
-      typeof consumer === 'string'
-        ? []
-        : consumer.hosts.map((host) => `  ${consumer.kind.padEnd(10)} ${host.address}  ${formatSsh(host)}`),
-    ),
+    ...consumers.flatMap((consumer) => (typeof consumer === 'string' ? [] : formatConsumer(consumer))),
     ...etcd.archives.map(
       ({ url = '', path = '', sha256 }) =>
         t`  etcd from  ${url + path}${sha256 === undefined ? t`  (no SHA-256 given)` : ''}`,
@@ -90,4 +87,11 @@ function formatSsh({ address, ssh }: { address: string; ssh: SshSettings }): str
   const way = `${ssh.user === undefined ? '' : `${ssh.user}@`}${ssh.host ?? address}${ssh.port === undefined ? '' : t` port ${ssh.port}`}`;
   const key = ssh.identityFile === undefined ? '' : t`, key ${ssh.identityFile}`;
   return t`over ssh ${way}${ssh.jump === undefined ? '' : t` through ${ssh.jump}`}${key}`;
+}
+
+function formatConsumer(consumer: Exclude<Profile['consumers'][number], string>): string[] {
+  const { kind, connected, client = getOwnClient(kind), members = [], hosts } = consumer;
+  const places = [...members, ...hosts.map((host) => `${host.address}  ${formatSsh(host)}`)];
+  const key = connected ? t`  (gets the key of client ${client})` : '';
+  return places.map((place) => `  ${kind.padEnd(10)} ${place}${key}`);
 }

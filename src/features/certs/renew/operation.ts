@@ -10,6 +10,8 @@ import { stopForAdopted } from '../../../plan/preflight/adopted.ts';
 import type { Check } from '../../../plan/preflight/check.ts';
 import type { Plan } from '../../../plan/types.ts';
 import { hasTrustedCa } from '../../../plan/view.ts';
+import { isInstalledAutomatically } from '../../../profile/consumers.ts';
+import type { Profile } from '../../../profile/schema.ts';
 
 const check: Check = (cluster) => {
   const { input, hosts, anchors, profileArg } = cluster;
@@ -40,10 +42,11 @@ const check: Check = (cluster) => {
 };
 
 /** Exported client files are copies that still hold the old certificate. */
-function listRenewalSteps({ actions, cluster }: Plan, profileArg: string): string[] {
-  const clients = actions.flatMap((action) =>
+function listRenewalSteps({ actions, cluster }: Plan, profile: Profile, profileArg: string): string[] {
+  const renewed = actions.flatMap((action) =>
     action.kind === 'issue-client' || action.kind === 'import-client' ? [action.leaf.commonName] : [],
   );
+  const clients = renewed.filter((client) => !isInstalledAutomatically(profile, client));
   return [
     '',
     ...(clients.length > 0
@@ -65,5 +68,6 @@ export const createRenewal = (profileName: string, renews: 'due' | 'all'): Opera
   isGradual: true,
   headline: () => t`Certificates renewed.`,
   unchangedHeadline: t`No certificate is due for renewal.`,
-  conclude: async (_, plan) => (plan.actions.length === 0 ? [] : listRenewalSteps(plan, quote(profileName))),
+  conclude: async ({ profile }, plan) =>
+    plan.actions.length === 0 ? [] : listRenewalSteps(plan, profile, quote(profileName)),
 });

@@ -55,7 +55,7 @@ export async function rotate(
 ): Promise<RunEnd> {
   for (let done: RunEnd | undefined; ; ) {
     const request = await preparePhase(io, name, { ca, loss }, { ...run, access });
-    const { outcome, summary } = await converge(request, run);
+    const { outcome, summary, plan } = await converge(request, run);
     // What was done before stays done.
     if (outcome === 'declined') return done ?? { outcome, summary };
     const { rotation } = request.step;
@@ -63,7 +63,9 @@ export async function rotate(
       outcome,
       summary: [...summary, ...listStepsAfter(request.profile.profile, rotation.phase, quote(name))],
     };
-    if (!goesOn || rotation.phase === 'removal') return done;
+    // The next phase would lock these clients out, so the user deals with them first.
+    const waitsForClients = plan.findings.some(({ id }) => id === 'client-restart' || id === 'client-outdated');
+    if (!goesOn || waitsForClients || rotation.phase === 'removal') return done;
     run.emit({ type: 'note', text: done.summary.join('\n') });
   }
 }

@@ -35,6 +35,7 @@ export function renderK3s(input: HandoffInput<'k3s'>): Rendered {
     content,
     notes: [
       place,
+      t`This is for a new K3s. Existing data in SQLite or embedded etcd is not moved.`,
       t`Use the same --token on all servers and do not set --server (K3S_URL): they find each other through this etcd.`,
       t`On a Raspberry Pi, add "cgroup_memory=1 cgroup_enable=memory" to the single line in /boot/firmware/cmdline.txt.`,
       ...listFileNotes('k3s', input),

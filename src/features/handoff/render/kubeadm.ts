@@ -84,7 +84,7 @@ function checkKubeadmMinimum({ version, profile, profileArg }: HandoffInput): Pi
  * The next commands for members that are static pods on the control-plane hosts. The ignored errors are those that kubeadm's
  * preflight/checks.go reports there: with etcd.external it skips etcd's ports and data directory, but checks every manifest.
  */
-function listStackedNotes({ kubelet }: Pick<Layout, 'kubelet'>): string[] {
+export function listStackedNotes({ kubelet }: Pick<Layout, 'kubelet'>, file = 'kubeadm.yaml'): string[] {
   const ignore = `--ignore-preflight-errors=FileAvailable-${MANIFEST.replaceAll('/', '-')},Port-10250`;
   return [
     t`The members run as static pods on these same hosts, so kubeadm will find a running kubelet and a manifest that it did not write.`,
@@ -95,7 +95,7 @@ function listStackedNotes({ kubelet }: Pick<Layout, 'kubelet'>): string[] {
         ]
       : []),
     t`Run this on the first host, then follow its instructions on the others; do not ignore any other errors:`,
-    `  sudo kubeadm init --config kubeadm.yaml --upload-certs ${ignore}`,
+    `  sudo kubeadm init --config ${file} --upload-certs ${ignore}`,
     `  sudo kubeadm join … --control-plane ${ignore}`,
   ];
 }

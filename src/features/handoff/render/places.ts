@@ -1,8 +1,10 @@
-/** Paths, owners and modes of a consumer's three files, and commands to copy them manually. */
+/** Paths, owners and modes of a consumer's three files. */
+
 import { t } from '../../../base/language.ts';
-import { quote, quoteAll } from '../../../base/quote.ts';
-import { type ClientFiles, type ConsumerKind, type HandoffInput, OWN_CLIENT } from '../../../profile/handoffs.ts';
-import type { Profile, SshSettings } from '../../../profile/schema.ts';
+import { quote } from '../../../base/quote.ts';
+import { type ClientHost, listConsumerHosts } from '../../../profile/consumers.ts';
+import type { ClientFiles, ConsumerKind, HandoffInput } from '../../../profile/handoffs.ts';
+import type { Profile } from '../../../profile/schema.ts';
 
 export interface InstallPlace {
   files: ClientFiles;
@@ -78,65 +80,24 @@ export function getOtherPlace(
 }
 
 /** Where clients of a cluster are known to run: its members and the hosts under `consumers`, each once. */
-export function listClientHosts({ consumers, hosts }: Profile): (ConsumerHost & { name: string })[] {
+export function listClientHosts({ consumers, hosts }: Profile): ClientHost[] {
   const others = consumers.flatMap((each) => (typeof each === 'object' ? each.hosts : []));
   const all = [...hosts, ...others.map((host) => ({ ...host, name: host.address }))];
   return all.filter((host, index) => all.findIndex(({ address }) => address === host.address) === index);
 }
 
-/** A host under `consumers` in the profile. */
-export interface ConsumerHost {
-  address: string;
-  ssh: SshSettings;
-}
-
-export function listConsumerHosts(profile: Profile, kind: ConsumerKind): ConsumerHost[] {
-  const all = profile.consumers.flatMap((consumer) =>
-    typeof consumer === 'object' && consumer.kind === kind ? consumer.hosts : [],
-  );
-  return all.filter((host, index) => all.findIndex(({ address }) => address === host.address) === index);
-}
-
-/** How the client's files get to the consumer's hosts. The key is piped, so that no intermediate file exposes it. */
-export function listFileNotes(
-  kind: ConsumerKind,
-  { profile, profileArg, client, isInstalled }: HandoffInput,
-): string[] {
-  if (isInstalled) return [t`Run this again after "certs renew" to update the copies.`];
-  const { files, folders, modes, owner, group } = getInstallPlace(kind, profile.name);
-  const out = `./${profile.name}-${kind}`;
-  const hosts = listConsumerHosts(profile, kind);
-  const by = (mode: number, user: string, of: string) => ['-m', mode.toString(8), '-o', user, '-g', of];
-  const makeFolders = folders
-    .map((each) => quoteAll(['sudo', 'install', '-d', ...by(each.mode, each.owner, each.group), each.path]))
-    .join(' && ');
-  const copy = (from: string, to: string, mode: number) =>
-    `${quote(quoteAll(['sudo', 'install', ...by(mode, owner, group), '/dev/stdin', to]))} < ${quote(`${out}/${from}`)}`;
-  const commands = [
-    quote(makeFolders),
-    copy('ca.pem', files.ca, modes.certificate),
-    copy(`${client}.pem`, files.cert, modes.certificate),
-    copy(`${client}-key.pem`, files.key, modes.key),
-  ];
-  const own = OWN_CLIENT[kind];
+/** The command that connects the program, on its known hosts or else on the members. */
+export function listConnectSteps(profile: Profile, profileArg: string, kind: ConsumerKind): string[] {
+  const known = listConsumerHosts(profile, kind);
+  const names = (known.length > 0 ? known : profile.hosts).map(({ name }) => name);
   return [
-    ...(client === own
-      ? []
-      : [t`This uses the client "${client}". For a separate one, add commonName: ${own} under certificates.clients.`]),
-    hosts.length > 0
-      ? t`Copy the three files with --install, or manually:`
-      : t`Copy the three files to each host that needs them (or add the hosts under consumers in the profile and use --install):`,
-    `  etcd-wizard certs export ${profileArg} --client ${quote(client)} --out ${quote(out)}`,
-    ...(hosts.length === 0 ? ['ssh USER@HOST'] : hosts.map(buildSshCommand)).flatMap((ssh) =>
-      commands.map((command) => `  ${ssh} ${command}`),
-    ),
+    t`To install its files and keep them up to date, name its hosts (members or user@host):`,
+    `  etcd-wizard handoff ${kind} ${profileArg} --hosts ${quote(names.join(','))}`,
   ];
 }
 
-const buildSshCommand = ({ address, ssh }: ConsumerHost): string =>
-  quoteAll([
-    'ssh',
-    ...(ssh.port === undefined ? [] : ['-p', String(ssh.port)]),
-    ...(ssh.jump === undefined ? [] : ['-J', ssh.jump]),
-    `${ssh.user === undefined ? '' : `${ssh.user}@`}${ssh.host ?? address}`,
-  ]);
+/** How the client's files get to the consumer's hosts. */
+export function listFileNotes(kind: ConsumerKind, { profile, profileArg, isInstalled }: HandoffInput): string[] {
+  if (isInstalled) return [t`Renewals and CA rotations update these copies.`];
+  return listConnectSteps(profile, profileArg, kind);
+}

@@ -1,0 +1,169 @@
+/** The installed copies of a cluster's client files, and their state by this computer's records. */
+import { isDeepStrictEqual } from 'node:util';
+import { quoteAll } from '../../../base/quote.ts';
+import { listMembers } from '../../../etcd/members.ts';
+import { inspectCertificates } from '../../../pki/certificate.ts';
+import type { ControllerState } from '../../../plan/controller-state.ts';
+import { type ClientHost, type ClientKind, listConnected, listConsumerHosts } from '../../../profile/consumers.ts';
+import { OWN_CLIENT } from '../../../profile/handoffs.ts';
+import { LOGIN_NAME } from '../../../profile/names.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { getLayout } from '../../../runtimes/index.ts';
+import type { IssuedClient } from '../../../state/client-log.ts';
+import type { ClusterState } from '../../../state/cluster.ts';
+import { type InstalledClient, isSamePlace } from '../../../state/installed-clients.ts';
+import { hasPlainMetrics } from '../render/prometheus.ts';
+
+export interface Copy {
+  kind: ClientKind;
+  host: ClientHost;
+  /** The profile asks for it, with settings. Otherwise `--install` made it, and only its existing files are updated. */
+  isConnected: boolean;
+  /** Absent if the program needs no certificate from this computer. */
+  client: string | undefined;
+  /** etcdctl uses a copy of the member's own client certificate. */
+  isHostsOwn: boolean;
+  record: InstalledClient | undefined;
+  /** Its host may be the reason for the revocation, so it gets a new certificate only on request. */
+  isRevoked: boolean;
+}
+
+export const listEndpoints = (profile: Profile): string[] => listMembers(profile).map(({ clientUrl }) => clientUrl);
+
+/** @throws WizardError `state` for damaged records */
+export async function listCopies(profile: Profile, state: ClusterState): Promise<Copy[]> {
+  const [saved, log] = await Promise.all([state.installedClients.read(), state.clientLog.read()]);
+  const older = readReleasedCopies(log, profile).filter((each) => !saved.some((one) => isSamePlace(one, each)));
+  const records = [...saved, ...older].filter(({ isGone }) => !isGone);
+  const connected = listConnected(profile);
+  if (records.length === 0 && connected.length === 0) return [];
+  const known = await state.read();
+  const isRevoked = ({ isRevoked: wasRevoked, certificate }: InstalledClient): boolean => {
+    const issued = log.find(({ fingerprint }) => fingerprint === certificate?.fingerprint);
+    if (wasRevoked || issued === undefined) return wasRevoked === true;
+    const revoked = known.resolved?.revoked ?? [];
+    return revoked.some(({ serial, fingerprint }) => serial === issued.serial || fingerprint === issued.fingerprint);
+  };
+  const copies: Copy[] = connected.flatMap(({ kind, client }) => {
+    const own = records.filter((each) => each.kind === kind && each.user === undefined);
+    return listConsumerHosts(profile, kind).map((host) => {
+      const record = own.find((each) => each.host === host.name);
+      return {
+        kind,
+        host,
+        isConnected: true,
+        client: needsCertificate(profile, kind, host) ? client : undefined,
+        isHostsOwn: false,
+        record,
+        // A former member has its record under its old name.
+        isRevoked: record ? isRevoked(record) : own.some(isRevoked),
+      };
+    });
+  });
+  for (const record of records) {
+    const { kind, user, certificate } = record;
+    const hosts = user === undefined ? listConsumerHosts(profile, kind) : profile.hosts;
+    const host = hosts.find(({ name }) => name === record.host);
+    if (host === undefined || (kind === 'etcdctl' && user === undefined)) continue;
+    const isTakenOver = copies.some((each) => each.isConnected && each.kind === kind && each.host.name === host.name);
+    if (isTakenOver && (user === undefined || user === (host.ssh.user ?? user))) continue;
+    const client = certificate?.client;
+    const isListed = profile.certificates.clients.some(({ commonName }) => commonName === client);
+    const hostsOwn = describeCertificate(known.issued[`${host.name}/client`]?.certificatePem);
+    const isHostsOwn = user !== undefined && !isListed && hostsOwn?.client === client;
+    if (client !== undefined && !isListed && !isHostsOwn) continue;
+    copies.push({ kind, host, isConnected: false, client, isHostsOwn, record, isRevoked: isRevoked(record) });
+  }
+  return copies;
+}
+
+export function needsCertificate(profile: Profile, kind: ClientKind, host: ClientHost): boolean {
+  if (kind === 'prometheus') return !hasPlainMetrics(profile);
+  // In kubeadm's layout, the API server's pair is one of the member's own files.
+  const member = profile.hosts.find(({ address }) => address === host.address);
+  return !(kind === 'kubeadm' && member && getLayout(profile, member).certificates.apiserver);
+}
+
+/** "k3s on 10.0.40.1" and "pi on pi1", in the languages of 1.0. */
+const RELEASED_FORMS = [
+  /^(?<who>\S+) (?:on|sur) (?<host>\S+)$/,
+  /^(?<who>\S+) \((?<host>\S+)\)$/,
+  /^(?<host>\S+) 上的 (?<who>\S+)$/,
+];
+
+/** Releases up to 1.0 recorded a copy only in words, in the log of issued certificates. */
+function readReleasedCopies(log: readonly IssuedClient[], profile: Profile): InstalledClient[] {
+  const entries = log.flatMap(({ client, fingerprint, notAfter, copies }) =>
+    copies.map((copy) => ({ ...copy, certificate: { client, fingerprint, notAfter } })),
+  );
+  const latest = new Map<string, InstalledClient>();
+  for (const { to, certificate } of entries.toSorted((one, other) => one.at.localeCompare(other.at))) {
+    const { who = '', host = '' } = RELEASED_FORMS.map((form) => form.exec(to)?.groups).find(Boolean) ?? {};
+    const key = `${who} ${host}`;
+    if (Object.hasOwn(OWN_CLIENT, who)) latest.set(key, { kind: who as ClientKind, host, certificate });
+    else if (LOGIN_NAME.test(who) && profile.hosts.some(({ name }) => name === host))
+      latest.set(key, { kind: 'etcdctl', host, user: who, certificate });
+  }
+  return [...latest.values()];
+}
+
+/** Files on hosts and in a damaged state folder may hold anything. */
+function tryInspect(pem: string | undefined) {
+  try {
+    return inspectCertificates(pem ?? '');
+  } catch {
+    return [];
+  }
+}
+
+export function describeCertificate(pem: string | undefined): InstalledClient['certificate'] {
+  const [leaf] = tryInspect(pem);
+  const client = leaf?.commonName ?? leaf?.organization;
+  return leaf && client ? { client, fingerprint: leaf.fingerprint, notAfter: leaf.notAfter } : undefined;
+}
+
+export const listFingerprints = (pem: string | undefined): string[] =>
+  tryInspect(pem)
+    .map(({ fingerprint }) => fingerprint)
+    .sort();
+
+/** The certificate that the copy should have. */
+export function findCurrentCertificate({ client, host, isHostsOwn }: Copy, known: ControllerState): string | undefined {
+  if (isHostsOwn) return known.issued[`${host.name}/client`]?.certificatePem;
+  return client === undefined ? undefined : known.clients[client];
+}
+
+export function isOutdated(copy: Copy, profile: Profile, known: ControllerState): boolean {
+  const { record, client } = copy;
+  if (record === undefined) return true;
+  if (record.endpoints && !isDeepStrictEqual(record.endpoints, listEndpoints(profile))) return true;
+  if (client === undefined) return false;
+  const current = describeCertificate(findCurrentCertificate(copy, known));
+  if (record.certificate?.fingerprint !== current?.fingerprint) return true;
+  if (record.cas === undefined) return known.rotation !== undefined;
+  return !isDeepStrictEqual(record.cas, listFingerprints(known.ca.client?.certificatePem));
+}
+
+/** A host was off when its files changed. */
+export async function hasOutdatedCopies(profile: Profile, state: ClusterState): Promise<boolean> {
+  const [copies, known] = await Promise.all([listCopies(profile, state), state.read()]);
+  return copies.some((copy) => copy.record !== undefined && !copy.isRevoked && isOutdated(copy, profile, known));
+}
+
+/** The command that installs the copy again. @param profileName as the user typed it */
+export function formatInstallCommand(copy: Copy, profile: Profile, profileName: string): string {
+  const { kind, client, record } = copy;
+  const words = ['etcd-wizard', 'handoff', kind, profileName];
+  const names = listConsumerHosts(profile, kind).map(({ name }) => name);
+  if (copy.isConnected) return quoteAll([...words, '--hosts', names.join(',')]);
+  words.push('--install');
+  if (record?.user !== undefined) words.push('--user', record.user);
+  if (client !== undefined && !copy.isHostsOwn) words.push('--client', client);
+  return quoteAll(words);
+}
+
+/** Records a copy that `--install` made, so that later runs update it. @param pem its certificate, if it has one */
+export async function recordInstall(state: ClusterState, place: InstalledClient, pem?: string): Promise<void> {
+  const cas = listFingerprints((await state.cas.read('client'))?.certificatePem);
+  await state.installedClients.save([{ ...place, certificate: describeCertificate(pem), cas }]);
+}

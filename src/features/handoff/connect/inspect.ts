@@ -1,0 +1,152 @@
+/** Compares a copy on its host with what it should be. Changes nothing. */
+
+import { posix } from 'node:path';
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
+import { compareVersions } from '../../../etcd/versions.ts';
+import type { ClientAccess } from '../../../frontends/io.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import type { TlsCredentials } from '../../../pki/types.ts';
+import type { ClientFiles } from '../../../profile/handoffs.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import type { ClusterState } from '../../../state/cluster.ts';
+import { planConsumerFiles } from '../consumers.ts';
+import { planEtcdctlFiles } from '../etcdctl.ts';
+import type { Install } from '../install.ts';
+import { BUNDLE, bundleFolders, isOurScript, PROFILE_SCRIPT } from '../render/etcdctl.ts';
+import { getInstallPlace } from '../render/places.ts';
+import { type Copy, describeCertificate, listEndpoints, listFingerprints } from './copies.ts';
+import type { Changes, ProgramHost, ProgramInput } from './program.ts';
+import { PROGRAMS } from './programs.ts';
+
+export interface Inspection extends ProgramHost, Changes {
+  copy: Copy;
+  transport: Transport;
+  install: Pick<Install, 'files' | 'folders'>;
+  /** The account that uses etcdctl. */
+  user: string | undefined;
+  /** Its settings are not on the host yet. */
+  isNew: boolean;
+  /** An installed file names the endpoints. */
+  hasSettings: boolean;
+  /** The user has removed a copy of `--install`, or put another client's certificate in its place. */
+  isGone: boolean;
+}
+
+/**
+ * @param isReissued the plan replaces its certificate, so the content is not known yet
+ * @throws WizardError if the host fails, or has files that must not be replaced
+ */
+export async function inspectCopy(
+  run: ClientAccess,
+  copy: Copy,
+  transport: Transport,
+  isReissued: boolean,
+): Promise<Inspection> {
+  const { io, profile, state } = run;
+  const { kind, host, isConnected } = copy;
+  const user = kind === 'etcdctl' ? (copy.record?.user ?? getLoginUser(transport)) : undefined;
+  const paths = getPaths(profile, copy, user);
+  const input = await buildInput(run, copy, paths);
+  const credentials = await readCredentials(state, copy, isReissued);
+  const settings = PROGRAMS[kind].listSettings(input);
+  const planning =
+    kind === 'etcdctl'
+      ? planEtcdctlFiles(io, transport, { profile, user, sent: credentials && { client: input.client, credentials } })
+      : planConsumerFiles(io, transport, {
+          profile,
+          place: getInstallPlace(kind, profile.name),
+          client: credentials && { name: input.client, ...credentials },
+          settings,
+          services: [kind],
+        });
+  const [{ facts, files, folders }, found] = await Promise.all([planning, runScript(run, copy, transport)]);
+  const main = settings[0]?.path ?? PROFILE_SCRIPT;
+  const hadSettings = facts.files[main] !== undefined;
+  if (kind === 'etcdctl' && hadSettings) assertOwnScript(profile, transport, facts.files[main]?.content);
+  const present = describeCertificate(facts.files[paths.cert]?.content);
+  const isGone = !isConnected && (copy.client === undefined ? !hadSettings : present?.client !== copy.client);
+  const existing = isGone ? [] : files.filter(({ path }) => facts.files[path] !== undefined);
+  const trusted = listFingerprints(facts.files[paths.ca]?.content);
+  return {
+    copy,
+    host,
+    transport,
+    facts,
+    found,
+    input,
+    user,
+    install: isConnected ? { files, folders } : { files: existing },
+    isNew: isConnected && !hadSettings,
+    isGone,
+    hasSettings: isConnected || hadSettings,
+    hasNewCa: trusted.length > 0 && listFingerprints(credentials?.caPem).some((each) => !trusted.includes(each)),
+    hasNewSettings: hadSettings && files.some(({ path }) => path === main),
+  };
+}
+
+/** The profile may leave the user to ~/.ssh/config. */
+const getLoginUser = ({ label }: Transport): string => label.slice(0, label.lastIndexOf('@'));
+
+function getPaths({ name }: Profile, { kind }: Copy, user = ''): ClientFiles {
+  if (kind !== 'etcdctl') return getInstallPlace(kind, name).files;
+  const at = (file: string) => posix.join(bundleFolders(name, user)[2], file);
+  return { ca: at(BUNDLE.ca), cert: at(BUNDLE.cert), key: at(BUNDLE.key) };
+}
+
+async function buildInput(run: ClientAccess, { kind, client = '' }: Copy, files: ClientFiles): Promise<ProgramInput> {
+  const { profile, state } = run;
+  const { resolved } = await state.read();
+  const input: ProgramInput = {
+    profile,
+    profileArg: quote(run.profileName),
+    endpoints: listEndpoints(profile),
+    client,
+    files,
+    version: Object.values(resolved?.versions ?? {}).sort(compareVersions)[0],
+    isInstalled: true,
+  };
+  if (kind === 'patroni' && profile.certificates.clients.some((each) => each.commonName === client && each.anonymous))
+    input.password = { text: await state.clients.readPassword(client), path: state.clients.getPasswordPath(client) };
+  return input;
+}
+
+async function readCredentials(
+  state: ClusterState,
+  { client, isHostsOwn }: Copy,
+  isReissued: boolean,
+): Promise<Required<TlsCredentials> | undefined> {
+  if (client === undefined || (isHostsOwn && !isReissued)) return undefined;
+  // Empty text differs from any installed file.
+  if (isReissued) return { caPem: (await state.cas.read('client'))?.certificatePem ?? '', certPem: '', keyPem: '' };
+  const credentials = await state.clients.read(client);
+  if (credentials === undefined)
+    throw new WizardError('state', t`This computer has no client certificate for ${client}.`);
+  return credentials;
+}
+
+async function runScript({ io, profile }: ClientAccess, { kind }: Copy, transport: Transport) {
+  const found = new Map<string, string[]>();
+  const { script } = PROGRAMS[kind];
+  if (script === undefined) return found;
+  const args = listEndpoints(profile).map((url) => new URL(url).host);
+  const label = t`inspect the client`;
+  const options = { args, privileged: true, signal: io.signal, timeoutMs: 30_000, label };
+  const { code, stdout, stderr } = await transport.exec(script, options);
+  // An empty report would pass for a host without data.
+  if (code !== 0) throw new WizardError('preflight', t`Could not inspect ${transport.host}.`, { why: `${stderr}` });
+  for (const line of stdout.toString().split('\n')) {
+    const [key = '', value] = line.split('\t');
+    if (value !== undefined) found.set(key, [...(found.get(key) ?? []), value]);
+  }
+  return found;
+}
+
+function assertOwnScript({ name }: Profile, { host }: Transport, text = ''): void {
+  if (isOurScript(text) && text.includes(`${bundleFolders(name, '')[1]}/`)) return;
+  throw new WizardError('preflight', t`${PROFILE_SCRIPT} was not written for this cluster.`, {
+    host,
+    next: [t`Move it aside if you no longer need it.`],
+  });
+}

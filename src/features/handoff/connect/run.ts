@@ -1,0 +1,155 @@
+/** `handoff KIND --hosts`: saves a program's hosts in the profile, and replays it. */
+import { isDeepStrictEqual } from 'node:util';
+import { WizardError } from '../../../base/errors.ts';
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { quoteAll } from '../../../base/quote.ts';
+import { uniqueBy } from '../../../base/unique.ts';
+import type { CommandIo } from '../../../frontends/io.ts';
+import { parseHop } from '../../../hosts/ssh-target.ts';
+import { warn } from '../../../plan/finding.ts';
+import { hasLimitedClients } from '../../../profile/client-access.ts';
+import {
+  CLIENT_TITLES,
+  type ClientHost,
+  type ClientKind,
+  getOwnClient,
+  listConnected,
+  listConsumerHosts,
+  NO_HOSTS,
+} from '../../../profile/consumers.ts';
+import type { Profile, ProfileFile } from '../../../profile/schema.ts';
+import type { LoadedProfile } from '../../../profile/store.ts';
+import { createOwnFileError, parseChangedProfile } from '../../../runner/profile-edit.ts';
+import type { OperationRequest } from '../../../runner/run.ts';
+import { listClientHosts } from '../render/places.ts';
+import { needsCertificate } from './copies.ts';
+
+export interface ConnectOptions {
+  program: ClientKind;
+  /** Members' names and logins, separated by commas. */
+  hosts: string;
+  client?: string;
+  check?: boolean;
+}
+
+/** @throws WizardError `usage` for an invalid host, `bad-input` */
+export async function buildRequest(
+  _io: CommandIo,
+  loaded: LoadedProfile,
+  reference: string,
+  { program: kind, hosts: list, client: named, check = true }: ConnectOptions,
+): Promise<OperationRequest> {
+  const before = loaded.profile;
+  const hosts = readHosts(before, list);
+  const client = named ?? listConnected(before).find((each) => each.kind === kind)?.client ?? getOwnClient(kind);
+  const isKnown = before.certificates.clients.some(({ commonName }) => commonName === client);
+  // A mistyped name must not become a new client with full access.
+  if (named !== undefined && !isKnown)
+    throw new WizardError('bad-input', t`${before.name} has no client "${named}".`, {
+      next: [t`Add it under certificates.clients in the profile, run a replay, then run this again.`],
+    });
+  const isAdded = !isKnown && hosts.some((host) => needsCertificate(before, kind, host));
+  const apply = (file: ProfileFile) => {
+    const connected = withConsumer(file, kind, hosts, client);
+    return isAdded ? withClient(connected, before, kind, client) : connected;
+  };
+  const file = apply(loaded.file);
+  const profile = parseChangedProfile(file, t`These hosts cannot be used.`, () => '--hosts');
+  if (!loaded.stored && !isDeepStrictEqual(profile, before))
+    throw createOwnFileError(loaded, [
+      t`Set these fields in the file, then run the same command again:`,
+      `consumers: ${JSON.stringify(file.consumers)}`,
+      ...(isAdded ? [`certificates: ${JSON.stringify(file.certificates)}`] : []),
+    ]);
+  const title = CLIENT_TITLES[kind];
+  const headline =
+    hosts.length > 0 ? t`${title} connected to ${profile.name}.` : t`${title} is no longer kept up to date.`;
+  const dropped = listConsumerHosts(before, kind).filter((old) =>
+    hosts.every(({ address }) => address !== old.address),
+  );
+  const flags = [...(named === undefined ? [] : ['--client', named]), ...(check ? [] : ['--no-check'])];
+  return {
+    profile: { ...loaded, profile },
+    profileName: reference,
+    edit: { apply, when: 'planned' },
+    operation: {
+      allowed: {},
+      command: quoteAll(['etcd-wizard', 'handoff', kind, reference, '--hosts', list, ...flags]),
+      connects: { kind, verifies: check && hosts.length > 0 },
+      plan: { check: () => isAdded && (hasLimitedClients(profile) || kind === 'prometheus') && warnOfRights(client) },
+      headline: () => headline,
+      unchangedHeadline: headline,
+      async conclude() {
+        if (dropped.length === 0 || !isKnown) return [];
+        return [
+          '',
+          t`The files on ${formatList(dropped)} stay there and remain valid. To revoke their certificate:`,
+          `  ${quoteAll(['etcd-wizard', 'certs', 'revoke', reference, client])}`,
+        ];
+      },
+    },
+  };
+}
+
+const warnOfRights = (client: string) =>
+  warn('client-full-access', [], {
+    what: t`The new client "${client}" can read and write all keys.`,
+    why: t`To limit it, set its access under certificates.clients in the profile.`,
+  });
+
+function readHosts(profile: Profile, list: string): ClientHost[] {
+  if (list === NO_HOSTS) return [];
+  const words = list.split(/[\s,]+/).filter((word) => word !== '');
+  if (words.length === 0) throw refuseHost(profile, list);
+  const hosts = words.map((word) => readHost(profile, word));
+  return uniqueBy(hosts, ({ address }) => address);
+}
+
+function readHost(profile: Profile, word: string): ClientHost {
+  let login: ReturnType<typeof parseHop>;
+  try {
+    login = parseHop(word);
+  } catch {
+    throw refuseHost(profile, word);
+  }
+  const { host: address, ...given } = login;
+  const member = profile.hosts.find((each) => [each.name, each.address, ...each.dnsNames].includes(address));
+  if (member) return member;
+  const known = listClientHosts(profile).find((each) => each.address === address);
+  // Like a new member, it is reached with the user, key and jump host of the others.
+  const { host: _host, port: _port, ...shared } = profile.hosts.at(-1)?.ssh ?? {};
+  return { name: address, address, ssh: { ...(known?.ssh ?? shared), ...given } };
+}
+
+const refuseHost = ({ hosts }: Profile, word: string): WizardError =>
+  new WizardError('usage', t`"${word}" is not a valid SSH host.`, {
+    why: t`Expected a member, such as ${hosts[0]?.name}, or user@host.`,
+  });
+
+function withConsumer(file: ProfileFile, kind: ClientKind, all: readonly ClientHost[], client: string): ProfileFile {
+  const isMember = ({ name }: ClientHost) => file.hosts.some((host) => host.name === name);
+  const members = all.filter(isMember).map(({ name }) => name);
+  const hosts = all.filter((host) => !isMember(host)).map(({ address, ssh }) => ({ address, ssh }));
+  const connected = {
+    kind,
+    connected: true,
+    ...(client !== getOwnClient(kind) && { client }),
+    ...(members.length > 0 && { members }),
+    ...(hosts.length > 0 && { hosts }),
+  };
+  const { consumers = ['etcdctl'] } = file;
+  const isOwn = (each: (typeof consumers)[number]) => (typeof each === 'string' ? each : each.kind) === kind;
+  const index = consumers.findIndex(isOwn);
+  const others = consumers.filter((each) => !isOwn(each));
+  const entry = all.length > 0 ? connected : kind;
+  return { ...file, consumers: others.toSpliced(index < 0 ? others.length : index, 0, entry) };
+}
+
+function withClient(file: ProfileFile, profile: Profile, kind: ClientKind, commonName: string): ProfileFile {
+  const clients = file.certificates?.clients ?? profile.certificates.clients;
+  if (clients.some((each) => each.commonName === commonName)) return file;
+  // With authentication on, etcd's gateway rejects certificates that have a common name.
+  const added = { commonName, ...(kind === 'patroni' && hasLimitedClients(profile) && { anonymous: true }) };
+  return { ...file, certificates: { ...file.certificates, clients: [...clients, added] } };
+}

@@ -1,0 +1,61 @@
+/** Runs the doctor's client check on each host, with the settings and files that were installed. */
+
+import { WizardError } from '../../../base/errors.ts';
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { diagnoseClient } from '../../../doctor/client/diagnose-client.ts';
+import { testClient } from '../../../doctor/gather/client-check/index.ts';
+import { readClient } from '../../../doctor/gather/client-check/read-client.ts';
+import { openRemoteHost } from '../../../doctor/gather/client-check/remote-host.ts';
+import { listMembers } from '../../../etcd/members.ts';
+import type { ClientAccess } from '../../../frontends/io.ts';
+import { dialFrom } from '../../../health/link.ts';
+import { CLIENT_TITLES } from '../../../profile/consumers.ts';
+import { checkMetrics } from '../check.ts';
+import { renderEtcdctlCommand } from '../render/etcdctl.ts';
+import { renderPrometheus } from '../render/prometheus.ts';
+import type { Inspection } from './inspect.ts';
+import { PROGRAMS } from './programs.ts';
+
+/** @returns a line for the summary @throws WizardError `proof` for the first host that cannot connect */
+export async function verifyClients(run: ClientAccess, all: readonly Inspection[]): Promise<string> {
+  if (all.length === 0) throw new WizardError('connect', t`None of the client’s hosts could be reached.`);
+  const [gap] = (await Promise.all(all.map((each) => verifyClient(run, each)))).flat();
+  const hosts = formatList(all.map(({ host }) => host));
+  if (gap !== undefined) return `▲ ${t`The client check on ${hosts} is incomplete.`} ${gap}`;
+  return t`Checked on ${hosts}: its settings connect to every member.`;
+}
+
+/** @returns what could not be checked */
+async function verifyClient({ io: { signal }, profile, state }: ClientAccess, each: Inspection): Promise<string[]> {
+  const { copy, transport } = each;
+  const fail = (why: string[], next: string[] = []) =>
+    new WizardError('proof', t`${CLIENT_TITLES[copy.kind]} has its files, but cannot connect.`, {
+      host: transport.host,
+      why: why.join(' '),
+      next,
+    });
+  if (copy.kind === 'prometheus' && copy.client === undefined) {
+    const { problems } = await checkMetrics(profile, (url) => dialFrom(transport, url));
+    if (problems.length > 0) throw fail(problems.map(({ name, error }) => `${name}: ${error}`));
+    return [];
+  }
+  const { path: file, content } = getSettings(each);
+  const { host } = await openRemoteHost(transport, signal);
+  const [config] = (await readClient(host, content, { fileName: file, environment: {} })).configs;
+  if (config === undefined) throw new WizardError('bug', `The doctor cannot read the settings for ${copy.kind}.`);
+  const caPem = (await state.cas.read('client'))?.certificatePem;
+  const cluster = { name: profile.name, members: listMembers(profile), caPem };
+  const { findings, gaps } = diagnoseClient([await testClient({ host, config, file, cluster, signal })], []);
+  const [first] = findings;
+  if (first) throw fail([`${first.title}.`, ...first.evidence], [...first.fix.words, ...first.fix.commands]);
+  return gaps;
+}
+
+/** etcdctl's login script has conditions, and Prometheus' job is not in a file yet. */
+function getSettings({ copy: { kind }, input }: Inspection): { path?: string; content: string } {
+  if (kind === 'prometheus') return renderPrometheus({ ...input, format: 'scrape' });
+  return (
+    PROGRAMS[kind].listSettings(input)[0] ?? { content: `${renderEtcdctlCommand(input, input.files)} member list` }
+  );
+}

@@ -1,0 +1,59 @@
+/** What this computer last installed on the hosts of clients. It shows which copies are outdated without a login. */
+import * as z from 'zod';
+import { hostOrIp, memberName } from '../profile/fields.ts';
+import { LOGIN_NAME } from '../profile/names.ts';
+import { consumerKind } from '../profile/schema.ts';
+import { readJson, writeJson } from './files.ts';
+
+const word = z.string().regex(/^[\x21-\x7e]{1,300}$/);
+
+export const installedClients = z.array(
+  z.object({
+    kind: consumerKind,
+    /** A member's name, or the address of another host. */
+    host: z.union([memberName, hostOrIp]),
+    /** The account that `handoff etcdctl --install --user` named. */
+    user: z.string().regex(LOGIN_NAME).optional(),
+    /** Absent if the program needs none. */
+    certificate: z.object({ client: word, fingerprint: word, notAfter: z.number() }).optional(),
+    /** Fingerprints of the trusted CAs, sorted. */
+    cas: z.array(word).optional(),
+    /** Absent if no installed file names them. */
+    endpoints: z.array(word).optional(),
+    /** Outlives the list of revocations, which forgets the certificates of an earlier CA. */
+    isRevoked: z.literal(true).optional(),
+    /** The user has removed or replaced the files. */
+    isGone: z.literal(true).optional(),
+  }),
+);
+
+export type InstalledClient = z.output<typeof installedClients>[number];
+
+type Place = Pick<InstalledClient, 'kind' | 'host' | 'user'>;
+
+export const isSamePlace = (one: Place, other: Place): boolean =>
+  one.kind === other.kind && one.host === other.host && one.user === other.user;
+
+const isList = (value: unknown): value is InstalledClient[] => installedClients.safeParse(value).success;
+
+export class InstalledClients {
+  readonly #path: string;
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** @throws WizardError `state` if the file is damaged */
+  async read(): Promise<InstalledClient[]> {
+    return (await readJson(this.#path, isList)) ?? [];
+  }
+
+  /** Replaces the records of the same places. */
+  async save(records: readonly InstalledClient[]): Promise<void> {
+    const before = await this.read();
+    const text = new Set(before.map((each) => JSON.stringify(each)));
+    if (records.every((each) => text.has(JSON.stringify(each)))) return;
+    const others = before.filter((each) => !records.some((record) => isSamePlace(each, record)));
+    await writeJson(this.#path, [...others, ...records], 2);
+  }
+}
