@@ -145,14 +145,9 @@ describe('programs that use the cluster', () => {
       await member.sh('systemctl start etcd');
     });
 
-    it('follows a new CA by --install alone, without a restart', async () => {
+    it('follows a new CA without another --install or a restart', async () => {
       const pid = await host().sh('systemctl show -p MainPID --value patroni@15-main');
-      const rotate = () => run('certs', 'rotate-ca', profile, '--yes');
-      for (const _phase of ['trust both', 'new certificates']) {
-        await rotate();
-        await handoff('patroni', '--install', '--yes');
-      }
-      await rotate();
+      for (const _phase of [1, 2, 3]) await run('certs', 'rotate-ca', profile, '--yes');
       await expectStillLeader('with the new CA alone');
       expect(await host().sh('systemctl show -p MainPID --value patroni@15-main')).toBe(pid);
     });

@@ -1,5 +1,6 @@
 /** `member add`, `member remove`, `member replace` and `member update`. */
 
+import { followMembers } from '../../profile/consumers.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -69,7 +70,8 @@ export async function buildRequest(
   };
   const { name = '', newName = name } = change;
   const profileArg = quote(reference);
-  const edit = (file: ProfileFile): ProfileFile => ({ ...file, hosts: editHosts(file.hosts, change, profileArg) });
+  const edit = (file: ProfileFile): ProfileFile =>
+ followMembers(file, { ...file, hosts: editHosts(file.hosts, change, profileArg) }, [name, newName]);
   const file = edit(loaded.file);
   const former = loaded.profile.hosts.find((host) => host.name === name);
   if (file.hosts.length === 0)

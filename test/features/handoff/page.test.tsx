@@ -25,10 +25,11 @@ describe('the hand-off page', () => {
       'dns hosts',
       'patroni etcd3',
     ]) {
-      await screen.press(KEY.enter);
+      const hasHosts = !form.startsWith('dns');
+      await screen.press(KEY.enter, ...(hasHosts ? ['v'] : []));
       await screen.shows(form);
       await screen.shows(`etcd-wizard handoff ${form.replace(' ', ' homelab --format ')}`);
-      await screen.press(KEY.escape, KEY.down);
+      await screen.press(...(hasHosts ? [KEY.escape] : []), KEY.escape, KEY.down);
     }
     expect([...seen].sort()).toEqual([...HANDOFFS].sort());
     await screen.press(KEY.up, KEY.up, KEY.up, KEY.enter, KEY.tab);
@@ -38,14 +39,14 @@ describe('the hand-off page', () => {
   test('leads with a warning that etcd is too old, and offers the upgrade', async () => {
     const warning = { text: 'etcd 3.4.30 is too old.', isUpgradable: true };
     const renderHandoff = async () => ({ content: 'line\n'.repeat(40), notes: [], warning });
-    const screen = await openCluster({ cluster: { renderHandoff } }, 'p', KEY.down, KEY.enter);
+    const screen = await openCluster({ cluster: { renderHandoff } }, 'p', KEY.down, KEY.enter, 'v');
     await screen.fits('▲ etcd 3.4.30 is too old.');
     await screen.press('u');
     await screen.shows('Version:');
   });
 
   test('starts text in the first column and scrolls long lines sideways', async () => {
-    const screen = await openCluster({ columns: 60, rows: 20 }, 'p', KEY.enter);
+    const screen = await openCluster({ columns: 60, rows: 20 }, 'p', KEY.enter, 'v');
     await screen.shows('Checked from this computer: 3 of 3');
     expect(screen.lines().some((line) => line.startsWith('export ETCDCTL_ENDPOINTS=https://etcd.az1'))).toBe(true);
     await screen.press(KEY.right, 'l');
@@ -62,7 +63,7 @@ describe('the hand-off page', () => {
     const renderHandoff = vi.fn<AppServices['renderHandoff']>(async (_name, _kind, _format, check) =>
       check ? new Promise(() => {}) : { content: 'endpoints', notes: [] },
     );
-    const screen = await openCluster({ cluster: { renderHandoff, saveText } }, 'p', KEY.enter);
+    const screen = await openCluster({ cluster: { renderHandoff, saveText } }, 'p', KEY.enter, 'v');
     await screen.shows('endpoints');
     await screen.shows('testing its files against every member');
     await screen.press('s');
@@ -76,10 +77,10 @@ describe('the hand-off page', () => {
     const renderHandoff: AppServices['renderHandoff'] = async () => {
       throw new WizardError('bad-input', 'The bundle cannot be read.');
     };
-    const screen = await openCluster({ cluster: { renderHandoff } }, 'p', KEY.enter);
+    const screen = await openCluster({ cluster: { renderHandoff } }, 'p', KEY.enter, 'v');
     await screen.shows('✗ The bundle cannot be read.');
     expect(screen.text()).not.toContain('s save');
-    await screen.press(KEY.escape);
+    await screen.press(KEY.escape, KEY.escape);
     await screen.shows('Hosts file');
   });
 });
@@ -87,16 +88,26 @@ describe('the hand-off page', () => {
 test('the list of programs and the text for etcdctl fit every window', async () => {
   const screen = await openCluster({}, 'p');
   await screen.matchesSnapshot('Hosts file');
-  await screen.press(KEY.enter);
+  await screen.press(KEY.enter, 'v');
   await screen.shows('Checked from this computer');
   await screen.matchesSnapshot('export ETCDCTL_ENDPOINTS=');
 });
 
 test('saving needs a path, and shows a write error beside the field', async () => {
-  const screen = await openCluster({ cluster: { saveText: refuse('The disk is full.') } }, 'p', KEY.enter);
+  const screen = await openCluster({ cluster: { saveText: refuse('The disk is full.') } }, 'p', KEY.enter, 'v');
   await screen.shows('s save');
   await screen.press('s', KEY.clear, KEY.enter);
   await screen.shows('Type a path');
   await screen.press('a.env', KEY.enter);
   await screen.shows(/File: a\.env.*The disk is full/s);
+});
+
+test('connects K3s on the chosen members and on another host', async () => {
+  const operate = vi.fn<AppServices['operate']>(() => new Promise(() => {}));
+  const screen = await openCluster({ cluster: { operate } }, 'p', KEY.down, KEY.down, KEY.enter);
+  await screen.matchesSnapshot('Which hosts run K3s?');
+  await screen.press(KEY.down, ' ', 'a', 'pi@nas', KEY.enter);
+  await screen.shows('[x] pi@nas');
+  await screen.press(KEY.enter);
+  expect(operate.mock.calls[0]?.[1]).toEqual({ kind: 'connect', program: 'k3s', hosts: 'pi1,pi3,pi@nas' });
 });

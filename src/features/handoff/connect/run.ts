@@ -1,4 +1,5 @@
 /** `handoff KIND --hosts`: saves a program's hosts in the profile, and replays it. */
+import { hostOrIp } from '../../../profile/fields.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { WizardError } from '../../../base/errors.ts';
 import { formatList } from '../../../base/format.ts';
@@ -114,6 +115,7 @@ function readHost(profile: Profile, word: string): ClientHost {
     throw refuseHost(profile, word);
   }
   const { host: address, ...given } = login;
+  if (!hostOrIp.safeParse(address).success) throw refuseHost(profile, word);
   const member = profile.hosts.find((each) => [each.name, each.address, ...each.dnsNames].includes(address));
   if (member) return member;
   const known = listClientHosts(profile).find((each) => each.address === address);

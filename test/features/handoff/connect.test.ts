@@ -1,0 +1,87 @@
+/** `handoff … --hosts`, and what later runs do with the installed copies. The lab runs the client check and real clients. */
+
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { ADDRESSES, describeHost, FakeCluster, type Name, PORTS } from '../../support/fake-cluster.ts';
+
+const cluster = new FakeCluster('built');
+const OTHER = `root@${ADDRESSES.pi4}:${PORTS.ssh}`;
+const CERTIFICATE = '/etc/rancher/k3s/etcd/client.pem';
+const DROP_IN = '/etc/rancher/k3s/config.yaml.d/90-etcd-wizard.yaml';
+
+const read = (host: Name, path: string) => cluster.hosts[host].files.get(path)?.text;
+const readCurrent = async (client = 'k3s') => (await cluster.state.clients.read(client))?.certPem ?? expect.fail();
+const run = (line: string, ...parts: string[]) => cluster.expectRun(`${line} --yes --accept-new-host-keys`, 0, parts);
+const connect = (hosts: string, ...parts: string[]) => run(`handoff k3s lab --hosts ${hosts} --no-check`, ...parts);
+
+it('installs a certificate of its own and the settings, which a replay then maintains', async () => {
+  await cluster.expectRun('handoff k3s lab --hosts pi1 --dry-run --json', 2, '"client-files:k3s:pi1"');
+  expect(read('pi1', DROP_IN)).toBeUndefined();
+  await connect(`pi1,${OTHER}`);
+  expect([read('pi1', CERTIFICATE), read('pi4', CERTIFICATE)]).toEqual([await readCurrent(), await readCurrent()]);
+  expect(read('pi2', CERTIFICATE)).toBeUndefined();
+  await cluster.expectRun('plan lab --json', 0, '"actions":[]');
+  cluster.hosts.pi4.files.delete(DROP_IN);
+  await run('replay lab');
+  expect(read('pi4', DROP_IN)).toContain(ADDRESSES.pi3);
+});
+
+it('renews without a client host that is off, reports it, and catches up when it is back', async () => {
+  await connect(`pi1,${OTHER}`);
+  cluster.hosts.pi4.refusesLogins = true;
+  await run('certs renew lab --all --json', '"client-outdated"');
+  expect(read('pi1', CERTIFICATE)).toBe(await readCurrent());
+  expect(read('pi4', CERTIFICATE)).not.toBe(await readCurrent());
+  await cluster.expectRun('health lab --json', 0, ['K3s on 10.0.11.4 has outdated files', '"clientExpiry"']);
+  cluster.hosts.pi4.refusesLogins = false;
+  await run('certs renew lab --due');
+  expect(read('pi4', CERTIFICATE)).toBe(await readCurrent());
+  expect(await cluster.show('health lab --json')).not.toContain('outdated');
+});
+
+it('replaces a revoked certificate only on request, even after a new CA', async () => {
+  await connect('pi1');
+  const revoked = read('pi1', CERTIFICATE);
+  await run('certs revoke lab k3s --json', '"client-revoked"');
+  for (const _phase of [1, 2, 3]) await run('certs rotate-ca lab');
+  await run('replay lab');
+  expect(read('pi1', CERTIFICATE)).toBe(revoked);
+  await connect('pi1');
+  expect(read('pi1', CERTIFICATE)).toBe(await readCurrent());
+});
+
+it('gives the new endpoints to a client on a member that leaves', async () => {
+  await connect('pi1,pi3');
+  await run('member remove lab pi3');
+  for (const host of ['pi1', 'pi3'] as const) expect(read(host, DROP_IN)).not.toContain(ADDRESSES.pi3);
+  await cluster.expectRun('plan lab --json', 0, '"actions":[]');
+});
+
+it('stops updating hosts that are no longer listed', async () => {
+  await connect('pi1');
+  await connect('none', 'etcd-wizard certs revoke lab k3s');
+  await run('certs renew lab --all');
+  expect(read('pi1', CERTIFICATE)).not.toBe(await readCurrent());
+});
+
+it('updates a copy that 1.0 recorded, adds no settings, and does not bring back a deleted one', async () => {
+  await cluster.edit(/^etcd:/m, `consumers: [{ kind: k3s, hosts: [${JSON.stringify(describeHost('pi4'))}] }]\netcd:`);
+  await cluster.expectRun('plan lab --json', 0, '"actions":[]');
+  await run('handoff k3s lab --install');
+  await rm(join(cluster.state.folder, 'installed-clients.json'));
+  await run('certs renew lab --all');
+  expect([read('pi4', CERTIFICATE), read('pi4', DROP_IN)]).toEqual([await readCurrent('root'), undefined]);
+  cluster.hosts.pi4.files.clear();
+  await run('certs renew lab --all');
+  expect(cluster.hosts.pi4.files.size).toBe(0);
+  expect(await cluster.show('health lab --json')).not.toContain('outdated');
+});
+
+it('refuses invalid hosts, an unknown client and an unreachable host, and saves nothing', async () => {
+  await cluster.expectRun('handoff k3s lab --hosts pi@ --yes', 64, 'pi@');
+  await cluster.expectRun('handoff k3s lab --hosts pi1 --client nobody --yes', 65, 'nobody');
+  cluster.hosts.pi4.refusesLogins = true;
+  await cluster.expectRun(`handoff k3s lab --hosts ${OTHER} --yes --json --accept-new-host-keys`, 1, '"client-host"');
+  await cluster.expectRun('plan lab --json', 0, '"actions":[]');
+});
