@@ -24,6 +24,10 @@ type Client = Pick<ClientTest, 'config' | 'files'>;
 const KEY = 'health';
 /** A gateway that cannot connect to its own member keeps trying, so waiting longer shows nothing more. */
 const BROKEN_GATEWAY_MS = 400;
+/** Over SSH, a request first waits for sudo and openssl to start, several at once on what may be a Raspberry Pi. */
+const REMOTE_REQUEST_MS = 10_000;
+
+const getRequestMs = (isLocal: boolean): number => (isLocal ? TIMEOUTS.request : REMOTE_REQUEST_MS);
 
 /** @throws WizardError `remote` if the host has no way to open a connection; the signal's reason */
 export async function probeEndpoint(
@@ -48,7 +52,7 @@ export async function probeEndpoint(
   const ask = (path: string, body?: string) =>
     open('http/1.1')
       .then(({ socket }) =>
-        requestOnce(socket, { ...address, path, method: body ? 'POST' : 'GET' }, TIMEOUTS.request, body),
+        requestOnce(socket, { ...address, path, method: body ? 'POST' : 'GET' }, getRequestMs(host.name === undefined), body),
       )
       .catch(() => undefined); // the client's own request reports it
   const [answer, members] = await Promise.all([
@@ -97,21 +101,22 @@ async function sendClientRequest(
   { endpoint, port }: Probe,
   isQuick: boolean,
 ): Promise<Answer> {
+  const timeoutMs = getRequestMs(isQuick);
   let channel: Channel | undefined;
   try {
     channel = await open(api === 'grpc' ? 'h2' : 'http/1.1');
     if (channel.socket.destroyed) throw { code: 'ECONNRESET' };
-    if (api === 'grpc') return await callRange(channel, endpoint.url);
+    if (api === 'grpc') return await callRange(channel, endpoint.url, timeoutMs);
     const address = parseAddress(endpoint.url);
     const isBroken = isQuick && port.asksCertificate && port.chain[0] && !hasUsage(port.chain[0], 'clientAuth');
     const { status, body } = await (api === 'gateway'
       ? requestOnce(
           channel.socket,
           { ...address, path: '/v3/kv/range', method: 'POST' },
-          isBroken ? BROKEN_GATEWAY_MS : TIMEOUTS.request,
+          isBroken ? BROKEN_GATEWAY_MS : timeoutMs,
           JSON.stringify({ key: Buffer.from(KEY).toString('base64') }),
         )
-      : requestOnce(channel.socket, { ...address, path: encodeURI(path) }, TIMEOUTS.request));
+      : requestOnce(channel.socket, { ...address, path: encodeURI(path) }, timeoutMs));
     const { message, error, reason, errorCode } = parseFields(body);
     // A GET where the client would POST, or a missing key of the v2 API, still shows that the path is served.
     const isServed = status < 400 || (api === 'http' && ((status < 500 && status !== 404) || errorCode !== undefined));
@@ -128,11 +133,11 @@ async function sendClientRequest(
   }
 }
 
-async function callRange({ socket }: Channel, url: string): Promise<Answer> {
+async function callRange({ socket }: Channel, url: string, timeoutMs: number): Promise<Answer> {
   const session = startSession(socket);
   try {
     const range = new URL('/etcdserverpb.KV/Range', url);
-    await exchange({ session, hasAnswered: false }, range, encodeMessage({ 1: KEY }), { timeoutMs: TIMEOUTS.request });
+    await exchange({ session, hasAnswered: false }, range, encodeMessage({ 1: KEY }), { timeoutMs });
     return { kind: 'ok', status: 0, text: '' };
   } finally {
     session.destroy();
