@@ -137,7 +137,7 @@ function findDroppedFields(file: ProfileFile, answers: Answers): string[] {
       ? []
       : [shortenField(field)];
   });
-  const reached = consumers.some((each) => typeof each !== 'string' && (each.hosts?.length ?? 0) > 0);
+  const reached = consumers.some((each) => typeof each !== 'string' && (each.hosts?.length || each.members?.length));
   return [...new Set([...lost, ...(reached ? ['consumers[].hosts'] : [])])];
 }
 

@@ -21,8 +21,16 @@ export function openSettings(file: ProfileFile): WizardDraft {
 }
 
 /** Fields that no question knows stay as they are. */
-export const changeSettings = (file: ProfileFile, before: Answers, after: Answers): ProfileFile =>
-  change(file, buildProfile(before), buildProfile(after)) as ProfileFile;
+export function changeSettings(file: ProfileFile, before: Answers, after: Answers): ProfileFile {
+  const changed = change(file, buildProfile(before), buildProfile(after)) as ProfileFile;
+  if (changed.consumers === undefined || changed.consumers === file.consumers) return changed;
+  // The question knows only the programs, not their hosts.
+  const consumers = changed.consumers.flatMap((kind) => {
+    const entries = file.consumers?.filter((each) => typeof each === 'object' && each.kind === kind) ?? [];
+    return entries.length > 0 ? entries : [kind];
+  });
+  return { ...changed, consumers };
+}
 
 function change(present: unknown, before: unknown, after: unknown): unknown {
   if (JSON.stringify(before) === JSON.stringify(after)) return present;

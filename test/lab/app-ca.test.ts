@@ -154,6 +154,9 @@ describeVault('wizard with a Vault over https', () => {
     await screen.until(/^status 0$/m);
     const renewed = await lab.run(['certs', 'renew', 'vaulted', '--all', '--yes'], { env });
     expect(renewed, renewed.stderr).toMatchObject({ code: 0 });
+    const connect = ['handoff', 'k3s', 'vaulted', '--hosts', '10.77.0.15', '--yes'];
+    const connected = await lab.run(connect, { env: { ...env, VAULT_TOKEN: vault.rootToken } });
+    expect(connected, connected.stdout + connected.stderr).toMatchObject({ code: 0 });
     expect(await screen.text()).toContain('vaulted is healthy: 1 of 1 up');
     expect(await screen.text()).not.toContain(vault.rootToken);
   });

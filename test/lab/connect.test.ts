@@ -46,15 +46,18 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     return result.stdout + result.stderr;
   };
   const press = async (key: string, when: RegExp) => {
-    await screen.shows(when, 180_000);
+    await screen.shows(when, 90_000);
     if (process.env.SHOW) console.log(await screen.visible());
     await screen.press(key);
   };
   /** Pastes the first printed ssh command into another terminal. @returns what that terminal shows */
   const paste = async (text: string) => {
-    const [command = ''] = /ssh -t [^']+(?:'[^']*'(?:\\\n)?)+/.exec(text) ?? expect.fail(text);
+    const [command = ''] = /ssh -t (?:.*\\\n)*.*/.exec(text.replace(/ +$/gm, '')) ?? expect.fail(text);
+    if (process.env.SHOW) console.log(text);
     const shell = await Screen.shell(lab.controller);
     try {
+      // OpenSSH ignores HOME.
+      await shell.type('alias ssh="ssh -F none -i .ssh/id_ed25519 -o UserKnownHostsFile=.ssh/known_hosts"');
       await shell.paste(`${command}; echo "exit $?"`);
       await shell.shows(/password for pat|exit \d/);
       if (/password for pat/.test(await shell.visible())) await shell.type(password);
@@ -66,7 +69,8 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
   };
   const askKubernetes = async (path: string, ...args: string[]) => {
     const url = `https://${lab.host(0).address}:6443${path}`;
-    return (await lab.controller.exec('curl', ['-sfk', '-m', '5', '-H', 'Authorization: Bearer lab', url, ...args])).stdout;
+    return (await lab.controller.exec('curl', ['-sfk', '-m', '5', '-H', 'Authorization: Bearer lab', url, ...args]))
+      .stdout;
   };
   const expectAnswer = (path: string, part: string) =>
     waitFor(`an answer for ${path}`, async () => (await askKubernetes(path)).includes(part), 120_000, 500);
@@ -211,7 +215,9 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
       expect(stdout).not.toContain('hunter2');
       await database().sh(`test ! -e ${DROP_INS} && rm -rf /var/lib/rancher /etc/rancher`);
     }
-    await lab.host(0).sh('mkdir -p /var/lib/rancher/k3s/server; echo K10a::server:s3cret >/var/lib/rancher/k3s/server/token');
+    await lab
+      .host(0)
+      .sh('mkdir -p /var/lib/rancher/k3s/server; echo K10a::server:s3cret >/var/lib/rancher/k3s/server/token');
     // As a Raspberry Pi's firmware boots it.
     await database().sh(`mkdir -p /boot/firmware; echo 'root=/dev/sda2 rootwait' >/boot/firmware/cmdline.txt
 echo cgroup_disable=memory >/root/cmdline; mount --bind /root/cmdline /proc/cmdline

@@ -32,7 +32,9 @@ export async function setUpVault(io: CommandIo, loaded: LoadedProfile, name: str
     const batches = listBatches(inspected);
     await requireTaskRights(session, batches.flat());
     for (const [index, tasks] of batches.entries()) {
-      if (!(await run.interaction.acceptPlan(toPlan(loaded, tasks), index > 0 && 'continued')))
+      const plan = toPlan(loaded, tasks);
+      run.emit({ type: 'plan', plan });
+      if (!(await run.interaction.acceptPlan(plan, index > 0 && 'continued')))
         return index === 0
           ? DECLINED
           : { ...DECLINED, summary: [t`The first plan was applied; nothing else was changed.`] };

@@ -32,6 +32,8 @@ export interface NewCa {
 interface RotateOptions extends NewCa, AccessOptions {
   /** To the next phase, whose plan is shown. */
   goesOn?: boolean;
+  /** Also if clients are not ready for it. */
+  allPhases?: boolean;
 }
 
 export const buildRequest = async (
@@ -49,7 +51,7 @@ export const buildRequest = async (
 export async function rotate(
   io: CommandIo,
   name: string,
-  { goesOn = true, ca, loss, ...access }: RotateOptions,
+  { goesOn = true, allPhases, ca, loss, ...access }: RotateOptions,
   converge: Converge,
   run: RunContext,
 ): Promise<RunEnd> {
@@ -65,7 +67,7 @@ export async function rotate(
     };
     // The next phase would lock these clients out, so the user deals with them first.
     const waitsForClients = plan.findings.some(({ id }) => id === 'client-restart' || id === 'client-outdated');
-    if (!goesOn || waitsForClients || rotation.phase === 'removal') return done;
+    if (!goesOn || (waitsForClients && !allPhases) || rotation.phase === 'removal') return done;
     run.emit({ type: 'note', text: done.summary.join('\n') });
   }
 }

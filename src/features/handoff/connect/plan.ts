@@ -72,7 +72,7 @@ export function warnOfRestarts(all: readonly Inspection[], isDue = false): Prefl
         ? t`Restart ${program} on ${formatList(hosts)} first, unless you did after phase 1.`
         : t`${program} on ${formatList(hosts)} needs a restart after this update.`,
       why: t`It reads these settings only at startup.`,
-      remedy: [t`Restart one host at a time:`, ...same.map(({ command }) => command)],
+      remedy: [t`Restart it on one host at a time:`, ...same.map(({ command }) => command)],
     });
   });
 }

@@ -1,5 +1,5 @@
 /** `handoff KIND --hosts`: saves a program's hosts in the profile, and replays it. */
-import { hostOrIp } from '../../../profile/fields.ts';
+
 import { isDeepStrictEqual } from 'node:util';
 import { WizardError } from '../../../base/errors.ts';
 import { formatList } from '../../../base/format.ts';
@@ -19,12 +19,14 @@ import {
   listConsumerHosts,
   NO_HOSTS,
 } from '../../../profile/consumers.ts';
+import { hostOrIp } from '../../../profile/fields.ts';
 import type { Profile, ProfileFile } from '../../../profile/schema.ts';
 import type { LoadedProfile } from '../../../profile/store.ts';
 import { createOwnFileError, parseChangedProfile } from '../../../runner/profile-edit.ts';
 import type { OperationRequest } from '../../../runner/run.ts';
 import { listClientHosts } from '../render/places.ts';
 import { needsCertificate } from './copies.ts';
+import { withVaultRole } from './vault.ts';
 
 export interface ConnectOptions {
   program: ClientKind;
@@ -36,7 +38,7 @@ export interface ConnectOptions {
 
 /** @throws WizardError `usage` for an invalid host, `bad-input` */
 export async function buildRequest(
-  _io: CommandIo,
+  io: CommandIo,
   loaded: LoadedProfile,
   reference: string,
   { program: kind, hosts: list, client: named, check = true }: ConnectOptions,
@@ -70,7 +72,7 @@ export async function buildRequest(
     hosts.every(({ address }) => address !== old.address),
   );
   const flags = [...(named === undefined ? [] : ['--client', named]), ...(check ? [] : ['--no-check'])];
-  return {
+  const request: OperationRequest = {
     profile: { ...loaded, profile },
     profileName: reference,
     edit: { apply, when: 'planned' },
@@ -91,6 +93,7 @@ export async function buildRequest(
       },
     },
   };
+  return isAdded && profile.ca.source === 'vault' ? withVaultRole(io, request, client) : request;
 }
 
 const warnOfRights = (client: string) =>

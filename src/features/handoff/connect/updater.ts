@@ -53,6 +53,7 @@ export class CopyUpdater implements ClientUpdater {
   readonly #copies: readonly Copy[];
   readonly #opened = new Map<string, Transport | WizardError>();
   #last: { given: Plan; plan: Plan } | undefined;
+  #members: ReadonlyMap<string, Transport> = new Map();
   #inspections: Inspection[] = [];
   #revoked: Copy[] = [];
   /** Repeated in the summary. */
@@ -65,12 +66,12 @@ export class CopyUpdater implements ClientUpdater {
   }
 
   async extendPlan(options: ConvergeOptions, plan: Plan, members: ReadonlyMap<string, Transport>): Promise<Plan> {
-    if (this.#last?.given.actions !== plan.actions)
-      this.#last = { given: plan, plan: await this.#plan(options, plan, members) };
+    this.#members = members;
+    if (this.#last?.given.actions !== plan.actions) this.#last = { given: plan, plan: await this.#plan(options, plan) };
     return this.#last.plan;
   }
 
-  async #plan(options: ConvergeOptions, plan: Plan, members: ReadonlyMap<string, Transport>): Promise<Plan> {
+  async #plan(options: ConvergeOptions, plan: Plan): Promise<Plan> {
     const run = this.#run;
     const known = await run.state.read();
     const isAsked = (copy: Copy) => isRequested(options, copy);
@@ -79,7 +80,7 @@ export class CopyUpdater implements ClientUpdater {
     const copies = this.#copies.filter((copy) => !this.#revoked.includes(copy) && (copy.isConnected || isDue(copy)));
     await this.#open(options, copies);
     const results = await Promise.all(
-      copies.map(async (copy) => ({ copy, result: await this.#inspect(copy, plan, members).catch(asWizardError) })),
+      copies.map(async (copy) => ({ copy, result: await this.#inspect(copy, plan).catch(asWizardError) })),
     );
     options.signal.throwIfAborted();
     const findings: PreflightFinding[] = [];
@@ -121,9 +122,9 @@ export class CopyUpdater implements ClientUpdater {
     }
   }
 
-  async #inspect(copy: Copy, plan: Plan, members: ReadonlyMap<string, Transport>): Promise<Inspection> {
+  async #inspect(copy: Copy, plan: Plan): Promise<Inspection> {
     const { name } = copy.host;
-    const transport = members.get(name) ?? this.#opened.get(name);
+    const transport = this.#members.get(name) ?? this.#opened.get(name);
     if (transport === undefined) throw new WizardError('connect', t`Could not inspect ${name}.`);
     if (transport instanceof WizardError) throw transport;
     return inspectCopy(this.#run, copy, transport, isReissued(plan, copy));
@@ -196,7 +197,10 @@ export class CopyUpdater implements ClientUpdater {
     const { connects } = options.operation;
     const asked = this.#inspections.filter(({ copy }) => isRequested(options, copy));
     const lines: string[] = [];
-    if (connects?.verifies) lines.push(await (await import('./verify.ts')).verifyClients(this.#run, asked));
+    if (connects?.verifies) {
+      const { verifyClients } = await import('./verify.ts');
+      lines.push(await verifyClients(this.#run, asked, this.#members));
+    }
     const others = this.#inspections.filter((each) => !asked.includes(each));
     for (const { what, why, remedy } of [...this.#warnings, ...warnOfRestarts(others)])
       lines.push('', `▲ ${what} ${why}`, ...remedy.map((line) => (isCommand(line) ? `  ${line}` : line)));

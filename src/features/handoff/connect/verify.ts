@@ -3,6 +3,7 @@
 import { WizardError } from '../../../base/errors.ts';
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
 import { diagnoseClient } from '../../../doctor/client/diagnose-client.ts';
 import { testClient } from '../../../doctor/gather/client-check/index.ts';
 import { readClient } from '../../../doctor/gather/client-check/read-client.ts';
@@ -10,24 +11,34 @@ import { openRemoteHost } from '../../../doctor/gather/client-check/remote-host.
 import { listMembers } from '../../../etcd/members.ts';
 import type { ClientAccess } from '../../../frontends/io.ts';
 import { dialFrom } from '../../../health/link.ts';
+import { gatherFacts } from '../../../hosts/facts.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import { adviseOnFirewall } from '../../../plan/firewall.ts';
 import { CLIENT_TITLES } from '../../../profile/consumers.ts';
+import type { Profile } from '../../../profile/schema.ts';
 import { checkMetrics } from '../check.ts';
 import { renderEtcdctlCommand } from '../render/etcdctl.ts';
 import { renderPrometheus } from '../render/prometheus.ts';
 import type { Inspection } from './inspect.ts';
 import { PROGRAMS } from './programs.ts';
 
+type Members = ReadonlyMap<string, Transport>;
+
 /** @returns a line for the summary @throws WizardError `proof` for the first host that cannot connect */
-export async function verifyClients(run: ClientAccess, all: readonly Inspection[]): Promise<string> {
+export async function verifyClients(run: ClientAccess, all: readonly Inspection[], members: Members): Promise<string> {
   if (all.length === 0) throw new WizardError('connect', t`None of the client’s hosts could be reached.`);
-  const [gap] = (await Promise.all(all.map((each) => verifyClient(run, each)))).flat();
+  const [gap] = (await Promise.all(all.map((each) => verifyClient(run, each, members)))).flat();
   const hosts = formatList(all.map(({ host }) => host));
   if (gap !== undefined) return `▲ ${t`The client check on ${hosts} is incomplete.`} ${gap}`;
   return t`Checked on ${hosts}: its settings connect to every member.`;
 }
 
 /** @returns what could not be checked */
-async function verifyClient({ io: { signal }, profile, state }: ClientAccess, each: Inspection): Promise<string[]> {
+async function verifyClient(
+  { io: { signal }, profile, state }: ClientAccess,
+  each: Inspection,
+  members: Members,
+): Promise<string[]> {
   const { copy, transport } = each;
   const fail = (why: string[], next: string[] = []) =>
     new WizardError('proof', t`${CLIENT_TITLES[copy.kind]} has its files, but cannot connect.`, {
@@ -46,10 +57,24 @@ async function verifyClient({ io: { signal }, profile, state }: ClientAccess, ea
   if (config === undefined) throw new WizardError('bug', `The doctor cannot read the settings for ${copy.kind}.`);
   const caPem = (await state.cas.read('client'))?.certificatePem;
   const cluster = { name: profile.name, members: listMembers(profile), caPem };
-  const { findings, gaps } = diagnoseClient([await testClient({ host, config, file, cluster, signal })], []);
+  const { findings, gaps, client } = diagnoseClient([await testClient({ host, config, file, cluster, signal })], []);
   const [first] = findings;
-  if (first) throw fail([`${first.title}.`, ...first.evidence], [...first.fix.words, ...first.fix.commands]);
-  return gaps;
+  if (first === undefined) return gaps;
+  const isBlocked = client?.checks.some(({ id, state }) => id === 'tcp' && state === 'failed');
+  const rules = isBlocked ? await listFirewallSteps(profile, members, signal) : [];
+  throw fail(
+    [`${first.title}.`, ...first.evidence],
+    rules.length > 0 ? rules : [...first.fix.words, ...first.fix.commands],
+  );
+}
+
+/** The members' rules name single addresses, so a new client needs one more. */
+async function listFirewallSteps(profile: Profile, members: Members, signal: AbortSignal): Promise<string[]> {
+  const facts = await Promise.all([...members.values()].map((member) => gatherFacts(member, {}, { signal })));
+  const advice = facts.flatMap((each) => adviseOnFirewall(profile, each) ?? []);
+  if (advice.length === 0) return [];
+  const notes = unique(advice.flatMap((each) => each.notes));
+  return [t`Open etcd’s ports to the other members and to clients:`, ...advice.map(({ command }) => command), ...notes];
 }
 
 /** etcdctl's login script has conditions, and Prometheus' job is not in a file yet. */
