@@ -28,6 +28,8 @@ export interface Edit {
   text: string;
   /** The whole line after a replacement, if it holds nothing but this setting. */
   result?: string;
+  /** The file to change, if not the one that was checked. */
+  file?: string;
 }
 
 /** Kinds of fixes that can cost data or the quorum if a step is skipped. */

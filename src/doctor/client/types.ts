@@ -1,4 +1,5 @@
 /** A client's etcd settings, as read from its own configuration file or command line. */
+import type { CauseId } from '../causes/ids.ts';
 import type { Edit } from '../types.ts';
 
 /** grpc: etcd's native API. gateway: JSON over HTTP, below /v3. http: a plain GET, such as /metrics or /health. */
@@ -45,6 +46,8 @@ export interface ClientSetting {
   line: number;
   /** The setting as written, without indentation and without other settings or secrets on its line. */
   text: string;
+  /** Where it was read, if not in the given file: a drop-in, an environment file. */
+  file?: string;
 }
 
 export interface ClientFile extends ClientSetting {
@@ -52,7 +55,7 @@ export interface ClientFile extends ClientSetting {
   path: string;
   /** What a relative path starts from: the configuration file's folder, or the program's working directory. */
   base: 'config' | 'cwd';
-  /** The path is inside a container, and the configuration does not show where it is on the host. */
+  /** The doctor cannot see the file: it is in a Secret, a named volume or the image. `path` is the container's. */
   isInContainer?: true;
 }
 
@@ -75,9 +78,21 @@ export interface ClientChange {
   serverName?: string;
 }
 
+/** The program refuses or misreads its settings as they are written. */
+export interface ClientFault {
+  /** Only if the catalog has a cause for exactly this fault. */
+  id?: CauseId;
+  title: string;
+  fact: string;
+  setting?: ClientSetting;
+  edits?: Edit[];
+  /** What to do. */
+  words?: string;
+}
+
 export interface ClientConfig {
   program: ClientProgram;
-  /** Never empty. */
+  /** Empty only if `faults` or `unchecked` says why. */
   endpoints: ClientEndpoint[];
   api: ClientApi;
   /** Of the request for `http`: "/metrics". */
@@ -102,6 +117,14 @@ export interface ClientConfig {
   ignored: { role: 'ca' | 'certificate' | 'key' | 'scheme' | 'serverName'; setting: ClientSetting; edits: Edit[] }[];
   /** Sentences about what was guessed: "Assumed that tls_ca (line 4) is the CA file." */
   assumptions: string[];
+  /** The most basic one first. With a fault, the other fields show what the author probably meant. */
+  faults?: ClientFault[];
+  /** Sentences about what the doctor cannot see. They prevent the all-clear. */
+  unchecked?: string[];
+  /** The account that runs it, from the unit, the container or sudo: a name or a numeric id. */
+  user?: string;
+  /** Absolute, on the host. Absent if the settings do not show it. */
+  workingFolder?: string;
   /**
    * The edits that make this change, in the program's own syntax.
    * @returns [] if the program has no setting for it

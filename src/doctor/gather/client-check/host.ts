@@ -29,6 +29,8 @@ export interface ClientHost {
   findService(name: string, instance: string): Promise<ClientTest['service']>;
   /** @param user tests whether this user can read them */
   readFiles(paths: readonly string[], user?: string): Promise<ClientFileEvidence[]>;
+  /** A further file with settings. `refusal` says why there is no text: "missing", "forbidden" and so on. */
+  readText(path: string): Promise<{ text?: string; refusal?: string | undefined }>;
   /** @returns paths; none if it cannot be read */
   listFolder(folder: string): Promise<string[]>;
   readSystemCas(): Promise<string | undefined>;

@@ -4,10 +4,12 @@ import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
-import { readRegularFile } from '../../../base/regular-file.ts';
+import { decodeText } from '../../../base/decode-text.ts';
+import { readRegularFile, UnreadableFileError } from '../../../base/regular-file.ts';
 import { isWindows } from '../../../base/system.ts';
 import { openTls, TIMEOUTS } from '../../../etcd-client/connect.ts';
 import { dialDirectly } from '../../../hosts/dial.ts';
+import { MAX_CONFIG_BYTES } from '../../../hosts/scripts/client.ts';
 import { MAX_FILE_BYTES } from '../../files/parse.ts';
 import { readLocalFile } from '../client.ts';
 import { waitForVerdict } from '../handshake.ts';
@@ -37,6 +39,11 @@ export function createLocalHost(
         return { ...evidence, ...(denied !== undefined && { denied, blockedAt }) };
       });
     },
+    readText: (path) =>
+      readRegularFile(path, MAX_CONFIG_BYTES).then(
+        ({ bytes }) => ({ text: decodeText(bytes) }),
+        (thrown: unknown) => ({ refusal: thrown instanceof UnreadableFileError ? thrown.hindrance : undefined }),
+      ),
     listFolder: async (folder) => (await readdir(folder).catch(() => [])).sort().map((name) => join(folder, name)),
     async readSystemCas() {
       for (const path of [environment.SSL_CERT_FILE ?? [], SYSTEM_CA_FILES].flat()) {

@@ -112,6 +112,11 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
     getSudo: (owner) => (transport.label.startsWith(`${owner}@`) ? '' : (toRootCommands(transport, [''])[0] ?? '')),
     findService: (name, instance) => scripts.findService(name, instance),
     readFiles: (paths, user) => scripts.readFiles(paths, user),
+    async readText(path) {
+      const found = await scripts.run(CLIENT_CONFIG_SCRIPT, { args: [path] });
+      const data = found.find(({ key }) => key === 'config')?.data;
+      return data ? { text: decodeText(data) } : { refusal: found.find(({ key }) => key === 'refused')?.fields[1] };
+    },
     async listFolder(folder) {
       const { stdout } = await transport.exec(LIST_FOLDER_SCRIPT, { ...scripts.options, args: [folder] });
       return stdout.toString().split('\n');
