@@ -98,6 +98,8 @@ export interface ClientSummary {
   /** As in the table of clients: "patroni". */
   id: string;
   name: string;
+  /** `unchecked`: nothing failed, but the diagnosis has gaps. */
+  verdict: 'works' | 'fails' | 'unchecked';
   /** The SSH host on which it was tested. */
   host?: string;
   file?: string;

@@ -117,7 +117,7 @@ async function inspectOn(
   const diagnosis = diagnoseClient([first, ...others], CATALOGUE.causes);
   const hosts = unique(first.config.endpoints.map(({ url }) => getUrlHost(url)));
   const watched = cluster ? quote(cluster.name) : hosts.map((each) => `--ssh ${quote(each)}`).join(' ');
-  const next = diagnosis.findings.length === 0 ? [`etcd-wizard doctor ${watched} --watch`] : [];
+  const next = diagnosis.findings.length === 0 && watched !== '' ? [`etcd-wizard doctor ${watched} --watch`] : [];
   return {
     evidence: { ...EMPTY_EVIDENCE, source: 'endpoints', at: Date.now() },
     diagnosis,

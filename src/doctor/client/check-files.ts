@@ -51,16 +51,13 @@ const findUnreadable: FileCheck = (test, probe, role, file) => {
   const { name } = test.config.program;
   if (!file.exists) {
     const isElsewhere = test.host === undefined && Object.values(test.files).every(({ exists }) => !exists);
-    const isInContainer = test.config[role]?.isInContainer;
-    const words = isInContainer
-      ? t`Run this check inside the container, or on a copy of the settings that uses host paths.`
-      : t`If ${name} runs on another host, add --ssh USER@HOST. Otherwise correct the path.`;
+    const words = t`If ${name} runs on another host, add --ssh USER@HOST. Otherwise correct the path.`;
     return {
       id: 'file-missing',
-      certainty: isInContainer ? 'possible' : isElsewhere ? 'likely' : 'proved',
+      certainty: isElsewhere ? 'likely' : 'proved',
       title: t`${name}’s ${ROLE_NAMES[role]} does not exist`,
       fact: file.target ? t`${file.path} is a broken link to ${file.target}.` : t`${file.path} does not exist.`,
-      fix: isInContainer || (isElsewhere && test.nearby.length === 0) ? { words } : replaceFile(test, probe, role),
+      fix: isElsewhere && test.nearby.length === 0 ? { words } : replaceFile(test, probe, role),
     };
   }
   if (file.denied !== undefined)

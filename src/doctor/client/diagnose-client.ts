@@ -11,11 +11,13 @@ import { checkAccepted, checkDates, checkLimits, checkRequest } from './check-ac
 import { checkKey, checkReadable, checkRoles } from './check-files.ts';
 import { checkClientPort, checkProtocol, checkTcp } from './check-port.ts';
 import { checkChain, checkName } from './check-server.ts';
+import { checkSettings } from './check-settings.ts';
 import { type ClientTest, FILE_ROLES, type Probe } from './evidence.ts';
 import { type ClientCheck, type Failure, fixServer, formatProbeAddress, ROLE_NAMES } from './failure.ts';
 import type { ClientChange } from './types.ts';
 
 const CHECKS: readonly { id: string; title: string; run: ClientCheck }[] = [
+  { id: 'settings', title: t`settings are valid`, run: checkSettings },
   { id: 'files', title: t`files are readable`, run: checkReadable },
   { id: 'roles', title: t`file roles are correct`, run: checkRoles },
   { id: 'key', title: t`key matches certificate`, run: checkKey },
@@ -32,14 +34,15 @@ const CHECKS: readonly { id: string; title: string; run: ClientCheck }[] = [
 
 interface Outcome {
   test: ClientTest;
-  probe: Probe;
+  /** Absent for settings that name no endpoint. */
+  probe: Probe | undefined;
   /** Ids of checks. */
   passed: string[];
   irrelevant: string[];
   failure?: Failure & { check: string };
 }
 
-function runChecks(test: ClientTest, probe: Probe): Outcome {
+function runChecks(test: ClientTest, probe?: Probe): Outcome {
   const passed: string[] = [];
   const irrelevant: string[] = [];
   const { config } = test;
@@ -47,11 +50,11 @@ function runChecks(test: ClientTest, probe: Probe): Outcome {
   const program = config.program.id === 'other' ? { ...config.program, name: t`the client` } : config.program;
   const named = { ...test, config: { ...config, program } };
   for (const { id, run } of CHECKS) {
-    const result = run(named, probe);
+    const result = probe ? run(named, probe) : id === 'settings' ? checkSettings(named) : 'skipped';
     if (result === undefined) passed.push(id);
     else if (result === 'irrelevant') irrelevant.push(id);
     else if (result !== 'skipped') {
-      const failure = probe.isDiscovered ? blameAdvertisedUrl(named, probe, result) : result;
+      const failure = probe?.isDiscovered && id !== 'settings' ? blameAdvertisedUrl(named, probe, result) : result;
       return { test: named, probe, passed, irrelevant, failure: { ...failure, check: id } };
     }
   }
@@ -75,27 +78,36 @@ export const listFailures = (test: ClientTest): { probe: Probe; id: string; need
 
 /** @param tests one for each etcd connection in the client's configuration */
 export function diagnoseClient(tests: readonly [ClientTest, ...ClientTest[]], causes: readonly Cause[]): Diagnosis {
-  const outcomes = tests.flatMap((test) => test.probes.map((probe) => runChecks(test, probe)));
+  const outcomes = tests.flatMap((test) =>
+    test.probes.length > 0 ? test.probes.map((probe) => runChecks(test, probe)) : runChecks(test),
+  );
   const failed = outcomes
     .flatMap(({ failure, ...rest }) => (failure ? [{ ...rest, failure }] : []))
     // A client tolerates a member that is down, but not a fault on the other members.
     .toSorted((a, b) => Number(a.failure.check === 'tcp') - Number(b.failure.check === 'tcp'));
   const groups = groupBy(failed, ({ failure }) => `${failure.check} ${failure.id}`);
   const isUntested = outcomes.some(({ failure, passed }) => !failure && !passed.includes('request'));
+  const gaps = listGaps(tests, isUntested);
+  const verdict = failed.length > 0 ? 'fails' : gaps.length > 0 ? 'unchecked' : 'works';
   return {
     findings: [...groups.values()].flatMap((group) => createFinding(group, causes)),
     harmless: [],
     unknown: { lines: [], gather: [] },
-    gaps: listGaps(tests, isUntested),
-    client: summarize(failed[0]?.test ?? tests[0], outcomes),
+    gaps,
+    client: { ...summarize(failed[0]?.test ?? tests[0], outcomes), verdict },
   };
 }
 
 function listGaps(tests: readonly ClientTest[], isUntested: boolean): string[] {
-  const unread = tests
-    .flatMap(({ config }) => config.unread ?? [])
-    .map(({ setting: { name, line } }) => cleanLine(t`${name} (line ${line}) is not a file path.`));
-  if (unread.length > 0 || !isUntested) return unique(unread);
+  const gaps = tests.flatMap(({ config }) => [
+    ...(config.unchecked ?? []),
+    ...(config.unread ?? []).map(({ setting: { name, line } }) => t`${name} (line ${line}) is not a file path.`),
+    ...FILE_ROLES.flatMap((role) => {
+      const file = config[role];
+      return file?.isInContainer ? t`${file.value} is visible only inside the container.` : [];
+    }),
+  ]);
+  if (gaps.length > 0 || !isUntested) return unique(gaps.map(cleanLine));
   return [t`No request was sent: that requires an unencrypted key and, on an SSH host, openssl.`];
 }
 
@@ -104,7 +116,8 @@ function createFinding(group: readonly Required<Outcome>[], causes: readonly Cau
   if (first === undefined) return [];
   const { test, failure } = first;
   const { setting, fix, isOnServer } = failure;
-  const { host, file, service, config } = test;
+  const { host, service, config } = test;
+  const file = setting?.file ?? test.file;
   const edits = mergeEdits(group);
   const isChanged = !isOnServer && (fix.change ?? fix.edits ?? fix.commands) !== undefined;
   const needsRestart = isChanged && config.program.reload === 'restart';
@@ -124,10 +137,10 @@ function createFinding(group: readonly Required<Outcome>[], causes: readonly Cau
       id: failure.id,
       title: toSentence(failure.title),
       certainty: failure.certainty ?? 'proved',
-      hosts: isOnServer ? unique(group.map(({ probe }) => formatProbeAddress(probe))) : [''],
+      hosts: isOnServer ? unique(group.map(({ probe }) => (probe ? formatProbeAddress(probe) : ''))) : [''],
       ...((setting || !isOnServer) && { source }),
       evidence: unique(group.map((each) => toSentence(each.failure.fact))),
-      explanation: causes.find(({ id }) => id === failure.id)?.explanation ?? '',
+      explanation: failure.explanation ?? causes.find(({ id }) => id === failure.id)?.explanation ?? '',
       fix: {
         words: [cleanLine(words)],
         commands: (fix.commands ?? []).map(cleanLine),
@@ -157,10 +170,12 @@ function mergeEdits(group: readonly Required<Outcome>[]): Edit[] {
     ({ test, failure: { fix } }) => fix.edits ?? (fix.change ? test.config.edit(fix.change) : []),
   );
   const changes = edits.filter(({ old, text }) => old !== text);
-  return [...new Map(changes.map((edit) => [`${edit.line} ${edit.old ?? `+${edit.text}`}`, edit])).values()];
+  return [
+    ...new Map(changes.map((edit) => [`${edit.file} ${edit.line} ${edit.old ?? `+${edit.text}`}`, edit])).values(),
+  ];
 }
 
-function summarize({ config, host, file }: ClientTest, outcomes: readonly Outcome[]): ClientSummary {
+function summarize({ config, host, file }: ClientTest, outcomes: readonly Outcome[]): Omit<ClientSummary, 'verdict'> {
   const { program, endpoints, scheme, ca, certificate, key, serverName, assumptions } = config;
   const settings = [
     ...endpoints.map(({ setting }) => ['endpoints', setting] as const),
@@ -177,7 +192,7 @@ function summarize({ config, host, file }: ClientTest, outcomes: readonly Outcom
     name: program.name,
     ...(host && { host }),
     ...(file && { file: cleanLine(file) }),
-    endpoints: unique(outcomes.map(({ probe }) => cleanLine(probe.endpoint.url))),
+    endpoints: unique(outcomes.flatMap(({ probe }) => (probe ? cleanLine(probe.endpoint.url) : []))),
     settings: uniqueBy(settings, (each) => JSON.stringify(each)).toSorted((a, b) => a.line - b.line),
     assumptions: assumptions.map(cleanLine),
     checks: CHECKS.filter(({ id }) => outcomes.some(({ irrelevant }) => !irrelevant.includes(id))).map(

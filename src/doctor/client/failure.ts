@@ -26,6 +26,8 @@ export interface Failure {
   title: string;
   /** The deciding fact. */
   fact: string;
+  /** Default: that of the cause. */
+  explanation?: string;
   /** The setting that led here. */
   setting?: ClientSetting | undefined;
   /** etcd has to change, not the client. */
@@ -46,9 +48,9 @@ export const formatProbeAddress = ({ endpoint }: Probe): string => endpoint.url.
 
 export const isSecure = ({ endpoint }: Probe): boolean => endpoint.url.startsWith('https:');
 
-/** Whether one of these is set in a way that cannot be checked, such as inline or by a variable. */
-export const isUnread = ({ unread = [] }: ClientConfig, ...roles: ClientFileRole[]): boolean =>
-  unread.some(({ role }) => roles.includes(role));
+/** Whether one of these is set in a way that cannot be checked, such as inline, by a variable or inside a container. */
+export const isUnread = (config: ClientConfig, ...roles: ClientFileRole[]): boolean =>
+  roles.some((role) => config[role]?.isInContainer || config.unread?.some((each) => each.role === role));
 
 /** The Common Name of a subject or issuer, else all of it. */
 export const shortenName = (name: string): string => /(?:^|, ?)CN=((?:\\.|[^,])+)/.exec(name)?.[1] ?? name;

@@ -22,15 +22,20 @@ const listChecks = ({ checks }: ClientSummary, state: ClientSummary['checks'][nu
 export const reportAssumptions = ({ assumptions }: ClientSummary): ReportSection[] =>
   assumptions.map((each) => text(each));
 
-/** @param hasGaps a check that applies could not run, so the settings may still be wrong */
-export function reportWorkingClient(client: ClientSummary, hasGaps: boolean): ReportSection[] {
-  const { name, host, endpoints } = client;
+function reportVerdict(client: ClientSummary): ReportSection {
+  const { id, name, verdict } = client;
   const passed = formatCount(listChecks(client, 'passed').length, 'check');
+  if (verdict === 'unchecked') return head('unknown', t`${name}’s settings could not be fully checked.`);
+  if (id === 'other') return head('ok', t`These files and endpoints connect. The program itself is unknown.`);
+  return head('ok', t`${name}’s settings work: ${passed} passed.`);
+}
+
+export function reportWorkingClient(client: ClientSummary): ReportSection[] {
+  const { host, endpoints } = client;
+  if (endpoints.length === 0) return [reportVerdict(client)];
   const targets = formatSome(endpoints);
   return [
-    hasGaps
-      ? head('unknown', t`No problems found in ${name}’s settings, but they were not fully tested.`)
-      : head('ok', t`${name}’s settings work: ${passed} passed.`),
+    reportVerdict(client),
     text(host === undefined ? t`Tested ${targets} from this computer.` : t`Tested ${targets} from ${host}.`),
   ];
 }

@@ -7,7 +7,7 @@ import { head, type ReportInput, type ReportSection } from './sections.ts';
 
 /** States how much was checked: a clean result from three lines means little. */
 export function reportNothingFound({ evidence, diagnosis }: ReportInput): ReportSection[] {
-  if (diagnosis.client !== undefined) return reportWorkingClient(diagnosis.client, diagnosis.gaps.length > 0);
+  if (diagnosis.client !== undefined) return reportWorkingClient(diagnosis.client);
   if (evidence.source === 'lines') {
     const count = evidence.lines.reduce((sum, each) => sum + each.count, 0);
     const rest = diagnosis.harmless.length > 0 ? t`, apart from harmless messages` : '';

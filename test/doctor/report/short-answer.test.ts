@@ -20,6 +20,7 @@ describe('the answer for a client', () => {
   const client: ClientSummary = {
     id: 'patroni',
     name: 'Patroni',
+    verdict: 'works',
     host: 'db1',
     file: '/etc/patroni/config.yml',
     endpoints: ['https://10.0.11.1:2379'],

@@ -1,9 +1,11 @@
 /** Measures a client's connection to etcd with exactly its settings, on its own host. Changes nothing. */
+
 import nativePath, { posix } from 'node:path';
 import { unique } from '../../../base/unique.ts';
 import { parseAddress } from '../../../etcd-client/connect.ts';
 import { listFailures } from '../../client/diagnose-client.ts';
 import { type ClientFileRole, type ClientTest, FILE_ROLES, type Probe } from '../../client/evidence.ts';
+import { isUnread } from '../../client/failure.ts';
 import type { ClientConfig, ClientEndpoint, ClientFile } from '../../client/types.ts';
 import type { ClientHost } from './host.ts';
 import { findAlias, probeEndpoint } from './probe.ts';
@@ -71,9 +73,9 @@ export async function testClient({ host, config, file, cluster, signal }: Client
 
 /** Where the program looks for the file of a role, in order. */
 function listSettings(config: ClientConfig, role: ClientFileRole): ClientFile[] {
-  const { certificate, program, unread = [] } = config;
+  const { certificate, program } = config;
   // Half of a key pair cannot be checked.
-  if (role !== 'ca' && unread.some((each) => each.role !== 'ca')) return [];
+  if (role === 'ca' ? isUnread(config, 'ca') : isUnread(config, 'certificate', 'key')) return [];
   const setting = config[role];
   if (setting !== undefined) return [setting];
   if (role !== 'key' || certificate === undefined) return [];
