@@ -26,10 +26,19 @@ export interface Edit {
   old?: string;
   /** '' removes `old`. */
   text: string;
-  /** The whole line after a replacement, if it holds nothing but this setting. */
+  /** The whole line after a replacement, if it can hold no secret. */
   result?: string;
   /** The file to change, if not the one that was checked. */
   file?: string;
+}
+
+/** What the checks showed with a fix's edits applied in memory. */
+export interface FixTrial {
+  /** How many endpoints answered a request. None can if the fix has yet to create a key. */
+  connected: number;
+  endpoints: number;
+  /** The title of the first failure that is left. */
+  next?: string | undefined;
 }
 
 /** Kinds of fixes that can cost data or the quorum if a step is skipped. */
@@ -41,6 +50,7 @@ export interface SelectedFix extends Instructions {
   by?: AutomaticFix;
   /** Changes to the file in the finding's `source`, made after the commands have run. */
   edits?: Edit[];
+  trial?: FixTrial;
   /** The command that makes the client read its changed files; it comes last. */
   restart?: string;
   /** Its steps remove a member or restore data. */
@@ -103,9 +113,11 @@ export interface ClientSummary {
   /** The SSH host on which it was tested. */
   host?: string;
   file?: string;
+  /** The account with whose rights its files were used. */
+  user?: string;
   endpoints: string[];
   /** What was read, in the order of the file. */
-  settings: { role: string; name: string; value: string; line: number }[];
+  settings: { role: string; name: string; value: string; line: number; file?: string }[];
   assumptions: string[];
   /** In the order in which they run. Those after the first failure are skipped. */
   checks: { id: string; title: string; state: 'passed' | 'failed' | 'skipped' }[];

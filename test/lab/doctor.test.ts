@@ -73,6 +73,9 @@ describe('doctor on three hosts', () => {
     await host.sh(`etcdctl --endpoints ${endpoint} --cacert ${ca} --cert ${cert} --key ${key} endpoint health`);
     await host.sh(`sed -i '3a ${line}' /srv/Corefile`);
     expect((await lab.run(check)).code).toBe(0);
+    // No profile lists 127.0.0.1, so only the CA shows which cluster this is.
+    await host.write('/srv/job.sh', 'etcdctl member list\n');
+    expect((await lab.run(check.with(2, '/srv/job.sh'))).stdout).toContain('--fix');
     expect((await lab.run(['profile', 'delete', 'homelab', '--yes'])).code).toBe(0);
   });
 

@@ -26,7 +26,7 @@ export async function chooseClient(
   const present = isRevoked ? undefined : clients.find((name) => name === issued?.client);
   // A program is better off with its own certificate than with the wizard's.
   if (!hasLimitedClients(profile)) return present === clients[0] ? own : (present ?? own);
-  const hasKey = !key?.denied && key?.key?.publicKey === leaf?.publicKey;
+  const hasKey = !key?.denied && !key?.isWithheld && key?.key?.publicKey === leaf?.publicKey;
   if (present !== undefined && (present !== 'root' || hasKey)) return present;
   const claimed = clients.find((name) => name === (leaf?.commonName ?? leaf?.organization)) ?? own;
   if (own !== undefined && claimed === own && clients.includes(own) && !isRevoked) return own;

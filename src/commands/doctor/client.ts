@@ -1,4 +1,5 @@
 /** `doctor --client`: reads a client's own settings, and tests its connection to etcd with them. */
+
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
@@ -10,7 +11,7 @@ import { readRegularFile, UnreadableFileError } from '../../base/regular-file.ts
 import { unique } from '../../base/unique.ts';
 import { CATALOGUE } from '../../doctor/catalogue.ts';
 import { diagnoseClient } from '../../doctor/client/diagnose-client.ts';
-import type { ClientTest, SavedTarget } from '../../doctor/client/evidence.ts';
+import type { ClientTest } from '../../doctor/client/evidence.ts';
 import type { ClientConfig } from '../../doctor/client/types.ts';
 import { EMPTY_EVIDENCE } from '../../doctor/diagnose-symptom.ts';
 import type { ClientHost } from '../../doctor/gather/client-check/host.ts';
@@ -18,16 +19,16 @@ import { testClient } from '../../doctor/gather/client-check/index.ts';
 import { createLocalHost } from '../../doctor/gather/client-check/local-host.ts';
 import { readClient } from '../../doctor/gather/client-check/read-client.ts';
 import { HostScripts, openRemoteHost } from '../../doctor/gather/client-check/remote-host.ts';
+import { tryFixes } from '../../doctor/gather/client-check/try-fixes.ts';
 import { THIS_COMPUTER } from '../../doctor/progress.ts';
-import { listMembers } from '../../etcd/members.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import { createLocalTransport } from '../../hosts/local.ts';
 import { MAX_CONFIG_BYTES } from '../../hosts/scripts/client.ts';
 import { buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
-import { ClusterState } from '../../state/cluster.ts';
+import { findClusterByCa, findSavedCluster } from './client-cluster.ts';
 import type { Inspection } from './diagnosis.ts';
-import { listSavedClusters, readInput } from './explain.ts';
+import { readInput } from './explain.ts';
 import { getUrlHost, type InspectOptions, toConnectHost } from './inspect.ts';
 
 export interface ClientTarget {
@@ -49,6 +50,9 @@ export interface ClientInspection extends Inspection {
 
 /** Of all connections together. Far more than a cluster has members. */
 const MAX_ENDPOINTS = 64;
+
+const hasTooManyEndpoints = (configs: readonly ClientConfig[]): boolean =>
+  configs.flatMap(({ endpoints }) => endpoints).length > MAX_ENDPOINTS;
 
 /** @throws WizardError `bad-input` for a configuration that cannot be read or names no etcd; errors of SSH; `interrupted` */
 export async function inspectClient(
@@ -83,11 +87,11 @@ async function inspectOn(
 ): Promise<ClientInspection> {
   // The variables of this computer say nothing about another host.
   const environment = host.name === undefined ? io.environment : {};
-  const { configs, problem } = await readClient(host, text, { fileName: file, environment });
+  const { configs, problem, texts } = await readClient(host, text, { fileName: file, environment });
   const place = cleanLine(file ?? t`the input`);
   if (problem !== undefined)
     throw new WizardError('bad-input', t`Line ${problem.line} of ${place} is not usable.`, { why: problem.message });
-  if (configs.flatMap(({ endpoints }) => endpoints).length > MAX_ENDPOINTS)
+  if (hasTooManyEndpoints(configs))
     throw new WizardError('bad-input', t`Found more than ${MAX_ENDPOINTS} etcd endpoints in ${place}.`, {
       why: t`Check a copy that contains only the failing connection.`,
     });
@@ -96,15 +100,16 @@ async function inspectOn(
   const limit = AbortSignal.timeout(options.timeout * 1000);
   const signal = AbortSignal.any([options.signal, limit]);
   if (configs.length > 0) options.emit({ ...check, state: 'running' });
-  const [first, ...others] = await Promise.all(
-    configs.map((config) => testClient({ host, config, file, cluster, signal })),
-  ).catch((thrown: unknown) => {
+  const explainFailure = (thrown: unknown): never => {
     if (options.signal.aborted) throw new WizardError('interrupted', 'Interrupted.', { cause: thrown });
     if (!limit.aborted) throw asWizardError(thrown);
     throw new WizardError('timeout', t`The client check did not finish within ${options.timeout} s.`, {
       cause: thrown,
     });
-  });
+  };
+  const testing = configs.map((config) => testClient({ host, config, file, cluster, signal }));
+  const tests = await Promise.all(testing).catch(explainFailure);
+  const [first, ...others] = tests;
   if (first === undefined)
     throw new WizardError('bad-input', t`No etcd endpoint was found in ${place}.`, {
       why: t`--client expects the client’s configuration file or command line, not its log.`,
@@ -113,33 +118,24 @@ async function inspectOn(
         'etcd-wizard doctor --endpoints https://10.0.11.1:2379 --cacert ca.pem --cert client.pem --key client-key.pem',
       ],
     });
+  for (const test of tests) test.cluster ??= await findClusterByCa(io, test);
+  const reread = async (overrides: ReadonlyMap<string, string>) => {
+    const read = await readClient(host, overrides.get(file ?? '') ?? text, { fileName: file, environment, overrides });
+    return hasTooManyEndpoints(read.configs) ? [] : read.configs;
+  };
+  const originals = new Map([...texts, [file ?? '', text]]);
+  const trials = await tryFixes({ host, tests, texts: originals, reread, signal }).catch(explainFailure);
   options.emit({ ...check, state: 'done' });
-  const diagnosis = diagnoseClient([first, ...others], CATALOGUE.causes);
+  const diagnosis = diagnoseClient([first, ...others], CATALOGUE.causes, trials);
   const hosts = unique(first.config.endpoints.map(({ url }) => getUrlHost(url)));
-  const watched = cluster ? quote(cluster.name) : hosts.map((each) => `--ssh ${quote(each)}`).join(' ');
+  const watched = first.cluster ? quote(first.cluster.name) : hosts.map((each) => `--ssh ${quote(each)}`).join(' ');
   const next = diagnosis.findings.length === 0 && watched !== '' ? [`etcd-wizard doctor ${watched} --watch`] : [];
   return {
     evidence: { ...EMPTY_EVIDENCE, source: 'endpoints', at: Date.now() },
     diagnosis,
     next,
-    tests: [first, ...others],
+    tests,
   };
-}
-
-async function findSavedCluster(
-  io: CommandIo,
-  configs: readonly ClientConfig[],
-  given: string | undefined,
-): Promise<SavedTarget | undefined> {
-  const hosts = configs.flatMap(({ endpoints }) => endpoints.map(({ url }) => getUrlHost(url)));
-  const name =
-    given ??
-    (await listSavedClusters(io)).find(({ addresses }) => addresses.some((each) => hosts.includes(each.toLowerCase())))
-      ?.name;
-  if (name === undefined) return undefined;
-  const { profile } = await (await import('../../profile/store.ts')).openProfile(io, name);
-  const { ca } = await new ClusterState(io.paths.state, profile.name).read();
-  return { name, members: listMembers(profile), caPem: ca.client?.certificatePem };
 }
 
 const REFUSALS: Readonly<Record<string, string>> = {

@@ -6,8 +6,8 @@ import { cleanLine } from '../../base/clean.ts';
 import { EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
-import { listFailures } from '../../doctor/client/diagnose-client.ts';
 import type { ClientTest } from '../../doctor/client/evidence.ts';
+import { listFailures } from '../../doctor/client/run-checks.ts';
 import type { ClientChange } from '../../doctor/client/types.ts';
 import { reportFileChange } from '../../doctor/report/render-fix.ts';
 import { head, type ReportSection, text } from '../../doctor/report/sections.ts';
@@ -49,11 +49,11 @@ export function findFixable({ diagnosis: { findings, client }, tests }: ClientIn
   const isOfFiles = client?.checks.some(({ id, state }) => state === 'failed' && FILE_CHECKS.includes(id));
   const test = tests.find((each) => listFailures(each).some(({ id }) => id === findings[0]?.id));
   if (test?.cluster === undefined || !isOfFiles || !findings[0]?.hosts.includes('')) return undefined;
-  const { config, host, service, cluster, probes } = test;
+  const { config, host, account, cluster, probes } = test;
   const speaksTls = probes.some(({ port }) => port.plain !== 'http');
   // The paths inside a container are unknown, and nothing is installed as root on this computer.
   const isOutOfReach =
-    [config.ca, config.certificate].some((file) => file?.isInContainer) || (host === undefined && service?.user);
+    [config.ca, config.certificate].some((file) => file?.isInContainer) || (host === undefined && account.ids);
   return speaksTls && !isOutOfReach ? { ...test, cluster } : undefined;
 }
 
@@ -73,13 +73,14 @@ function nameOwnClient({ config: { program }, host = 'local' }: ClientTest): str
   return ['etcdctl', 'curl', 'wget'].includes(program.id) ? undefined : program.id;
 }
 
-function choosePlace({ config, service, files }: ClientTest, cluster: string, login?: string): InstallPlace {
+function choosePlace({ config, service, files, account }: ClientTest, cluster: string, login?: string): InstallPlace {
   const { id, limits, reload } = config.program;
   const kind = HANDOFFS[id];
   const own = kind && getInstallPlace(kind, cluster);
   if (own && (service?.user === undefined || service.group === own.group)) return own;
   const isUnknown = service === undefined && (reload === 'rerun' || id === 'other');
-  const reader = isUnknown ? { owner: files.key?.owner ?? login } : { group: service?.group };
+  const owner = account.basis === 'guess' ? (files.key?.owner ?? login) : account.name;
+  const reader = isUnknown ? { owner } : { group: service?.group };
   const isCombined = limits.readsKeyFromCertificate === true && config.edit({ key: '/key.pem' }).length === 0;
   return getOtherPlace(`${cluster}-${id}`, reader, isCombined);
 }

@@ -8,12 +8,13 @@ import {
   type ClientCheck,
   convertFile,
   type Failure,
+  isBlockedAtFolder,
   isSecure,
   type Remedy,
   ROLE_NAMES,
   shortenName,
 } from './failure.ts';
-import { findKeyFile, provideCa, provideCertificate } from './find-files.ts';
+import { findKeyFile, hasReservedKey, provideCa, provideCertificate } from './find-files.ts';
 
 type FileCheck = (
   test: ClientTest,
@@ -37,6 +38,8 @@ function checkEach(check: FileCheck, test: ClientTest, probe: Probe): ReturnType
 }
 
 function replaceFile(test: ClientTest, probe: Probe, role: ClientFileRole): Remedy {
+  const misplaced = test.config.ignored.find((each) => each.role === role);
+  if (misplaced?.edits.length) return { words: t`Correct the setting.`, edits: misplaced.edits };
   if (role === 'ca') return provideCa(test, probe);
   const { certificate } = test.files;
   const key = role === 'key' && certificate ? findKeyFile(test, certificate) : undefined;
@@ -64,33 +67,55 @@ const findUnreadable: FileCheck = (test, probe, role, file) => {
     return {
       id: 'file-unreadable',
       title: t`${name} cannot read its ${ROLE_NAMES[role]}`,
-      fact: t`It runs as ${test.service?.user}, which cannot access ${file.denied}.`,
-      fix: { words: t`Grant that user access.`, commands: grantAccess(test, file) },
+      fact: t`It runs as ${test.account.name}, which cannot access ${file.denied}.`,
+      certainty: test.account.basis === 'login' ? 'likely' : 'proved',
+      fix: provideAccess(test, probe, role, file),
     };
   // A folder has a description, and is reported as the wrong content.
   if (file.unreadable === undefined || file.damage !== undefined) return undefined;
-  // Only a command runs as the user who runs this check.
-  const isOwn = test.config.program.reload === 'rerun';
   return {
     id: 'file-unreadable',
-    certainty: isOwn ? 'proved' : 'possible',
     title: t`${name}’s ${ROLE_NAMES[role]} cannot be read`,
     fact: `${file.path}: ${file.unreadable}`,
-    fix: { words: isOwn ? t`Run it as the file’s owner, or with sudo.` : t`Run this check as root.` },
+    fix: { words: t`Run it as the file’s owner, or with sudo.` },
   };
 };
 
-/** Changes the group only where that takes access from no other service. */
-function grantAccess({ service, sudo }: ClientTest, { path, blockedAt }: ClientFileEvidence): string[] {
-  if (service?.user === undefined || blockedAt === undefined) return [];
-  const right = blockedAt.path === path ? 'r' : 'x';
-  const commands =
-    blockedAt.owner.endsWith(':root') && service.group !== undefined
-      ? [
-          ['chgrp', service.group],
-          ['chmod', `g+${right}`],
-        ]
-      : [['setfacl', '-m', `u:${service.user}:${right}`]];
+/** The settings can name any file, so access is advised only to one that is meant for this client. */
+function provideAccess(test: ClientTest, probe: Probe, role: ClientFileRole, file: ClientFileEvidence): Remedy {
+  const { account, files, nearby } = test;
+  if (file.unreadable !== undefined) return { words: t`Run this check as root.` };
+  if (file.key?.unread || file.key?.encrypted)
+    return { words: t`If this is the client’s own key, let ${account.name} read it.` };
+  const isOwnKey = file.key?.publicKey === files.certificate?.certificates[0]?.publicKey;
+  const fitsRole = role === 'key' ? file.key !== undefined : file.certificates.length > 0;
+  const usesReservedKey =
+    hasReservedKey(test, file) || (role === 'certificate' && hasReservedKey(test, files.key ?? file));
+  if (!fitsRole || (file.key && !isOwnKey) || usesReservedKey) return replaceFile(test, probe, role);
+  const blocked = `${file.blockedAt?.path}/`;
+  const guardsKeys = nearby.some(
+    (each) => (each.target ?? each.path).startsWith(blocked) && hasReservedKey(test, each),
+  );
+  if (guardsKeys || /^\/(?:root|home\/[^/]+)\/$/.test(blocked) || (file.target && isBlockedAtFolder(file)))
+    return { words: t`Copy the file to a directory that ${account.name} can read, and use the copy.` };
+  const words =
+    account.basis === 'login' ? t`Run it with sudo, or grant that user access.` : t`Grant that user access.`;
+  return { words, commands: grantAccess(test, file) };
+}
+
+/** Changes the group only where that takes access from no other service, and gives it to no other. */
+function grantAccess({ account: { name, ids }, sudo }: ClientTest, file: ClientFileEvidence): string[] {
+  const { blockedAt } = file;
+  if (blockedAt === undefined) return [];
+  const right = isBlockedAtFolder(file) ? 'x' : 'r';
+  const hasOwnGroup = ids?.group && !['nogroup', 'users', 'staff'].includes(ids.group);
+  let commands = [['setfacl', '-m', `u:${name}:${right}`]];
+  if (blockedAt.owner.endsWith(':root') && hasOwnGroup)
+    commands = [
+      ['chgrp', ids.group],
+      ['chmod', `g+${right}`],
+    ];
+  else if (blockedAt.owner.startsWith('root:') && right === 'r') commands = [['chown', name]];
   return commands.map((each) => `${sudo}${quoteAll([...each, blockedAt.path])}`);
 }
 
@@ -149,7 +174,28 @@ function findUnusableKey(test: ClientTest, probe: Probe, { key, path }: ClientFi
   };
 }
 
-export const checkRoles: ClientCheck = (test, probe) => checkEach(findWrongContent, test, probe);
+function findSwappedCa({ config, files }: ClientTest): Failure | undefined {
+  const { ca, certificate, key } = files;
+  if (ca === undefined || isPair(certificate, key)) return undefined;
+  const role = isPair(ca, config.key ? key : ca) ? 'certificate' : isPair(certificate, ca) ? 'key' : undefined;
+  const other = role && files[role];
+  if (role === undefined || !other?.certificates[0]?.isCa) return undefined;
+  return {
+    id: 'wrong-file-content',
+    title: t`${config.program.name} has its CA file and ${ROLE_NAMES[role]} swapped`,
+    fact: describeContent(ca),
+    setting: config.ca,
+    fix: { words: t`Swap the two paths.`, change: { ca: other.path, [role]: ca.path } },
+  };
+}
+
+function isPair(certificate: ClientFileEvidence | undefined, key: ClientFileEvidence | undefined): boolean {
+  const [leaf] = certificate?.certificates ?? [];
+  return leaf !== undefined && !leaf.isCa && leaf.publicKey === key?.key?.publicKey;
+}
+
+export const checkRoles: ClientCheck = (test, probe) =>
+  (usesFiles(test, probe) && findSwappedCa(test)) || checkEach(findWrongContent, test, probe);
 
 export const checkKey: ClientCheck = (test, probe) => {
   const { certificate, key } = test.files;

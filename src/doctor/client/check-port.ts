@@ -36,6 +36,7 @@ function turnOnTls(test: ClientTest, probe: Probe): Remedy {
   const words = parts.flatMap((part) => (part.needsFiles ? part.words : []));
   return {
     words: [t`Switch to HTTPS.`, ...words].join(' '),
+    commands: parts.flatMap(({ commands = [] }) => commands),
     needsFiles: words.length > 0,
     change: Object.assign({ scheme: 'https' }, ...parts.map(({ change }) => change)),
   };

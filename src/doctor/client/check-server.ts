@@ -2,7 +2,6 @@
 
 import { formatDuration, formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { quote, quoteAll } from '../../base/quote.ts';
 import { formatMoment } from '../../base/time.ts';
 import { parseCertificates } from '../../pki/certificate.ts';
 import { getValidity } from '../../pki/expiry.ts';
@@ -15,13 +14,12 @@ import type { CauseId } from '../causes/ids.ts';
 import type { ClientTest, Probe } from './evidence.ts';
 import {
   type ClientCheck,
-  choosePath,
+  combineCas,
   type Failure,
   fixServer,
   isSecure,
   isUnread,
   type Remedy,
-  runShell,
   shortenName,
 } from './failure.ts';
 import { findCaFile, getServerIssuer, isTrusted, listCaFiles, listChainProblems, provideCa } from './find-files.ts';
@@ -133,12 +131,11 @@ function findMissingIntermediate(test: ClientTest, probe: Probe): Failure | unde
     setting: test.config.ca,
   };
   const link = listCaFiles(test).find(({ text }) => isTrusted(test, probe, ca?.text, text));
-  if (ca !== undefined && link !== undefined) {
-    const bundle = choosePath(test, 'etcd-ca-chain.pem');
-    // Unlike cat, awk ends a last line that has no line break.
-    const command = runShell(test, `awk 1 ${quoteAll([ca.path, link.path])} > ${quote(bundle)}`);
-    return { ...failure, fix: { words: t`Trust the whole chain.`, commands: [command], change: { ca: bundle } } };
-  }
+  if (ca !== undefined && link !== undefined)
+    return {
+      ...failure,
+      fix: { words: t`Trust the whole chain.`, ...combineCas(test, ca, link, 'etcd-ca-chain.pem') },
+    };
   const isProved = [certificate?.text, test.cluster?.caPem].some((more) => isTrusted(test, probe, ca?.text, more));
   if (!isProved && (findCaFile(test, probe) !== undefined || !suggestsIntermediate(ca?.certificates ?? [], probe)))
     return undefined;

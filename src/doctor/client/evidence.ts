@@ -6,8 +6,19 @@ export const FILE_ROLES = ['ca', 'certificate', 'key'] as const;
 export type ClientFileRole = (typeof FILE_ROLES)[number];
 
 export interface ClientFileEvidence extends FileEvidence {
-  /** The file or folder that keeps the service's user out, with its "owner:group". */
+  /** The file or folder that keeps the client's account out, with its "owner:group". */
   blockedAt?: { path: string; owner: string };
+  /** It is not known whether the client may read it, so it is not used to connect. */
+  isWithheld?: true;
+}
+
+/** The account with whose rights the client's files are used. */
+export interface ClientAccount {
+  name: string;
+  /** `login`: nothing names one, and the user runs the command. `guess`: another account may well run the program. */
+  basis: 'named' | 'login' | 'guess';
+  /** Absent for root, for this process's own user, and for an account that the host does not know. */
+  ids?: { uid: string; gid: string; groups: string; group: string } | undefined;
 }
 
 export interface ClientTest {
@@ -23,12 +34,17 @@ export interface ClientTest {
   sudo: string;
   /** Set if the client runs as a service there. */
   service?: { restart: string; user?: string; group?: string } | undefined;
+  account: ClientAccount;
+  /** Sentences about what could not be checked. */
+  gaps: string[];
   files: Partial<Record<ClientFileRole, ClientFileEvidence>>;
   /** PEM of the host's trust store; read only for a client without a CA file. */
   systemCas?: string | undefined;
   probes: Probe[];
   /** Certificates and keys in the same folders, from which a fix picks the right ones. Read only after a failure. */
   nearby: ClientFileEvidence[];
+  /** Paths of nearby certificates that were tried, and that etcd refused. */
+  refused?: string[];
   /** The saved cluster that the endpoints belong to. */
   cluster?: SavedTarget | undefined;
 }

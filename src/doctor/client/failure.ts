@@ -6,7 +6,7 @@ import { quote, quoteAll } from '../../base/quote.ts';
 import type { CertificateInfo } from '../../pki/types.ts';
 import type { CauseId } from '../causes/ids.ts';
 import type { Certainty, Edit } from '../types.ts';
-import type { ClientFileRole, ClientTest, Probe } from './evidence.ts';
+import type { ClientFileEvidence, ClientFileRole, ClientTest, Probe } from './evidence.ts';
 import type { ClientChange, ClientConfig, ClientSetting } from './types.ts';
 
 export interface Remedy {
@@ -17,6 +17,8 @@ export interface Remedy {
   edits?: Edit[];
   /** The user has to get the files in `change` first. */
   needsFiles?: boolean;
+  /** What the CA file that `commands` create will contain. */
+  plannedCa?: ClientFileEvidence;
 }
 
 export interface Failure {
@@ -52,6 +54,11 @@ export const isSecure = ({ endpoint }: Probe): boolean => endpoint.url.startsWit
 export const isUnread = (config: ClientConfig, ...roles: ClientFileRole[]): boolean =>
   roles.some((role) => config[role]?.isInContainer || config.unread?.some((each) => each.role === role));
 
+export const isPermitted = ({ denied, isWithheld }: ClientFileEvidence): boolean => !denied && !isWithheld;
+
+export const isBlockedAtFolder = ({ blockedAt, path, target }: ClientFileEvidence): boolean =>
+  blockedAt !== undefined && blockedAt.path !== (target ?? path);
+
 /** The Common Name of a subject or issuer, else all of it. */
 export const shortenName = (name: string): string => /(?:^|, ?)CN=((?:\\.|[^,])+)/.exec(name)?.[1] ?? name;
 
@@ -60,7 +67,7 @@ export const hasUsage = ({ extendedKeyUsage: usages = [] }: CertificateInfo, usa
 
 /** A path for a new file beside the client's others, which overwrites none that was seen. */
 export function choosePath({ files, nearby, folder }: ClientTest, name: string): string {
-  const beside = files.certificate ?? files.ca;
+  const beside = [files.certificate, files.ca].find((file) => file?.exists && !isBlockedAtFolder(file));
   const { name: stem, ext } = posix.parse(name);
   const taken = new Set([...Object.values(files), ...nearby].flatMap(({ exists, path }) => (exists ? path : [])));
   for (let count = 1; ; count++) {
@@ -72,6 +79,15 @@ export function choosePath({ files, nearby, folder }: ClientTest, name: string):
 /** A command with a redirection, which has to happen as root, too. */
 export const runShell = ({ sudo }: ClientTest, script: string): string =>
   sudo === '' ? script : `${sudo}sh -c ${quote(script)}`;
+
+/** Makes the client trust the CAs of two files. */
+export function combineCas(test: ClientTest, own: ClientFileEvidence, other: ClientFileEvidence, name: string) {
+  const ca = choosePath(test, name);
+  // Unlike cat, awk ends a last line that has no line break.
+  const commands = [runShell(test, `awk 1 ${quoteAll([own.path, other.path])} > ${quote(ca)}`)];
+  const certificates = [...own.certificates, ...other.certificates];
+  return { commands, change: { ca }, plannedCa: { ...own, text: `${own.text}\n${other.text}`, certificates } };
+}
 
 /** Converts a file with openssl. Copying it first gives the result the original's owner and mode. */
 export function convertFile(test: ClientTest, role: ClientFileRole, suffix: string, openssl: string[]) {

@@ -1,10 +1,14 @@
 /** Finds the CA, certificate and key that would work, among the files beside the client's own. */
+
 import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
 import { getValidity } from '../../pki/expiry.ts';
 import type { VerifyProblem } from '../../pki/problems.ts';
+import type { CertificateInfo } from '../../pki/types.ts';
 import { verifyLikeGo } from '../../pki/verify.ts';
 import type { ClientFileEvidence, ClientTest, Probe } from './evidence.ts';
-import { choosePath, hasUsage, type Remedy, shortenName } from './failure.ts';
+import { choosePath, hasUsage, isPermitted, type Remedy, shortenName } from './failure.ts';
+import { describeIssuing } from './issue-certificate.ts';
 
 /** Verifies the chain that the server presents, without its name. */
 export function listChainProblems({ now }: ClientTest, { port }: Probe, roots: string, more = ''): VerifyProblem[] {
@@ -17,7 +21,7 @@ export const isTrusted = (test: ClientTest, probe: Probe, roots = '', more = '')
 
 const listUsable = ({ files, nearby }: ClientTest): ClientFileEvidence[] =>
   [...Object.values(files), ...nearby]
-    .filter(({ denied }) => denied === undefined)
+    .filter(isPermitted)
     // A file with one purpose is a better choice than a bundle.
     .toSorted((a, b) => (a.blocks?.length ?? 0) - (b.blocks?.length ?? 0));
 
@@ -36,7 +40,11 @@ export const findCaFile = (test: ClientTest, probe: Probe): ClientFileEvidence |
 export const getServerIssuer = ({ port }: Probe): string => shortenName(port.chain.at(-1)?.issuer ?? '');
 
 export function provideCa(test: ClientTest, probe: Probe): Remedy {
-  const found = findCaFile(test, probe);
+  // One setting serves all endpoints, so the CA that most of them need wins.
+  const needed = test.probes.flatMap((each) => findCaFile(test, each) ?? []);
+  const count = ({ text }: ClientFileEvidence) =>
+    test.probes.filter((each) => each.port.chainPem && isTrusted(test, each, text)).length;
+  const [found] = unique(needed).toSorted((a, b) => count(b) - count(a));
   if (found !== undefined) return { words: t`Use the CA that signed etcd’s certificate.`, change: { ca: found.path } };
   const ca = choosePath(test, 'etcd-ca.pem');
   const issuer = getServerIssuer(probe);
@@ -47,12 +55,27 @@ export function provideCa(test: ClientTest, probe: Probe): Remedy {
   };
 }
 
+const isOfServer = (leaf: CertificateInfo): boolean =>
+  hasUsage(leaf, 'serverAuth') && leaf.dnsNames.length + leaf.ipAddresses.length > 0;
+
+/** The key of a CA or a member might work, but must never be given to a client. */
+export function hasReservedKey({ files, nearby, probes }: ClientTest, { key }: ClientFileEvidence): boolean {
+  const stored = [...Object.values(files), ...nearby].flatMap(({ certificates }) => certificates);
+  const reserved = [
+    ...probes.flatMap(({ port }) => port.chain),
+    ...stored.filter((each) => each.isCa || isOfServer(each)),
+  ];
+  return reserved.some(({ publicKey }) => publicKey === key?.publicKey);
+}
+
 export function findKeyFile(test: ClientTest, { certificates }: ClientFileEvidence): ClientFileEvidence | undefined {
   const { needsPkcs8 } = test.config.program.limits;
   const wanted = certificates[0]?.publicKey;
-  return listUsable(test).find(
-    ({ key, blocks = [] }) => wanted && key?.publicKey === wanted && (!needsPkcs8 || blocks.includes('PRIVATE KEY')),
-  );
+  return listUsable(test)
+    .filter((file) => !hasReservedKey(test, file))
+    .find(
+      ({ key, blocks = [] }) => wanted && key?.publicKey === wanted && (!needsPkcs8 || blocks.includes('PRIVATE KEY')),
+    );
 }
 
 /** Whether one of the certificates was signed by a CA that the port asks for. A port may also name none. */
@@ -69,15 +92,18 @@ export function hasCaWithSameName({ files, now }: ClientTest, { text: leaf }: Cl
 function isFitForClient(test: ClientTest, probe: Probe, file: ClientFileEvidence): boolean {
   const [leaf] = file.certificates;
   if (leaf === undefined || leaf.isCa || probe.port.asksCertificate !== true) return false;
-  // A member's own certificate would work, but must not be shared with a client.
-  const isOfServer = hasUsage(leaf, 'serverAuth') && leaf.dnsNames.length + leaf.ipAddresses.length > 0;
+  if (test.refused?.includes(file.path)) return false;
   const isValid = hasUsage(leaf, 'clientAuth') && getValidity(leaf, test.now) === 'valid';
-  return !isOfServer && isValid && isAcceptable(file, probe) && !hasCaWithSameName(test, file);
+  return !isOfServer(leaf) && isValid && isAcceptable(file, probe) && !hasCaWithSameName(test, file);
 }
 
 export function provideCertificate(test: ClientTest, probe: Probe, { isAnonymous = false } = {}): Remedy {
   const own = test.files.certificate?.certificates[0]?.fingerprint;
-  const [pair] = listUsable(test).flatMap((file) => {
+  // The client keeps its identity if the certificate for its key is there.
+  const fitsKey = ({ certificates }: ClientFileEvidence) =>
+    Number(certificates[0]?.publicKey === test.files.key?.key?.publicKey);
+  const candidates = listUsable(test).toSorted((a, b) => fitsKey(b) - fitsKey(a));
+  const [pair] = candidates.flatMap((file) => {
     const [leaf] = file.certificates;
     const isOther = leaf?.fingerprint !== own && !(isAnonymous && leaf?.commonName);
     const key = isOther && isFitForClient(test, probe, file) ? findKeyFile(test, file) : undefined;
@@ -87,12 +113,5 @@ export function provideCertificate(test: ClientTest, probe: Probe, { isAnonymous
     return file.key || key.path === `${file.path}.key` ? [{ certificate: file.path }] : [];
   });
   if (pair !== undefined) return { words: t`Use the valid client certificate in the same directory.`, change: pair };
-  const ca = shortenName(probe.port.acceptableCas?.[0] ?? probe.port.chain.at(-1)?.issuer ?? 'etcd');
-  const words = isAnonymous
-    ? t`Use "${ca}" to issue a client certificate without a Common Name.`
-    : t`Issue a client certificate (clientAuth) from "${ca}".`;
-  const certificate = choosePath(test, 'etcd-client.pem');
-  if (test.config.program.limits.readsKeyBesideCertificate)
-    return { words: `${words} ${t`Combine it and its key into one file.`}`, change: { certificate }, needsFiles: true };
-  return { words, change: { certificate, key: choosePath(test, 'etcd-client-key.pem') }, needsFiles: true };
+  return describeIssuing(test, probe, isAnonymous);
 }

@@ -19,8 +19,11 @@ export function reportSource(source: NonNullable<Finding['source']>, label?: str
 const listChecks = ({ checks }: ClientSummary, state: ClientSummary['checks'][number]['state']): string[] =>
   checks.filter((check) => check.state === state).map(({ title }) => title);
 
+/** In one line, which leaves room for the fix. */
 export const reportAssumptions = ({ assumptions }: ClientSummary): ReportSection[] =>
-  assumptions.map((each) => text(each));
+  assumptions.length > 1
+    ? [text(t`Based on ${assumptions.length} assumptions about these settings.`)]
+    : assumptions.map((each) => text(each));
 
 function reportVerdict(client: ClientSummary): ReportSection {
   const { id, name, verdict } = client;
@@ -54,8 +57,11 @@ export function reportClientDetails(client: ClientSummary): ReportSection[][] {
   return [
     [
       head('note', file === '' ? t`${client.name}’s settings` : t`${client.name}’s settings in ${file}`),
-      ...client.settings.map(({ name, value, line }) => text(`${name}: ${value}`, t`line ${line}`)),
-      ...reportAssumptions(client),
+      ...client.settings.map(({ name, value, line, file }) =>
+        text(`${name}: ${value}${file ? ` (${file})` : ''}`, t`line ${line}`),
+      ),
+      ...client.assumptions.map((each) => text(each)),
+      ...(client.user ? [text(t`Files were used with the rights of ${client.user}.`)] : []),
     ],
     [
       head('note', t`Checks, in order`),

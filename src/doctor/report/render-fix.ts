@@ -1,7 +1,8 @@
 /** Report sections for a fix. */
 
+import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
-import type { Edit, SelectedFix } from '../types.ts';
+import type { Edit, FixTrial, SelectedFix } from '../types.ts';
 import { describePlaceholders, isComplete } from './placeholders.ts';
 import { groupByEffect } from './read-only.ts';
 import { code, command, type ReportSection, text, verbatim } from './sections.ts';
@@ -10,20 +11,44 @@ interface Layout {
   label?: string;
   /** One line for each replacement, however long. */
   isCompact?: boolean;
+  /** The file that the report has just named. */
+  file?: string | undefined;
 }
 
-/** New lines at the same place share one instruction. */
-const reportEdits = (edits: readonly Edit[], { label, isCompact }: Layout): ReportSection[] =>
-  edits.flatMap(({ line, old, text: added, result }, index) => {
-    if (old === undefined) {
-      const before = edits[index - 1];
-      const continues = before !== undefined && before.old === undefined && before.line === line;
-      return [...(continues ? [] : [text(t`Add after line ${line}:`, label)]), code(added, label)];
-    }
-    if (added === '') return [verbatim(t`On line ${line}, remove ${old.trim()}`, label)];
-    if (result !== undefined && !isCompact) return [text(t`Change line ${line} to:`, label), code(result, label)];
-    return [verbatim(t`On line ${line}, replace ${old} with ${added}`, label)];
+const reportEdits = (edits: readonly Edit[], layout: Layout): ReportSection[] =>
+  edits.flatMap((edit, index) => {
+    const before = edits[index - 1];
+    if (edit.file === undefined || edit.file === (before ?? layout).file) return reportEdit(edit, before, layout);
+    return [verbatim(t`In ${cleanLine(edit.file)}:`, layout.label), ...reportEdit(edit, undefined, layout)];
   });
+
+/** New lines at the same place share one instruction, as do the changes to one command. */
+function reportEdit(edit: Edit, before: Edit | undefined, { label, isCompact }: Layout): ReportSection[] {
+  const { line, old, text: added, result } = edit;
+  if (old === undefined) {
+    const continues = before !== undefined && before.old === undefined && before.line === line;
+    return [...(continues ? [] : [text(t`Add after line ${line}:`, label)]), code(added, label)];
+  }
+  const isCommand = /\b(?:etcdctl|curl) /.test(result ?? '');
+  if (result !== undefined && (isCommand || (!isCompact && added !== ''))) {
+    const isShown = before?.line === line && before.result === result;
+    return isShown ? [] : [text(t`Change line ${line} to:`, label), code(result, label)];
+  }
+  if (added === '') return [verbatim(t`On line ${line}, remove ${old.trim()}`, label)];
+  return [verbatim(t`On line ${line}, replace ${old} with ${added}`, label)];
+}
+
+function describeTrial({ connected, endpoints, next }: FixTrial): string {
+  if (connected === 0)
+    return next ? t`With this change, the next problem is: ${next}.` : t`This change could not be fully tested.`;
+  if (connected < endpoints) return t`With this change, ${connected} of ${endpoints} endpoints connect.`;
+  return endpoints === 1
+    ? t`With this change, the endpoint connects.`
+    : t`With this change, all ${endpoints} endpoints connect.`;
+}
+
+export const reportTrial = ({ trial }: SelectedFix, label?: string): ReportSection[] =>
+  trial === undefined ? [] : [text(describeTrial(trial), label)];
 
 /** The changes to a client's file, and what makes the client read them. */
 export const reportFileChange = ({ edits = [], restart }: SelectedFix, layout: Layout = {}): ReportSection[] => [
@@ -46,4 +71,5 @@ export const reportFix = (fix: SelectedFix, locate?: (command: string) => string
     return [...where, ...commands.map((each) => reportCommand(each, label))];
   }),
   ...reportFileChange(fix, { label: 'change' }),
+  ...reportTrial(fix, 'change'),
 ];

@@ -12,7 +12,7 @@ import { CHECK_CLIENT, explainNextStep, isFoundClient } from './next-step.ts';
 import { isComplete } from './placeholders.ts';
 import { looksOnly } from './read-only.ts';
 import { listCheckForms, reportAssumptions, reportSource } from './render-client.ts';
-import { reportCommand, reportFileChange } from './render-fix.ts';
+import { reportCommand, reportFileChange, reportTrial } from './render-fix.ts';
 import { reportNothingFound } from './render-nothing.ts';
 import {
   BLANK,
@@ -60,17 +60,19 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
   const isOpen = certainty === 'possible' && next.length > 0;
   const count = others.length === 1 ? t`1 more finding` : t`${others.length} more findings`;
   const footer = (rest: string) => [more(others.length === 0 ? rest : t`${count}. ${rest}`)];
-  const wholeFix = { fix: whole.sections, more: footer(whole.rest) };
+  const trial = exact === undefined ? [] : reportTrial(finding.fix);
+  const wholeFix = { fix: whole.sections, trial, more: footer(whole.rest) };
   return fitSections(
     {
       title: [reportTitle(finding)],
       source: source === undefined ? [] : reportSource(source),
       fact: [],
       change: [],
-      assumptions: client === undefined ? [] : reportAssumptions(client),
+      assumptions: [],
       gap: [],
       blank: [],
       fix: isOpen ? [] : least.sections,
+      trial: [],
       next: isOpen ? next : [],
       others: [],
       more: footer(least.rest),
@@ -89,7 +91,13 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
       { blank: [BLANK] },
     ],
     // A client's exact fix and its reason matter more than the last line.
-    [exact && { fix: exact, more: [] }, briefFacts[0], exact && { fix: exact, more: footer(t`Details`) }],
+    [
+      exact && { fix: exact, more: [] },
+      briefFacts[0],
+      exact && { fix: exact, trial, more: [] },
+      client && { assumptions: reportAssumptions(client) },
+      exact && { fix: exact, more: footer(t`Details`) },
+    ],
   );
 }
 
@@ -172,7 +180,10 @@ function listFixForms(finding: Finding, { fixCommand, offersFix, evidence, catal
   const all = [...say(...words), ...shown.map((each) => reportCommand(each))];
   const looks = changes.length === 0 && approach === undefined ? commands.filter(isComplete) : [];
   if (finding.source !== undefined || words.length === 0) {
-    const exact = (isCompact: boolean) => [...all, ...reportFileChange(finding.fix, { isCompact })];
+    const exact = (isCompact: boolean) => [
+      ...all,
+      ...reportFileChange(finding.fix, { isCompact, file: finding.source?.file }),
+    ];
     const whole = { sections: exact(false), rest: t`Details` };
     return { least: { sections: first, rest }, exact: exact(true), partial: [], whole, look: looks };
   }

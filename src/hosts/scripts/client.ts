@@ -12,5 +12,5 @@ export const CLIENT_CONFIG_SCRIPT = fillScript(clientConfigTemplate, { MAX_CONFI
 /** Argument: a folder. Lists its entries, one path a line. */
 export const LIST_FOLDER_SCRIPT = `for entry in "$1"/*; do printf '%s\\n' "$entry"; done | head -n 1000`;
 
-/** Arguments: those of `openssl s_client`. Connects standard input and output to a TLS server; the key stays on the host. */
-export const TLS_PIPE_SCRIPT = `exec openssl s_client -quiet -no_ign_eof -nocommands -pass pass: "$@"`;
+/** Argument: a file. Prints its mode, and its owner's id and name. */
+export const OWNER_SCRIPT = `stat -L -c '%a %u %U' -- "$1"`;

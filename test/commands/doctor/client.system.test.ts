@@ -2,7 +2,7 @@
 
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
   let cluster: TestCluster;
   let world: World;
   const own = (name: string) => join(cluster.folder, name);
-  const other = (name: string) => join(home.path, 'other', name);
+  const other = (name: string) => join(world.folder, 'other', name);
 
   beforeAll(async () => {
     world = makeWorld();
@@ -41,6 +41,8 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
     writeFileSync(other('client.pem'), stranger.certificatePem);
     writeFileSync(other('client-key.pem'), stranger.keyPem);
     writeFileSync(other('ca.pem'), authority.caPem);
+    // The client runs as the SSH user.
+    for (const name of ['', 'ca.pem', 'client.pem', 'client-key.pem']) chmodSync(own(name), 0o755);
   }, 60_000);
   afterAll(() => Promise.all([cluster.remove(), endWorld(world)]));
 

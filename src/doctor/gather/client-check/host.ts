@@ -1,6 +1,6 @@
 /** The host on which a client is tested: this computer, or one that SSH reaches. */
 import type { Duplex } from 'node:stream';
-import type { ClientFileEvidence, ClientTest } from '../../client/evidence.ts';
+import type { ClientAccount, ClientFileEvidence, ClientTest } from '../../client/evidence.ts';
 
 export interface TlsRequest {
   host: string;
@@ -10,6 +10,7 @@ export interface TlsRequest {
   alpn: 'h2' | 'http/1.1';
   /** `ca` is given to a library that completes the client's chain from it. */
   files: ClientTest['files'];
+  account: ClientAccount;
 }
 
 export interface Channel {
@@ -21,14 +22,19 @@ export interface Channel {
 export interface ClientHost {
   /** Absent for this computer. */
   name?: string;
+  /** The user who runs the doctor, or logs in over SSH. */
+  login: string;
   workingFolder: string;
   now(): number;
   /** The prefix that a command needs to change files of this owner. */
   getSudo(owner: string | undefined): string;
   /** @param instance of a systemd template, which is preferred if it was started */
   findService(name: string, instance: string): Promise<ClientTest['service']>;
-  /** @param user tests whether this user can read them */
-  readFiles(paths: readonly string[], user?: string): Promise<ClientFileEvidence[]>;
+  findOwner(path: string): Promise<{ owner?: string | undefined; mode?: number | undefined }>;
+  /** @param user "name" or "name:group", also as numbers */
+  findIds(user: string): Promise<ClientAccount['ids']>;
+  /** @param account tests whether it can read them */
+  readFiles(paths: readonly string[], account?: ClientAccount): Promise<ClientFileEvidence[]>;
   /** A further file with settings. `refusal` says why there is no text: "missing", "forbidden" and so on. */
   readText(path: string): Promise<{ text?: string; refusal?: string | undefined }>;
   /** @returns paths; none if it cannot be read */

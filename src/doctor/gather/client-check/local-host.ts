@@ -18,25 +18,32 @@ import { type Channel, type ClientHost, DIAL_TIMEOUT_MS, SYSTEM_CA_FILES, type T
 export function createLocalHost(
   environment: NodeJS.ProcessEnv,
   /** Services and their users are looked up by the same scripts as on other hosts. */
-  scripts: Pick<ClientHost, 'findService' | 'readFiles'>,
+  scripts: Pick<ClientHost, 'findService' | 'findIds' | 'readFiles'>,
 ): ClientHost {
   const texts = new Map<string | undefined, string>();
   const isRoot = process.getuid?.() === 0;
   const dial = (host: string, port: number, timeoutMs = DIAL_TIMEOUT_MS) => dialDirectly(host, port, { timeoutMs });
+  const isLinux = process.platform === 'linux';
+  const login = getLogin();
   return {
+    login,
     workingFolder: process.cwd(),
     now: Date.now,
-    getSudo: (owner) => (isRoot || isWindows() || owner === undefined || owner === userInfo().username ? '' : 'sudo '),
-    findService: async (...names) => (process.platform === 'linux' ? scripts.findService(...names) : undefined),
-    async readFiles(paths, user) {
+    getSudo: (owner) => (isRoot || isWindows() || owner === undefined || owner === login ? '' : 'sudo '),
+    findService: async (...names) => (isLinux ? scripts.findService(...names) : undefined),
+    findOwner: async (path) => (isLinux ? (await readLocalFile(path)).evidence : {}),
+    findIds: async (user) => (isLinux && user !== login ? scripts.findIds(user) : undefined),
+    async readFiles(paths, account) {
+      const isOther = account !== undefined && ![login, 'root'].includes(account.name);
       const [files, access] = await Promise.all([
         Promise.all(paths.map(readLocalFile)),
-        user === undefined ? [] : scripts.readFiles(paths, user),
+        isOther && isLinux ? scripts.readFiles(paths, account) : [],
       ]);
       return files.map(({ evidence, text }, index) => {
         texts.set(evidence.path, text);
-        const { denied, blockedAt } = access[index] ?? {};
-        return { ...evidence, ...(denied !== undefined && { denied, blockedAt }) };
+        if (!isOther) return evidence;
+        const { denied, blockedAt, target, isWithheld } = access[index] ?? { isWithheld: true as const };
+        return { ...evidence, denied, blockedAt, target, isWithheld };
       });
     },
     readText: (path) =>
@@ -59,6 +66,15 @@ export function createLocalHost(
       return connectTls(await dial(request.host, request.port), request, own);
     },
   };
+}
+
+function getLogin(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    // In a container, the user may have no name.
+    return String(process.getuid?.());
+  }
 }
 
 /** @throws EndpointError if the handshake fails */

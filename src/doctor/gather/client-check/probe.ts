@@ -9,8 +9,9 @@ import { parseAddress, TIMEOUTS } from '../../../etcd-client/connect.ts';
 import { createTcpError, EndpointError } from '../../../etcd-client/failure.ts';
 import { exchange, startSession } from '../../../etcd-client/grpc-request.ts';
 import { stripBrackets } from '../../../pki/hostname.ts';
+import { checkChain, checkName } from '../../client/check-server.ts';
 import type { Answer, ClientTest, Probe } from '../../client/evidence.ts';
-import { hasUsage, isUnread } from '../../client/failure.ts';
+import { hasUsage, isPermitted, isUnread } from '../../client/failure.ts';
 import type { ClientEndpoint } from '../../client/types.ts';
 import type { DialEvidence } from '../../evidence.ts';
 import { inspectPort } from '../dial.ts';
@@ -18,7 +19,7 @@ import { parseFields, requestOnce } from '../exchange.ts';
 import { sendHello, toDialEvidence } from '../hello.ts';
 import type { Channel, ClientHost, TlsRequest } from './host.ts';
 
-type Client = Pick<ClientTest, 'config' | 'files'>;
+type Client = Pick<ClientTest, 'config' | 'files' | 'account'>;
 
 /** The key that `etcdctl endpoint health` reads. It need not exist. */
 const KEY = 'health';
@@ -36,23 +37,52 @@ export async function probeEndpoint(
   endpoint: ClientEndpoint,
   signal: AbortSignal,
 ): Promise<Probe> {
-  const port = await inspectEndpoint(host, endpoint, signal);
+  return sendRequests(host, client, { endpoint, port: await inspectEndpoint(host, endpoint, signal) });
+}
+
+/** For a fix on trial. A port that is already known is not inspected again, so a dead member costs no second wait. */
+export async function reprobeEndpoint(
+  host: ClientHost,
+  test: ClientTest,
+  endpoint: ClientEndpoint,
+  { earlier, signal }: { earlier: readonly Probe[]; signal: AbortSignal },
+): Promise<Probe> {
+  signal.throwIfAborted();
+  const known = earlier.find(({ endpoint: { url, name } }) => url === endpoint.url && name === endpoint.name);
+  const probe = { endpoint, port: known?.port ?? (await inspectEndpoint(host, endpoint, signal)) };
+  // The program would not present a certificate to a server that it cannot verify.
+  const isVerified = [checkChain, checkName].every((check) => (check(test, probe) ?? 'irrelevant') === 'irrelevant');
+  if (!isVerified) return probe;
+  return known?.answer?.kind === 'timeout' ? { ...probe, answer: known.answer } : sendRequests(host, test, probe);
+}
+
+async function sendRequests(host: ClientHost, client: Client, { endpoint, port }: Probe): Promise<Probe> {
   const address = parseAddress(endpoint.url);
   const { certificate, key, ca } = client.files;
   const hasPair =
     certificate === undefined
       ? !isUnread(client.config, 'certificate', 'key')
       : key?.key?.publicKey !== undefined && key.key.publicKey === certificate.certificates[0]?.publicKey;
-  if (port.plain !== (address.secure ? 'tls' : 'http') || (address.secure && !hasPair)) return { endpoint, port };
-  const files = { certificate, key, ...(client.config.program.limits.completesChain && ca?.text && { ca }) };
+  const canConnect = hasPair && [certificate, key].every((file) => file === undefined || isPermitted(file));
+  if (port.plain !== (address.secure ? 'tls' : 'http') || (address.secure && !canConnect)) return { endpoint, port };
+  const files = {
+    certificate,
+    key,
+    ...(client.config.program.limits.completesChain && ca?.text && isPermitted(ca) && { ca }),
+  };
   const open = async (alpn: TlsRequest['alpn']): Promise<Channel> =>
     address.secure
-      ? host.connect({ ...address, name: endpoint.name ?? address.host, alpn, files })
+      ? host.connect({ ...address, name: endpoint.name ?? address.host, alpn, files, account: client.account })
       : { socket: await host.dial(address.host, address.port), readFailure: async () => '' };
   const ask = (path: string, body?: string) =>
     open('http/1.1')
       .then(({ socket }) =>
-        requestOnce(socket, { ...address, path, method: body ? 'POST' : 'GET' }, getRequestMs(host.name === undefined), body),
+        requestOnce(
+          socket,
+          { ...address, path, method: body ? 'POST' : 'GET' },
+          getRequestMs(host.name === undefined),
+          body,
+        ),
       )
       .catch(() => undefined); // the client's own request reports it
   const [answer, members] = await Promise.all([

@@ -11,17 +11,21 @@ import { type FactRecord, parseFactReport } from '../../../hosts/facts-lines.ts'
 import { dialFromHost, openPipe } from '../../../hosts/pipe.ts';
 import BOOT from '../../../hosts/scripts/boot.sh';
 import { scriptThenInput } from '../../../hosts/scripts/boot.ts';
-import { CLIENT_CONFIG_SCRIPT, LIST_FOLDER_SCRIPT, TLS_PIPE_SCRIPT } from '../../../hosts/scripts/client.ts';
+import { CLIENT_CONFIG_SCRIPT, LIST_FOLDER_SCRIPT, OWNER_SCRIPT } from '../../../hosts/scripts/client.ts';
+import CLIENT_ACCOUNT_SCRIPT from '../../../hosts/scripts/client-account.sh';
 import CLIENT_SERVICE_SCRIPT from '../../../hosts/scripts/client-service.sh';
+import TLS_PIPE_SCRIPT from '../../../hosts/scripts/client-tls-pipe.sh';
 import { DOCTOR_FILES_SCRIPT } from '../../../hosts/scripts/doctor-files.ts';
 import { toRootCommands } from '../../../hosts/service-commands.ts';
 import type { ExecOptions, Transport } from '../../../hosts/transport.ts';
 import { getInit } from '../../../runtimes/init.ts';
-import type { ClientFileEvidence } from '../../client/evidence.ts';
+import type { ClientAccount, ClientFileEvidence } from '../../client/evidence.ts';
 import { buildKeyFile, buildPublicFile, FileReport } from '../host-files.ts';
 import { encodeQuestions, type HostQuestion } from '../host-questions.ts';
 import { type ClientHost, DIAL_TIMEOUT_MS, SYSTEM_CA_FILES, type TlsRequest } from './host.ts';
 import { connectTls } from './local-host.ts';
+
+const getLogin = ({ label }: Transport): string => /^(.*)@/.exec(label)?.[1] ?? '';
 
 /** Runs scripts as root if the login may, and otherwise as the login's user. */
 export class HostScripts {
@@ -60,23 +64,33 @@ export class HostScripts {
     return { restart, ...(user && user !== 'root' && { user }), ...(group && { group }) };
   }
 
+  async findIds(user: string): Promise<ClientAccount['ids']> {
+    const records = await this.run(CLIENT_ACCOUNT_SCRIPT, { args: [user], privileged: false });
+    const [uid, gid = '', groups = '', group = ''] = records.find(({ key }) => key === 'account')?.fields ?? [];
+    return uid === undefined ? undefined : { uid, gid, groups, group };
+  }
+
   async inspectFiles(questions: readonly HostQuestion[]): Promise<FileReport> {
     const input = scriptThenInput(DOCTOR_FILES_SCRIPT, encodeQuestions(questions));
     return new FileReport(await this.run(BOOT, { input }));
   }
 
   /** Any file may hold certificates, a key or both. */
-  async readFiles(paths: readonly string[], user?: string): Promise<ClientFileEvidence[]> {
+  async readFiles(paths: readonly string[], account?: ClientAccount): Promise<ClientFileEvidence[]> {
+    const { name = 'root', ids } = account ?? {};
     const report = await this.inspectFiles([
-      ...(user === undefined ? [] : [['user', user] as const]),
+      ...(ids ? [['ids', `${ids.uid} ${ids.gid}`, ids.groups] as const, ['user', name] as const] : []),
       ...paths.flatMap((path) => [['public', path] as const, ['key', path] as const]),
     ]);
+    const isReader = name === 'root' || ids?.uid === '0' || (!this.#isPrivileged && name === getLogin(this.transport));
+    const isTested = isReader || report.testedUser !== undefined;
     return paths.map((path) => {
       const secret = buildKeyFile(report, path);
       const { key: _emptied, ...file } = buildPublicFile(report, path);
       const [blocked, details = ''] = report.all('denied', path)[0] ?? [];
       return {
         ...file,
+        ...(!isTested && { isWithheld: true }),
         ...(secret.key && { form: 'pem', key: secret.key, blocks: secret.blocks, damage: secret.damage }),
         ...(blocked !== undefined && { blockedAt: { path: blocked, owner: details.split(' ')[1] ?? '' } }),
       };
@@ -107,11 +121,18 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
     dialFromHost(transport, address, port, timeoutMs);
   const host: ClientHost = {
     name: transport.host,
+    login: getLogin(transport),
     workingFolder,
     now: () => Date.now() + skewMs,
     getSudo: (owner) => (transport.label.startsWith(`${owner}@`) ? '' : (toRootCommands(transport, [''])[0] ?? '')),
     findService: (name, instance) => scripts.findService(name, instance),
-    readFiles: (paths, user) => scripts.readFiles(paths, user),
+    async findOwner(path) {
+      const { stdout } = await transport.exec(OWNER_SCRIPT, { ...scripts.options, args: [path] });
+      const [mode = '', uid, name] = stdout.toString().trim().split(' ');
+      return { owner: name === 'UNKNOWN' ? uid : name, mode: Number.parseInt(mode, 8) };
+    },
+    findIds: (user) => scripts.findIds(user),
+    readFiles: (paths, account) => scripts.readFiles(paths, account),
     async readText(path) {
       const found = await scripts.run(CLIENT_CONFIG_SCRIPT, { args: [path] });
       const data = found.find(({ key }) => key === 'config')?.data;
@@ -129,9 +150,11 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
     async connect(request) {
       if (request.files.certificate === undefined)
         return connectTls(await dial(request.host, request.port), request, {});
+      const { name, ids } = request.account;
+      const account = ids && scripts.options.privileged ? [name, ids.uid, ids.gid, ids.groups] : ['', '', '', ''];
       const { socket, ended } = openPipe(transport, TLS_PIPE_SCRIPT, {
         ...scripts.options,
-        args: listArguments(request),
+        args: [...account, ...listArguments(request)],
       });
       return { socket, readFailure: () => ended };
     },

@@ -18,6 +18,7 @@ import { CLIENT_TITLES } from '../../../profile/consumers.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { checkMetrics } from '../check.ts';
 import { renderEtcdctlCommand } from '../render/etcdctl.ts';
+import { getInstallPlace } from '../render/places.ts';
 import { renderPrometheus } from '../render/prometheus.ts';
 import type { Inspection } from './inspect.ts';
 import { PROGRAMS } from './programs.ts';
@@ -57,7 +58,10 @@ async function verifyClient(
   if (config === undefined) throw new WizardError('bug', `The doctor cannot read the settings for ${copy.kind}.`);
   const caPem = (await state.cas.read('client'))?.certificatePem;
   const cluster = { name: profile.name, members: listMembers(profile), caPem };
-  const { findings, gaps, client } = diagnoseClient([await testClient({ host, config, file, cluster, signal })], []);
+  // The program may have no unit yet.
+  const user = copy.kind === 'etcdctl' ? each.user : (getInstallPlace(copy.kind, profile.name).account ?? 'root');
+  const test = await testClient({ host, config, file, cluster, user, signal });
+  const { findings, gaps, client } = diagnoseClient([test], []);
   const [first] = findings;
   if (first === undefined) return gaps;
   const isBlocked = client?.checks.some(({ id, state }) => id === 'tcp' && state === 'failed');

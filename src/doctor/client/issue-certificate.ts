@@ -1,0 +1,50 @@
+/** The fix for a client that needs a new certificate. */
+import { t } from '../../base/language.ts';
+import { quoteAll } from '../../base/quote.ts';
+import type { ClientTest, Probe } from './evidence.ts';
+import { choosePath, type Remedy, shortenName } from './failure.ts';
+
+export function describeIssuing(test: ClientTest, { port }: Probe, isAnonymous: boolean): Remedy {
+  const { config, cluster, host, account, sudo } = test;
+  const issuer = port.acceptableCas?.[0] ?? port.chain.at(-1)?.issuer ?? 'etcd';
+  const words = isAnonymous
+    ? t`Use "${shortenName(issuer)}" to issue a client certificate without a Common Name.`
+    : t`Issue a client certificate (clientAuth) from "${shortenName(issuer)}".`;
+  const { readsKeyBesideCertificate } = config.program.limits;
+  const certificate = choosePath(test, 'etcd-client.pem');
+  const key = readsKeyBesideCertificate ? `${certificate}.key` : choosePath(test, 'etcd-client-key.pem');
+  const fix = { words, change: { certificate, ...(!readsKeyBesideCertificate && { key }) }, needsFiles: true };
+  // `--fix` issues it, except for another account of this computer.
+  if (cluster !== undefined && !isAnonymous && (host !== undefined || account.ids === undefined)) return fix;
+
+  const signer = findSigner(test, issuer);
+  const request = certificate.replace(/\.pem$/, '.csr');
+  const subject = `/${isAnonymous ? 'O' : 'CN'}=${config.program.id === 'other' ? 'client' : config.program.id}`;
+  const created = quoteAll(['-subj', subject, '-keyout', key, '-out', request]);
+  const signed = quoteAll([
+    '-in',
+    request,
+    '-CA',
+    signer.ca ?? 'CA',
+    '-CAkey',
+    signer.key ?? 'CAKEY',
+    '-out',
+    certificate,
+  ]);
+  const commands = [
+    `${sudo}openssl req -newkey rsa:2048 -nodes ${created}`,
+    `echo extendedKeyUsage=clientAuth | ${sudo}openssl x509 -req -days 365 -extfile /dev/stdin -CAcreateserial ${signed}`,
+  ];
+  if (account.name !== 'root' && (sudo !== '' || account.ids !== undefined))
+    commands.push(`${sudo}${quoteAll(['chown', account.name, certificate, key])}`);
+  if (signer.key !== undefined) return { ...fix, commands };
+  return { ...fix, commands, words: `${words} ${t`If the CA’s key is on another host, sign the request there.`}` };
+}
+
+/** The paths of the CA's certificate and key, as far as they are beside the client's files. */
+function findSigner({ files, nearby }: ClientTest, issuer: string) {
+  const all = [...Object.values(files), ...nearby];
+  const ca = all.find(({ certificates: [first] }) => first?.isCa && first.subject === issuer);
+  const key = ca && all.find((each) => each.key?.publicKey === ca.certificates[0]?.publicKey);
+  return { ca: ca?.path, key: key?.path };
+}

@@ -1,0 +1,110 @@
+import { groupBy } from '../../base/group.ts';
+import { t } from '../../base/language.ts';
+import type { Edit } from '../types.ts';
+import { checkAccepted, checkDates, checkLimits, checkRequest } from './check-access.ts';
+import { checkKey, checkReadable, checkRoles } from './check-files.ts';
+import { checkClientPort, checkProtocol, checkTcp } from './check-port.ts';
+import { checkChain, checkName } from './check-server.ts';
+import { checkSettings } from './check-settings.ts';
+import type { ClientTest, Probe } from './evidence.ts';
+import { type ClientCheck, type Failure, fixServer } from './failure.ts';
+
+import { compareWithOthers } from './odd-member.ts';
+
+export const CHECKS: readonly { id: string; title: string; run: ClientCheck }[] = [
+  { id: 'settings', title: t`settings are valid`, run: checkSettings },
+  { id: 'files', title: t`files are readable`, run: checkReadable },
+  { id: 'roles', title: t`file roles are correct`, run: checkRoles },
+  { id: 'key', title: t`key matches certificate`, run: checkKey },
+  { id: 'tcp', title: t`TCP connection`, run: checkTcp },
+  { id: 'protocol', title: t`TLS or plain HTTP`, run: checkProtocol },
+  { id: 'port', title: t`client port`, run: checkClientPort },
+  { id: 'chain', title: t`certificate chain`, run: checkChain },
+  { id: 'dates', title: t`certificate dates`, run: checkDates },
+  { id: 'name', title: t`server name`, run: checkName },
+  { id: 'client-certificate', title: t`client certificate is accepted`, run: checkAccepted },
+  { id: 'request', title: t`real request`, run: checkRequest },
+  { id: 'limits', title: t`client limitations`, run: checkLimits },
+];
+
+export interface Outcome {
+  test: ClientTest;
+  /** Absent for settings that name no endpoint. */
+  probe: Probe | undefined;
+  /** Ids of checks. */
+  passed: string[];
+  irrelevant: string[];
+  failure?: Failure & { check: string };
+}
+
+function runChecks(test: ClientTest, probe?: Probe): Outcome {
+  const passed: string[] = [];
+  const irrelevant: string[] = [];
+  const { config } = test;
+  // The name of an unknown program also appears mid-sentence.
+  const program = config.program.id === 'other' ? { ...config.program, name: t`the client` } : config.program;
+  const named = { ...test, config: { ...config, program } };
+  for (const { id, run } of CHECKS) {
+    const result = probe ? run(named, probe) : id === 'settings' ? checkSettings(named) : 'skipped';
+    if (result === undefined) passed.push(id);
+    else if (result === 'irrelevant') irrelevant.push(id);
+    else if (result !== 'skipped') {
+      const failure = probe?.isDiscovered && id !== 'settings' ? blameAdvertisedUrl(named, probe, result) : result;
+      return { test: named, probe, passed, irrelevant, failure: { ...failure, check: id } };
+    }
+  }
+  return { test, probe, passed, irrelevant };
+}
+
+/** No setting of the client has this URL, so no edit can fix it. */
+function blameAdvertisedUrl(test: ClientTest, { endpoint }: Probe, { setting, ...failure }: Failure): Failure {
+  if (setting !== endpoint.setting && setting !== test.config.scheme) return { ...failure, setting };
+  const { name } = test.config.program;
+  const fix = failure.isOnServer ? failure.fix : fixServer(test, t`Correct this member’s --advertise-client-urls.`);
+  const fact = `${failure.fact} ${t`${name} got this URL from the member list.`}`;
+  return { ...failure, fact, isOnServer: true, fix };
+}
+
+export const isConnected = ({ failure, passed }: Outcome): boolean => !failure && passed.includes('request');
+
+export function listOutcomes(test: ClientTest): Outcome[] {
+  if (test.probes.length === 0) return [runChecks(test)];
+  const outcomes = test.probes.map((probe) => runChecks(test, probe));
+  const working = outcomes.filter(isConnected).length;
+  return outcomes.map((outcome) => {
+    const { failure, probe } = outcome;
+    if (failure === undefined || probe === undefined) return outcome;
+    const { check } = failure;
+    const passing = outcomes.flatMap((each) => (each.probe && each.passed.includes(check) ? each.probe : []));
+    const failing = outcomes.filter((each) => each.failure?.check === check).length;
+    const compared = compareWithOthers(outcome.test, probe, failure, { passing, failing, working });
+    return { ...outcome, failure: { ...compared, check } };
+  });
+}
+
+export const listFailures = (test: ClientTest): { probe: Probe; id: string; needsFiles: boolean }[] =>
+  listOutcomes(test).flatMap(({ probe, failure }) =>
+    probe && failure ? { probe, id: failure.id, needsFiles: failure.fix.needsFiles === true } : [],
+  );
+
+/** The endpoints that fail in the same way. They make one finding. */
+export type FailureGroup = readonly Required<Outcome>[];
+
+export function groupFailures(outcomes: readonly Outcome[]): Map<string, FailureGroup> {
+  const failed = outcomes
+    .flatMap(({ failure, ...rest }) => (failure ? [{ ...rest, failure }] : []))
+    // A client tolerates a member that is down, but not a fault on the other members.
+    .toSorted((a, b) => Number(a.failure.check === 'tcp') - Number(b.failure.check === 'tcp'));
+  return groupBy(failed, ({ failure: { check, id, title } }) => `${check} ${check === 'settings' ? title : id}`);
+}
+
+/** Endpoints with the same fault often need the same edit. */
+export function mergeEdits(group: FailureGroup): Edit[] {
+  const edits = group.flatMap(
+    ({ test, failure: { fix } }) => fix.edits ?? (fix.change ? test.config.edit(fix.change) : []),
+  );
+  const changes = edits.filter(({ old, text }) => old !== text);
+  return [
+    ...new Map(changes.map((edit) => [`${edit.file} ${edit.line} ${edit.old ?? `+${edit.text}`}`, edit])).values(),
+  ];
+}

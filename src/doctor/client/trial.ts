@@ -1,0 +1,43 @@
+/** Judges a fix by the outcomes before and after it was applied in memory. */
+import type { Edit, FixTrial } from '../types.ts';
+import { CHECKS, type FailureGroup, isConnected, type Outcome } from './run-checks.ts';
+
+export type Trial =
+  | ({ isHelpful: true; edits: Edit[] } & FixTrial)
+  | { isHelpful: false; next?: string | undefined; isCertificateRefused?: boolean };
+
+/** These checks stop at the first of several settings, so another failure in them is progress. */
+const STEPWISE = ['settings', 'files', 'roles'];
+
+const getRank = (check: string): number => CHECKS.findIndex(({ id }) => id === check);
+
+export function judgeTrial(
+  { failure: target, test: { files } }: FailureGroup[number],
+  edits: Edit[],
+  { before, after }: Record<'before' | 'after', readonly Outcome[]>,
+): Trial {
+  const isStuck = ({ failure, probe }: Outcome): boolean => {
+    // A member that the client learns about only now was no better before.
+    if (failure === undefined || (probe?.isDiscovered && !before.some((each) => each.probe?.isDiscovered)))
+      return false;
+    if (failure.check !== target.check) return getRank(failure.check) < getRank(target.check);
+    return !STEPWISE.includes(target.check) || failure.title === target.title;
+  };
+  const countStuck = (outcomes: readonly Outcome[]) =>
+    outcomes.filter(isStuck).reduce((sum, { test }) => sum + (test.config.faults?.length || 1), 0);
+  const countPassing = (outcomes: readonly Outcome[], url: string | undefined) =>
+    outcomes.filter(({ failure, probe }) => !failure && probe?.endpoint.url === url).length;
+  const urls = before.flatMap(({ probe }) => probe?.endpoint.url ?? []);
+  const breaksAny = urls.some((url) => countPassing(after, url) < countPassing(before, url));
+  const connected = after.filter(isConnected).length;
+  const certificate = target.fix.change?.certificate;
+  const isNew = certificate !== undefined && Object.values(files).every(({ path }) => path !== certificate);
+  const isCertificateRefused =
+    isNew &&
+    connected <= before.filter(isConnected).length &&
+    after.some(({ failure }) => failure?.check === 'client-certificate');
+  const next = after.find(({ failure }) => failure)?.failure?.title;
+  if (after.length === 0 || breaksAny || isCertificateRefused || countStuck(after) >= countStuck(before))
+    return { isHelpful: false, next, isCertificateRefused };
+  return { isHelpful: true, edits, connected, endpoints: after.length, next };
+}

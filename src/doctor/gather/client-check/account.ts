@@ -1,0 +1,46 @@
+/** Decides with whose rights a client's certificates and keys are used. */
+import { t } from '../../../base/language.ts';
+import type { ClientAccount, ClientTest } from '../../client/evidence.ts';
+import type { ClientHost } from './host.ts';
+
+/** They open their files as root, unless their unit or container names a user. */
+const ROOT_PROGRAMS = ['k3s', 'kubeadm', 'kube-apiserver', 'cilium', 'nginx', 'haproxy'];
+const RUN_BY_ROOT = /^\/root\/|^\/etc\/(?:cron\.\w+ly|periodic)\/|\/systemd\/system\//;
+
+type Client = Pick<ClientTest, 'config' | 'file' | 'service'>;
+
+/** @param given the account, if the caller knows it */
+export async function findAccount(
+  host: ClientHost,
+  client: Client,
+  given: string | undefined,
+): Promise<{ account: ClientAccount; gaps: string[] }> {
+  const { user, basis, gaps = [] }: Choice = given ? { user: given, basis: 'named' } : await chooseUser(host, client);
+  const name = getName(user);
+  return { account: { name, basis, ids: name === 'root' ? undefined : await host.findIds(user) }, gaps };
+}
+
+interface Choice {
+  /** "name" or "name:group". */
+  user: string;
+  basis: ClientAccount['basis'];
+  gaps?: string[];
+}
+
+const getName = (user: string): string => user.replace(/:.*/, '').replace(/^0$/, 'root');
+
+async function chooseUser(host: ClientHost, { config, file, service }: Client): Promise<Choice> {
+  if (service?.user !== undefined) return { user: `${service.user}:${service.group ?? ''}`, basis: 'named' };
+  const { owner = host.login, mode = 0o644 } = file === undefined ? {} : await host.findOwner(file);
+  const { user, program } = config;
+  const name = getName(user ?? 'root');
+  // The owner of a file chooses its key and its server, and must not gain another account's rights that way.
+  if (!['root', host.login, name].includes(owner) && (await host.findIds(owner))?.uid !== name) {
+    const gaps = name === 'root' ? [] : [t`Access was tested as ${owner}, who owns these settings, not as ${name}.`];
+    return { user: owner, basis: 'guess', gaps };
+  }
+  if (user !== undefined) return { user, basis: 'named' };
+  const isOfRoot = owner === 'root' && ((mode & 0o044) === 0 || RUN_BY_ROOT.test(file ?? ''));
+  if (service !== undefined || isOfRoot || ROOT_PROGRAMS.includes(program.id)) return { user: 'root', basis: 'named' };
+  return { user: host.login, basis: program.reload === 'rerun' ? 'login' : 'guess' };
+}

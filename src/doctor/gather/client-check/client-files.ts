@@ -1,0 +1,106 @@
+/** Reads a client's CA, certificate and key, and sets aside those that the doctor cannot judge. */
+import nativePath, { posix } from 'node:path';
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { type ClientFileEvidence, type ClientFileRole, type ClientTest, FILE_ROLES } from '../../client/evidence.ts';
+import { isBlockedAtFolder, isUnread } from '../../client/failure.ts';
+import type { ClientConfig, ClientFile } from '../../client/types.ts';
+import type { ClientHost } from './host.ts';
+
+/** A folder with more certificates is a trust store, not a client's own. */
+const MAX_NEARBY = 40;
+const PKI_FILE = /\.(?:pem|crt|cer|cert|key)$/;
+
+export const getPathRules = (host: ClientHost) => (host.name === undefined ? nativePath : posix);
+
+type Client = Pick<ClientTest, 'config' | 'folder' | 'account'>;
+
+/** Files that a fix has yet to create, by path, with their content if that is known. */
+export type PlannedFiles = ReadonlyMap<string, ClientFileEvidence | undefined>;
+
+/** @returns also the configuration, in which files that could not be read count as `unread` */
+export async function readClientFiles(
+  host: ClientHost,
+  client: Client,
+  planned?: PlannedFiles,
+): Promise<Pick<ClientTest, 'config' | 'files' | 'gaps'>> {
+  const { account } = client;
+  const files = await locateFiles(host, client);
+  const gaps = listUnread(client.config);
+  const unread = [...(client.config.unread ?? [])];
+  for (const role of FILE_ROLES) {
+    const file = files[role];
+    const setting = client.config[role] ?? client.config.certificate;
+    if (file === undefined || setting === undefined) continue;
+    if (planned?.has(file.path) && !file.exists) {
+      files[role] = planned.get(file.path);
+      if (files[role] === undefined) unread.push({ role, setting });
+      continue;
+    }
+    // A mount bypasses the folders above it.
+    const isMounted = /^\d+$/.test(account.name) || (setting.value.startsWith('/') && setting.value !== setting.path);
+    const isCertain = account.basis !== 'guess' && !(isMounted && isBlockedAtFolder(file));
+    if (!file.exists || (isCertain && file.denied !== undefined)) continue;
+    if (file.unreadable !== undefined && file.damage === undefined) {
+      if (isCertain && account.name === host.login) continue;
+      unread.push({ role, setting });
+      gaps.push(t`${host.login} cannot read ${file.path}. Run this check as root.`);
+    } else if (file.denied !== undefined) {
+      files[role] = { ...file, denied: undefined, isWithheld: true };
+      gaps.push(t`${account.name} cannot read ${file.path}, but the program may run with other rights.`);
+    } else if (file.isWithheld) gaps.push(t`Could not test whether ${account.name} can read the client’s files.`);
+  }
+  const config = { ...client.config, unread };
+  for (const role of FILE_ROLES) if (listSettings(config, role).length === 0) delete files[role];
+  return { config, files, gaps };
+}
+
+const listUnread = (config: ClientConfig): string[] => [
+  ...(config.unchecked ?? []),
+  ...(config.unread ?? []).map(({ setting: { name, line } }) => t`${name} (line ${line}) is not a file path.`),
+  ...FILE_ROLES.flatMap((role) => {
+    const file = config[role];
+    return file?.isInContainer ? t`${file.value} is visible only inside the container.` : [];
+  }),
+];
+
+async function locateFiles(host: ClientHost, { config, folder, account }: Client): Promise<ClientTest['files']> {
+  // If the settings do not show the working directory, that of their file is the usual one.
+  const workingFolders = config.workingFolder === undefined ? [host.workingFolder, folder] : [config.workingFolder];
+  const listPlaces = ({ path, base }: ClientFile): string[] =>
+    (base === 'cwd' ? workingFolders : [folder]).map((each) => getPathRules(host).resolve(each, path));
+  const named = FILE_ROLES.flatMap((role) => {
+    const places = listSettings(config, role).flatMap(listPlaces);
+    return places.length > 0 ? [{ role, places }] : [];
+  });
+  const read = named.length === 0 ? [] : await host.readFiles(unique(named.flatMap(({ places }) => places)), account);
+  const files: ClientTest['files'] = {};
+  for (const { role, places } of named) {
+    const found = read.filter((each) => places.includes(each.path));
+    files[role] = (role === 'key' && found.find(({ key }) => key)) || (found.find(({ exists }) => exists) ?? found[0]);
+  }
+  return files;
+}
+
+/** Where the program looks for the file of a role, in order. */
+function listSettings(config: ClientConfig, role: ClientFileRole): ClientFile[] {
+  const { certificate, program } = config;
+  // Half of a key pair cannot be checked.
+  if (role === 'ca' ? isUnread(config, 'ca') : isUnread(config, 'certificate', 'key')) return [];
+  const setting = config[role];
+  if (setting !== undefined) return [setting];
+  if (role !== 'key' || certificate === undefined) return [];
+  return [
+    ...(program.limits.readsKeyFromCertificate ? [certificate] : []),
+    ...(program.limits.readsKeyBesideCertificate ? [{ ...certificate, path: `${certificate.path}.key` }] : []),
+  ];
+}
+
+export async function readNearbyFiles(host: ClientHost, { files, folder, account }: ClientTest) {
+  const folders = unique([...Object.values(files).map((each) => getPathRules(host).dirname(each.path)), folder]);
+  const lists = await Promise.all(folders.map((each) => host.listFolder(each)));
+  const others = lists
+    .map((list) => list.filter((each) => PKI_FILE.test(each)))
+    .flatMap((list) => (list.length > MAX_NEARBY ? [] : list));
+  return others.length === 0 ? [] : host.readFiles(others, account);
+}

@@ -1,0 +1,84 @@
+/** Applies each fix to the settings in memory, and checks all endpoints again. Writes nothing. */
+
+import { groupBy } from '../../../base/group.ts';
+import { addCorrectedCommands, applyEdits } from '../../client/apply-edits.ts';
+import { type ClientTest, FILE_ROLES } from '../../client/evidence.ts';
+import { type FailureGroup, groupFailures, listOutcomes, mergeEdits, type Outcome } from '../../client/run-checks.ts';
+import { judgeTrial, type Trial } from '../../client/trial.ts';
+import type { ClientConfig } from '../../client/types.ts';
+import type { Edit } from '../../types.ts';
+import { findAccount } from './account.ts';
+import type { PlannedFiles } from './client-files.ts';
+import type { ClientHost } from './host.ts';
+import { retestClient } from './index.ts';
+
+/** Each refused certificate leaves a line in the members' logs. */
+const MAX_CERTIFICATES = 3;
+
+interface TrialRequest {
+  host: ClientHost;
+  tests: readonly ClientTest[];
+  /** The files that the settings came from, by path. Pasted text has the path ''. */
+  texts: ReadonlyMap<string, string>;
+  /** Reads the settings again, with these texts in place of their files. */
+  reread(overrides: ReadonlyMap<string, string>): Promise<ClientConfig[]>;
+  signal: AbortSignal;
+}
+
+/**
+ * Notes in each test the certificates that etcd refused, so that no fix proposes them.
+ * @returns trials by the key of their group of failures
+ */
+export async function tryFixes(request: TrialRequest, round = 1): Promise<Map<string, Trial>> {
+  const before = request.tests.flatMap(listOutcomes);
+  const trials = new Map<string, Trial>();
+  for (const [key, group] of groupFailures(before)) {
+    const trial = await tryFix(request, group, before);
+    if (trial === undefined) continue;
+    if (!trial.isHelpful && trial.isCertificateRefused && round <= MAX_CERTIFICATES) {
+      const tried = group.flatMap(({ failure }) => failure.fix.change?.certificate ?? []);
+      for (const test of request.tests)
+        test.refused =
+          round < MAX_CERTIFICATES ? [...(test.refused ?? []), ...tried] : test.nearby.map(({ path }) => path);
+      return tryFixes(request, round + 1);
+    }
+    trials.set(key, trial);
+  }
+  return trials;
+}
+
+/** @returns undefined for a fix without edits */
+async function tryFix(request: TrialRequest, group: FailureGroup, before: Outcome[]): Promise<Trial | undefined> {
+  const { host, tests, texts, signal } = request;
+  const [first] = group;
+  const proposed = mergeEdits(group);
+  if (first === undefined || proposed.length === 0) return undefined;
+  const overrides = new Map<string, string>();
+  const edits: Edit[] = [];
+  for (const [path, own] of groupBy(proposed, ({ file }) => file ?? first.test.file ?? '')) {
+    const text = texts.get(path) ?? '';
+    const changed = applyEdits(text, own);
+    if (changed === undefined) return { isHelpful: false };
+    overrides.set(path, changed);
+    edits.push(...addCorrectedCommands(text, own));
+  }
+  const configs = await request.reread(overrides);
+  const options = { planned: listPlannedFiles(group), earlier: tests.flatMap(({ probes }) => probes), signal };
+  const retests = configs.map(async (config, index) => {
+    const original = tests[index] ?? first.test;
+    const changed = { ...original, config };
+    // Settings that did not parse show their account only now.
+    if (config.user !== original.config.user) changed.account = (await findAccount(host, changed, undefined)).account;
+    return retestClient(host, changed, options);
+  });
+  return judgeTrial(first, edits, { before, after: (await Promise.all(retests)).flatMap(listOutcomes) });
+}
+
+function listPlannedFiles(group: FailureGroup): PlannedFiles {
+  const fixes = group.map(({ failure }) => failure.fix).filter((fix) => fix.needsFiles || fix.commands?.length);
+  return new Map(
+    fixes.flatMap(({ change, plannedCa }) =>
+      FILE_ROLES.flatMap((role) => change?.[role] ?? []).map((path) => [path, plannedCa] as const),
+    ),
+  );
+}

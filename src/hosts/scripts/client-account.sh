@@ -1,0 +1,19 @@
+## Argument: USER or USER:GROUP, as names or numbers. Reports its user id, group id, all its group ids and its group's name.
+. ./shell-helpers.sh
+
+printf '@etcd-wizard-facts\n'
+user=${1%%:*} group=
+case $1 in *:*) group=${1#*:} ;; esac
+if uid=$(id -u -- "$user" 2>/dev/null); then
+  gid=$(id -g -- "$user") groups=$(id -G -- "$user" | tr ' ' ,)
+else
+  # A container's user need not exist on the host.
+  case $user in *[!0-9]*) ;; *) uid=$user gid=$user groups=$user ;; esac
+fi
+case $group in
+  '') group=$(id -gn -- "$user" 2>/dev/null) ;;
+  *[!0-9]*) gid=$(getent group -- "$group" | cut -d: -f3) ;;
+  *) gid=$group ;;
+esac
+[ -z "$uid" ] || [ -z "$gid" ] || say account "$uid" "$gid" "$groups" "$group"
+say end ''

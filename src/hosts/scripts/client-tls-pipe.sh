@@ -1,0 +1,11 @@
+## Arguments: an account's name, user id, group id and groups (all empty for this session's), then those of `openssl s_client`.
+## Connects standard input and output to a TLS server. The key stays on the host, and is opened by that account.
+user=$1 uid=$2 gid=$3 groups=$4
+shift 4
+set -- openssl s_client -quiet -no_ign_eof -nocommands -pass pass: "$@"
+[ -n "$uid" ] || exec "$@"
+# BusyBox has a setpriv that cannot change the user.
+if setpriv --reuid="$uid" --regid="$gid" --clear-groups true 2>/dev/null; then
+  exec setpriv --reuid="$uid" --regid="$gid" --groups="$groups" "$@"
+fi
+exec su -s /bin/sh -c 'exec "$0" "$@"' -- "$user" "$@"

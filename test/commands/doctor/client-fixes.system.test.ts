@@ -1,0 +1,185 @@
+/** The fixes of `doctor --client`, and the rights that it uses, against real etcd, etcdctl and sshd. */
+import { once } from 'node:events';
+import {
+  chmodSync,
+  chownSync,
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import type { Diagnosis } from '../../../src/doctor/types.ts';
+import { waitForQuorum } from '../../../src/health/wait.ts';
+import { applyEdits } from '../../doctor/client/apply-edits.ts';
+import { makeAuthority, TestCluster } from '../../health/cluster.ts';
+import { MISSING, MISSING_USERS, startSshd } from '../../hosts/sshd.ts';
+import { endWorld, makeWorld, type World } from '../../hosts/world.ts';
+import { findEtcd } from '../../setup/etcd.ts';
+import { must } from '../../setup/process.ts';
+import { Home } from '../../support/home.ts';
+
+const binaries = await findEtcd('3.5');
+const authority = await makeAuthority();
+const home = new Home();
+
+describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --client', { timeout: 60_000 }, () => {
+  let cluster: TestCluster;
+  /** Stands in for a member that missed a change of the CA. */
+  let odd: TestCluster;
+  let world: World;
+  let folder: string;
+  const at = (name: string) => join(folder, name);
+  const put = (name: string, text: string, mode = 0o644) => writeFileSync(at(name), text, { mode });
+  const copy = (...names: string[]) => {
+    for (const name of names) put(name, readFileSync(join(cluster.folder, name), 'utf8'));
+  };
+  const listUrls = (...all: TestCluster[]) =>
+    all.flatMap(({ members }) => members.map((each) => each.clientUrl)).join();
+
+  beforeAll(async () => {
+    world = makeWorld();
+    cluster = await TestCluster.create(binaries?.etcd ?? '', 2, [], authority);
+    cluster.start('m1', 'm2');
+    const wait = { signal: AbortSignal.timeout(50_000), timeoutMs: 30_000, emit: () => undefined };
+    await waitForQuorum(cluster, wait);
+    odd = await TestCluster.create(binaries?.etcd ?? '', 1, [], makeAuthority('old-ca'));
+    writeFileSync(join(odd.folder, 'ca.pem'), odd.authority.caPem + authority.caPem);
+    odd.start('m1');
+    await waitForQuorum(odd, wait);
+  }, 60_000);
+  afterAll(() => Promise.all([cluster.remove(), odd.remove(), endWorld(world)]));
+  beforeEach(() => {
+    folder = mkdtempSync(join(world.folder, 'client-'));
+    chmodSync(folder, 0o755);
+    copy('ca.pem');
+  });
+
+  function writeEtcdctl(files: Record<string, string> = {}, endpoints = listUrls(cluster)): void {
+    const named = Object.entries({ cacert: 'ca.pem', cert: 'client.pem', key: 'client-key.pem', ...files });
+    const flags = named.flatMap(([flag, name]) => (name ? `--${flag}=${at(name)}` : []));
+    put('job.sh', `etcdctl --endpoints=${endpoints} ${flags.join(' ')} endpoint health\n`);
+  }
+
+  async function check(...flags: string[]) {
+    const { code, stdout, stderr } = await home.run(['--json', 'doctor', '--client', at('job.sh'), ...flags]);
+    expect(stdout, stderr).toContain('"findings"');
+    const { findings, client } = JSON.parse(stdout) as Diagnosis;
+    return { code, verdict: client?.verdict, ...findings[0] };
+  }
+
+  async function expectFixToWork() {
+    const { fix } = await check();
+    const changed = applyEdits(readFileSync(at('job.sh'), 'utf8'), fix?.edits ?? []);
+    await must('sh', [
+      '-ec',
+      [...(fix?.commands ?? []), changed.replace('etcdctl', binaries?.etcdctl ?? '')].join('\n'),
+    ]);
+    return fix;
+  }
+
+  it.each([true, false])('blames the one member with another CA (its file is at hand: %s)', async (isAtHand) => {
+    copy('client.pem', 'client-key.pem');
+    if (isAtHand) put('old-ca.pem', odd.authority.caPem);
+    writeEtcdctl({}, listUrls(cluster, odd));
+    const result = await check();
+    expect(result).toMatchObject({ code: 5, verdict: 'fails', id: 'wrong-ca', hosts: [new URL(listUrls(odd)).host] });
+    expect(result.fix?.edits).toBeUndefined();
+  });
+
+  it('keeps the one member that the client trusts while it adds the others', async () => {
+    copy('client.pem', 'client-key.pem');
+    put('old-ca.pem', odd.authority.caPem);
+    writeEtcdctl({ cacert: 'old-ca.pem' }, listUrls(cluster, odd));
+    expect((await expectFixToWork())?.trial).toEqual({ connected: 3, endpoints: 3 });
+  });
+
+  it.each<Record<string, string>>([
+    { cacert: 'client.pem', cert: 'ca.pem' },
+    { cacert: 'client-key.pem', key: 'ca.pem' },
+    { cert: 'ca.pem' },
+    { cert: 'server.pem' },
+  ])('fixes %j without the key of the CA or a member', async (files) => {
+    copy('client.pem', 'client-key.pem', 'server.pem', 'server-key.pem');
+    put('ca.key', authority.caKeyPem);
+    writeEtcdctl(files);
+    const fix = await expectFixToWork();
+    expect(fix?.trial).toEqual({ connected: 2, endpoints: 2 });
+    expect(JSON.stringify(fix)).not.toMatch(/ca\.key|server-key/);
+  });
+
+  it('passes over a certificate that looks right, but that etcd refuses', async () => {
+    const namesake = await makeAuthority();
+    const { certificatePem, keyPem } = await namesake.issue({ role: 'client' });
+    put('a.pem', certificatePem);
+    put('a-key.pem', keyPem);
+    put('ca.pem', authority.caPem + namesake.caPem);
+    copy('client.pem', 'client-key.pem');
+    writeEtcdctl({ cert: '', key: '' });
+    const fix = await expectFixToWork();
+    expect(fix?.edits?.[0]?.result).toMatch(/^etcdctl .*client-key\.pem.* endpoint health$/);
+  });
+
+  it('prints commands that issue a certificate', async () => {
+    put('ca.key', authority.caKeyPem);
+    writeEtcdctl({ cert: '', key: '' });
+    await expectFixToWork();
+  });
+
+  describe.skipIf(MISSING_USERS !== undefined)('over SSH as a user with sudo', () => {
+    let ssh: string[];
+    beforeAll(async () => {
+      mkdirSync(join(home.path, '.ssh'));
+      copyFileSync(world.key, join(home.path, '.ssh/id_ed25519'));
+      const { port } = await startSshd(world.folder, { users: { pat: { sudoers: 'ALL=(ALL) NOPASSWD: ALL' } } });
+      ssh = ['--ssh', `pat@127.0.0.1:${port}`, '--accept-new-host-keys'];
+    });
+    beforeEach(() => {
+      copy('client.pem', 'client-key.pem', 'server.pem', 'server-key.pem');
+      for (const name of ['client-key.pem', 'server-key.pem']) chmodSync(at(name), 0o600);
+    });
+
+    it('grants read access to the key behind a link', async () => {
+      symlinkSync(at('client-key.pem'), at('link.pem'));
+      writeEtcdctl({ key: 'link.pem' });
+      const { id, fix } = await check(...ssh);
+      expect(id).toBe('file-unreadable');
+      expect(fix?.commands).toContain(`sudo chmod g+r ${at('client-key.pem')}`);
+    });
+
+    it.each<Record<string, string>>([{ key: 'notes.txt' }, { cert: 'server.pem', key: 'server-key.pem' }])(
+      'grants no access to %j',
+      async (files) => {
+        put('notes.txt', 'private\n', 0o600);
+        writeEtcdctl(files);
+        const { id, fix } = await check(...ssh);
+        expect(id).toBe('file-unreadable');
+        expect(fix?.commands.join()).not.toContain(files.key);
+      },
+    );
+
+    it.each([
+      ['the login', '', 0, 'fails'],
+      ['the owner of a script with sudo', 'sudo ', 60_123, 'unchecked'],
+    ])('sends a fake server no request with a key that %s cannot read', async (_who, sudo, owner, verdict) => {
+      const [cert, key] = ['server.pem', 'server-key.pem'].map((name) => readFileSync(at(name)));
+      let requests = 0;
+      const server = createServer({ cert, key, ca: authority.caPem, requestCert: true }, (_, response) => {
+        requests++;
+        response.end();
+      });
+      onTestFinished(() => void server.close());
+      await once(server.listen(0, '127.0.0.1'), 'listening');
+      const files = `--cacert ${at('ca.pem')} --cert ${at('client.pem')} --key ${at('client-key.pem')}`;
+      put('job.sh', `${sudo}curl ${files} https://127.0.0.1:${(server.address() as AddressInfo).port}/health\n`);
+      chownSync(at('job.sh'), owner, owner);
+      expect(await check(...ssh)).toMatchObject({ verdict });
+      expect(requests).toBe(0);
+    });
+  });
+});
