@@ -19,12 +19,15 @@ export type AddressChange = { scheme?: Scheme | '' | undefined; host?: string | 
 const ADDRESS = /^(?:(https?):\/\/|(?!\w+:\/\/))(.*@)?(\[[\da-f:.]+\]|\w[\w.-]*)(?::(\d{1,5}))?(?:[/?].*)?$/i;
 const MAX_ADDRESSES = 100;
 
+/** A password may contain commas, and a list may be in brackets. */
+export function splitItems(text: string): string[] {
+  const list = text.slice(0, 9999).replace(/^\[(?![\da-f:.]+\])(.*)\]$/i, '$1');
+  return list.split(list.includes('@') ? /,\s*(?=https?:\/\/)/ : /[\s,;'"]+/).slice(0, MAX_ADDRESSES);
+}
+
 export function listAddresses(field: Field): ConfiguredAddress[] {
   return field.values.slice(0, MAX_ADDRESSES).flatMap((value) => {
-    // A password may contain commas, and a list may be in brackets.
-    const list = value.text.slice(0, 9999).replace(/^\[(?![\da-f:.]+\])(.*)\]$/i, '$1');
-    const items = list.split(list.includes('@') ? /,\s*(?=https?:\/\/)/ : /[\s,;'"]+/).slice(0, MAX_ADDRESSES);
-    return items.flatMap((item) => {
+    return splitItems(value.text.replace(/\{\{.{0,200}?\}\}|\$\(.{0,200}\)/g, '$$_')).flatMap((item) => {
       const [, scheme, login = '', host, port] = ADDRESS.exec(item.slice(0, 999)) ?? [];
       if (host === undefined || !URL.canParse(`http://${host}:${port ?? 1}`)) return [];
       return {

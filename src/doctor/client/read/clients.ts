@@ -1,11 +1,17 @@
 /** The table of clients. docs/clients.md describes it for users. */
+
 import { t } from '../../../base/language.ts';
 import { commandLines, variables } from './commands.ts';
 import { guessed } from './guess.ts';
+import { k3sSettings, patroniFolder, scrapeJobs } from './layers.ts';
+import { invalid, replace } from './notes.ts';
 import { PROXIES } from './proxies.ts';
 import { type Client, GO, OPENSSL, spell, toVariable } from './row.ts';
 import { corefile } from './servers.ts';
 import type { Format, Rules } from './source.ts';
+import { checkCorefile } from './strict/directives.ts';
+import { checkApiServer } from './strict/flags.ts';
+import { checkKubeadm, checkPatroni, checkPrometheus } from './strict/yaml.ts';
 import { TOOLS } from './tools.ts';
 import { getChild, getText, type YamlNode, yamlMaps } from './yaml.ts';
 
@@ -28,7 +34,7 @@ const patroniSettings = (section: string): Rules['settings'] =>
       pinned: ['use_proxies', 'proxy'],
       login: ['username'],
     },
-    (name) => [`${section}.${name}`, toVariable(`patroni.${section}.${name}`)],
+    (name) => [toVariable(`patroni.${section}.${name}`), `${section}.${name}`],
   );
 const PATRONI = /^[ \t]*["']?(?:etcd3|etcd)["']?:/m;
 const PATRONI_V2: Partial<Rules> = {
@@ -52,11 +58,10 @@ const apisixSettings = (etcd: string): Rules['settings'] => ({
     (name) => [`${etcd}.${name}`],
   ),
   ca: [APISIX_CA],
-  caData: ['CA files'],
 });
 
-/** APISIX takes a list of CA files, in which "system" stands for the system's. */
-const splitCaFiles =
+/** APISIX takes one CA file, or the word "system". */
+const readCaFile =
   (format: Format): Format =>
   (source) =>
     format(source).map((section) => ({
@@ -68,26 +73,13 @@ const splitCaFiles =
           .split(',')
           .map((path) => path.trim())
           .filter((path) => path !== 'system');
-        const write = (path: string) => value.write(value.text.includes('system') ? `system, ${path}` : path);
-        return others.length > 0 ? { ...field, key: 'CA files' } : { ...field, values: [{ ...value, text, write }] };
+        const note = {
+          ...invalid(field, others.length === 0 ? replace(value, value.write(text)) : undefined),
+          words: t`Set one file. To trust several CAs, including public ones, combine them in that file.`,
+        };
+        return { ...field, values: [{ ...value, text }], note: value.text.includes(',') ? note : undefined };
       }),
     }));
-
-/** A job that rewrites its addresses, such as a blackbox probe, does not dial its targets. */
-function readScrapeJob(job: YamlNode) {
-  const label = getText(job, 'job_name');
-  if (label === undefined) return false;
-  const isRewritten = getChild(job, 'relabel_configs')?.children.some(
-    (rule) => getText(rule, 'target_label') === '__address__',
-  );
-  const isDynamic = isRewritten || !has(job, 'static_configs');
-  return {
-    label,
-    obstacle: isDynamic
-      ? t`This job gets its addresses from service discovery or relabeling. To check it, list etcd under static_configs in a copy of the job.`
-      : undefined,
-  };
-}
 
 export const CLIENTS: readonly Client[] = [
   {
@@ -106,7 +98,10 @@ export const CLIENTS: readonly Client[] = [
       '/etc/patroni.yaml',
     ],
     marker: /^(?:etcd3|scope|restapi):/m,
+    signature: /^(?:etcd3|restapi):/m,
+    check: checkPatroni,
     formats: [
+      patroniFolder,
       yamlMaps(PATRONI, (map) =>
         has(map, 'etcd3.hosts', 'etcd3.host', 'etcd3.url', 'etcd3.proxy', 'etcd3.cacert', 'etcd3.srv'),
       ),
@@ -132,7 +127,14 @@ export const CLIENTS: readonly Client[] = [
     program: { id: 'kube-apiserver', name: 'kube-apiserver', limits: {}, service: 'kube-apiserver', reload: 'restart' },
     paths: ['/etc/kubernetes/manifests/kube-apiserver.yaml', '/etc/systemd/system/kube-apiserver.service'],
     marker: /^[ \t]*- +["']?--etcd-servers/m,
-    formats: [commandLines(/--etcd-servers/, { word: /^--etcd-servers(?:=|$)/ })],
+    formats: [
+      commandLines(/--etcd-servers/, { word: /^--etcd-servers(?:=|$)/ }),
+      // Finds it if that flag is missing or misspelled.
+      (source) =>
+        source.isFile ? commandLines(/kube-apiserver/, { word: /^--etcd-(?:ca|cert)file(?:=|$)/ })(source) : [],
+    ],
+    check: checkApiServer,
+    needsPort: true,
     ...GO,
     settings: {
       urls: ['--etcd-servers'],
@@ -159,6 +161,9 @@ export const CLIENTS: readonly Client[] = [
       certificate: ['external.certFile'],
       key: ['external.keyFile'],
     },
+    check: checkKubeadm,
+    needsScheme: true,
+    needsPort: true,
     misplaced: /^external\./,
   },
   {
@@ -166,16 +171,15 @@ export const CLIENTS: readonly Client[] = [
     paths: [
       '/etc/rancher/k3s/config.yaml',
       '/etc/rancher/k3s/config.yaml.d/*.yaml',
+      '/etc/rancher/k3s/config.yaml.d/*.yml',
       '/etc/systemd/system/k3s.service',
       '/etc/systemd/system/k3s.service.env',
       '/etc/rancher/k3s/*.env',
     ],
     marker: /^datastore-endpoint:/m,
-    formats: [
-      yamlMaps(/datastore-endpoint["']?:/, (map) => has(map, 'datastore-endpoint')),
-      commandLines(/--datastore-endpoint/, { word: /^--datastore-endpoint(?:=|$)/, prefix: 'K3S_' }),
-      variables('K3S_DATASTORE_'),
-    ],
+    formats: [k3sSettings],
+    needsScheme: true,
+    needsPort: true,
     ...GO,
     settings: spell({ urls: ['endpoint'], ca: ['cafile'], certificate: ['certfile'], key: ['keyfile'] }, (name) => [
       `--datastore-${name}`,
@@ -188,7 +192,9 @@ export const CLIENTS: readonly Client[] = [
     program: { id: 'prometheus', name: 'Prometheus', limits: {}, service: 'prometheus', reload: 'restart' },
     paths: ['/etc/prometheus/prometheus.yml'],
     marker: /^scrape_configs:/m,
-    formats: [yamlMaps(/job_name/, readScrapeJob)],
+    formats: [scrapeJobs],
+    signature: /^scrape_configs:/m,
+    check: checkPrometheus,
     api: 'http',
     path: '/metrics',
     isGeneral: true,
@@ -234,7 +240,8 @@ export const CLIENTS: readonly Client[] = [
             has(map, 'etcd.host', 'etcd.tls') && (has(map, 'apisix') || getText(map, 'etcd.prefix') === '/apisix'),
         ),
       ),
-    ].map(splitCaFiles),
+    ].map(readCaFile),
+    needsScheme: true,
     api: 'gateway',
     defaultEndpoint: 'http://127.0.0.1:2379',
     settings: apisixSettings('deployment.etcd'),
@@ -255,10 +262,11 @@ export const CLIENTS: readonly Client[] = [
       ),
     ],
     api: 'grpc',
+    needsPort: true,
     usesTls: ({ scheme }) => scheme !== 'http',
     settings: {
       urls: ['endpoints'],
-      ca: ['trusted-ca-file', 'ca-file'],
+      ca: ['trusted-ca-file'],
       certificate: ['cert-file'],
       key: ['key-file'],
       insecure: ['insecure-skip-tls-verify'],
@@ -270,6 +278,9 @@ export const CLIENTS: readonly Client[] = [
     program: { id: 'coredns', name: 'CoreDNS', limits: {}, service: 'coredns', reload: 'restart' },
     paths: ['/etc/coredns/Corefile', '/etc/Corefile'],
     formats: [corefile],
+    signature: /^[ \t]+endpoint +https?:\/\/[^\s;]+$/m,
+    check: checkCorefile,
+    needsPort: true,
     ...GO,
     defaultEndpoint: 'http://localhost:2379',
     settings: { urls: ['endpoint'], ca: ['CACERT'], certificate: ['CERT'], key: ['KEY'], login: ['credentials'] },

@@ -2,11 +2,13 @@
 
 import { t } from '../../../base/language.ts';
 import { quote, quoteUnitWord } from '../../../base/quote.ts';
+import { CONTAINER_TOOL, listContainers } from './containers.ts';
 import { ETCD_SERVER } from './guess.ts';
 import { readCommands } from './manifests.ts';
-import { readAssignments, type ShellCommand, splitAssignment, type Word } from './shell.ts';
+import { unseen } from './notes.ts';
+import type { ShellCommand } from './shell.ts';
+import { readAssignments, readFlags, type Word } from './shell-syntax.ts';
 import {
-  type ClientMount,
   type Field,
   type Format,
   findField,
@@ -21,35 +23,14 @@ import {
   type Splice,
   slice,
 } from './source.ts';
+import { readUnit } from './unit.ts';
 import { yamlMaps } from './yaml.ts';
-
-const CONTAINER_TOOL = /^(?:docker|podman|nerdctl|kubectl|crictl|oc)$/;
-
-/** A flag without `=` gets the next word as its value, unless it is one of the `switches`. */
-function readFlags(source: Source, words: Word[], switches: RegExp): Field[] {
-  return words.flatMap((word, index) => {
-    const [, key, equals] = /^(--?[A-Za-z][\w.-]*)(=|$)/.exec(word.text) ?? [];
-    if (key === undefined) return [];
-    if (equals) return splitAssignment(source, word, key);
-    const next = words[index + 1];
-    const value =
-      next === undefined || next.text.startsWith('-') || switches.test(key) ? { ...word, text: 'true' } : next;
-    return { key, name: key, start: word.start, end: value.end, values: [value] };
-  });
-}
 
 function readEnvironment({ environment = {} }: Source, prefix: string): Field[] {
   const place = { start: -1, end: -1 };
   return Object.entries(environment).flatMap(([key, text = '']) =>
     key.startsWith(prefix) ? { ...place, key, name: key, values: [{ ...place, text, write: quote }] } : [],
   );
-}
-
-function readVolumes(source: Source, words: Word[]): ClientMount[] {
-  return readFlags(source, words, /^$/).flatMap(({ key, values }) => {
-    const [host = '', inside] = values[0]?.text.split(':') ?? [];
-    return /^(?:-v|--volume)$/.test(key) && inside ? { inside, host: host.startsWith('/') ? host : undefined } : [];
-  });
 }
 
 interface Program {
@@ -72,9 +53,14 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
   const isSudo =
     before.some(({ text }) => text === 'sudo') && !before.some(({ text }) => /^(?:-E|--preserve-env)/.test(text));
   const inherited =
-    program.prefix === undefined || isSudo || isInContainer
+    program.prefix === undefined || (isSudo && !isInContainer)
       ? []
-      : [...(isFlag || command.container ? [] : readEnvironment(source, program.prefix)), ...command.variables];
+      : [
+          ...(isFlag || command.container || source.launch || readUnit(source)
+            ? []
+            : readEnvironment(source, program.prefix)),
+          ...command.variables,
+        ];
   // Flags are often spread over several variables.
   const isFragment = ({ words }: ShellCommand) => isFlag && words[0]?.text.startsWith('--') && !words[0].isItem;
   const siblings = isFragment(command) ? readCommands(source).commands.filter(isFragment).slice(0, 50) : [];
@@ -98,7 +84,9 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
       ...readAssignments(source, before),
       ...readFlags(source, words, program.switches ?? /^$/),
     ],
-    container: isInContainer ? { mounts: readVolumes(source, before) } : command.container,
+    container: command.container,
+    words,
+    notes: unknown ? [unseen(unknown.start, t`${unknown.text} has a value that is only known at run time.`)] : [],
     add: (settings) => {
       // curl does not accept `=`.
       const join = isFlag || program.prefix !== undefined ? '=' : ' ';
@@ -156,12 +144,25 @@ export const variables =
     if (!source.text.includes(prefix)) return [];
     const isOwn = ({ key }: Field) => key.startsWith(prefix);
     const { commands, variables: set } = readCommands(source);
+    const containers = [
+      ...listContainers(source),
+      ...commands.filter(({ words }) => words.some(({ text }) => CONTAINER_TOOL.test(text))),
+    ];
+    const contained = containers.flatMap((each): Section | [] => {
+      const fields = each.variables.filter(isOwn);
+      const last = fields.at(-1);
+      if (last === undefined) return [];
+      const add: Section['add'] =
+        ('node' in each && each.addVariables) || ((settings) => addVariables(source, last, settings));
+      return refine({ start: last.start, style: 'variable', fields, add }, [], source) ?? [];
+    });
+    if (contained.length > 0) return contained;
     const words = commands.flatMap((command) => command.words);
     const fields = [...set, ...readAssignments(source, words)].filter(isOwn);
     const last = fields.at(-1);
     const isInContainer =
       /^[ \t]+environment:/m.test(source.text) || words.some(({ text }) => CONTAINER_TOOL.test(text));
-    const container = isInContainer ? { mounts: readVolumes(source, words) } : undefined;
+    const container = isInContainer ? { mounts: [] } : undefined;
     const sections: Section[] = last
       ? [
           {
@@ -184,7 +185,7 @@ const NOT_A_TARGET =
 export function readRequest(section: Section, words: Word[]): Section | undefined {
   const targets = words.filter(
     ({ text }, index) =>
-      /^(?:https?:\/\/|[\w.[\]:-]+:\d+(?:\/|$))/.test(text) && !NOT_A_TARGET.test(words[index - 1]?.text ?? ''),
+      /^(?:h[tps]{2,5}:\/\/|[\w.[\]:${}-]+:\d+(?:\/|$))/.test(text) && !NOT_A_TARGET.test(words[index - 1]?.text ?? ''),
   );
   const path = /^(?:\w+:\/\/)?(?:.*@)?[^/]*(\/[^?#]*)/.exec(targets[0]?.text ?? '')?.[1] ?? '/version';
   const isGateway = /^\/v3(?:alpha|beta)?\//.test(path);
@@ -261,5 +262,5 @@ export const readEtcdctl =
     const obstacle = isUnknown
       ? t`The endpoints come from a variable or another file. Check the file that sets them.`
       : undefined;
-    return { ...section, fields, obstacle, ...(isV2 && v2 && { rules: v2 }) };
+    return { ...section, fields, obstacle, isDynamic: isUnknown, ...(isV2 && v2 && { rules: v2 }) };
   };

@@ -4,28 +4,30 @@ import { t } from '../../../base/language.ts';
 import { FILE_ROLES } from '../evidence.ts';
 import type { ClientConfig, ClientFile, ClientProgram, ClientSetting } from '../types.ts';
 import { type ConfiguredAddress, changeAddresses, formatAddress, listAddresses } from './addresses.ts';
-import { type ConnectionSettings, chooseKey, followMounts, join, planChange, setValues } from './edit.ts';
+import { type ConnectionSettings, chooseKey, join, planChange, setValues } from './edit.ts';
+import { followMounts, getFolder, joinPath } from './files.ts';
+import { reportNotes, unseen } from './notes.ts';
 import { guessRole } from './roles.ts';
 import {
   type Field,
   findField,
   findText,
-  getLine,
   getLineSpan,
   isInline,
+  locate,
   type Rules,
   type Scheme,
   type Section,
   type Source,
   slice,
   toEdits,
+  UNRESOLVED,
   type Value,
 } from './source.ts';
+import { listNotes } from './strict/index.ts';
 
 const isTrue = (text: string | undefined): boolean => /^(?:true|yes|on|1|required)$/i.test(text ?? '');
 const isFalse = (text: string | undefined): boolean => /^(?:false|no|off|0|none)$/i.test(text ?? '');
-/** A variable or template that is still in the value. */
-const UNRESOLVED = /\$[\w{(]|\{[{$%]|%[A-Za-z]\//;
 
 function toSetting(source: Source, field: Field, value: Value | undefined, shown = value?.text ?? ''): ClientSetting {
   const at = value?.start ?? field.start;
@@ -37,7 +39,7 @@ function toSetting(source: Source, field: Field, value: Value | undefined, shown
   return {
     name: field.name,
     value: shown,
-    line: getLine(source, at),
+    ...locate(source, at),
     text: isSafe ? raw : shown ? field.name + separator + shown : field.name,
   };
 }
@@ -64,6 +66,20 @@ function findAddresses(
   return { addresses: listAddresses(field), assumptions: [t`No endpoint is set, so ${text} was assumed.`] };
 }
 
+function placeFile(
+  source: Source,
+  { container }: Section,
+  path: string,
+  base: Rules['base'],
+): Pick<ClientFile, 'path' | 'isInContainer'> {
+  if (container === undefined)
+    return { path: base && source.part.start > 0 ? joinPath(getFolder(source), path) : path };
+  const config = base && followMounts(container.mounts, source.part.path ?? '', 'host');
+  const inside = joinPath(config ? `${config}/..` : (container.folder ?? ''), path);
+  const onHost = followMounts(container.mounts, inside, 'inside');
+  return onHost === undefined ? { path, isInContainer: true } : { path: onHost };
+}
+
 function readFiles(
   source: Source,
   section: Section,
@@ -75,14 +91,21 @@ function readFiles(
     const field = named ?? findField(section, settings[`${role}Data`]);
     const value = field?.values[0];
     if (field === undefined) continue;
-    if (named === undefined || value === undefined || isInline(value.text) || UNRESOLVED.test(value.text)) {
+    if (
+      named === undefined ||
+      value === undefined ||
+      isInline(value.text) ||
+      UNRESOLVED.test(joinPath(section.folder ?? '', value.text))
+    ) {
       const shown = named && value && !isInline(value.text) ? value.text : '';
       files.unread = [...(files.unread ?? []), { role, setting: toSetting(source, field, value, shown) }];
       continue;
     }
-    const onHost = section.container && followMounts(section.container.mounts, value.text, 'inside');
-    const file: ClientFile = { ...toSetting(source, field, value), path: onHost ?? value.text, base: base ?? 'cwd' };
-    files[role] = section.container && onHost === undefined ? { ...file, isInContainer: true } : file;
+    files[role] = {
+      ...toSetting(source, field, value),
+      base: base ?? 'cwd',
+      ...placeFile(source, section, value.text, base),
+    };
   }
   const { elsewhere } = section;
   if (elsewhere === undefined || Object.keys(files).length > 0) return files;
@@ -164,6 +187,10 @@ function selectEtcd(targets: ConnectionSettings['targets'], label = ''): Connect
   return targets.filter(({ endpoint: { url } }) => /etcd/i.test(label) && !/:(?:9[01]\d\d|10250)$/.test(url));
 }
 
+/** Names of Compose and Kubernetes services, which the host cannot resolve. */
+const SERVICE_NAME = /^(?!localhost$)[\w-]+$|\.svc(?:\.|$)|\.docker\.internal$/;
+const LOOPBACK = /^(?:localhost$|127\.|\[::1\])/;
+
 export interface Candidate {
   config: ClientConfig;
   connection: ConnectionSettings;
@@ -206,9 +233,14 @@ export function readConnection(source: Source, program: ClientProgram, row: Rule
   const targets = selected.length > 0 ? selected : all;
   const connection = { source, section, rules, limits: program.limits, targets, getScheme };
   const usesScheme = schemeField !== undefined && addresses.some(({ scheme }) => scheme === undefined);
+  const isIsolated = source.isFile && section.container?.hasOwnNetwork;
+  const reachable = targets.filter(
+    ({ address }) => !section.obstacle && !(isIsolated && SERVICE_NAME.test(address.host)),
+  );
+  const { user, folder, container } = section;
   const config: ClientConfig = {
     program,
-    endpoints: [...new Map(targets.map(({ endpoint }) => [endpoint.url, endpoint])).values()],
+    endpoints: [...new Map(reachable.map(({ endpoint }) => [endpoint.url, endpoint])).values()],
     api: rules.api,
     ...(rules.api === 'http' && { path: findText(section, settings.path)?.split('?')[0] ?? rules.path ?? '/version' }),
     ...(usesScheme && { scheme: toSetting(source, schemeField, schemeField.values[0]) }),
@@ -218,12 +250,19 @@ export function readConnection(source: Source, program: ClientProgram, row: Rule
     ...(settings.pinned && isFalse(findText(section, settings.pinned) ?? 'false') && { followsMembers: true }),
     ...(findField(section, settings.passphrase) && { hasPassphrase: true }),
     ...((findField(section, settings.login) || addresses.some(({ login }) => login !== '')) && { hasLogin: true }),
+    ...(user && /^\w[\w.-]*$/.test(user) && { user }),
+    ...(folder?.startsWith('/') && !container && !UNRESOLVED.test(folder) && { workingFolder: folder }),
     ignored: listIgnored(connection),
     assumptions: [...(section.assumptions ?? []), ...assumptions],
     edit: (change) => toEdits(source, planChange(connection, change) ?? []),
   };
+  const internal = targets
+    .filter(({ address: { host } }) => isIsolated && (SERVICE_NAME.test(host) || LOOPBACK.test(host)))
+    .map(({ address: { host, value } }) =>
+      unseen(value.start, t`The container has its own network, in which ${host} could not be tested.`),
+    );
   return {
-    config,
+    config: { ...config, ...reportNotes(source, program, [...listNotes(connection, config), ...internal]) },
     connection,
     isEtcd: selected.length > 0 || (all.length === 0 && (!rules.isGeneral || /etcd/i.test(section.label ?? ''))),
   };

@@ -12,8 +12,8 @@ import {
   formatAddress,
   replaceValue,
 } from './addresses.ts';
+import { followMounts } from './files.ts';
 import {
-  type ClientMount,
   findField,
   isInline,
   type Rules,
@@ -32,20 +32,6 @@ export interface ConnectionSettings {
   targets: { address: ConfiguredAddress; endpoint: ClientEndpoint }[];
   /** The scheme that the program would use, given the one that is written and further files. */
   getScheme(written: Scheme | undefined, added?: ClientChange): Scheme;
-}
-
-/** Maps a path through the most specific mount. */
-export function followMounts(
-  mounts: readonly ClientMount[],
-  path: string,
-  from: keyof ClientMount,
-): string | undefined {
-  const contains = (folder: string | undefined) => folder && `${path}/`.startsWith(posix.join(folder, '/'));
-  const [mount] = mounts
-    .filter((each) => contains(each[from]))
-    .sort((a, b) => (b[from]?.length ?? 0) - (a[from]?.length ?? 0));
-  const to = mount?.[from === 'host' ? 'inside' : 'host'];
-  return to && posix.join(to, path.slice(mount?.[from]?.length));
 }
 
 const getStyle = (key: string): Section['style'] =>

@@ -3,9 +3,24 @@
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import type { ClientFileRole } from '../evidence.ts';
+import { listContainers } from './containers.ts';
 import { ADDRESS, CERTIFICATE_FILE, type Literal, listLiterals, PAIR, PATH } from './literals.ts';
+import { readCommands } from './manifests.ts';
+import { lost, replace } from './notes.ts';
 import { guessRole, splitName } from './roles.ts';
-import { type Field, type Format, getLine, type Rules, type Section, type Source, type Splice } from './source.ts';
+import {
+  contains,
+  type Field,
+  type Format,
+  getOwnText,
+  locate,
+  type Rules,
+  type Section,
+  type Source,
+  type Splice,
+} from './source.ts';
+import { isShellFile } from './strict/script.ts';
+import { readUnit } from './unit.ts';
 
 const describe = (literal: Literal): string => `${literal.scope} ${splitName(literal.name)}`;
 const isAboutEtcd = (literal: Literal): boolean => describe(literal).includes('etcd');
@@ -87,7 +102,7 @@ const OPTIONS: [keyof Rules['settings'], RegExp, RegExp][] = [
 function describeGuess(source: Source, role: ClientFileRole, file: Literal): string {
   const [name, line] = [
     guessRole(file.name) || PAIR.test(file.name) ? file.name : posix.basename(file.text),
-    getLine(source, file.start),
+    locate(source, file.start).line,
   ];
   if (role === 'ca') return t`Assuming ${name} (line ${line}) is the CA file.`;
   return role === 'key'
@@ -126,12 +141,45 @@ function addArguments(source: Source, { names, call }: Library, settings: [strin
 export const ETCD_SERVER =
   /(?:listen|advertise)[-_](?:client|peer)[-_]urls|initial[-_]cluster\b|ETCD_DATA_DIR|grpc-proxy/i;
 
+/** The values of this file and of the variables that it loads, without those that a later line replaces. */
+function listEffective(source: Source): Literal[] {
+  if (!source.isFile) return listLiterals(source);
+  const { commands, variables, replaced } = readCommands(source);
+  const unit = readUnit(source);
+  const isShell = unit !== undefined || isShellFile(source) || source.part.path?.endsWith('.env');
+  const launches = [...listContainers(source), ...commands.filter(({ container }) => container).slice(0, 50)];
+  const loaded = [...new Set([...variables, ...launches.flatMap((each) => each.variables)])].slice(0, 500);
+  return listLiterals(source).flatMap((literal) => {
+    const at = literal.end - 1;
+    const variable = loaded.find((each) => contains(each, at));
+    if (variable === undefined) {
+      const isOwn = (unit?.files ?? [source]).some(({ part }) => contains(part, at));
+      return isOwn && !(isShell && replaced.some((each) => contains(each, at))) ? literal : [];
+    }
+    // The script may pass the value on as an argument.
+    const isExpanded = [`$${variable.key}`, `\${${variable.key}`].some((each) => source.text.includes(each));
+    return { ...literal, note: isShell && !isExpanded ? variable.note : undefined };
+  });
+}
+
+/** A switch such as `ssl.enabled`, as the setting that chooses the scheme. */
+function toSchemeField(toggle: Literal): Field {
+  const values = toggle.values.map((value) => ({
+    ...value,
+    text: 'http',
+    write: (scheme: string) => value.write(String(scheme === 'https')),
+  }));
+  return { ...toggle, key: 'scheme', values };
+}
+
 /** Without a library, any program but etcd itself. */
 export const guessed =
   (library?: Library): Format =>
   (source) => {
-    if (library ? !library.marker.test(source.text) : ETCD_SERVER.test(source.text)) return [];
-    const literals = listLiterals(source);
+    if (library ? !library.marker.test(source.text) : ETCD_SERVER.test(getOwnText(source))) return [];
+    const literals = library
+      ? listLiterals(source).filter(({ start }) => contains(source.part, start))
+      : listEffective(source);
     const endpoints = findEndpoints(literals, library !== undefined);
     const [first] = endpoints;
     if (first === undefined) return [];
@@ -140,13 +188,17 @@ export const guessed =
       (each) => /\b(?:ssl|tls)(?: enabled?)?$/.test(describe(each)) && /^(?:true|false)$/i.test(each.text),
     );
     const isOff = toggle?.text.toLowerCase() === 'false';
-    const files = isOff ? new Map<ClientFileRole, Literal>() : assignFiles(source, related);
+    const isSwitch = isOff && !first.text.includes('://');
+    const isContradicted = isOff && source.isFile && first.text.startsWith('https:');
+    const files =
+      isOff && !isSwitch && !isContradicted ? new Map<ClientFileRole, Literal>() : assignFiles(source, related);
     const addressRole =
       ADDRESS.test(first.text) || (!related.some(({ name }) => /scheme|protocol/i.test(name)) && !library?.call)
         ? 'urls'
         : 'hosts';
     const fields: Field[] = [
-      ...endpoints.map((each) => ({ ...each, key: addressRole })),
+      ...endpoints.map((each) => ({ ...each, key: isSwitch ? 'hosts' : addressRole })),
+      ...(isSwitch ? [toSchemeField(toggle)] : []),
       ...[...files].map(([key, file]) => ({ ...file, key: file.isOpaque ? `${key}Data` : key })),
     ];
     for (const [key, name, value] of OPTIONS) {
@@ -168,6 +220,16 @@ export const guessed =
       start: first.start,
       style: 'key',
       fields,
+      notes:
+        isContradicted && files.size > 0
+          ? toggle.values.map((value) =>
+              lost(
+                value.start,
+                t`${toggle.name} is false, so the TLS files are not used.`,
+                replace(value, value.write('true')),
+              ),
+            )
+          : [],
       elsewhere: tls?.[2] ? { ...place, key: '', values: [] } : undefined,
       add: (settings) => library && addArguments(source, library, settings),
       rules: {

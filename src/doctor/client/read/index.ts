@@ -1,12 +1,26 @@
 /** Reads a client's etcd settings from its configuration file, command line or source code. */
+
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
-import type { ClientConfig } from '../types.ts';
+import { unique } from '../../../base/unique.ts';
+import type { ClientConfig, ClientProgram } from '../types.ts';
 import { CLIENTS, describeOtherClient } from './clients.ts';
 import { type Candidate, readConnection } from './connection.ts';
 import { join, planChange } from './edit.ts';
+import { applyLaunch, listLaunchedFiles } from './launch.ts';
 import type { Client } from './row.ts';
-import { createSource, findField, getLine, MAX_CONNECTIONS, type ReadOptions, type Source, toEdits } from './source.ts';
+import {
+  createSource,
+  findField,
+  getOwnText,
+  locate,
+  MAX_CONNECTIONS,
+  type ReadOptions,
+  type Section,
+  type Source,
+  toEdits,
+} from './source.ts';
+import { describeInvalidYaml } from './strict/yaml.ts';
 import { readYaml } from './yaml.ts';
 
 export { CLIENTS } from './clients.ts';
@@ -14,15 +28,20 @@ export { CLIENTS } from './clients.ts';
 /** Far more than any configuration. */
 const MAX_CHARACTERS = 512 * 1024;
 
+/** The host's service is not the one in a container. The kubelet restarts a static pod when its manifest changes. */
+function describeProgram({ program }: Client, { container }: Section): ClientProgram {
+  if (container?.mount === undefined) return program;
+  const { service: _, ...contained } = program;
+  return container.isPod ? { ...contained, reload: 'automatic' } : contained;
+}
+
 function readCandidates(source: Source, client: Client): Candidate[] {
   for (const format of client.formats) {
     const sections = format(source).slice(0, MAX_CONNECTIONS);
     if (sections.length === 0) continue;
-    // The kubelet restarts a static pod when its manifest changes.
-    const { service: _, ...inPod } = { ...client.program, reload: 'automatic' as const };
-    return sections.map((section) =>
-      readConnection(source, section.container?.mount ? inPod : client.program, client, section),
-    );
+    return sections
+      .map((section) => applyLaunch(source, section))
+      .map((section) => readConnection(source, describeProgram(client, section), client, section));
   }
   return [];
 }
@@ -36,7 +55,11 @@ function mergeGroups(source: Source, candidates: Candidate[]): ClientConfig[] {
       ).values(),
     ])
     .map((group) => ({
-      ...(group[0] as Candidate).config,
+      ...(
+        (group.find(({ config }) => config.faults) ??
+          group.find(({ config }) => config.unchecked) ??
+          group[0]) as Candidate
+      ).config,
       endpoints: group.flatMap(({ config }) => config.endpoints),
       edit: (change) => toEdits(source, join(group.map(({ connection }) => planChange(connection, change))) ?? []),
     }));
@@ -51,34 +74,70 @@ function explainObstacle(source: Source, { connection: { section, rules } }: Can
   const message =
     section.obstacle ??
     (variable ? t`The value of ${variable} is unknown. Replace it with etcd’s address.` : t`No etcd address is set.`);
-  return { line: getLine(source, field?.start ?? section.start), message };
+  return { ...locate(source, field?.start ?? section.start), message };
 }
 
 export interface ClientProblem {
   line: number;
+  /** If it is not the given one. */
+  file?: string;
   message: string;
 }
 
+interface Reading {
+  configs: ClientConfig[];
+  problem?: ClientProblem;
+}
+
+/** Connections that cannot be tested still count: with their faults, or as a gap of the others. */
+function combine(source: Source, candidates: Candidate[]): ClientConfig[] {
+  const others = candidates.filter((each) => !isUsable(each)).map(({ config }) => config);
+  const [first, ...rest] = mergeGroups(source, candidates.filter(isUsable));
+  if (first === undefined) return others.filter(({ faults, unchecked }) => faults ?? unchecked);
+  const unchecked = unique([first, ...others].flatMap((config) => config.unchecked ?? []));
+  return [{ ...first, ...(unchecked.length > 0 && { unchecked }) }, ...rest, ...others.filter(({ faults }) => faults)];
+}
+
+/** The faults of a program's file in which no connection was found. */
+function readFaults(source: Source, { defaultEndpoint: _, ...client }: Client): ClientConfig[] {
+  const section: Section = { start: source.part.start, style: 'key', fields: [], add: () => undefined };
+  const { config } = readConnection(source, client.program, client, section);
+  return config.faults ? [config] : [];
+}
+
 /** The connections to etcd, or the reason why the text of a recognized client yields none. */
-export function readClientText(
-  text: string,
-  options: ReadOptions = {},
-): { configs: ClientConfig[]; problem?: ClientProblem } {
+export function readClientText(text: string, options: ReadOptions = {}): Reading {
   const source = createSource(text.length > MAX_CHARACTERS ? '' : text, options);
+  const files = source.isFile ? listLaunchedFiles(source) : [];
+  const given = files.find(({ part }) => part.start === 0);
+  if (given !== undefined) return readSource(given);
+  const own = readSource(source);
+  const launched = files.map(readSource).filter(({ configs }) => configs.length > 0 || own.configs.length === 0);
+  const configs = launched.flatMap((each) => each.configs);
+  if (configs.length === 0) return launched.find(({ problem }) => problem) ?? own;
+  // A program's variables have been read together with its file.
+  const others = own.configs.filter(
+    ({ program }) => program.id !== 'other' && !configs.some((each) => each.program.id === program.id),
+  );
+  return { configs: [...configs, ...others] };
+}
+
+function readSource(source: Source): Reading {
+  const text = getOwnText(source);
   const read = (isLibrary: boolean) =>
     CLIENTS.filter((client) => isLibrary === (client.isLibrary ?? false)).flatMap((client) =>
       readCandidates(source, client),
     );
   const known = read(false);
   const certain = known.filter(({ isEtcd }) => isEtcd);
-  if (certain.some(isUsable)) return { configs: mergeGroups(source, certain.filter(isUsable)) };
-  const broken = CLIENTS.find(({ marker }) => marker?.test(source.text) && readYaml(source).errorAt !== undefined);
-  if (broken !== undefined) {
-    const message = t`This is not valid YAML. Check the indentation, quotes and brackets.`;
-    return { configs: [], problem: { line: getLine(source, readYaml(source).errorAt ?? 0), message } };
-  }
+  const configs = combine(source, certain);
+  if (certain.some(isUsable)) return { configs };
+  const errorAt = CLIENTS.some(({ marker }) => marker?.test(text)) ? readYaml(source).errorAt : undefined;
+  if (errorAt !== undefined)
+    return { configs: [], problem: { ...locate(source, errorAt), message: describeInvalidYaml() } };
+  if (source.isFile && configs.length > 0) return { configs };
   if (certain[0] !== undefined) return { configs: [], problem: explainObstacle(source, certain[0]) };
-  if (options.knownOnly) return { configs: [] };
+  if (source.knownOnly) return { configs: [] };
   // The user says that this is a client of etcd, which may listen on any port.
   const usable = known.filter(isUsable);
   const likely = usable.filter(({ config: { ca, certificate, program, endpoints } }) => {
@@ -87,9 +146,12 @@ export function readClientText(
   });
   for (const { config } of likely) config.assumptions.push(t`Assuming ${config.endpoints[0]?.url} is etcd.`);
   if (likely.length > 0) return { configs: mergeGroups(source, likely) };
+  const owner = source.isFile ? CLIENTS.find(({ signature }) => signature?.test(text)) : undefined;
+  if (owner !== undefined) return { configs: readFaults(source, owner) };
   // A guess would take the program's other connections for etcd.
   if (known.some(({ config }) => config.program.service !== undefined)) return { configs: [] };
-  const guess = read(true).find(isUsable) ?? readCandidates(source, describeOtherClient()).find(isUsable);
+  const hasResult = (each: Candidate) => isUsable(each) || (source.isFile && each.config.unchecked !== undefined);
+  const guess = read(true).find(hasResult) ?? readCandidates(source, describeOtherClient()).find(hasResult);
   return { configs: guess ? [guess.config] : [] };
 }
 

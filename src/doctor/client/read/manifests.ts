@@ -1,42 +1,8 @@
 /** Commands in pods and Compose files, beside those in shell text. */
+import { listContainers, readContainerCommand } from './containers.ts';
 import { readShell, type ShellCommand } from './shell.ts';
-import { type ClientMount, type Field, getLead, getLine, parseOnce, type Section, type Source } from './source.ts';
-import { addYaml, getChild, getText, readYaml, writeYaml, type YamlNode } from './yaml.ts';
-
-function readContainer(source: Source, spec: YamlNode, container: YamlNode): Section['container'] {
-  const volumes = new Map(
-    getChild(spec, 'volumes')?.children.map((each) => [getText(each, 'name'), getText(each, 'hostPath.path')]),
-  );
-  const mounts = (getChild(container, 'volumeMounts')?.children ?? []).map((each): ClientMount => {
-    const host = volumes.get(getText(each, 'name'));
-    return {
-      inside: getText(each, 'mountPath') ?? '',
-      host: host && [host, getText(each, 'subPath')].filter(Boolean).join('/'),
-    };
-  });
-  const mount = (folders: string[]) => {
-    const named = folders.map((path, index) => ({ name: `etcd-client-${volumes.size + index + 1}`, path }));
-    const inside = addYaml(source, container, {
-      volumeMounts: named.map(({ name, path }) => ({ name, mountPath: path, readOnly: true })),
-    });
-    const outside = addYaml(source, spec, { volumes: named.map(({ name, path }) => ({ name, hostPath: { path } })) });
-    return inside && outside && [...inside, ...outside];
-  };
-  return { mounts, mount };
-}
-
-function listContainers(source: Source, nodes: YamlNode[]) {
-  return nodes
-    .flatMap((spec) => getChild(spec, 'containers')?.children.map((node) => ({ spec, node })) ?? [])
-    .slice(0, 100)
-    .map(({ spec, node }) => {
-      const variables = (getChild(node, 'env')?.children ?? []).flatMap((item): Field | [] => {
-        const [key = '', value] = [getText(item, 'name'), getChild(item, 'value')];
-        return value === undefined ? [] : { ...value, key, name: key };
-      });
-      return { node, variables, container: readContainer(source, spec, node) };
-    });
-}
+import { contains, getLead, getLine, parseOnce, type Source } from './source.ts';
+import { getChild, readYaml, writeYaml, type YamlNode } from './yaml.ts';
 
 function toCommand(source: Source, lists: YamlNode[]): ShellCommand {
   const insert: ShellCommand['insert'] = (added, anchor) => {
@@ -49,16 +15,21 @@ function toCommand(source: Source, lists: YamlNode[]): ShellCommand {
   return {
     words: lists.flatMap(({ values }) => values.map((value) => ({ ...value, isItem: true }))),
     variables: [],
+    notes: [],
     insert,
   };
 }
 
 export const readCommands = parseOnce((source) => {
-  const { commands, variables } = readShell(source);
-  if (!/^[ \t]*(?:- +["']?--\w|"--\w|"?containers"?:)|, *["']--\w/m.test(source.text)) return { commands, variables };
+  const shell = readShell(source);
+  const commands = shell.commands.map((command) => ({ ...command, ...readContainerCommand(source, command) }));
+  const containers = listContainers(source);
+  if (containers.length === 0 && !/^[ \t]*(?:- +["']?--\w|"--\w)|, *["']--\w/m.test(source.text))
+    return { ...shell, commands };
   const { nodes } = readYaml(source);
-  const containers = listContainers(source, nodes);
-  const own = containers.map(({ node }) => node.children.filter(({ key }) => key === 'command' || key === 'args'));
+  const own = containers.map(({ node }) =>
+    ['entrypoint', 'command', 'args'].flatMap((key) => getChild(node, key) ?? []).filter(({ kind }) => kind === 'list'),
+  );
   const seen = new Set(own.flat().map(({ at }) => at));
   // Lists of flags also occur in Compose files, and pasted alone.
   const others = nodes.filter(({ at, values }) => !seen.has(at) && values.some(({ text }) => text.startsWith('--')));
@@ -77,10 +48,11 @@ export const readCommands = parseOnce((source) => {
   const typed = commands.filter(({ words }) => !taken.has(getLine(source, words[0]?.start ?? 0)));
   const place = (command: ShellCommand): ShellCommand => {
     const at = command.words[0]?.start ?? -1;
-    const around = containers.find(({ node }) => node.start <= at && at < node.end);
-    return around
-      ? { ...command, container: around.container, variables: [...around.variables, ...command.variables] }
-      : command;
+    const around = containers.find(({ node }) => contains(node, at));
+    if (around === undefined) return command;
+    const { container, user, notes, elsewhere, variables, expand } = around;
+    const words = command.words.map(expand);
+    return { ...command, words, container, user, notes, elsewhere, variables: [...variables, ...command.variables] };
   };
-  return { commands: [...listed, ...typed].map(place), variables };
+  return { ...shell, commands: [...listed, ...typed].map(place) };
 });

@@ -1,6 +1,8 @@
 /** The rows of proxies that open their own TLS connection to etcd. */
+
 import { type Client, OPENSSL, spell } from './row.ts';
 import { haproxyConfig, nginxConfig } from './servers.ts';
+import { checkHaproxy, checkNginx } from './strict/directives.ts';
 
 export const PROXIES: Client[] = [
   {
@@ -19,6 +21,8 @@ export const PROXIES: Client[] = [
       '/etc/nginx/stream.d/*.conf',
     ],
     formats: [nginxConfig],
+    signature: /^[ \t]*(?:upstream \S+ \{|(?:proxy|grpc)_ssl_\w+ .*;)/m,
+    check: checkNginx,
     api: 'http',
     isGeneral: true,
     base: 'config',
@@ -56,6 +60,8 @@ export const PROXIES: Client[] = [
     },
     paths: ['/etc/haproxy/haproxy.cfg', '/etc/haproxy/conf.d/*.cfg'],
     formats: [haproxyConfig],
+    signature: /^(?:frontend|backend|listen) +[\w.-]+$/m,
+    check: checkHaproxy,
     api: 'http',
     isGeneral: true,
     expectedName: false,
@@ -65,7 +71,8 @@ export const PROXIES: Client[] = [
       ca: ['ca-file'],
       caData: ['@system-ca'],
       certificate: ['crt'],
-      serverName: ['verifyhost', 'sni', 'check-sni'],
+      // verifyhost applies only if no SNI is sent.
+      serverName: ['sni', 'verifyhost', 'check-sni'],
       verify: ['verify'],
     },
   },

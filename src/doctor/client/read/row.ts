@@ -10,6 +10,8 @@ export interface Client extends Rules {
   formats: Format[];
   /** Recognizes its YAML file even if that has a syntax error. */
   marker?: RegExp;
+  /** Recognizes its file even if a mistake hides the connection. */
+  signature?: RegExp;
   /** Read from source code, so the result is a guess. */
   isLibrary?: true;
 }

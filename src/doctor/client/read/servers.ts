@@ -1,7 +1,14 @@
 /** Finds the etcd connections in the directives of CoreDNS, nginx and HAProxy. */
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
-import { addDirectives, type ConfigDirective, getArguments, readDirectives, writeWord } from './directives.ts';
+import {
+  addDirectives,
+  type ConfigDirective,
+  getArguments,
+  parseDirectives,
+  readDirectives,
+  writeWord,
+} from './directives.ts';
 import {
   type Field,
   type Format,
@@ -50,6 +57,7 @@ export const corefile: Format = (source) =>
     };
     return {
       start: block.start,
+      notes: parseDirectives(source).notes,
       style: 'key',
       fields: [...block.children, ...files],
       add: (settings) => add(settings.map(([key, value]) => `${key} ${value}`)),
@@ -135,7 +143,10 @@ function readNginxPass(
     style: 'key',
     fields,
     label: address,
-    elsewhere: fields.find((each) => each.key === 'include' && /ssl|tls|cert|etcd/.test(getArguments(each)[0] ?? '')),
+    notes: parseDirectives(source).notes,
+    elsewhere: inherited.find(
+      (each) => each.key === 'include' && !each.isFollowed && /ssl|tls|cert|etcd/.test(getArguments(each)[0] ?? ''),
+    ),
     add: (settings) => addDirectives(source, pass, settings.map(toRow)),
     obstacle: isStream && !isTls && !endsTls ? describePassThrough() : undefined,
     rules: {
@@ -150,7 +161,7 @@ function readNginxPass(
 }
 
 export const nginxConfig: Format = (source) => {
-  const all = /(?:proxy|grpc)_pass\s/.test(source.text) ? readDirectives(source) : [];
+  const all = /(?:proxy|grpc)_pass\s|^[ \t]*include .*;/m.test(source.text) ? readDirectives(source) : [];
   const upstreams = new Map(all.filter(({ key }) => key === 'upstream').map((each) => [getArguments(each)[0], each]));
   const settings = groupBy(
     all.filter(({ key }) => /^(?:(?:proxy|grpc)_ssl|listen$|include$)/.test(key)),
@@ -217,8 +228,13 @@ function readHaproxyServer(
     : undefined;
   const isGrpc = path === undefined && /^h2$/.test(findText(section, ['proto', 'alpn']) ?? '');
   const rules: Partial<Rules> = isGrpc ? { api: 'grpc' } : path && !path.startsWith('/v3') ? { path } : {};
+  // A new name goes into verifyhost, which also applies to health checks.
   const toWords = ([key, value]: SettingPair) =>
-    key === 'scheme' ? (value === 'https' ? 'ssl' : 'no-ssl') : `${key} ${writeWord(value).replaceAll('$', '\\$')}`;
+    key === 'scheme'
+      ? value === 'https'
+        ? 'ssl'
+        : 'no-ssl'
+      : `${key.replace('sni', 'verifyhost')} ${writeWord(value).replaceAll('$', '\\$')}`;
   return {
     start: server.start,
     style: 'key',

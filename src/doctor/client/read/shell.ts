@@ -1,46 +1,41 @@
-/** Commands and variables with positions, in shell text, environment files and systemd units. */
+/** Follows a script or a systemd unit without running it: which commands it has, and what each of them receives. */
+import { t } from '../../../base/language.ts';
 import { quote, quoteUnitWord } from '../../../base/quote.ts';
 import { splitShellWords } from '../../../base/shell-words.ts';
+import { getFolder, joinPath, openFiles } from './files.ts';
+import { findMeant, lost, rename, replace, unmatchedQuote, unseen } from './notes.ts';
+import { ASSIGNMENT, insertWords, quoteWithin, readAssignments, splitCommands, type Word } from './shell-syntax.ts';
 import {
+  contains,
   type Field,
-  getLineSpan,
-  type Section,
+  getLead,
+  getOwnText,
+  type Launch,
+  type Note,
   type Source,
   type Splice,
   slice,
   type TextRange,
   type Value,
 } from './source.ts';
+import {
+  checkCommandStart,
+  checkLineBreaks,
+  checkScript,
+  findUnmatchedQuote,
+  isScript,
+  isShellFile,
+} from './strict/script.ts';
+import { readEnvironmentFile, readUnit } from './unit.ts';
 
-export interface Word extends Value {
-  /** An item of a YAML list, which can only be quoted as a whole. */
-  isItem?: boolean;
-}
-
-export interface ShellCommand {
+export interface ShellCommand extends Launch {
   words: Word[];
-  /** Set by earlier lines, or by the container. */
-  variables: Field[];
-  container?: Section['container'];
-  /** The line that reads variables from another file. */
+  /** The line that reads variables from a file that the doctor has not read. */
   sourced?: Field | undefined;
   /** Inserts words at the position of another word. */
   insert(words: string[], anchor: Value, side: 'before' | 'after'): Splice[];
 }
 
-const CONTINUATION = /[\\`^][ \t]*\n/;
-/** A quote spans lines only at the start of a value, so that an apostrophe in prose does not swallow the next command. */
-const WORD_PARTS = [
-  /\$\([^()\n]{0,999}\)|(?<==)\([^()]{0,9999}\)/,
-  /(?<=[= ])(?:'[^']{0,9999}'|"(?:[^"\\]|\\[\s\S]){0,9999}")(?!\w)/,
-  /'[^'\n]{0,9999}'|"[^"\n]{0,9999}"/,
-  /\\\S|\\ (?![ \t]*\n)|[^\s;&|()`\\]/,
-];
-const TOKEN = new RegExp(
-  `${CONTINUATION.source}|#.*|[\\n;&|()\`]|(?:${WORD_PARTS.map(({ source }) => source).join('|')}){1,9999}`,
-  'g',
-);
-const ASSIGNMENT = /^([A-Za-z_]\w*)=/;
 /** A command or a list of flags within a word: `sh -c "etcdctl …"`, `OPTIONS=(--cacert …)`, `$(etcdctl …)`. */
 const NESTED =
   /^((?:\w+=)?(?:"?\$?\(|["']))(?=\s*--\w[\s\S]*[= ]|[\s\S]*(?:\s--?[a-z]|\betcdctl ))([\s\S]*?)(?:\)"?|["'])$/;
@@ -48,125 +43,242 @@ const NESTED =
 const WINDOWS_PATH = /^(?:[\w-]+=)?"?(?:[A-Za-z]:|\.{1,2})\\\w/;
 const MAX_VARIABLES = 200;
 const MAX_WORDS = 1000;
+const MAX_SOURCED = 20;
+/** The last alternative is a shell prompt. */
+const DECLARATION = /^(?:export|declare|readonly|local|-x|ENV|then|else|do|\S*[$#%])$/;
+const CRON_LINE = /^(?:[\d*][\d*/,-]*[ \t]+){3}\S+[ \t]+\S+[ \t]|^@(?:reboot|hourly|daily|weekly)/m;
+const OWN_FOLDER = /\$\(dirname (?:-- )?"?\$\{?(?:0|BASH_SOURCE(?:\[0\])?)\}?"?\)/;
 
-/** The words of each command. A line that starts with a flag continues the command above it. */
-function splitCommands(source: Source, { start, end }: TextRange): TextRange[][] {
-  const commands: TextRange[][] = [];
-  let separator = ';';
-  for (const { 0: token, index } of source.text.slice(start, end).matchAll(TOKEN)) {
-    // "# etcdctl" is a root prompt in pasted text, and a comment further down in a file.
-    const prompt =
-      source.knownOnly || start + index === 0
-        ? /^# +(?=\S*(?:etcdctl|curl|wget|ETCDCTL_)|export |sudo )/.exec(token)
-        : null;
-    if (prompt !== null) {
-      commands.push(
-        ...splitCommands(source, { start: start + index + prompt[0].length, end: start + index + token.length }),
-      );
-      separator = '\n';
-    } else if (/^[\n;&|()`]$/.test(token)) separator = separator === ';' || token !== '\n' ? ';' : token;
-    else if (!/^(?:#|[\\`^]\s*\n|>$)/.test(token)) {
-      if (separator === ';' || (separator === '\n' && !/^['"]?--\w/.test(token))) commands.push([]);
-      commands.at(-1)?.push({ start: start + index, end: start + index + token.length });
-      separator = '';
-    }
-  }
-  return commands;
-}
-
-/** `--name=value` or `NAME=value`. The value keeps its own span unless quotes enclose the whole word. */
-export function splitAssignment(source: Source, word: Word, key: string): Field {
-  const text = word.text.slice(key.length + 1);
-  const value =
-    !word.isItem && slice(source, word).startsWith(`${key}=`)
-      ? { ...word, text, start: word.start + key.length + 1 }
-      : { ...word, text, write: (next: string) => word.write(`${key}=${next}`) };
-  return { key, name: key, start: word.start, end: word.end, values: [value] };
-}
-
-export function readAssignments(source: Source, words: Value[]): Field[] {
-  return words.flatMap((word) => {
-    const key = ASSIGNMENT.exec(word.text)?.[1];
-    return key === undefined ? [] : splitAssignment(source, word, key);
-  });
-}
-
-function insertWords(source: Source, words: string[], anchor: Value, side: 'before' | 'after'): Splice[] {
-  const line = getLineSpan(source, anchor.end);
-  const rest = slice(source, { start: anchor.end, end: line.end });
-  // A flag must not be separated from its value on the next line.
-  const isComplete = side === 'after' || anchor.text.includes('=') || /^\s+[^\s\\]/.test(rest);
-  if (isComplete && rest.endsWith('\\') && !/\s-|[;&|"']/.test(rest)) {
-    const indent = /^[ \t]*/.exec(source.text.slice(line.end + 1, line.end + 99))?.[0];
-    return [{ after: anchor.end, text: words.map((word) => `${indent}${word} \\`).join('\n') }];
-  }
-  const text = words.join(' ');
-  const name = /^["']?[^=\s]*/.exec(slice(source, anchor))?.[0] ?? '';
-  const context = { start: anchor.start, end: side === 'after' ? anchor.end : anchor.start + name.length };
-  return side === 'after'
-    ? [{ start: anchor.end, end: anchor.end, text: ` ${text}`, context }]
-    : [{ start: anchor.start, end: anchor.start, text: `${text} `, context }];
-}
-
-/** Quotes a word within a string that `opening` starts. */
-function quoteWithin(opening: string, text: string): string {
-  if (opening.endsWith('(') || quote(text) === text) return quote(text);
-  if (opening.endsWith('"')) return quote(text).replace(/["$`\\]/g, '\\$&');
-  return `"${text.replace(/["$`\\]/g, '\\$&').replaceAll("'", "'\\''")}"`;
-}
-
-export function readShell(source: Source): { commands: ShellCommand[]; variables: Field[] } {
-  const isUnit = /^(?:\[Service\]|ExecStart=)/m.test(source.text);
-  const environment = new Map(Object.entries((!isUnit && source.environment) || {}));
-  const commands: ShellCommand[] = [];
+class ShellReader {
+  readonly commands: ShellCommand[] = [];
+  /** Assignments and commands that a later line replaces. */
+  readonly replaced: TextRange[] = [];
+  variables: Field[];
+  readonly #source: Source;
+  readonly #unit: ReturnType<typeof readUnit>;
+  readonly #environment: Map<string, string | undefined>;
+  readonly #exported: Set<string>;
   /** Variables that hold several words. */
-  const lists = new Map<string, Word[]>();
-  let variables: Field[] = [];
-  let sourced: Field | undefined;
-  const lookUp = (name: string) => variables.find(({ key }) => key === name)?.values[0]?.text ?? environment.get(name);
-  const expand = (span: TextRange, write: Value['write']): Word | Word[] => {
-    const raw = slice(source, span).replace(/^(\w+=)?~(?=\/)/, '$1$HOME');
+  readonly #lists = new Map<string, Word[]>();
+  readonly #notes: Note[];
+  #exportsAll: boolean;
+  #sourced: Field | undefined;
+  #sourcedCount = 0;
+  #folder: string | undefined;
+  /** How many `if` and `case` blocks are open. */
+  #depth = 0;
+
+  constructor(source: Source) {
+    this.#source = source;
+    this.#unit = readUnit(source);
+    const launch = this.#unit ?? source.launch;
+    this.#environment = new Map(Object.entries((!launch && source.environment) || {}));
+    this.variables = source.launch?.variables ?? [];
+    this.#exported = new Set([...this.#environment.keys(), ...this.variables.map(({ key }) => key)]);
+    this.#exportsAll = !source.isFile || CRON_LINE.test(getOwnText(source)) || /^#!\S+ -\w*a/.test(getOwnText(source));
+    this.#notes = [...(launch?.notes ?? [])];
+    this.#folder = launch?.folder;
+    if (this.#unit) this.#readUnit(this.#unit);
+    else this.#readScript(source);
+  }
+
+  #readScript(file: Source): void {
+    for (const spans of splitCommands(file, file.part))
+      this.#visit(spans, quote, { notes: isShellFile(file) ? checkLineBreaks(file, spans, false) : [] });
+  }
+
+  /** Variables apply regardless of their position, and environment files override them. */
+  #readUnit({ files, dropped, variables }: NonNullable<ReturnType<typeof readUnit>>): void {
+    const source = this.#source;
+    const isActive = (at: number) => !dropped.some((each) => contains(each, at)) && !/^\s*;/.test(getLead(source, at));
+    const lines = files
+      .flatMap(({ part }) => splitCommands(source, part))
+      .filter(([first]) => first && isActive(first.start));
+    const isEnvironment = ([first]: TextRange[]) => source.text.startsWith('Environment', first?.start);
+    const visitLine = (spans: TextRange[]) => {
+      const [first, ...rest] = spans;
+      if (first === undefined) return;
+      const directive = /^(?:Environment=|Exec\w+=[-@+!]*)/.exec(slice(source, first))?.[0] ?? '';
+      const open = directive ? findUnmatchedQuote(source.text.slice(first.start, spans.at(-1)?.end)) : undefined;
+      if (open !== undefined) this.#notes.push(unmatchedQuote(source, first.start + open));
+      this.#exportsAll = directive !== '' || !source.isFile;
+      const words = [{ ...first, start: first.start + directive.length }, ...rest];
+      this.#visit(words, quoteUnitWord, { notes: checkLineBreaks(source, spans, true) });
+    };
+    this.replaced.push(...dropped);
+    for (const spans of lines.filter(isEnvironment)) visitLine(spans);
+    for (const field of variables.slice(0, MAX_WORDS)) {
+      this.#set(field);
+      const [value] = field.values;
+      this.#lists.delete(field.key);
+      if (!value?.text.trimStart().startsWith('-')) continue;
+      const inset = Number(/^["']/.test(slice(source, value)));
+      const spans = splitCommands(source, { start: value.start + inset, end: value.end - inset }).flat();
+      this.#lists.set(
+        field.key,
+        spans.slice(0, 200).flatMap((span) => this.#expand(span, quote)),
+      );
+    }
+    for (const spans of lines.filter((each) => !isEnvironment(each))) visitLine(spans);
+  }
+
+  #find(name: string): Field | undefined {
+    return this.variables.find(({ key }) => key === name);
+  }
+
+  #set(field: Field): void {
+    const old = this.#find(field.key);
+    if (old && this.replaced.length < MAX_VARIABLES) this.replaced.push(old);
+    this.variables = [...this.variables.filter((each) => each !== old).slice(-MAX_VARIABLES), field];
+  }
+
+  #expand(span: TextRange, write: Value['write']): Word | Word[] {
+    const source = this.#source;
+    const lookUp = (name: string) => this.#find(name)?.values[0]?.text ?? this.#environment.get(name);
+    const raw = slice(source, span)
+      .replace(/^(\w+=)?~(?=\/)/, '$1$HOME')
+      .replace(OWN_FOLDER, (whole) => (source.isFile ? getFolder(source) : whole))
+      .replace(/\$PWD\b|\$\{PWD\}|\$\(pwd\)/, (whole) => this.#folder ?? (source.isFile ? '.' : whole));
     if (WINDOWS_PATH.test(raw)) return { ...span, text: raw.replaceAll('"', ''), write };
     const text = /["'\\$]/.test(raw) ? splitShellWords(raw, lookUp).join(' ').slice(0, 9999) : raw;
-    return lists.get(/^"?\$\{?(\w+)(?:\[[@*]\])?\}?"?$/.exec(raw)?.[1] ?? '') ?? { ...span, text, write };
-  };
-  const visitNested = (word: Word, outer: Word[]): void => {
-    const [, opening, inner = ''] = NESTED.exec(slice(source, word)) ?? [];
-    if (opening === undefined || /^["']--[\w-]+=(?!.*\s--)/.test(slice(source, word))) return;
+    return this.#lists.get(/^"?\$\{?(\w+)(?:\[[@*]\])?\}?"?$/.exec(raw)?.[1] ?? '') ?? { ...span, text, write };
+  }
+
+  #visitNested(word: Word, outer: Word[]): void {
+    const raw = slice(this.#source, word);
+    const [, opening, inner = ''] = NESTED.exec(raw) ?? [];
+    if (opening === undefined || /^["']--[\w-]+=(?!.*\s--)/.test(raw)) return;
     const start = word.start + opening.length;
-    const spans = splitCommands(source, { start, end: start + inner.length });
-    const words = spans.flatMap((each) => visit(each, (text) => quoteWithin(opening, text), outer));
+    const spans = splitCommands(this.#source, { start, end: start + inner.length });
+    const words = spans.flatMap((each) => this.#visit(each, (text) => quoteWithin(opening, text), { outer }));
     const name = ASSIGNMENT.exec(opening)?.[1];
-    if (name !== undefined && !opening.includes('$')) lists.set(name, words.slice(0, 200));
-  };
-  const visit = (spans: TextRange[], write: Value['write'], outer?: Word[]): Word[] => {
+    if (name !== undefined && !opening.includes('$')) this.#lists.set(name, words.slice(0, 200));
+  }
+
+  #describeUnexported({ key, start }: Field): Note {
+    const fact = this.#unit
+      ? t`In a unit, variables need "Environment=".`
+      : t`Variables without "export" are not passed to programs.`;
+    const isFirst = getLead(this.#source, start).trim() === '';
+    const text = `${this.#unit ? 'Environment=' : 'export '}${key}`;
+    return { ...lost(start, fact, isFirst ? replace({ start, end: start + key.length }, text) : undefined), name: key };
+  }
+
+  /** @returns whether the words only set variables */
+  #assign(words: Word[]): boolean {
+    const [first] = words;
+    const typo =
+      first && findMeant(first.text, ['export'])
+        ? rename(this.#source, { ...first, name: first.text }, 'export')
+        : undefined;
+    const isOwn = ({ text }: Word) =>
+      ASSIGNMENT.test(text) || DECLARATION.test(text) || (first?.text === 'export' && /^[A-Z_\d]+$/.test(text));
+    if (!words.slice(typo ? 1 : 0).every(isOwn)) return false;
+    const exports = this.#exportsAll || words.some(({ text }) => /^(?:export|-x|ENV)$/.test(text));
+    for (const { text } of exports ? words : []) {
+      this.#exported.add(text.split('=')[0] ?? '');
+      const earlier = this.#find(text);
+      if (earlier)
+        this.variables = this.variables.map((each) => (each === earlier ? { ...each, note: undefined } : each));
+    }
+    for (const field of readAssignments(this.#source, words)) {
+      if (!this.#exported.has(field.key)) field.note = typo ?? this.#describeUnexported(field);
+      else if (this.#depth > 0 && this.#find(field.key))
+        field.note = unseen(field.start, t`${field.name} has a value that is only known at run time.`);
+      this.#set(field);
+    }
+    return true;
+  }
+
+  #readSourced(word: Word, path: string): void {
+    const reference = { at: word.start, notes: this.#notes };
+    const files = openFiles(this.#source, this.#folder ? joinPath(this.#folder, path) : path, reference);
+    if (files.length === 0) this.#sourced = { ...word, key: '', name: word.text.split('=')[0] ?? '', values: [] };
+    for (const file of files) {
+      this.#notes.push(...checkScript(file));
+      this.#readScript(file);
+    }
+  }
+
+  /** Commands that change what later ones receive. */
+  #applyBuiltin(words: Word[]): void {
+    const [first, ...rest] = words.filter(({ text }) => !/^(?:then|else|do|--)$/.test(text));
+    if (first === undefined) return;
+    const [name, names] = [first.text, rest.map(({ text }) => text)];
+    const [argument = ''] = names;
+    const isSourcing = /^(?:\.|source)$/.test(name) && /^[\w./$]/.test(argument);
+    if (
+      (isSourcing || (!this.#source.isFile && name.startsWith('EnvironmentFile='))) &&
+      this.#sourcedCount++ < MAX_SOURCED
+    )
+      this.#readSourced(first, argument);
+    if (name === 'if' || name === 'case') this.#depth++;
+    if (name === 'fi' || name === 'esac') this.#depth--;
+    if (name === 'cd' || name === 'pushd')
+      this.#folder = joinPath(this.#folder ?? getFolder(this.#source), argument.replace(/^[-~]?$/, '$$HOME'));
+    const allExport = name === 'set' ? /(?:^| )([-+])(?:[a-z]*a|o allexport)/.exec(names.join(' ')) : null;
+    if (allExport) this.#exportsAll = allExport[1] === '-';
+    if (/^(?:eval|export)$/.test(name) && argument.startsWith('$(')) {
+      this.#sourced = { ...first, key: '', name, values: [] };
+      this.#notes.push(unseen(first.start, t`${name} has a value that is only known at run time.`));
+    }
+    const forgotten = name === 'for' ? [argument] : name === 'unset' ? names : [];
+    for (const each of forgotten) this.#environment.delete(each);
+    if (forgotten.length > 0) this.variables = this.variables.filter(({ key }) => !forgotten.includes(key));
+  }
+
+  #findUser(words: Word[]): string | undefined {
+    const line = words
+      .slice(0, 20)
+      .map(({ text }) => text)
+      .join(' ');
+    const named =
+      /\b(?:sudo|runuser|doas)(?: -[A-Za-z]+)*? (?:-[A-Za-z]*u ?|--user[= ])(\S+)|(?:^| )su (?:-l? )?(\w\S*)/.exec(
+        line,
+      );
+    if (named) return named[1] ?? named[2];
+    if (/(?:^| )sudo /.test(line)) return 'root';
+    const isSystemCron = /\/cron\.d\/|^\/etc\/crontab$/.test(this.#source.part.path ?? '') && CRON_LINE.test(line);
+    return isSystemCron ? words[line.startsWith('@') ? 1 : 5]?.text : (this.#unit ?? this.#source.launch)?.user;
+  }
+
+  #visit(spans: TextRange[], write: Value['write'], { outer, notes = [] }: { outer?: Word[]; notes?: Note[] }): Word[] {
+    const source = this.#source;
     const words = spans
       .slice(0, MAX_WORDS)
-      .flatMap((span) => expand(span, write))
+      .flatMap((span) => this.#expand(span, write))
       .slice(0, MAX_WORDS);
     for (const [index, word] of outer === undefined ? words.entries() : [])
-      if (word.start >= (spans[0]?.start ?? 0)) visitNested(word, words.slice(Math.max(0, index - 50), index));
-    const [first] = words;
-    if (first && /^(?:\.$|source$|EnvironmentFile=)/.test(first.text))
-      sourced = { ...first, key: '', name: first.text.split('=')[0] ?? '', values: [] };
-    // The last alternative is a shell prompt.
-    if (words.every(({ text }) => ASSIGNMENT.test(text) || /^(?:export|declare|-x|ENV|\S*[$#%])$/.test(text)))
-      for (const field of readAssignments(source, words))
-        variables = [...variables.filter(({ key }) => key !== field.key).slice(-MAX_VARIABLES), field];
-    else
-      commands.push({
-        words: [...(outer ?? []), ...words],
-        variables,
-        sourced,
-        insert: (...args) => insertWords(source, ...args),
-      });
+      if (spans.some(({ start }) => start === word.start))
+        this.#visitNested(word, words.slice(Math.max(0, index - 50), index));
+    this.#applyBuiltin(words);
+    if (this.#assign(words)) return words;
+    const all = [...(outer ?? []), ...words];
+    const start = outer === undefined && !this.#unit && isShellFile(source) ? checkCommandStart(source, words) : [];
+    this.commands.push({
+      words: all,
+      variables: this.variables,
+      sourced: this.#sourced,
+      container: source.launch?.container,
+      user: this.#findUser(all),
+      folder: this.#folder,
+      notes: [...this.#notes.slice(0, 20), ...start, ...notes],
+      insert: (...args) => insertWords(source, ...args),
+    });
     return words;
-  };
-  // In a unit, variables apply regardless of their position.
-  const rank = ([first]: TextRange[]) => Number(!isUnit || !source.text.startsWith('Environment', first?.start));
-  for (const spans of splitCommands(source, { start: 0, end: source.text.length }).sort((a, b) => rank(a) - rank(b))) {
-    if (spans[0]) spans[0].start += /^(?:Environment=|Exec\w+=[-@+!]*)/.exec(slice(source, spans[0]))?.[0].length ?? 0;
-    visit(spans, isUnit ? quoteUnitWord : quote);
   }
-  return { commands, variables };
+}
+
+export function readShell(source: Source): { commands: ShellCommand[]; variables: Field[]; replaced: TextRange[] } {
+  const { commands, variables, replaced } = new ShellReader(source);
+  if (!source.isFile || readUnit(source) || isScript(source) || /^[ \t]*export /m.test(source.text))
+    return { commands, variables, replaced };
+  // Only the file's name shows whether systemd reads these assignments, or a shell.
+  const isForSystemd = source.part.path?.endsWith('.service.env');
+  const notes = new Map(readEnvironmentFile(source, 'systemd').map(({ start, note }) => [start, note]));
+  const assigned = variables.map((field): Field => {
+    const note = notes.get(field.start);
+    return { ...field, note: note?.kind === 'lost' && !isForSystemd ? { ...note, kind: 'unseen' } : note };
+  });
+  return { commands, variables: assigned, replaced };
 }

@@ -3,9 +3,13 @@
 import { memoizeWeakly } from '../../../base/memoize.ts';
 import { hideKeys } from '../../../base/secrets/keys.ts';
 import { uniqueBy } from '../../../base/unique.ts';
+import type { CauseId } from '../../causes/ids.ts';
 import type { Edit } from '../../types.ts';
 import type { ClientFileRole } from '../evidence.ts';
 import type { ClientApi } from '../types.ts';
+
+/** `refusal` says why there is no text. */
+export type FileText = { text?: string | undefined; refusal?: string | undefined };
 
 export interface ReadOptions {
   fileName?: string | undefined;
@@ -15,11 +19,50 @@ export interface ReadOptions {
   knownOnly?: boolean | undefined;
   /** Detects a file's role from its content, for files whose setting name is ambiguous. */
   findRole?(path: string): ClientFileRole | undefined;
+  /** The further files that have been requested so far. */
+  files?: ReadonlyMap<string, FileText>;
+  requestFile?(path: string): void;
+  listFolder?(folder: string): string[];
+  /** One of `files`, at which reading starts: the unit or Compose file that uses the given file. */
+  entry?: string;
+}
+
+interface Part extends TextRange {
+  path: string | undefined;
+  hasCrlf: boolean;
 }
 
 export interface Source extends ReadOptions {
+  /** The given text and then all further files, so that an offset also identifies the file. */
   text: string;
   lineStarts: number[];
+  parts: Part[];
+  /** The file that is being read. */
+  part: Part;
+  /** A program gets a file exactly as it is. Pasted text may be an excerpt, or damaged by copying. */
+  isFile: boolean;
+  launch?: Launch;
+}
+
+/** The program refuses something, or does not get it, or the doctor cannot see it. */
+export interface Note {
+  kind: 'refused' | 'lost' | 'unseen';
+  at: number;
+  fact: string;
+  id?: CauseId;
+  /** Of the setting. Present only if the correction shows no value, which might be a secret. */
+  name?: string;
+  splices?: Splice[] | undefined;
+  edits?: Edit[] | undefined;
+  words?: string;
+}
+
+/** How a program is started. */
+export interface Launch extends Pick<Section, 'container' | 'user' | 'folder' | 'elsewhere'> {
+  variables: Field[];
+  notes: Note[];
+  /** It is given the folder of its configuration file. */
+  mergesFolder?: true;
 }
 
 /** Offsets in the text; -1 for what comes from the environment. */
@@ -41,6 +84,8 @@ export interface Field extends TextRange {
   /** As the text names it: "cacert". */
   name: string;
   values: Value[];
+  /** Counts only if the connection uses this field. */
+  note?: Note | undefined;
 }
 
 /** Replaces a span, or adds a line after the one that contains `after`. `context` is the part that the user is shown. */
@@ -90,12 +135,25 @@ export interface Rules {
   base?: 'config';
   /** Wrong places for TLS settings, where the program ignores them. */
   misplaced?: RegExp;
+  needsScheme?: boolean;
+  needsPort?: boolean;
+  /** What else the program refuses in a file. */
+  check?(source: Source, section: Section): Note[];
 }
 
 export interface ClientMount {
   inside: string;
   /** Absent for a volume that is not a folder of the host. */
   host?: string | undefined;
+}
+
+interface Container {
+  mounts: ClientMount[];
+  /** Adds mounts. Present if all of them are known. */
+  mount?(folders: string[]): Splice[] | undefined;
+  isPod?: true;
+  hasOwnNetwork?: boolean;
+  folder?: string | undefined;
 }
 
 /** The settings of one connection. */
@@ -111,7 +169,14 @@ export interface Section {
   /** Where this connection differs from its row. */
   rules?: Partial<Rules>;
   /** Present if the program runs in a container. */
-  container?: { mounts: ClientMount[]; mount?(folders: string[]): Splice[] | undefined } | undefined;
+  container?: Container | undefined;
+  user?: string | undefined;
+  /** The working directory on the host. */
+  folder?: string | undefined;
+  /** The arguments of its command. */
+  words?: Value[];
+  isYaml?: boolean;
+  notes?: Note[];
   /** The name of the job or backend. */
   label?: string;
   /** Sections of one group become one connection if their TLS settings are the same. */
@@ -120,6 +185,8 @@ export interface Section {
   resolved?: Map<string, string>;
   /** Why there is nothing to check here. */
   obstacle?: string | undefined;
+  /** The obstacle is that its addresses are only known at run time. */
+  isDynamic?: boolean | undefined;
   /** A part that may hold the TLS settings but cannot be read here, such as an included file. */
   elsewhere?: Field | undefined;
   assumptions?: string[];
@@ -131,8 +198,22 @@ export const MAX_CONNECTIONS = 500;
 export type Format = (source: Source) => Section[];
 
 export function createSource(raw: string, options: ReadOptions): Source {
-  const text = raw.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
-  return { ...options, text, lineStarts: [0, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)] };
+  const { fileName, files = [], entry = fileName, knownOnly } = options;
+  const parts: Part[] = [];
+  let text = '';
+  for (const [path, file] of [
+    [fileName, { text: raw }] as const,
+    ...[...files].filter(([each]) => each !== fileName),
+  ]) {
+    if (file.text === undefined) continue;
+    if (parts.length > 0) text += '\n';
+    const start = text.length;
+    text += file.text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
+    parts.push({ path, start, end: text.length, hasCrlf: file.text.includes('\r\n') });
+  }
+  const part = parts.find(({ path }) => path === entry) ?? { path: entry, start: 0, end: 0, hasCrlf: false };
+  const lineStarts = [0, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)];
+  return { ...options, text, lineStarts, parts, part, isFile: fileName !== undefined && !knownOnly };
 }
 
 /** Several rows share a parser, which should run once. */
@@ -148,6 +229,21 @@ export function getLine({ lineStarts }: Source, offset: number): number {
   }
   return low;
 }
+
+/** The line within its own file, and that file unless it is the given one. */
+export function locate(source: Source, offset: number): { line: number; file?: string } {
+  const part = source.parts.findLast(({ start }) => start <= offset);
+  const line = getLine(source, offset);
+  if (part?.path === undefined || part.start === 0) return { line };
+  return { line: line - getLine(source, part.start) + 1, file: part.path };
+}
+
+export const getOwnText = (source: Source): string => slice(source, source.part);
+
+export const contains = ({ start, end }: TextRange, offset: number): boolean => start <= offset && offset < end;
+
+/** A variable or template that is still in the value. */
+export const UNRESOLVED = /\$[\w{(]|\{[{$%]|%[A-Za-z]\//;
 
 export function getLineSpan(source: Source, offset: number): TextRange {
   const line = getLine(source, offset);
@@ -208,11 +304,11 @@ export function toEdits(source: Source, splices: readonly Splice[]): Edit[] {
     // Anything else in the line may be a secret.
     const isAlone = BEFORE_VALUE.test(before) && AFTER_VALUE.test(after);
     const result = `${before}${text}${after}`.trimEnd();
-    edits.push({ line: getLine(source, group.start), old: slice(source, group), text, ...(isAlone && { result }) });
+    edits.push({ ...locate(source, group.start), old: slice(source, group), text, ...(isAlone && { result }) });
   }
   const added = distinct.filter((splice) => 'after' in splice);
   return [
     ...edits,
-    ...added.flatMap(({ after, text }) => text.split('\n').map((row) => ({ line: getLine(source, after), text: row }))),
+    ...added.flatMap(({ after, text }) => text.split('\n').map((row) => ({ ...locate(source, after), text: row }))),
   ].sort((a, b) => a.line - b.line);
 }

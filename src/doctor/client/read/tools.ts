@@ -1,9 +1,11 @@
 /** The rows of command-line tools and libraries. */
+
 import type { ClientLimits } from '../types.ts';
 import { commandLines, readCurl, readEtcdctl, readRequest, variables } from './commands.ts';
 import { guessed } from './guess.ts';
 import { type Client, GO, OPENSSL, spell, toVariable } from './row.ts';
 import type { Format } from './source.ts';
+import { checkCurl, checkEtcdctl, checkWget } from './strict/flags.ts';
 
 const etcdctlForms = (name: string) => [`--${name}`, toVariable(`etcdctl-${name}`)];
 
@@ -46,6 +48,8 @@ export const TOOLS: Client[] = [
       variables('ETCDCTL_', refineEtcdctl),
     ],
     ...GO,
+    check: checkEtcdctl,
+    needsPort: true,
     defaultEndpoint: '127.0.0.1:2379',
     settings: spell(
       {
@@ -72,6 +76,7 @@ export const TOOLS: Client[] = [
     formats: [
       commandLines(/curl/, { word: /^(?:[^=\s]*\/)?curl(?:\.exe)?$/, switches: /^--insecure$/, refine: readCurl }),
     ],
+    check: checkCurl,
     api: 'http',
     isGeneral: true,
     settings: {
@@ -94,6 +99,7 @@ export const TOOLS: Client[] = [
     },
     paths: [],
     formats: [commandLines(/wget/, { word: /^(?:[^=\s]*\/)?wget$/, switches: /^--no-/, refine: readRequest })],
+    check: checkWget,
     api: 'http',
     isGeneral: true,
     settings: {

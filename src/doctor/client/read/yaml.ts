@@ -5,6 +5,7 @@ import {
   type Field,
   type Format,
   getLead,
+  getOwnText,
   isPlainWord,
   MAX_CONNECTIONS,
   parseOnce,
@@ -24,6 +25,8 @@ export interface YamlNode extends Field {
   isFlow: boolean;
   isInConfigMap: boolean;
   children: YamlNode[];
+  /** A key that the map has twice. */
+  repeated?: YamlNode | undefined;
 }
 
 /** Bounds the work that aliases can cause. */
@@ -34,10 +37,11 @@ const parse = (text: string) =>
   isNestedTooDeeply(text) ? [] : [...parseAllDocuments(text, { uniqueKeys: false, prettyErrors: false })];
 
 /** Each entry is a line that looks like YAML, with the lines below it. */
-function listEntries({ text, lineStarts }: Source): (TextRange & { indent: number; kind: string })[] {
+function listEntries({ text, lineStarts, part }: Source): (TextRange & { indent: number; kind: string })[] {
   const entries: ReturnType<typeof listEntries> = [];
   let open: (typeof entries)[number] | undefined;
   for (const [index, start] of lineStarts.entries()) {
+    if (start < part.start || start >= part.end) continue;
     const end = lineStarts[index + 1] ?? text.length;
     const row = text.slice(start, end).trimStart();
     if (row === '' || row.startsWith('#')) continue;
@@ -76,7 +80,13 @@ export const writeYaml = (text: string): string =>
     ? text
     : JSON.stringify(text);
 
-function convert(source: Source, root: ParsedNode, offset: number, isInConfigMap: boolean, all: YamlNode[]): void {
+function findRepeated({ items }: YAMLMap.Parsed, children: YamlNode[]): YamlNode | undefined {
+  const keys = items.slice(0, 200).map(({ key }) => String(key));
+  const repeated = keys.find((key, index) => key !== '<<' && keys.indexOf(key) < index);
+  return children.find(({ key }) => key === repeated);
+}
+
+function convert(source: Source, root: ParsedNode, offset: number, isInConfigMap: boolean, all: YamlNode[]): YamlNode {
   const anchors = new Map<string, YamlNode>();
   const listChildren = (map: YAMLMap.Parsed): YamlNode[] => {
     const own = map.items.map(({ key, value }) => visit(value, isScalar(key) ? String(key.value) : '', key));
@@ -123,6 +133,7 @@ function convert(source: Source, root: ParsedNode, offset: number, isInConfigMap
       isInConfigMap,
       children,
       values,
+      repeated: isMap(node) && children.length < node.items.length ? findRepeated(node, children) : undefined,
     };
     if (node?.anchor) anchors.set(node.anchor, result);
     if (kind !== 'scalar') all.push(result);
@@ -134,17 +145,23 @@ function convert(source: Source, root: ParsedNode, offset: number, isInConfigMap
     }
     return result;
   };
-  visit(root, '', null);
+  return visit(root, '', null);
 }
 
-/** All maps and lists of the text, and the offset of the first syntax error. */
+export const parseWhole = parseOnce((source) => parse(getOwnText(source)));
+
+/** All maps and lists of the text, the top-level ones, and the offset of the first syntax error. */
 export const readYaml = parseOnce((source) => {
   const nodes: YamlNode[] = [];
+  const read = (parsed: ReturnType<typeof parse>, start: number) =>
+    parsed.flatMap(({ contents }) => (contents ? convert(source, contents, start, false, nodes) : []));
+  if (source.isFile && parseWhole(source).every(({ errors }) => errors.length === 0))
+    return { nodes, roots: read(parseWhole(source), source.part.start), errorAt: undefined };
   const documents = findDocuments(source);
-  for (const { start, text, errorAt } of documents)
-    for (const { contents } of errorAt === undefined ? parse(text) : [])
-      if (contents) convert(source, contents, start, false, nodes);
-  return { nodes, errorAt: documents.find(({ errorAt }) => errorAt !== undefined)?.errorAt };
+  const roots = documents.flatMap(({ start, text, errorAt }) =>
+    errorAt === undefined ? read(parse(text), start) : [],
+  );
+  return { nodes, roots, errorAt: documents.find(({ errorAt }) => errorAt !== undefined)?.errorAt };
 });
 
 export const getChild = (node: YamlNode | undefined, path: string): YamlNode | undefined =>
@@ -224,6 +241,7 @@ export const yamlMaps =
       sections.push({
         start: map.start,
         style: 'key',
+        isYaml: true,
         fields: flatten({ ...map, children }, '', 3, { left: MAX_FIELDS }),
         add: (settings) => addYaml(source, map, nest(settings)),
         container: map.isInConfigMap ? { mounts: [] } : undefined,

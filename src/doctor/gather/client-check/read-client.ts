@@ -1,35 +1,100 @@
-/** Reads a client's settings, and inspects files whose role is not clear from the text. */
+/** Reads a client's effective settings. The readers do no I/O: they ask for further files, and then run again. */
 
-import { dirname, resolve } from 'node:path/posix';
+import { basename, dirname, resolve } from 'node:path/posix';
 import type { ClientFileRole } from '../../client/evidence.ts';
 import { readClientText } from '../../client/read/index.ts';
-import type { ReadOptions } from '../../client/read/source.ts';
+import { K3S_CONFIG } from '../../client/read/layers.ts';
+import type { FileText, ReadOptions } from '../../client/read/source.ts';
+import { UNIT_FOLDERS } from '../../client/read/unit.ts';
 import type { FileEvidence } from '../../evidence.ts';
 import type { ClientHost } from './host.ts';
 
-const MAX_FILES = 20;
-
-function describeRole({ certificates: [first], key }: FileEvidence): ClientFileRole | undefined {
-  if (first !== undefined) return first.isCa ? 'ca' : 'certificate';
-  return key && 'key';
-}
+const MAX_INSPECTED = 20;
+const MAX_FILES = 60;
+/** A unit names a configuration, which names a folder, whose files name others. */
+const MAX_ROUNDS = 8;
 
 interface ClientReadOptions extends ReadOptions {
   /** Texts to use in place of files, by absolute path, so that edits can be tried in memory. */
   overrides?: ReadonlyMap<string, string> | undefined;
 }
 
+function describeRole({ certificates: [first], key }: FileEvidence): ClientFileRole | undefined {
+  if (first !== undefined) return first.isCa ? 'ca' : 'certificate';
+  return key && 'key';
+}
+
+/** Files that may start the program with this one, or include it. */
+async function listEntries(host: ClientHost, file: string): Promise<string[]> {
+  const folder = dirname(file);
+  const listUnits = (name: string) => (file.startsWith('/etc/') ? UNIT_FOLDERS.map((each) => `${each}/${name}`) : []);
+  const unit = /^(.*\.service)\.(?:env|d\/[^/]+)$/.exec(file)?.[1];
+  if (unit !== undefined) return [unit, ...listUnits(basename(unit))];
+  if (file.startsWith(K3S_CONFIG)) return [`${UNIT_FOLDERS[0]}/k3s.service`];
+  if (/\/nginx\/[^/]+$/.test(folder)) return [resolve(folder, '../nginx.conf')];
+  const name = `${basename(file, '.env')}.service`;
+  const beside = (await host.listFolder(folder)).filter(
+    (path) => path !== file && (/\/(?:docker-)?compose\.ya?ml$/.test(path) || basename(path) === name),
+  );
+  return /\.env$|^\/etc\/(?:default|sysconfig)\//.test(file) ? [...beside, ...listUnits(name)] : beside;
+}
+
+async function readWithFiles(host: ClientHost, text: string, options: ClientReadOptions) {
+  const { fileName, overrides, entry } = options;
+  const files = new Map<string, FileText>(fileName === undefined ? [] : [[fileName, { text }]]);
+  const folders = new Map<string, string[]>();
+  const roles = new Map<string, ClientFileRole | undefined>();
+  const load = async (path: string) =>
+    files.set(path, overrides?.has(path) ? { text: overrides.get(path) } : await host.readText(path));
+  if (entry !== undefined) await load(entry);
+  for (let round = 1; ; round++) {
+    const wanted = { files: new Set<string>(), folders: new Set<string>(), roles: new Set<string>() };
+    const result = readClientText(text, {
+      ...options,
+      files,
+      requestFile: (path) => wanted.files.add(path),
+      listFolder(path) {
+        wanted.folders.add(path);
+        return folders.get(path) ?? [];
+      },
+      findRole(path) {
+        wanted.roles.add(path);
+        return roles.get(path);
+      },
+    });
+    const newFiles = listNew(wanted.files, files, MAX_FILES);
+    const newFolders = listNew(wanted.folders, folders, MAX_FILES);
+    const newRoles = listNew(wanted.roles, roles, MAX_INSPECTED);
+    if (round === MAX_ROUNDS || newFiles.length + newFolders.length + newRoles.length === 0) {
+      const texts = new Map(
+        [...files].flatMap(([path, file]) => (file.text === undefined ? [] : [[path, file.text] as const])),
+      );
+      return { ...result, texts, usesGivenFile: wanted.files.has(fileName ?? '') };
+    }
+    // One at a time: sshd limits the sessions of a connection.
+    for (const path of newFiles) await load(path);
+    // For an empty folder, a shell lists its own wildcard.
+    for (const path of newFolders)
+      folders.set(
+        path,
+        (await host.listFolder(path)).filter((each) => !each.endsWith('*')),
+      );
+    const base = fileName === undefined ? host.workingFolder : dirname(fileName);
+    const inspected = newRoles.length > 0 ? await host.readFiles(newRoles.map((path) => resolve(base, path))) : [];
+    for (const [index, file] of inspected.entries()) roles.set(newRoles[index] ?? '', describeRole(file));
+  }
+}
+
+const listNew = (wanted: Set<string>, known: ReadonlyMap<string, unknown>, limit: number): string[] =>
+  [...wanted].filter((path) => !known.has(path)).slice(0, Math.max(0, limit - known.size));
+
 /** @returns also `texts`: every file that was read, by absolute path. They may hold secrets. */
 export async function readClient(host: ClientHost, given: string, options: ClientReadOptions) {
   const { fileName, overrides } = options;
   const text = overrides?.get(fileName ?? '') ?? given;
-  const texts: ReadonlyMap<string, string> = new Map(fileName === undefined ? [] : [[fileName, text]]);
-  const open = new Set<string>();
-  const first = readClientText(text, { ...options, findRole: (path) => void open.add(path) });
-  if (open.size === 0) return { ...first, texts };
-  const folder = options.fileName === undefined ? host.workingFolder : dirname(options.fileName);
-  const paths = [...open].slice(0, MAX_FILES);
-  const files = await host.readFiles(paths.map((path) => resolve(folder, path)));
-  const roles = new Map(files.map((file, index) => [paths[index], describeRole(file)]));
-  return { ...readClientText(text, { ...options, findRole: (path) => roles.get(path) }), texts };
+  for (const entry of fileName?.startsWith('/') ? await listEntries(host, fileName) : []) {
+    const result = await readWithFiles(host, text, { ...options, entry });
+    if (result.usesGivenFile && result.configs.length > 0) return result;
+  }
+  return readWithFiles(host, text, options);
 }

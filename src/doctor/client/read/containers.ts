@@ -1,0 +1,224 @@
+/** Mounts, variables and the user of a container: in a pod, a Compose file or `docker run`. */
+import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
+import { getFolder, joinPath, openFiles } from './files.ts';
+import { append, refused, unseen } from './notes.ts';
+import type { ShellCommand } from './shell.ts';
+import { readAssignments, readFlags } from './shell-syntax.ts';
+import {
+  type ClientMount,
+  type Field,
+  findText,
+  type Launch,
+  type Note,
+  parseOnce,
+  type Section,
+  type Source,
+  UNRESOLVED,
+  type Value,
+} from './source.ts';
+import { readEnvironmentFile } from './unit.ts';
+import { addYaml, getChild, getText, readYaml, type YamlNode } from './yaml.ts';
+
+export interface ManifestContainer extends Launch {
+  node: YamlNode;
+  /** Absent if its variables are written as NAME=value. */
+  addVariables?: Section['add'] | undefined;
+  /** Fills in the manifest's own variables. */
+  expand(value: Value): Value;
+}
+
+export const CONTAINER_TOOL = /^(?:\/\S*\/)?(?:docker|podman|nerdctl|kubectl|crictl|oc)$/;
+
+const listItems = (node: YamlNode | undefined, path: string): YamlNode[] => getChild(node, path)?.children ?? [];
+
+/** A name belongs to the image's accounts, which the host does not have. */
+const toUserId = (user = ''): string | undefined => /^\d+(?=:|$)/.exec(user)?.[0];
+
+function toMount(folder: string, from = '', inside = ''): ClientMount {
+  const path = from.replace(/^\$(?:PWD\b|\{PWD\}|\(pwd\))/, '.');
+  return { inside, host: /^[./]/.test(path) && !UNRESOLVED.test(path) ? joinPath(folder, path) : undefined };
+}
+
+function readPodContainer(source: Source, spec: YamlNode, node: YamlNode): ManifestContainer {
+  const notes: Note[] = [];
+  const volumes = new Map(
+    listItems(spec, 'volumes').map((each) => [getText(each, 'name'), getText(each, 'hostPath.path')]),
+  );
+  const mounts = listItems(node, 'volumeMounts').map((each): ClientMount => {
+    const name = getText(each, 'name') ?? '';
+    if (!volumes.has(name) && !source.text.includes('volumeClaimTemplates'))
+      notes.push(refused(each.start, t`"${name}" is not defined.`));
+    const host = volumes.get(name);
+    return {
+      inside: getText(each, 'mountPath') ?? '',
+      host: host && [host, getText(each, 'subPath')].filter(Boolean).join('/'),
+    };
+  });
+  const mount = (folders: string[]) => {
+    const named = folders.map((path, index) => ({ name: `etcd-client-${volumes.size + index + 1}`, path }));
+    const inside = addYaml(source, node, {
+      volumeMounts: named.map(({ name, path }) => ({ name, mountPath: path, readOnly: true })),
+    });
+    const outside = addYaml(source, spec, { volumes: named.map(({ name, path }) => ({ name, hostPath: { path } })) });
+    return inside && outside && [...inside, ...outside];
+  };
+  const variables = listItems(node, 'env').map((item): Field => {
+    const key = getText(item, 'name') ?? '';
+    const unknown = { ...item, values: [{ start: item.start, end: item.end, text: `\${${key}}`, write: String }] };
+    return { ...(getChild(item, 'value') ?? unknown), key, name: key };
+  });
+  const imported = getChild(node, 'envFrom');
+  if (imported) notes.push(unseen(imported.start, t`${imported.name} could not be read.`));
+  const hasOwnNetwork = getText(spec, 'hostNetwork') !== 'true';
+  return {
+    node,
+    variables,
+    notes,
+    elsewhere: imported,
+    user: toUserId(getText(node, 'securityContext.runAsUser') ?? getText(spec, 'securityContext.runAsUser')),
+    container: { mounts, mount, isPod: true, hasOwnNetwork, folder: getText(node, 'workingDir') },
+    addVariables: (settings) => addYaml(source, node, { env: settings.map(([name, value]) => ({ name, value })) }),
+    expand: (value) => ({
+      ...value,
+      text: value.text.replace(/\$\((\w+)\)/g, (whole, name) => findText({ fields: variables }, [name]) ?? whole),
+    }),
+  };
+}
+
+function readService(source: Source, root: YamlNode, node: YamlNode): ManifestContainer {
+  const notes: Note[] = [];
+  const folder = getFolder(source);
+  const readFile = (path: string, ifMissing: 'ignore' | 'refuse') =>
+    openFiles(source, path, { at: node.start, ifMissing, notes }).flatMap((file) =>
+      readEnvironmentFile(file, 'compose'),
+    );
+  const fields = source.text.includes('$') ? readFile('.env', 'ignore') : [];
+  const fill = (text = '') =>
+    text.replace(
+      /(?<!\$)\$(?:\{(\w+)(?::?-([^}]{0,999}))?\}|(\w+))/g,
+      (whole, braced, fallback, plain) => findText({ fields }, [braced ?? plain]) ?? fallback ?? whole,
+    );
+  const expand = (value: Value) => ({ ...value, text: fill(value.text) });
+  const volumes = listItems(node, 'volumes').map((each) => {
+    if (each.kind === 'map') return toMount(folder, fill(getText(each, 'source')), getText(each, 'target'));
+    const [from, inside] = fill(each.values[0]?.text).split(':');
+    return toMount(folder, from, inside);
+  });
+  const files = Object.entries({ secrets: '/run/secrets', configs: '/' }).flatMap(([kind, base]) =>
+    listItems(node, kind).map((each) => {
+      const name = getText(each, 'source') ?? each.values[0]?.text ?? '';
+      const file = getText(
+        listItems(root, kind).find(({ key }) => key === name),
+        'file',
+      );
+      return toMount(folder, file && joinPath(folder, fill(file)), joinPath(base, getText(each, 'target') ?? name));
+    }),
+  );
+  const environment = getChild(node, 'environment');
+  const isMap = environment?.kind === 'map';
+  const items = environment?.values.map((value) => ({ ...value, isItem: true })) ?? [];
+  const own = isMap ? environment.children : readAssignments(source, items);
+  const inherited = getChild(node, 'extends') ?? getChild(node, 'volumes_from');
+  if (inherited) notes.push(unseen(inherited.start, t`${inherited.name} could not be read.`));
+  const overrides = source.part.path?.replace(/\.ya?ml$/, '.override.*') ?? '';
+  const others = overrides.endsWith('*') ? openFiles(source, overrides, { at: -1, notes }) : [];
+  const override = others
+    .flatMap((file) => listItems(readYaml(file).roots[0], 'services'))
+    .find(({ key }) => key === node.key);
+  if (override) notes.push(unseen(override.start, t`The doctor does not merge this file.`));
+  const mount = (folders: string[]) => addYaml(source, node, { volumes: folders.map((path) => `${path}:${path}:ro`) });
+  return {
+    node,
+    notes,
+    expand,
+    elsewhere: inherited ?? override,
+    variables: [
+      ...(getChild(node, 'env_file')?.values ?? []).flatMap(({ text }) => readFile(fill(text), 'refuse')),
+      ...listItems(node, 'env_file')
+        .flatMap((each) => getText(each, 'path') ?? [])
+        .flatMap((path) => readFile(fill(path), 'ignore')),
+      ...own.map((field) => ({ ...field, values: field.values.map(expand) })),
+    ],
+    user: toUserId(fill(getText(node, 'user'))),
+    container: {
+      mounts: [...volumes, ...files],
+      ...(!inherited && !override && { mount }),
+      hasOwnNetwork: getText(node, 'network_mode') !== 'host',
+      folder: getText(node, 'working_dir'),
+    },
+    addVariables: isMap ? (settings) => addYaml(source, environment, Object.fromEntries(settings)) : undefined,
+  };
+}
+
+export const listContainers = parseOnce((source): ManifestContainer[] => {
+  if (!/\b(?:containers|services)"?:/.test(source.text)) return [];
+  const { nodes, roots } = readYaml(source);
+  const list = (parents: YamlNode[], key: string) =>
+    parents.flatMap((parent) => listItems(parent, key).map((node) => ({ parent, node }))).slice(0, 100);
+  const isService = ({ key }: YamlNode) => /^(?:image|build|extends|environment|env_file|command)$/.test(key);
+  return [
+    ...[...list(nodes, 'containers'), ...list(nodes, 'initContainers')].map(({ parent, node }) =>
+      readPodContainer(source, parent, node),
+    ),
+    ...list(roots, 'services')
+      .filter(({ node }) => node.children.some(isService))
+      .map(({ parent, node }) => readService(source, parent, node)),
+  ];
+});
+
+const SWITCHES =
+  /^(?:-[ditPq]+|--(?:rm|detach|interactive|tty|privileged|init|read-only|replace|no-\S+|publish-all|quiet))$/;
+
+/** @returns undefined if the command starts no container */
+export function readContainerCommand(source: Source, command: ShellCommand): Launch | undefined {
+  const tool = command.words.findIndex(({ text }) => CONTAINER_TOOL.test(text));
+  if (tool < 0) return undefined;
+  const verb = command.words.findIndex(({ text }, index) => index > tool && /^(?:run|create|exec)$/.test(text));
+  const words = command.words.slice(Math.max(tool, verb) + 1);
+  // What follows the image belongs to the program.
+  const image = words.findIndex(({ text }, index) => {
+    const before = words[index - 1]?.text ?? '';
+    return !/^[-$]/.test(text) && (!/^-[^=]*$/.test(before) || SWITCHES.test(before));
+  });
+  const options = image < 0 ? words : words.slice(0, image);
+  const fields = readFlags(source, options, SWITCHES);
+  const list = (...keys: string[]) => fields.flatMap(({ key, values }) => (keys.includes(key) ? values : []));
+  const folder = command.folder ?? getFolder(source);
+  const notes = [...command.notes];
+  const mounts = [
+    ...list('-v', '--volume').map(({ text }) => toMount(folder, text.split(':')[0], text.split(':')[1])),
+    ...list('--mount').map(({ text }) =>
+      toMount(
+        folder,
+        /\b(?:source|src)=([^,]+)/.exec(text)?.[1],
+        /\b(?:target|dst|destination)=([^,]+)/.exec(text)?.[1],
+      ),
+    ),
+  ];
+  const run = command.words[verb];
+  const isNew =
+    run !== undefined &&
+    /(?:docker|podman|nerdctl|container) (?:run|create)$/.test(`${command.words[verb - 1]?.text} ${run.text}`);
+  const hasAllMounts = isNew && !options.some(({ text }) => /^\$[^:]*$|^--volumes-from/.test(text));
+  const passed = list('-e', '--env');
+  return {
+    notes,
+    variables: [
+      ...list('--env-file')
+        .flatMap(({ text, start }) => openFiles(source, joinPath(folder, text), { at: start, notes }))
+        .flatMap((file) => readEnvironmentFile(file, 'docker')),
+      ...command.variables.filter(({ key }) => passed.some(({ text }) => text === key)),
+      ...readAssignments(source, passed),
+    ],
+    user: toUserId(findText({ fields }, ['-u', '--user'])),
+    container: {
+      mounts,
+      ...(hasAllMounts && {
+        mount: (folders) => append(run, folders.map((path) => ` -v ${quote(`${path}:${path}:ro`)}`).join('')),
+      }),
+      hasOwnNetwork: isNew && findText({ fields }, ['--network', '--net']) !== 'host',
+      folder: findText({ fields }, ['-w', '--workdir']),
+    },
+  };
+}

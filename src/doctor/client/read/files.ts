@@ -1,0 +1,72 @@
+/** Opens the further files that a configuration names. */
+import { posix } from 'node:path';
+import { t } from '../../../base/language.ts';
+import { refused, unseen } from './notes.ts';
+import { type ClientMount, type Note, type Source, UNRESOLVED } from './source.ts';
+
+export const getFolder = ({ part }: Source): string => posix.dirname(part.path ?? '.');
+
+export const joinPath = (folder: string, path: string): string =>
+  path.startsWith('/') ? posix.normalize(path) : posix.join(folder, path);
+
+/** Maps a path through the most specific mount. */
+export function followMounts(
+  mounts: readonly ClientMount[],
+  path: string,
+  from: keyof ClientMount,
+): string | undefined {
+  const contains = (folder: string | undefined) => folder && `${path}/`.startsWith(posix.join(folder, '/'));
+  const [mount] = mounts
+    .filter((each) => contains(each[from]))
+    .sort((a, b) => (b[from]?.length ?? 0) - (a[from]?.length ?? 0));
+  const to = mount?.[from === 'host' ? 'inside' : 'host'];
+  return to && posix.join(to, path.slice(mount?.[from]?.length));
+}
+
+/** `*` is a wildcard in the last part of the path. */
+function expandPattern(source: Source, pattern: string): string[] {
+  const [start = '', ...rest] = pattern.split('*');
+  if (rest.length === 0) return [pattern];
+  return (source.listFolder?.(posix.dirname(pattern)) ?? []).filter(
+    (path) =>
+      path.startsWith(start) &&
+      path.endsWith(rest.at(-1) ?? '') &&
+      rest.every((each) => path.includes(each)) &&
+      !posix.basename(path).startsWith('.'),
+  );
+}
+
+interface Reference {
+  /** Where the file is named. */
+  at: number;
+  /** What a missing file means. Default: a gap, because the doctor may have looked in the wrong place. */
+  ifMissing?: 'ignore' | 'refuse';
+  /** Receives what could not be read. */
+  notes: Note[];
+}
+
+/** @param pattern relative to the folder of the current file @returns nothing for pasted text */
+export function openFiles(source: Source, pattern: string, { at, ifMissing, notes }: Reference): Source[] {
+  if (!source.isFile) return [];
+  const mounts = pattern.startsWith('/') ? source.launch?.container?.mounts : undefined;
+  const onHost = (mounts && followMounts(mounts, pattern, 'inside')) ?? pattern;
+  if (UNRESOLVED.test(pattern) || /\*.*\//.test(pattern)) {
+    notes.push(unseen(at, t`${pattern} could not be read.`));
+    return [];
+  }
+  return expandPattern(source, joinPath(getFolder(source), onHost)).flatMap((path) => {
+    source.requestFile?.(path);
+    const part = source.parts.find((each) => each.path === path);
+    if (part !== undefined) return { ...source, part };
+    const isMissing = source.files?.get(path)?.refusal === 'missing';
+    if (!isMissing || ifMissing === undefined) notes.push(unseen(at, t`${path} could not be read.`));
+    else if (ifMissing === 'refuse') notes.push(refused(at, t`${path} does not exist.`));
+    return [];
+  });
+}
+
+/** In the order of their names, in which programs merge them. */
+export const openYamlFolder = (source: Source, folder: string, notes: Note[]): Source[] =>
+  ['yaml', 'yml']
+    .flatMap((ending) => openFiles(source, `${folder}/*.${ending}`, { at: -1, notes }))
+    .sort((a, b) => ((a.part.path ?? '') < (b.part.path ?? '') ? -1 : 1));

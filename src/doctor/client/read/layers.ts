@@ -1,0 +1,130 @@
+/** Programs that put their settings together from several files. */
+import { t } from '../../../base/language.ts';
+import { commandLines, variables } from './commands.ts';
+import { getFolder, openFiles, openYamlFolder } from './files.ts';
+import { readCommands } from './manifests.ts';
+import { lost, unseen } from './notes.ts';
+import { readFlags } from './shell-syntax.ts';
+import { type Field, type Format, findText, getOwnText, type Note, type Section, type Source } from './source.ts';
+import { checkYaml } from './strict/yaml.ts';
+import { getChild, getText, readYaml, type YamlNode, yamlMaps } from './yaml.ts';
+
+export const K3S_CONFIG = '/etc/rancher/k3s/config.yaml';
+
+/** A later file replaces a key. New settings go where the last of the `own` ones is. */
+function mergeFiles(files: Source[], own: RegExp, notes: Note[]): Section | undefined {
+  const sections = files.flatMap(yamlMaps(/:/, (map, file) => readYaml(file).roots.includes(map)));
+  const last = sections.findLast(({ fields }) => fields.some(({ key }) => own.test(key)));
+  const fields = new Map(sections.flatMap((each) => each.fields).map((field) => [field.key, field]));
+  notes.push(...files.flatMap(checkYaml));
+  return last && { ...last, fields: [...fields.values()], notes };
+}
+
+/** K3s turns a list into repeats of a flag that has one value. */
+function checkEndpointList(field: Field): Field {
+  if (field.key !== 'datastore-endpoint' || field.values.length < 2) return field;
+  const note = lost(field.start, t`K3s uses only the last item of this list.`);
+  return { ...field, note: { ...note, words: t`Write the URLs on one line, separated by commas.` } };
+}
+
+const k3sKeys = yamlMaps(/datastore-endpoint["']?:/, (map) => getChild(map, 'datastore-endpoint') !== undefined);
+const k3sFlags = commandLines(/--datastore-endpoint/, { word: /^--datastore-endpoint(?:=|$)/, prefix: 'K3S_' });
+
+/** Flags override config.yaml and its drop-ins, which override variables. */
+export const k3sSettings: Format = (source) => {
+  const direct =
+    [k3sKeys, k3sFlags, variables('K3S_DATASTORE_')]
+      .map((format) => format(source))
+      .find((found) => found.length > 0) ?? [];
+  const { path = '' } = source.part;
+  if (!source.isFile) return direct;
+  const isConfig =
+    /\.ya?ml$/.test(path) && (/^datastore-/m.test(getOwnText(source)) || path.includes('/k3s/config.yaml'));
+  const command = readCommands(source).commands.find(
+    ({ words, container }) =>
+      !container && words.some(({ text }, at) => /(?:^|\/)k3s$/.test(text) && words[at + 1]?.text === 'server'),
+  );
+  if (!isConfig && command === undefined) return direct;
+  const given = command ? [...command.variables, ...readFlags(source, command.words, /^$/)] : [];
+  const main = isConfig
+    ? path.replace(/(?<=\.ya?ml)\.d\/[^/]+$/, '')
+    : (findText({ fields: given }, ['--config', '-c', 'K3S_CONFIG_FILE']) ?? K3S_CONFIG);
+  const notes: Note[] = [];
+  const files = [
+    ...openFiles(source, main, { at: -1, ifMissing: 'ignore', notes }),
+    ...openYamlFolder(source, `${main}.d`, notes),
+  ];
+  const merged = mergeFiles(files, /^datastore-/, notes);
+  const section = merged ?? direct[0];
+  if (section === undefined) return [];
+  const others = direct[0]?.style === 'flag' || merged === undefined ? (direct[0]?.fields ?? []) : [];
+  const fields = [...given, ...others, ...(merged?.fields.map(checkEndpointList) ?? [])];
+  return [{ ...section, notes, fields: [...new Map(fields.map((field) => [field.key, field])).values()] }];
+};
+
+/** Files side by side may also be separate instances, as on Debian. Then each has its own addresses. */
+export const patroniFolder: Format = (source) => {
+  const folder = getFolder(source);
+  const isCertain = source.launch?.mergesFolder;
+  const isPatroni = /^(?:etcd3|scope):/m.test(getOwnText(source));
+  if (!isCertain && (source.launch || !isPatroni || !/patroni|\.d$|\/conf\w*$/.test(folder))) return [];
+  const notes: Note[] = [];
+  const files = openYamlFolder(source, folder, notes);
+  const count = (...paths: string[]) =>
+    files.filter((file) => paths.some((path) => getChild(readYaml(file).roots[0], path))).length;
+  const isSplit = count('etcd3') > 1 && count('etcd3.hosts', 'etcd3.host', 'etcd3.url', 'etcd3.proxy') === 1;
+  const isLikely =
+    files.length > 1 &&
+    files.some(({ part }) => part === source.part) &&
+    count('scope') < 2 &&
+    (isSplit || folder.endsWith('.d'));
+  const merged = isCertain || isLikely ? mergeFiles(files, /^etcd3\./, notes) : undefined;
+  const assumptions = isCertain ? [] : [t`Assuming Patroni reads all files in ${folder}.`];
+  return merged ? [{ ...merged, assumptions }] : [];
+};
+
+/** A job that rewrites its addresses, such as a blackbox probe, does not dial its targets. */
+function readScrapeJob(job: YamlNode, source: Source): Partial<Section> | false {
+  const label = getText(job, 'job_name');
+  if (label === undefined) return false;
+  const isRewritten = getChild(job, 'relabel_configs')?.children.some(
+    (rule) => getText(rule, 'target_label') === '__address__',
+  );
+  const discoveries = job.children.filter(
+    ({ key }) => key.endsWith('_sd_configs') && (key !== 'file_sd_configs' || !source.isFile),
+  );
+  const isDynamic = isRewritten || (discoveries.length > 0 && !getChild(job, 'static_configs'));
+  return {
+    label,
+    notes: isDynamic
+      ? []
+      : discoveries.map(({ start, key }) => unseen(start, t`The targets from ${key} were not tested.`)),
+    isDynamic,
+    obstacle: isDynamic
+      ? t`This job gets its addresses from service discovery or relabeling. To check it, list etcd under static_configs in a copy of the job.`
+      : undefined,
+  };
+}
+
+function addTargetFiles(source: Source, section: Section): Section {
+  const notes = [...(section.notes ?? [])];
+  const files = section.fields
+    .flatMap(({ key, values }) => (key === 'file_sd_configs.files' ? values : []))
+    .flatMap(({ text, start }) => openFiles(source, text, { at: start, notes }));
+  const targets = files
+    .flatMap((file) => readYaml(file).nodes)
+    .flatMap((node) => (node.key === 'targets' ? { ...node, key: 'static_configs.targets' } : []));
+  return { ...section, fields: [...section.fields, ...targets], notes: [...notes, ...files.flatMap(checkYaml)] };
+}
+
+export const scrapeJobs: Format = (source) => {
+  const named = source.text.includes('scrape_config_files')
+    ? getChild(readYaml(source).roots[0], 'scrape_config_files')
+    : undefined;
+  const notes: Note[] = [];
+  const files = named?.values.flatMap(({ text, start }) => openFiles(source, text, { at: start, notes })) ?? [];
+  notes.push(...files.flatMap(checkYaml));
+  return [source, ...files]
+    .flatMap(yamlMaps(/job_name/, readScrapeJob))
+    .map((job) => addTargetFiles(source, { ...job, notes: [...notes, ...(job.notes ?? [])] }));
+};

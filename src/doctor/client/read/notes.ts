@@ -1,0 +1,113 @@
+/** What a reader has to repair, drop or leave unread, and how that becomes a fault or a gap. */
+import { t } from '../../../base/language.ts';
+import { unique, uniqueBy } from '../../../base/unique.ts';
+import type { ClientConfig, ClientFault, ClientProgram } from '../types.ts';
+import { getLineSpan, locate, type Note, type Source, type Splice, slice, type TextRange, toEdits } from './source.ts';
+
+const MAX_NOTES = 10;
+const SECRET_LINE = /pass(?:w|phrase)|-pass\b|user|token|secret|credentials|auth|\s-u|@|\?|\.\w{3}:[^\d/]/i;
+
+export const refused = (at: number, fact: string, splices?: Splice[]): Note => ({ kind: 'refused', at, fact, splices });
+export const lost = (at: number, fact: string, splices?: Splice[]): Note => ({ kind: 'lost', at, fact, splices });
+export const unseen = (at: number, fact: string): Note => ({ kind: 'unseen', at, fact });
+
+export const replace = ({ start, end }: TextRange, text: string): Splice[] => [{ start, end, text }];
+export const append = (word: TextRange, text: string): Splice[] => [
+  { start: word.end, end: word.end, text, context: word },
+];
+
+export const toWords = (text: string): string[] => text.trim().split(/\s+/);
+
+/** A letter is left out, doubled or swapped with the next. Any wider measure would match real names of other versions. */
+function isTypo(word: string, known: string): boolean {
+  if (Math.abs(word.length - known.length) > 1) return false;
+  let at = 0;
+  while (at < word.length && word[at] === known[at]) at++;
+  if (at === 0 || /\d/.test(known.charAt(at))) return false;
+  const [start, one, next] = [known.slice(0, at), known.charAt(at), known.charAt(at + 1)];
+  return [next, next + one, start.at(-1) + one + next].some((middle) => word === start + middle + known.slice(at + 2));
+}
+
+/** @returns the known name of which `word` is a misspelling */
+export function findMeant(word: string, known: readonly string[]): string | undefined {
+  if (known.includes(word)) return undefined;
+  return known.find((each) => isTypo(word, each));
+}
+
+export interface Name extends TextRange {
+  name: string;
+}
+
+export function rename(source: Source, { name, ...range }: Name, meant: string): Note {
+  const offset = slice(source, range).indexOf(name);
+  const start = range.start + offset;
+  const splices = offset < 0 ? undefined : replace({ start, end: start + name.length }, meant);
+  return { ...refused(range.start, t`"${name}" should be "${meant}".`, splices), name };
+}
+
+/** Also finds a name that is written in the style of another program, such as caFile for ca_file. */
+export function checkSpelling(source: Source, word: Name, known: readonly string[]): Note | undefined {
+  if (known.includes(word.name)) return undefined;
+  const flatten = (text: string) => text.toLowerCase().replace(/[-_]/g, '');
+  const flat = flatten(word.name);
+  const meant = findMeant(word.name, known) ?? known.find((each) => flatten(each) === flat);
+  return meant === undefined ? undefined : rename(source, word, meant);
+}
+
+/** A word that is no name may be part of a secret. */
+const show = (name: string): string => (/^(?:[a-zA-Z_.-]{1,60}|\\)$/.test(name) ? name : '…');
+
+export const notAllowed = ({ start, name }: Name): Note => refused(start, t`"${show(name)}" is not allowed here.`);
+/** A later version of the program may have it. */
+export const notKnown = ({ start, name }: Name): Note => unseen(start, t`The doctor does not know "${show(name)}".`);
+export const missing = (at: number, name: string): Note => refused(at, t`"${name}" is missing.`);
+export const invalid = ({ start, name }: Name, splices?: Splice[]): Note =>
+  refused(start, t`The value of ${name} is not valid.`, splices);
+
+/** Removing the quote is right only if it belongs to one plain word. */
+export function unmatchedQuote(source: Source, at: number): Note {
+  const line = getLineSpan(source, at);
+  const before = /\S{0,300}$/.exec(source.text.slice(Math.max(line.start, at - 300), at))?.[0] ?? '';
+  const after = /^\S*/.exec(source.text.slice(at + 1, line.end))?.[0] ?? '';
+  const context = { start: at - before.length, end: at + 1 + after.length };
+  const splices = /^[\w=:/.,;-]+$/.test(before + after) ? [{ start: at, end: at + 1, text: '', context }] : undefined;
+  return refused(at, t`A quotation mark is unmatched.`, splices);
+}
+
+function toFault(source: Source, { name }: ClientProgram, notes: Note[], note: Note): ClientFault {
+  const edits = notes
+    .filter((each) => each.fact === note.fact)
+    .filter((each) => each.name !== undefined || !SECRET_LINE.test(slice(source, getLineSpan(source, each.at))))
+    .flatMap((each) => each.edits ?? toEdits(source, each.splices ?? []));
+  return {
+    ...(note.id && { id: note.id }),
+    title:
+      note.kind === 'lost'
+        ? t`${name} does not receive all of its settings`
+        : t`${name} cannot use its settings as written`,
+    fact: note.fact,
+    setting: { name: note.name ?? '', value: '', text: note.name ?? '', ...locate(source, note.at) },
+    ...(edits.length > 0 && { edits: uniqueBy(edits, (each) => JSON.stringify(each)) }),
+    ...(note.words && { words: note.words }),
+  };
+}
+
+function describeGap(source: Source, { at, fact }: Note): string {
+  const { line, file } = locate(source, at);
+  if (line === 0) return fact;
+  return file === undefined ? t`Line ${line}: ${fact}` : t`${file}, line ${line}: ${fact}`;
+}
+
+export function reportNotes(
+  source: Source,
+  program: ClientProgram,
+  all: Note[],
+): Pick<ClientConfig, 'faults' | 'unchecked'> {
+  const notes = all.filter(({ kind }) => kind !== 'unseen').slice(0, MAX_NOTES);
+  const faults = notes
+    .filter((note) => note === notes.find(({ fact }) => fact === note.fact))
+    .map((note) => toFault(source, program, notes, note));
+  const gaps = all.filter(({ kind }) => kind === 'unseen').slice(0, MAX_NOTES);
+  const unchecked = unique(gaps.map((note) => describeGap(source, note)));
+  return { ...(faults.length > 0 && { faults }), ...(unchecked.length > 0 && { unchecked }) };
+}

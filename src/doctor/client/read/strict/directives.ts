@@ -1,0 +1,216 @@
+/** Files that nginx, HAProxy and CoreDNS refuse. Modules add directives, so an unknown one is not a fault by itself. */
+import { t } from '../../../../base/language.ts';
+import { type ConfigDirective, getArguments, parseDirectives } from '../directives.ts';
+import {
+  append,
+  checkSpelling,
+  invalid,
+  missing,
+  notAllowed,
+  notKnown,
+  refused,
+  replace,
+  toWords,
+  unmatchedQuote,
+} from '../notes.ts';
+import { getLineSpan, type Note, parseOnce, type Source, slice, type Value } from '../source.ts';
+import {
+  COREDNS_PLUGINS,
+  HAPROXY_KEYWORDS,
+  HAPROXY_SECTIONS,
+  NGINX_DIRECTIVES,
+  SERVER_OPTIONS,
+  SERVER_SWITCHES,
+} from './directive-names.ts';
+import { findUnmatchedQuote } from './script.ts';
+
+const toName = (value: Value) => ({ ...value, name: value.text });
+
+function checkChoice(source: Source, value: Value | undefined, choices: string): Note[] {
+  if (value === undefined || value.text.includes('$') || toWords(choices).includes(value.text.toLowerCase())) return [];
+  return [checkSpelling(source, toName(value), toWords(choices)) ?? notAllowed(toName(value))];
+}
+
+/** None of these formats continues a line with a backslash. */
+function checkBackslash(directive: ConfigDirective): Note[] {
+  const last = directive.values.at(-1);
+  const word = last ? toName(last) : directive;
+  return word.name === '\\' ? [{ ...notAllowed(word), splices: replace(word, '') }] : [];
+}
+
+/** @returns the first string that does not end in its line */
+function findOpenString(source: Source, all: ConfigDirective[], quotes: string): Value | undefined {
+  return all
+    .flatMap(({ values }) => values)
+    .find((value) => {
+      const raw = slice(source, value);
+      return quotes.includes(raw.charAt(0)) && !raw.includes(raw.charAt(0), 1);
+    });
+}
+
+/** @returns undefined if the directives can be checked one by one */
+function checkStructure(source: Source, quotes: string): Note[] | undefined {
+  const { all, unmatchedAt } = parseDirectives(source);
+  const open = findOpenString(source, all, quotes);
+  if (open !== undefined) {
+    const close = source.text.indexOf(source.text.charAt(open.start), open.end);
+    return close >= 0 && /[\s;]/.test(source.text.charAt(close + 1)) ? [] : [unmatchedQuote(source, open.start)];
+  }
+  return unmatchedAt === undefined ? undefined : [refused(unmatchedAt, t`A brace is unmatched.`)];
+}
+
+/** The blocks in which a directive may stand. */
+const NGINX_PLACES: [RegExp, RegExp][] = [
+  [/^(?:http|stream|events|pid)$/, /^$/],
+  [/^upstream$/, /^(?:http|stream)$/],
+  [/^listen$/, /^server$/],
+  [/^location$/, /^(?:server|location)$/],
+  [/^(?:proxy|grpc)_|^access_log$/, /^(?:http|stream|mail|server|location|if|limit_except)$/],
+];
+
+function isMisplacedInNginx({ key, parent, open }: ConfigDirective, isMainFile: boolean): boolean {
+  const block = parent?.key ?? '';
+  // Another file may include this one anywhere.
+  if (block === '' && !isMainFile) return false;
+  if (key === 'server') return open === undefined ? block !== 'upstream' : !/^(?:http|stream|mail)$/.test(block);
+  if (/^(?:proxy|grpc)_pass$/.test(key) && (block === 'http' || parent?.parent?.key === 'http')) return true;
+  return NGINX_PLACES.some(([name, blocks]) => name.test(key) && !blocks.test(block));
+}
+
+function checkNginxValue(source: Source, directive: ConfigDirective): Note[] {
+  const {
+    key,
+    parent,
+    values: [value],
+  } = directive;
+  if (value === undefined || value.text.includes('$')) return [];
+  if (/^(?:proxy|grpc)_ssl(?:_verify|_server_name)?$/.test(key)) return checkChoice(source, value, 'on off');
+  if (/^(?:proxy|grpc)_\w+_timeout$/.test(key) && !/^\d[\w ]*$/.test(value.text)) return [invalid(directive)];
+  if (key !== 'proxy_pass' || parent?.key !== 'location' || /^https?:\/\//i.test(value.text)) return [];
+  const url = `${source.text.includes('proxy_ssl_') ? 'https' : 'http'}://${value.text.replace(/^\w+:\/\//, '')}`;
+  return [refused(value.start, t`The address needs http:// or https://.`, replace(value, url))];
+}
+
+/** These blocks hold data or code. */
+const isInData = ({ parent }: ConfigDirective): boolean =>
+  parent !== undefined && (/^(?:map|geo|types|split_clients|match)$|_lua_block$/.test(parent.key) || isInData(parent));
+
+export const checkNginx = parseOnce((source): Note[] => {
+  const broken = checkStructure(source, `"'`);
+  if (broken !== undefined) return broken;
+  const all = parseDirectives(source).all.filter((each) => !isInData(each));
+  const isMainFile = all.some(({ key }) => key === 'pid' || key === 'events');
+  const notes: Note[] = [];
+  let isContinued = false;
+  for (const [index, each] of all.entries()) {
+    notes.push(...checkBackslash(each));
+    const typo = isContinued ? undefined : checkSpelling(source, each, NGINX_DIRECTIVES);
+    if (typo) notes.push(typo);
+    else if (!isContinued && isMisplacedInNginx(each, isMainFile)) notes.push(notAllowed(each));
+    notes.push(...checkNginxValue(source, each));
+    isContinued = each.open === undefined && !each.hasSemicolon;
+    const next = all[index + 1];
+    if (
+      isContinued &&
+      each.key !== '\\' &&
+      (next?.parent !== each.parent || NGINX_DIRECTIVES.includes(next?.key ?? ''))
+    )
+      notes.push({ ...missing(each.end, ';'), splices: append(each.values.at(-1) ?? each, ';') });
+  }
+  if (isMainFile && !all.some(({ key }) => key === 'events')) notes.push(missing(source.part.start, 'events {}'));
+  return notes;
+});
+
+function checkServerOptions(source: Source, line: ConfigDirective): Note[] {
+  const words = line.values.slice(line.key === 'server' ? 2 : 0);
+  const notes: Note[] = [];
+  for (let word = words.shift(); word !== undefined; word = words.shift()) {
+    if (SERVER_SWITCHES.includes(word.text)) continue;
+    const name = toName(word);
+    if (!SERVER_OPTIONS.includes(word.text)) {
+      const isForeign = /^(?:key|cert|ca-?cert)(?:-?file)?$|^\//.test(word.text);
+      return [
+        checkSpelling(source, name, [...SERVER_OPTIONS, ...SERVER_SWITCHES]) ??
+          (isForeign ? notAllowed(name) : notKnown(name)),
+      ];
+    }
+    const value = words.shift();
+    if (value === undefined) notes.push(invalid(name));
+    if (word.text === 'verify') notes.push(...checkChoice(source, value, 'none required'));
+  }
+  return notes;
+}
+
+const TIMEOUTS = toWords(
+  'check client client-fin connect http-keep-alive http-request queue server server-fin tarpit tunnel',
+);
+/** The sections in which a keyword must not stand. */
+const HAPROXY_FORBIDDEN = new Map([
+  ['server', /^(?:global|defaults|frontend)$/],
+  ['bind', /^(?:global|defaults|backend)$/],
+  ...['mode', 'timeout', 'option', 'default_backend'].map((key) => [key, /^global$/] as const),
+]);
+
+function checkHaproxyLine(source: Source, line: ConfigDirective, section: string): Note[] {
+  const [first] = line.values;
+  const quote = findUnmatchedQuote(
+    source.text.slice(line.start, getLineSpan(source, line.start).end).replace(/#[^"]*$/, ''),
+  );
+  if (quote !== undefined) return [unmatchedQuote(source, line.start + quote)];
+  const typo = checkSpelling(source, line, [...HAPROXY_SECTIONS, ...HAPROXY_KEYWORDS]);
+  if (typo) return [typo];
+  if (HAPROXY_FORBIDDEN.get(line.key)?.test(section)) return [notAllowed(line)];
+  if (line.key === 'mode') return checkChoice(source, first, 'http tcp log spop health');
+  if (line.key === 'timeout' && first) return [checkSpelling(source, toName(first), TIMEOUTS) ?? []].flat();
+  return /^(?:default-)?server$/.test(line.key) && section !== 'peers' ? checkServerOptions(source, line) : [];
+}
+
+export const checkHaproxy = parseOnce((source): Note[] => {
+  const lines = parseDirectives(source).all.filter(
+    ({ start }) => source.text.slice(getLineSpan(source, start).start, start).trim() === '',
+  );
+  const backends = lines.flatMap((line) =>
+    /^(?:backend|listen)$/.test(line.key) ? (getArguments(line)[0] ?? []) : [],
+  );
+  const notes: Note[] = [];
+  let section = '';
+  for (const line of lines) {
+    if (HAPROXY_SECTIONS.includes(line.key)) section = line.key;
+    notes.push(...checkBackslash(line), ...checkHaproxyLine(source, line, section));
+    if (section === '' && backends.length > 0 && HAPROXY_KEYWORDS.includes(line.key)) notes.push(notAllowed(line));
+  }
+  for (const {
+    key,
+    values: [name],
+  } of lines) {
+    if (!/^(?:default|use)_backend$/.test(key) || !name || /[%$]/.test(name.text) || backends.includes(name.text))
+      continue;
+    // Another file may define it, unless this file has one with almost that name.
+    const near = backends.find((each) => checkSpelling(source, { ...name, name: each }, [name.text]));
+    const note = refused(name.start, t`"${name.text}" is not defined.`, near ? replace(name, near) : undefined);
+    notes.push(checkSpelling(source, toName(name), backends) ?? (near ? note : { ...note, kind: 'unseen' }));
+  }
+  return notes;
+});
+
+const ETCD_PROPERTIES = toWords(
+  'stubzones fallthrough debug path endpoint upstream tls credentials min-lease-ttl max-lease-ttl no_apex_fallback',
+);
+
+function checkCorefileLine(source: Source, line: ConfigDirective): Note | [] {
+  const { key, parent, values } = line;
+  if (key === 'import' || parent?.parent === undefined) return [];
+  if (parent.key === 'etcd') {
+    if (!ETCD_PROPERTIES.includes(key)) return checkSpelling(source, line, ETCD_PROPERTIES) ?? notAllowed(line);
+    const isWrong = (key === 'tls' && values.length > 3) || (key === 'path' && values.length !== 1);
+    return isWrong ? (checkBackslash(line)[0] ?? invalid(line)) : [];
+  }
+  if (parent.parent.parent !== undefined || parent.key.startsWith('(')) return [];
+  if (/^(?:path|endpoint|credentials)$/.test(key)) return notAllowed(line);
+  return checkBackslash(line)[0] ?? checkSpelling(source, line, COREDNS_PLUGINS) ?? [];
+}
+
+export const checkCorefile = parseOnce(
+  (source): Note[] =>
+    checkStructure(source, '"') ?? parseDirectives(source).all.flatMap((line) => checkCorefileLine(source, line)),
+);

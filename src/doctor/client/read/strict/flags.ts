@@ -1,0 +1,187 @@
+/** Command lines that etcdctl, curl, wget and kube-apiserver refuse. */
+import { t } from '../../../../base/language.ts';
+import { listAddresses } from '../addresses.ts';
+import {
+  checkSpelling,
+  findMeant,
+  invalid,
+  missing,
+  notAllowed,
+  notKnown,
+  refused,
+  rename,
+  replace,
+  toWords,
+  unseen,
+} from '../notes.ts';
+import { guessRole } from '../roles.ts';
+import { toVariable } from '../row.ts';
+import {
+  type Field,
+  findField,
+  getLead,
+  type Note,
+  type Section,
+  type Source,
+  UNRESOLVED,
+  type Value,
+} from '../source.ts';
+import { API_SERVER_FLAGS, CURL_FLAGS, ETCDCTL_COMMANDS, ETCDCTL_FLAGS, WGET_FLAGS } from './flag-names.ts';
+import { lostBackslash } from './script.ts';
+
+const listFlags = ({ fields, words = [] }: Section): Field[] => {
+  const end = words.find(({ text }) => text === '--')?.start ?? Number.POSITIVE_INFINITY;
+  return fields.filter(({ key, name, start }) => key === name && key.startsWith('--') && start < end);
+};
+
+/** An unknown flag for a TLS file comes from another program; any other may come from another version. */
+function checkFlag(source: Source, flag: Field, known: string[]): Note[] {
+  if (known.includes(flag.key)) return [];
+  return [checkSpelling(source, flag, known) ?? (guessRole(flag.key) ? notAllowed(flag) : notKnown(flag))];
+}
+
+const ETCDCTL_SWITCH = /^--(?:insecure|debug$|hex$|cluster$|prefix$|\S*-only$)/;
+
+function checkSubcommand(source: Source, section: Section): Note[] {
+  const { words = [] } = section;
+  const [first, second] = words.filter(({ text }, index) => {
+    const before = words[index - 1]?.text ?? '';
+    return !text.startsWith('-') && (!/^(?:--[^=]+|-\w)$/.test(before) || ETCDCTL_SWITCH.test(before));
+  });
+  const last = words.at(-1);
+  // An alias or a variable gets its subcommand where it is used.
+  if (last === undefined || /=["'(][^"')]*$/.test(getLead(source, section.start).slice(-200))) return [];
+  if (first === undefined) {
+    const next = /^[ \t]*\n[ \t]*([\w-]+)/.exec(source.text.slice(last.end, last.end + 200))?.[1] ?? '';
+    return [
+      ETCDCTL_COMMANDS.has(next)
+        ? lostBackslash(last, true)
+        : refused(last.start, t`etcdctl has no subcommand, such as "member list".`),
+    ];
+  }
+  if (first.text.includes('$')) return [];
+  const verbs = ETCDCTL_COMMANDS.get(first.text);
+  const [word, known] = verbs === undefined ? [first, [...ETCDCTL_COMMANDS.keys()]] : [second, verbs];
+  if (word && known.length > 0 && !known.includes(word.text) && !word.text.includes('$')) {
+    const named = { ...word, name: word.text };
+    return [checkSpelling(source, named, known) ?? notAllowed({ ...named, name: '' })];
+  }
+  const endpoints = findField(section, ['--endpoints', 'ETCDCTL_ENDPOINTS']);
+  const [one, another] = endpoints ? listAddresses(endpoints) : [];
+  if (first.text !== 'snapshot' || one === undefined || another === undefined) return [];
+  const splices = endpoints?.key === '--endpoints' ? replace(one.value, one.value.write(one.item)) : undefined;
+  return [refused(one.value.start, t`"snapshot save" takes exactly one endpoint.`, splices)];
+}
+
+function checkConflict(section: Section, flag: Field): Note[] {
+  const variable = findField(section, [toVariable(`etcdctl${flag.key.slice(1)}`)]);
+  if (variable === undefined || variable.note?.kind === 'lost') return [];
+  const fact = t`etcdctl does not start if both ${variable.key} and ${flag.key} are set.`;
+  // The script may run without the variables of this shell.
+  if (variable.start < 0) return [unseen(flag.start, fact)];
+  const isSame = variable.values[0]?.text === flag.values[0]?.text;
+  const note = refused(flag.start, fact, isSame ? replace(flag, '') : undefined);
+  return [{ ...note, id: 'setting-given-twice', words: t`Remove the flag or the variable.` }];
+}
+
+export function checkEtcdctl(source: Source, section: Section): Note[] {
+  if (section.rules?.api === 'http') return [];
+  const api = findField(section, ['ETCDCTL_API']);
+  const oneDash = section.fields.filter(({ key }) => ETCDCTL_FLAGS.includes(`-${key}`));
+  return [
+    ...(api && !api.note && !/^3$|\$/.test(api.values[0]?.text ?? '') ? [invalid(api)] : []),
+    ...[...listFlags(section), ...oneDash].flatMap((flag) => [
+      ...checkFlag(source, flag, ETCDCTL_FLAGS),
+      ...checkConflict(section, flag),
+    ]),
+    ...(section.fields.some(({ key }) => key.startsWith('--')) ? checkSubcommand(source, section) : []),
+  ];
+}
+
+const PATHS = toWords(`/health /metrics /version /livez /readyz /v3/kv/range /v3/kv/put /v3/kv/deleterange /v3/kv/txn
+  /v3/watch /v3/auth/authenticate /v3/cluster/member/list /v3/maintenance/status /v3/lease/grant`);
+
+function checkBody(body: Field, path: string): Note[] {
+  const text = body.values[0]?.text ?? '';
+  if (/^@|^$|[$`]/.test(text)) return [];
+  try {
+    const { key } = JSON.parse(text);
+    return key === undefined && /kv\/(?:range|put|deleterange)$/.test(path) ? [missing(body.start, 'key')] : [];
+  } catch {
+    return [refused(body.start, t`The request body is not valid JSON. Check its quotes.`)];
+  }
+}
+
+/** The doctor sends its own request, which changes nothing, so the user's is only read. */
+function checkRequest(source: Source, section: Section): Note[] {
+  const url = findField(section, ['URL']);
+  if (url === undefined) return [];
+  const path = /^(?:\w+:\/\/)?[^/]*(\/[^?#]*)/.exec(url.values[0]?.text ?? '')?.[1] ?? '';
+  const meant = findMeant(path, PATHS);
+  if (meant !== undefined) return [rename(source, { ...url, name: path }, meant)];
+  if (section.rules?.api !== 'gateway') return [];
+  const method = findField(section, ['-X', '--request', '--method']);
+  const [verb] = method?.values ?? [];
+  if (method && verb && !/^POST$|\$/.test(verb.text)) return [invalid(method, replace(verb, 'POST'))];
+  const body = findField(section, ['-d', '--data', '--data-raw', '--json', '--post-data']);
+  return body ? checkBody(body, path) : [];
+}
+
+/** curl and wget accept the start of a flag's name, and "no-" before a switch. */
+function checkDownloader(source: Source, section: Section, known: string[]): Note[] {
+  const flatten = (flag: string) => flag.replace(/^--no-/, '--');
+  const unknown = listFlags(section).filter(({ key }) => !known.some((each) => flatten(each).startsWith(flatten(key))));
+  return [...unknown.flatMap((flag) => checkFlag(source, flag, known)), ...checkRequest(source, section)];
+}
+
+export const checkWget = (source: Source, section: Section): Note[] => checkDownloader(source, section, WGET_FLAGS);
+
+export function checkCurl(source: Source, section: Section): Note[] {
+  const joined = listFlags(section).filter(({ key, start }) => source.text.startsWith(`${key}=`, start));
+  const file = findField(section, ['-K', '--config']);
+  return [
+    ...checkDownloader(source, section, CURL_FLAGS),
+    ...joined.map(({ key, start }) => ({
+      ...refused(
+        start,
+        t`Before version 8.16, curl needs a space instead of "=" after a flag.`,
+        replace({ start, end: start + key.length + 1 }, `${key} `),
+      ),
+      name: key,
+    })),
+    ...(file ? [unseen(file.start, t`The doctor does not merge this file.`)] : []),
+  ];
+}
+
+/** No shell removes quotes and backslashes from the arguments of a pod. */
+export function checkLiteral(field: Field, value: Value | undefined): Note[] {
+  if (value === undefined || UNRESOLVED.test(value.text)) return [];
+  const text = value.text.replace(/ \\$/, '').replace(/^["'“‘]|["'”’]$/g, '');
+  if (text === value.text) return [];
+  const fact = t`A quotation mark or backslash becomes part of the value of ${field.name}.`;
+  return [refused(value.start, fact, value.start < 0 ? undefined : replace(value, value.write(text)))];
+}
+
+const SERVICE_ACCOUNT = ['issuer', 'key-file', 'signing-key-file'].map((name) => `--service-account-${name}`);
+
+export function checkApiServer(source: Source, section: Section): Note[] {
+  // It takes underscores for dashes. Old versions have many other flags, so only those for etcd have to be known.
+  const flags = listFlags(section).filter(({ key }) => !key.includes('_'));
+  const absent = SERVICE_ACCOUNT.filter((key) => !flags.some((flag) => flag.key === key));
+  const isIncomplete = absent.length === 1 && !findField(section, ['--service-account-signing-endpoint']);
+  return [
+    ...flags.flatMap((flag) =>
+      flag.key.startsWith('--etcd')
+        ? checkFlag(source, flag, API_SERVER_FLAGS)
+        : (checkSpelling(source, flag, API_SERVER_FLAGS) ?? []),
+    ),
+    ...flags.flatMap((flag) =>
+      /-(?:file|address|range|port)$/.test(flag.key) ? checkLiteral(flag, flag.values[0]) : [],
+    ),
+    // A list item that is indented too far continues the one above it.
+    ...flags
+      .filter(({ values }) => values[0]?.text.includes(' - --'))
+      .map(({ end }) => refused(end, t`This line is indented too far.`)),
+    ...(isIncomplete ? absent.map((key) => missing(section.start, key)) : []),
+  ];
+}

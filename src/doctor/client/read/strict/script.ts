@@ -1,0 +1,89 @@
+/** Syntax errors that keep a shell from running a command as it was meant. */
+import { t } from '../../../../base/language.ts';
+import { append, findMeant, lost, notAllowed, refused, rename, replace, unmatchedQuote } from '../notes.ts';
+import { getOwnText, type Note, parseOnce, type Source, slice, type TextRange, type Value } from '../source.ts';
+
+export const isScript = (source: Source): boolean =>
+  /^#!.*sh\b/.test(getOwnText(source)) || /\.(?:ba|z)?sh$/.test(source.part.path ?? '');
+
+/** Commands are also found in YAML, source code and Windows scripts, which have other rules. */
+export const isShellFile = parseOnce((source): boolean => {
+  if (!source.isFile) return false;
+  if (isScript(source)) return true;
+  const text = getOwnText(source);
+  const hasOtherEnding = /\.(?!env$|txt$)\w+$|^[A-Za-z]:/.test(source.part.path ?? '');
+  return (
+    !hasOtherEnding &&
+    /^(?:export|sudo|docker|curl|wget) |etcdctl /m.test(text) &&
+    !/^[ \t]*[\w-]+:(?:\s|$)|^#!/m.test(text)
+  );
+});
+
+/** A comment, a here-document, a string with escapes, or an escaped character. */
+const UNQUOTED =
+  /(?<![^\s;(])#.*|<<-? *\\?(["']?)([A-Za-z_][\w-]*)\1[\s\S]*?(?:\n\s*\2(?=\n|$)|$)|<<<|\$'(?:\\.|[^'\\])*'|\\[\s\S]/y;
+
+/** @returns the offset of the quote that most likely lacks its partner */
+export function findUnmatchedQuote(text: string): number | undefined {
+  const open: number[] = [];
+  let suspect: number | undefined;
+  for (let at = 0; at < text.length; at++) {
+    const [character, within] = [text.charAt(at), text.charAt(open.at(-1) ?? -1)];
+    if (within === '"' || within === "'") {
+      if (character === within) open.pop();
+      else if (character === '\n') suspect ??= open.at(-1);
+      else if (within === '"' && character === '\\') at++;
+      else if (within === '"' && text.startsWith('$(', at)) open.push(++at);
+      continue;
+    }
+    UNQUOTED.lastIndex = at;
+    if (UNQUOTED.test(text)) at = UNQUOTED.lastIndex - 1;
+    else if (character === '"' || character === "'" || (within && character === '(')) open.push(at);
+    else if (character === ')') open.pop();
+  }
+  return open.length === 0 ? undefined : (suspect ?? open[0]);
+}
+
+export const checkScript = parseOnce((source): Note[] => {
+  const { start, hasCrlf, path = '' } = source.part;
+  if (hasCrlf && path.startsWith('/')) {
+    const note = refused(start, t`The file has Windows line endings, which a shell reads as part of each line.`);
+    return [{ ...note, words: t`Save it with Unix line endings (LF).` }];
+  }
+  const at = findUnmatchedQuote(getOwnText(source));
+  return at === undefined ? [] : [unmatchedQuote(source, start + at)];
+});
+
+export const lostBackslash = (word: TextRange, canAppend: boolean): Note =>
+  lost(
+    word.end,
+    t`The command ends here, because no backslash joins it to the next line.`,
+    canAppend ? append(word, ' \\') : undefined,
+  );
+
+/** The reader joins lines that look like one command. This finds those that the program would not get. */
+export function checkLineBreaks(source: Source, words: TextRange[], isUnit: boolean): Note[] {
+  return words.slice(0, -1).flatMap((word, index): Note | [] => {
+    const written = source.text.slice(word.end, words[index + 1]?.start);
+    // systemd skips comment lines within a command.
+    const between = isUnit ? written.replace(/(?<=\n)[ \t]*[#;].*\n/g, '') : written.replace(/#.*/g, '#');
+    const padded = /^[ \t]*\\[ \t]+(?=\n)/.exec(between)?.[0];
+    if (padded !== undefined) {
+      const splices = replace({ start: word.start, end: word.end + padded.length }, `${slice(source, word)} \\`);
+      return lost(word.end, t`A space after the backslash ends the command here.`, splices);
+    }
+    if (between.includes('\u00a0')) return notAllowed({ ...word, name: 'NBSP' });
+    return /(?<!\\)\n/.test(between) ? lostBackslash(word, /^[ \t]*\n[ \t]*$/.test(between)) : [];
+  });
+}
+
+export function checkCommandStart(source: Source, words: Value[]): Note[] {
+  const first = words.find(({ text }) => !/^\w+=|^(?:sudo|exec)$/.test(text));
+  if (first === undefined) return [];
+  if (first.text.startsWith('-')) return [refused(first.start, t`This line starts with a flag instead of a command.`)];
+  const word = { ...first, name: first.text };
+  if (first.text === 'export' && words.some(({ text }) => text.startsWith('--')))
+    return [{ ...notAllowed(word), name: 'export', splices: replace({ start: first.start, end: first.end + 1 }, '') }];
+  const meant = findMeant(first.text, ['etcdctl', 'curl', 'wget', 'docker']);
+  return meant === undefined ? [] : [rename(source, word, meant)];
+}

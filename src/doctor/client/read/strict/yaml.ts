@@ -1,0 +1,140 @@
+/** Whether a YAML file parses as a whole, and whether its keys are ones that the program accepts. */
+import { t } from '../../../../base/language.ts';
+import {
+  checkSpelling,
+  findMeant,
+  invalid,
+  lost,
+  missing,
+  notAllowed,
+  notKnown,
+  refused,
+  rename,
+  replace,
+  toWords,
+  unseen,
+} from '../notes.ts';
+import { getOwnText, type Note, parseOnce, type Section, type Source } from '../source.ts';
+import { getChild, parseWhole, readYaml, type YamlNode } from '../yaml.ts';
+
+export const describeInvalidYaml = (): string => t`This is not valid YAML. Check the indentation, quotes and brackets.`;
+
+export const checkYaml = parseOnce((source): Note[] => {
+  const [text, { start }] = [getOwnText(source), source.part];
+  const spaces = [...text.matchAll(/^[ \u00a0-]{0,99}[\w.-]{1,99}:[ \u00a0]*/gm)].filter(([lead]) =>
+    lead.includes('\u00a0'),
+  );
+  const error = parseWhole(source).flatMap(({ errors }) => errors)[0];
+  if (spaces.length > 0)
+    return spaces.map(({ 0: lead, index }) => {
+      const range = { start: start + index, end: start + index + lead.length };
+      return refused(
+        range.start,
+        t`A no-break space stands where YAML needs an ordinary space.`,
+        replace(range, lead.replaceAll('\u00a0', ' ')),
+      );
+    });
+  if (error === undefined) return [];
+  const at = start + Math.min(error.pos[0], text.trimEnd().length - 1);
+  // Templates are filled in first, and other parsers are less strict about the indentation within brackets.
+  const isUncertain =
+    /\{[{%]|^#!/.test(text) ||
+    (error.message.includes('sufficiently indented') &&
+      text.split(/[[{]/).length === text.split(/[\]}]/).length &&
+      !/^[^#'"\n]*['"][^'"\n]*$/m.test(text));
+  return [(isUncertain ? unseen : refused)(at, describeInvalidYaml())];
+});
+
+/** The keys of each map, by its path. `[]` marks a list of such maps. */
+type Schema = Record<string, string[]>;
+
+function checkKeys(source: Source, map: YamlNode, path: string, schema: Schema): Note[] {
+  const known = schema[path] ?? [];
+  const repeated = map.repeated ? [refused(map.repeated.start, t`${map.repeated.name} is set twice.`)] : [];
+  const notes = map.children.slice(0, 100).flatMap((child): Note | Note[] => {
+    if (child.key === '<<' || child.key.endsWith('_sd_configs')) return [];
+    if (!known.includes(child.key)) {
+      const isMisplaced = Object.values(schema).some((keys) => keys.includes(child.key));
+      return checkSpelling(source, child, known) ?? (isMisplaced ? notAllowed(child) : notKnown(child));
+    }
+    const inner = `${path}/${child.key}`;
+    if (child.kind === 'scalar' && child.values[0]?.text === '') return [];
+    if (inner in schema) return child.kind === 'map' ? checkKeys(source, child, inner, schema) : invalid(child);
+    if (!(`${inner}[]` in schema)) return [];
+    if (child.kind !== 'list') return invalid(child);
+    return child.children.slice(0, 200).flatMap((item) => checkKeys(source, item, `${inner}[]`, schema));
+  });
+  return [...repeated, ...notes];
+}
+
+const SCRAPE = `scrape_interval scrape_timeout scrape_protocols body_size_limit sample_limit label_limit target_limit
+  label_name_length_limit label_value_length_limit keep_dropped_targets metric_name_validation_scheme`;
+const PROMETHEUS: Schema = {
+  '': toWords(
+    'global runtime rule_files scrape_config_files scrape_configs alerting remote_write remote_read otlp storage tracing',
+  ),
+  '/global': toWords(`${SCRAPE} evaluation_interval external_labels query_log_file rule_query_offset`),
+  '/scrape_configs[]': toWords(`${SCRAPE} job_name metrics_path honor_labels honor_timestamps scheme params
+    basic_auth authorization oauth2 bearer_token bearer_token_file follow_redirects enable_http2 enable_compression
+    tls_config proxy_url no_proxy proxy_from_environment http_headers static_configs file_sd_configs relabel_configs
+    metric_relabel_configs track_timestamps_staleness fallback_scrape_protocol`),
+  '/scrape_configs[]/tls_config': toWords(`ca cert key ca_file cert_file key_file ca_ref cert_ref key_ref server_name
+    insecure_skip_verify min_version max_version`),
+  '/scrape_configs[]/static_configs[]': ['targets', 'labels'],
+  '/scrape_configs[]/static_configs[]/targets[]': [],
+};
+
+export const checkPrometheus = parseOnce((source): Note[] => {
+  const [root] = readYaml(source).roots;
+  if (root?.kind === 'list')
+    return root.children.flatMap((job) => checkKeys(source, job, '/scrape_configs[]', PROMETHEUS));
+  // Jobs also occur in ConfigMaps, Helm values and the files of other agents.
+  const isOwn = root?.children.some(({ key }) => key === 'scrape_configs' || findMeant(key, ['scrape_configs']));
+  return root && isOwn ? checkKeys(source, root, '', PROMETHEUS) : [];
+});
+
+const KUBEADM: Schema = {
+  '': ['local', 'external'],
+  '/external': toWords('endpoints httpEndpoints caFile certFile keyFile'),
+};
+
+export const checkKubeadm = (source: Source): Note[] =>
+  readYaml(source).nodes.flatMap((map) => (map.key === 'etcd' ? checkKeys(source, map, '', KUBEADM) : []));
+
+/** Patroni ignores unknown keys, but does not start without these. */
+const PATRONI_REQUIRED = toWords(
+  'scope name restapi postgresql postgresql.authentication postgresql.authentication.replication',
+);
+
+export function checkPatroni(source: Source, section: Section): Note[] {
+  const {
+    roots: [root],
+    nodes,
+  } = readYaml(source);
+  if (root === undefined || section.style !== 'key') return [];
+  const notes: Note[] = [];
+  const has = (key: string) => section.fields.some((field) => field.key === key) || getChild(root, key) !== undefined;
+  // It takes the first store in alphabetical order.
+  const other = has('etcd3') ? section.fields.find(({ key }) => key === 'consul' || key === 'etcd') : undefined;
+  if (other !== undefined) {
+    const note = lost(other.start, t`Patroni uses the ${other.key} section and ignores etcd3.`);
+    notes.push({ ...note, name: `${other.key}:`, words: t`Remove the ${other.key} section.` });
+  }
+  const isOwnFile = root.children.some(({ key }) => /^(?:scope|restapi|bootstrap)$/.test(key));
+  const nested = nodes.flatMap(({ children }) => children).find(({ key }) => /^etcd3?$/.test(key));
+  if (isOwnFile && nested && !getChild(root, 'etcd3') && !getChild(root, 'etcd')) {
+    const note = lost(nested.start, t`${nested.key} is indented, so it belongs to the section above it.`);
+    notes.push({ ...note, name: `${nested.key}:`, words: t`Move the section to the top level.` });
+  }
+  // A file with only some sections is a part, and variables may supply the rest.
+  const isComplete = /^ +data_dir:/m.test(source.text) && /^ +connect_address:/m.test(source.text) && !source.launch;
+  for (const path of ['etcd3', ...PATRONI_REQUIRED].filter((each) => !has(each))) {
+    const [, above, name = ''] = /^(?:(.*)\.)?(.*)$/.exec(path) ?? [];
+    const parent = above === undefined ? root : getChild(root, above);
+    const typo = parent?.children.find(({ key }) => findMeant(key, [name]));
+    if (typo) notes.push(rename(source, typo, name));
+    else if (isComplete && parent && path !== 'etcd3' && (!above || /^ +username:/m.test(source.text)))
+      notes.push({ ...missing(parent.start, path), kind: 'unseen' });
+  }
+  return notes;
+}
