@@ -3,9 +3,9 @@
 import { t } from '../../../base/language.ts';
 import { quote, quoteUnitWord } from '../../../base/quote.ts';
 import { CONTAINER_TOOL, listContainers } from './containers.ts';
-import { ETCD_SERVER } from './guess.ts';
 import { readCommands } from './manifests.ts';
 import { unseen } from './notes.ts';
+import { ETCD_SERVER } from './passed.ts';
 import type { ShellCommand } from './shell.ts';
 import { readAssignments, readFlags, type Word } from './shell-syntax.ts';
 import {

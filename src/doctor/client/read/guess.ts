@@ -3,10 +3,9 @@
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import type { ClientFileRole } from '../evidence.ts';
-import { listContainers } from './containers.ts';
 import { ADDRESS, CERTIFICATE_FILE, type Literal, listLiterals, PAIR, PATH } from './literals.ts';
-import { readCommands } from './manifests.ts';
 import { lost, replace } from './notes.ts';
+import { ETCD_SERVER, isUnknownEndpoint, listEffective, listPassed } from './passed.ts';
 import { guessRole, splitName } from './roles.ts';
 import {
   contains,
@@ -19,8 +18,6 @@ import {
   type Source,
   type Splice,
 } from './source.ts';
-import { isShellFile } from './strict/script.ts';
-import { readUnit } from './unit.ts';
 
 const describe = (literal: Literal): string => `${literal.scope} ${splitName(literal.name)}`;
 const isAboutEtcd = (literal: Literal): boolean => describe(literal).includes('etcd');
@@ -41,6 +38,7 @@ function findEndpoints(literals: Literal[], isCode: boolean): Literal[] {
   const choices = [
     addresses.filter((each) => lists.has(describe(each))),
     hosts.filter((each) => isAboutEtcd(each) || ports.has(each.scope)),
+    usable.filter(isUnknownEndpoint),
     isCode ? addresses : [],
     isCode ? hosts : [],
     // etcd may listen on any port, but choosing among several address settings would be a blind guess.
@@ -138,30 +136,6 @@ function addArguments(source: Source, { names, call }: Library, settings: [strin
   ];
 }
 
-export const ETCD_SERVER =
-  /(?:listen|advertise)[-_](?:client|peer)[-_]urls|initial[-_]cluster\b|ETCD_DATA_DIR|grpc-proxy/i;
-
-/** The values of this file and of the variables that it loads, without those that a later line replaces. */
-function listEffective(source: Source): Literal[] {
-  if (!source.isFile) return listLiterals(source);
-  const { commands, variables, replaced } = readCommands(source);
-  const unit = readUnit(source);
-  const isShell = unit !== undefined || isShellFile(source) || source.part.path?.endsWith('.env');
-  const launches = [...listContainers(source), ...commands.filter(({ container }) => container).slice(0, 50)];
-  const loaded = [...new Set([...variables, ...launches.flatMap((each) => each.variables)])].slice(0, 500);
-  return listLiterals(source).flatMap((literal) => {
-    const at = literal.end - 1;
-    const variable = loaded.find((each) => contains(each, at));
-    if (variable === undefined) {
-      const isOwn = (unit?.files ?? [source]).some(({ part }) => contains(part, at));
-      return isOwn && !(isShell && replaced.some((each) => contains(each, at))) ? literal : [];
-    }
-    // The script may pass the value on as an argument.
-    const isExpanded = [`$${variable.key}`, `\${${variable.key}`].some((each) => source.text.includes(each));
-    return { ...literal, note: isShell && !isExpanded ? variable.note : undefined };
-  });
-}
-
 /** A switch such as `ssl.enabled`, as the setting that chooses the scheme. */
 function toSchemeField(toggle: Literal): Field {
   const values = toggle.values.map((value) => ({
@@ -176,71 +150,81 @@ function toSchemeField(toggle: Literal): Field {
 export const guessed =
   (library?: Library): Format =>
   (source) => {
-    if (library ? !library.marker.test(source.text) : ETCD_SERVER.test(getOwnText(source))) return [];
-    const literals = library
-      ? listLiterals(source).filter(({ start }) => contains(source.part, start))
-      : listEffective(source);
-    const endpoints = findEndpoints(literals, library !== undefined);
-    const [first] = endpoints;
-    if (first === undefined) return [];
-    const related = listRelated(literals, first, library !== undefined);
-    const toggle = related.find(
-      (each) => /\b(?:ssl|tls)(?: enabled?)?$/.test(describe(each)) && /^(?:true|false)$/i.test(each.text),
-    );
-    const isOff = toggle?.text.toLowerCase() === 'false';
-    const isSwitch = isOff && !first.text.includes('://');
-    const isContradicted = isOff && source.isFile && first.text.startsWith('https:');
-    const files =
-      isOff && !isSwitch && !isContradicted ? new Map<ClientFileRole, Literal>() : assignFiles(source, related);
-    const addressRole =
-      ADDRESS.test(first.text) || (!related.some(({ name }) => /scheme|protocol/i.test(name)) && !library?.call)
-        ? 'urls'
-        : 'hosts';
-    const fields: Field[] = [
-      ...endpoints.map((each) => ({ ...each, key: isSwitch ? 'hosts' : addressRole })),
-      ...(isSwitch ? [toSchemeField(toggle)] : []),
-      ...[...files].map(([key, file]) => ({ ...file, key: file.isOpaque ? `${key}Data` : key })),
-    ];
-    for (const [key, name, value] of OPTIONS) {
-      const found = related.find((each) => name.test(splitName(each.name)) && value.test(each.text));
-      if (found !== undefined) fields.push({ ...found, key });
+    if (library !== undefined) {
+      const literals = library.marker.test(source.text) ? listLiterals(source) : [];
+      return guessSection(
+        source,
+        literals.filter(({ start }) => contains(source.part, start)),
+        library,
+      );
     }
-    for (const [role, name] of Object.entries(library?.names ?? {})) {
-      const unset = `\\s{0,9}[=:]\\s{0,9}(?:None|null|nil|""|'')`;
-      const use = new RegExp(`^(?![ \\t]*(?:#|//)).{0,400}?\\b(?:${name})\\b(?!${unset})`, 'm').exec(source.text);
-      const end = (use?.index ?? 0) + (use?.[0].length ?? 0);
-      if (use) fields.push({ key: `${role}Data`, name: /\w+$/.exec(use[0])?.[0] ?? name, start: end, end, values: [] });
-    }
-    const tls = library?.tls?.exec(source.text);
-    const place = { name: tls?.[1] ?? '', start: tls?.index ?? 0, end: tls?.index ?? 0 };
-    if (tls) fields.push({ ...place, key: 'plain', values: [{ ...place, text: 'false', write: String }] });
-    const roles = [...fields.map(({ key }) => key), ...Object.keys(library?.names ?? {})];
-    const path = /\/(?:metrics|health|version|v3\/)/.exec(first.text.replace(/^\w+:\/\//, ''))?.[0];
-    const section: Section = {
-      start: first.start,
-      style: 'key',
-      fields,
-      notes:
-        isContradicted && files.size > 0
-          ? toggle.values.map((value) =>
-              lost(
-                value.start,
-                t`${toggle.name} is false, so the TLS files are not used.`,
-                replace(value, value.write('true')),
-              ),
-            )
-          : [],
-      elsewhere: tls?.[2] ? { ...place, key: '', values: [] } : undefined,
-      add: (settings) => library && addArguments(source, library, settings),
-      rules: {
-        settings: Object.fromEntries(roles.map((role) => [role, [role]])),
-        ...(path && (path === '/v3/' ? { api: 'gateway' } : { api: 'http', path })),
-        ...(toggle && !isOff && !library && { usesTls: ({ scheme }) => scheme !== 'http' }),
-      },
-      container: /^kind: *(?:Pod|ConfigMap|Deployment|\w+Set|\w*Job)\b/m.test(source.text) ? { mounts: [] } : undefined,
-      assumptions: [...files].flatMap(([role, file]) =>
-        new RegExp(`(?:^|\\.)(?:${library?.names[role]})$`).test(file.name) ? [] : describeGuess(source, role, file),
-      ),
-    };
-    return [section];
+    const passed = listPassed(source).flatMap((literals) => guessSection(source, literals));
+    if (passed.length > 0 || ETCD_SERVER.test(getOwnText(source))) return passed;
+    return guessSection(source, listEffective(source));
   };
+
+function guessSection(source: Source, literals: Literal[], library?: Library): Section[] {
+  const endpoints = findEndpoints(literals, library !== undefined);
+  const [first] = endpoints;
+  if (first === undefined) return [];
+  const related = listRelated(literals, first, library !== undefined);
+  const toggle = related.find(
+    (each) => /\b(?:ssl|tls)(?: enabled?)?$/.test(describe(each)) && /^(?:true|false)$/i.test(each.text),
+  );
+  const isOff = toggle?.text.toLowerCase() === 'false';
+  const isSwitch = isOff && !first.text.includes('://');
+  const isContradicted = isOff && source.isFile && first.text.startsWith('https:');
+  const files =
+    isOff && !isSwitch && !isContradicted ? new Map<ClientFileRole, Literal>() : assignFiles(source, related);
+  const addressRole =
+    ADDRESS.test(first.text) || (!related.some(({ name }) => /scheme|protocol/i.test(name)) && !library?.call)
+      ? 'urls'
+      : 'hosts';
+  const fields: Field[] = [
+    ...endpoints.map((each) => ({ ...each, key: isSwitch ? 'hosts' : addressRole })),
+    ...(isSwitch ? [toSchemeField(toggle)] : []),
+    ...[...files].map(([key, file]) => ({ ...file, key: file.isOpaque ? `${key}Data` : key })),
+  ];
+  for (const [key, name, value] of OPTIONS) {
+    const found = related.find((each) => name.test(splitName(each.name)) && value.test(each.text));
+    if (found !== undefined) fields.push({ ...found, key });
+  }
+  for (const [role, name] of Object.entries(library?.names ?? {})) {
+    const unset = `\\s{0,9}[=:]\\s{0,9}(?:None|null|nil|""|'')`;
+    const use = new RegExp(`^(?![ \\t]*(?:#|//)).{0,400}?\\b(?:${name})\\b(?!${unset})`, 'm').exec(source.text);
+    const end = (use?.index ?? 0) + (use?.[0].length ?? 0);
+    if (use) fields.push({ key: `${role}Data`, name: /\w+$/.exec(use[0])?.[0] ?? name, start: end, end, values: [] });
+  }
+  const tls = library?.tls?.exec(source.text);
+  const place = { name: tls?.[1] ?? '', start: tls?.index ?? 0, end: tls?.index ?? 0 };
+  if (tls) fields.push({ ...place, key: 'plain', values: [{ ...place, text: 'false', write: String }] });
+  const roles = [...fields.map(({ key }) => key), ...Object.keys(library?.names ?? {})];
+  const path = /\/(?:metrics|health|version|v3\/)/.exec(first.text.replace(/^\w+:\/\//, ''))?.[0];
+  const section: Section = {
+    start: first.start,
+    style: 'key',
+    fields,
+    notes:
+      isContradicted && files.size > 0
+        ? toggle.values.map((value) =>
+            lost(
+              value.start,
+              t`${toggle.name} is false, so the TLS files are not used.`,
+              replace(value, value.write('true')),
+            ),
+          )
+        : [],
+    elsewhere: tls?.[2] ? { ...place, key: '', values: [] } : undefined,
+    add: (settings) => library && addArguments(source, library, settings),
+    rules: {
+      settings: Object.fromEntries(roles.map((role) => [role, [role]])),
+      ...(path && (path === '/v3/' ? { api: 'gateway' } : { api: 'http', path })),
+      ...(toggle && !isOff && !library && { usesTls: ({ scheme }) => scheme !== 'http' }),
+    },
+    container: /^kind: *(?:Pod|ConfigMap|Deployment|\w+Set|\w*Job)\b/m.test(source.text) ? { mounts: [] } : undefined,
+    assumptions: [...files].flatMap(([role, file]) =>
+      new RegExp(`(?:^|\\.)(?:${library?.names[role]})$`).test(file.name) ? [] : describeGuess(source, role, file),
+    ),
+  };
+  return [section];
+}

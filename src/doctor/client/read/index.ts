@@ -6,6 +6,7 @@ import { unique } from '../../../base/unique.ts';
 import type { ClientConfig, ClientProgram } from '../types.ts';
 import { CLIENTS, describeOtherClient } from './clients.ts';
 import { type Candidate, readConnection } from './connection.ts';
+import { listContainers } from './containers.ts';
 import { join, planChange } from './edit.ts';
 import { applyLaunch, listLaunchedFiles } from './launch.ts';
 import type { Client } from './row.ts';
@@ -130,7 +131,7 @@ function readSource(source: Source): Reading {
     );
   const known = read(false);
   const certain = known.filter(({ isEtcd }) => isEtcd);
-  const configs = combine(source, certain);
+  const configs = combine(source, [...certain, ...readOtherContainers(source, certain)]);
   if (certain.some(isUsable)) return { configs };
   const errorAt = CLIENTS.some(({ marker }) => marker?.test(text)) ? readYaml(source).errorAt : undefined;
   if (errorAt !== undefined)
@@ -151,8 +152,19 @@ function readSource(source: Source): Reading {
   // A guess would take the program's other connections for etcd.
   if (known.some(({ config }) => config.program.service !== undefined)) return { configs: [] };
   const hasResult = (each: Candidate) => isUsable(each) || (source.isFile && each.config.unchecked !== undefined);
-  const guess = read(true).find(hasResult) ?? readCandidates(source, describeOtherClient()).find(hasResult);
-  return { configs: guess ? [guess.config] : [] };
+  const library = read(true).find(hasResult);
+  return {
+    configs: combine(source, library ? [library] : readCandidates(source, describeOtherClient()).filter(hasResult)),
+  };
+}
+
+/** A manifest may have other clients beside a known one, such as etcd's own health check. */
+function readOtherContainers(source: Source, known: Candidate[]): Candidate[] {
+  if (!source.isFile || known.length === 0 || listContainers(source).length < 2) return [];
+  const taken = new Set([undefined, ...known.map(({ connection }) => connection.section.container)]);
+  return readCandidates(source, describeOtherClient()).filter(
+    ({ connection }) => !taken.has(connection.section.container),
+  );
 }
 
 /** One configuration for each separate connection to etcd. Never throws. */

@@ -21,9 +21,9 @@ export const PATH = /^(?:\.{0,2}|~|\$\{?\w+\}?)\/[\w.-]+\/[\w./ -]+$/;
 /** Calls that take the certificate and then the key. */
 export const PAIR = /keyManager|KeyPair|load_cert_chain|^cert$/;
 /** Names whose value has no shape of its own. */
-const WORD_SETTING =
+export const WORD_SETTING =
   /\b(?:hosts?|hostname|port|scheme|protocol|server ?name|domain name|authority|sni|user|username|enabled?|ssl|tls|insecure|verify)$/;
-const SECRET = /pass(?:w|phrase|$)|pwd|token|secret(?:.?(?:access.?)?key)?$|api.?key/i;
+export const SECRET = /pass(?:w|phrase|$)|pwd|token|secret(?:.?(?:access.?)?key)?$|api.?key/i;
 /** Blank lines, comments and log lines. */
 const SKIPPED = /^\s*(?:$|#|\/\/|;|\[?\d{4}[-/]\d\d[-/]\d\d|[IWEF]\d{4} |\w{3} +\d+ \d\d:|\{"level"|time=|Error: )/;
 

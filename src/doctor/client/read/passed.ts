@@ -1,0 +1,76 @@
+/** The values that reach a program without a row in the table. */
+import { listContainers } from './containers.ts';
+import { ADDRESS, CERTIFICATE_FILE, type Literal, listLiterals, PATH, SECRET, WORD_SETTING } from './literals.ts';
+import { readCommands } from './manifests.ts';
+import { guessRole, splitName } from './roles.ts';
+import { readAssignments, readFlags } from './shell-syntax.ts';
+import { contains, type Field, isInline, type Source, UNRESOLVED } from './source.ts';
+import { isShellFile } from './strict/script.ts';
+import { readUnit } from './unit.ts';
+
+export const ETCD_SERVER =
+  /(?:listen|advertise)[-_](?:client|peer)[-_]urls|initial[-_]cluster\b|ETCD_DATA_DIR|grpc-proxy/i;
+
+/** A script that uses a variable itself probably passes it on as an argument. */
+const isExpanded = ({ text }: Source, { key }: Field): boolean =>
+  new RegExp(`(?<!\\b${key.replace(/\W/g, '.')}(?:: |=)"?)\\$[{(]?${key.replace(/\W/g, '.')}\\b`).test(text);
+
+/** The values of this file and of the variables that it loads, without those that a later line replaces. */
+export function listEffective(source: Source): Literal[] {
+  if (!source.isFile) return listLiterals(source);
+  const { commands, variables, replaced } = readCommands(source);
+  const unit = readUnit(source);
+  const isShell = unit !== undefined || isShellFile(source) || source.part.path?.endsWith('.env');
+  const launches = [...listContainers(source), ...commands.filter(({ container }) => container).slice(0, 50)];
+  const loaded = [...new Set([...variables, ...launches.flatMap((each) => each.variables)])].slice(0, 500);
+  return listLiterals(source).flatMap((literal) => {
+    const at = literal.end - 1;
+    const variable = loaded.find((each) => contains(each, at));
+    if (variable === undefined) {
+      const isOwn = (unit?.files ?? [source]).some(({ part }) => contains(part, at));
+      return isOwn && !(isShell && replaced.some((each) => contains(each, at))) ? literal : [];
+    }
+    return { ...literal, note: isShell && !isExpanded(source, variable) ? variable.note : undefined };
+  });
+}
+
+export const isUnknownEndpoint = ({ name, text }: Literal): boolean =>
+  UNRESOLVED.test(text) && /etcd.*(?:endpoint|url|host|server|addr)/i.test(name);
+
+function toLiteral(field: Field): Literal | [] {
+  const text = field.values[0]?.text ?? '';
+  if (SECRET.test(field.name) || /^(?:-[veuwp]|--(?:volume|mount|env|env-file|publish|user))$/.test(field.key))
+    return [];
+  const isOpaque = guessRole(field.name) !== undefined && (isInline(text) || UNRESOLVED.test(text));
+  const literal = { ...field, text, scope: '', isOpaque };
+  const hasShape = [ADDRESS, CERTIFICATE_FILE, PATH].some((shape) => shape.test(text));
+  return hasShape || isOpaque || isUnknownEndpoint(literal) || WORD_SETTING.test(splitName(field.name)) ? literal : [];
+}
+
+/** For each command or container that is given an address of etcd: its flags and variables, with their final values. */
+export function listPassed(source: Source): Literal[][] {
+  if (!source.isFile) return [];
+  const isShell = readUnit(source) !== undefined || isShellFile(source);
+  const commands = readCommands(source).commands.slice(0, 200);
+  const containers = listContainers(source).map(({ variables, container }) => ({
+    variables,
+    words: commands
+      .filter((each) => each.container === container && each.words.some(({ text }) => /^--?\w/.test(text)))
+      .flatMap(({ words }) => words),
+  }));
+  const byAddress = new Map<number, Literal[]>();
+  for (const { variables, words } of isShell ? commands : containers) {
+    const fields = [...readFlags(source, words, /^$/), ...readAssignments(source, words)];
+    if ([...fields, ...variables].some(({ key }) => ETCD_SERVER.test(key))) continue;
+    const last = new Map(variables.map((each) => [each.key, each]));
+    for (const { key } of fields) last.delete(key);
+    const inherited = [...last.values()].flatMap(toLiteral).filter((each) => !isExpanded(source, each));
+    const literals = [...fields.flatMap(toLiteral), ...inherited];
+    const address = literals.find(
+      (each) => isUnknownEndpoint(each) || (ADDRESS.test(each.text) && /etcd|:2379\b/i.test(each.name + each.text)),
+    );
+    if (address && literals.length >= (byAddress.get(address.start)?.length ?? 0))
+      byAddress.set(address.start, literals);
+  }
+  return [...byAddress.values()];
+}
