@@ -112,6 +112,6 @@ export function provideCertificate(test: ClientTest, probe: Probe, { isAnonymous
       return key ? [{ certificate: file.path, key: key.path }] : [];
     return file.key || key.path === `${file.path}.key` ? [{ certificate: file.path }] : [];
   });
-  if (pair !== undefined) return { words: t`Use the valid client certificate in the same directory.`, change: pair };
+  if (pair !== undefined) return { words: t`Use the client certificate found nearby.`, change: pair };
   return describeIssuing(test, probe, isAnonymous);
 }

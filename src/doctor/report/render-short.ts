@@ -92,6 +92,7 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
     ],
     // A client's exact fix and its reason matter more than the last line.
     [
+      exact && client && { fix: exact.slice(0, 1) },
       exact && { fix: exact, more: [] },
       briefFacts[0],
       exact && { fix: exact, trial, more: [] },

@@ -30,7 +30,9 @@ interface Choice {
 const getName = (user: string): string => user.replace(/:.*/, '').replace(/^0$/, 'root');
 
 async function chooseUser(host: ClientHost, { config, file, service }: Client): Promise<Choice> {
-  if (service?.user !== undefined) return { user: `${service.user}:${service.group ?? ''}`, basis: 'named' };
+  // A container may run beside a service of the same program.
+  if (service?.user !== undefined && getName(config.user ?? service.user) === service.user)
+    return { user: `${service.user}:${service.group ?? ''}`, basis: 'named' };
   const { owner = host.login, mode = 0o644 } = file === undefined ? {} : await host.findOwner(file);
   const { user, program } = config;
   const name = getName(user ?? 'root');
