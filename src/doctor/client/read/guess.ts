@@ -18,6 +18,7 @@ import {
   type Source,
   type Splice,
 } from './source.ts';
+import { checkCode } from './strict/code.ts';
 
 const describe = (literal: Literal): string => `${literal.scope} ${splitName(literal.name)}`;
 const isAboutEtcd = (literal: Literal): boolean => describe(literal).includes('etcd');
@@ -217,6 +218,7 @@ function guessSection(source: Source, literals: Literal[], library?: Library): S
     elsewhere: tls?.[2] ? { ...place, key: '', values: [] } : undefined,
     add: (settings) => library && addArguments(source, library, settings),
     rules: {
+      check: checkCode,
       settings: Object.fromEntries(roles.map((role) => [role, [role]])),
       ...(path && (path === '/v3/' ? { api: 'gateway' } : { api: 'http', path })),
       ...(toggle && !isOff && !library && { usesTls: ({ scheme }) => scheme !== 'http' }),

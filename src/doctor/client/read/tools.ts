@@ -124,6 +124,7 @@ export const TOOLS: Client[] = [
       }),
     ),
     api: 'grpc',
+    needsScheme: true,
     usesTls: ({ hasTlsSettings }) => hasTlsSettings,
   },
   {
@@ -151,6 +152,7 @@ export const TOOLS: Client[] = [
       }),
     ),
     api: 'grpc',
+    needsPort: true,
     usesTls: ({ scheme, hasTlsSettings }) => hasTlsSettings || scheme === 'https',
   },
   {

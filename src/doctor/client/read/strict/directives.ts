@@ -56,7 +56,7 @@ function checkStructure(source: Source, quotes: string): Note[] | undefined {
     const close = source.text.indexOf(source.text.charAt(open.start), open.end);
     return close >= 0 && /[\s;]/.test(source.text.charAt(close + 1)) ? [] : [unmatchedQuote(source, open.start)];
   }
-  return unmatchedAt === undefined ? undefined : [refused(unmatchedAt, t`A brace is unmatched.`)];
+  return unmatchedAt === undefined ? undefined : [refused(unmatchedAt, t`A bracket is unmatched.`)];
 }
 
 /** The blocks in which a directive may stand. */

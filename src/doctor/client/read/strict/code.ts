@@ -1,0 +1,76 @@
+/** Plain mistakes in source code, JSON, TOML and HCL. This is no compiler: it looks mostly at the lines with settings. */
+import { t } from '../../../../base/language.ts';
+import { listAddresses } from '../addresses.ts';
+import { findMeant, invalid, notAllowed, refused, rename, replace, toWords, unmatchedQuote } from '../notes.ts';
+import { contains, type Field, getLineSpan, getOwnText, type Note, type Section, type Source } from '../source.ts';
+
+const STRINGS_AND_COMMENTS =
+  /"""[\s\S]*?"""|'''[\s\S]*?'''|`[^`]*`|"(?:\\[\s\S]|[^"\\\n]){0,9999}"|'(?:\\[\s\S]|[^'\\\n]){0,9999}'|\/\*[\s\S]*?(?:\*\/|$)/;
+/** Stands for each character of a string. */
+const MASK = '§';
+const NAMES = toWords(`host hosts port protocol ca_cert cert_cert cert_key Etcd3Client credentials rootCertificate
+  certChain privateKey readFileSync endpoints sslContext trustManager keyManager File Endpoints TrustedCAFile CertFile
+  KeyFile`);
+
+/** The text without strings and comments, with the same offsets. */
+function maskCode(source: Source, isPython: boolean): string {
+  const comment = isPython ? /#.*/ : /(?<!:)\/\/.*|(?<!\S)#(?!\w+ ?[(=]).*/;
+  const pattern = new RegExp(`${STRINGS_AND_COMMENTS.source}|${comment.source}`, 'g');
+  const masked = getOwnText(source).replace(pattern, (text) => text.replace(/./g, /^[#/]/.test(text) ? ' ' : MASK));
+  return ' '.repeat(source.part.start) + masked;
+}
+
+/** @returns the offsets of the brackets that are open at the end, or that of one that closes nothing */
+function listOpenBrackets(code: string): number[] {
+  const open: number[] = [];
+  for (const { 0: bracket, index } of code.matchAll(/[()[\]{}]/g)) {
+    if ('([{'.includes(bracket)) open.push(index);
+    else if (!['()', '[]', '{}'].includes(code.charAt(open.pop() ?? -1) + bracket)) return [index];
+  }
+  return open;
+}
+
+function checkNames(source: Source, code: string): Note[] {
+  const words = [...code.matchAll(/\w+/g)];
+  const counts = new Map<string, number>();
+  for (const [word] of words) counts.set(word, (counts.get(word) ?? 0) + 1);
+  return words.flatMap(({ 0: name, index: start }) => {
+    // A name that occurs again is the author's own.
+    const meant = counts.get(name) === 1 ? findMeant(name, NAMES) : undefined;
+    const end = start + name.length;
+    const isUsed = /^ ?[=:(]/.test(code.slice(end, end + 2));
+    return meant && isUsed && !meant.startsWith(name) ? rename(source, { name, start, end }, meant) : [];
+  });
+}
+
+function checkValue(code: string, field: Field, isPython: boolean): Note[] {
+  const [value] = field.values;
+  if (value === undefined || value.start === value.end) return [];
+  const isQuoted = code[value.start] === MASK;
+  if (!isQuoted && /\/|^\d+\.\d+\./.test(value.text))
+    return [invalid(field, replace(value, JSON.stringify(value.text)))];
+  const [address] = isPython && field.name === 'host' ? listAddresses(field) : [];
+  // The Python libraries add the scheme and the port themselves.
+  return address && (address.scheme ?? address.port) ? [invalid(field, replace(value, value.write(address.host)))] : [];
+}
+
+export function checkCode(source: Source, section: Section): Note[] {
+  const ending = /\.(py|[cm]?js|ts|java|go|json|toml|hcl)$/.exec(source.part.path ?? '')?.[1];
+  if (ending === undefined) return [];
+  const isPython = ending === 'py';
+  const code = maskCode(source, isPython);
+  const fields = section.fields.filter(({ start }) => contains(source.part, start)).slice(0, 50);
+  const notes = fields.flatMap((field): Note | Note[] => {
+    const line = getLineSpan(source, field.start);
+    const row = code.slice(line.start, line.end);
+    const quote = row.search(/["']/);
+    if (quote >= 0) return { ...unmatchedQuote(source, line.start + quote), splices: undefined };
+    const last = { name: '\\', start: line.end - 1, end: line.end };
+    if (!isPython && row.endsWith('\\')) return { ...notAllowed(last), splices: replace(last, '') };
+    return code[field.start] === ' ' ? [] : checkValue(code, field, isPython);
+  });
+  const bracket = listOpenBrackets(code).at(-1);
+  // Regular expressions and here-documents may have single brackets.
+  if (bracket !== undefined && !/[/"']|<</.test(code)) notes.push(refused(bracket, t`A bracket is unmatched.`));
+  return [...notes, ...(/json|toml|hcl/.test(ending) ? [] : checkNames(source, code))];
+}
