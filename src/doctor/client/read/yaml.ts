@@ -1,5 +1,15 @@
 /** YAML and JSON with positions, also between prose and log lines and inside a ConfigMap. */
-import { isAlias, isMap, isScalar, isSeq, type ParsedNode, parseAllDocuments, stringify, type YAMLMap } from 'yaml';
+import {
+  Document,
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  type ParsedNode,
+  parseAllDocuments,
+  visit as visitYaml,
+  type YAMLMap,
+} from 'yaml';
 import { isNestedTooDeeply } from '../../../base/yaml-limits.ts';
 import {
   type Field,
@@ -181,8 +191,16 @@ function flatten(node: YamlNode, prefix: string, depth: number, budget: { left: 
 
 const getColumn = (source: Source, offset: number): string => ' '.repeat(getLead(source, offset).length);
 
-const toBlock = (data: unknown, indent: string): string =>
-  stringify(data, { lineWidth: 0, version: '1.1' }).trimEnd().replace(/^/gm, indent);
+/** Each item of a list gets one line, which keeps a fix short. */
+function toBlock(data: unknown, indent: string): string {
+  const document = new Document(data, { version: '1.1' });
+  visitYaml(document, {
+    Map(key, map) {
+      map.flow = typeof key === 'number';
+    },
+  });
+  return document.toString({ lineWidth: 0, directives: false }).trimEnd().replace(/^/gm, indent);
+}
 
 /** Adds keys to a map, or items to a list. Maps and lists that exist are extended. */
 export function addYaml(source: Source, node: YamlNode, data: object): Splice[] | undefined {

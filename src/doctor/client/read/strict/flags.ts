@@ -73,14 +73,15 @@ function checkSubcommand(source: Source, section: Section): Note[] {
   return [refused(one.value.start, t`"snapshot save" takes exactly one endpoint.`, splices)];
 }
 
-function checkConflict(section: Section, flag: Field): Note[] {
+function checkConflict(source: Source, section: Section, flag: Field): Note[] {
   const variable = findField(section, [toVariable(`etcdctl${flag.key.slice(1)}`)]);
   if (variable === undefined || variable.note?.kind === 'lost') return [];
   const fact = t`etcdctl does not start if both ${variable.key} and ${flag.key} are set.`;
   // The script may run without the variables of this shell.
   if (variable.start < 0) return [unseen(flag.start, fact)];
+  const end = flag.end + Number(source.text[flag.end] === ' ');
   const isSame = variable.values[0]?.text === flag.values[0]?.text;
-  const note = refused(flag.start, fact, isSame ? replace(flag, '') : undefined);
+  const note = refused(flag.start, fact, isSame ? replace({ start: flag.start, end }, '') : undefined);
   return [{ ...note, id: 'setting-given-twice', words: t`Remove the flag or the variable.` }];
 }
 
@@ -92,7 +93,7 @@ export function checkEtcdctl(source: Source, section: Section): Note[] {
     ...(api && !api.note && !/^3$|\$/.test(api.values[0]?.text ?? '') ? [invalid(api)] : []),
     ...[...listFlags(section), ...oneDash].flatMap((flag) => [
       ...checkFlag(source, flag, ETCDCTL_FLAGS),
-      ...checkConflict(section, flag),
+      ...checkConflict(source, section, flag),
     ]),
     ...(section.fields.some(({ key }) => key.startsWith('--')) ? checkSubcommand(source, section) : []),
   ];

@@ -72,7 +72,8 @@ export function checkLineBreaks(source: Source, words: TextRange[], isUnit: bool
       const splices = replace({ start: word.start, end: word.end + padded.length }, `${slice(source, word)} \\`);
       return lost(word.end, t`A space after the backslash ends the command here.`, splices);
     }
-    if (between.includes('\u00a0')) return notAllowed({ ...word, name: 'NBSP' });
+    if (between.includes('\u00a0'))
+      return refused(word.end, t`This line has a no-break space instead of an ordinary one.`);
     return /(?<!\\)\n/.test(between) ? lostBackslash(word, /^[ \t]*\n[ \t]*$/.test(between)) : [];
   });
 }

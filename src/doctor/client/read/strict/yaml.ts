@@ -28,11 +28,9 @@ export const checkYaml = parseOnce((source): Note[] => {
   if (spaces.length > 0)
     return spaces.map(({ 0: lead, index }) => {
       const range = { start: start + index, end: start + index + lead.length };
-      return refused(
-        range.start,
-        t`A no-break space stands where YAML needs an ordinary space.`,
-        replace(range, lead.replaceAll('\u00a0', ' ')),
-      );
+      const fact = t`This line has a no-break space instead of an ordinary one.`;
+      const note = refused(range.start, fact, replace(range, lead.replaceAll('\u00a0', ' ')));
+      return { ...note, words: t`Delete that space and type it again.` };
     });
   if (error === undefined) return [];
   const at = start + Math.min(error.pos[0], text.trimEnd().length - 1);
