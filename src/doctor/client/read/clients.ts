@@ -296,4 +296,5 @@ export const describeOtherClient = (): Client => ({
   formats: [guessed()],
   settings: {},
   ...GO,
+  sharesScheme: false,
 });

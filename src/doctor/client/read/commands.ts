@@ -262,5 +262,11 @@ export const readEtcdctl =
     const obstacle = isUnknown
       ? t`The endpoints come from a variable or another file. Check the file that sets them.`
       : undefined;
-    return { ...section, fields, obstacle, isDynamic: isUnknown, ...(isV2 && v2 && { rules: v2 }) };
+    const assumptions =
+      fields.length < section.fields.length && !source.knownOnly
+        ? [t`Assuming etcdctl 3.5 or older, which skips verification only if a TLS file is set.`]
+        : [];
+    // "endpoint health" and "endpoint status" connect to each address separately.
+    const rules = isV2 && v2 ? v2 : { sharesScheme: !words.some(({ text }) => text === 'endpoint') };
+    return { ...section, fields, obstacle, assumptions, rules, isDynamic: isUnknown };
   };

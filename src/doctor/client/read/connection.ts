@@ -221,8 +221,9 @@ export function readConnection(source: Source, program: ClientProgram, row: Rule
   const written = /^https?$/i.exec(schemeField?.values[0]?.text ?? '')?.[0].toLowerCase() as Scheme | undefined;
   const setPort =
     Number(/^\d{1,4}$|^[1-5]\d{4}$|^6[0-4]\d{3}$/.exec(findText(section, settings.port) ?? '')?.[0]) || undefined;
+  const leader = rules.sharesScheme && rules.api === 'grpc' ? addresses[0] : undefined;
   const all = addresses.map((address) => {
-    const scheme = getScheme(address.scheme ?? written);
+    const scheme = getScheme((leader ?? address).scheme ?? written);
     const port = address.port ?? setPort ?? (!rules.isGeneral ? 2379 : scheme === 'https' ? 443 : 80);
     const name = nameField?.values[0]?.text ?? rules.expectedName ?? address.host.replace(/[[\]]/g, '');
     const url = formatAddress(address, { scheme, port, host: section.resolved?.get(`${address.host}:${port}`) });

@@ -6,6 +6,8 @@ import { getLineSpan, locate, type Note, type Source, type Splice, slice, type T
 
 const MAX_NOTES = 10;
 const SECRET_LINE = /pass(?:w|phrase)|-pass\b|user|token|secret|credentials|auth|\s-u|@|\?|\.\w{3}:[^\d/]/i;
+/** "name:word" or "NAME=word", in case the setting's name is misspelled too. */
+const SECRET_VALUE = /\w["']?:["']?[a-z]|=["']?[a-z][^/:.]*$/i;
 
 export const refused = (at: number, fact: string, splices?: Splice[]): Note => ({ kind: 'refused', at, fact, splices });
 export const lost = (at: number, fact: string, splices?: Splice[]): Note => ({ kind: 'lost', at, fact, splices });
@@ -13,7 +15,7 @@ export const unseen = (at: number, fact: string): Note => ({ kind: 'unseen', at,
 
 export const replace = ({ start, end }: TextRange, text: string): Splice[] => [{ start, end, text }];
 export const append = (word: TextRange, text: string): Splice[] => [
-  { start: word.end, end: word.end, text, context: word },
+  { start: word.end, end: word.end, text, context: { start: word.start, end: word.end } },
 ];
 
 export const toWords = (text: string): string[] => text.trim().split(/\s+/);
@@ -78,7 +80,8 @@ function toFault(source: Source, { name }: ClientProgram, notes: Note[], note: N
   const edits = notes
     .filter((each) => each.fact === note.fact)
     .filter((each) => each.name !== undefined || !SECRET_LINE.test(slice(source, getLineSpan(source, each.at))))
-    .flatMap((each) => each.edits ?? toEdits(source, each.splices ?? []));
+    .flatMap((each) => each.edits ?? toEdits(source, each.splices ?? []))
+    .filter(({ old = '' }) => !SECRET_VALUE.test(old));
   return {
     ...(note.id && { id: note.id }),
     title:

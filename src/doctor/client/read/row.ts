@@ -21,6 +21,7 @@ export const OPENSSL: ClientLimits = { acceptsCommonName: true, needsRoot: true 
 /** etcd's Go client uses TLS for an address without a scheme if it has TLS settings. */
 export const GO = {
   api: 'grpc',
+  sharesScheme: true,
   usesTls: ({ scheme, hasTlsSettings }) => (scheme ? scheme === 'https' : hasTlsSettings),
 } satisfies Partial<Rules>;
 

@@ -1,4 +1,5 @@
 /** Finds the etcd connections in the directives of CoreDNS, nginx and HAProxy. */
+
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
 import {
@@ -9,6 +10,7 @@ import {
   readDirectives,
   writeWord,
 } from './directives.ts';
+import { unseen } from './notes.ts';
 import {
   type Field,
   type Format,
@@ -228,6 +230,9 @@ function readHaproxyServer(
     : undefined;
   const isGrpc = path === undefined && /^h2$/.test(findText(section, ['proto', 'alpn']) ?? '');
   const rules: Partial<Rules> = isGrpc ? { api: 'grpc' } : path && !path.startsWith('/v3') ? { path } : {};
+  const [sni, checkedName] = [findText(section, ['sni']), findField(section, ['check-sni', 'verifyhost'])];
+  const hasChecks = getArguments(server).includes('check') || check !== undefined;
+  const hasTwoNames = hasChecks && sni && checkedName && checkedName.values[0]?.text !== sni;
   // A new name goes into verifyhost, which also applies to health checks.
   const toWords = ([key, value]: SettingPair) =>
     key === 'scheme'
@@ -246,6 +251,9 @@ function readHaproxyServer(
     add: (settings) => [
       { start: address.end, end: address.end, text: ` ${settings.map(toWords).join(' ')}`, context: address },
     ],
+    notes: hasTwoNames
+      ? [unseen(checkedName.start, t`Health checks use the name in ${checkedName.name}, which was not tested.`)]
+      : [],
     obstacle: isClient ? undefined : describePassThrough(),
     rules,
   };

@@ -25,6 +25,7 @@ import {
   findUnmatchedQuote,
   isScript,
   isShellFile,
+  lostBackslash,
 } from './strict/script.ts';
 import { readEnvironmentFile, readUnit } from './unit.ts';
 
@@ -95,6 +96,7 @@ class ShellReader {
       .flatMap(({ part }) => splitCommands(source, part))
       .filter(([first]) => first && isActive(first.start));
     const isEnvironment = ([first]: TextRange[]) => source.text.startsWith('Environment', first?.start);
+    let previous: TextRange | undefined;
     const visitLine = (spans: TextRange[]) => {
       const [first, ...rest] = spans;
       if (first === undefined) return;
@@ -103,7 +105,10 @@ class ShellReader {
       if (open !== undefined) this.#notes.push(unmatchedQuote(source, first.start + open));
       this.#exportsAll = directive !== '' || !source.isFile;
       const words = [{ ...first, start: first.start + directive.length }, ...rest];
-      this.#visit(words, quoteUnitWord, { notes: checkLineBreaks(source, spans, true) });
+      const isStray = !/^(?:\w+ *=|\[)/.test(source.text.slice(first.start, first.end + 9));
+      const notes = isStray && previous && !isScript(source) ? [lostBackslash(previous, true)] : [];
+      previous = spans.at(-1);
+      this.#visit(words, quoteUnitWord, { notes: [...notes, ...checkLineBreaks(source, spans, true)] });
     };
     this.replaced.push(...dropped);
     for (const spans of lines.filter(isEnvironment)) visitLine(spans);
@@ -206,7 +211,8 @@ class ShellReader {
     if (first === undefined) return;
     const [name, names] = [first.text, rest.map(({ text }) => text)];
     const [argument = ''] = names;
-    const isSourcing = /^(?:\.|source)$/.test(name) && /^[\w./$]/.test(argument);
+    // In HAProxy, "source" takes an address.
+    const isSourcing = /^(?:\.|source)$/.test(name) && /^[a-z_./$]/i.test(argument);
     if (
       (isSourcing || (!this.#source.isFile && name.startsWith('EnvironmentFile='))) &&
       this.#sourcedCount++ < MAX_SOURCED

@@ -135,6 +135,8 @@ export interface Rules {
   base?: 'config';
   /** Wrong places for TLS settings, where the program ignores them. */
   misplaced?: RegExp;
+  /** The first address decides whether all of them use TLS. */
+  sharesScheme?: boolean;
   needsScheme?: boolean;
   needsPort?: boolean;
   /** What else the program refuses in a file. */
