@@ -88,7 +88,7 @@ async function inspectOn(
   // The variables of this computer say nothing about another host.
   const environment = host.name === undefined ? io.environment : {};
   const { configs, problem, texts } = await readClient(host, text, { fileName: file, environment });
-  const place = cleanLine(file ?? t`the input`);
+  const place = cleanLine(problem?.file ?? file ?? t`the input`);
   if (problem !== undefined)
     throw new WizardError('bad-input', t`Line ${problem.line} of ${place} is not usable.`, { why: problem.message });
   if (hasTooManyEndpoints(configs))
