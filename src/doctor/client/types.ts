@@ -121,7 +121,7 @@ export interface ClientConfig {
   faults?: ClientFault[];
   /** Sentences about what the doctor cannot see. They prevent the all-clear. */
   unchecked?: string[];
-  /** The account that runs it, from the unit, the container or sudo: a name or a numeric id. */
+  /** The account that runs it, from the unit, the container or sudo: a name or a numeric id, or "user:group". */
   user?: string;
   /** Absolute, on the host. Absent if the settings do not show it. */
   workingFolder?: string;

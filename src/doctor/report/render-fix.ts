@@ -34,14 +34,21 @@ function reportEdit(edit: Edit, before: Edit | undefined, { label, isCompact }: 
     const isShown = before?.line === line && before.result === result;
     return isShown ? [] : [text(t`Change line ${line} to:`, label), code(result, label)];
   }
+  // The two would look the same.
+  if (old !== added && old.replace(/\s/g, ' ') === added)
+    return [verbatim(t`On line ${line}, replace ${old.replace(/[^\S ]/g, nameCharacter)} with "${added}"`, label)];
   if (added === '') return [verbatim(t`On line ${line}, remove ${old.trim()}`, label)];
   return [verbatim(t`On line ${line}, replace ${old} with ${added}`, label)];
 }
+
+const nameCharacter = (character: string): string =>
+  `<U+${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}>`;
 
 function describeTrial({ connected, endpoints, next }: FixTrial): string {
   if (connected === 0)
     return next ? t`With this change, the next problem is: ${next}.` : t`This change could not be fully tested.`;
   if (connected < endpoints) return t`With this change, ${connected} of ${endpoints} endpoints connect.`;
+  if (endpoints === 2) return t`With this change, both endpoints connect.`;
   return endpoints === 1
     ? t`With this change, the endpoint connects.`
     : t`With this change, all ${endpoints} endpoints connect.`;

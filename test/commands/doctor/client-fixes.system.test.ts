@@ -144,6 +144,19 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
       for (const name of ['client-key.pem', 'server-key.pem']) chmodSync(at(name), 0o600);
     });
 
+    it.each([
+      ['User=pat', 'fails'],
+      ['User=pat\nGroup=60123', 'works'],
+      ['User=unknown', 'unchecked'],
+    ])('judges a unit with %j by that account: %s', async (account, verdict) => {
+      chownSync(at('client-key.pem'), 0, 60_123);
+      chmodSync(at('client-key.pem'), 0o640);
+      writeEtcdctl();
+      put('job.service', `[Service]\n${account}\nExecStart=/usr/bin/${readFileSync(at('job.sh'))}`);
+      const { stdout } = await home.run(['--json', 'doctor', '--client', at('job.service'), ...ssh]);
+      expect(JSON.parse(stdout).client).toMatchObject({ verdict });
+    });
+
     it('grants read access to the key behind a link', async () => {
       symlinkSync(at('client-key.pem'), at('link.pem'));
       writeEtcdctl({ key: 'link.pem' });

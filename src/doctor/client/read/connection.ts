@@ -251,7 +251,7 @@ export function readConnection(source: Source, program: ClientProgram, row: Rule
     ...(settings.pinned && isFalse(findText(section, settings.pinned) ?? 'false') && { followsMembers: true }),
     ...(findField(section, settings.passphrase) && { hasPassphrase: true }),
     ...((findField(section, settings.login) || addresses.some(({ login }) => login !== '')) && { hasLogin: true }),
-    ...(user && /^\w[\w.-]*$/.test(user) && { user }),
+    ...(user && /^\w[\w.-]*(?::\w[\w.-]*)?$/.test(user) && { user }),
     ...(folder?.startsWith('/') && !container && !UNRESOLVED.test(folder) && { workingFolder: folder }),
     ignored: listIgnored(connection),
     assumptions: [...(section.assumptions ?? []), ...assumptions],

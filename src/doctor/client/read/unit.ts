@@ -87,12 +87,13 @@ export const readUnit = parseOnce((source) => {
     );
   });
   const folder = list('WorkingDirectory').at(-1)?.value.replace(/^-/, '') ?? '/';
+  const [user, group] = [list('User').at(-1)?.value, list('Group').at(-1)?.value];
   return {
     files,
     dropped: [...dropped].slice(0, 100),
     variables,
     notes,
-    user: list('User').at(-1)?.value,
+    user: user && group ? `${user}:${group}` : user,
     folder: /^\/[^%]*$/.test(folder) ? folder : undefined,
   };
 });

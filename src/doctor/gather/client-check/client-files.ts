@@ -37,9 +37,7 @@ export async function readClientFiles(
       if (files[role] === undefined) unread.push({ role, setting });
       continue;
     }
-    // A mount bypasses the folders above it.
-    const isMounted = /^\d+$/.test(account.name) || (setting.value.startsWith('/') && setting.value !== setting.path);
-    const isCertain = account.basis !== 'guess' && !(isMounted && isBlockedAtFolder(file));
+    const isCertain = isAccessKnown(account, setting, file);
     if (!file.exists || (isCertain && file.denied !== undefined)) continue;
     if (file.unreadable !== undefined && file.damage === undefined) {
       if (isCertain && account.name === host.login) continue;
@@ -55,12 +53,21 @@ export async function readClientFiles(
   return { config, files, gaps };
 }
 
+function isAccessKnown({ name, basis }: Client['account'], setting: ClientFile, file: ClientFileEvidence): boolean {
+  if (basis === 'guess') return false;
+  const isInContainer = /^\d+$/.test(name) || (setting.value.startsWith('/') && setting.value !== setting.path);
+  if (!isInContainer) return true;
+  // The image may choose the user and its groups, and a mount bypasses the folders above it.
+  return basis === 'named' && ((file.mode ?? 0) & 0o040) === 0 && !isBlockedAtFolder(file);
+}
+
 const listUnread = (config: ClientConfig): string[] => [
   ...(config.unchecked ?? []),
   ...(config.unread ?? []).map(({ setting: { name, line } }) => t`${name} (line ${line}) is not a file path.`),
   ...FILE_ROLES.flatMap((role) => {
     const file = config[role];
-    return file?.isInContainer ? t`${file.value} is visible only inside the container.` : [];
+    // A fault may be that the file is not in the container at all.
+    return file?.isInContainer && !config.faults?.length ? t`${file.value} is visible only inside the container.` : [];
   }),
 ];
 
