@@ -91,6 +91,12 @@ const toSchemeField = (
   ],
 });
 
+/** nginx ignores a port in the server name. */
+function dropPortFromName(field: Field): Field {
+  if (field.key !== 'proxy_ssl_name') return field;
+  return { ...field, values: field.values.map((value) => ({ ...value, text: value.text.replace(/:\d+$/, '') })) };
+}
+
 function readNginxPass(
   source: Source,
   pass: ConfigDirective,
@@ -110,7 +116,8 @@ function readNginxPass(
   // The table has the names of proxy_*; grpc_* has the same ones. $proxy_host is the default name.
   const fields: Field[] = inherited
     .filter((each) => getArguments(each)[0] !== '$proxy_host')
-    .map((each) => ({ ...each, key: each.key.replace(/^grpc_/, 'proxy_') }));
+    .map((each) => ({ ...each, key: each.key.replace(/^grpc_/, 'proxy_') }))
+    .map(dropPortFromName);
   const start = target.start + Number(/["']/.test(source.text[target.start] ?? ''));
   const ssl = findField({ fields }, ['proxy_ssl']);
   const isTls = isStream ? getArguments(ssl)[0] === 'on' : prefix.endsWith('s://');

@@ -8,6 +8,8 @@ const STRINGS_AND_COMMENTS =
   /"""[\s\S]*?"""|'''[\s\S]*?'''|`[^`]*`|"(?:\\[\s\S]|[^"\\\n]){0,9999}"|'(?:\\[\s\S]|[^'\\\n]){0,9999}'|\/\*[\s\S]*?(?:\*\/|$)/;
 /** Stands for each character of a string. */
 const MASK = '§';
+/** A string where only a name can stand: before an assignment or another name, or after `new`. */
+const STRAY_STRING = /§ ?=(?![=>])|§ *(?!(?:if|else|for|in|is|or|and|not|as|satisfies)\b)\w|\bnew §/;
 const NAMES = toWords(`host hosts port protocol ca_cert cert_cert cert_key Etcd3Client credentials rootCertificate
   certChain privateKey readFileSync endpoints sslContext trustManager keyManager File Endpoints TrustedCAFile CertFile
   KeyFile`);
@@ -58,6 +60,7 @@ export function checkCode(source: Source, section: Section): Note[] {
   const ending = /\.(py|[cm]?js|ts|java|go|json|toml|hcl)$/.exec(source.part.path ?? '')?.[1];
   if (ending === undefined) return [];
   const isPython = ending === 'py';
+  const isData = /json|toml|hcl/.test(ending);
   const code = maskCode(source, isPython);
   const fields = section.fields.filter(({ start }) => contains(source.part, start)).slice(0, 50);
   const notes = fields.flatMap((field): Note | Note[] => {
@@ -65,12 +68,15 @@ export function checkCode(source: Source, section: Section): Note[] {
     const row = code.slice(line.start, line.end);
     const quote = row.search(/["']/);
     if (quote >= 0) return { ...unmatchedQuote(source, line.start + quote), splices: undefined };
-    const last = { name: '\\', start: line.end - 1, end: line.end };
-    if (!isPython && row.endsWith('\\')) return { ...notAllowed(last), splices: replace(last, '') };
+    const stray = isData ? -1 : row.search(STRAY_STRING);
+    if (stray >= 0) return refused(line.start + stray, t`This line has quotation marks around code.`);
     return code[field.start] === ' ' ? [] : checkValue(code, field, isPython);
   });
+  const start = isPython || isData ? -1 : code.search(/\\$/m);
+  const backslash = { name: '\\', start, end: start + 1 };
+  if (start >= 0) notes.push({ ...notAllowed(backslash), splices: replace(backslash, '') });
   const bracket = listOpenBrackets(code).at(-1);
   // Regular expressions and here-documents may have single brackets.
   if (bracket !== undefined && !/[/"']|<</.test(code)) notes.push(refused(bracket, t`A bracket is unmatched.`));
-  return [...notes, ...(/json|toml|hcl/.test(ending) ? [] : checkNames(source, code))];
+  return [...notes, ...(isData ? [] : checkNames(source, code))];
 }

@@ -210,7 +210,10 @@ function checkCorefileLine(source: Source, line: ConfigDirective): Note | [] {
   return checkBackslash(line)[0] ?? checkSpelling(source, line, COREDNS_PLUGINS) ?? [];
 }
 
-export const checkCorefile = parseOnce(
-  (source): Note[] =>
-    checkStructure(source, '"') ?? parseDirectives(source).all.flatMap((line) => checkCorefileLine(source, line)),
-);
+export const checkCorefile = parseOnce((source): Note[] => {
+  const notes = parseDirectives(source).all.flatMap((line) => checkCorefileLine(source, line));
+  const [broken] = checkStructure(source, '"') ?? [];
+  if (broken === undefined) return notes;
+  // CoreDNS tolerates a block that is still open at the end of the file.
+  return source.text[broken.at] === '{' ? [...notes, { ...broken, kind: 'unseen' }] : [broken];
+});

@@ -1,6 +1,8 @@
 /** Command lines that etcdctl, curl, wget and kube-apiserver refuse. */
+import { posix } from 'node:path';
 import { t } from '../../../../base/language.ts';
 import { listAddresses } from '../addresses.ts';
+import { followMounts } from '../files.ts';
 import {
   checkSpelling,
   findMeant,
@@ -163,6 +165,21 @@ export function checkLiteral(field: Field, value: Value | undefined): Note[] {
   return [refused(value.start, fact, value.start < 0 ? undefined : replace(value, value.write(text)))];
 }
 
+const checkQuotedFlags = ({ words = [] }: Section): Note[] =>
+  words
+    .filter(({ text }) => /^--[\w-]*["']/.test(text))
+    .map((word) =>
+      refused(word.start, t`A quotation mark is unmatched.`, replace(word, word.write(word.text.replace(/["']/, '')))),
+    );
+
+/** A file that is not for etcd also keeps the program from starting, if its name is misspelled. */
+function checkFileName(source: Source, { container }: Section, { key, values: [value] }: Field): Note[] {
+  if (!key.endsWith('-file') || !value?.text.startsWith('/')) return [];
+  const path = container ? followMounts(container.mounts, value.text, 'inside') : value.text;
+  const meant = path && findMeant(path, source.listFolder?.(posix.dirname(path)) ?? []);
+  return meant ? [rename(source, { ...value, name: posix.basename(path) }, posix.basename(meant))] : [];
+}
+
 const SERVICE_ACCOUNT = ['issuer', 'key-file', 'signing-key-file'].map((name) => `--service-account-${name}`);
 
 export function checkApiServer(source: Source, section: Section): Note[] {
@@ -179,10 +196,8 @@ export function checkApiServer(source: Source, section: Section): Note[] {
     ...flags.flatMap((flag) =>
       /-(?:file|address|range|port)$/.test(flag.key) ? checkLiteral(flag, flag.values[0]) : [],
     ),
-    // A list item that is indented too far continues the one above it.
-    ...flags
-      .filter(({ values }) => values[0]?.text.includes(' - --'))
-      .map(({ end }) => refused(end, t`This line is indented too far.`)),
+    ...flags.flatMap((flag) => checkFileName(source, section, flag)),
+    ...checkQuotedFlags(section),
     ...(isIncomplete ? absent.map((key) => missing(section.start, key)) : []),
   ];
 }

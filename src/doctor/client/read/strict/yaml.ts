@@ -14,10 +14,22 @@ import {
   toWords,
   unseen,
 } from '../notes.ts';
-import { getOwnText, type Note, parseOnce, type Section, type Source } from '../source.ts';
+import { getIndent, getOwnText, type Note, parseOnce, type Section, type Source, slice } from '../source.ts';
 import { getChild, parseWhole, readYaml, type YamlNode } from '../yaml.ts';
 
 export const describeInvalidYaml = (): string => t`This is not valid YAML. Check the indentation, quotes and brackets.`;
+
+/** A list item that is indented too far is valid YAML: it continues the one above it. */
+function checkListIndents(source: Source): Note[] {
+  const items = readYaml(source).nodes.flatMap(({ values }) => values);
+  return items.flatMap((item) => {
+    const [, first, indent] = /^([\w/-]\S*\n)( +)- /.exec(slice(source, item)) ?? [];
+    if (first === undefined || indent === undefined) return [];
+    const start = item.start + first.length;
+    const splices = replace({ start, end: start + indent.length + 1 }, `${getIndent(source, item.start)}-`);
+    return refused(start, t`This line is indented too far.`, splices);
+  });
+}
 
 export const checkYaml = parseOnce((source): Note[] => {
   const [text, { start }] = [getOwnText(source), source.part];
@@ -32,7 +44,7 @@ export const checkYaml = parseOnce((source): Note[] => {
       const note = refused(range.start, fact, replace(range, lead.replaceAll('\u00a0', ' ')));
       return { ...note, words: t`Delete that space and type it again.` };
     });
-  if (error === undefined) return [];
+  if (error === undefined) return checkListIndents(source);
   const at = start + Math.min(error.pos[0], text.trimEnd().length - 1);
   // Templates are filled in first, and other parsers are less strict about the indentation within brackets.
   const isUncertain =
@@ -87,7 +99,9 @@ export const checkPrometheus = parseOnce((source): Note[] => {
   if (root?.kind === 'list')
     return root.children.flatMap((job) => checkKeys(source, job, '/scrape_configs[]', PROMETHEUS));
   // Jobs also occur in ConfigMaps, Helm values and the files of other agents.
-  const isOwn = root?.children.some(({ key }) => key === 'scrape_configs' || findMeant(key, ['scrape_configs']));
+  const isOwn =
+    getChild(root, 'global.scrape_configs') ||
+    root?.children.some(({ key }) => key === 'scrape_configs' || findMeant(key, ['scrape_configs']));
   return root && isOwn ? checkKeys(source, root, '', PROMETHEUS) : [];
 });
 
@@ -100,9 +114,7 @@ export const checkKubeadm = (source: Source): Note[] =>
   readYaml(source).nodes.flatMap((map) => (map.key === 'etcd' ? checkKeys(source, map, '', KUBEADM) : []));
 
 /** Patroni ignores unknown keys, but does not start without these. */
-const PATRONI_REQUIRED = toWords(
-  'scope name restapi postgresql postgresql.authentication postgresql.authentication.replication',
-);
+const PATRONI_REQUIRED = toWords('scope name restapi postgresql');
 
 export function checkPatroni(source: Source, section: Section): Note[] {
   const {
@@ -126,13 +138,10 @@ export function checkPatroni(source: Source, section: Section): Note[] {
   }
   // A file with only some sections is a part, and variables may supply the rest.
   const isComplete = /^ +data_dir:/m.test(source.text) && /^ +connect_address:/m.test(source.text) && !source.launch;
-  for (const path of ['etcd3', ...PATRONI_REQUIRED].filter((each) => !has(each))) {
-    const [, above, name = ''] = /^(?:(.*)\.)?(.*)$/.exec(path) ?? [];
-    const parent = above === undefined ? root : getChild(root, above);
-    const typo = parent?.children.find(({ key }) => findMeant(key, [name]));
+  for (const name of ['etcd3', ...PATRONI_REQUIRED].filter((each) => !has(each))) {
+    const typo = root.children.find(({ key }) => findMeant(key, [name]));
     if (typo) notes.push(rename(source, typo, name));
-    else if (isComplete && parent && path !== 'etcd3' && (!above || /^ +username:/m.test(source.text)))
-      notes.push({ ...missing(parent.start, path), kind: 'unseen' });
+    else if (isComplete && name !== 'etcd3') notes.push({ ...missing(root.start, name), kind: 'unseen' });
   }
   return notes;
 }
