@@ -2,7 +2,16 @@
 import { t } from '../../../../base/language.ts';
 import { listAddresses } from '../addresses.ts';
 import { findMeant, invalid, notAllowed, refused, rename, replace, toWords, unmatchedQuote } from '../notes.ts';
-import { contains, type Field, getLineSpan, getOwnText, type Note, type Section, type Source } from '../source.ts';
+import {
+  contains,
+  type Field,
+  getLineSpan,
+  getOwnText,
+  type Note,
+  type Section,
+  type Source,
+  slice,
+} from '../source.ts';
 
 const STRINGS_AND_COMMENTS =
   /"""[\s\S]*?"""|'''[\s\S]*?'''|`[^`]*`|"(?:\\[\s\S]|[^"\\\n]){0,9999}"|'(?:\\[\s\S]|[^'\\\n]){0,9999}'|\/\*[\s\S]*?(?:\*\/|$)/;
@@ -10,7 +19,7 @@ const STRINGS_AND_COMMENTS =
 const MASK = '§';
 /** A string where only a name can stand: before an assignment or another name, or after `new`. */
 const STRAY_STRING = /§ ?=(?![=>])|§ *(?!(?:if|else|for|in|is|or|and|not|as|satisfies)\b)\w|\bnew §/;
-const NAMES = toWords(`host hosts port protocol ca_cert cert_cert cert_key Etcd3Client credentials rootCertificate
+const NAMES = toWords(`new host hosts port protocol ca_cert cert_cert cert_key Etcd3Client credentials rootCertificate
   certChain privateKey readFileSync endpoints sslContext trustManager keyManager File Endpoints TrustedCAFile CertFile
   KeyFile`);
 
@@ -32,23 +41,65 @@ function listOpenBrackets(code: string): number[] {
   return open;
 }
 
-function checkNames(source: Source, code: string): Note[] {
+function checkNames(source: Source, code: string, isPython: boolean): Note[] {
+  const names = isPython ? NAMES : ['hosts', ...NAMES];
   const words = [...code.matchAll(/\w+/g)];
   const counts = new Map<string, number>();
   for (const [word] of words) counts.set(word, (counts.get(word) ?? 0) + 1);
   return words.flatMap(({ 0: name, index: start }) => {
     // A name that occurs again is the author's own.
-    const meant = counts.get(name) === 1 ? findMeant(name, NAMES) : undefined;
+    const meant = counts.get(name) === 1 ? findMeant(name, names) : undefined;
     const end = start + name.length;
-    const isUsed = /^ ?[=:(]/.test(code.slice(end, end + 2));
+    const isUsed = (meant === 'new' ? /^ [A-Z]/ : /^ ?[=:(]/).test(code.slice(end, end + 2));
     return meant && isUsed && !meant.startsWith(name) ? rename(source, { name, start, end }, meant) : [];
   });
+}
+
+/** Blocks of TLS settings that are written in place, with the names that belong inside and outside. */
+const BLOCKS = [
+  {
+    start: /\bcredentials: *(?=\{)/g,
+    inside: /\b(?:rootCertificate|certChain|privateKey)(?=:)/g,
+    outside: /\bhosts(?=:)/g,
+  },
+  {
+    start: /\.sslContext(?=\(\w+ ->)/g,
+    inside: /(?<=\) *\n *\.)(?:trust|key)Manager\b/g,
+    outside: /(?<=\n *\.)(?:endpoints|user|password|authority|waitForReady)\b/g,
+  },
+];
+
+function checkNesting(code: string): Note[] {
+  return BLOCKS.flatMap(({ start, inside, outside }) => {
+    const openings = Array.from(code.matchAll(start), ({ 0: text, index }) => index + text.length);
+    if (openings.length === 0) return [];
+    const isInside = (at: number) => listOpenBrackets(code.slice(0, at)).some((each) => openings.includes(each));
+    const list = (pattern: RegExp) => [...code.matchAll(pattern)].slice(0, 10);
+    const strays = [
+      ...list(inside).filter(({ index }) => !isInside(index)),
+      ...list(outside).filter(({ index }) => isInside(index)),
+    ];
+    return strays.map(({ 0: name, index }) => notAllowed({ name, start: index, end: index + name.length }));
+  });
+}
+
+/** In Python, a statement may be indented further than the one before it only after a colon. */
+function isOverIndented(code: string, lineStart: number): boolean {
+  let [depth, indent, last] = [0, 0, ':'];
+  for (const row of code.slice(0, lineStart).split('\n')) {
+    if (/^[\s§]*$/.test(row)) continue;
+    if (depth === 0 && last !== '\\' && !row.startsWith(MASK)) indent = row.search(/\S/);
+    depth += row.split(/[([{]/).length - row.split(/[)\]}]/).length;
+    last = row.trimEnd().slice(-1);
+  }
+  return depth === 0 && !':\\'.includes(last) && code.slice(lineStart).search(/\S|\n/) > indent;
 }
 
 function checkValue(code: string, field: Field, isPython: boolean): Note[] {
   const [value] = field.values;
   if (value === undefined || value.start === value.end) return [];
   const isQuoted = code[value.start] === MASK;
+  if (code[value.start - 1] === MASK && !isQuoted) return [invalid(field)];
   if (!isQuoted && /\/|^\d+\.\d+\./.test(value.text))
     return [invalid(field, replace(value, JSON.stringify(value.text)))];
   const [address] = isPython && field.name === 'host' ? listAddresses(field) : [];
@@ -66,10 +117,14 @@ export function checkCode(source: Source, section: Section): Note[] {
   const notes = fields.flatMap((field): Note | Note[] => {
     const line = getLineSpan(source, field.start);
     const row = code.slice(line.start, line.end);
+    if (row.trim() === '') return [];
     const quote = row.search(/["']/);
     if (quote >= 0) return { ...unmatchedQuote(source, line.start + quote), splices: undefined };
     const stray = isData ? -1 : row.search(STRAY_STRING);
     if (stray >= 0) return refused(line.start + stray, t`This line has quotation marks around code.`);
+    if (/,["']$/.test(slice(source, line)) && !isData)
+      return refused(line.start, t`This line has quotation marks around code.`);
+    if (isPython && isOverIndented(code, line.start)) return refused(line.start, t`This line is indented too far.`);
     return code[field.start] === ' ' ? [] : checkValue(code, field, isPython);
   });
   const start = isPython || isData ? -1 : code.search(/\\$/m);
@@ -78,5 +133,5 @@ export function checkCode(source: Source, section: Section): Note[] {
   const bracket = listOpenBrackets(code).at(-1);
   // Regular expressions and here-documents may have single brackets.
   if (bracket !== undefined && !/[/"']|<</.test(code)) notes.push(refused(bracket, t`A bracket is unmatched.`));
-  return [...notes, ...(isData ? [] : checkNames(source, code))];
+  return [...notes, ...(isData ? [] : [...checkNames(source, code, isPython), ...checkNesting(code)])];
 }

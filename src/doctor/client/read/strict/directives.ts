@@ -13,7 +13,7 @@ import {
   toWords,
   unmatchedQuote,
 } from '../notes.ts';
-import { getLineSpan, type Note, parseOnce, type Source, slice, type Value } from '../source.ts';
+import { getLead, getLineSpan, type Note, parseOnce, type Source, slice, type Value } from '../source.ts';
 import {
   COREDNS_PLUGINS,
   HAPROXY_KEYWORDS,
@@ -176,7 +176,9 @@ export const checkHaproxy = parseOnce((source): Note[] => {
   let section = '';
   for (const line of lines) {
     if (HAPROXY_SECTIONS.includes(line.key)) section = line.key;
-    notes.push(...checkBackslash(line), ...checkHaproxyLine(source, line, section));
+    // After "defaults", a backslash becomes the section's name.
+    if (line.key !== 'defaults') notes.push(...checkBackslash(line));
+    notes.push(...checkHaproxyLine(source, line, section));
     if (section === '' && backends.length > 0 && HAPROXY_KEYWORDS.includes(line.key)) notes.push(notAllowed(line));
   }
   for (const {
@@ -207,6 +209,7 @@ function checkCorefileLine(source: Source, line: ConfigDirective): Note | [] {
   }
   if (parent.parent.parent !== undefined || parent.key.startsWith('(')) return [];
   if (/^(?:path|endpoint|credentials)$/.test(key)) return notAllowed(line);
+  if (key === '\\' && getLead(source, line.start).includes('}')) return [];
   return checkBackslash(line)[0] ?? checkSpelling(source, line, COREDNS_PLUGINS) ?? [];
 }
 

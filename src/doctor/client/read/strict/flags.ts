@@ -194,7 +194,7 @@ export function checkApiServer(source: Source, section: Section): Note[] {
         : (checkSpelling(source, flag, API_SERVER_FLAGS) ?? []),
     ),
     ...flags.flatMap((flag) =>
-      /-(?:file|address|range|port)$/.test(flag.key) ? checkLiteral(flag, flag.values[0]) : [],
+      /-(?:file|address|range|port|issuer)$/.test(flag.key) ? checkLiteral(flag, flag.values[0]) : [],
     ),
     ...flags.flatMap((flag) => checkFileName(source, section, flag)),
     ...checkQuotedFlags(section),

@@ -1,4 +1,5 @@
 /** Whether a YAML file parses as a whole, and whether its keys are ones that the program accepts. */
+
 import { t } from '../../../../base/language.ts';
 import {
   checkSpelling,
@@ -16,6 +17,7 @@ import {
 } from '../notes.ts';
 import { getIndent, getOwnText, type Note, parseOnce, type Section, type Source, slice } from '../source.ts';
 import { getChild, parseWhole, readYaml, type YamlNode } from '../yaml.ts';
+import { checkLiteral } from './flags.ts';
 
 export const describeInvalidYaml = (): string => t`This is not valid YAML. Check the indentation, quotes and brackets.`;
 
@@ -136,8 +138,14 @@ export function checkPatroni(source: Source, section: Section): Note[] {
     const note = lost(nested.start, t`${nested.key} is indented, so it belongs to the section above it.`);
     notes.push({ ...note, name: `${nested.key}:`, words: t`Move the section to the top level.` });
   }
+  const addresses = section.fields.filter(({ key }) =>
+    /^(?:restapi|postgresql)\.(?:listen|connect_address)$/.test(key),
+  );
+  notes.push(...addresses.flatMap((field) => checkLiteral(field, field.values[0])));
   // A file with only some sections is a part, and variables may supply the rest.
   const isComplete = /^ +data_dir:/m.test(source.text) && /^ +connect_address:/m.test(source.text) && !source.launch;
+  for (const name of isComplete ? ['restapi', 'postgresql'] : [])
+    if (has(name) && !has(`${name}.listen`)) notes.push({ ...missing(root.start, `${name}.listen`), kind: 'unseen' });
   for (const name of ['etcd3', ...PATRONI_REQUIRED].filter((each) => !has(each))) {
     const typo = root.children.find(({ key }) => findMeant(key, [name]));
     if (typo) notes.push(rename(source, typo, name));
