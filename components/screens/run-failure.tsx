@@ -7,6 +7,7 @@ import type { Nested } from '../../src/base/nested.ts';
 import { formatPlace } from '../../src/plan/groups.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
 import { useFailure } from '../failure.ts';
+import { foldSshCommand } from '../fold-ssh.ts';
 import type { Binding } from '../keys.tsx';
 import { BLANK, type Line, line, notice, paragraph, type Rows, width } from '../lines.ts';
 import type { RunResult } from '../services.ts';
@@ -34,7 +35,9 @@ export function addEvidence(log: readonly LogEntry[], error: WizardError | undef
 export function renderSummary(summary: readonly string[], columns: number): Line[] {
   return summary.flatMap((text) => {
     const indent = 3 + (text.length - text.trimStart().length);
-    return width(text) + 3 <= columns ? [line('   ', text)] : paragraph(text.trim(), columns - 1, { indent });
+    if (width(text) + 3 <= columns) return [line('   ', text)];
+    const folded = foldSshCommand(text.trim(), columns - indent - 1);
+    return folded?.map((each) => line(' '.repeat(indent), each)) ?? paragraph(text.trim(), columns - 1, { indent });
   });
 }
 
