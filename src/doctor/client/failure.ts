@@ -77,7 +77,7 @@ export function choosePath({ files, nearby, folder }: ClientTest, name: string):
 }
 
 /** A command with a redirection, which has to happen as root, too. */
-export const runShell = ({ sudo }: ClientTest, script: string): string =>
+const runShell = ({ sudo }: ClientTest, script: string): string =>
   sudo === '' ? script : `${sudo}sh -c ${quote(script)}`;
 
 /** Makes the client trust the CAs of two files. */
