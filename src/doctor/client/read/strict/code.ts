@@ -2,16 +2,7 @@
 import { t } from '../../../../base/language.ts';
 import { listAddresses } from '../addresses.ts';
 import { findMeant, invalid, notAllowed, refused, rename, replace, toWords, unmatchedQuote } from '../notes.ts';
-import {
-  contains,
-  type Field,
-  getLineSpan,
-  getOwnText,
-  type Note,
-  type Section,
-  type Source,
-  slice,
-} from '../source.ts';
+import { contains, type Field, getLineSpan, getOwnText, type Note, type Section, type Source } from '../source.ts';
 
 const STRINGS_AND_COMMENTS =
   /"""[\s\S]*?"""|'''[\s\S]*?'''|`[^`]*`|"(?:\\[\s\S]|[^"\\\n]){0,9999}"|'(?:\\[\s\S]|[^'\\\n]){0,9999}'|\/\*[\s\S]*?(?:\*\/|$)/;
@@ -122,14 +113,16 @@ export function checkCode(source: Source, section: Section): Note[] {
     if (quote >= 0) return { ...unmatchedQuote(source, line.start + quote), splices: undefined };
     const stray = isData ? -1 : row.search(STRAY_STRING);
     if (stray >= 0) return refused(line.start + stray, t`This line has quotation marks around code.`);
-    if (/,["']$/.test(slice(source, line)) && !isData)
-      return refused(line.start, t`This line has quotation marks around code.`);
     if (isPython && isOverIndented(code, line.start)) return refused(line.start, t`This line is indented too far.`);
     return code[field.start] === ' ' ? [] : checkValue(code, field, isPython);
   });
   const start = isPython || isData ? -1 : code.search(/\\$/m);
   const backslash = { name: '\\', start, end: start + 1 };
   if (start >= 0) notes.push({ ...notAllowed(backslash), splices: replace(backslash, '') });
+  // The comma between two arguments has slipped into the string.
+  const comma = [...code.matchAll(/§§(?=\n +\w+[=:])/g)].find(({ index }) => source.text[index] === ',');
+  if (comma && !isData && listOpenBrackets(code.slice(0, comma.index)).length > 0)
+    notes.push(refused(comma.index, t`This line has quotation marks around code.`));
   const bracket = listOpenBrackets(code).at(-1);
   // Regular expressions and here-documents may have single brackets.
   if (bracket !== undefined && !/[/"']|<</.test(code)) notes.push(refused(bracket, t`A bracket is unmatched.`));
