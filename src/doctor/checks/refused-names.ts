@@ -4,8 +4,9 @@
  */
 
 import { groupBy } from '../../base/group.ts';
+import { t } from '../../base/language.ts';
 import type { CauseId } from '../causes/ids.ts';
-import type { RuleMatch } from '../causes/types.ts';
+import type { Remedy, RuleMatch } from '../causes/types.ts';
 import { getLineValues, quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { findMemberAt, isIpAddress, isLoopback } from '../queries.ts';
@@ -121,6 +122,15 @@ function decide(refusal: NameRefusal, shared: ReadonlySet<string>): Decision | u
   return looksForOther(refusal) ? undefined : { id: 'server-san-missing' };
 }
 
+/** Such certificates have never worked between hosts, so there is nothing to go back to. */
+const FOR_LOOPBACK_ONLY: Remedy = {
+  instructions: t`Reissue the peer certificates with each member’s address in their SANs, such as {name}: they cover only loopback.`,
+  commands: ['etcd-wizard replay PROFILE'],
+};
+
+const isForLoopbackOnly = ({ names, wanted = '' }: NameRefusal): boolean =>
+  names.length > 0 && names.every(isLoopback) && !isLoopback(wanted);
+
 export function matchRefusedNames(lines: readonly LogLine[], evidence: Evidence): RuleMatch[] {
   const all = lines.flatMap((line) => readRefusal(line) ?? []);
   const shared = listShared(all, evidence);
@@ -139,6 +149,7 @@ export function matchRefusedNames(lines: readonly LogLine[], evidence: Evidence)
       id: verdict.id,
       certainty: isStated && group.some(({ refusal: { line } }) => line.isOwn) ? 'proved' : 'likely',
       ...(isStated && { isDecisive: true }),
+      ...(verdict.id === 'peer-san-missing' && isForLoopbackOnly(refusal) && { remedy: FOR_LOOPBACK_ONLY }),
       hosts: host === undefined ? [] : [host],
       evidence: [quoteLine(refusal.line)],
       values: { ...getLineValues(refusal.line), ...(refusal.wanted !== undefined && { name: refusal.wanted }) },

@@ -1,5 +1,5 @@
 import { t } from '../../../base/language.ts';
-import { inPastedText } from '../../checks/helpers.ts';
+import { inPastedText, matchFirst } from '../../checks/helpers.ts';
 import { hasReleaseBefore } from '../../checks/releases.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
@@ -89,6 +89,16 @@ const detectOldClient: Check = inPastedText(({ lines }) => {
   };
 });
 
+/** A check, because the same warning about other variables is harmless. */
+const detectOldVariables = matchFirst([
+  {
+    match: /unrecognized environment variable.{0,40}\bETCDCTL_(?:CA|CERT|KEY)_FILE\b/,
+    blames: 'nobody',
+    title: t`etcdctl ignores the certificate variables of the v2 API`,
+    instructions: t`Rename ETCDCTL_CA_FILE to ETCDCTL_CACERT, ETCDCTL_CERT_FILE to ETCDCTL_CERT and ETCDCTL_KEY_FILE to ETCDCTL_KEY.`,
+  },
+]);
+
 export const etcdctlApiVersion: Cause = {
   id: 'etcdctl-api-version',
   family: 'client',
@@ -149,7 +159,7 @@ export const etcdctlApiVersion: Cause = {
       blames: 'nobody',
     },
   ],
-  checks: [detectOldClient, detectOldServer],
+  checks: [detectOldVariables, detectOldClient, detectOldServer],
   suggestedBy: { upgraded: 5 },
   instructions: [
     t`Set ETCDCTL_API=3 for etcdctl before 3.4, and use the current commands, flags and variables: endpoint health, --cacert, --cert, --key, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY. Switch other clients to v3 (Patroni: the etcd3 section).`,

@@ -8,9 +8,11 @@ import { checkSettings } from '../../checks/settings.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine, MemberEvidence } from '../../evidence.ts';
 import { namesSystemError } from '../../log/system-errors.ts';
+import { ifText } from '../../log/whole-text.ts';
 import { findSetting, formatSetting, isSettingGiven, splitList } from '../../queries.ts';
 import { getTlsRange, TLS_VERSIONS } from '../protocol/shared.ts';
 import { SETTING_REMEDIES } from '../remedies.ts';
+import { isCipherCrash } from '../start/shared.ts';
 import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 
 const CIPHER_SUITES = t`etcd on HOST rejects --cipher-suites or the TLS versions: use Go’s TLS 1.2 suite names, including one with AES_128_GCM_SHA256, and no suites if only TLS 1.3 is enabled.`;
@@ -197,6 +199,13 @@ export const flagValue: Cause = {
       on: 'text',
       certainty: 'proved',
       summary: CIPHER_SUITES,
+    },
+    {
+      match: /panic: runtime error: invalid memory address/,
+      when: ifText(isCipherCrash),
+      title: t`etcd crashes because --cipher-suites lacks a suite that HTTP/2 requires`,
+      instructions: t`Add TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 and TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 to --cipher-suites (ETCD_CIPHER_SUITES), or remove the setting. Then start etcd.`,
+      commands: [({ settings }) => settings, ({ restart }) => restart],
     },
     {
       // etcd up to 3.3 does not log the reason: its server refuses the suites and closes the listener, which stops etcd.

@@ -5,6 +5,7 @@ import { CRASH, detectFaultyRelease, detectMessageFault, listReleases } from '..
 import { listNamedReleases, WORKS } from '../../checks/releases.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import { type Cause, type Check, DOWN, type Remedy } from '../types.ts';
+import { isCipherCrash } from './shared.ts';
 
 /** Crashes that are bugs regardless of the input. An index error may come from damaged data. */
 const OWN_CRASH =
@@ -38,7 +39,7 @@ const detectOwnCrash: Check = (evidence) => {
   const lines = evidence.lines.filter(({ raw }) => CRASH.test(raw));
   const crash = lines.find(({ raw }) => OWN_CRASH.test(raw));
   const has = (pattern: RegExp): boolean => evidence.lines.some(({ raw }) => pattern.test(raw));
-  if (crash === undefined) return [];
+  if (crash === undefined || isCipherCrash(evidence.lines)) return [];
   const observation = { hosts: crash.host === undefined ? [] : [crash.host], lines };
   if (has(UNALIGNED) && has(OF_ETCD))
     return {

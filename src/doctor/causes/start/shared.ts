@@ -9,3 +9,9 @@ export const ARCH_IS_SET =
 /** A missing path of the unit ends with "No such file or directory". */
 export const MOUNTS_DENIED =
   /(?:set up mount namespacing|at step NAMESPACE spawning).{0,300}(?:Permission denied|Operation not permitted)/;
+
+/** etcd 3.4 crashes while it logs that HTTP/2 rejects its cipher suites: by default it has no zap logger (embed/serve.go). */
+export const isCipherCrash = (lines: readonly { raw: string }[]): boolean =>
+  [/zap\.\(\*Logger\)\.check\(0x0\b/, /zap\.\(\*Logger\)\.Error\(/, /embed\.\(\*serveCtx\)\.serve\(/].every((frame) =>
+    lines.some(({ raw }) => frame.test(raw)),
+  );
