@@ -42,7 +42,7 @@ export interface Evidence extends PastedClient {
   isNotSetUp?: true;
   /** What differs on the hosts of a saved cluster since it was last healthy. */
   sinceHealthy?: SinceHealthy;
-  /** CA, certificate and key that this computer dials with. */
+  /** CA, certificate and key that this computer dials with. Absent if no client was tested. */
   client?: ClientEvidence;
   /** Every member, including those that could not be inspected. */
   members: MemberEvidence[];

@@ -6,6 +6,7 @@ import { t } from '../base/language.ts';
 import { unique } from '../base/unique.ts';
 import { verifyLikeGo } from '../pki/verify.ts';
 import type { CauseId } from './causes/ids.ts';
+import { isLockedOutGateway } from './checks/own-traffic.ts';
 import type { Evidence, LogLine, MemberEvidence } from './evidence.ts';
 import { findMemberAt, isLoopback } from './queries.ts';
 import type { Certainty, Finding } from './types.ts';
@@ -158,6 +159,7 @@ export class RejectionLog {
   /** @returns undefined if a member caused it */
   add(line: LogLine): Rejection | undefined {
     const { evidence, names } = this.#cluster;
+    if (isLockedOutGateway(evidence, line)) return undefined;
     const { host = '', remote: address = '?' } = line;
     const error = cleanLine(line.error || line.message).slice(0, 200);
     const known = REASONS.find(({ match }) => match.test(error)) ?? OTHER;

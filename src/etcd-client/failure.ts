@@ -124,7 +124,7 @@ const CLIENT_ALERTS: Record<number, string> = {
 const HANDSHAKE_ALERTS: Record<string, string> = {
   'handshake failure': t`the server and this program have no cipher in common, or the server’s key is too weak`,
   'protocol version not supported': t`the server does not support TLS 1.2 or 1.3`,
-  'internal error': t`the server cannot use its own certificate: a file is missing, or the key and certificate do not match`,
+  'internal error': t`the server cannot use its own certificate: a file is missing, the key and certificate do not match, or its disk has failed`,
 };
 const WANTED = t`the server requires a client certificate, but none was provided`;
 

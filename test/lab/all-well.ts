@@ -24,3 +24,15 @@ export async function expectAllWell(lab: Lab, path: string, env: Record<string, 
   expect(report.remarks).toEqual(expect.arrayContaining(diagnosis.gaps));
   return report;
 }
+
+/** Each run sees the traffic of those before it in the logs. Runs with only `--ssh` have no certificate. */
+export async function expectQuietDoctor(lab: Lab, path: string, rounds = 3): Promise<void> {
+  for (let round = 0; round < rounds; round++)
+    for (const target of [['--ssh', `pi@${lab.host(0).sshAddress}`], [path]]) {
+      const { code, stdout, stderr } = await lab.run(['--json', 'doctor', ...target]);
+      const diagnosis: Diagnosis = JSON.parse(stdout);
+      expect(ids(diagnosis), `${target}: ${formatFindings(diagnosis)}`).toEqual([]);
+      expect(diagnosis.unknown.lines).toEqual([]);
+      expect(code, stderr).toBe(0);
+    }
+}

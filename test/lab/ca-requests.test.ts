@@ -2,12 +2,14 @@
  * A CA whose key is somebody else's: requests are written, the run ends or waits, what comes back is put in place. openssl is
  * the desk; it works in a folder of its own, which the wizard never sees.
  */
+
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { waitFor } from '../setup/process.ts';
 import { Desk, type DeskCa, toDer } from '../state/requests/desk.ts';
+import { expectQuietDoctor } from './all-well.ts';
 import { REINSTALL } from './host.ts';
 import { Lab } from './lab.ts';
 import { Screen } from './screen.ts';
@@ -185,6 +187,8 @@ describe('new cluster with an external CA', () => {
     expect(await listFilesWithKeys()).toEqual(['clients/root.pem']);
     expect((await readdir(folder())).sort()).toEqual(['done', 'index.json']);
   });
+
+  it('leaves the doctor nothing to report', () => expectQuietDoctor(lab, profile, 3));
 
   it('has nothing to do on another replay and writes nothing', async () => {
     const before = await readFileTrees();

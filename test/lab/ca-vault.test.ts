@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parseDocument } from 'yaml';
 import { describeVault } from '../ca/vault/under-test.ts';
 import { must } from '../setup/process.ts';
+import { expectQuietDoctor } from './all-well.ts';
 import { type Host, REINSTALL } from './host.ts';
 import { Lab } from './lab.ts';
 import { MEMBER_NET } from './network.ts';
@@ -160,6 +161,8 @@ describeVault('guide 000: Vault with one role and one user per host', () => {
       expect(ca).toMatch(/CN = k8s-cluster-home etcd CA[\s\S]*CA:TRUE, pathlen:0/);
     }
   });
+
+  it('leaves the doctor nothing to report', () => expectQuietDoctor(lab, profile, 3));
 
   it('needs no Vault when there is nothing to do', async () => {
     await vault.close(PLAIN);

@@ -2,14 +2,18 @@
  * Healthy clusters that look unusual, on real hosts: hosts reached by unusual routes, and members that differ. `plan`, `health` and
  * `doctor` judge each of them alike: nothing to do, all well, no finding.
  */
+
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { etcdBinaries } from '../setup/etcd.ts';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { DEFAULT_ETCD, etcdBinaries } from '../setup/etcd.ts';
 import { must, waitFor } from '../setup/process.ts';
+import { release } from '../setup/release.ts';
 import { findServer } from '../setup/servers.ts';
-import { expectAllWell } from './all-well.ts';
+import { Desk } from '../state/requests/desk.ts';
+import { expectAllWell, expectQuietDoctor } from './all-well.ts';
 import { Lab } from './lab.ts';
+import { serveReleases } from './mirror.ts';
 import { MEMBER_NET } from './network.ts';
 
 const nft = await findServer('nft');
@@ -97,5 +101,43 @@ describe('plan, health and doctor agree that a cluster is well', () => {
     await replay();
     const { remarks } = await expectAllWell(lab, profile);
     expect(remarks.join()).toContain('finish the upgrade');
+  });
+});
+
+describe('the doctor is quiet after a setup, also when it runs again', () => {
+  const allowedNames = { client: 'clients.homelab', peer: 'members.homelab' };
+
+  it.each([
+    [DEFAULT_ETCD, 'dns', 'allowed names'],
+    ['3.5', 'ip', 'allowed names'],
+    ['3.4', 'dns', 'allowed names'],
+    [DEFAULT_ETCD, 'ip', 'self-signed'],
+    [DEFAULT_ETCD, 'dns', 'intermediate'],
+    [DEFAULT_ETCD, 'ip', 'dedicated'],
+  ] as const)('etcd %s, by %s, CA: %s', async (etcd, addressing, use) => {
+    const lab = await Lab.start({ hosts: 3, etcd: 'none', release: 'trixie' });
+    onTestFinished(() => lab.stop());
+    const { cert, key } = new Desk(lab.controller.home).ca('Home');
+    const existing = { certFile: cert, keyFile: key };
+    const cas = {
+      'self-signed': {},
+      'allowed names': { source: 'existing', existing, allowedNames },
+      intermediate: { source: 'existing', existing: { ...existing, intermediate: true } },
+      dedicated: { source: 'existing', existing, dedicated: true },
+    } as const;
+    const { version } = await release(etcd);
+    const profile = await lab.controller.profile(
+      { ca: cas[use], etcd: { install: 'archive', version } },
+      { dns: addressing === 'dns' },
+    );
+    const replay = await lab.run(['replay', profile, '--yes'], { env: await serveReleases(lab, etcd) });
+    expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
+    await expectQuietDoctor(lab, profile);
+    const watch = await lab.run(['--json', 'doctor', profile, '--watch', '--timeout', '5']);
+    expect(watch.code, watch.stdout).toBe(0);
+    // Newer releases do not log hang-ups.
+    expect(JSON.parse(watch.stdout).gaps).toHaveLength(etcd === DEFAULT_ETCD ? 1 : 0);
+    // By now, lines that etcd keeps repeating no longer pass as part of its start.
+    await expectQuietDoctor(lab, profile, 1);
   });
 });

@@ -2,12 +2,14 @@
  * Guide 003, its way with etcd on the control-plane hosts: members are static pods there before kubeadm, which then finds an
  * etcd that it does not run. And hosts on which kubeadm made its own etcd long ago.
  */
+
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { etcdBinaries } from '../setup/etcd.ts';
 import { findKubernetes } from '../setup/kubernetes.ts';
 import { must, waitFor } from '../setup/process.ts';
+import { expectQuietDoctor } from './all-well.ts';
 import { editManifest, hasKubelet, installKubelet, MANIFEST, makeNode } from './kubelet.ts';
 import { Lab } from './lab.ts';
 
@@ -71,6 +73,8 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
       );
     expect(await each(`cat ${PKI}/ca.crt ${PKI}/ca.key`)).toEqual(Array(3).fill('CA of a Kubernetes\n'.repeat(2)));
   });
+
+  it('leaves the doctor nothing to report', () => expectQuietDoctor(lab, profile, 3));
 
   it('has nothing to do afterwards and writes nothing', async () => {
     const [before, running] = [await readFileTrees(), await pids()];

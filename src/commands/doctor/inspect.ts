@@ -47,7 +47,7 @@ export interface LocalCluster {
   folders: ReadonlyMap<string, string>;
 }
 
-type InspectionScope = Pick<GatherRequest, 'source' | 'files' | 'peerCaPem' | 'questions'>;
+type InspectionScope = Pick<GatherRequest, 'source' | 'files' | 'withoutClient' | 'peerCaPem' | 'questions'>;
 
 /** A cluster's members, and how their hosts are reached. */
 export interface MemberHosts extends Pick<GatherRequest, 'members' | 'folders'> {
@@ -84,19 +84,17 @@ export async function inspectProfile(
   const ofPlan = listFactQuestions(profile, undefined, { adopted, issued: {} }, await io.features?.loadJobs());
   // The inspection of etcd's files derives the public keys itself, and each one costs a start of openssl.
   const questions = new Map([...ofPlan].map(([name, asked]) => [name, { ...asked, publicKeys: false }]));
+  const lack = t`health and client access (no client certificate for ${profile.name} on this computer)`;
   const what: InspectionScope = {
     source: 'profile',
     files: own === undefined ? {} : { cacert: own.ca, cert: own.cert, key: own.key },
+    withoutClient: own === undefined ? lack : undefined,
     peerCaPem: ca.peer?.certificatePem,
     questions,
   };
   const located = locateProfile(profile, here?.folders);
   located.hosts = withLastSeen(located.hosts, known);
   const evidence = await withHosts(io, located, options, (opened) => gather(io, what, located, opened, options));
-  if (own === undefined)
-    evidence.gaps.push({
-      what: t`no client certificate for ${profile.name} on this computer: connected to its members without one`,
-    });
   const {
     diagnoseEvidence,
     hasAnyMember,
@@ -126,7 +124,13 @@ export async function inspectEndpoints(
   given: EndpointOptions,
   options: InspectOptions,
 ): Promise<EndpointsInspection> {
-  const what = { source: 'endpoints', files: getFiles(io, given) } as const;
+  const files = getFiles(io, given);
+  // Endpoints and files are a client's settings, which may be incomplete. SSH hosts alone describe no client.
+  const hasClient =
+    given.ssh.length === 0 ||
+    [given.endpoints, io.environment.ETCDCTL_ENDPOINTS, ...Object.values(files)].some(Boolean);
+  const withoutClient = hasClient ? undefined : t`health and client access (add --cacert, --cert and --key)`;
+  const what = { source: 'endpoints', files, withoutClient } as const;
   const located = await locateEndpoints(io, given);
   const { evidence, clients } = await withHosts(io, located, options, async (opened) => ({
     evidence: await gather(io, what, located, opened, options),

@@ -1,17 +1,21 @@
 /** `doctor --watch`: follows the members' logs while the user runs a client, and says which client was rejected and why. */
+
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
 import { quote } from '../../base/quote.ts';
-import type { Evidence } from '../../doctor/evidence.ts';
+import { getEtcdVersion } from '../../doctor/checks/settings.ts';
+import type { Evidence, MemberEvidence } from '../../doctor/evidence.ts';
 import { followLogs } from '../../doctor/gather/follow-logs.ts';
 import { gatherHost, type HostEvidence } from '../../doctor/gather/host.ts';
 import { THIS_COMPUTER } from '../../doctor/progress.ts';
+import { getSettingValue } from '../../doctor/queries.ts';
 import { formatOrigin, type Rejection, RejectionLog, toFinding } from '../../doctor/rejections.ts';
 import { command, head, type ReportSection, text } from '../../doctor/report/sections.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
+import { compareVersions } from '../../etcd/versions.ts';
 import { listClientHosts } from '../../features/handoff/render/places.ts';
 import { formatDiagnosis } from '../../frontends/doctor-text.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
@@ -74,6 +78,8 @@ export async function watchClients(io: CommandIo, target: WatchTarget, options: 
     const log = new RejectionLog({ evidence, names: new Map([...own, ...addresses.flat()]) });
     const watched = await follow(sources, log, evidence.gaps, options);
     const gaps = evidence.gaps.map(({ host, what }) => cleanLine(`${host}: ${what}`));
+    if (watched.members.length > 0 && log.list().length === 0 && evidence.members.some(hidesHangUps))
+      gaps.push(t`clients that hang up during the handshake (this etcd logs them only with --log-level=debug)`);
     if (watched.members.length > 0) return { ...watched, gaps, rejections: log.list(), hasOwn: log.hasOwn };
     if (options.signal.aborted) throw new WizardError('interrupted', 'Interrupted.');
     throw new WizardError('remote', t`Cannot read any member’s log.`, {
@@ -94,6 +100,10 @@ export async function watchClients(io: CommandIo, target: WatchTarget, options: 
     next: [seen.hasOwn && first === undefined ? formatCheck(target) : test],
   };
 }
+
+/** server/embed/config_logging.go */
+const hidesHangUps = (member: MemberEvidence): boolean =>
+  compareVersions(getEtcdVersion(member) ?? '0.0.0', '3.5.20') >= 0 && getSettingValue(member, 'log-level') !== 'debug';
 
 const formatCheck = (target: WatchTarget): string =>
   'profile' in target

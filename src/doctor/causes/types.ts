@@ -65,6 +65,8 @@ export interface Cause extends Detectable, Remedy {
   unitDirectives?: RegExp;
   /** For a fix that can lose data or the quorum: replaces a partial list of steps, so it must be true for every remedy. */
   approach?: string;
+  /** Replaces `approach` in a cluster of one member. */
+  approachIfAlone?: string;
   /** Replace `instructions` and `commands`, which are written for a systemd or OpenRC service. */
   remedies?: Readonly<Partial<Record<RemedyContext, Remedy>>>;
 }

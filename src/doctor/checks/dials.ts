@@ -105,8 +105,10 @@ function checkConnection(dial: DialEvidence, evidence: Evidence): Verdict[] {
     findMember(evidence, to)?.facts !== undefined || others.length > 0
       ? t`, although the host is reachable${reaching}: a firewall or route is dropping packets`
       : '';
+  const areHostsUp = evidence.members.every(({ facts }) => facts !== undefined);
   const unreachable: Verdict = {
     id: 'peer-unreachable',
+    ...(areHostsUp && { title: t`The host is up, but a firewall or route is dropping etcd’s packets` }),
     text: t`${formatSide(from)} gets no response from ${url} (${code})${how}.`,
     values: { remote: parseUrl(url)?.host ?? to, remotePort: parseUrl(url)?.port || '2380' },
   };

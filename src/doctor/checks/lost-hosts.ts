@@ -9,20 +9,32 @@ import { evaluateQuorum } from './quorum.ts';
 export const isUnanswered = ({ stage, code = '' }: DialEvidence): boolean =>
   stage === 'tcp' && NO_ANSWER_CODE.test(code);
 
+/** A name that does not resolve says nothing about its host. */
+function failsEveryDial({ dials }: Evidence, name: string, fails: (dial: DialEvidence) => boolean): boolean {
+  const own = dials.filter(({ to }) => to === name);
+  return own.some(fails) && own.every((dial) => fails(dial) || dial.stage === 'dns');
+}
+
 /** Neither SSH nor any port of etcd responds, to this computer or to another member. */
-export const listOffHosts = ({ members, dials }: Evidence): string[] =>
-  members.flatMap(({ name, sshError }) => {
-    const own = dials.filter(({ to }) => to === name);
-    const isSilent = own.length > 0 && own.every(isUnanswered);
+export const listOffHosts = (evidence: Evidence): string[] =>
+  evidence.members.flatMap(({ name, sshError }) => {
+    const isSilent = failsEveryDial(evidence, name, isUnanswered);
     return sshError === 'connect' && isSilent ? name : [];
   });
 
+/** SSH fails, and etcd could not be tried: members may have names that only their hosts resolve. */
+export function listUndialedHosts(evidence: Evidence): string[] {
+  if (evidence.source !== 'profile' || evidence.isNotSetUp) return [];
+  return evidence.members.flatMap(({ name, sshError }) =>
+    sshError === 'connect' && failsEveryDial(evidence, name, ({ stage }) => stage === 'dns') ? name : [],
+  );
+}
+
 /** Also hosts whose address refuses SSH and etcd alike: another device may have it now. */
-export const listAbsentHosts = ({ members, dials }: Evidence): string[] =>
-  members.flatMap(({ name, sshError }) => {
-    const own = dials.filter(({ to }) => to === name);
-    const isClosed = own.length > 0 && own.every((dial) => isRefused(dial) || isUnanswered(dial));
-    return sshError === 'connect' && isClosed ? name : [];
+export const listAbsentHosts = (evidence: Evidence): string[] =>
+  evidence.members.flatMap(({ name, sshError }) => {
+    const isClosed = failsEveryDial(evidence, name, (dial) => isRefused(dial) || isUnanswered(dial));
+    return (sshError === 'connect' && isClosed) || listUndialedHosts(evidence).includes(name) ? name : [];
   });
 
 /** Every run stops at such a host before it changes anything. */

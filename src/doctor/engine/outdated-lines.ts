@@ -1,9 +1,11 @@
 /** Drops log lines about faults that are over: what is measured now wins over what a log reported before. */
 
+import { isRefused } from '../checks/dials.ts';
 import { isConnectionAccepted } from '../checks/handshakes.ts';
 import { isPortFree } from '../checks/listeners.ts';
+import { mayBeOwnProbe } from '../checks/own-traffic.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import { findMember, findMemberAt, isController, isLoopback } from '../queries.ts';
+import { findMember, findMemberAt, hasReachedTls, isController, isLoopback } from '../queries.ts';
 
 /**
  * etcd repeats current errors within this time: it retries streams several times a second and probes peers every 5 s.
@@ -29,6 +31,7 @@ const VISIT_MS = 5_000;
 /** About a former member. Every start repeats some of it, because etcd replays the membership changes in its log. */
 const OF_FORMER_MEMBER =
   /(?:it was|has been|permanently|ID) removed|removed member|(?<!cluster )ID mismatch|to mismatch member/i;
+const NO_RESPONSE = /i\/o timeout|connection timed out|no route to host|network is unreachable|host is down/;
 
 /** Every member is healthy, and every connection works. */
 export const isAllWell = ({ members, dials }: Evidence): boolean =>
@@ -36,17 +39,25 @@ export const isAllWell = ({ members, dials }: Evidence): boolean =>
   members.every(({ sample }) => sample?.healthy === true && sample.denied === undefined) &&
   dials.every(({ stage }) => stage === 'ok');
 
+/** Without credentials, health is unknown. If all members run and answer, only what they keep logging is a fault. */
+const seemsWell = ({ client, members, dials }: Evidence): boolean =>
+  client === undefined &&
+  dials.length > 0 &&
+  dials.every(({ stage }) => stage === 'ok') &&
+  members.every(({ process, sample }) => process !== undefined && sample === undefined);
+
 export function dropOutdatedLines(evidence: Evidence): Evidence {
   const { source, members, dials, lines, at, changedAt = 0 } = evidence;
   if (source === 'lines') return evidence;
-  const isWell = isAllWell(evidence);
+  const isWell = isAllWell(evidence) || seemsWell(evidence);
   const endOf = isWell ? () => at - REPEAT_INTERVAL_MS : (line: LogLine) => findEnd(evidence, line);
   const started = isWell ? members.map(({ name }) => findStart(evidence, name) + STARTUP_MS) : [];
   const recent = lines.filter((line) => {
     const { lastAt = line.at, host = '' } = line;
     const skewMs = findMember(evidence, host)?.clock?.skewMs ?? 0;
     const isPast = lastAt !== undefined && lastAt - skewMs < Math.max(changedAt, endOf(line), ...started);
-    return !isPast && !isPortFree(evidence, line) && !isNameKnown(evidence, line) && !isAlarmCleared(evidence, line);
+    if (isPast || mayBeOwnProbe(line)) return false;
+    return ![isPortFree, isNameKnown, isAlarmCleared, isHostBack].some((refutes) => refutes(evidence, line));
   });
   if (!isWell) return { ...evidence, lines: recent };
   // Clients on this computer were rejected before the fix and are accepted now.
@@ -61,6 +72,18 @@ export function dropOutdatedLines(evidence: Evidence): Evidence {
 function isNameKnown(evidence: Evidence, { host = '', raw }: LogLine): boolean {
   const [, name = ''] = /\blookup ([\w.-]{1,253})(?: on \S{1,60}?)?: /.exec(raw) ?? [];
   return (findMember(evidence, host)?.facts?.resolves?.[name]?.length ?? 0) > 0;
+}
+
+/** The member got no response from a host that responds to it now, if only with a refusal. */
+function isHostBack(evidence: Evidence, { host = '', remote = '', raw, at, lastAt = at }: LogLine): boolean {
+  if (!NO_RESPONSE.test(raw)) return false;
+  const other = findMemberAt(evidence, remote)?.name;
+  const dials = evidence.dials.filter(({ from, to, port }) => from === host && to === other && port === 'peer');
+  if (dials.length === 0) return false;
+  if (dials.every(isRefused)) return true;
+  // A unit can block etcd's own packets while the doctor's get through. etcd then keeps logging it.
+  const skewMs = findMember(evidence, host)?.clock?.skewMs ?? 0;
+  return dials.every(hasReachedTls) && lastAt !== undefined && lastAt - skewMs < evidence.at - RESTORED_MS;
 }
 
 /** The database was full when the member printed the line, and the member is healthy and without an alarm now. */

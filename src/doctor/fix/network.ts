@@ -8,7 +8,7 @@ import { adviseOnFirewall } from '../../plan/firewall.ts';
 import { adviseOnTemporary, findUnexpectedSources, hasOneSourceEach } from '../../plan/peer-sources.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { CauseId } from '../causes/ids.ts';
-import { isUnanswered, listAbsentHosts } from '../checks/lost-hosts.ts';
+import { findLostHosts, isUnanswered, listAbsentHosts } from '../checks/lost-hosts.ts';
 import type { Evidence } from '../evidence.ts';
 import { isIpAddress } from '../queries.ts';
 import type { Diagnosis, Finding } from '../types.ts';
@@ -95,9 +95,22 @@ const OF_ABSENT_HOSTS: readonly string[] = ['peer-unreachable', 'member-down'] s
 const isAboutAbsent = ({ id, hosts }: Finding, absent: readonly string[]): boolean =>
   OF_ABSENT_HOSTS.includes(id) && hosts.some((host) => absent.includes(host));
 
+/** No other fix can run while a host is unreachable, and other findings may end when it is back. */
+function putAbsentFirst(findings: Finding[], evidence: Evidence): Finding[] {
+  const lost = findLostHosts(evidence);
+  if (lost?.problem !== 'unreachable') return findings;
+  const start = findings.findIndex(
+    (each) => !each.under && each.certainty !== 'possible' && isAboutAbsent(each, lost.hosts),
+  );
+  if (start <= 0) return findings;
+  const end = findings.findIndex(({ under }, index) => index > start && !under);
+  const first = findings.slice(start, end < 0 ? undefined : end);
+  return [...first, ...findings.filter((each) => !first.includes(each))];
+}
+
 export function addNetworkRemedies(diagnosis: Diagnosis, evidence: Evidence, profile: Profile): Diagnosis {
   const absent = evidence.isNotSetUp ? [] : listAbsentHosts(evidence);
-  const findings = mergeNewSources(diagnosis.findings, absent).map((finding) => {
+  const findings = putAbsentFirst(mergeNewSources(diagnosis.findings, absent), evidence).map((finding) => {
     const { id } = finding;
     if (isAboutAbsent(finding, absent)) return askForAddresses(finding, absent);
     if (id === 'peer-unreachable') return openFirewalls(finding, evidence, profile);

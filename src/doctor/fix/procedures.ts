@@ -39,14 +39,17 @@ const OF_COMMAND: readonly (readonly [RegExp, string])[] = [
 export function describeProcedure(
   { id, fix }: Pick<Finding, 'id' | 'fix'>,
   causes: readonly Cause[],
+  isAlone = false,
 ): string | undefined {
   const [first = ''] = fix.commands;
   if (/^etcd-wizard member update .*--address /.test(first) && !isComplete(first))
     return t`Check the power and the network. If an address has changed, run: ${describePlaceholders(first)}`;
   // A later step is shown only with all the others, so it cannot lose its warning.
   const steps = [fix.words[0] ?? '', ...fix.commands];
+  const cause = causes.find((each) => each.id === id);
+  if (isAlone && cause?.approachIfAlone !== undefined) return cause.approachIfAlone;
   return (
-    causes.find((cause) => cause.id === id)?.approach ??
+    cause?.approach ??
     (fix.procedure && APPROACHES[fix.procedure]) ??
     OF_COMMAND.find(([pattern]) => steps.some((step) => pattern.test(step)))?.[1]
   );

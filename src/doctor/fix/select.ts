@@ -36,7 +36,7 @@ const PAGES = [
 /** @param observed the remedy of the rule that matched, which outranks all others */
 export function selectFix(
   cause: Cause,
-  member: Pick<MemberEvidence, 'manager' | 'container'>,
+  member: Pick<MemberEvidence, 'manager' | 'container' | 'notRunning'>,
   situation: Situation,
   observed?: Remedy,
 ): Pick<Finding, 'fix' | 'withProfile'> {
@@ -58,6 +58,7 @@ export function selectFix(
   const service = describeService(member, platforms);
   const instructions = listInstructions(remedy).flatMap((step) => nameRemotes(step, situation));
   const commands = resolveCommands(remedy, service);
+  if (member.notRunning !== undefined && lacksRestart(commands, service)) commands.push(service.restart);
   const words = selectSteps(instructions, situation, 'words');
   const procedure = findProcedure([...instructions, ...commands], situation);
   const fix: SelectedFix = {
@@ -83,6 +84,12 @@ export function selectFix(
       ...(page && { page }),
     },
   };
+}
+
+/** A member that exited for lack of permissions stays down after they are corrected. */
+function lacksRestart(commands: readonly RemedyStep[], { restart }: Service): boolean {
+  if (restart === '' || commands.includes(restart)) return false;
+  return commands.some((each) => typeof each === 'string' && /\bch(?:own|mod) /.test(each));
 }
 
 /** A rule's remedy replaces the usual one, unless it includes it with "…". */

@@ -16,6 +16,8 @@ import { type DialTarget, inspectPort, type PortInspectionOptions } from './dial
 export interface DialsRequest {
   members: readonly { name: string; clientUrl?: string | undefined; peerUrl?: string | undefined }[];
   credentials: DialCredentials;
+  /** Reads only the certificates of client ports, so that members have no handshake to reject. */
+  skipsClient?: boolean | undefined;
   /**
    * Hosts with an SSH connection, by member name. Connections from a host use channels of its SSH connection; TLS runs
    * on this computer, so no key leaves it.
@@ -87,7 +89,8 @@ function report(job: Job, dials: DialEvidence[], { onDial }: DialsRequest): void
 
 async function runJob({ target, certificates, transport }: Job, request: DialsRequest): Promise<DialEvidence[]> {
   const { credentials, timeouts, signal, via } = request;
-  const options = { credentials, timeouts, signal, certificates };
+  const isSkipped = request.skipsClient && target.port === 'client';
+  const options = { credentials, timeouts, signal, certificates: isSkipped ? [] : certificates };
   const through = (host: Transport) => dialFrom(host, target.url, timeouts?.connect ?? TIMEOUTS.connect);
   if (transport) return await inspectPort(target, { ...options, dial: through(transport) });
   const direct = await inspectPort(target, options);

@@ -35,6 +35,8 @@ export interface GatherRequest {
   source: 'profile' | 'endpoints';
   members: readonly GatherTarget[];
   files: CredentialSources;
+  /** Set if the doctor has no credentials and stands in for no client: the gap to report if members use TLS. */
+  withoutClient?: string | undefined;
   /** CA that verifies peer ports, if known. */
   peerCaPem?: string | undefined;
   environment: Readonly<Record<string, string | undefined>>;
@@ -83,19 +85,24 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   const targets = members.map(({ name, clientUrl, peerUrl }) => ({ name, clientUrl, peerUrl }));
   const credentials = { ...own?.credentials, peerCaPem: request.peerCaPem };
   const sshTransports = new Map([...transports].filter(([, { kind }]) => kind === 'ssh'));
-  const [lookups, dialled, samples] = await Promise.all([
+  const { withoutClient } = request;
+  const route = { via: sshTransports, credentials, signal, skipsClient: withoutClient !== undefined };
+  const sample = () =>
+    runCheck(THIS_COMPUTER, t`member status`, (until) => sampleMembers(targets, credentials, sshTransports, until));
+  const [lookups, dialled, sampled] = await Promise.all([
     runCheck(THIS_COMPUTER, t`DNS names`, (until) => gatherLookups(listHosts(targets).names, { signal: until })),
-    gatherConnections(request, runCheck, { members: targets, via: sshTransports, credentials, signal }),
-    runCheck(THIS_COMPUTER, t`member status`, (until) => sampleMembers(targets, credentials, sshTransports, until)),
+    gatherConnections(request, runCheck, { members: targets, ...route }),
+    route.skipsClient ? undefined : sample(),
     ...inspections.map(({ member }) => gatherMoreNames(member, members, { transports, part: runCheck })),
   ]);
+  const isLockedOut =
+    withoutClient !== undefined && dialled.some(({ port, plain }) => port === 'client' && plain === 'tls');
+  if (isLockedOut) gaps.push({ what: withoutClient });
+  const samples = route.skipsClient && !isLockedOut ? await sample() : sampled;
   // Without a profile the peer URLs come from settings, which etcd ignores after its first start.
   const asked = members.map((member) => ({ ...member, ...samples?.get(member.name) }));
   const moved = request.source === 'profile' ? [] : listMovedPeers(asked);
-  const again =
-    moved.length === 0
-      ? []
-      : await gatherConnections(request, runCheck, { members: moved, via: sshTransports, credentials, signal });
+  const again = moved.length === 0 ? [] : await gatherConnections(request, runCheck, { members: moved, ...route });
   const isOld = ({ to, port }: DialEvidence): boolean => port === 'peer' && moved.some(({ name }) => name === to);
   const dials = markFailedNames([...dialled.filter((dial) => !isOld(dial)), ...again], members);
   // Firewalls usually open the peer port only to members.
@@ -106,7 +113,7 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   return renameMembers({
     source: request.source,
     at,
-    client: own?.evidence,
+    client: route.skipsClient ? undefined : own?.evidence,
     members: asked.map((member) => ({ ...member, ...moved.find(({ name }) => name === member.name) })),
     dials,
     lookups: lookups ?? [],

@@ -7,6 +7,7 @@ import { NOT_SHOWN } from '../context/all-clear.ts';
 import { describeProcedure } from '../fix/procedures.ts';
 import { describeRepair } from '../fix/repair.ts';
 import type { Finding } from '../types.ts';
+import { findFatalLine, reportFatalLine } from './fatal-line.ts';
 import { countSectionLines, fitSections, listBeginnings } from './fit-sections.ts';
 import { CHECK_CLIENT, explainNextStep, isFoundClient } from './next-step.ts';
 import { isComplete } from './placeholders.ts';
@@ -47,7 +48,9 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
   const { certainty, source, evidence } = finding;
   const { findings, client } = input.diagnosis;
   const others = findings.filter((each) => each !== finding && each.certainty !== 'possible' && !each.under);
-  const facts = listFactForms(evidence[0]).map((each) => [quoted(each)]);
+  const fatal = findFatalLine(input.evidence, finding.hosts);
+  const isQuoted = fatal !== undefined && evidence[0]?.includes(fatal.error || fatal.message);
+  const facts = listFactForms(isQuoted ? undefined : evidence[0]).map((each) => [quoted(each)]);
   const { least, exact, partial, whole, look } = listFixForms(finding, input);
   // Running the doctor without a target does not check this finding.
   const isConfirmable = certainty === 'possible' || (certainty === 'likely' && input.next?.[0] !== ASK_FOR_TARGET);
@@ -62,11 +65,15 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
   const footer = (rest: string) => [more(others.length === 0 ? rest : t`${count}. ${rest}`)];
   const trial = exact === undefined ? [] : reportTrial(finding.fix);
   const wholeFix = { fix: whole.sections, trial, more: footer(whole.rest) };
+  const partialFixes = partial.map((fix) => ({ fix }));
+  // The member's last line already is a fact about this finding, so the fix comes before another one.
+  const hasFact = fatal?.host !== undefined && !isOpen && finding.hosts.includes(fatal.host);
   return fitSections(
     {
       title: [reportTitle(finding)],
       source: source === undefined ? [] : reportSource(source),
       fact: [],
+      fatal: reportFatalLine(fatal),
       change: [],
       assumptions: [],
       gap: [],
@@ -78,9 +85,10 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
       more: footer(least.rest),
     },
     [
+      ...(hasFact ? [...partialFixes, wholeFix] : []),
       ...briefFacts,
       isOpen && exact === undefined && { fix: least.sections },
-      ...partial.map((fix) => ({ fix })),
+      ...(hasFact ? [] : partialFixes),
       ...facts.map((fact) => ({ fact })),
       { change: reportChangedSetting(finding, input) },
       others[0] && { others: [text(t`Also: ${formatTitle(others[0])}`)] },
@@ -144,6 +152,10 @@ interface FixForms {
   look: string[];
 }
 
+function hasOneMember({ source, members: [member, ...others] }: ReportInput['evidence']): boolean {
+  return source === 'profile' && member !== undefined && others.length === 0;
+}
+
 /** Commands that change something are shown only all together, and with all instructions. */
 function listFixForms(finding: Finding, { fixCommand, offersFix, evidence, catalogue }: ReportInput): FixForms {
   const { words, commands } = finding.fix;
@@ -157,7 +169,7 @@ function listFixForms(finding: Finding, { fixCommand, offersFix, evidence, catal
       ];
     return [fixText(steps.join(' '))];
   };
-  const approach = describeProcedure(finding, catalogue.causes);
+  const approach = describeProcedure(finding, catalogue.causes, hasOneMember(evidence));
   const beginnings = approach === undefined ? words.slice(0, 1).flatMap(listBeginnings) : [approach];
   const first = say(...beginnings.slice(0, 1));
   const rest = approach === undefined ? t`All steps` : t`Read all steps before you start`;
@@ -226,6 +238,7 @@ function answerCandidates(input: ReportInput): ReportSection[] {
     {
       title: [head('unknown', t`Several causes are possible. Most likely:`)],
       causes,
+      fatal: reportFatalLine(findFatalLine(input.evidence)),
       gap: [],
       blank: [],
       next: reportNextStep(input, findings[0]),
@@ -247,6 +260,7 @@ function answerUnknown(input: ReportInput): ReportSection[] {
     {
       title: [head('unknown', line === undefined ? (findings[0]?.title ?? known) : known)],
       line: [],
+      fatal: reportFatalLine(findFatalLine(input.evidence)),
       gap: countGaps(input),
       blank: [],
       next: reportNextStep({ ...input, next: input.next?.length ? input.next : [CHECK_CLIENT] }),

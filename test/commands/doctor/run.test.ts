@@ -53,7 +53,7 @@ describe('for a profile', () => {
     const logins = cluster.nameWords(stderr).match(/^. pi\d {2}SSH.*/gm);
     expect(logins?.sort()).toEqual(['✓ pi1  SSH', '✓ pi2  SSH', expect.stringMatching(/^✗ pi3 {2}SSH: \S/)]);
     expect(stdout.replaceAll(/\s+/g, ' ')).toContain(
-      'no client certificate for lab on this computer: connected to its members without one',
+      'health and client access (no client certificate for lab on this computer)',
     );
     expect(stdout.split('\n').filter((line) => line.length > 79 && !/^ {14}/.test(line))).toEqual([]);
   });

@@ -1,7 +1,7 @@
 import { t } from '../../../base/language.ts';
 import { anyOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
-import { inPastedText } from '../../checks/helpers.ts';
+import { citeLine, inPastedText } from '../../checks/helpers.ts';
 import { detectFaultyRelease, listSuspects } from '../../checks/known-faults.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import { namesSystemError } from '../../log/system-errors.ts';
@@ -82,6 +82,23 @@ const detectDatabaseBehind: Check = inPastedText((evidence) => {
   };
 });
 
+const BUS_ERROR = /SIGBUS|unexpected fault address|fatal error: fault|\bb?bolt\b/;
+const DISK_ERROR = /input\/output error|I\/O error|EXT4-fs error|read-only file system|no space left/i;
+
+/** The database is mapped into memory, where reading past the end of its file raises SIGBUS. A failing disk logs more than that. */
+const detectShortDatabase: Check = ({ lines }) => {
+  const crash = lines.find(({ raw }) => raw.includes('SIGBUS'));
+  if (crash === undefined) return [];
+  const own = lines.filter(({ host }) => host === crash.host);
+  const isOpening = own.some(({ raw }) => /\bb?bolt\.(?:Open\(|\(\*DB\)\.(?:freepages|loadFreelist))/.test(raw));
+  if (!isOpening || own.some(({ raw }) => DISK_ERROR.test(raw))) return [];
+  return {
+    ...citeLine(crash),
+    title: t`This member’s database file is truncated`,
+    lines: own.filter(({ raw }) => BUS_ERROR.test(raw)),
+  };
+};
+
 export const databaseDamaged: Cause = {
   id: 'database-damaged',
   family: 'data',
@@ -94,6 +111,8 @@ export const databaseDamaged: Cause = {
       certainty: 'proved',
       when: ({ raw }) => !namesSystemError(raw),
     },
+    // A record of the write-ahead log does not parse.
+    { match: /\bproto: Record: /, certainty: 'proved' },
     // An older copy, or writes lost in a power failure.
     {
       match: /tocommit\(\d+\) is out of range|Was the raft log corrupted, truncated, or lost/,
@@ -157,7 +176,7 @@ export const databaseDamaged: Cause = {
         !(/snapshot file/.test(raw) && findUpgradeFrom2(lines) !== undefined),
     },
   ],
-  checks: [detectDatabaseBehind, detectDamagedSingle],
+  checks: [detectDatabaseBehind, detectDamagedSingle, detectShortDatabase],
   ruledOutBy: [etcdIsRunning],
   suggestedBy: { downgraded: 4, 'power-cut': 1 },
   leadsTo: DOWN,
@@ -169,6 +188,7 @@ export const databaseDamaged: Cause = {
   ],
   commands: [REMOVE_MEMBER, MOVE_DATA, ADD_MEMBER, RESTORE_SNAPSHOT],
   approach: t`Keep the data directory. Depending on the etcd version and the other members, upgrade, replace or restore this member.`,
+  approachIfAlone: t`Keep the data directory. No other member has a copy, so you may have to restore a snapshot.`,
   remedies: {
     ...REJOIN_REMEDIES,
     profile: {

@@ -15,6 +15,21 @@ const detectDiskError = forEachMember((member) => {
   return t`On ${name}, the file system of ${dataDir?.path}${mount ? ` (${mount.source})` : ''} is read-only.`;
 });
 
+/** RFC 8446, 6.2. etcd sends it if it cannot read its certificate, which it does for every handshake. */
+const INTERNAL_ERROR = 80;
+
+/** Once the root file system has failed, etcd keeps running, but no file can be read and no program starts. */
+const detectFailedRoot = forEachMember(({ name, host, facts, sshError }, { dials, gaps }) => {
+  const failed = gaps.find((gap) => gap.host === name && /input\/output error|I\/O error/i.test(gap.what));
+  if (failed !== undefined) return { certainty: 'likely', text: `${name}: ${failed.what}` };
+  const isUninspectable = sshError === 'remote' || (host !== undefined && facts === undefined);
+  if (!isUninspectable || !dials.some(({ to, alert }) => to === name && alert === INTERNAL_ERROR)) return undefined;
+  return {
+    certainty: 'likely',
+    text: t`etcd on ${name} cannot load its certificate, and commands on that host fail too.`,
+  };
+});
+
 const UNFIT: Remedy = {
   instructions: t`The data is not the problem: this file system does not support what etcd needs. Put the data directory on a local disk or a container volume, not on a network file system or a directory that a virtual machine shares with its host.`,
   commands: ['df -T /var/lib/etcd'],
@@ -61,6 +76,7 @@ export const diskError: Cause = {
   ],
   checks: [
     detectDiskError,
+    detectFailedRoot,
     detectSystemError(
       /The media is write protected|because of an I\/O device error|Data error \(cyclic redundancy check\)|The (?:device|parameter) is (?:not ready|incorrect)|\bfile too large\b/i,
     ),

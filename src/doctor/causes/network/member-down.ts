@@ -7,6 +7,7 @@ import { clusterIsHealthy, etcdIsRunning, portIsOpen } from '../../checks/contra
 import { isRefused } from '../../checks/dials.ts';
 import { forEachMember, inPastedText } from '../../checks/helpers.ts';
 import { HAS_REASON, IS_SILENT, NEVER_LED } from '../../checks/joining.ts';
+import { listAbsentHosts } from '../../checks/lost-hosts.ts';
 import { checkPastedClients } from '../../checks/pasted-clients.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine, MemberEvidence } from '../../evidence.ts';
@@ -60,6 +61,13 @@ const detectStoppedMember = forEachMember((member, evidence) => {
     );
   if (member.host !== undefined && !isMissing(member)) return [];
   if (evidence.dials.some((dial) => isRefused(dial) && 'id' in findWrongPort(dial, evidence))) return [];
+  const absent = listAbsentHosts(evidence);
+  if (absent.includes(name) && evidence.members.every((each) => each.notRunning === undefined))
+    return {
+      certainty: 'likely',
+      title: t`A host is unreachable: it accepts neither SSH nor etcd connections`,
+      text: t`Neither SSH nor etcd responds on ${formatList(absent)}.`,
+    };
   return found(
     // If SSH failed, another machine may have this address.
     member.sshError === undefined && unique(refused.map(({ port }) => port)).length > 1,

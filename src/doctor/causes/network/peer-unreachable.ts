@@ -3,9 +3,9 @@ import { t } from '../../../base/language.ts';
 import { clusterIsHealthy } from '../../checks/contradictions.ts';
 import { checkDials } from '../../checks/dials.ts';
 import { inPastedText } from '../../checks/helpers.ts';
-import { listOffHosts } from '../../checks/lost-hosts.ts';
+import { listAbsentHosts, listOffHosts, listUndialedHosts } from '../../checks/lost-hosts.ts';
 import { quoteLine } from '../../engine/patterns.ts';
-import type { LogLine } from '../../evidence.ts';
+import type { Evidence, LogLine } from '../../evidence.ts';
 import { memoizeByLog } from '../../log/whole-text.ts';
 import { isEndedWatch } from '../client/shared.ts';
 import { LOST_HOST_REMEDIES } from '../remedies.ts';
@@ -82,6 +82,21 @@ const detectOffHosts: Check = (evidence) => {
   };
 };
 
+/** Beside a stopped member, a host that refuses all connections would otherwise pass as a consequence of that member's fault. */
+const listHostsWithoutSsh = (evidence: Evidence): string[] =>
+  evidence.source === 'profile' && evidence.members.some(({ notRunning }) => notRunning)
+    ? listAbsentHosts(evidence).filter((name) => !listOffHosts(evidence).includes(name))
+    : listUndialedHosts(evidence);
+
+const detectHostsWithoutSsh: Check = (evidence) =>
+  listHostsWithoutSsh(evidence).map((name) => ({
+    hosts: [name],
+    isManual: true,
+    title: t`A host is unreachable over SSH`,
+    text: evidence.gaps.flatMap(({ host, what }) => (host === name ? `${name}: ${what}` : [])),
+    instructions: t`Check the power and the network connection.`,
+  }));
+
 export const peerUnreachable: Cause = {
   id: 'peer-unreachable',
   family: 'network',
@@ -126,7 +141,7 @@ export const peerUnreachable: Cause = {
       when: ({ side, port }) => side !== 'acceptor' || port === 'peer',
     },
   ],
-  checks: [detectOffHosts, checkDials, detectContainerAddress],
+  checks: [detectOffHosts, detectHostsWithoutSsh, checkDials, detectContainerAddress],
   ruledOutBy: [clusterIsHealthy],
   leadsTo: ['no-existing-cluster', 'service-restarts'],
   instructions: [

@@ -1,6 +1,7 @@
 import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
-import { matchFirst } from '../../checks/helpers.ts';
+import { forEachMember, matchFirst } from '../../checks/helpers.ts';
+import { isLockedOutGateway } from '../../checks/own-traffic.ts';
 import { isOfOtherEndpoint } from '../../checks/refused-names.ts';
 import { findVariable, isMeantForEtcd } from '../../checks/settings.ts';
 import { isAllWell } from '../../engine/outdated-lines.ts';
@@ -34,6 +35,15 @@ const describeRevokedVisits: Check = (evidence) =>
         ]),
       )(evidence)
     : [];
+
+const describeLockedOutGateway = forEachMember(({ name }, evidence) => {
+  const lines = evidence.lines.filter((line) => line.host === name && isLockedOutGateway(evidence, line));
+  if (lines.length === 0) return undefined;
+  return {
+    lines,
+    text: t`${name} accepts only specific client names, which disables its JSON gateway. gRPC clients are not affected.`,
+  };
+});
 
 export const routineWarnings: Cause = {
   id: 'routine-warnings',
@@ -197,7 +207,7 @@ export const routineWarnings: Cause = {
     // Errors that systemd says it ignores, as in a container.
     { match: /, ignoring(?::|\.?$)/i, program: ['systemd'], when: ({ program }) => program === 'systemd' },
   ]),
-  checks: [describeRevokedVisits],
+  checks: [describeRevokedVisits, describeLockedOutGateway],
   isHarmless: true,
   instructions: NO_STEPS,
 };

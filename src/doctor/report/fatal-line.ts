@@ -1,0 +1,38 @@
+/** The line with which a stopped member exited. The short answer quotes it, whether or not a rule recognizes it. */
+
+import { cleanLine } from '../../base/clean.ts';
+import { t } from '../../base/language.ts';
+import type { LogLine } from '../evidence.ts';
+import { quoted, type ReportInput, type ReportSection } from './sections.ts';
+
+/** About two rows. */
+const MAX_LENGTH = 120;
+
+const getTime = ({ at = 0, lastAt = at }: LogLine): number => lastAt;
+
+const isFatal = ({ level, message }: LogLine): boolean => level === 'fatal' || /^(?:panic|fatal error): /.test(message);
+
+/** @param preferred members whose line is taken if several have stopped */
+export function findFatalLine({ source, members, lines }: ReportInput['evidence'], preferred: readonly string[] = []) {
+  if (source === 'lines') return undefined;
+  const found = members.flatMap(({ name, notRunning }) => {
+    if (notRunning === undefined) return [];
+    const own = lines.filter(({ host, program }) => host === name && program === 'etcd');
+    const last = own.toSorted((a, b) => getTime(a) - getTime(b)).findLast(isFatal);
+    if (last === undefined) return [];
+    // The log also covers the start before the last one.
+    const hasRunSince =
+      !notRunning.exitCode && own.some((line) => line.level === 'info' && getTime(line) > getTime(last));
+    return hasRunSince ? [] : last;
+  });
+  return found.find(({ host = '' }) => preferred.includes(host)) ?? found[0];
+}
+
+export function reportFatalLine(line: LogLine | undefined): ReportSection[] {
+  if (line === undefined) return [];
+  const { host = '', message, error } = line;
+  const whole = cleanLine(message.includes(error) ? message : `${message}: ${error}`);
+  // Go puts the innermost error last.
+  const reason = whole.length > MAX_LENGTH ? `${whole.slice(0, 40)}…${whole.slice(41 - MAX_LENGTH)}` : whole;
+  return [quoted(t`${cleanLine(host)} exited with: ${reason}`)];
+}
