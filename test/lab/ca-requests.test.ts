@@ -188,7 +188,7 @@ describe('new cluster with an external CA', () => {
     expect((await readdir(folder())).sort()).toEqual(['done', 'index.json']);
   });
 
-  it('leaves the doctor nothing to report', () => expectQuietDoctor(lab, profile, 3));
+  it('leaves the doctor nothing to report', () => expectQuietDoctor(lab, profile, 1));
 
   it('has nothing to do on another replay and writes nothing', async () => {
     const before = await readFileTrees();

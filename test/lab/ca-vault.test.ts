@@ -162,7 +162,7 @@ describeVault('guide 000: Vault with one role and one user per host', () => {
     }
   });
 
-  it('leaves the doctor nothing to report', () => expectQuietDoctor(lab, profile, 3));
+  it('leaves the doctor nothing to report', () => expectQuietDoctor(lab, profile, 1));
 
   it('needs no Vault when there is nothing to do', async () => {
     await vault.close(PLAIN);

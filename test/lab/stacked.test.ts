@@ -74,7 +74,7 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
     expect(await each(`cat ${PKI}/ca.crt ${PKI}/ca.key`)).toEqual(Array(3).fill('CA of a Kubernetes\n'.repeat(2)));
   });
 
-  it('leaves the doctor nothing to report', () => expectQuietDoctor(lab, profile, 3));
+  it('leaves the doctor nothing to report', () => expectQuietDoctor(lab, profile, 1));
 
   it('has nothing to do afterwards and writes nothing', async () => {
     const [before, running] = [await readFileTrees(), await pids()];
