@@ -79,7 +79,13 @@ function isHostBack(evidence: Evidence, { host = '', remote = '', raw, at, lastA
   if (!NO_RESPONSE.test(raw)) return false;
   const other = findMemberAt(evidence, remote)?.name;
   const dials = evidence.dials.filter(({ from, to, port }) => from === host && to === other && port === 'peer');
-  if (dials.length === 0) return false;
+  // For a peer that was not inspected, the member's own latest attempt is the best measurement.
+  const isLaterRefusal = (line: LogLine): boolean =>
+    line.host === host &&
+    line.remote === remote &&
+    line.error.includes('connection refused') &&
+    (line.lastAt ?? line.at ?? 0) > (lastAt ?? evidence.at);
+  if (dials.length === 0) return evidence.lines.some(isLaterRefusal);
   if (dials.every(isRefused)) return true;
   // A unit can block etcd's own packets while the doctor's get through. etcd then keeps logging it.
   const skewMs = findMember(evidence, host)?.clock?.skewMs ?? 0;
