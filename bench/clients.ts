@@ -12,7 +12,7 @@ const resolve = (path: string): string => fileURLToPath(new URL(`../../${path}`,
 const FOLDER = '.cache/clients';
 
 const count = <T>(items: readonly T[], test: (item: T) => boolean): number => items.filter(test).length;
-const share = (part: number, whole: number): string =>
+export const share = (part: number, whole: number): string =>
   `${part} of ${whole} (${((100 * part) / (whole || 1)).toFixed(1)} %)`;
 
 const listCells = (results: Result[]) => results.flatMap(({ cell }) => cell ?? []);
@@ -88,9 +88,15 @@ function formatDetails(results: Result[]): string {
   ].join('\n\n');
 }
 
+/** @returns the folder with its results */
+export function runClients(part: 'matrix' | 'slips'): string {
+  const { status } = spawnSync(process.execPath, [resolve(`${FOLDER}/main.mjs`), part], { stdio: 'inherit' });
+  if (status !== 0) throw new Error(`the ${part} ended with status ${status}`);
+  return resolve(FOLDER);
+}
+
 export async function clients(): Promise<Row[]> {
-  const { status } = spawnSync(process.execPath, [resolve(`${FOLDER}/main.mjs`)], { stdio: 'inherit' });
-  if (status !== 0) throw new Error(`the matrix ended with status ${status}`);
+  runClients('matrix');
   const measurement: Measurement = JSON.parse(await readFile(resolve(`${FOLDER}/results.json`), 'utf8'));
   const goals = listGoals(measurement);
   const details = formatDetails(measurement.results);

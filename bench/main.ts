@@ -1,4 +1,5 @@
 /** `npm run bench [-- PART…]`: prints the results. A run of all parts also updates docs/benchmarks.md and the README. */
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { cpus, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
@@ -16,6 +17,7 @@ import { healthPane } from './pane.ts';
 import { formatTable, type Row, table } from './report.ts';
 import { restoreKeys } from './restore-keys.ts';
 import { runningCluster } from './running-cluster.ts';
+import { slips } from './slips.ts';
 
 interface Part {
   /** The section of docs/benchmarks.md that gets its rows. Without one, the part writes its own. */
@@ -40,6 +42,7 @@ const PARTS: Record<string, Part> = {
     measure: async () => [...(await newCluster(5, PI)), ...(await runningCluster(5, PI))],
   },
   clients: { measure: clients },
+  slips: { measure: slips },
 };
 
 async function measurePart({ needsLab, measure }: Part): Promise<Row[]> {

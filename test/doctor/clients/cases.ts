@@ -89,14 +89,26 @@ const issueClient = (certificates: Certificates, holder: string, options: Fault[
   });
 
 /** Writes the configuration and the files that it names, and no others. */
-export async function writeCase(parts: Pick<Case, 'member' | 'client' | 'launch'>, folder: string): Promise<Case> {
+export async function writeCase(
+  parts: Pick<Case, 'member' | 'client' | 'launch'>,
+  folder: string,
+  ownAddress?: string,
+): Promise<Case> {
   const { client } = parts;
   const { version, fault, certificates } = parts.member;
   const { address, name, listen, port: clientPort } = locateMember(version, fault);
   const scheme = fault.scheme ?? 'https';
   const host = fault.isByAddress ? address : name;
   const port = clientPort + (fault.isPeerPort ? 1 : 0);
-  const settings: Settings = { scheme, host, port, url: `${scheme}://${host}:${port}`, name, folder, listen };
+  const settings: Settings = {
+    scheme,
+    host,
+    port,
+    url: `${scheme}://${host}:${port}`,
+    name,
+    folder,
+    listen: ownAddress ?? listen,
+  };
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
   const put = async (file: string, text: string): Promise<string> => {
@@ -143,11 +155,14 @@ export interface ClientRun {
 }
 
 /** Runs the client from its configuration file until its first verdict. */
-export async function runClient({ member: { etcd }, client, launch, settings }: Case): Promise<ClientRun> {
+export async function runClient(
+  { member: { etcd }, client, launch, settings }: Case,
+  timeoutMs = 90_000,
+): Promise<ClientRun> {
   const { command, env } = await launch(settings);
   const logStart = etcd.output().length;
   const options = { cwd: settings.folder, env: { PATH, HOME: settings.folder, LANG: 'C.UTF-8', ...env } };
-  const running = start('setpriv', [...DETACHED, ...command], { ...options, timeoutMs: 90_000 });
+  const running = start('setpriv', [...DETACHED, ...command], { ...options, timeoutMs });
   const { child } = running;
   const { verdict } = client;
   let polled = '';

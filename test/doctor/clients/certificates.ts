@@ -82,6 +82,8 @@ export class Certificates {
     );
   }
 
+  findRootKey = (): Promise<string> => this.#findKey('root');
+
   /** @param holder names the key */
   async issue(holder: string, options: CertificateOptions): Promise<KeyPair> {
     const { issuer = 'root', usages = 'serverAuth,clientAuth', sans = [] } = options;

@@ -1,7 +1,8 @@
 /**
- * The whole matrix, started by bench/clients.ts. It installs the clients, then starts itself again without a network.
+ * The whole matrix, or all slips, started by bench/clients.ts. It installs the clients, then starts itself again without a network.
  * Results, captures and the cases' folders stay beside the bundle.
  */
+
 import { spawnSync } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -11,8 +12,10 @@ import { isolation } from '../../../scripts/test/isolate.mjs';
 import { CLI } from '../../lab/cli.ts';
 import { etcdBinaries } from '../../setup/etcd.ts';
 import { run } from '../../setup/process.ts';
+import { chooseSeed } from '../measures/random.ts';
 import type { Case } from './cases.ts';
 import { Certificates } from './certificates.ts';
+import { describeSlip, trySlips } from './differential.ts';
 import { FAULTS } from './faults.ts';
 import { LIBRARIES } from './libraries.ts';
 import { listMisses, nameCase, type Result, tryFault } from './matrix.ts';
@@ -28,6 +31,7 @@ const VERSIONS = ['3.5', '3.4'] as const;
 /** Failing clients mostly wait for their timeouts. */
 const PARALLEL_FAULTS = 4;
 
+const [, , part = '', place] = process.argv;
 const self = fileURLToPath(import.meta.url);
 const folder = dirname(self);
 const selection = new RegExp(process.env.ETCD_WIZARD_TEST_CASES ?? '');
@@ -43,7 +47,7 @@ async function isolate(): Promise<number> {
   for (const version of VERSIONS) await etcdBinaries(version);
   for (const client of new Set(trials.flatMap(({ clients }) => clients)))
     await client.install(await etcdBinaries('3.5'));
-  const [command, ...args] = [...isolation(), process.execPath, self, 'isolated'];
+  const [command, ...args] = [...isolation(), process.execPath, self, part, 'isolated'];
   return spawnSync(command, args, { stdio: 'inherit' }).status ?? 1;
 }
 
@@ -89,11 +93,31 @@ async function measure(certificates: Certificates): Promise<Measurement> {
   return { results: results.sort((a, b) => nameCase(a).localeCompare(nameCase(b))), times };
 }
 
-if (process.argv[2] !== 'isolated') process.exit(await isolate());
+async function saveMatrix(certificates: Certificates): Promise<void> {
+  const measurement = await measure(certificates);
+  const misses = measurement.results.flatMap((result) =>
+    listMisses(result).map((miss) => `${nameCase(result)}: ${miss}\n`),
+  );
+  await writeFile(join(folder, 'misses.txt'), misses.join(''));
+  await writeFile(join(folder, 'results.json'), JSON.stringify(measurement));
+}
+
+async function saveSlips(certificates: Certificates): Promise<void> {
+  const seed = chooseSeed(true);
+  const results = await trySlips({
+    seed,
+    clients: [...new Set(trials.flatMap(({ clients }) => clients))],
+    counts: { settings: 30, other: 5, code: 8 },
+    certificates,
+    folder: join(folder, 'slips'),
+    reusesRuns: process.env.ETCD_WIZARD_TEST_REUSE === '1',
+  });
+  const open = results.filter(({ grade, edit = 'works' }) => grade !== 'right' || edit !== 'works');
+  await writeFile(join(folder, 'slips.txt'), `${open.map(describeSlip).join('\n')}\n`);
+  await writeFile(join(folder, 'slips.json'), JSON.stringify({ seed, results }));
+}
+
+if (place !== 'isolated') process.exit(await isolate());
 const scratch = await mkdtemp(join(tmpdir(), 'etcd-wizard-clients-'));
-const measurement = await measure(new Certificates(scratch)).finally(() => rm(scratch, { recursive: true }));
-const misses = measurement.results.flatMap((result) =>
-  listMisses(result).map((miss) => `${nameCase(result)}: ${miss}\n`),
-);
-await writeFile(join(folder, 'misses.txt'), misses.join(''));
-await writeFile(join(folder, 'results.json'), JSON.stringify(measurement));
+const save = part === 'slips' ? saveSlips : saveMatrix;
+await save(new Certificates(scratch)).finally(() => rm(scratch, { recursive: true }));

@@ -35,16 +35,19 @@ function runDoctor(args: string[], { settings: { folder } }: Case, input = '') {
   return running;
 }
 
-async function diagnose(args: string[], subject: Case, input?: string) {
+export async function diagnose(args: string[], subject: Case, input?: string) {
   const { code, out, err } = await runDoctor([...args, '--json'], subject, input);
-  const document: { findings?: (Finding & { variant?: string; aliasOf?: string })[]; next?: string[] } =
-    code === 0 || code === 5 ? JSON.parse(out) : {};
+  const document: {
+    findings?: (Finding & { variant?: string; aliasOf?: string })[];
+    next?: string[];
+    client?: { verdict?: string };
+  } = code === 0 || code === 5 ? JSON.parse(out) : {};
   const findings = (document.findings ?? [])
     .filter(({ aliasOf }) => aliasOf === undefined)
     .map((finding) => ({ ...finding, id: finding.variant ?? finding.id }));
   const listed = findings.map(({ id, certainty }) => `${id} (${certainty})`).join(', ');
   const got = listed || (code === 0 ? 'nothing' : `exit ${code} ${(err || out).trim().slice(0, 200)}`);
-  return { code, findings, next: document.next ?? [], got };
+  return { code, findings, verdict: document.client?.verdict, next: document.next ?? [], got };
 }
 
 const isRight = ({ member: { fault }, client }: Case, { id }: Finding): boolean =>
