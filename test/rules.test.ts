@@ -58,6 +58,7 @@ const PURE = [
   'src/etcd/',
   'src/features/certs/render/',
   'src/features/handoff/render/',
+  'src/profile/consumers.ts',
   'src/profile/handoffs.ts',
   ...['ca-response', 'match', 'readme'].map((part) => `src/state/requests/${part}.ts`),
   'src/state/describe-host.ts',

@@ -40,7 +40,14 @@ it('reads secrets on Windows, where every file seems to be open to others', asyn
 });
 
 it('names the permission that macOS wants for hosts that seem to be off', () => {
-  const target = { host: 'pi1', hostname: '10.0.11.1', port: 22, user: 'pi', jump: [] as string[] } as SshTarget;
+  const target = {
+    host: 'pi1',
+    hostname: '10.0.11.1',
+    port: 22,
+    user: 'pi',
+    jump: [] as string[],
+    identityFiles: [] as SshTarget['identityFiles'],
+  } as SshTarget;
   const explain = () =>
     createConnectError(target, 'dialling', Object.assign(new Error('no route'), { code: 'EHOSTUNREACH' })).next.join();
   expect(explain()).not.toContain('Local Network');

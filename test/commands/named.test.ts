@@ -41,7 +41,7 @@ it('the documentation and the catalogue name commands of etcd-wizard', () => {
 
 it.each([...named])('etcd-wizard accepts the documented command: %s', async (command) => {
   const words = command.replaceAll(/[[\]]/g, '').split(' ').slice(1);
-  const [first, second] = words.filter((word) => /^[a-z][a-z-]*$/.test(word));
+  const [first, second] = words.filter((word) => /^[a-z][a-z\d-]*$/.test(word));
   const ofFirst = await help(first === undefined ? [] : [first]);
   expect(ofFirst).toContain(['Usage: etcd-wizard', ...(first === undefined ? [] : [first])].join(' '));
   // A group has commands of its own; elsewhere the second word is a profile’s name.

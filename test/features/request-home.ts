@@ -78,6 +78,8 @@ export async function runAround(
       const next = ends[requests.push(request) - 1];
       if (next === undefined) throw new Error('One run too many.');
       const result = typeof next === 'string' ? { outcome: next, summary: ['(its summary)'] } : await next(request, by);
+      // Hidden from the recorded results, which are about the outcome.
+      if (!('plan' in result)) Object.defineProperty(result, 'plan', { value: { actions: [], findings: [] } });
       return result as ConvergeResult;
     }, run),
   );

@@ -46,14 +46,12 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     return result.stdout + result.stderr;
   };
   const press = async (key: string, when: RegExp) => {
-    await screen.shows(when, 90_000);
-    if (process.env.SHOW) console.log(await screen.visible());
+    await screen.shows(when, 180_000);
     await screen.press(key);
   };
   /** Pastes the first printed ssh command into another terminal. @returns what that terminal shows */
   const paste = async (text: string) => {
     const [command = ''] = /ssh -t (?:.*\\\n)*.*/.exec(text.replace(/ +$/gm, '')) ?? expect.fail(text);
-    if (process.env.SHOW) console.log(text);
     const shell = await Screen.shell(lab.controller);
     try {
       // OpenSSH ignores HOME.

@@ -46,7 +46,7 @@ const FOLDER = '§';
 const RUN_MS = 40_000;
 /** Lines that make a program observable or keep its files in the folder, and those of a pod that only a kubelet reads. */
 const HARNESS =
-  /127\.0\.43\.|\blog\b|_log|httpchk|^pid|_temp_path|[-_]dir\b|^global:|scrape_interval|:1053|^#!|location/;
+  /127\.0\.43\.|\blog\b|_log|httpchk|^pid|_temp_path|[-_]dir\b|^global:|scrape_interval|:1053|^#!|location|advertise-address|volumeMounts/;
 
 function groupLines({ client, settings }: Case, text: string): Record<SlipGroup, number[]> {
   const { folder, listen } = settings;
@@ -65,7 +65,7 @@ function groupLines({ client, settings }: Case, text: string): Record<SlipGroup,
 
 async function runWith(subject: Case, text: string, reusesRuns = false): Promise<ClientRun> {
   await writeFile(subject.file, text);
-  const recipe = `slip ${subject.client.id} ${text.replaceAll(subject.settings.folder, FOLDER)}`;
+  const recipe = `slips ${subject.client.id} ${text.replaceAll(subject.settings.folder, FOLDER)}`;
   const path = join(cacheFolder, 'client-runs', createHash('sha256').update(recipe).digest('hex').slice(0, 12));
   const recorded = reusesRuns ? await readFile(path, 'utf8').catch(() => undefined) : undefined;
   if (recorded !== undefined) return JSON.parse(recorded);
@@ -74,7 +74,9 @@ async function runWith(subject: Case, text: string, reusesRuns = false): Promise
     if (thrown instanceof YAMLError) return { works: false, output: thrown.message };
     throw thrown;
   });
-  const result = { ...run, log: '' };
+  // An empty script and etcdctl's help exit with 0, too.
+  const isIdle = text.trim() === '' || /^USAGE:/m.test(run.output);
+  const result = { works: run.works && !isIdle, output: run.output, log: '' };
   await writeFile(path, JSON.stringify(result));
   return result;
 }
@@ -111,7 +113,7 @@ async function tryClient(subject: Case, { seed, counts, reusesRuns }: SlipTrial)
   const results: SlipResult[] = [];
   for (const group of ['settings', 'other', 'code'] as const) {
     const random = createRandom(seed * 10_007 + text.length);
-    for (const slip of drawSlips(text, indexes[group], counts[group], random))
+    for (const slip of drawSlips(text, indexes[group], counts[group], random, HARNESS))
       results.push({ ...(await trySlip(subject, slip, reusesRuns)), group });
   }
   return results;

@@ -50,8 +50,18 @@ function applySlip(lines: readonly string[], index: number, kind: string, random
   return lines.with(index, LINE_SLIPS[kind]?.(line, random) ?? line);
 }
 
-/** Different texts with one slip each; fewer if there are not enough. @param indexes of the lines that may change */
-export function drawSlips(text: string, indexes: readonly number[], count: number, random: Random): Slip[] {
+/**
+ * Different texts with one slip each; fewer if there are not enough.
+ * @param indexes of the lines that may change
+ * @param fixed lines that a swap must not move
+ */
+export function drawSlips(
+  text: string,
+  indexes: readonly number[],
+  count: number,
+  random: Random,
+  fixed: RegExp,
+): Slip[] {
   const lines = text.split('\n');
   const kinds = ['delete', 'swap', ...Object.keys(LINE_SLIPS)];
   const slips = new Map<string, Slip>();
@@ -59,6 +69,7 @@ export function drawSlips(text: string, indexes: readonly number[], count: numbe
     // The kind comes first, or slips that fit only one line would be rare.
     const kind = random.pick(kinds);
     for (const index of random.shuffle(indexes)) {
+      if (kind === 'swap' && fixed.test(lines[index + 1] ?? '')) continue;
       const changed = applySlip(lines, index, kind, random).join('\n');
       if (changed === text || slips.has(changed)) continue;
       slips.set(changed, { kind, line: index + 1, text: changed });

@@ -64,17 +64,15 @@ const kubeadm: Program = {
 };
 
 const getPatroniFolder = ({ profile }: ProgramInput): string => `/etc/patroni/etcd-${profile.name}`;
+/** Root runs it, and /etc/patroni may belong to postgres. */
+const getPatroniScript = ({ profile }: ProgramInput): string => `/usr/local/sbin/patroni-use-${profile.name}`;
 
 /** Patroni has no drop-in folder, and its file is the user's. The user runs this command to change it. */
 function formatPatroniSwitch(each: ProgramHost, file: string): string {
   // Debian starts one instance for each VERSION-NAME.yml.
   const { name } = posix.parse(file);
   const service = /^\d+-\w[\w-]*$/.test(name) ? `patroni@${name}` : 'patroni';
-  return formatAsRoot(
-    each,
-    quoteAll([`${getPatroniFolder(each.input)}/use-etcd`, file]),
-    restartService(each, service),
-  );
+  return formatAsRoot(each, quoteAll([getPatroniScript(each.input), file]), restartService(each, service));
 }
 
 const patroni: Program = {
@@ -84,7 +82,11 @@ const patroni: Program = {
     const { content, file } = renderPatroni({ ...input, format: 'etcd3' });
     return [
       file ?? { path: `${folder}/etcd3.yml`, content: `${content}\n`, isSecret: true },
-      { path: `${folder}/use-etcd`, content: fillScript(USE_ETCD, { FIXED_PATH }), mode: 0o755 },
+      {
+        path: getPatroniScript(input),
+        content: fillScript(USE_ETCD, { FIXED_PATH, SECTION: `${folder}/etcd3.yml`, CLUSTER: input.profile.name }),
+        mode: 0o755,
+      },
     ];
   },
   listNextSteps: (hosts) => [

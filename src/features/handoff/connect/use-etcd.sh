@@ -1,13 +1,17 @@
 #!/bin/sh
-# Written by etcd-wizard. Replaces the store in a Patroni configuration with the etcd3 section in this folder.
-# The previous file is kept beside it. Usage: use-etcd FILE
+# Written by etcd-wizard. Replaces the store in a Patroni configuration with this cluster's etcd3 section.
 @FIXED_PATH@
 set -eu
-file=${1:?usage: use-etcd FILE}
-section=$(cat "$(dirname "$0")/etcd3.yml")
-rest=$(awk '/^[A-Za-z]/ { store = /^(etcd3?|consul|zookeeper|exhibitor|kubernetes|raft):/ } !store' "$file")
-backup=$(mktemp "$file.before-etcd.XXXXXX")
-cat "$file" >"$backup"
-# Writing in place keeps the owner and the mode.
-printf '%s\n%s\n' "$rest" "$section" >"$file"
-printf 'Updated %s. The previous version is %s\n' "$file" "$backup"
+umask 077
+file=${1:?name the configuration file}
+section=$(cat @SECTION@)
+backups=/var/backups/etcd-wizard/@CLUSTER@/$(date -u +%Y%m%dT%H%M%SZ)
+# With the rights of the file's owner, so that a link leads nowhere else.
+owner=$(stat -c %U -- "$file")
+before=$(su -s /bin/sh "$owner" -c 'cat -- "$0"' "$file")
+mkdir -p "$backups"
+printf '%s\n' "$before" >"$backups/${file##*/}"
+rest=$(printf '%s\n' "$before" |
+  awk '/^[A-Za-z]/ { store = /^(etcd3?|consul|zookeeper|exhibitor|kubernetes|raft):/ } !store')
+printf '%s\n%s\n' "$rest" "$section" | su -s /bin/sh "$owner" -c 'cat >"$0"' "$file"
+printf 'Updated %s. The previous version is in %s\n' "$file" "$backups"

@@ -55,7 +55,7 @@ async function verifyClient(
   const { path: file, content } = getSettings(each);
   const { host } = await openRemoteHost(transport, signal);
   const [config] = (await readClient(host, content, { fileName: file, environment: {} })).configs;
-  if (config === undefined) throw new WizardError('bug', `The doctor cannot read the settings for ${copy.kind}.`);
+  if (config === undefined) throw new WizardError('bug', t`No etcd endpoint was found in ${file ?? copy.kind}.`);
   const caPem = (await state.cas.read('client'))?.certificatePem;
   const cluster = { name: profile.name, members: listMembers(profile), caPem };
   // The program may have no unit yet.

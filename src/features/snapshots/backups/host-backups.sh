@@ -16,4 +16,8 @@ if [ -n "$name" ]; then
   [ -f "./$name" ] && [ ! -h "./$name" ] || exit @MISSING@
   exec cat "./$name"
 fi
-find . -maxdepth 1 -type f -name '*.db' -exec stat -c '%s %n' {} +
+for file in ./*.db; do
+  # A line break in a name would forge an entry.
+  case $file in *[![:print:]]*) continue ;; esac
+  if [ -f "$file" ] && [ ! -h "$file" ]; then printf '%s %s\n' "$(stat -c %s "$file")" "$file"; fi
+done

@@ -97,7 +97,8 @@ describe('a renewal', () => {
   });
 
   it('mentions copies of the client’s certificate only if there is a new one', async () => {
-    const conclude = (plan: Plan) => createRenewal('my lab', 'due').conclude?.({} as never, plan);
+    const { profile } = healthyWorld();
+    const conclude = (plan: Plan) => createRenewal('my lab', 'due').conclude?.({ profile } as never, plan);
     expect(await conclude(renewed(healthyWorld(), 'due'))).toEqual([]);
     const all = renewed(healthyWorld(), 'all');
     const reminder = "  etcd-wizard certs list 'my lab' --ics homelab.ics";
