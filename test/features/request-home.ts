@@ -79,7 +79,8 @@ export async function runAround(
       if (next === undefined) throw new Error('One run too many.');
       const result = typeof next === 'string' ? { outcome: next, summary: ['(its summary)'] } : await next(request, by);
       // Hidden from the recorded results, which are about the outcome.
-      if (!('plan' in result)) Object.defineProperty(result, 'plan', { value: { actions: [], findings: [] } });
+      if (!Object.hasOwn(result as object, 'plan'))
+        Object.defineProperty(result, 'plan', { value: { actions: [], findings: [] } });
       return result as ConvergeResult;
     }, run),
   );

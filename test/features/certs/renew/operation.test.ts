@@ -97,7 +97,7 @@ describe('a renewal', () => {
   });
 
   it('mentions copies of the client’s certificate only if there is a new one', async () => {
-    const { profile } = healthyWorld();
+    const { profile } = healthyWorld().input;
     const conclude = (plan: Plan) => createRenewal('my lab', 'due').conclude?.({ profile } as never, plan);
     expect(await conclude(renewed(healthyWorld(), 'due'))).toEqual([]);
     const all = renewed(healthyWorld(), 'all');
