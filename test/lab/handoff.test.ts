@@ -123,14 +123,12 @@ describe('handoff', () => {
     expect(new Set(await each('sha256sum </etc/etcd/ssl/client-key.pem')).size).toBe(3);
   });
 
-  it('etcdctl --install writes nothing the second time and updates the copied key after a renewal', async () => {
+  it('etcdctl --install writes nothing the second time, and a renewal updates the copied key', async () => {
     const before = await readFileTrees();
     const again = await handoff('etcdctl', profile, '--install', '--user', 'pi');
     expect(again, again.stderr).toMatchObject({ code: 0 });
     expect(await readFileTrees()).toEqual(before);
     expect((await lab.run(['certs', 'renew', profile, '--all', '--yes'])).code).toBe(0);
-    const after = await handoff('etcdctl', profile, '--install', '--user', 'pi', '--yes');
-    expect(after, after.stderr).toMatchObject({ code: 0 });
     await each('cmp /etc/etcd-wizard/homelab/pi/client-key.pem /etc/etcd/ssl/client-key.pem');
   });
 

@@ -1,12 +1,12 @@
 /** `member add`, `member remove`, `member replace` and `member update`. */
 
-import { followMembers } from '../../profile/consumers.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
 import { listMembers } from '../../etcd/members.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import { followMembers } from '../../profile/consumers.ts';
 import { readProfile } from '../../profile/read.ts';
 import { writeProfile } from '../../profile/rewrite.ts';
 import type { Profile, ProfileFile, ProfileHost } from '../../profile/schema.ts';
@@ -71,7 +71,7 @@ export async function buildRequest(
   const { name = '', newName = name } = change;
   const profileArg = quote(reference);
   const edit = (file: ProfileFile): ProfileFile =>
- followMembers(file, { ...file, hosts: editHosts(file.hosts, change, profileArg) }, [name, newName]);
+    followMembers(file, { ...file, hosts: editHosts(file.hosts, change, profileArg) }, [name, newName]);
   const file = edit(loaded.file);
   const former = loaded.profile.hosts.find((host) => host.name === name);
   if (file.hosts.length === 0)

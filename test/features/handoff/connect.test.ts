@@ -27,6 +27,14 @@ it('installs a certificate of its own and the settings, which a replay then main
   expect(read('pi4', DROP_IN)).toContain(ADDRESSES.pi3);
 });
 
+it('is the command that the printed settings lead to', async () => {
+  const [, command] = /etcd-wizard (handoff k3s lab --hosts .*)/.exec(await cluster.show('handoff k3s lab')) ?? [];
+  await run(`${command} --no-check`);
+  const { files } = cluster.hosts.pi3;
+  const modes = ['ca', 'client', 'client-key'].map((name) => files.get(`/etc/rancher/k3s/etcd/${name}.pem`)?.mode);
+  expect(modes).toEqual(['0644', '0644', '0600']);
+});
+
 it('renews without a client host that is off, reports it, and catches up when it is back', async () => {
   await connect(`pi1,${OTHER}`);
   cluster.hosts.pi4.refusesLogins = true;

@@ -1,5 +1,5 @@
 /** `handoff` as it is typed: what goes to standard output, what is said beside it, and that the files are really dialled with. */
-import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
@@ -65,24 +65,6 @@ describe.skipIf(binaries === undefined)('handoff of a running cluster', () => {
     expect(stderr).toContain('etcd-wizard certs export ./lab.yaml --client root --out ./lab-kubeadm');
     expect(parse((await handoff('kubeadm', './lab.yaml', '--format', 'v1beta3')).stdout).apiVersion).toBe(
       'kubeadm.k8s.io/v1beta3',
-    );
-  });
-
-  it('prints copy commands that create the files with the right modes', async () => {
-    expect((await home.run(['certs', 'export', './lab.yaml', '--client', 'k3s', '--out', './lab-k3s'])).code).toBe(0);
-    const { stderr } = await handoff('k3s', './lab.yaml');
-    const commands = stderr.split('\n').filter((line) => line.startsWith('  ssh '));
-    expect(commands).toHaveLength(4);
-    // In the place of ssh and sudo: the remote command runs here, below a folder, as the user of the tests.
-    const stub = `ssh() { sh -c "$(printf '%s' "$2" | sed 's/sudo //g; s/-o [a-z]* -g [a-z]*//g; s|/etc/|etc/|g')"; }`;
-    const { code, stderr: said } = await run('bash', ['-ec', `${stub}\n${commands.join('\n')}`], { cwd: home.path });
-    expect(code, said).toBe(0);
-    const files = await run('sh', ['-c', 'LC_ALL=C; export LC_ALL; cd etc/rancher/k3s/etcd && stat -c "%a %n" *'], {
-      cwd: home.path,
-    });
-    expect(files.stdout).toBe('644 ca.pem\n600 client-key.pem\n644 client.pem\n');
-    expect(await readFile(at('etc/rancher/k3s/etcd/client-key.pem'), 'utf8')).toBe(
-      await readFile(at('lab-k3s/k3s-key.pem'), 'utf8'),
     );
   });
 
