@@ -1,4 +1,5 @@
 // Bundles the command into dist/: one start-up file, the program, and its code as V8 has compiled it.
+
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -9,6 +10,7 @@ import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { listCatalogues, readCatalogue } from './languages.mjs';
 import { collectLicenses } from './licenses.mjs';
+import { renderNodeCheck } from './node-version.mjs';
 import { toFunctions, writeParts } from './parts.mjs';
 import { scriptsForEsbuild } from './shell-scripts.mjs';
 import { describeVersion } from './version.mjs';
@@ -246,15 +248,20 @@ async function writeBundle(outdir, node) {
     await writeParts(folder, functions, JSON.parse(await warmUp('--list')));
     await warmUp();
   } catch (error) {
-    if (!error.killed) throw error;
+    // For users it is only an optimization. In CI, a failure shows that the bundle is broken.
+    if (process.env.CI && !error.killed) throw error;
     console.error('etcd-wizard: its code could not be compiled in advance; it works, but starts more slowly.');
   }
   const launcher = await readFile(new URL('launcher.cjs', import.meta.url), 'utf8');
   await writeFile(join(outdir, 'LICENSE.packages'), await collectLicenses(metafile, fileURLToPath(root)));
   await writeFile(join(outdir, 'package.json'), '{ "type": "commonjs" }\n');
-  await writeFile(join(outdir, 'cli.js'), `#!/usr/bin/env node\n${launcher.replaceAll('FOLDER', name)}`, {
-    mode: 0o755,
-  });
+  await writeFile(
+    join(outdir, 'cli.js'),
+    `#!/usr/bin/env node\n${renderNodeCheck()}${launcher.replaceAll('FOLDER', name)}`,
+    {
+      mode: 0o755,
+    },
+  );
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) await bundle();

@@ -1,7 +1,9 @@
 // Builds the command after `npm install`, for `npm install -g .`, and when npm packs this folder.
+
 import { lstatSync, mkdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { requireNode } from './node-version.mjs';
 import { ensurePackages } from './packages.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -23,6 +25,7 @@ function replaceLinkToClone() {
   mkdirSync(target);
 }
 
+requireNode();
 ensurePackages();
 const { bundle } = await import('./build.mjs');
 await bundle();

@@ -1,8 +1,10 @@
 // `npm start`: installs and builds what is missing or older than its sources, then runs the command with the given arguments.
+
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { requireNode } from './node-version.mjs';
 import { ensurePackages } from './packages.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -14,6 +16,7 @@ const newest = (path) => {
   return Math.max(0, ...readdirSync(path).map((name) => newest(join(path, name))));
 };
 
+requireNode();
 ensurePackages();
 // The version names the commit, so a new commit needs a build, too.
 const INPUTS = ['src', 'components', 'languages', 'scripts', 'package.json', '.git/logs/HEAD'];

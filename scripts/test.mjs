@@ -4,13 +4,15 @@
 //   npm test -- --system     one part: --quick, --system, --lab
 //   npm test -- --lab certs  further words go to vitest: only files whose path contains them
 //   ETCD_WIZARD_TEST_ARM64=1 npm test -- --lab arm64   the lab's hosts of architecture arm64, emulated: minutes
+
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { requireNode } from './node-version.mjs';
 import { ensurePackages } from './packages.mjs';
 import { missingPackages } from './prerequisites.mjs';
-import { installTools, requireNode } from './test/install.mjs';
+import { installTools } from './test/install.mjs';
 import { isolation } from './test/isolate.mjs';
 import { parseArguments } from './test/parts.mjs';
 import { prepare } from './test/prepare.mjs';

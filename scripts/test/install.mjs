@@ -1,22 +1,7 @@
-// What the tests need on this machine: a Node that is new enough, and Debian's packages of the tools that tests start.
+// What the tests need on this machine: Debian's packages of the tools that tests start.
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { has, missingPackages } from '../prerequisites.mjs';
-
-/** @param {string} version of Node @param {string} engines package.json's condition, `>=MAJOR.MINOR` */
-export function isSupported(version, engines) {
-  const [major, minor] = version.split('.').map(Number);
-  const [neededMajor, neededMinor = 0] = engines.replace(/^>=/, '').split('.').map(Number);
-  return major > neededMajor || (major === neededMajor && minor >= neededMinor);
-}
-
-/** Ends the process where Node is too old. */
-export function requireNode() {
-  const { engines } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
-  if (isSupported(process.versions.node, engines.node)) return;
-  console.error(`etcd-wizard needs Node ${engines.node}, this is ${process.versions.node}. Install a newer version.`);
-  process.exit(1);
-}
 
 /** Installs the missing tools; only as root and where apt is. */
 export function installTools() {

@@ -1,6 +1,6 @@
 /** What `npm test` decides: which parts run, how vitest's reports add up, what the summary says was left out. */
 import { describe, expect, it } from 'vitest';
-import { isSupported } from '../../scripts/test/install.mjs';
+import { isSupported } from '../../scripts/node-version.mjs';
 import { PARTS, parseArguments } from '../../scripts/test/parts.mjs';
 import { listNotRun, readReport } from '../../scripts/test/summary.mjs';
 
