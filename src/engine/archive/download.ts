@@ -1,5 +1,6 @@
 /** Downloads over http(s). Archives are only trusted after their checksum is verified. */
 
+import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { RELEASES_URL } from '../../profile/releases.ts';
@@ -9,6 +10,9 @@ export const MAX_ARCHIVE_BYTES = 200 << 20;
 const MAX_TEXT_BYTES = 1 << 20;
 /** A download without data for this long has failed. */
 const SILENCE_MS = 60_000;
+/** By default Node gives up on each of a server's addresses but the last after 250 ms, too soon for a slow line. */
+const ADDRESS_ATTEMPT_MS = 2000;
+const PROXY_VARIABLES = ['https_proxy', 'HTTPS_PROXY', 'http_proxy', 'HTTP_PROXY', 'all_proxy', 'ALL_PROXY'];
 
 export interface DownloadOptions {
   signal: AbortSignal;
@@ -45,6 +49,8 @@ async function receive(
   maxBytes: number,
   { signal, onProgress }: DownloadOptions,
 ): Promise<{ bytes: Buffer; end: string }> {
+  // fetch() has no option for it.
+  setDefaultAutoSelectFamilyAttemptTimeout(ADDRESS_ATTEMPT_MS);
   const silent = new AbortController();
   const timer = setTimeout(() => silent.abort(new Error(t`no data received for ${SILENCE_MS / 1000} s`)), SILENCE_MS);
   try {
@@ -75,7 +81,9 @@ async function receive(
 
 /** fetch() hides the reason in the error's cause. */
 function getReason(error: unknown): string {
-  const inner = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+  // A server with several addresses has an error for each, and none overall.
+  const inner: unknown = cause instanceof AggregateError ? cause.errors[0] : cause;
   const { code, hostname } = inner as { code?: string; hostname?: string };
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
     return t`${hostname ?? t`The server`} could not be resolved: this computer may be offline.`;
@@ -83,6 +91,10 @@ function getReason(error: unknown): string {
   const text = inner instanceof Error ? inner.message : String(inner);
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
+
+/** @returns a sentence to append to the reason of a failed download; empty without a proxy */
+export const mentionProxy = (environment: Readonly<Record<string, string | undefined>>): string =>
+  PROXY_VARIABLES.some((name) => environment[name]) ? t` The proxy set in the environment is not used.` : '';
 
 /** The checksums are small, and lie beside the archives. */
 const CHECK_MS = 5_000;
@@ -100,7 +112,8 @@ export async function findDownloadProblem(
     return '';
   } catch (thrown) {
     const { message, why = '' } = asWizardError(thrown);
-    return late.aborted ? t`The server is not responding: this computer may be offline.` : why || message;
+    const reason = late.aborted ? t`The server is not responding: this computer may be offline.` : why || message;
+    return reason + mentionProxy(environment);
   }
 }
 

@@ -18,7 +18,15 @@ import type { ReleasedArch } from '../../profile/releases.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
 import { expandHome } from '../../state/paths.ts';
-import { download, fetchText, findChecksum, isInsecureUrl, MAX_ARCHIVE_BYTES, toMirror } from './download.ts';
+import {
+  download,
+  fetchText,
+  findChecksum,
+  isInsecureUrl,
+  MAX_ARCHIVE_BYTES,
+  mentionProxy,
+  toMirror,
+} from './download.ts';
 import { readArchive } from './read.ts';
 
 type Entry = Profile['etcd']['archives'][number];
@@ -222,11 +230,8 @@ async function fetchArchive(
 
 /** For a failed download. */
 function adviseOnManualDownload({ environment }: ArchiveSourceOptions, { url = '' }: Entry) {
-  const isProxied = ['https_proxy', 'HTTPS_PROXY', 'http_proxy', 'HTTP_PROXY', 'all_proxy', 'ALL_PROXY'].some(
-    (name) => environment[name],
-  );
   return {
-    why: isProxied ? t` The proxy set in the environment is not used.` : '',
+    why: mentionProxy(environment),
     remedy: [
       t`Download both files on another computer, and copy them to one folder on this one:`,
       `curl -fLO ${quote(url)}`,
