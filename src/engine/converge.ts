@@ -92,7 +92,7 @@ async function connectAndRun(given: ConvergeOptions): Promise<RoundResult> {
 /** A run with open connections. */
 interface Run {
   options: ConvergeOptions;
-  /** Of the members, and of a host that leaves. */
+  /** Connections to the members and, during a removal, to the former member's host. */
   transports: ReadonlyMap<string, Transport>;
   members: ReadonlyMap<string, Transport>;
   source: CaSource;
@@ -156,13 +156,13 @@ function confirmAgain(options: ConvergeOptions, plan: Plan, change: PlanChange):
   return options.interaction.acceptPlan(plan, change);
 }
 
-/** What the verification needs of the actions. */
+/** Results of applying the plan that the verification needs. */
 interface Applied extends Pick<ApplyContext, 'plan' | 'peerCredentials'> {
   formerUrls: readonly string[];
 }
 
 /**
- * Applies the plan. An unfinished one is followed by its rest, which the user confirms, too.
+ * Applies the plan. If it has only preliminary steps, the remaining ones are planned, confirmed and applied afterward.
  * @param transports connections that refuse commands once the lock is lost
  */
 async function apply(
@@ -196,7 +196,7 @@ async function apply(
     await applyPlan({ ...context, plan });
     plan = await makePlan(run);
     if (plan.unfinished) throw createUnfinishedError(plan);
-    // Setting a clock may have been the only action. A plan that a finding stops has none either.
+    // An empty second plan needs no confirmation, but a blocked one, which is also empty, must be shown.
     if ((isStopped(plan) || plan.actions.length > 0) && !(await confirmAgain(options, plan, 'continued')))
       return { outcome: 'declined', plan, summary: [t`The first plan was applied; nothing else was changed.`] };
     await begin(run, plan);
@@ -208,7 +208,7 @@ async function apply(
   return { plan, peerCredentials: context.peerCredentials, formerUrls };
 }
 
-/** Runs under the lock: of two runs that begin at once only one may decide the cluster's token. */
+/** Runs under the lock, so that two concurrent runs cannot record different cluster tokens. */
 async function begin({ options, members }: Run, plan: Plan): Promise<void> {
   await options.operation.begin?.(options, members);
   await recordDecisions(options, plan);
@@ -219,11 +219,11 @@ async function verify({ options, members, stamp }: Run, applied: Applied): Promi
   const { plan, peerCredentials, formerUrls } = applied;
   if (plan.removal) return { outcome: 'removed', plan, summary: await conclude(options, plan, stamp) };
   const { waiting } = plan;
-  // Requests alone change nothing that could be verified.
+  // Writing CSRs does not change the cluster, so there is nothing to verify.
   if (waiting && plan.actions.every(({ kind }) => ['request', 'adopt-ca', 'rotate-ca'].includes(kind)))
     return { outcome: 'waiting', waiting };
   if (!waiting) await options.operation.beforeVerification?.(options, plan);
-  // All its steps are done. If the verification fails, a replay repeats it without starting over.
+  // Rerunning such an operation would repeat every step. Close it now, so that a failed verification needs only a replay.
   if (!waiting && options.operation.beginsAnew) await endOperations(options);
   const [summary, changed] = await Promise.all([
     verifyRun(options, members, false, peerCredentials),
@@ -268,8 +268,8 @@ async function adviseClients(
 }
 
 /**
- * Records decisions before the first host is changed, so that the run after an interrupted one uses the same. Those of new data count
- * once it is there: until the members stop it can be given up.
+ * Records decisions before the first host is changed, so that a resumed run reuses them. A restore records its new token later,
+ * because the user can still abandon it until the members stop.
  */
 async function recordDecisions(options: ConvergeOptions, plan: Plan): Promise<void> {
   const { resolved, waiting, unfinished, removal } = plan;
@@ -278,10 +278,11 @@ async function recordDecisions(options: ConvergeOptions, plan: Plan): Promise<vo
   await state.cas.writeTrusted();
   for (const job of options.jobs ?? []) await job.record?.(options);
   if (operation.allowed.newToken !== undefined) return;
-  // The rest of an unfinished plan may be declined.
+  // A revocation takes effect in the second plan, which the user may still decline.
   const isDecided = (each: RevokedCertificate) => !(unfinished && state.revocation?.certificates.includes(each));
   await state.saveResolved({ ...resolved, revoked: resolved.revoked?.filter(isDecided) });
-  // After the revocations, which a continued run takes as recorded; before the profile, which forgets a host that leaves.
+  // The order matters if the run is killed. A journal entry implies that the revocations are saved, and it must exist
+  // before the profile drops a removed host.
   if (!waiting && plan.actions.length > 0 && !(unfinished && state.revocation)) await beginOperation(options);
   await record({ token: resolved.token, archives: resolved.archives, ...(waiting && { waits: true }) });
 }
@@ -292,7 +293,7 @@ async function conclude(options: ConvergeOptions, plan: Plan, stamp: string): Pr
   const summary = (await operation.conclude?.(options, plan)) ?? [];
   if (plan.removal) return summary;
   const { inspectCertificate } = await import('../pki/certificate.ts');
-  // A change of members leaves the others as they are, and the first phase of a change of CAs all.
+  // Adopted members keep their own configuration during a membership change and in phase 1 of a CA rotation.
   const isFirstPhase = (await state.cas.rotation())?.phase === 'trust';
   await state.markBootstrapped(now(), {
     keepsAdopted: operation.allowed.postpones || isFirstPhase,
@@ -310,7 +311,7 @@ async function conclude(options: ConvergeOptions, plan: Plan, stamp: string): Pr
   });
   await state.saveRestore(undefined);
   await endOperations(options);
-  // Last, since a profile that names the old CA is accepted only until then.
+  // This comes last: once the rotation ends, a profile that still has the old CA's fingerprint is rejected.
   if (canCompletePhase(operation)) await state.concludePhase();
   return summary;
 }
