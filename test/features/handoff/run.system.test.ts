@@ -62,7 +62,7 @@ describe.skipIf(binaries === undefined)('handoff of a running cluster', () => {
     const { stdout, stderr } = await handoff('kubeadm', './lab.yaml');
     expect(parse(stdout).etcd.external.endpoints).toEqual(cluster.members.map(({ clientUrl }) => clientUrl));
     expect(stderr).toMatch(/etcd 3\.5\.\d+ is too old|This cluster runs 3\.5\.\d+, which is new enough/);
-    expect(stderr).toContain('etcd-wizard certs export ./lab.yaml --client root --out ./lab-kubeadm');
+    expect(stderr).toContain('etcd-wizard handoff kubeadm ./lab.yaml --hosts m1,m2,m3');
     expect(parse((await handoff('kubeadm', './lab.yaml', '--format', 'v1beta3')).stdout).apiVersion).toBe(
       'kubeadm.k8s.io/v1beta3',
     );
