@@ -103,6 +103,28 @@ describe('other clusters', { timeout: 600_000 }, () => {
     await expectWhole(lab);
   });
 
+  it('a client is let through a firewall, and follows the members to new addresses', async () => {
+    lab = await Lab.start({ hosts: ['pi1', 'pi2', 'pi3', 'nas'], etcd: '3.6', changesAddresses: true });
+    const members = lab.hosts.slice(0, 3);
+    await saveProfile(lab, { hosts: members.map(({ name, address }) => ({ name, address, ssh: { user: 'pat' } })) });
+    await install(lab, [lab.host(0)], 'ufw');
+    await lab.host(0).sh('ufw allow 22/tcp && ufw --force enable');
+    await pasteCommands(lab, await run(lab, ['plan', 'homelab'], 1));
+    await build(lab);
+    const connect = ['handoff', 'etcdctl', 'homelab', '--hosts', `pi2,${lab.host(3).address}`, '--yes'];
+    const { stderr } = await lab.run(connect, { env });
+    expect(await pasteCommands(lab, stderr), stderr).toBe(1);
+    await run(lab, connect);
+
+    await lab.host(0).sh('ufw disable');
+    await renumber(lab, [21, 22, 23]);
+    await run(lab, [...formatMove(members), '--yes']);
+    for (const index of [1, 3]) await lab.host(index).sh('su - pat -c "etcdctl endpoint health"');
+
+    await lab.host(3).kill();
+    expect(await run(lab, ['certs', 'renew', 'homelab', '--all', '--yes', '--json'])).toContain('"client-outdated"');
+  });
+
   it('firewalls of three kinds admit members and clients, also after a reboot', async () => {
     lab = await Lab.start({ hosts: ['pi1', 'pi2', 'pi3', 'nas'], etcd: '3.6', changesAddresses: true });
     const members = lab.hosts.slice(0, 3);
