@@ -1,6 +1,6 @@
 /** `handoff … --hosts`, and what later runs do with the installed copies. The lab runs the client check and real clients. */
 
-import { rm } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ADDRESSES, describeHost, FakeCluster, type Name, PORTS } from '../../support/fake-cluster.ts';
@@ -92,4 +92,17 @@ it('refuses invalid hosts, an unknown client and an unreachable host, and saves 
   cluster.hosts.pi4.refusesLogins = true;
   await cluster.expectRun(`handoff k3s lab --hosts ${OTHER} --yes --json --accept-new-host-keys`, 1, '"client-host"');
   await cluster.expectRun('plan lab --json', 0, '"actions":[]');
+});
+
+it('keeps the stored K3s token when a server reports another one', async () => {
+  await connect('pi1');
+  const first = await cluster.state.clients.readPassword('k3s-token');
+  const { answer } = cluster.hosts.pi1;
+  cluster.hosts.pi1.answer = (request) =>
+    request.script.includes('server/token') ? { stdout: 'token\trotated\n' } : answer(request);
+  await connect('pi1,pi2');
+  const folder = join(cluster.state.folder, 'clients');
+  const names = (await readdir(folder)).filter((name) => name.startsWith('k3s-token')).sort();
+  const tokens = await Promise.all(names.map((name) => readFile(join(folder, name), 'utf8')));
+  expect(tokens).toEqual([`${first}\n`, 'rotated\n']);
 });

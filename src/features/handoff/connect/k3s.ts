@@ -1,12 +1,14 @@
 /** Connects K3s servers through drop-in files, which K3s reads after the user's config.yaml. */
+
 import { fillScript } from '../../../base/fill-script.ts';
+import { formatStamp } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
 import { formatOnHost } from '../../../hosts/service-commands.ts';
 import type { RemoteFile } from '../../../hosts/transport.ts';
 import { type Findings, stop, warn } from '../../../plan/finding.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
-import { writeAtomic } from '../../../state/files.ts';
+import { readIfExists, writeAtomic } from '../../../state/files.ts';
 import { renderK3s } from '../render/k3s.ts';
 import template from './k3s.sh';
 import { formatAsRoot, type Program, type ProgramHost, restartService, withHeader } from './program.ts';
@@ -103,8 +105,17 @@ export const needsToken = (host: ProgramHost, all: readonly ProgramHost[]): bool
 /** Takes the token of a server that has one, or else the cluster's own. */
 export async function createTokenFile(state: ClusterState, all: readonly ProgramHost[]): Promise<RemoteFile> {
   const used = findUsedToken(all);
-  if (used !== undefined) await writeAtomic(state.clients.getPasswordPath(TOKEN_NAME), `${used}\n`, 0o600);
+  if (used !== undefined) await saveToken(state, used);
   const token = await state.clients.readPassword(TOKEN_NAME);
   const content = Buffer.from(`token: ${JSON.stringify(token)}\n`);
   return { path: TOKEN_DROP_IN, content, mode: 0o600, owner: 'root', group: 'root' };
+}
+
+/** Keeps the token that it replaces, which older backups still need. */
+async function saveToken({ clients }: ClusterState, token: string): Promise<void> {
+  const path = clients.getPasswordPath(TOKEN_NAME);
+  const before = await readIfExists(path);
+  if (before !== undefined && before.trim() !== token)
+    await writeAtomic(clients.getPasswordPath(`${TOKEN_NAME}-${formatStamp(Date.now())}`), before, 0o600);
+  await writeAtomic(path, `${token}\n`, 0o600);
 }
