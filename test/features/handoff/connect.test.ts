@@ -106,3 +106,9 @@ it('keeps the stored K3s token when a server reports another one', async () => {
   const tokens = await Promise.all(names.map((name) => readFile(join(folder, name), 'utf8')));
   expect(tokens).toEqual([`${first}\n`, 'rotated\n']);
 });
+
+it('names a connected host that it has to skip when the user connects it again', async () => {
+  await connect(`pi1,${OTHER}`);
+  cluster.hosts.pi4.refusesLogins = true;
+  await connect(`pi1,${OTHER} --json`, '"id":"client-host","severity":"warn"');
+});

@@ -90,6 +90,7 @@ export class CopyUpdater implements ClientUpdater {
       if (result instanceof WizardError) {
         if (isAsked(copy) && copy.record === undefined) findings.push(stopConnecting(copy, result));
         else if (isDue(copy)) this.#warnings.push(warnOutdated(run, copy, result.withoutHost));
+        else if (isAsked(copy)) this.#warnings.push({ ...stopConnecting(copy, result), severity: 'warn' });
         continue;
       }
       const found = flattenFindings((result.isNew || isAsked(copy)) && PROGRAMS[copy.kind].check?.(result));
