@@ -2,7 +2,7 @@ import { quote } from '../src/base/quote.ts';
 import { displayWidth } from '../src/terminal/width.ts';
 
 /** As written, with its quotes. */
-const SHELL_WORD = /(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^\s'"\\])+/g;
+export const SHELL_WORD = /(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^\s'"\\])+/g;
 
 /**
  * Splits a command for a host into lines that work as pasted, however they are indented. A line break inside the quotes would

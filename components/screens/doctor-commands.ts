@@ -1,7 +1,9 @@
 /** Wraps commands so that a shell still reads them correctly after copying. */
+
 import { t } from '../../src/base/language.ts';
 import type { CommandGroup } from '../../src/doctor/report/command-groups.ts';
 import { take } from '../../src/terminal/width.ts';
+import { SHELL_WORD } from '../fold-ssh.ts';
 import { BLANK, type Line, line, paragraph, span, toText, width } from '../lines.ts';
 import type { Role } from '../theme.ts';
 
@@ -35,7 +37,7 @@ export function foldCode(text: string, cells: number): string[] {
 
 /** Splits at unquoted spaces. Returns the command whole if joining the words would change it. */
 function splitWords(command: string): string[] {
-  const words = command.match(/(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^\s'"\\])+/g) ?? [];
+  const words = command.match(SHELL_WORD) ?? [];
   return words.join(' ') === command.trim() ? words : [command];
 }
 
