@@ -216,7 +216,7 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     await lab
       .host(0)
       .sh('mkdir -p /var/lib/rancher/k3s/server; echo K10a::server:s3cret >/var/lib/rancher/k3s/server/token');
-    // As a Raspberry Pi's firmware boots it.
+    // Fakes a Raspberry Pi's kernel command line, and the reboot.
     await database().sh(`mkdir -p /boot/firmware; echo 'root=/dev/sda2 rootwait' >/boot/firmware/cmdline.txt
 echo cgroup_disable=memory >/root/cmdline; mount --bind /root/cmdline /proc/cmdline
 ln -s /bin/true /usr/local/sbin/reboot`);

@@ -3,6 +3,7 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { expectMenu } from '../../support/app.ts';
 import { ADDRESSES, describeHost, FakeCluster, type Name, PORTS } from '../../support/fake-cluster.ts';
 
 const cluster = new FakeCluster('built');
@@ -111,4 +112,9 @@ it('names a connected host that it has to skip when the user connects it again',
   await connect(`pi1,${OTHER}`);
   cluster.hosts.pi4.refusesLogins = true;
   await connect(`pi1,${OTHER} --json`, '"id":"client-host","severity":"warn"');
+});
+
+it('offers the members in the plain menu and shows the plan', async () => {
+  await expectMenu(cluster, ['5', 'connect', 'k3s', '', 'n', '<', '<'], 'pi1 pi2 pi3 connect K3s');
+  expect(read('pi1', DROP_IN)).toBeUndefined();
 });
