@@ -2,6 +2,7 @@
 # The benchmark's baseline: the script that an administrator would write for an etcd cluster with TLS. It uses cfssl and logs in three
 # times per host, to copy, to install and to start. It replaces the etcd that the package has started, and checks only the final health.
 #   by-hand.sh prepared|healthy SSH_CONFIG ETCDCTL NAME=ADDRESS…
+# With ARCHIVE_URL, it downloads and verifies that release once, and installs it on each host instead. With SUDO_PASSWORD, it answers sudo.
 set -euo pipefail
 until=$1 config=$2 etcdctl=$3
 shift 3
@@ -10,6 +11,25 @@ trap 'rm -rf "$work"' EXIT
 cd "$work"
 ssh() { command ssh -F "$config" "$@"; }
 scp() { command scp -q -F "$config" "$@"; }
+
+# Arguments: the address, a script.
+as_root() { ssh "$1" "sudo -S -p '' sh -ec '$2'" <<<"${SUDO_PASSWORD-}"; }
+
+if [ -n "${ARCHIVE_URL-}" ]; then
+  archive=${ARCHIVE_URL##*/}
+  top=${archive%.tar.gz}
+  curl -fsS -O "$ARCHIVE_URL" -O "${ARCHIVE_URL%/*}/SHA256SUMS"
+  sha256sum --check --ignore-missing --quiet SHA256SUMS
+  program=/usr/local/bin/etcd
+  prepare="tar -xzof $archive -C /usr/local/bin --strip-components=1 $top/etcd $top/etcdctl $top/etcdutl
+rm $archive
+useradd --system etcd
+install -d -o etcd -m 700 /var/lib/etcd"
+else
+  program=/usr/bin/etcd
+  prepare='systemctl stop etcd
+rm -rf /var/lib/etcd/default /var/lib/etcd/default.etcd'
+fi
 
 cat >ca-config.json <<'END'
 {"signing": {"default": {"expiry": "43800h"}, "profiles": {
@@ -28,7 +48,7 @@ for host in "$@"; do
   endpoints+="${endpoints:+,}https://${host#*=}:2379"
 done
 
-cat >etcd.service <<'END'
+cat >etcd.service <<END
 [Unit]
 Description=Etcd Server
 After=network-online.target
@@ -36,7 +56,7 @@ After=network-online.target
 Type=notify
 User=etcd
 EnvironmentFile=/etc/etcd/etcd.conf
-ExecStart=/usr/bin/etcd
+ExecStart=$program
 Restart=always
 RestartSec=5s
 LimitNOFILE=65536
@@ -69,21 +89,18 @@ ETCD_PEER_KEY_FILE=/etc/etcd/ssl/peer-key.pem
 ETCD_PEER_CLIENT_CERT_AUTH=true
 ETCD_PEER_TRUSTED_CA_FILE=/etc/etcd/ssl/ca.pem
 END
-  scp ca.pem server.pem server-key.pem peer.pem peer-key.pem etcd.conf etcd.service "$address:"
-  ssh "$address" sudo sh -e <<'END'
-systemctl stop etcd
-rm -rf /var/lib/etcd/default /var/lib/etcd/default.etcd
+  scp ca.pem server.pem server-key.pem peer.pem peer-key.pem etcd.conf etcd.service ${archive:+"$archive"} "$address:"
+  as_root "$address" "$prepare
 mkdir -p /etc/etcd/ssl
 mv ./*.pem /etc/etcd/ssl/
 mv etcd.conf /etc/etcd/
 mv etcd.service /etc/systemd/system/
 chown -R etcd: /etc/etcd
 chmod 600 /etc/etcd/ssl/*-key.pem
-systemctl enable -q etcd
-END
+systemctl enable -q etcd"
 done
 [ "$until" = healthy ] || exit 0
 
 # Without --no-block, the first member would wait for the second forever.
-for host in "$@"; do ssh "${host#*=}" sudo systemctl start --no-block etcd; done
+for host in "$@"; do as_root "${host#*=}" 'systemctl start --no-block etcd'; done
 until "$etcdctl" --endpoints="$endpoints" --cacert=ca.pem --cert=client.pem --key=client-key.pem endpoint health >/dev/null 2>&1; do sleep 0.1; done

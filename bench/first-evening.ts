@@ -20,8 +20,8 @@ export async function firstEvening(): Promise<Row[]> {
         120_000,
       );
       return [
-        limitRow('**first evening**, from the home screen to a healthy cluster: screens', screens.length, 8),
-        limitRow('… keys, besides typed text', keys, 10),
+        limitRow('**first evening**, from the home screen to a healthy cluster: screens', screens.length, 7),
+        limitRow('… keys, besides typed text', keys, 8),
         limitRow('… words to read', words, 400),
       ];
     } finally {

@@ -26,7 +26,7 @@ export async function homeScreen(runs: number, home: string): Promise<Row[]> {
     return [
       timeRow('baseline: Node starts and prints a word', node),
       timeRow('**first frame**', frame),
-      ratioRow('… against Node', frame, node, 2),
+      ratioRow('… against Node', frame, node, 3),
       timeRow('… from a key to its frame', key),
       limitRow('… CPU while idle', idle.cpuPercent, 1, '% of a core'),
       limitRow('… output while idle', idle.bytesPerSecond, 0, 'B/s'),

@@ -11,7 +11,7 @@ import { explain } from './explain.ts';
 import { firstEvening } from './first-evening.ts';
 import { homeScreen } from './home-screen.ts';
 import { manyHosts } from './many-hosts.ts';
-import { newCluster } from './new-cluster.ts';
+import { defaultPath, newCluster } from './new-cluster.ts';
 import { writeSection } from './page.ts';
 import { healthPane } from './pane.ts';
 import { formatTable, type Row, table } from './report.ts';
@@ -28,6 +28,7 @@ interface Part {
 
 const PI = { isPiLike: true };
 const PARTS: Record<string, Part> = {
+  archive: { section: 'speed', needsLab: true, measure: () => defaultPath(7) },
   cluster: { section: 'speed', needsLab: true, measure: () => newCluster(15) },
   running: { section: 'speed', needsLab: true, measure: () => runningCluster(15) },
   hosts: { section: 'speed', needsLab: true, measure: () => manyHosts(3) },
@@ -39,7 +40,11 @@ const PARTS: Record<string, Part> = {
   pi: {
     section: 'pi',
     needsLab: true,
-    measure: async () => [...(await newCluster(5, PI)), ...(await runningCluster(5, PI))],
+    measure: async () => [
+      ...(await defaultPath(3, PI)),
+      ...(await newCluster(5, PI)),
+      ...(await runningCluster(5, PI)),
+    ],
   },
   clients: { measure: clients },
   slips: { measure: slips },

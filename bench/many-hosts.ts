@@ -1,6 +1,6 @@
 /** `plan` over 50 hosts against 3, where every host takes half a second to answer a command. */
 import { readFile, writeFile } from 'node:fs/promises';
-import { alternate, type Row, ratioRow, timeRow } from './report.ts';
+import { alternate, factorRow, getRatio, type Row, ratioRow, timeRow } from './report.ts';
 import { type Setup, withSetup } from './setup.ts';
 
 const [FEW, MANY] = [3, 50];
@@ -42,7 +42,8 @@ async function measure(runs: number, { lab, wizard, onHosts }: Setup): Promise<R
   return [
     timeRow(`baseline: \`plan\` for ${FEW} slow hosts`, few),
     timeRow(`**\`plan\` for ${MANY} slow hosts**`, many),
-    ratioRow(`… against ${FEW}`, many, few, 4),
+    ratioRow(`… against ${FEW}`, many, few),
     ratioRow(`… for comparison, ${MANY} parallel ssh logins against ${FEW}`, manyLogins, fewLogins),
+    factorRow('… its growth against theirs', getRatio(many, few) / getRatio(manyLogins, fewLogins), 1.2),
   ];
 }

@@ -47,8 +47,14 @@ export function timeRow(what: string, runs: readonly Run[]): Row {
 }
 
 /** The ratio of two medians. */
+export const getRatio = (runs: readonly Run[], baseline: readonly Run[]): number =>
+  median(listTimes(runs)) / median(listTimes(baseline));
+
 export function ratioRow(what: string, runs: readonly Run[], baseline: readonly Run[], limit?: number): Row {
-  const ratio = median(listTimes(runs)) / median(listTimes(baseline));
+  return factorRow(what, getRatio(runs, baseline), limit);
+}
+
+export function factorRow(what: string, ratio: number, limit?: number): Row {
   const measured = `${ratio.toFixed(2)} ×`;
   return { what, measured, ...(limit !== undefined && { bar: `${limit} ×`, met: ratio <= limit }) };
 }

@@ -26,6 +26,8 @@ export interface Setup {
   lab: Lab;
   /** For OpenSSH, which does not look for its files in `$HOME`. */
   sshConfig: string;
+  /** Variables for all later commands; add to it. */
+  env: Record<string, string>;
   /** @throws Error if the command exits with another code */
   exec(command: readonly string[], code?: number): Promise<Result & Run>;
   wizard(args: readonly string[], code?: number): Promise<Result & Run>;
@@ -50,13 +52,18 @@ export async function withSetup<T>({ isPiLike, ...options }: SetupOptions, work:
       sshConfig,
       `User pi\nIdentityFile ${folder}/id_ed25519\nUserKnownHostsFile ${folder}/known_hosts\nBatchMode yes\nLogLevel ERROR\n`,
     );
+    const env: Setup['env'] = {};
     const exec: Setup['exec'] = async (command, code = 0) => {
       const [program = '', ...args] = command;
       const inLab = lab.controller.command(program, args);
       // The group is joined first: `ip netns exec` mounts a new /sys, which has no cgroups.
       const limited = group ? inGroup(group, inLab.flat()) : inLab;
       const before = { children: readChildrenCpu(), rest: readMachineCpu() - readProcessCpu('self') };
-      const result = await run(...limited, { cwd: lab.controller.home, env: lab.controller.env(), timeoutMs: 300_000 });
+      const result = await run(...limited, {
+        cwd: lab.controller.home,
+        env: lab.controller.env(env),
+        timeoutMs: 300_000,
+      });
       const controllerMs = readChildrenCpu() - before.children;
       const hostsMs = readMachineCpu() - readProcessCpu('self') - before.rest - controllerMs;
       if (group && controllerMs > result.elapsedMs * MAX_PI_SHARE + CPU_SLACK_MS)
@@ -70,6 +77,7 @@ export async function withSetup<T>({ isPiLike, ...options }: SetupOptions, work:
     return await work({
       lab,
       sshConfig,
+      env,
       exec,
       wizard: (args, code) => exec([process.execPath, CLI, ...args], code),
       onHosts(command, count) {
