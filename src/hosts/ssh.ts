@@ -242,10 +242,11 @@ function allowManyListeners(signal: AbortSignal | undefined): void {
 function prependPassword(password: string, input: ExecInput = Buffer.alloc(0)): ExecInput {
   if (/[\n\r\0]/.test(password)) throw new WizardError('privilege', t`Multi-line sudo passwords are not supported.`);
   const line = Buffer.from(`${password}\n`);
-  if (typeof input !== 'function') return Buffer.concat([line, input]);
+  // Not concatenated: a release archive would be copied for every host.
   return async function* () {
     yield line;
-    yield* input();
+    if (typeof input === 'function') yield* input();
+    else yield input;
   };
 }
 

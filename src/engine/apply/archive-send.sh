@@ -28,11 +28,13 @@ kill -KILL "$watcher" 2>/dev/null
 [ $taken -eq 0 ] || fail 'the archive could not be stored'
 is=$(sha256sum <"$archive"); is=${is%% *}
 [ "$is" = "$sum" ] || fail "the archive did not arrive whole: it has the sum $is"
-for program in "$@"; do
-  tar -xzof "$archive" -C "$work" "$top/$program" || fail 'the archive could not be unpacked'
-  [ -f "$work/$top/$program" ] && [ ! -h "$work/$top/$program" ] || fail "$program is no file"
-  mv -- "$work/$top/$program" "$work/programs/$program" || fail 'the archive could not be unpacked'
+# One call for all programs: each call decompresses the whole archive.
+for program in "$@"; do shift; set -- "$@" "$top/$program"; done
+tar -xzof "$archive" -C "$work" "$@" || fail 'the archive could not be unpacked'
+for path in "$@"; do
+  [ -f "$work/$path" ] && [ ! -h "$work/$path" ] || fail "${path##*/} is no file"
 done
+(cd -- "$work" && mv -- "$@" programs/) || fail 'the archive could not be unpacked'
 rm -f -- "$archive"
 [ "$(id -u)" -ne 0 ] || chown -hR root:root "$work/programs" || fail 'the owner cannot be set'
 chmod 0755 "$work/programs" "$work/programs"/* || fail 'the mode cannot be set'

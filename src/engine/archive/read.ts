@@ -16,6 +16,8 @@ import type { ArchiveFact } from '../../plan/input.ts';
 const MAX_UNPACKED = 1 << 30;
 const MAX_ENTRIES = 10_000;
 const ELF_HEAD = 20;
+/** Each chunk costs a round trip to a worker thread; the default is 16 KiB. */
+const CHUNK_BYTES = 256 << 10;
 
 /** `version`: from the folder's name, if it has one. */
 type ArchiveContents = Pick<ArchiveFact, 'top' | 'programs' | 'unpackedBytes'> & Partial<Pick<ArchiveFact, 'version'>>;
@@ -60,7 +62,8 @@ export async function readArchive(archive: Buffer, arch: string): Promise<Archiv
       if (wanted) found.set(program, { top, size, head: Buffer.concat(head).subarray(0, ELF_HEAD) });
     }
   })();
-  const results = await Promise.allSettled([pipeline(Readable.from(archive), createGunzip(), tar), reading]);
+  const gunzip = createGunzip({ chunkSize: CHUNK_BYTES });
+  const results = await Promise.allSettled([pipeline(Readable.from(archive), gunzip, tar), reading]);
   const failures = results.flatMap((result) => (result.status === 'rejected' ? [result.reason as unknown] : []));
   const judged = failures.find((failure) => failure instanceof WizardError);
   if (judged !== undefined) throw judged;
