@@ -188,7 +188,9 @@ export const bundleInMemory = () =>
     target: 'node20',
     format: 'esm',
     jsx: 'automatic',
-    minify: true,
+    // Names stay, so that crash reports can be read.
+    minifyWhitespace: true,
+    minifySyntax: true,
     legalComments: 'none',
     define: {
       'process.env.NODE_ENV': '"production"',

@@ -50,7 +50,8 @@ export async function toFunctions(chunks) {
     target: 'node20',
     // `import()` itself would need a loader of its own in a script.
     supported: { 'dynamic-import': false },
-    minify: true,
+    minifyWhitespace: true,
+    minifySyntax: true,
     legalComments: 'none',
     plugins: [inMemory],
     logLevel: 'error',
