@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { getBuildEnvironment, warnOfLowMemory } from './memory.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -38,6 +39,7 @@ export function ensurePackages() {
     fail(
       'node_modules is a link, and the packages in it differ from package-lock.json. Remove the link and try again.',
     );
+  warnOfLowMemory();
   console.error('etcd-wizard: installing its packages (only the first time, about a minute)…');
   const unreachable = registryError();
   if (unreachable !== undefined)
@@ -49,6 +51,6 @@ export function ensurePackages() {
   const here = '--global=false --dry-run=false --include=dev';
   const quiet = '--ignore-scripts --no-audit --no-fund --loglevel=error';
   // Standard output belongs to the command that is started afterwards.
-  const { status } = runNpm(`ci ${here} ${quiet}`, { stdio: ['ignore', 2, 2] });
+  const { status } = runNpm(`ci ${here} ${quiet}`, { env: getBuildEnvironment(), stdio: ['ignore', 2, 2] });
   if (status !== 0) fail('the packages cannot be installed; the lines above say why.');
 }

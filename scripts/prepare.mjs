@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { requireNode } from './node-version.mjs';
 import { ensurePackages } from './packages.mjs';
+import { runBuild } from './run-build.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -27,6 +28,5 @@ function replaceLinkToClone() {
 
 requireNode();
 ensurePackages();
-const { bundle } = await import('./build.mjs');
-await bundle();
+runBuild();
 replaceLinkToClone();

@@ -1,11 +1,12 @@
 // `npm start`: installs and builds what is missing or older than its sources, then runs the command with the given arguments.
 
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { requireNode } from './node-version.mjs';
 import { ensurePackages } from './packages.mjs';
+import { runBuild } from './run-build.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -23,9 +24,7 @@ const INPUTS = ['src', 'components', 'languages', 'scripts', 'package.json', '.g
 const sources = Math.max(...INPUTS.map((name) => newest(join(root, name))));
 if (newest(join(root, 'dist/cli.js')) < sources) {
   console.error('etcd-wizard: building…');
-  // Standard output belongs to the command.
-  const { status } = spawnSync(process.execPath, ['scripts/build.mjs'], { cwd: root, stdio: ['ignore', 2, 2] });
-  if (status !== 0) process.exit(status ?? 1);
+  runBuild();
 }
 const child = spawn(process.execPath, [join(root, 'dist/cli.js'), ...process.argv.slice(2)], { stdio: 'inherit' });
 // The terminal sends Ctrl-C to the whole group; the child decides what it means.
