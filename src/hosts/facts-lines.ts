@@ -1,9 +1,9 @@
-/** Parses the output of the facts script: tab-separated records, some followed by lines of base64. */
+/** Parses the output of the facts script: tab-separated records, some followed by lines of data. */
 
 export interface FactRecord {
   key: string;
   fields: string[];
-  /** Decoded base64 after the record, if any. */
+  /** The decoded lines after the record: base64, the hex bytes of `od`, or text after a `|`. */
   data: Buffer;
 }
 
@@ -24,21 +24,31 @@ export function parseFactReport(text: string): FactReport {
   const begin = lines.lastIndexOf(BEGIN);
   const announced = lines.slice(0, Math.max(begin, 0)).findLast((line) => line.startsWith('@etcd-wizard-look ')) ?? '';
   const [, privilege, uid, user] = /^@etcd-wizard-look (\S+) uid=(\d+)(?:\(([^)]*)\))?/.exec(announced) ?? [];
-  const records: (FactRecord & { encoded: string[] })[] = [];
+  const records: { key: string; fields: string[]; encoding: BufferEncoding; encoded: string[] }[] = [];
+  const addData = (encoding: BufferEncoding, part: string) => {
+    const record = records.at(-1);
+    if (record === undefined) return;
+    if (record.encoded.length === 0) record.encoding = encoding;
+    if (record.encoding === encoding) record.encoded.push(part);
+  };
   for (const line of begin < 0 ? [] : lines.slice(begin + 1)) {
-    if (line.includes('\t')) {
+    if (line.startsWith('|')) {
+      addData('utf8', `${line.slice(1)}\n`);
+    } else if (line.includes('\t')) {
       const [key = '', ...fields] = line.split('\t');
-      records.push({ key, fields, data: Buffer.alloc(0), encoded: [] });
+      records.push({ key, fields, encoding: 'base64', encoded: [] });
     } else if (/^[A-Za-z0-9+/]+={0,2}$/.test(line)) {
-      records.at(-1)?.encoded.push(line);
+      addData('base64', line);
+    } else if (/^ [0-9a-f ]+$/.test(line)) {
+      addData('hex', line.replaceAll(' ', ''));
     }
   }
   return {
     ...(uid !== undefined && { privilege, uid: Number(uid), user: user ?? uid }),
-    records: records.map(({ key, fields, encoded }) => ({
+    records: records.map(({ key, fields, encoding, encoded }) => ({
       key,
       fields,
-      data: Buffer.from(encoded.join(''), 'base64'),
+      data: Buffer.from(encoded.join(''), encoding),
     })),
     complete: records.some(({ key }) => key === 'end'),
   };

@@ -65,7 +65,7 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     kernel: field('kernel'),
     bootedAt: uptime ? Math.round(context.hostNow - Number(uptime) * 1000) : undefined,
     userlandBits: field('bits') === '32' ? 32 : 64,
-    packageArch: field('package', 1),
+    packageArch: field('package', 1) ?? findRecord(records, 'installed', 'dpkg')?.fields[3],
     init: isInitName(init) ? init : 'other',
     clock: {
       ...context.clock,
@@ -153,7 +153,7 @@ const FILE_KINDS: Record<string, FileFact['kind']> = {
 const findRecord = (records: readonly FactRecord[], key: string, path: string): FactRecord | undefined =>
   records.find((record) => record.key === key && record.fields[0] === path);
 
-function readStat(records: readonly FactRecord[], path: string) {
+export function readStat(records: readonly FactRecord[], path: string) {
   const [, mode, owner = '', group = '', size, kind = '', changed] = findRecord(records, 'stat', path)?.fields ?? [];
   return mode === undefined
     ? undefined
@@ -167,13 +167,16 @@ function readStat(records: readonly FactRecord[], path: string) {
       };
 }
 
-function parseFiles(records: readonly FactRecord[], { files, secrets, paths = [] }: FactQuestions): HostFacts['files'] {
-  const sums = new Map(
+export const parseChecksums = (records: readonly FactRecord[]): Map<string, string> =>
+  new Map(
     listLines(records, 'sum').flatMap((line) => {
       const [, sum = '', path = ''] = /^([0-9a-f]{64}) [ *](.*)$/.exec(line) ?? [];
       return sum ? [[path, sum] as const] : [];
     }),
   );
+
+function parseFiles(records: readonly FactRecord[], { files, secrets, paths = [] }: FactQuestions): HostFacts['files'] {
+  const sums = parseChecksums(records);
   const facts: HostFacts['files'] = {};
   for (const path of [...files, ...secrets, ...paths]) {
     const find = (key: string) => findRecord(records, key, path);

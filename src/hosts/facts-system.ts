@@ -62,10 +62,11 @@ export function parseMounts(records: readonly FactRecord[]): Mount[] {
     text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
   const mounted = records
     .filter(({ key }) => key === 'mounted')
-    .map(({ fields: [point = '', type = '', source = ''] }) => ({
+    .map(({ fields: [point = '', type = '', source = '', access] }) => ({
       point: decode(point),
       type,
       source: decode(source),
+      access,
     }));
   const cards = new Set(listLines(records, 'sdcard'));
   const readOnly = new Set(listLines(records, 'readonly'));
@@ -93,7 +94,7 @@ export function parseMounts(records: readonly FactRecord[]): Mount[] {
           source: on?.source ?? '',
           availableBytes: Number(size.free) * block,
           sizeBytes: Number(size.total) * block,
-          readOnly: readOnly.has(real) ? true : undefined,
+          readOnly: on?.access === 'ro' || readOnly.has(real) ? true : undefined,
           sdCard: cards.has(real) ? true : undefined,
         },
       ];

@@ -3,6 +3,7 @@
 import { WizardError } from '../base/errors.ts';
 import type { FactQuestions, HostFacts, Privilege } from '../base/facts.ts';
 import { t } from '../base/language.ts';
+import { splitContents } from './facts-contents.ts';
 import { type FactRecord, parseClock, parseFactReport } from './facts-lines.ts';
 import { parseFacts } from './facts-parse.ts';
 import { prepareTls } from './prepare.ts';
@@ -48,7 +49,7 @@ export const gatherFacts = async (...parameters: Parameters<typeof inspectHost>)
  */
 export async function inspectHost(
   transport: Transport,
-  asked: Partial<FactQuestions>,
+  asked: Partial<FactQuestions> & { separately?: true },
   { signal, onBegun }: GatherOptions = {},
 ): Promise<HostReport> {
   const { host } = transport;
@@ -64,7 +65,10 @@ export async function inspectHost(
     arrived = Date.now();
     onBegun?.();
   };
-  const mode = transport.privilege === 'none' ? 'plain' : 'auto';
+  // The local transport has no prompt for a sudo password, so the facts of the current user have to do.
+  const canAsk = transport.kind !== 'local';
+  const elevation = canAsk ? 'ask' : 'auto';
+  const mode = transport.privilege === 'none' ? 'plain' : elevation;
   prepareTls();
   const first = await transport.exec(FACTS_AS_ROOT_SCRIPT, {
     ...options,
@@ -87,15 +91,15 @@ export async function inspectHost(
     errorMs: Math.ceil((back - sent) / 2 + clock.resolutionMs),
   };
   const context = { host, questions, user, uid, privilege, clock: measured, isThisComputer: transport.isThisComputer };
-  // The local transport has no prompt for a sudo password, so the facts of the current user have to do.
-  const { records } = report;
-  const describe = (found: readonly FactRecord[], at: number): HostReport => {
-    const facts = parseFacts(found, { ...context, hostNow: at });
+  const describe = async (found: readonly FactRecord[], at: number): Promise<HostReport> => {
+    const records = asked.separately ? [...found] : splitContents(found);
+    if (records === undefined) return inspectHost(transport, { ...asked, separately: true }, { signal });
+    const facts = parseFacts(records, { ...context, hostNow: at });
     if (facts.firewall) facts.sshClient = /^@etcd-wizard-client ([\da-f.:]+)$/m.exec(text)?.[1];
     transport.init = facts.init;
-    return { facts, records: [...found] };
+    return { facts, records };
   };
-  if (privilege !== 'sudo-password' || transport.kind === 'local') return describe(records, clock.epochMs);
+  if (privilege !== 'sudo-password' || !canAsk) return describe(report.records, clock.epochMs);
   const second = await transport.exec(BOOT, {
     ...options,
     privileged: true,

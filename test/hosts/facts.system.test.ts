@@ -156,12 +156,21 @@ describe.each(shells())('gatherFacts under $name', ({ name: shell, use }) => {
   });
 });
 
+it('gatherFacts keeps files apart if one grows while the host reads them', async () => {
+  writeFileSync(at('first'), 'one');
+  writeFileSync(at('second'), 'two');
+  wrapped('od', `printf more >>'${at('first')}'; exec /usr/bin/od "$@"`);
+  const { files } = await gatherFacts(local(), { files: [at('first'), at('second')] });
+  expect(files[at('first')]).toMatchObject({ content: 'onemore', sha256: sum('onemore') });
+  expect(files[at('second')]).toMatchObject({ content: 'two' });
+});
+
 it('gatherFacts returns the installable package where etcd is missing', async () => {
   restore();
   wrapped('apt-cache', 'printf "etcd-server:\\n  Installed: (none)\\n  Candidate: 3.5.16-4\\n"');
   rmSync(at('wrapped/etcd'));
   restore = prependPath(at('wrapped'));
-  wrapped('dpkg', 'echo arm64');
+  wrapped('dpkg-query', 'printf "installed\\tdpkg\\tinstalled\\t1.21.22\\tarm64\\n"');
   const facts = await gatherFacts(local(), { installs: true });
   expect(facts.package).toEqual({ manager: 'apt', name: 'etcd-server', candidate: '3.5.16-4' });
   expect((await gatherFacts(local(), {})).package, 'slow to find out').toEqual({ manager: 'apt' });

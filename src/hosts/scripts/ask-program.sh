@@ -1,13 +1,19 @@
 ## Root never starts a program as root that another account may have put on the host.
 ## `ask_program FILE WORD`: runs it with that word, as nobody if this is root. It is started by what was opened, since another file may have
-## its path by then. Uses `uid` and `within`.
+## its path by then. Sets `answer` to the first lines of both of its outputs. Uses `uid` and `within`.
 
+read_answer() {
+  room=20
+  while [ $((room -= 1)) -ge 0 ] && { IFS= read -r row || [ -n "$row" ]; }; do printf '%s\n' "$row"; done
+}
 ask_program() {
-  IFS=' '
-  if [ "$uid" != 0 ]; then $within "$1" "$2"; return; fi
+  IFS=' ' answer=
+  if [ "$uid" != 0 ]; then answer=$($within "$1" "$2" 2>&1 | read_answer); return; fi
   # Opening a pipe would wait.
   [ -f "$1" ] || return
-  if setpriv --reuid=65534 --regid=65534 --clear-groups --no-new-privs true 2>/dev/null; then
-    $within setpriv --reuid=65534 --regid=65534 --clear-groups --no-new-privs --inh-caps=-all /proc/self/fd/9 "$2" 9<"$1"
-  else $within su -s /bin/sh nobody -c "exec /proc/self/fd/9 $2" 9<"$1"; fi
+  as_nobody='setpriv --reuid=65534 --regid=65534 --clear-groups --no-new-privs'
+  answer=$($within $as_nobody --inh-caps=-all /proc/self/fd/9 "$2" 2>&1 9<"$1" | read_answer)
+  # The failure may be setpriv's own: it is missing, or BusyBox's.
+  case $answer in '' | *setpriv*) ;; *) return ;; esac
+  $as_nobody true 2>/dev/null || answer=$($within su -s /bin/sh nobody -c "exec /proc/self/fd/9 $2" 2>&1 9<"$1" | read_answer)
 }

@@ -9,13 +9,36 @@ text() {
 configs() {
   tr '\000' '\n' | sed "s/[[:space:]=\"',;{}()]\\{1,\\}/\\$NL/g" | sed -n -e '/^--*config-file$/{n;p;}' -e '/^ETCD_CONFIG_FILE$/{n;p;}' -e '/^\/.*\.ya*ml$/p' | head -n 20
 }
-# settings PATH: adds a file and the configuration files that it names.
+# settings PATH...: adds files and the configuration files that they name.
 settings() {
-  IFS=$NL
-  text "$1"
-  [ ! -r "$1" ] || for path in $(head -c @TEXT@ "$1" | configs); do text "$path"; done
+  [ $# -gt 0 ] || return 0
+  IFS=$NL regular=
+  for file; do [ ! -f "$file" ] || regular=$regular$NL$file; done
+  naming=$(grep -alsE 'config-file|ETCD_CONFIG_FILE|\.ya*ml' -- $regular /dev/null)
+  for file; do
+    text "$file"
+    has_line "$naming" "$file" || continue
+    for path in $(head -c @TEXT@ "$file" | configs); do text "$path"; done
+  done
 }
-version_of() { ask_program "$1" --version 2>/dev/null | sed -n 's/^etcd Version: *//p' | head -n 1; }
+# read_version PROGRAM: sets version.
+read_version() {
+  ask_program "$1" --version
+  version=$NL$answer
+  case $version in *"${NL}etcd Version:"*) version=${version#*"${NL}etcd Version:"} ;; *) version= ;; esac
+  version=${version%%"$NL"*}
+  version=${version#"${version%%[! ]*}"}
+}
+# Prints etcd's variables in $environment, without secrets.
+report_environment() {
+  IFS=$NL kept=
+  for variable in $environment; do
+    case ${variable%%=*} in *PASSWORD* | *SECRET*) ;; ETCD_*) kept="$kept|$variable$NL" ;; esac
+    [ ${#kept} -lt @TEXT@ ] || break
+  done
+  say environ ''
+  printf '%.*s\n' @TEXT@ "$kept"
+}
 etcd_process() {
   pid=${dir#/proc/} service= container=
   while IFS=: read -r number controllers group; do
@@ -38,32 +61,37 @@ etcd_process() {
   [ -n "$container" ] || [ ! -e "$dir/ns/net" ] || [ "$dir/ns/net" -ef /proc/self/ns/net ] || container=machine
   # A process with another root folder runs in a container or a chroot.
   [ ! -e "$dir/root/" ] || [ "$dir/root/" -ef / ] || container=${container:-yes}
-  owner=$(stat -c %U "$dir" 2>/dev/null)
-  exe=$(readlink "$dir/exe" 2>/dev/null)
+  if read_uids "$dir" && find_account "$effective_uid"; then owner=$account; else owner=$(stat -c %U "$dir" 2>/dev/null); fi
+  # Usually the program is the first file that is mapped.
+  exe=
+  { IFS=' ' read -r rest rest rest rest rest exe <"$dir/maps"; } 2>/dev/null
+  [ "$exe" -ef "$dir/exe" ] || exe=$(readlink "$dir/exe" 2>/dev/null)
   # A program for another architecture runs in an emulator (binfmt_misc: qemu), which has it mapped.
   case ${exe##*/} in
     etcd*) ;;
     ?*) mapped=$(sed -n 's,^[^/]*\(/.*/etcd[^/]*\)$,\1,p' "$dir/maps" 2>/dev/null | head -n 1); exe=${mapped:-$exe} ;;
   esac
-  cwd=$(readlink "$dir/cwd" 2>/dev/null)
+  cwd=/
+  [ "$dir/cwd" -ef / ] || cwd=$(readlink "$dir/cwd" 2>/dev/null)
   version=
   case $exe in
     *' (deleted)')
       # It was replaced while it runs, as by an upgrade of its package. What runs can still be started by this link.
       exe=${exe% (deleted)}
-      [ -n "$container" ] || version=$(version_of "$dir/exe") ;;
+      [ -n "$container" ] || read_version "$dir/exe" ;;
     *)
       # A Go program takes a tenth of a second to start on a Pi: what this one says is not asked again.
-      [ -z "$asked_discover" ] || [ -n "$container" ] || [ ! -x "$exe" ] || version=$(version_of "$exe")
+      [ -z "$asked_discover" ] || [ -n "$container" ] || [ ! -x "$exe" ] || read_version "$exe"
       [ -z "$version" ] || known_exe=$exe known_version=$version ;;
   esac
+  { environment=$(tr '\000' '\n' <"$dir/environ"); } 2>/dev/null
   told=$(
     output=
     [ -n "$container" ] || [ ! -f "$dir/fd/2" ] || output=$(readlink "$dir/fd/2")
     [ -f "$output" ] || output=
     limit= IFS=" $TAB"
     while read -r key word what soft rest; do
-      case "$key $word $what" in 'Max open files') limit=$soft ;; esac
+      case "$key $word $what" in 'Max open files') limit=$soft; break ;; esac
     done <"$dir/limits"
     set +f; set -- "$dir"/fd/*
     [ -h "$1" ] || shift
@@ -71,19 +99,21 @@ etcd_process() {
     set -f
     while read -r key rest; do
       case $key in Uid: | Gid: | Groups: | CapEff:) set -- $rest; IFS=' '; say status "${key%:} $*"; IFS=" $TAB" ;; esac
+      [ "$key" != CapEff: ] || break
     done <"$dir/status"
     read -r line <"$dir/stat"
     set -- ${line##*) }
     [ $# -lt 20 ] || { shift 19; say started "$1"; }
     say argv ''; base64 <"$dir/cmdline"
-    if [ -r "$dir/environ" ]; then say environ ''; tr '\000' '\n' <"$dir/environ" | sed -n -e '/^[^=]*PASSWORD/d' -e '/^[^=]*SECRET/d' -e '/^ETCD_/p' | head -c @TEXT@ | base64; fi
+    [ ! -r "$dir/environ" ] || report_environment
   ) 2>/dev/null
   # A process that ended meanwhile has no arguments, and incomplete facts.
-  line=
-  { IFS= read -r line <"$dir/cmdline" || [ -n "$line" ]; } 2>/dev/null || return 0
+  line= words=
+  { while IFS= read -r line; do words=$words$line$NL; done <"$dir/cmdline"; } 2>/dev/null
+  [ -n "$words$line" ] || return 0
   printf '%s\n' "$told"
-  words=$(cat "$dir/cmdline" "$dir/environ" 2>/dev/null | tr '\000' '\n')
-  case $words in *-config-file* | *ETCD_CONFIG_FILE=*) ;; *) return 0 ;; esac
+  case $words$line$environment in *-config-file* | *ETCD_CONFIG_FILE=*) ;; *) return 0 ;; esac
+  words=$(tr '\000' '\n' 2>/dev/null <"$dir/cmdline")$NL$environment
   IFS=$NL
   for path in $(printf '%s\n' "$words" | sed -n -e 's/^--*config-file=//p' -e '/^--*config-file$/{n;p;}' -e 's/^ETCD_CONFIG_FILE=//p'); do
     case $path in /*) ;; *) path=${cwd%/}/$path ;; esac

@@ -1,7 +1,11 @@
 ## The settings files.
 
+# Other settings than folders may hold a secret.
+without_secrets() {
+  sed -e '/^[[:space:]"]*\(data\|wal\)-dir"*:/b' -e 's/.*\(password\|secret\).*\\$/\\/I' -e 's/.*\(password\|secret\).*//I'
+}
 count=0
-printf '%s\n' "$texts" | while IFS=$TAB read -r path place inside; do
+[ -z "$texts" ] || printf '%s\n' "$texts" | while IFS=$TAB read -r path place inside; do
   [ -n "$path" ] || continue
   count=$((count + 1))
   [ $count -le @TEXTS_LIMIT@ ] || break
@@ -9,7 +13,8 @@ printf '%s\n' "$texts" | while IFS=$TAB read -r path place inside; do
   if [ ! -r "$place" ]; then say unread "$path" "$inside"; continue; fi
   # A settings file has no private key.
   if grep -qs 'PRIVATE KEY' "$place"; then continue; fi
-  say text "$path" "$inside" "$(stat -L -c %Y "$place" 2>/dev/null)"
-  # Other settings than folders may hold a secret.
-  head -c @TEXT@ "$place" | sed -e '/^[[:space:]"]*\(data\|wal\)-dir"*:/b' -e 's/.*\(password\|secret\).*\\$/\\/I' -e 's/.*\(password\|secret\).*//I' | base64
+  about=$(stat -L -c '%Y %s' "$place" 2>/dev/null)
+  say text "$path" "$inside" "${about% *}"
+  if [ -s "$place" ] && [ "${about#* }" -le @TEXT@ ]; then without_secrets <"$place"
+  else head -c @TEXT@ "$place" | without_secrets; fi | base64
 done

@@ -1,8 +1,18 @@
 ## Part of the facts script, whose functions and variables it uses.
 ## Addresses, and the leases of DHCP clients that do not mark them in the kernel.
+## The same `ip` finds the IPv4 routes for facts-hardware-sources.sh, and leaves them in `found`. BusyBox has no -batch.
 
 # --- addresses and leases
-if has ip; then lines ip "$(ip -o addr 2>/dev/null)"; elif has ifconfig; then ifconfig 2>/dev/null | prefixed ifconfig; fi
+IFS=$NL batch=addr found= own=
+for address in $asked_routes; do
+  case $address in *:*) ;; *) batch="$batch${NL}route get $address" ;; esac
+done
+if has ip; then
+  for line in $(printf '%s\n' "$batch" | ip -o -force -batch - 2>/dev/null); do
+    case ${line%% *} in *:) own=$own$NL$line ;; *) found=$found$NL$line ;; esac
+  done
+  lines ip "${own:-$(ip -o addr 2>/dev/null)}"
+elif has ifconfig; then ifconfig 2>/dev/null | prefixed ifconfig; fi
 set +f
 for path in /run/systemd/netif/leases/*; do [ -e "$path" ] && say lease index "${path##*/}"; done
 for path in /run/udhcpc.*.pid /var/run/udhcpc.*.pid /run/dhclient.*.pid /run/dhcpcd/*.pid /run/dhcpcd-*.pid; do

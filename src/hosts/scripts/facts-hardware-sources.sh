@@ -1,16 +1,12 @@
 ## Part of the facts script, whose functions and variables it uses.
-## The source address for each destination in $asked_routes. One process answers for all IPv4 addresses: with fifty members every host is
+## The source address for each destination in $asked_routes. `found` has the routes to all IPv4 addresses: with fifty members every host is
 ## asked for fifty. BusyBox has no such `ip`, and IPv6 addresses may come back in another form, so these are asked one at a time. Without a
 ## source address a route may block the destination.
 
-IFS=$NL four= found= reached=' '
-for address in $asked_routes; do
-  case $address in *:*) ;; *) four="${four}route get $address$NL" ;; esac
-done
-[ -z "$four" ] || found=$(printf %s "$four" | ip -4 -force -batch - 2>/dev/null)
+IFS=$NL reached=' '
 # [local] ADDRESS ... src SOURCE ...
 for route in $found; do
-  case $route in ' '*) continue ;; [a-z]*) route=${route#* } ;; esac
+  case $route in [a-z]*) route=${route#* } ;; esac
   case $route in *' src '*) source=${route#*' src '} reached="$reached${route%% *} "; say source "${route%% *}" "${source%% *}" ;; esac
 done
 for address in $asked_routes; do

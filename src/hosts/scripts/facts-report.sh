@@ -1,6 +1,7 @@
 ## Finds the values of each field of FactQuestions in `asked_FIELD`, one a line.
 exec </dev/null
-while read -r key uid rest && [ "$key" != Uid: ]; do :; done </proc/self/status
+read_uids /proc/self
+uid=$real_uid
 # First: a run that ends after this may have changed what follows.
 [ -e @LOCK_PATH@ ] || say released "$(last_release @LOCK_PATH@)"
 
@@ -20,7 +21,8 @@ os=/etc/os-release
   case $line in ID=* | VERSION_ID=* | PRETTY_NAME=*) say os "${line%%=*}" "${line#*=}" ;; esac
 done <"$os"
 bits=64
-[ "$(dd if=/bin/sh bs=1 skip=4 count=1 2>/dev/null)" = "$(printf '\001')" ] && bits=32
+{ read -r line </bin/sh; } 2>/dev/null
+case $line in ?ELF"$(printf '\001')"*) bits=32 ;; esac
 say bits "$bits"
 # On unsupported architectures etcd exits at once, even with --version.
 case $machine-$bits in
@@ -34,12 +36,16 @@ esac
 within='timeout 10'
 has timeout || within=
 # Not the folders in /sys: a container (LXC) sees those of processors that it may not use.
-say cores "$(grep -c '^processor.*:' /proc/cpuinfo)"
+cores=0
+while read -r key rest; do
+  case $key in cpu) ;; cpu*) cores=$((cores + 1)) ;; *) break ;; esac
+done </proc/stat
+say cores "$cores"
 while read -r key value unit; do
   [ "$key" = MemTotal: ] && { say memory "$value"; break; }
 done </proc/meminfo
 . ./memory-cgroup.sh
-id -u etcd >/dev/null 2>&1 && say etcduser yes
+if find_account etcd || id -u etcd >/dev/null 2>&1; then say etcduser yes; fi
 
 if [ -d /run/systemd/system ]; then say init systemd
 elif [ -d /run/openrc ]; then say init openrc
@@ -71,8 +77,8 @@ set -f
 . ./facts-firewall.sh
 [ -r /sys/fs/selinux/enforce ] && read -r line </sys/fs/selinux/enforce && say selinux "$line"
 
-if has ss; then lines ss "$(ss -ltnp 2>/dev/null | head -n 500)"
-elif has netstat; then netstat -ltnp 2>/dev/null | head -n 500 | prefixed netstat
+if has ss; then keep_lines 500 "$(ss -ltnp 2>/dev/null)"; lines ss "$kept"
+elif has netstat; then keep_lines 500 "$(netstat -ltnp 2>/dev/null)"; lines netstat "$kept"
 else grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6 2>/dev/null | head -n 500 | prefixed proctcp; fi
 
 # --- file systems: of the nearest ancestor that exists
@@ -91,14 +97,17 @@ if [ $# -gt 0 ]; then
   stat -f -c "fs$TAB%S$TAB%b$TAB%a$TAB%T$TAB%n" -- "$@" 2>/dev/null
 . ./sd-cards.sh
 . ./is-read-only.sh
-  for found in "$@"; do ! is_read_only "$found" || say readonly "$found"; done
+  # The mount options follow. A failing fsync is the other sign of a read-only disk.
+  complaint=$(sync -- "$@" 2>&1)
+  [ -z "$complaint" ] || for found in "$@"; do ! is_read_only "$found" || say readonly "$found"; done
   # Not `read`, which takes single bytes: a host with containers has hundreds of lines.
   mounted=$(cat /proc/mounts)
   for line in $mounted; do
     IFS=' '; set -- $line; IFS=$NL
-    source=$1 point=$2 type=$3
+    source=$1 point=$2 type=$3 access=${4%%,*}
+    case ,$4, in *,emergency_ro,*) access=ro ;; esac
     case $type in proc | sysfs | cgroup* | devpts | mqueue | debugfs | tracefs | securityfs | pstore | bpf | nsfs) continue ;; esac
-    say mounted "$point" "$type" "$source"
+    say mounted "$point" "$type" "$source" "$access"
   done
 fi
 
@@ -139,10 +148,7 @@ done
 sums=
 [ $# -eq 0 ] || sums=$(sha256sum -- "$@" 2>/dev/null)
 lines sum "$sums"
-for path in $asked_files; do
-  case $large in *"$NL$path$NL"*) continue ;; esac
-  if [ -f "$path" ] && [ -r "$path" ]; then say content "$path"; base64 <"$path"; fi
-done
+. ./facts-contents.sh
 if [ -n "$asked_publicKeys" ] && has openssl; then
   for path in $asked_secrets; do
     if [ -f "$path" ] && [ -r "$path" ]; then
@@ -154,12 +160,19 @@ if [ -n "$asked_publicKeys" ] && has openssl; then
     fi
   done
 fi
-if [ -n "$asked_replaced" ]; then
-  set +f
-  keys=$(find $asked_replaced -type f \( -name '*-key.pem' -o -name '*.key' \) 2>/dev/null)
-  set -f
-  lines replaced "$keys"
-fi
+# list_keys PATH...: the key files among and below them, without following links.
+list_keys() {
+  for entry; do
+    if [ -h "$entry" ]; then continue
+    elif [ -d "$entry" ]; then list_keys "$entry"/* "$entry"/.[!.]* "$entry"/..?*
+    elif [ -f "$entry" ]; then
+      case $entry in *"$NL"*) ;; *-key.pem | *.key) printf 'replaced\t%s\n' "$entry" ;; esac
+    fi
+  done
+}
+set +f
+list_keys $asked_replaced
+set -f
 for path in $asked_dataDirs; do
   [ -d "$path" ] || continue
   if [ ! -r "$path" ] || [ ! -x "$path" ]; then say denied "$path"; continue; fi
@@ -195,10 +208,10 @@ done
 IFS=' '
 . ./name-lookups.sh
 answers=$(
-  if [ -n "$named" ]; then version_of "$etcd" | sed 's/^/etcd Version: /' | prefixed etcdversion &
+  if [ -n "$named" ]; then { read_version "$etcd"; lines etcdversion "${version:+etcd Version: $version}"; } &
   elif [ -n "$etcd" ] && [ "$etcd" = "$known_exe" ]; then printf 'etcdversion\tetcd Version: %s\n' "$known_version"
-  elif [ -n "$etcd" ]; then lines etcdversion "$(ask_program "$etcd" --version 2>&1 | head -n 5)" & fi
-  [ -z "$etcdctl" ] || lines etcdctlversion "$(export ETCDCTL_API=3; ask_program "$etcdctl" version 2>&1 | head -n 5)" &
+  elif [ -n "$etcd" ]; then { ask_program "$etcd" --version; lines etcdversion "$answer"; } & fi
+  [ -z "$etcdctl" ] || { export ETCDCTL_API=3; ask_program "$etcdctl" version; lines etcdctlversion "$answer"; } &
 . ./package-of-etcd.sh
 
   IFS=$NL

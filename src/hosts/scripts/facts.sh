@@ -1,5 +1,6 @@
 # shellcheck disable=SC2154 # The generated cases set the variables asked_*.
 . ./shell-helpers.sh
+. ./accounts.sh
 . ./locate.sh
 . ./last-release.sh
 . ./hidden.sh

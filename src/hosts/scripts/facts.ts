@@ -4,7 +4,7 @@
  * busybox ash) with few processes: a Pi starts about a hundred a second.
  *
  * The output has lines of tab-separated fields. Everything that the host or its users control (contents, command lines, process names,
- * link targets) is base64 or has a prefix on every line, so that it cannot imitate other records. base64 lines follow their record.
+ * link targets) is encoded or has a prefix on every line, so that it cannot imitate other records. Data lines follow their record.
  */
 
 import { fillScript } from '../../base/fill-script.ts';

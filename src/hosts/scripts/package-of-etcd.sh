@@ -7,7 +7,7 @@
   [ -z "$etcd" ] || wanted=$asked_upgrades
   case $manager in
     apt)
-      dpkg-query -W -f 'installed\t${Package}\t${db:Status-Status}\t${Version}\n' etcd-server etcd openssl 2>/dev/null &
+      dpkg-query -W -f 'installed\t${Package}\t${db:Status-Status}\t${Version}\t${Architecture}\n' etcd-server etcd openssl dpkg 2>/dev/null &
       [ -z "$wanted" ] || {
         apt-cache policy etcd-server etcd 2>/dev/null | prefixed policy &
         # shellcheck disable=SC2010 # Only tests whether a name occurs.
