@@ -11,7 +11,11 @@ export async function performAction(
   const began = performance.now();
   const report = (state: 'started' | 'done' | 'failed' | 'skipped', detail?: string) =>
     emit({
-      ...{ type: 'action', id, host, kind, state },
+      type: 'action',
+      id,
+      host,
+      kind,
+      state,
       ...(detail !== undefined && { detail }),
       ...(state !== 'started' && { elapsedMs: Math.round(performance.now() - began) }),
     });

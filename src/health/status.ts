@@ -107,7 +107,11 @@ export function summarizeStatus(health: ClusterHealth, expiry: Expiry | undefine
 }
 
 const toMemberRow = ({ name, up, role, sample, remarks }: MemberHealth): MemberRow => ({
-  ...{ name, up, role, url: sample.endpoint.url, version: sample.version },
+  name,
+  up,
+  role,
+  url: sample.endpoint.url,
+  version: sample.version,
   problem: sample.error ?? remarks[0],
 });
 

@@ -6,8 +6,13 @@ it('says in JSON that something was changed before the failure, and leaves secre
   const error = new WizardError('remote', 'pi1 refused --password hunter2', { host: 'pi1', step: 'start', ...secret });
   expect(JSON.parse(JSON.stringify(error))).toEqual({
     error: {
-      ...{ code: 'remote', host: 'pi1', step: 'start', what: 'pi1 refused --password [left out]' },
-      ...{ why: 'password=[left out]', next: ['sshpass -p [left out] ssh pi1'], evidence: ['token: [left out]'] },
+      code: 'remote',
+      host: 'pi1',
+      step: 'start',
+      what: 'pi1 refused --password [left out]',
+      why: 'password=[left out]',
+      next: ['sshpass -p [left out] ssh pi1'],
+      evidence: ['token: [left out]'],
     },
   });
   const isPartial = (...[code, details]: [ConstructorParameters<typeof WizardError>[0], object?]) =>

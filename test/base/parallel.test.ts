@@ -13,8 +13,11 @@ describe('forEachHost', () => {
       (error) => error,
     );
   const timeout = new WizardError('timeout', 'It is slow.', {
-    ...{ host: 'pi2', step: 'waiting', why: 'Load.' },
-    ...{ next: ['Wait.'], evidence: ['log'] },
+    host: 'pi2',
+    step: 'waiting',
+    why: 'Load.',
+    next: ['Wait.'],
+    evidence: ['log'],
   });
 
   it('reports the first failure, and names the others after its cause', async () => {
@@ -22,8 +25,13 @@ describe('forEachHost', () => {
     expect(await failing([undefined, timeout])).toBe(timeout);
     const odd = new WizardError('remote', 'It is odd.', { host: 'pi3' });
     expect(await failing([timeout, odd, new Error('x')])).toMatchObject({
-      ...{ code: 'timeout', message: 'It is slow.', host: 'pi2', step: 'waiting', next: ['Wait.'] },
-      ...{ why: 'Load.\npi3: It is odd.', evidence: ['log'] },
+      code: 'timeout',
+      message: 'It is slow.',
+      host: 'pi2',
+      step: 'waiting',
+      next: ['Wait.'],
+      why: 'Load.\npi3: It is odd.',
+      evidence: ['log'],
     });
   });
 

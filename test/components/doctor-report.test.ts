@@ -56,7 +56,10 @@ describe('a long command', () => {
 
 test('after a fix each cause is gone, still there on some hosts, or new', () => {
   const finding = (id: string, hosts: string[], certainty: 'proved' | 'possible' = 'proved') => ({
-    ...{ id, title: `${id}.`, hosts, certainty },
+    id,
+    title: `${id}.`,
+    hosts,
+    certainty,
   });
   const before = [finding('Expired', ['pi1', 'pi2']), finding('Stopped', ['pi3']), finding('Slow', [], 'possible')];
   const now = [finding('Expired', ['pi2']), finding('Full', [])];

@@ -56,7 +56,11 @@ const MEMBERS: readonly MemberHealth[] = [
     { ...DOWN, daysLeft: -1, remarks: ['connection refused: is etcd running?'] },
     {
       error: 'connection refused',
-      ...{ raftIndex: undefined, dbBytes: undefined, version: undefined, memberId: undefined, clusterId: undefined },
+      raftIndex: undefined,
+      dbBytes: undefined,
+      version: undefined,
+      memberId: undefined,
+      clusterId: undefined,
       tls: 'none',
     },
   ),
@@ -66,7 +70,8 @@ const MEMBERS: readonly MemberHealth[] = [
     {
       error: 'its certificate has expired',
       latencyMs: undefined,
-      ...{ dbBytes: 0, dbInUseBytes: 0 },
+      dbBytes: 0,
+      dbInUseBytes: 0,
       tls: 'refused-by-us',
     },
   ),
@@ -81,7 +86,8 @@ const CLUSTERS: Readonly<Record<string, ClusterHealth>> = {
   'no quorum': fakeHealth(MEMBERS.slice(2, 4), {
     state: 'no-quorum',
     quorum: '1 of 2 up, 2 are needed',
-    ...{ leader: undefined, term: undefined },
+    leader: undefined,
+    term: undefined,
     remarks: ['The cluster takes no writes.'],
   }),
   'all well': fakeHealth([fakeMember('pi1', { role: 'leader' })], { quorum: '1 of 1 up', leader: 'pi1' }),

@@ -291,8 +291,11 @@ describe('a saved cluster', () => {
     cluster('barn', { expiry: { daysLeft: 1, whose: 'pi2/peer' }, remark: 'slow disk on pi1' }),
     cluster('cellar', { expiry: { daysLeft: 1, whose: 'pi2/peer', isShortLived: true }, remark: 'slow disk on pi1' }),
     cluster('den', {
-      ...{ state: 'degraded', text: '2 of 3 up', members: { up: 2, of: 3, mayFail: 0 } },
-      ...{ expiry: { daysLeft: 5, whose: 'pi2/peer' }, remark: 'pi3 is down' },
+      state: 'degraded',
+      text: '2 of 3 up',
+      members: { up: 2, of: 3, mayFail: 0 },
+      expiry: { daysLeft: 5, whose: 'pi2/peer' },
+      remark: 'pi3 is down',
     }),
     cluster('engine', { state: 'no-quorum', text: '1 of 3 up', expiry: { daysLeft: -2, whose: 'the CA' } }),
     cluster('flat', { state: 'unknown', text: 'no answer: a timeout' }),

@@ -9,7 +9,10 @@ const VAULT: Answers = { caSource: 'vault', vaultAuth: 'approle', vaultReady: 'r
 /** Together they lead to every question. */
 const SHAPES: Answers[] = [
   {
-    ...{ ...LAB, addressing: 'dns', certificates: 'own', install: 'archive' },
+    ...LAB,
+    addressing: 'dns',
+    certificates: 'own',
+    install: 'archive',
     archives: [{ arch: 'arm64', source: `/${'v'.repeat(600)}/etcd-v3.5.33-linux-arm64.tar.gz` }],
   },
   { ...LAB, ...EXISTING, topology: 'stacked', caSeen: { name: 'Issuing', selfSigned: false, mayHaveBelow: true } },

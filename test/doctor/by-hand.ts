@@ -66,8 +66,14 @@ export async function roomFor(binaries: Omit<EtcdBinaries, 'debs'>, hosts: reado
     const name = `n${index + 1}`;
     const [clientUrl, peerUrl] = [clientPort, peerPort].map((port) => `https://${host}:${port}`);
     return {
-      ...{ name, host, clientPort, peerPort, metricsPort, folder: join(folder, name) },
-      ...{ clientUrl: clientUrl ?? '', peerUrl: peerUrl ?? '' },
+      name,
+      host,
+      clientPort,
+      peerPort,
+      metricsPort,
+      folder: join(folder, name),
+      clientUrl: clientUrl ?? '',
+      peerUrl: peerUrl ?? '',
     };
   });
   const running = new Map<string, { child: ChildProcess; start: Start; ready: RegExp }>();

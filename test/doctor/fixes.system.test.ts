@@ -33,7 +33,10 @@ describe.each(VERSIONS)('with etcd %s', async (version) => {
       cwd: cluster.folder,
       env: {
         PATH: `${dirname(cluster.binaries.etcdctl)}:${process.env.PATH}`,
-        ...{ ETCDCTL_ENDPOINTS: endpoints.join(','), ETCDCTL_CACERT: cacert, ETCDCTL_CERT: cert, ETCDCTL_KEY: key },
+        ETCDCTL_ENDPOINTS: endpoints.join(','),
+        ETCDCTL_CACERT: cacert,
+        ETCDCTL_CERT: cert,
+        ETCDCTL_KEY: key,
       },
     });
   }
@@ -42,8 +45,14 @@ describe.each(VERSIONS)('with etcd %s', async (version) => {
   async function diagnoseFromOutside() {
     const { evidence } = await cluster.look();
     const members = evidence.members.map(({ name, clientUrl, peerUrl, sample }) => ({
-      ...{ name, clientUrl, peerUrl, sample },
-      ...{ settings: [], unknownSettings: [], files: {}, addresses: [] },
+      name,
+      clientUrl,
+      peerUrl,
+      sample,
+      settings: [],
+      unknownSettings: [],
+      files: {},
+      addresses: [],
     }));
     return diagnose({ ...evidence, members, lines: [] }, CATALOGUE).findings;
   }
@@ -71,7 +80,9 @@ describe.each(VERSIONS)('with etcd %s', async (version) => {
           '--user root': '--user root:secret',
           'user add NAME': 'user add NAME:typed',
           CAKEY: await cluster.put('pki/ca.key', own.ca.keyPem),
-          ...{ 'CA-FILE': own.path, NAME: 'app', PREFIX: '/app/' },
+          'CA-FILE': own.path,
+          NAME: 'app',
+          PREFIX: '/app/',
         });
 
       const issued = { cert: join(cluster.folder, 'no-cn.pem'), key: join(cluster.folder, 'no-cn.key') };

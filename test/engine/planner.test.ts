@@ -37,7 +37,12 @@ async function prepare(plan: object, { changes, signs, member, ...more }: Given 
   const replace = ({ input }: { input: PlanInput }) => inputs.push(input) && { findings: [], actions: [], ...plan };
   const options = {
     profile: profileOf({ hosts: [{ name: 'm1', address: '127.0.0.1', clientPort: server?.port }], ...changes }),
-    ...{ state, signal, jobs: JOBS, takeOver: [], now: () => 0, operation: { allowed: {}, plan: { replace } } },
+    state,
+    signal,
+    jobs: JOBS,
+    takeOver: [],
+    now: () => 0,
+    operation: { allowed: {}, plan: { replace } },
     archives: {
       examine: async (needed: Map<string, string[]>) => examined.push(...needed) && { found: {}, findings: [] },
     },
@@ -121,8 +126,12 @@ it.each([true, false])('hosts that renew from Vault get its CA if the profile na
   await mkdir(state.folder, { recursive: true });
   await writeFile(caFile, caPem);
   const vault = {
-    ...{ address: 'https://vault.invalid', auth: 'approle', roleId: '{host}', renewOnHosts: true },
-    ...{ roles: { server: 'server', peer: 'peer', client: 'client' }, ...(hasCaFile && { caFile }) },
+    address: 'https://vault.invalid',
+    auth: 'approle',
+    roleId: '{host}',
+    renewOnHosts: true,
+    roles: { server: 'server', peer: 'peer', client: 'client' },
+    ...(hasCaFile && { caFile }),
   } as const;
   const profile = profileOf({ ca: { source: 'vault', vault } });
   const connect = (name: string, records: string) =>
@@ -130,7 +139,14 @@ it.each([true, false])('hosts that renew from Vault get its CA if the profile na
   const inputs: PlanInput[] = [];
   const options = {
     // No ports are dialled for an embedded cluster.
-    ...{ profile, state, signal, jobs: JOBS, takeOver: [], now: () => 0, emit() {}, embedded: { root: '/embedded' } },
+    profile,
+    state,
+    signal,
+    jobs: JOBS,
+    takeOver: [],
+    now: () => 0,
+    emit() {},
+    embedded: { root: '/embedded' },
     operation: { allowed: {}, plan: { replace: () => ({ findings: [], actions: [] }) } },
     onPlanned: (input: PlanInput) => inputs.push(input),
   };
@@ -138,7 +154,10 @@ it.each([true, false])('hosts that renew from Vault get its CA if the profile na
   await (await createPlanner(options as never, hosts, [], {} as never, 'STAMP'))();
   const render = (host: string, isAlpine: boolean) =>
     renderHostRenewal({
-      ...{ profile, vault: profile.ca.vault as never, host, isAlpine },
+      profile,
+      vault: profile.ca.vault as never,
+      host,
+      isAlpine,
       init: inputs[0]?.facts[0]?.init as never,
       caPem: hasCaFile ? `${caPem.trim()}\n` : undefined,
     });

@@ -18,7 +18,9 @@ export interface Item {
 /** A page with these entries, which goes on behind its end if they are large; with `pages` a branch that leads to them. */
 export function page(id: number, items: readonly Item[], pages?: readonly number[]): Buffer {
   const entries = items.map(({ key, value, isBucket }) => ({
-    ...{ name: Buffer.from(key), content: pages ? Buffer.alloc(0) : Buffer.from(value), isBucket },
+    name: Buffer.from(key),
+    content: pages ? Buffer.alloc(0) : Buffer.from(value),
+    isBucket,
   }));
   const size = entries.reduce((sum, { name, content }) => sum + 16 + name.length + content.length, 16);
   const bytes = Buffer.alloc(Math.ceil(size / PAGE) * PAGE);

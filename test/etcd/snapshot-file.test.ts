@@ -92,7 +92,9 @@ it.each([
     meta: [{ key: 'term', value: '' }],
   });
   expect(await readSnapshotContent(reading(bytes))).toEqual({
-    ...{ revision: 1, compacted: 0, members: [] },
+    revision: 1,
+    compacted: 0,
+    members: [],
     ...(expected && { limitsClients: true }),
   });
 });

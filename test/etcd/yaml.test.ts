@@ -12,7 +12,9 @@ function settingsOf(changes: Record<string, unknown>, version: string) {
   if (!host) throw new Error('no host');
   const layout = getLayout(profile, host);
   return buildMemberSettings(profile, host, {
-    ...{ version, token: 'homelab-1', layout },
+    version,
+    token: 'homelab-1',
+    layout,
     allowedNames: profile.ca.allowedNames,
   });
 }

@@ -27,8 +27,11 @@ describe('an existing CA in the plain wizard', () => {
   it('is checked after its questions, which accept "-" to clear, "<" to go back and "?" to explain', async () => {
     const { ca, checkedCas, text } = await walk(
       {
-        ...{ caSource: 'existing', caFile: ['/ca/', '/ca/int.key', '/ca/int.crt'], caChain: ['/ca/chain.pem', '-'] },
-        ...{ caUse: ['<caChain', 'shared'], caCheck: ['?', 'x', 'r', '<caUse'] },
+        caSource: 'existing',
+        caFile: ['/ca/', '/ca/int.key', '/ca/int.crt'],
+        caChain: ['/ca/chain.pem', '-'],
+        caUse: ['<caChain', 'shared'],
+        caCheck: ['?', 'x', 'r', '<caUse'],
       },
       { inspectCa: async (file) => (file.endsWith('.key') ? 'key' : seen) },
     );

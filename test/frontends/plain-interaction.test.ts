@@ -90,7 +90,10 @@ describe('the questions of a run', () => {
   const key = { host: 'pi1', address: '10.0.11.1', fingerprint: 'SHA256:abc' };
   const changed = (person: Interaction, host: string) =>
     person.replaceHostKey?.({
-      ...{ ...key, host, type: 'ssh-ed25519', old: { fingerprint: 'SHA256:xyz', place: 'known_hosts:1' } },
+      ...key,
+      host,
+      type: 'ssh-ed25519',
+      old: { fingerprint: 'SHA256:xyz', place: 'known_hosts:1' },
       removals: [{ command: `ssh-keygen -R ${host}`, isOwn: false }],
     });
   const vault = { address: 'https://vault.example', what: 'your token' };

@@ -9,7 +9,8 @@ import { answerByQuestion, scripted, WIZARD, walkWizard } from './scripted.ts';
 
 it('a multi-select question rejects invalid input, explains itself and keeps its answer after "<"', async () => {
   const { profile, text } = await walkWizard({
-    ...{ name: 'lab', consumers: ['7', 'nomad', '?', '3 1'] },
+    name: 'lab',
+    consumers: ['7', 'nomad', '?', '3 1'],
     hosts: ['<consumers', '10.0.0.1'],
   });
   expect(profile.consumers).toEqual(['etcdctl', 'kubeadm', 'prometheus']);
@@ -58,8 +59,10 @@ it('the plain wizard takes one archive per host architecture and rejects one wit
   const archive = '/my dl/etcd-v3.5.33-linux-arm64.tar.gz';
   const { profile, text } = await walkWizard(
     {
-      ...{ hosts: ['10.0.11.1', '10.0.21.1'], install: 'archive' },
-      ...{ archives: ['etcd.tar.gz', `"${archive}"`], review: '<archives' },
+      hosts: ['10.0.11.1', '10.0.21.1'],
+      install: 'archive',
+      archives: ['etcd.tar.gz', `"${archive}"`],
+      review: '<archives',
     },
     { probeHost: async ({ address }) => ({ lines: [], arch: address === '10.0.11.1' ? 'arm64' : 'amd64' }) },
   );

@@ -124,8 +124,12 @@ describe.skipIf(!hasTerminal)('the wizard in a terminal', () => {
     const [address, other] = ['pi@10.0.11.1', '10.0.21.1'];
     const steps = await listSteps(
       {
-        ...{ name: ['lab!', 'lab'], topology: ['?', '9', '<name', 'External'], hosts: [address, other] },
-        ...{ addressing: 'dns', names: ['pi1.home', 'pi2.home'], certificates: 'yes' },
+        name: ['lab!', 'lab'],
+        topology: ['?', '9', '<name', 'External'],
+        hosts: [address, other],
+        addressing: 'dns',
+        names: ['pi1.home', 'pi2.home'],
+        certificates: 'yes',
       },
       { lab: ['BSpace', 'Enter'], [address]: [address, 'C-j', other, 'C-j'], [other]: [], yes: ['C-c'] },
     );

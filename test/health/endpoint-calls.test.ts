@@ -11,8 +11,18 @@ const facts = (key: string) => ({ key: bytes(key), version: 5, revision: 40 });
 const PRESENT = { value: bytes('value'), revision: 40, lease: '66' };
 const COMPACTED = 'mvcc: required revision has been compacted';
 const NO_STATUS = {
-  ...{ version: '', clusterId: '0', memberId: '0', leaderId: '0', isLearner: false, term: 0, raftIndex: 0 },
-  ...{ raftAppliedIndex: 0, dbBytes: 0, dbInUseBytes: 0, alarms: [], errors: [] },
+  version: '',
+  clusterId: '0',
+  memberId: '0',
+  leaderId: '0',
+  isLearner: false,
+  term: 0,
+  raftIndex: 0,
+  raftAppliedIndex: 0,
+  dbBytes: 0,
+  dbInUseBytes: 0,
+  alarms: [],
+  errors: [],
 };
 
 type Call = [title: string, call: (client: EndpointClient) => Promise<unknown>, method: string, request: Fields];

@@ -35,8 +35,12 @@ afterEach(() => etcd.stop());
 
 const verify = (more: Partial<VerificationOptions> = {}) =>
   verifyCluster({
-    ...{ members, credentials, transports: new Map(), readOnly: false },
-    ...{ emit: () => {}, signal: new AbortController().signal },
+    members,
+    credentials,
+    transports: new Map(),
+    readOnly: false,
+    emit: () => {},
+    signal: new AbortController().signal,
     ...more,
   });
 const joinUnknown = (name: string) =>

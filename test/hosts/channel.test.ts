@@ -23,11 +23,17 @@ function connect(open?: (opened: Opened) => void, outgoing: object = { id: 4, st
     (...values: unknown[]) =>
       void calls.push([name, ...values].join(' '));
   const channel = Object.assign(new EventEmitter(), {
-    ...{ outgoing, close: note('close'), resume: note('resume'), stderr: { resume: note('resume stderr') } },
+    outgoing,
+    close: note('close'),
+    resume: note('resume'),
+    stderr: { resume: note('resume stderr') },
   });
   const request = (...values: unknown[]) => (open ?? ((opened) => opened(undefined, channel)))(values.at(-1) as Opened);
   const client = Object.assign(new EventEmitter(), {
-    ...{ exec: request, forwardOut: request, destroy: note('destroy'), _protocol: { signal: note('signal') } },
+    exec: request,
+    forwardOut: request,
+    destroy: note('destroy'),
+    _protocol: { signal: note('signal') },
   });
   const connection = wrapClient(client as unknown as Client);
   return { calls, channel, client, connection, start: () => connection.start('true', () => LOST) };

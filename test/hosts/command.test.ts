@@ -38,7 +38,12 @@ it.each([
   output.emit('data', Buffer.of(1));
   expect(stop).toHaveBeenCalledOnce();
   expect((await failed).toJSON().error).toEqual({
-    ...{ code: 'remote', host: 'pi1', step, what, why: 'The output was cut off after 64 MiB.', evidence: [] },
+    code: 'remote',
+    host: 'pi1',
+    step,
+    what,
+    why: 'The output was cut off after 64 MiB.',
+    evidence: [],
     next: [
       'Check the login scripts on the host (~/.bashrc, ~/.profile): they must not print anything in non-interactive sessions.',
     ],

@@ -42,7 +42,8 @@ const options = (more: Partial<ConnectOptions> = {}): ConnectOptions => ({
   ...more,
 });
 const hostAt = (port: number, name = 'pi1', more: object = {}) => ({
-  ...{ name, address: '127.0.0.1' },
+  name,
+  address: '127.0.0.1',
   ssh: { user: 'pat', port, ...more },
 });
 const fail = (port: number, more?: Partial<ConnectOptions>, ssh?: object) =>

@@ -50,9 +50,15 @@ function prepare(
   }
   const prompter = new PromptQueue({ acceptHostKey: async () => true, secret: type });
   const session = {
-    ...{ ssh2: { ...ssh2, Client } as unknown as Ssh2, prompter, isPasswordPreset: false, signal },
-    ...{ hostKeys: new HostKeys(knownHosts, prompter, true), identities: new Identities(ssh2, prompter) },
-    ...{ readyMs: TIMEOUT_MS, keepaliveMs: 700, onWait: () => undefined },
+    ssh2: { ...ssh2, Client } as unknown as Ssh2,
+    prompter,
+    isPasswordPreset: false,
+    signal,
+    hostKeys: new HostKeys(knownHosts, prompter, true),
+    identities: new Identities(ssh2, prompter),
+    readyMs: TIMEOUT_MS,
+    keepaliveMs: 700,
+    onWait: () => undefined,
   };
   const dial = async () =>
     new Duplex({

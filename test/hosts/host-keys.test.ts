@@ -170,8 +170,10 @@ describe('a host key', () => {
     const { keys, target, home, own } = prepare({});
     mkdirSync(join(home, 'known_hosts'));
     await expect(keys.verify(target, mine)).rejects.toMatchObject({
-      ...{ code: 'state', message: `Cannot read the known host keys in ${home}/known_hosts.` },
-      ...{ why: expect.stringMatching(/^EISDIR/), next: [`ls -l ${home}/known_hosts`] },
+      code: 'state',
+      message: `Cannot read the known host keys in ${home}/known_hosts.`,
+      why: expect.stringMatching(/^EISDIR/),
+      next: [`ls -l ${home}/known_hosts`],
     });
     writeFileSync(join(own, '..'), 'a file in the place of the folder');
     await expect(keys.record(target, mine)).rejects.toMatchObject({ code: 'state', host: target.host });

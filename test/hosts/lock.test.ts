@@ -121,7 +121,9 @@ describe('a lock with a path and a run of its own', () => {
       args?.[0] === 'take' ? {} : { code: 1, stderr: '1\n2\n3\n4\n5\n6\n' },
     );
     await expect((await takeLock(host, OPTIONS)).release()).rejects.toMatchObject({
-      ...{ message: 'Cannot write the lock file /lock', step: 'release the lock', evidence: [...'23456'] },
+      message: 'Cannot write the lock file /lock',
+      step: 'release the lock',
+      evidence: [...'23456'],
     });
   });
 });

@@ -158,7 +158,8 @@ const CASES: Readonly<Record<string, Case>> = {
   'a host behind two bastions': { accepts: () => true, jump: 'ann@127.0.0.1:PORT, bob@127.0.0.1:PORT' },
   'a host that is its own bastion': { identityFile: known.path, jump: 'pat@127.0.0.1:PORT' },
   'a bastion that comes twice': {
-    ...{ identityFile: known.path, jump: 'ann@127.0.0.1:PORT,bob@127.0.0.1:PORT,ann@127.0.0.1:PORT' },
+    identityFile: known.path,
+    jump: 'ann@127.0.0.1:PORT,bob@127.0.0.1:PORT,ann@127.0.0.1:PORT',
   },
   'a bastion that forwards nothing': { accepts: () => true, jump: 'ann@127.0.0.1:PORT', forwardsNothing: true },
   'a bastion that lets nobody in': { identityFile: stranger.path, jump: 'ann@127.0.0.1:PORT' },

@@ -12,7 +12,9 @@ import { ALPINE, type Changes, DEBIAN, expectFiles, GENTOO, list, present, type 
 it('hosts renew their certificates as in the file', async () => {
   const VAULT = {
     address: 'https://vault.home:8200',
-    ...{ auth: 'approle', roleId: 'id-of-{host}', renewOnHosts: true },
+    auth: 'approle',
+    roleId: 'id-of-{host}',
+    renewOnHosts: true,
     roles: { server: 'server', peer: 'peer', client: 'client' },
   };
   const vault = (changes: Changes): Row => ({ profile: { ca: { source: 'vault', vault: { ...VAULT, ...changes } } } });
@@ -24,25 +26,28 @@ it('hosts renew their certificates as in the file', async () => {
     } = { ...DEBIAN, ...facts };
     return list(
       renderHostRenewal({
-        ...{ profile, vault: profile.ca.vault as VaultProfile, host: 'pi1', init, isAlpine: manager === 'apk' },
+        profile,
+        vault: profile.ca.vault as VaultProfile,
+        host: 'pi1',
+        init,
+        isAlpine: manager === 'apk',
         ...renewal,
       }),
     );
   };
   await expectFiles('timers-renewal.txt', write, {
     'a name and password in a mount of its own': vault({
-      ...{
-        auth: 'userpass',
-        roleId: undefined,
-        username: 'etcd {host}',
-        authMount: 'hosts/{host}/',
-        namespace: 'my team',
-      },
+      auth: 'userpass',
+      roleId: undefined,
+      username: 'etcd {host}',
+      authMount: 'hosts/{host}/',
+      namespace: 'my team',
     }),
     'an address, a path and the usual port': vault({ address: 'https://10.0.0.5/vault/' }),
     'an IPv6 address': vault({ address: 'https://[fd00::5]:8200' }),
     'a mount and roles for each host': vault({
-      ...{ mount: 'pki-{host}/', roles: { server: '{host}', peer: '{host}', client: 'clients/{host}' } },
+      mount: 'pki-{host}/',
+      roles: { server: '{host}', peer: '{host}', client: 'clients/{host}' },
     }),
     'a CA of its own for Vault': { renewal: { caPem: 'the CA\n' } },
     'RSA keys for clients': { renewal: { keyAlgorithms: { 'pi1/client': 'rsa-3072' } } },

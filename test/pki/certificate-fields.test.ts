@@ -29,7 +29,8 @@ const names = (...bases: Asn1[]): Extension => ({
 });
 /** @param list 0: permitted, 1: excluded */
 const limits = (list: number, ...bases: Asn1[]): Extension => ({
-  ...{ id: OID.nameConstraints, critical: true },
+  id: OID.nameConstraints,
+  critical: true,
   value: toDer(sequence(tagged(list, ...bases.map((each) => sequence(each))))),
 });
 const IPV6_RANGE = `20010db8${'0'.repeat(24)}ffffffff${'0'.repeat(24)}`;

@@ -9,7 +9,8 @@ import { caExtensions, makeCertificate, NOW } from './certificates.ts';
 
 const [ca] = parseCertificates((await makeCertificate({ name: 'ca', extensions: caExtensions() })).pem);
 const change = (info: Partial<Certificate['info']>, more: Partial<Certificate> = {}): Certificate => ({
-  ...{ ...ca, ...more },
+  ...ca,
+  ...more,
   info: { ...ca.info, ...info },
 });
 

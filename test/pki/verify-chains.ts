@@ -24,7 +24,10 @@ add(
   },
 );
 const goneRoot = await makeCertificate({
-  ...{ name: 'root', sameKeyAs: root, notAfter: NOW - 1000, extensions: caExtensions() },
+  name: 'root',
+  sameKeyAs: root,
+  notAfter: NOW - 1000,
+  extensions: caExtensions(),
 });
 add('another CA of the same name before the right one, which has expired', leaf, ['ca-expired', 'bad-signature'], {
   roots: otherRoot.pem + goneRoot.pem,

@@ -42,8 +42,14 @@ function replaceCa(world: World, salt: string): void {
   }
   state.clients.root = fakeLeaf(
     {
-      ...{ id: 'client/root', role: 'client', anchor: 'client', commonName: 'root', dnsNames: [], ipAddresses: [] },
-      ...{ keyAlgorithm: 'ecdsa-p256', validityDays: 1825 },
+      id: 'client/root',
+      role: 'client',
+      anchor: 'client',
+      commonName: 'root',
+      dnsNames: [],
+      ipAddresses: [],
+      keyAlgorithm: 'ecdsa-p256',
+      validityDays: 1825,
     },
     inspect(state.ca.client?.certificatePem ?? ''),
     NOW,

@@ -206,7 +206,9 @@ describe('DraftStore', () => {
 
 describe('a store that is in disorder', () => {
   const refusal = (code: string, path: string, why: string) => ({
-    ...{ code, message: `Could not read ${path}.`, why: expect.stringContaining(why) },
+    code,
+    message: `Could not read ${path}.`,
+    why: expect.stringContaining(why),
     next: ['Check its permissions:', `ls -ld ${path}`],
   });
 

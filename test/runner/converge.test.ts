@@ -84,7 +84,9 @@ it('secrets of files replace those of the environment, one by one', async () => 
     vaultCredentials: await write('vault', `VAULT_TOKEN=file-1\n${PI1}=file-2\n`),
   });
   expect(secrets).toEqual({
-    ...{ sudoPassword: 'file-4', sshPassword: 'file-5', caPassphrase: 'file-6' },
+    sudoPassword: 'file-4',
+    sshPassword: 'file-5',
+    caPassphrase: 'file-6',
     vault: { token: 'file-1', byVariable: { [PI1]: 'file-2', [PI2]: 'given-3' } },
   });
 });

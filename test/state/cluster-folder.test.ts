@@ -31,7 +31,8 @@ const RUN = { stamp: 'S1', profileArg: './my.yaml' };
 const ISSUED = { 'pi1/server': { certificatePem: pem, keySha256: 'ab' } };
 const OLD = { certificatePem: 'old\n', keyPem: 'old key', chainPem: 'above\n' };
 const rotate = (phase: Rotation['phase']): Rotation => ({
-  ...{ phase, since: 0 },
+  phase,
+  since: 0,
   cas: {
     client: {
       from: { certificatePem: 'old\n', keyFile: 'ca-key.pem' },

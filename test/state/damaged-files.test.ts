@@ -16,13 +16,15 @@ const OPERATION = { kind: 'members', command: 'etcd-wizard member', begunAt: 1, 
 const PART = { certificatePem: 'x' };
 const ROTATION = { phase: 'trust', since: 1, cas: { client: { from: PART, to: PART } } };
 const RECORD = {
-  ...{
-    resolved: { token: 't' },
-    adopted: { pi1: { settings: {} } },
-    restore: { token: 't' },
-    uninstall: 'etcd-wizard',
-  },
-  ...{ caPlace: 'pi1', unreadTrust: ['pi1'], memberIds: ['a'], provedAt: 8, bootstrappedAt: 7 },
+  resolved: { token: 't' },
+  adopted: { pi1: { settings: {} } },
+  restore: { token: 't' },
+  uninstall: 'etcd-wizard',
+  caPlace: 'pi1',
+  unreadTrust: ['pi1'],
+  memberIds: ['a'],
+  provedAt: 8,
+  bootstrappedAt: 7,
 };
 const FIELDS = Object.keys(RECORD);
 

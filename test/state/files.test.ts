@@ -31,7 +31,9 @@ describe('writeAtomic', () => {
     writeFileSync(at('a'), 'old');
     const { countOpen } = await fakeDisk(step);
     await expect(writeAtomic(at('a'), 'new', 0o600)).rejects.toMatchObject({
-      ...{ code: 'state', message: `Could not write ${at('a')}.`, why: 'The disk is full.' },
+      code: 'state',
+      message: `Could not write ${at('a')}.`,
+      why: 'The disk is full.',
       next: ['Free up space or fix the folder’s permissions, then run the same command again.'],
     });
     expect([readdirSync(folder), readFileSync(at('a'), 'utf8'), countOpen()]).toEqual([['a'], content, 0]);

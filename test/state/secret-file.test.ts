@@ -44,7 +44,8 @@ it('a missing file is named if its folder exists', async () => {
 
 it.each(['Rowan-52', 'Rowan/63'])('the missing file %s may be the secret itself, and is hidden', async (name) => {
   await expect(readSecretFile(name)).rejects.toMatchObject({
-    ...{ code: 'bad-input', message: 'The specified secret file does not exist.' },
+    code: 'bad-input',
+    message: 'The specified secret file does not exist.',
     next: ['Put the secret on the first line of a file that only you can read (chmod 600).'],
   });
   expect(hideSecrets(name)).toBe('[left out]');

@@ -426,7 +426,10 @@ export class FakeCluster extends Home {
     const { files } = this.hosts[name];
     const settings = parseEnvironmentFile(files.get(CONF)?.text ?? '');
     this.hosts[name].records = listFacts(files, {
-      ...{ name, address: ADDRESSES[name], peers: Object.values(ADDRESSES), candidate: this.candidate },
+      name,
+      address: ADDRESSES[name],
+      peers: Object.values(ADDRESSES),
+      candidate: this.candidate,
       installed: this.installed.get(name) ?? VERSION,
       running: this.etcd.isRunning(name) ? { version: this.etcd.versionOf(name), settings } : undefined,
       dataDir: this.data.has(name) ? settings.ETCD_DATA_DIR : undefined,

@@ -27,8 +27,14 @@ export const CA: TestCertificate = await makeCertificate({
 });
 export const HEALTH = { initialized: true, sealed: false, standby: false, version: '1.20.0' };
 export const ROLE = {
-  ...{ allowed_domains: ['home'], allow_subdomains: true, allow_bare_domains: true, key_type: 'ec', key_bits: 256 },
-  ...{ max_ttl: 90 * 86_400, key_usage: ['DigitalSignature'], allow_any_name: true },
+  allowed_domains: ['home'],
+  allow_subdomains: true,
+  allow_bare_domains: true,
+  key_type: 'ec',
+  key_bits: 256,
+  max_ttl: 90 * 86_400,
+  key_usage: ['DigitalSignature'],
+  allow_any_name: true,
 };
 
 interface Signing {

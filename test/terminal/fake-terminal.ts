@@ -6,7 +6,9 @@ import { expect, onTestFinished, vi } from 'vitest';
 export function fakeTerminal() {
   const modes: boolean[] = [];
   const stdin = Object.assign(new PassThrough(), {
-    ...{ isTTY: true, ref() {}, unref() {} },
+    isTTY: true,
+    ref() {},
+    unref() {},
     setRawMode: (isOn: boolean) => modes.push(isOn),
   });
   // As a real one, it stays open after a prompt that ends its own stream.

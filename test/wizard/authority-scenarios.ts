@@ -53,8 +53,11 @@ export const SCENARIOS: Record<string, Scenario> = {
   },
   'existing intermediate CA, dedicated to etcd': {
     given: {
-      ...{ caSource: 'existing', caFile: '/ca/int.crt', caKey: '/ca/int.key' },
-      ...{ caChain: '/ca/chain.pem', caUse: 'dedicated' },
+      caSource: 'existing',
+      caFile: '/ca/int.crt',
+      caKey: '/ca/int.key',
+      caChain: '/ca/chain.pem',
+      caUse: 'dedicated',
     },
     seen: ISSUING,
     asks: ['caFile', 'caSigner', 'caKey', 'caChain', 'caUse', 'caCheck'],
@@ -101,8 +104,11 @@ export const SCENARIOS: Record<string, Scenario> = {
   },
   'Vault, shared mount and allowed names': {
     given: {
-      ...{ caSource: 'vault', vaultAddress: 'https://v', vaultUse: 'named' },
-      ...{ allowedClient: 'etcd.home', allowedPeer: 'm.etcd.home' },
+      caSource: 'vault',
+      vaultAddress: 'https://v',
+      vaultUse: 'named',
+      allowedClient: 'etcd.home',
+      allowedPeer: 'm.etcd.home',
     },
     asks: [...VAULT_START, ...VAULT_END, 'allowedClient', 'allowedPeer', 'caCheck'],
     ca: {
@@ -113,10 +119,19 @@ export const SCENARIOS: Record<string, Scenario> = {
   },
   'Vault, every option': {
     given: {
-      ...{ caSource: 'vault', vaultAddress: 'https://vault.home', vaultCa: '~/vault ca.pem' },
-      ...{ vaultNamespace: 'home/lab', vaultAuth: 'userpass', vaultAuthMount: 'auth/people/', vaultUser: 'u-{host}' },
-      ...{ vaultMount: 'pki_int/', vaultRoles: 'own', vaultServerRole: 's-{host}', vaultPeerRole: 'p' },
-      ...{ vaultClientRole: 'c', vaultUse: 'dedicated' },
+      caSource: 'vault',
+      vaultAddress: 'https://vault.home',
+      vaultCa: '~/vault ca.pem',
+      vaultNamespace: 'home/lab',
+      vaultAuth: 'userpass',
+      vaultAuthMount: 'auth/people/',
+      vaultUser: 'u-{host}',
+      vaultMount: 'pki_int/',
+      vaultRoles: 'own',
+      vaultServerRole: 's-{host}',
+      vaultPeerRole: 'p',
+      vaultClientRole: 'c',
+      vaultUse: 'dedicated',
     },
     asks: [
       ...[
@@ -132,16 +147,24 @@ export const SCENARIOS: Record<string, Scenario> = {
       ...VAULT,
       dedicated: true,
       vault: {
-        ...{ address: 'https://vault.home', caFile: '~/vault ca.pem', namespace: 'home/lab' },
-        ...{ auth: 'userpass', authMount: 'people', username: 'u-{host}', mount: 'pki_int' },
+        address: 'https://vault.home',
+        caFile: '~/vault ca.pem',
+        namespace: 'home/lab',
+        auth: 'userpass',
+        authMount: 'people',
+        username: 'u-{host}',
+        mount: 'pki_int',
         roles: { server: 's-{host}', peer: 'p', client: 'c' },
       },
     },
   },
   'Vault, plain HTTP, AppRole and one role': {
     given: {
-      ...{ caSource: 'vault', vaultAddress: 'http://127.0.0.1:8200', vaultPlainHttp: 'agreed' },
-      ...{ vaultAuth: 'approle', vaultRoles: 'one' },
+      caSource: 'vault',
+      vaultAddress: 'http://127.0.0.1:8200',
+      vaultPlainHttp: 'agreed',
+      vaultAuth: 'approle',
+      vaultRoles: 'one',
     },
     asks: [
       ...(['vaultAddress', 'vaultPlainHttp', 'vaultNamespace', 'vaultReady', 'vaultAuth'] as const),
@@ -150,7 +173,11 @@ export const SCENARIOS: Record<string, Scenario> = {
     ca: {
       ...VAULT,
       vault: {
-        ...{ address: 'http://127.0.0.1:8200', plainHttp: true, auth: 'approle', roleId: 'etcd-{host}', mount: 'pki' },
+        address: 'http://127.0.0.1:8200',
+        plainHttp: true,
+        auth: 'approle',
+        roleId: 'etcd-{host}',
+        mount: 'pki',
         roles: { server: 'etcd', peer: 'etcd', client: 'etcd' },
       },
     },

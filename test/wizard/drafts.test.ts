@@ -8,16 +8,27 @@ import { createFolder } from '../create-folder.ts';
 const store = new DraftStore(createFolder());
 const CA = { name: 'etcd-ca', fingerprint: 'SHA256:AB', certFile: '/ca.crt' };
 const HOST = {
-  ...{ name: 'pi1', address: '10.0.11.1', dnsNames: ['pi1.home'], ssh: { user: 'pi' }, arch: 'arm64' as const },
-  ...{ ca: CA, etcd: { from: 'package' as const, version: '3.5.16' } },
+  name: 'pi1',
+  address: '10.0.11.1',
+  dnsNames: ['pi1.home'],
+  ssh: { user: 'pi' },
+  arch: 'arm64' as const,
+  ca: CA,
+  etcd: { from: 'package' as const, version: '3.5.16' },
   addresses: [{ address: '10.0.11.1', interface: 'eth0' }],
 };
 const DRAFT: WizardDraft = {
   version: 1,
   current: 'topology',
   answers: {
-    ...{ name: 'lab', hosts: [HOST], validityDays: 90, clients: ['root'], caFoundAt: 'pi1', downloadProblem: '' },
-    ...{ caSeen: { name: 'x', selfSigned: true, mayHaveBelow: true }, caHere: CA },
+    name: 'lab',
+    hosts: [HOST],
+    validityDays: 90,
+    clients: ['root'],
+    caFoundAt: 'pi1',
+    downloadProblem: '',
+    caSeen: { name: 'x', selfSigned: true, mayHaveBelow: true },
+    caHere: CA,
     archives: [{ arch: 'arm64', source: './etcd.tar.gz' }],
   },
   answered: ['name', 'hosts'],

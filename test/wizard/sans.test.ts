@@ -30,7 +30,12 @@ describe.each([
       allowedPeer: 'm.lab.etcd',
     } as const;
     const answers: Answers = {
-      ...{ name: 'lab', topology, hosts, addressing: 'ip', certificates: 'own', extraSans: ['etcd.home'] },
+      name: 'lab',
+      topology,
+      hosts,
+      addressing: 'ip',
+      certificates: 'own',
+      extraSans: ['etcd.home'],
       ...(runtime && { runtime }),
       ...(caUse && { ...ca, caUse }),
     };

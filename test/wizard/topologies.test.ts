@@ -32,11 +32,15 @@ function example(file: string): Profile {
 
 /** As kubeadm makes certificates. */
 const KUBEADMS = {
-  ...{ certificates: 'own', keyAlgorithm: 'rsa-2048', validityDays: '365' },
+  certificates: 'own',
+  keyAlgorithm: 'rsa-2048',
+  validityDays: '365',
   clients: 'kube-apiserver-etcd-client kube-etcd-healthcheck-client',
 };
 const INFRA = {
-  ...{ name: 'kubeadm-etcd', runtime: 'static-pod', addressing: 'ip' },
+  name: 'kubeadm-etcd',
+  runtime: 'static-pod',
+  addressing: 'ip',
   hosts: 'infra0=ubuntu@10.0.0.6\ninfra1=10.0.0.7\ninfra2=10.0.0.8',
 };
 
@@ -50,7 +54,8 @@ describe('the wizard', () => {
     const pki = '/etc/kubernetes/pki/etcd';
     const ca = { name: 'etcd-ca', fingerprint: 'SHA256:AA', certFile: `${pki}/ca.crt`, keyFile: `${pki}/ca.key` };
     const seen = reduce(walk(INFRA, { to: 'caSource' }), {
-      ...{ type: 'seenHost', host: { address: '10.0.0.6', ssh: { user: 'ubuntu' } } },
+      type: 'seenHost',
+      host: { address: '10.0.0.6', ssh: { user: 'ubuntu' } },
       ca,
     });
     const state = walk({ ...KUBEADMS, caSource: 'found:10.0.0.6', etcdVersion: 'v3.6.16-0' }, { state: seen });
@@ -135,11 +140,18 @@ describe('the question for consumers', () => {
 
 it('an older draft resumes and asks newly added questions before the wizard ends', () => {
   const old: Answers = {
-    ...{ name: 'lab', topology: 'external', addressing: 'ip', caSource: 'self-signed', certificates: 'usual' },
+    name: 'lab',
+    topology: 'external',
+    addressing: 'ip',
+    caSource: 'self-signed',
+    certificates: 'usual',
     hosts: [{ name: 'pi1', address: '10.0.0.1', dnsNames: [], ssh: {} }],
   };
   const draft = {
-    ...{ version: 1 as const, answers: old, typed: {}, current: 'install' as const },
+    version: 1 as const,
+    answers: old,
+    typed: {},
+    current: 'install' as const,
     answered: ['name', 'hosts', 'addressing', 'caSource', 'certificates'] as QuestionId[],
   };
   const atReview = walk({}, { state: startWizard({ takenNames: [] }, draft), to: 'review' });

@@ -137,7 +137,11 @@ export const checkRequest: ClientCheck = (test, probe) => {
   if (answer.kind === 'ok' || REFUSES_COMMON_NAME.test(text) || IS_DENIED.test(text)) return undefined;
   const address = formatProbeAddress(probe);
   const ofServer = (id: CauseId, title: string, fact: string, words: string): Failure => ({
-    ...{ id, title, fact, certainty: 'likely', isOnServer: true },
+    id,
+    title,
+    fact,
+    certainty: 'likely',
+    isOnServer: true,
     fix: fixServer(test, words),
   });
   if (WANTS_LOGIN.test(text))

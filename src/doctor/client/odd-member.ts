@@ -33,7 +33,10 @@ function blameMember(test: ClientTest, probe: Probe, failure: CheckFailure, othe
   if (good === undefined) return undefined;
   const isMinority = failing <= passing.length;
   const blame = (words: string, more: Partial<Failure> = {}): Failure => ({
-    ...{ ...failure, setting: undefined, isOnServer: true, fix: fixServer(test, words) },
+    ...failure,
+    setting: undefined,
+    isOnServer: true,
+    fix: fixServer(test, words),
     ...more,
   });
   if (check === 'protocol' && !failure.isOnServer && passing.some((each) => isSecure(each) === isSecure(probe)))

@@ -21,7 +21,13 @@ export function markMovedHosts(evidence: Evidence, { hosts }: Profile): Evidence
   if (taken.length === 0) return evidence;
   const moved = taken.flatMap(({ name, occupant }) => [name, occupant]);
   const clear = ({ name, clientUrl, peerUrl }: MemberEvidence): MemberEvidence => ({
-    ...{ name, clientUrl, peerUrl, settings: [], unknownSettings: [], files: {}, addresses: [] },
+    name,
+    clientUrl,
+    peerUrl,
+    settings: [],
+    unknownSettings: [],
+    files: {},
+    addresses: [],
     answersAs: taken.find((each) => each.name === name)?.occupant,
     newAddress: taken.find(({ occupant }) => occupant === name)?.address,
   });

@@ -26,7 +26,8 @@ export function listLater(suspect: RuleMatch, evidence: Evidence, others: readon
       if (isSubject(each.host)) return each;
       const { command, host, end, health, memberList, alarms } = each;
       return {
-        ...{ command, end },
+        command,
+        end,
         ...(host !== undefined && { host }),
         ...(health && { health }),
         ...(memberList && { memberList }),

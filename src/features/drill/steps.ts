@@ -112,7 +112,12 @@ export async function tryRestore(
     };
     const began = performance.now();
     const restored = await restoreAside(place, {
-      ...{ version, revision: 0, hashes, signal, next, onProgress: () => undefined },
+      version,
+      revision: 0,
+      hashes,
+      signal,
+      next,
+      onProgress: () => undefined,
       source: snapshot ? { hostPath: snapshot.path } : { open },
       bytes: snapshot?.bytes ?? dbBytes,
     });

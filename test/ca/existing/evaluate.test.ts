@@ -113,7 +113,9 @@ it('a certificate of version 1 is refused as a CA, and one on a member is inspec
   const input = { chain: [], intermediate: false, due: [], certFile: '/etc/my ca.crt', hosts: ['pi1'], now: NOW };
   const [first] = evaluateCa({ ...input, ca: { ...ca, version: 1 } });
   expect(first).toEqual({
-    ...{ id: 'ca-version', severity: 'stop', hosts: ['pi1'] },
+    id: 'ca-version',
+    severity: 'stop',
+    hosts: ['pi1'],
     what: '"old" is a version 1 certificate, so it cannot be marked as a CA.',
     why: 'Only version 3 supports basic constraints. Some clients accept older CA certificates and others reject them.',
     remedy: [

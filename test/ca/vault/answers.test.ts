@@ -101,7 +101,8 @@ const CASES: Readonly<Record<string, Case>> = {
   'an AppRole without an id': { settings: { ...approle, roleId: undefined } },
   'a token': { settings: token, token: 's.given' },
   'a typed token, wrong at first': {
-    ...{ settings: token, secrets: { ' for ': ['s.1', ' s.2 '] } },
+    settings: token,
+    secrets: { ' for ': ['s.1', ' s.2 '] },
     replies: {
       'auth/token/lookup-self': [{ status: 403, errors: ['permission denied'] }, { data: { policies: ['root'] } }],
     },
@@ -113,7 +114,8 @@ const CASES: Readonly<Record<string, Case>> = {
     replies: { 'auth/token/lookup-self': { status: 403, errors: ['permission denied'] } },
   },
   'a token that may not look itself up': {
-    ...{ settings: token, token: 's.given' },
+    settings: token,
+    token: 's.given',
     replies: { 'auth/token/lookup-self': { status: 403, errors: ['1 error occurred:\n\t* permission denied\n\n'] } },
   },
   'a token for few requests': {

@@ -39,7 +39,10 @@ describe('Logins', () => {
       return answer();
     };
     const logins = new Logins(vault.connect(namespace), {
-      ...{ profile: 'homelab', origin: 'VAULT', given: undefined, environment: { HOME: home } },
+      profile: 'homelab',
+      origin: 'VAULT',
+      given: undefined,
+      environment: { HOME: home },
       interaction: { secret },
     });
     const [first, second = first] = identify(settings, ['pi1', 'pi2']);
@@ -124,7 +127,8 @@ describe('a source for two hosts', () => {
   const issuers = (second: string): Replies => ({
     'pi1/issuer/default/json': { data: { certificate: CA.pem } },
     'pi2/issuer/default/json': { data: { certificate: second } },
-    ...{ 'pi1/roles/pi1': { data: ROLE }, 'pi2/roles/pi2': { data: ROLE } },
+    'pi1/roles/pi1': { data: ROLE },
+    'pi2/roles/pi2': { data: ROLE },
   });
 
   it.each([[[]], [[PI1, PI2]]])('refuses mounts with different CAs at each inspection (%#)', async (due) => {

@@ -27,7 +27,8 @@ function inspect(kind: string, steps = APPROLES): InspectedStep {
   return { step, state: { state: 'different', differences: [], commands: [], requests: CHANGES } };
 }
 const task = (work: Task['work'], kind: string, steps = APPROLES): Task => ({
-  ...{ work, secret: SECRET },
+  work,
+  secret: SECRET,
   inspected: inspect(kind, steps),
 });
 /** The token may do everything, but for the paths that match. */

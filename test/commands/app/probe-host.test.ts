@@ -22,8 +22,13 @@ const os = (field: string, value: string) => record('os', [field, value]);
 const FACTS = [
   os('PRETTY_NAME', 'Debian GNU/Linux 13 (trixie)'),
   ...listFacts(pi1.files, {
-    ...{ name: 'pi1', address: '10.0.11.1', peers: [], candidate: '3.5.16', installed: '3.5.16' },
-    ...{ running: undefined, dataDir: undefined },
+    name: 'pi1',
+    address: '10.0.11.1',
+    peers: [],
+    candidate: '3.5.16',
+    installed: '3.5.16',
+    running: undefined,
+    dataDir: undefined,
   }),
 ];
 

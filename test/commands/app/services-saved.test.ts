@@ -39,7 +39,11 @@ it('replaces another’s file by a client’s or by a reminder only on request',
 it('has written each draft when its saving ends', async () => {
   const services = open();
   const draft = (name: string): WizardDraft => ({
-    ...{ version: 1, answers: { name }, answered: ['name'], typed: {}, current: 'hosts' },
+    version: 1,
+    answers: { name },
+    answered: ['name'],
+    typed: {},
+    current: 'hosts',
   });
   for (const each of [draft('a'), draft('b'), undefined]) {
     await services.saveDraft(each);
@@ -52,7 +56,9 @@ describe('with Vault', () => {
   beforeAll(() => vault.start());
   afterAll(vault.stop);
   const profile = (address = vault.address): ProfileFile => ({
-    ...{ schemaVersion: 1, name: 'attic', hosts: [{ name: 'pi1', address: '10.0.11.1' }] },
+    schemaVersion: 1,
+    name: 'attic',
+    hosts: [{ name: 'pi1', address: '10.0.11.1' }],
     ca: {
       source: 'vault',
       vault: { address, plainHttp: true, mount: 'pki', roles: { server: 'etcd', peer: 'etcd', client: 'etcd' } },

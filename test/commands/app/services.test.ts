@@ -60,7 +60,11 @@ describe('files of this computer', () => {
   it('have the last draft once the app has cleaned up', async () => {
     const services = open();
     const draft = (name: string): WizardDraft => ({
-      ...{ version: 1, answers: { name }, answered: ['name'], typed: {}, current: 'hosts' },
+      version: 1,
+      answers: { name },
+      answered: ['name'],
+      typed: {},
+      current: 'hosts',
     });
     for (const name of ['a', 'ab', 'abc']) void services.saveDraft(draft(name));
     await services.waitForCleanup();
@@ -160,7 +164,9 @@ describe('the check of a CA', () => {
   });
   afterAll(vault.stop);
   const profile = (): ProfileFile => ({
-    ...{ schemaVersion: 1, name: 'attic', hosts: [{ name: 'pi1', address: '10.0.11.1' }] },
+    schemaVersion: 1,
+    name: 'attic',
+    hosts: [{ name: 'pi1', address: '10.0.11.1' }],
     ca: {
       source: 'vault',
       vault: {

@@ -11,7 +11,12 @@ const healthy = await broken(() => {});
 const stopped = await broken(({ evidence, pi2 }) => down(evidence, pi2));
 
 const finding = (id: string, by?: Finding['fix']['by'], more: Partial<Finding> = {}): Finding => ({
-  ...{ id, title: id, certainty: 'proved', hosts: ['pi1', 'pi2'], evidence: [], explanation: '' },
+  id,
+  title: id,
+  certainty: 'proved',
+  hosts: ['pi1', 'pi2'],
+  evidence: [],
+  explanation: '',
   fix: { words: [], commands: [], by },
   ...more,
 });

@@ -21,7 +21,12 @@ it('the command with SSH names every host that was only dialled, and none for wh
 });
 
 const dialled = (clientUrl: string, more: Partial<MemberEvidence> = {}): MemberEvidence => ({
-  ...{ name: clientUrl, clientUrl, addresses: [], files: {}, settings: [], unknownSettings: [] },
+  name: clientUrl,
+  clientUrl,
+  addresses: [],
+  files: {},
+  settings: [],
+  unknownSettings: [],
   ...more,
 });
 const READ = dialled('https://pi1:2379', { host: 'pi@pi1', sample: { healthy: true } as MemberEvidence['sample'] });

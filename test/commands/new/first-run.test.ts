@@ -40,8 +40,13 @@ async function create(certificates: string, typed?: string[]) {
   };
   const print = (line: string) => write(`${line}\n`);
   const io = fakeIo(cluster.path, undefined, {
-    ...{ stdin: Readable.from([`${typed?.join('\n')}\n`]), stdout: {}, stderr: { write }, out: print, err: print },
-    ...{ interactive: typed !== undefined, flags: { plain: true, yes: typed === undefined } },
+    stdin: Readable.from([`${typed?.join('\n')}\n`]),
+    stdout: {},
+    stderr: { write },
+    out: print,
+    err: print,
+    interactive: typed !== undefined,
+    flags: { plain: true, yes: typed === undefined },
   });
   const hosts = [{ name: 'pi1', address: '10.0.11.1', ssh: { host: ADDRESSES.pi1, port: cluster.hosts.pi1.port } }];
   await writeFile(at('answers.json'), JSON.stringify({ name: 'lab', hosts, certificates }));

@@ -65,8 +65,13 @@ it('sets Vault up before the first run, or says how to do it later', async () =>
 it('tests each host as soon as it is typed, and asks for another user only at a terminal', async () => {
   const { pi1 } = home.hosts;
   pi1.records = listFacts(pi1.files, {
-    ...{ name: 'pi1', address: '10.0.11.7', peers: [], candidate: '3.5.16', installed: '3.5.16' },
-    ...{ running: undefined, dataDir: undefined },
+    name: 'pi1',
+    address: '10.0.11.7',
+    peers: [],
+    candidate: '3.5.16',
+    installed: '3.5.16',
+    running: undefined,
+    dataDir: undefined,
   });
   await answer({});
   // This accepts the key of the host.

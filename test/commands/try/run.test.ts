@@ -30,9 +30,14 @@ async function run(start: (io: CommandIo) => Promise<number>, flags = {}, input?
   };
   const code = await start(
     fakeIo(home.path, undefined, {
-      ...{ stdin: Readable.from([input ?? '']), stdout: {}, stderr: { write: () => true } },
-      ...{ interactive: input !== undefined, flags: { plain: true, ...flags }, signal: stop.signal },
-      ...{ out: (line: string) => output.push(home.nameWords(line)), err },
+      stdin: Readable.from([input ?? '']),
+      stdout: {},
+      stderr: { write: () => true },
+      interactive: input !== undefined,
+      flags: { plain: true, ...flags },
+      signal: stop.signal,
+      out: (line: string) => output.push(home.nameWords(line)),
+      err,
     }),
   );
   expect(await home.listLeftovers()).toEqual([]);
@@ -75,7 +80,9 @@ describe('try --fault', () => {
   it('names the doctor’s command, keeps running, and reveals the fault at the end', async () => {
     const endpoints = Array.from({ length: 3 }, () => 'https://127.0.0.1:PORT').join();
     expect(await practise({})).toEqual({
-      ...{ code: 0, output: [], running: ['m1', 'm2', 'm3'] },
+      code: 0,
+      output: [],
+      running: ['m1', 'm2', 'm3'],
       messages: [
         ...[...BEGIN, 'Practice: one fault was injected. Find its cause.', 'In another terminal:'],
         `etcd-wizard doctor --endpoints ${endpoints} --cacert ~/.cache/etcd-wizard/try/RUN/client/ca.pem`,

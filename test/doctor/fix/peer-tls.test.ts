@@ -14,7 +14,11 @@ const memberList = ['a', 'b', 'c'].map((name, index) => ({
 }));
 const member = (name: string, kind: string, from: string, settings: object, more: object = {}) =>
   ({
-    ...{ name, memberList, files: {}, addresses: [], unknownSettings: [] },
+    name,
+    memberList,
+    files: {},
+    addresses: [],
+    unknownSettings: [],
     settings: Object.entries(settings).map(([flag, value]) => ({ flag, value, kind, from })),
     ...more,
   }) as MemberEvidence;

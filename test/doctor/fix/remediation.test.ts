@@ -108,7 +108,11 @@ it('buildRemediation has the given settings, and nothing that no finding asks fo
     ],
   });
   expect(buildRemediation(evidence(pi2), { findings: [finding('file-unreadable')] })).toEqual({
-    ...{ clocks: [], closed: [], dropIns: [], names: [], restarts: [] },
+    clocks: [],
+    closed: [],
+    dropIns: [],
+    names: [],
+    restarts: [],
     effective: { pi2: [given] },
   });
 });

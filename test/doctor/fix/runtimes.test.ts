@@ -24,7 +24,13 @@ const PLACES: Readonly<Record<string, Place>> = {
 };
 
 const member = (place: Place): MemberEvidence => ({
-  ...{ name: 'pi1', host: 'pi@pi1', settings: [], unknownSettings: [], files: {}, addresses: [], ...place },
+  name: 'pi1',
+  host: 'pi@pi1',
+  settings: [],
+  unknownSettings: [],
+  files: {},
+  addresses: [],
+  ...place,
   clientUrl: 'https://10.0.0.1:2379',
   peerUrl: 'https://10.0.0.1:2380',
 });
@@ -32,7 +38,12 @@ const member = (place: Place): MemberEvidence => ({
 function listCommands(place: Place, evidence: Evidence): string[] {
   const situation = evaluateSituation(evidence, [], false);
   const findings = CATALOGUE.causes.map((cause) => ({
-    ...{ id: cause.id, title: '', certainty: 'proved' as const, hosts: ['pi1'], evidence: [], explanation: '' },
+    id: cause.id,
+    title: '',
+    certainty: 'proved' as const,
+    hosts: ['pi1'],
+    evidence: [],
+    explanation: '',
     ...selectFix(cause, place, situation),
   }));
   const filled = fillCommands({ findings, harmless: [] }, evidence).findings;

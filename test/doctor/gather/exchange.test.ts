@@ -33,7 +33,10 @@ it('asks a client port for its version, its health and its gateway', async () =>
   ).toEqual({
     asked: ['GET /version', 'GET /health', 'POST /v3/maintenance/status'],
     found: {
-      ...{ stage: 'ok', answered: true, httpStatus: 200, serverDate: 7000 },
+      stage: 'ok',
+      answered: true,
+      httpStatus: 200,
+      serverDate: 7000,
       etcd: {
         version: '3.5.16',
         health: { status: 503, healthy: false, reason: 'RAFT NO LEADER' },

@@ -38,15 +38,13 @@ async function startPort(): Promise<string> {
 async function gather(more: Partial<GatherRequest>) {
   const checks: string[] = [];
   const evidence = await gatherEvidence({
-    ...{
-      source: 'endpoints',
-      members: [],
-      files: {},
-      environment: {},
-      hosts: new Map(),
-      limitMs: 30_000,
-      now: () => 7,
-    },
+    source: 'endpoints',
+    members: [],
+    files: {},
+    environment: {},
+    hosts: new Map(),
+    limitMs: 30_000,
+    now: () => 7,
     emit: ({ host, check, state }) => void (state === 'done' && checks.push(`${host}: ${check}`)),
     signal: new AbortController().signal,
     ...more,

@@ -152,7 +152,12 @@ describe('dropRecovered', () => {
   ])('drops what is over of %s', (_, given, dropped) => {
     const lines = given.map(
       (each): LogLine => ({
-        ...{ program: 'etcd', message: '', error: '', fields: {}, count: 1, raw: String(each) },
+        program: 'etcd',
+        message: '',
+        error: '',
+        fields: {},
+        count: 1,
+        raw: String(each),
         ...(typeof each === 'string' ? { message: each } : each),
       }),
     );

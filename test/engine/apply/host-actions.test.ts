@@ -14,7 +14,10 @@ function prepare(answer = {}) {
   const asked: ExecOptions[] = [];
   const host = fakeTransport('pi1', (_, options) => (asked.push(options) === 1 ? answer : {}));
   const context = {
-    ...{ profile: profileOf(), operation: REPLAY, touched: new Set(), transports: new Map([['pi1', host]]) },
+    profile: profileOf(),
+    operation: REPLAY,
+    touched: new Set(),
+    transports: new Map([['pi1', host]]),
     service: createServiceControl(
       () => createKubeletManager(POD),
       () => undefined,

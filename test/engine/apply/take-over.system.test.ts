@@ -25,7 +25,12 @@ describe.runIf(process.getuid?.() === 0).each(shells())('takeOverHosts under $na
       signal: new AbortController().signal,
     }) as Partial<ApplyContext> as ApplyContext;
   const action = (host: string): ActionOf<'move-aside'> => ({
-    ...{ id: host, host, kind: 'move-aside', title: '', why: '', commands: [] },
+    id: host,
+    host,
+    kind: 'move-aside',
+    title: '',
+    why: '',
+    commands: [],
     from: at(host),
     to: at('aside', host),
   });

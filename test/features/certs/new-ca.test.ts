@@ -32,8 +32,14 @@ it('asks for the new CA until each answer is valid', async () => {
   writeFileSync(key, caKeyPem, { mode: 0o600 });
   const environment = { HOME: home, PATH: process.env.PATH };
   const io = {
-    ...{ environment, paths: controllerPaths(environment), secrets: {}, flags: {}, interactive: true },
-    ...{ signal: new AbortController().signal, err: () => undefined, stderr: new PassThrough() },
+    environment,
+    paths: controllerPaths(environment),
+    secrets: {},
+    flags: {},
+    interactive: true,
+    signal: new AbortController().signal,
+    err: () => undefined,
+    stderr: new PassThrough(),
     stdin: Object.assign(Readable.from([[key, cert, 'key', key, '', '', ''].join('\n')]), { isTTY: true }),
   } as unknown as CommandIo;
   const hosts = [{ name: 'pi1', address: '10.0.0.1' }];

@@ -70,7 +70,8 @@ it('says how to go on after an interruption of the work', async () => {
     return {};
   };
   await expect(free({ defragment }, controller.signal)).rejects.toMatchObject({
-    ...{ code: 'interrupted', message: 'Interrupted. Completed steps remain in effect.' },
+    code: 'interrupted',
+    message: 'Interrupted. Completed steps remain in effect.',
     next: ['To resume:', 'AGAIN'],
   });
 });

@@ -44,8 +44,19 @@ export async function testClient({
   const probes = await probeAll(config.endpoints, (each) => probeEndpoint(host, { ...read, account }, each, signal));
   const sudo = host.getSudo((read.files.key ?? read.files.ca)?.owner);
   const test: ClientTest = {
-    ...{ ...read, gaps: [...read.gaps, ...gaps], host: host.name, file, folder, now: host.now(), sudo },
-    ...{ service, account, systemCas, probes, nearby: [], cluster },
+    ...read,
+    gaps: [...read.gaps, ...gaps],
+    host: host.name,
+    file,
+    folder,
+    now: host.now(),
+    sudo,
+    service,
+    account,
+    systemCas,
+    probes,
+    nearby: [],
+    cluster,
   };
   const failures = listFailures(test);
   if (failures.length === 0) return test;

@@ -48,7 +48,10 @@ function readJson(value: unknown): KubernetesObject | undefined {
     return undefined;
   const { name, namespace = '', uid, ownerReferences: owners } = value.metadata;
   return {
-    ...{ kind: String(value.kind), name: String(name), namespace: String(namespace), uid: String(uid) },
+    kind: String(value.kind),
+    name: String(name),
+    namespace: String(namespace),
+    uid: String(uid),
     owners: (Array.isArray(owners) ? owners : [])
       .filter(isObject)
       .map((owner) => ({ kind: String(owner.kind), name: String(owner.name), uid: String(owner.uid) })),

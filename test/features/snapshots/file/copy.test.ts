@@ -33,7 +33,11 @@ afterEach(async () => {
 
 const copy = (more: Partial<Parameters<typeof copySnapshot>[1]> = {}) =>
   copySnapshot(client, {
-    ...{ folder, folderOption: '--to', expectedBytes: 1, signal: new AbortController().signal, onProgress() {} },
+    folder,
+    folderOption: '--to',
+    expectedBytes: 1,
+    signal: new AbortController().signal,
+    onProgress() {},
     ...more,
   });
 

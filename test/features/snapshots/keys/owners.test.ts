@@ -47,7 +47,9 @@ it.each<[string, Record<string, Buffer>, string[]]>([
 });
 
 const choose = (facts: ObjectFacts): ChosenKey => ({
-  ...{ name: facts.uid, state: 'deleted', revision: 0 },
+  name: facts.uid,
+  state: 'deleted',
+  revision: 0,
   object: parseObject(storedObject(facts)),
 });
 

@@ -86,7 +86,10 @@ async function run(
 
 describe('an object of Kubernetes', () => {
   const facts: ObjectFacts = {
-    ...{ kind: 'ReplicaSet', name: 'web-1', namespace: 'default', uid: 'r' },
+    kind: 'ReplicaSet',
+    name: 'web-1',
+    namespace: 'default',
+    uid: 'r',
     owners: [{ kind: 'Deployment', name: 'web', uid: 'd' }],
   };
   it.each([
@@ -153,11 +156,17 @@ describe('restoring objects of Kubernetes', () => {
     [namespace]: storedObject({ kind: 'Namespace', name: 'default', uid: 'n' }),
     [deployment]: storedObject({ kind: 'Deployment', name: 'web', uid: 'd', ...inDefault }),
     [pod]: storedObject({
-      ...{ kind: 'Pod', name: 'web-1-x', uid: 'p', ...inDefault },
+      kind: 'Pod',
+      name: 'web-1-x',
+      uid: 'p',
+      ...inDefault,
       owners: [{ kind: 'ReplicaSet', name: 'web-1', uid: 'r' }],
     }),
     [replicaSet]: storedObject({
-      ...{ kind: 'ReplicaSet', name: 'web-1', uid: 'r', ...inDefault },
+      kind: 'ReplicaSet',
+      name: 'web-1',
+      uid: 'r',
+      ...inDefault,
       owners: [{ kind: 'Deployment', name: 'web', uid: 'd' }],
     }),
   };
@@ -183,7 +192,10 @@ describe('restoring objects of Kubernetes', () => {
 it('the plan of each choice is as in the file', async () => {
   const pod = (name: string, ...owners: string[]) =>
     storedResource({
-      ...{ kind: 'Pod', name, namespace: 'web', uid: name },
+      kind: 'Pod',
+      name,
+      namespace: 'web',
+      uid: name,
       owners: owners.map((owner) => ({ kind: 'Job', name: owner, uid: owner })),
     });
   const snapshot: Values = {
