@@ -1,7 +1,8 @@
 /** Commands that only read a running cluster of three, against logging in to its hosts. */
 import { join } from 'node:path';
 import { ageHost } from '../test/lab/expire.ts';
-import { alternate, type Row, ratioRow, timeRow } from './report.ts';
+import { listPrograms } from './programs.ts';
+import { alternate, limitRow, type Row, ratioRow, timeRow } from './report.ts';
 import { type SetupOptions, withSetup } from './setup.ts';
 
 export const runningCluster = (runs: number, { isPiLike = false }: SetupOptions = {}): Promise<Row[]> =>
@@ -26,10 +27,20 @@ export const runningCluster = (runs: number, { isPiLike = false }: SetupOptions 
       timeRow('**replay with nothing to do**', healthy.replay),
       ratioRow('… against the logins', healthy.replay, healthy.logins, isPiLike ? undefined : 1.5),
       timeRow('**`doctor` on three healthy members**', healthy.doctor),
-      ratioRow('… against the logins', healthy.doctor, healthy.logins, isPiLike ? undefined : 3),
+      ratioRow('… against the logins', healthy.doctor, healthy.logins, isPiLike ? undefined : 2.5),
     ];
     if (isPiLike) return rows;
+    const count = async (work: () => Promise<unknown>) => (await listPrograms(lab.hosts, work)).length;
+    const programs = [
+      { what: 'baseline: programs that an ssh login starts on a host', measured: String(await count(logins)) },
+      limitRow('**programs on a host: replay with nothing to do**', await count(replay), 30),
+      limitRow('**programs on a host: `doctor`**', await count(diagnose()), 80),
+    ];
     await ageHost(lab.host(2), join(lab.controller.home, '.local/state/etcd-wizard/homelab'), { days: 5, past: 6 });
     const expired = await alternate(runs, { logins, doctor: diagnose('certificate-expired') });
-    return [...rows, ratioRow('… with an expired certificate on one member', expired.doctor, expired.logins)];
+    return [
+      ...rows,
+      ratioRow('… with an expired certificate on one member', expired.doctor, expired.logins),
+      ...programs,
+    ];
   });

@@ -3,17 +3,18 @@
 
 TAB=$(printf "\t.")
 TAB=${TAB%.}
-# walk PATH: its first folder that the user cannot enter.
+# walk PATH: sets which to its first folder that the user cannot enter.
 walk() {
-  case $1 in ./*) done=. rest=${1#./}; [ -x . ] || { printf .; return; } ;; *) done= rest=${1#/} ;; esac
+  case $1 in ./*) done=. rest=${1#./}; [ -x . ] || { which=.; return; } ;; *) done= rest=${1#/} ;; esac
   while [ "$rest" != "${rest#*/}" ]; do
     done=$done/${rest%%/*} rest=${rest#*/}
-    if [ ! -x "$done" ]; then printf "%s" "$done"; return; fi
+    if [ ! -x "$done" ]; then which=$done; return; fi
   done
 }
 while IFS=$TAB read -r kind shown path real; do
-  which=$(walk "$path")
-  [ -n "$which" ] || which=$(walk "$real")
+  which=
+  walk "$path"
+  [ -n "$which" ] || walk "$real"
   if [ -z "$which" ]; then
     case $kind in
       folder) if [ ! -x "$path" ] || [ ! -w "$path" ]; then which=$real; fi ;;

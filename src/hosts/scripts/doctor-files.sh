@@ -1,12 +1,14 @@
 . ./shell-helpers.sh
+. ./accounts.sh
+. ./doctor-files-batch.sh
 . ./hidden.sh
 . ./placed.sh
 . ./as-owner.sh
 
 printf '@etcd-wizard-facts\n'
 set -f
-me=$(id -u)
-roots= mounts= blind= user= uid= gid= groups= walked= mounted= devices=
+if read_uids /proc/self; then me=$effective_uid; else me=$(id -u); fi
+roots= mounts= blind= user= uid= gid= groups= walked= mounted= disks=
 # look KIND: reports the file $path; returns 1 if it has no content to read.
 look() {
   place=$path
@@ -18,8 +20,9 @@ look() {
     else say absent "$path"; fi
     return 1
   fi
-  if [ -n "$inside" ]; then real=$path; else real=$(readlink -f "$place"); case $real in *"$NL"* | *"$TAB"*) real=$path ;; esac; walked="$walked$NL$1$TAB$path$TAB$path$TAB$real"; fi
-  say stat "$path" "$1" "$(stat -L -c '%a %U %G %s %Y %F' "$place" 2>/dev/null)" "$real"
+  examine
+  [ -n "$inside" ] || walked="$walked$NL$1$TAB$path$TAB$path$TAB$real"
+  say stat "$path" "$1" "$about" "$real"
   # In folders mounted into a container its user's access is tested, unless the path has links.
   if [ -d "$from" ] && [ "$inner" = "$inside" ]; then mounted="$mounted$NL$from$TAB$1$TAB$path$TAB.${path#"$from"}$TAB.${path#"$from"}"; fi
   if [ ! -r "$place" ]; then say unreadable "$path"
@@ -31,7 +34,10 @@ look() {
   return 1
 }
 head_of() { head -c 12 "$1" | od -An -v -tx1 | tr -d ' \n'; }
-send() { say bytes "$path"; head -c @FILE@ "$place" | base64; }
+send() {
+  say bytes "$path"
+  if [ "$size" -le @FILE@ ] 2>/dev/null; then base64 <"$place"; else head -c @FILE@ "$place" | base64; fi
+}
 # der_element OFFSET TAG: true if a DER element with this tag begins there. Sets body and next to the offsets of its content and its end.
 der_element() {
   body=$(($1 + 2))
@@ -56,6 +62,7 @@ is_signed_der() {
 }
 public_file() {
   look file || return 0
+  if has_line "$with_pem" "$place" && has_line "$without_key" "$place"; then send; return; fi
   if grep -qs 'PRIVATE KEY' "$place"; then
     # If key data is on the line of a marker, or the first marker is missing, the key cannot be cut out: nothing is sent.
     if grep -qs -E 'PRIVATE KEY.*[A-Za-z0-9+/=]{20}|[A-Za-z0-9+/=]{20}.*PRIVATE KEY' "$place" || ! grep -qs 'BEGIN [A-Z0-9 ]*PRIVATE KEY' "$place"; then
@@ -87,9 +94,10 @@ key_file() {
   marks=$(sed -n -e 'h;s/.*-----BEGIN \([A-Z0-9 ]*\)-----.*/label \1/p' \
     -e 'g;/^-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----[[:space:]]*$/s/.*/whole begin/p' \
     -e 'g;/^-----END [A-Z0-9 ]*PRIVATE KEY-----[[:space:]]*$/s/.*/whole end/p' \
-    -e 'g;/ENCRYPTED PRIVATE KEY/s/.*/encrypted/p' -e 'g;/^Proc-Type:.*ENCRYPTED/s/.*/encrypted/p' "$place" | head -n 60)
-  case $marks in
-    *label*) printf '%s\n' "$marks" | while read -r what text; do say "$what" "$path" "$text"; done ;;
+    -e 'g;/ENCRYPTED PRIVATE KEY/s/.*/encrypted/p' -e 'g;/^Proc-Type:.*ENCRYPTED/s/.*/encrypted/p' "$place")
+  keep_lines 60 "$marks"
+  case $kept in
+    *label*) printf %s "$kept" | while read -r what text; do say "$what" "$path" "$text"; done ;;
     *) case $(head_of "$place") in 3082????020103*) say kind "$path" pkcs12 ;; 30*) say kind "$path" der ;; esac ;;
   esac
   if has openssl; then
@@ -107,7 +115,7 @@ data_folder() {
   while IFS=' ' read -r source point type rest; do
     case $place/ in "${point%/}"/*) found=$type device=$source ;; esac
   done </proc/mounts
-  devices="$devices $(block_devices "${up:-/}" "${device-}" 2>/dev/null)"
+  disks=$disks${up:-/}$TAB${device-}$NL
   [ -z "$inside" ] || found=$(stat -f -c %T "${up:-/}" 2>/dev/null)
   say room "$path" "$(stat -f -c '%S %a %c %d' "${up:-/}" 2>/dev/null)" "$found"
   [ -n "$inside" ] || ! is_read_only "${up:-/}" || say readonly "$path"
@@ -116,11 +124,13 @@ data_folder() {
   for entry in "$place"/member/wal/*.wal "$place"/*.wal; do [ -e "$entry" ] && { say wal "$path"; break; }; done
   set -f
   say space "$path" "$(stat -L -c %s "$place/member/snap/db" 2>/dev/null)"
-  [ -z "$user" ] || [ "$me" != 0 ] || find "$place/member" -xdev ! -user "$user" 2>/dev/null | head -n 1 | while read -r entry; do say alien "$path" "$path${entry#"$place"}" "$(stat -c '%U' "$entry")"; done
+  [ -n "$user" ] && [ "$me" = 0 ] || return 0
+  find "$place/member" -xdev ! -user "$user" 2>/dev/null |
+    if read -r entry; then say alien "$path" "$path${entry#"$place"}" "$(stat -c '%U' "$entry")"; fi
 }
 
-# Logs: the last lines, packed.
-packed() { tail -n @LOG_LINES@ | tail -c @LOG@ | gzip -c | base64; }
+# Logs: their end, packed.
+packed() { tail -c @LOG@ | gzip -c | base64; }
 journal() { journalctl --no-pager -q -o short-iso "$@" 2>/dev/null; }
 # unit_log UNIT INVOCATION
 unit_log() {
@@ -142,13 +152,20 @@ file_log() {
     [ -f "$file" ] || continue
     if [ ! -r "$file" ]; then say unreadable "$file"; continue; fi
     say log "$file" file
-    packed <"$file"
+    tail -n @LOG_LINES@ <"$file" | packed
   done
 }
 kernel_log() {
   say log kernel kernel
-  { if has journalctl && [ -d /run/systemd/system ]; then journal -k -b -n 5000; else dmesg 2>/dev/null; fi
-    tail -n 2000 /var/log/audit/audit.log 2>/dev/null | grep '^type=AVC'; } |
+  # Usually there is no such line, and nothing more to do.
+  suspects=$(
+    { if has journalctl && [ -d /run/systemd/system ]; then journal -k -b -n 5000; else dmesg 2>/dev/null; fi
+      [ ! -r /var/log/audit/audit.log ] || tail -n 2000 /var/log/audit/audit.log | grep '^type=AVC'; } |
+      grep -aiE 'etcd|i/o error|remounting filesystem|ext4-fs error|mmc[0-9]: .*(error|timeout)'
+  )
+  [ -n "$suspects" ] || return 0
+  devices=$(printf %s "$disks" | while IFS=$TAB read -r folder device; do block_devices "$folder" "$device" 2>/dev/null; done)
+  printf '%s\n' "$suspects" |
     # A disk error counts only if it names a device that holds the data.
     awk -v used=" $devices " '{ text = tolower($0) }
       text ~ /(killed process|out of memory|oom|denied).*etcd|etcd.*(oom|denied)/ { print; next }
@@ -157,8 +174,19 @@ kernel_log() {
       }' | tail -n 40 | packed
 }
 
-exec 3<&0 </dev/null
-while IFS=$TAB read -r kind path inside from <&3; do
+questions= existing= public=
+while IFS=$TAB read -r kind path inside from && [ "$kind" != end ]; do
+  questions=$questions$NL$kind$TAB$path$TAB$inside$TAB$from
+  [ -z "$inside" ] || continue
+  case $kind in public | key | data) [ ! -e "$path" ] || existing=$existing$NL$path ;; esac
+  if [ "$kind" = public ] && [ -f "$path" ]; then public=$public$NL$path; fi
+done
+exec </dev/null
+examine_all "$existing" "$public"
+IFS=$NL
+for question in $questions; do
+  IFS=$TAB; set -- $question; IFS=" $TAB$NL"
+  kind=$1 path=$2 inside=$3 from=$4
   case $kind in
     mount) mounts=$mounts$NL$path$TAB$inside ;;
     root)
@@ -177,17 +205,18 @@ while IFS=$TAB read -r kind path inside from <&3; do
     container)
       case $path in docker | podman) say log "$inside" container; as_owner "$from" "$path" logs --tail @LOG_LINES@ "$inside" 2>&1 | packed ;; esac ;;
     kernel) kernel_log ;;
-    end) break ;;
   esac
 done
 
 # --- as the service's user
 if [ "$me" = 0 ] && [ -n "$uid" ] && [ "$uid" != 0 ]; then
   walk='@WALK@'
-  if setpriv --reuid="$uid" --regid="$gid" --clear-groups true 2>/dev/null; then
-    if [ -n "$groups" ]; then with=--groups=$groups; else with=--init-groups; fi
-    try() { setpriv --reuid="$uid" --regid="$gid" "$with" /bin/sh -c "$walk" 2>/dev/null; }
-  else try() { su -s /bin/sh "$user" -c "$walk" 2>/dev/null; }; fi
+  if [ -n "$groups" ]; then with=--groups=$groups; else with=--init-groups; fi
+  try() {
+    setpriv --reuid="$uid" --regid="$gid" "$with" /bin/sh -c "$walk" && return
+    # su only if setpriv does not work at all: it is missing, or BusyBox's.
+    ! setpriv --reuid="$uid" --regid="$gid" --clear-groups true && su -s /bin/sh "$user" -c "$walk"
+  } 2>/dev/null
   # tell FROM: prints the denied paths with mode, owner and SELinux label.
   tell() {
     while IFS=$TAB read -r key path which; do
@@ -198,8 +227,8 @@ if [ "$me" = 0 ] && [ -n "$uid" ] && [ "$uid" != 0 ]; then
       say denied "$path" "$which" "$(stat -c '%a %U:%G' "$which" 2>/dev/null)" "$label"
     done
   }
-  [ -n "$mounted" ] || { printf '%s\n' "$walked" | sed 1d | try && echo tried; } | tell ''
-  printf '%s\n' "$mounted" | sed 1d | cut -f1 | sort -u | while IFS= read -r from; do
+  [ -n "$mounted" ] || { printf %s "${walked#"$NL"}${walked:+$NL}" | try && echo tried; } | tell ''
+  [ -z "$mounted" ] || printf '%s\n' "$mounted" | sed 1d | cut -f1 | sort -u | while IFS= read -r from; do
     ( cd "$from" && printf '%s\n' "$mounted" | while IFS=$TAB read -r own rest; do [ "$own" != "$from" ] || printf '%s\n' "$rest"; done | try && echo tried ) | tell "$from"
   done
 fi

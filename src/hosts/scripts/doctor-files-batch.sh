@@ -1,0 +1,40 @@
+## Part of doctor-files.sh: asks each program once about all of the host's files, not once for each. Files of containers, and all files if
+## the answers do not line up with the paths, are examined one at a time.
+
+STAT_FORMAT='%a %U %G %s %Y %F'
+known= with_pem= without_key=
+## `examine_all PATHS PUBLIC`, both one a line: fills `known` with `PATH<tab>REAL<tab>STAT` lines, and the two lists of public files.
+examine_all() {
+  IFS=$NL paths=$1
+  if [ -n "$2" ]; then
+    with_pem=$(grep -ls -e '-----BEGIN ' -- $2)
+    without_key=$(grep -Ls 'PRIVATE KEY' -- $2)
+  fi
+  [ -n "$paths" ] || return 0
+  reals=$(realpath $paths 2>/dev/null) && stats=$(stat -L -c "$STAT_FORMAT" $paths 2>/dev/null) || return 0
+  case $reals in *"$TAB"*) return 0 ;; esac
+  set -- $stats
+  reals=$reals$NL
+  for path in $paths; do
+    known=$known$NL$path$TAB${reals%%"$NL"*}$TAB$1
+    reals=${reals#*"$NL"}
+    shift
+  done
+  # A real name has a line break.
+  [ -z "$reals" ] || known=
+}
+## `examine`: sets `real`, `about` and `size` for $path, which is at $place.
+examine() {
+  real=$path about=${known#*"$NL$path$TAB"}
+  if [ -z "$inside" ] && [ "$about" != "$known" ]; then
+    about=${about%%"$NL"*}
+    real=${about%"$TAB"*} about=${about#*"$TAB"}
+  else
+    [ -n "$inside" ] || real=$(readlink -f "$place")
+    case $real in *"$NL"* | *"$TAB"*) real=$path ;; esac
+    about=$(stat -L -c "$STAT_FORMAT" "$place" 2>/dev/null)
+  fi
+  # From the end, since a group's name may have spaces.
+  size=${about% [0-9]*}
+  size=${size##* }
+}
