@@ -19,6 +19,8 @@ export interface PkiFile {
   pkcs12Files: Buffer[];
   /** Anything else, as a phrase: `a certificate request`. */
   others: string[];
+  /** One of the others is a CSR. */
+  hasRequest?: boolean;
 }
 
 const OTHERS: Readonly<Record<string, string>> = {
@@ -43,6 +45,7 @@ export function readPkiFile(bytes: Buffer): PkiFile {
     else if (label.endsWith('PRIVATE KEY')) found.keys.push(parseKeyBlock(block));
     else if (label !== 'EC PARAMETERS' && label !== 'DH PARAMETERS')
       found.others.push(OTHERS[label] ?? t`a "${label}" block`);
+    if (label.endsWith('CERTIFICATE REQUEST')) found.hasRequest = true;
   }
   return found;
 }

@@ -117,6 +117,7 @@ describe('readPkiFile', () => {
         keys: [],
         pkcs12Files: [],
         others: [word],
+        ...(line.startsWith('req ') && { hasRequest: true }),
       });
   });
 

@@ -37,7 +37,7 @@ export function createNoCertificateError(
       why,
       remedy: [t`Specify the certificate that matches this key, and set ca.existing.keyFile to this file.`],
     });
-  if (certs.others[0] === t`a certificate signing request`)
+  if (certs.hasRequest)
     return createFileError(certFile, 'ca-certificate-is-request', {
       what: t`${name} is a certificate signing request (CSR), not a certificate.`,
       why: t`A CA has to sign it first.`,

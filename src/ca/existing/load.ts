@@ -110,7 +110,7 @@ export async function loadExistingCa(options: LoadOptions): Promise<ExistingCa> 
 async function readContent(file: CaFile, options: CaReadOptions, unlock: Unlock): Promise<CaFileContent> {
   const bytes = await readCaFile(file, options);
   try {
-    const { certificates, keys, pkcs12Files, others } = readPkiFile(bytes);
+    const { certificates, keys, pkcs12Files, others, hasRequest } = readPkiFile(bytes);
     const found: KeyFile[] = [...keys];
     const all = [...certificates];
     for (const container of pkcs12Files) {
@@ -118,7 +118,7 @@ async function readContent(file: CaFile, options: CaReadOptions, unlock: Unlock)
       all.push(...content.certificates);
       found.push(...content.keys.map((key) => ({ encrypted: false, open: () => key })));
     }
-    return { certificates: all.map(parseCertificate), keys: found, others };
+    return { certificates: all.map(parseCertificate), keys: found, others, hasRequest };
   } catch (thrown) {
     throw toFileError(file, thrown);
   }

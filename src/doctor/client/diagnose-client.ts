@@ -10,7 +10,9 @@ import { type ClientTest, FILE_ROLES } from './evidence.ts';
 import { formatProbeAddress, type Remedy, ROLE_NAMES } from './failure.ts';
 import { CHECKS, type FailureGroup, groupFailures, listOutcomes, type Outcome } from './run-checks.ts';
 import type { Trial } from './trial.ts';
-import type { ClientChange } from './types.ts';
+import type { ClientChange, ClientConfig } from './types.ts';
+
+type Program = ClientConfig['program'];
 
 /**
  * @param tests one for each etcd connection in the client's configuration
@@ -69,26 +71,26 @@ function createFinding(group: FailureGroup, causes: readonly Cause[], trial: Tri
   return [
     {
       id: failure.id,
-      title: toSentence(failure.title),
+      title: toSentence(failure.title, config.program),
       certainty: failure.certainty ?? 'proved',
       hosts: isOnServer ? unique(group.map(({ probe }) => (probe ? formatProbeAddress(probe) : ''))) : [''],
       ...((setting || !isOnServer) && { source }),
-      evidence: unique(group.map((each) => toSentence(each.failure.fact))),
+      evidence: unique(group.map((each) => toSentence(each.failure.fact, each.test.config.program))),
       explanation: failure.explanation ?? causes.find(({ id }) => id === failure.id)?.explanation ?? '',
       fix: {
         words: [cleanLine(words)],
         commands: (fix.commands ?? []).map(cleanLine),
-        ...(trial?.isHelpful && { edits, trial: summarizeTrial(trial) }),
+        ...(trial?.isHelpful && { edits, trial: summarizeTrial(trial, config.program) }),
         ...(needsRestart && service && { restart: service.restart }),
       },
     },
   ];
 }
 
-const summarizeTrial = ({ connected, endpoints, next }: FixTrial): FixTrial => ({
+const summarizeTrial = ({ connected, endpoints, next }: FixTrial, program: Program): FixTrial => ({
   connected,
   endpoints,
-  ...(next && { next: toSentence(next) }),
+  ...(next && { next: toSentence(next, program) }),
 });
 
 const withdrawEdits = ({ words }: Remedy, next: string | undefined): Remedy => ({
@@ -106,7 +108,9 @@ function describeChange({ endpoint, scheme, serverName, ...files }: ClientChange
   return t`Set: ${values.length > 0 ? values.join(', ') : `${scheme}://`}.`;
 }
 
-const toSentence = (text: string): string => cleanLine(text.startsWith(t`the client`) ? capitalize(text) : text);
+/** An unknown program has a common noun for a name. Real names, such as etcdctl, and paths keep their case. */
+const toSentence = (text: string, { id, name }: Program): string =>
+  cleanLine(id === 'other' && text.startsWith(name) ? capitalize(text) : text);
 
 function summarize(
   { config, host, file, account }: ClientTest,

@@ -91,13 +91,14 @@ function buildCell(
   const tries = own.flatMap(({ dial }) => dial ?? []);
   const dial = tries.find(({ certificate }) => certificate === 'client') ?? tries[0];
   const [problem] = own.flatMap(({ problems = [] }) => problems);
-  const seen = dial && describeFailure(dial, port);
+  const failure = dial && describeFailure(dial, port);
+  const seen = failure?.word;
   if (dial !== undefined && seen !== undefined && !hasReachedTls(dial)) return { state: 'failed', word: seen };
   // Evaluated certificates give a better reason than an alert; findings from logs and files come next.
   const found = blamed.find(
     (blame) =>
       // A silent port has another problem: certificate faults show in a handshake.
-      (blame.port === undefined ? seen !== undefined && seen !== t`silent` : blame.port === port) &&
+      (blame.port === undefined ? failure !== undefined && !failure.isSilent : blame.port === port) &&
       blame.hosts.includes(to),
   );
   const word = problem === undefined ? (found?.word ?? seen) : VERIFY_REASONS[problem.code];
@@ -114,21 +115,22 @@ function buildCell(
 function describeFailure(
   { stage, code = '', alert, plain, chain, url, httpStatus }: DialEvidence,
   port: Matrix['port'],
-): string | undefined {
-  if (stage === 'dns') return t`no such host`;
-  if (stage === 'tcp') return describeTcpFailure(code);
+): { word: string; isSilent?: true } | undefined {
+  if (stage === 'dns') return { word: t`no such host` };
+  if (stage === 'tcp') return { word: describeTcpFailure(code) };
   if (stage === 'ok') return undefined;
   if (stage === 'plain' || (plain === 'http' && url.startsWith('https:')))
-    return plain === 'http' ? t`plain http` : t`no TLS`;
-  if (plain === 'tls' && url.startsWith('http:')) return t`uses TLS`;
+    return { word: plain === 'http' ? t`plain http` : t`no TLS` };
+  if (plain === 'tls' && url.startsWith('http:')) return { word: t`uses TLS` };
   // Only members have a peer certificate, so rejecting this client is correct.
   if (port === 'peer' && chain.length > 0) return undefined;
-  if (stage === 'http') return httpStatus === undefined || httpStatus < 400 ? undefined : `http ${httpStatus}`;
-  if (alert !== undefined) return getAlert(alert)?.reason ?? t`alert ${alert}`;
-  if (/SELF_SIGNED|UNABLE_TO|UNTRUSTED|INVALID_CA/.test(code)) return t`CA`;
-  if (/ALTNAME/.test(code)) return t`name`;
-  if (/VERSION|UNSUPPORTED_PROTOCOL/.test(code)) return t`protocol`;
-  return plain === 'silent' || code === 'ETIMEDOUT' ? t`silent` : t`no TLS`;
+  if (stage === 'http')
+    return httpStatus === undefined || httpStatus < 400 ? undefined : { word: `http ${httpStatus}` };
+  if (alert !== undefined) return { word: getAlert(alert)?.reason ?? t`alert ${alert}` };
+  if (/SELF_SIGNED|UNABLE_TO|UNTRUSTED|INVALID_CA/.test(code)) return { word: t`CA` };
+  if (/ALTNAME/.test(code)) return { word: t`name` };
+  if (/VERSION|UNSUPPORTED_PROTOCOL/.test(code)) return { word: t`protocol` };
+  return plain === 'silent' || code === 'ETIMEDOUT' ? { word: t`silent`, isSilent: true } : { word: t`no TLS` };
 }
 
 const describeTcpFailure = (code: string): string =>

@@ -25,20 +25,19 @@ export const NOTHING = { certificates: [], privateKey: false, request: false };
 /** Never throws: `problem` holds the reason for an unreadable file. */
 export function parseCaResponse(name: string, bytes: Buffer): CaResponse {
   try {
-    const { certificates, keys, pkcs12Files, others } = readPkiFile(bytes);
+    const { certificates, keys, pkcs12Files, others, hasRequest = false } = readPkiFile(bytes);
     const opened = pkcs12Files.map(openContainer);
     const found = [...certificates.flatMap(unwrapPkcs7), ...opened.flatMap((each) => each?.certificates ?? [])];
     const privateKey = keys.length > 0 || opened.some((each) => each === undefined || each.keys.length > 0);
-    const request = others.includes(t`a certificate signing request`);
     const [other] = others;
     return {
       name,
       certificates: found,
       privateKey,
-      request,
+      request: hasRequest,
       ...(found.length === 0 &&
         !privateKey &&
-        !request &&
+        !hasRequest &&
         other !== undefined && { problem: t`It contains ${other} but no certificate.` }),
       ...(opened.includes(undefined) && {
         problem: t`This is a password-protected PKCS#12 file, which may contain a private key. Extract only the certificates: openssl pkcs12 -in FILE -nokeys -out FILE.pem`,

@@ -42,7 +42,7 @@ interface CheckOptions {
   /** Checksums of the cluster's data at about that time. */
   hashes: readonly KeysHash[];
   signal: AbortSignal;
-  onProgress: (place: string, share: number) => void;
+  onProgress: (place: Pick<Transport, 'kind' | 'host'>, share: number) => void;
   /** What to do if etcd cannot restore it. */
   next?: string[];
 }
@@ -135,7 +135,7 @@ export async function restoreAside(place: CheckPlace, options: CheckOptions): Pr
   const { source, bytes, revision, hashes, signal, onProgress } = options;
   const name = describePlace(transport);
   const folder = await findFolder(place, options);
-  const onSent = (sent: number) => onProgress(name, sent / bytes);
+  const onSent = (sent: number) => onProgress(transport, sent / bytes);
   const revisions = [...new Set([...hashes.map((each) => each.revision), revision, 0])];
   const isThere = 'hostPath' in source;
   const login = await createRootLogin();

@@ -89,9 +89,9 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
       revision: content.revision,
       hashes,
       signal,
-      onProgress: (machine, share) =>
+      onProgress: ({ kind, host }, share) =>
         report(
-          machine === t`this computer` ? 'controller' : machine,
+          kind === 'local' ? 'controller' : host,
           share < 1 ? t`receiving a copy to test` : t`restoring the copy into a temporary member`,
           COPY_SHARE + share * SEND_SHARE,
         ),
