@@ -152,6 +152,28 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     await expectLeader();
   });
 
+  it('hide Patroni’s configuration from other accounts when it gets a password', async () => {
+    const section = '/etc/patroni/etcd-homelab/etcd3.yml';
+    const modes = await database().sh(`
+      use() {
+        echo 'scope: other' >/etc/p.yml && chown "$1" /etc/p.yml && chmod "$2" /etc/p.yml
+        /usr/local/sbin/patroni-use-homelab /etc/p.yml >/dev/null 2>&1 || true
+        echo "$(stat -c '%U:%G %a' /etc/p.yml) $(grep -c hunter2 /etc/p.yml)"
+        rm /etc/p.yml
+      }
+      use root:root 644
+      echo '  password: hunter2' >>${section}
+      use root:root 644; use postgres:postgres 644; use postgres:postgres 600; use nobody:root 644
+      sed -i /hunter2/d ${section}`);
+    expect(modes.trim().split('\n')).toEqual([
+      'root:root 644 0',
+      'root:postgres 640 1',
+      'postgres:postgres 640 1',
+      'postgres:postgres 600 1',
+      'nobody:root 644 0',
+    ]);
+  });
+
   it('stay connected through a renewal and a CA rotation', async () => {
     await expectRun('handoff', 'etcdctl', 'homelab', '--install', '--user', 'guest', '--yes');
     const readCertificate = () => lab.host(0).read('/etc/rancher/k3s/etcd/client.pem');

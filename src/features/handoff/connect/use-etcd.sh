@@ -9,6 +9,19 @@ backups=/var/backups/etcd-wizard/@CLUSTER@/$(date -u +%Y%m%dT%H%M%SZ)
 # With the rights of the file's owner, so that a link leads nowhere else.
 owner=$(stat -c %U -- "$file")
 before=$(su -s /bin/sh "$owner" -c 'cat -- "$0"' "$file")
+# Only the file's owner and Patroni's group may read a password.
+if grep -q '^ *password:' @SECTION@; then
+  case $(stat -L -c %a -- "$file") in
+    *[4-7])
+      group=$(stat -c %G @SECTION@)
+      su -s /bin/sh "$owner" -c 'chgrp -- "$1" "$0" && chmod g=r,o= -- "$0"' "$file" "$group" || {
+        printf 'Everyone can read %s. Give it the group %s and the mode 640, then try again.\n' "$file" "$group" >&2
+        exit 1
+      }
+      printf 'Only %s and the group %s can read %s now, because it gets a password.\n' "$owner" "$group" "$file"
+      ;;
+  esac
+fi
 mkdir -p "$backups"
 printf '%s\n' "$before" >"$backups/${file##*/}"
 rest=$(printf '%s\n' "$before" |
