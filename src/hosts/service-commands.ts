@@ -21,13 +21,19 @@ export function formatOnHost(
 ): string {
   const script = commands.join(' && ');
   if (access?.isThisComputer) return script;
-  const words = ['ssh', '-t'];
-  if (ssh.identityFile !== undefined) words.push('-i', quotePath(ssh.identityFile));
-  if (ssh.jump !== undefined) words.push('-J', quote(ssh.jump));
+  const words = ['ssh', '-t', ...listRouteOptions(ssh)];
   if (ssh.port !== undefined) words.push('-p', String(ssh.port));
   const host = ssh.host ?? address;
   words.push(quote(ssh.user === undefined ? host : `${ssh.user}@${host}`), quote(script));
   return words.join(' ');
+}
+
+/** The key and the jump host, quoted, as both ssh and scp take them. */
+export function listRouteOptions({ identityFile, jump }: SshSettings): string[] {
+  const words: string[] = [];
+  if (identityFile !== undefined) words.push('-i', quotePath(identityFile));
+  if (jump !== undefined) words.push('-J', quote(jump));
+  return words;
 }
 
 export function toRootCommands(

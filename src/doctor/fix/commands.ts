@@ -8,7 +8,7 @@ import { isInitName } from '../../base/facts.ts';
 import { quote } from '../../base/quote.ts';
 import { unique } from '../../base/unique.ts';
 import { findListed, formatMemberId } from '../../etcd/members.ts';
-import { formatOnHost, toRootCommands } from '../../hosts/service-commands.ts';
+import { formatOnHost, listRouteOptions, toRootCommands } from '../../hosts/service-commands.ts';
 import {
   type Evidence,
   type FileRole,
@@ -172,6 +172,8 @@ function fillCommand(command: string, { evidence, member, files, said }: Known):
   if (evidence.source === 'lines' && runsWithPodman(evidence.lines))
     text = text.replace(/\bdocker (?=[a-z])/g, 'podman ');
   if (evidence.source === 'lines' && runsWithDocker(evidence.lines)) text = toDocker(text);
+  if (member?.login && text.startsWith('scp '))
+    text = ['scp', ...listRouteOptions(member.login.ssh), text.slice('scp '.length)].join(' ');
   return text.replace(SLOT, (_, index: string) => values[Number(index)] ?? '');
 }
 

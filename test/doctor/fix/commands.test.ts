@@ -43,6 +43,25 @@ describe('commands of a finding', () => {
     ]);
   });
 
+  it('copy a file from a member with its SSH key and jump host', async () => {
+    const evidence = await broken(({ pi2 }) => {
+      pi2.login = { address: '10.0.20.12', ssh: { identityFile: '/keys/my pi', jump: 'gate:2222' } };
+    });
+    const fix = { words: [], commands: ['scp -P 22 pi@10.0.20.12:etcd-rescue.db .'] };
+    const finding = {
+      id: 'x',
+      title: '',
+      certainty: 'proved' as const,
+      hosts: ['pi2'],
+      evidence: [],
+      explanation: '',
+      fix,
+    };
+    expect(fillCommands({ findings: [finding], harmless: [] }, evidence).findings[0]?.fix.commands).toEqual([
+      "scp -i '/keys/my pi' -J gate:2222 -P 22 pi@10.0.20.12:etcd-rescue.db .",
+    ]);
+  });
+
   it('move data away on the host of the member, or here for a member of `try`', async () => {
     const { evidence } = await healthy({ name: 'made by hand', layout: 'hand' });
     const member = evidence.members[1];
