@@ -1,4 +1,5 @@
-import { EXIT } from '../../base/errors.ts';
+import { EXIT, WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { CATALOGUE } from '../../doctor/catalogue.ts';
 import { listUnreachedEndpoints } from '../../doctor/checks/dials.ts';
@@ -54,7 +55,14 @@ function findFixCommand({ evidence, diagnosis, name }: ReportInput): string | un
   return isAutomatic ? `etcd-wizard doctor ${quote(name)} --fix` : undefined;
 }
 
-/** Prints a diagnosis. @returns 0 nothing found, 5 findings */
+/** A script must not take a client check without a single connection for a success. */
+function findUntestedError({ client, gaps }: Diagnosis): WizardError | undefined {
+  if (client?.verdict !== 'unchecked' || client.endpoints.length > 0) return undefined;
+  const place = client.file ?? t`the input`;
+  return new WizardError('bad-input', t`No etcd endpoint was found in ${place}.`, { why: gaps.join(' ') });
+}
+
+/** Prints a diagnosis. @returns 0 nothing found, 5 findings, 65 a client without an endpoint to test */
 export async function printReport(io: CommandIo, shown: ReportInput): Promise<number> {
   const { evidence, diagnosis, next, bundle } = shown;
   const matrices = buildMatrices(evidence, diagnosis.findings, CATALOGUE);
@@ -73,14 +81,15 @@ export async function printReport(io: CommandIo, shown: ReportInput): Promise<nu
       full ? matrices : [],
       cells,
     );
-  if (io.flags.json) io.out(formatJsonLine({ ...withReleasedIds(diagnosis), matrices, next }));
+  const error = findUntestedError(diagnosis);
+  if (io.flags.json) io.out(formatJsonLine({ ...withReleasedIds(diagnosis), matrices, next, ...error?.toJSON() }));
   else {
     // Not wrapped in a pipe, so that grep finds whole sentences.
     const cells = io.stdout.isTTY ? Math.min(io.stdout.columns ?? 80, 110) - 1 : undefined;
     for (const line of report(io.flags.verbose, cells)) io.out(line, 'as-is');
   }
   if (bundle !== undefined) await writeBundle(io, bundle, { ...shown, report: report(true, 100) });
-  return getExitCode(evidence, diagnosis);
+  return error?.exitCode ?? getExitCode(evidence, diagnosis);
 }
 
 /** An endpoint that is unreachable for an unknown reason counts as a finding. */

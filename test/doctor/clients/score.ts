@@ -41,7 +41,7 @@ export async function diagnose(args: string[], subject: Case, input?: string) {
     findings?: (Finding & { variant?: string; aliasOf?: string })[];
     next?: string[];
     client?: { verdict?: string };
-  } = code === 0 || code === 5 ? JSON.parse(out) : {};
+  } = code === 0 || code === 5 || code === 65 ? JSON.parse(out) : {};
   const findings = (document.findings ?? [])
     .filter(({ aliasOf }) => aliasOf === undefined)
     .map((finding) => ({ ...finding, id: finding.variant ?? finding.id }));
