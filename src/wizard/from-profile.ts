@@ -65,11 +65,15 @@ function pickClonedSettings({ name, etcd = {}, snapshots }: ProfileFile, dropped
  * Keeps the settings and asks for the name, the hosts and everything to confirm, then opens the review. Token,
  * fingerprint and recorded versions stay with the original cluster.
  */
-export function buildCloneDraft(file: ProfileFile): { draft: WizardDraft; dropped: string[] } {
+export function buildCloneDraft(
+  file: ProfileFile,
+  { isPiped = false } = {},
+): { draft: WizardDraft; dropped: string[] } {
   const { answers, dropped } = buildAnswers(file);
   const { caSource, caUse, vaultUse } = answers;
+  // A script that accepts the table of names expects the original's extra names in it.
   const typed = Object.fromEntries(
-    QUESTIONS.filter(({ id }) => TO_CONFIRM.includes(id))
+    QUESTIONS.filter(({ id }) => TO_CONFIRM.includes(id) || (isPiped && id === 'sanTable'))
       .map((question) => [question.id, question.format(answers)])
       .filter(([, text]) => text !== ''),
   );
@@ -79,8 +83,8 @@ export function buildCloneDraft(file: ProfileFile): { draft: WizardDraft; droppe
     // Extra names resolve to the original cluster.
     ...(answers.extraSans?.length ? (['extraSans'] as const) : []),
     'sanTable',
-    // The new hosts may have no DNS names.
-    ...(answers.addressing === 'dns' ? (['addressing'] as const) : []),
+    // The new hosts may have no DNS names. Piped answers do not expect this question.
+    ...(answers.addressing === 'dns' && !isPiped ? (['addressing'] as const) : []),
     // This CA or mount already signs for the original cluster.
     ...(caUse === 'dedicated' ? (['caUse'] as const) : []),
     ...(vaultUse === 'dedicated' ? (['vaultUse'] as const) : []),

@@ -129,7 +129,7 @@ function listClusterEntries(tools: MenuTools, { name, problem }: SavedCluster): 
 
 async function cloneProfile({ io, services, prompter }: MenuTools, name: string): Promise<void> {
   const { buildCloneDraft } = await import('../../wizard/from-profile.ts');
-  const { draft, dropped } = buildCloneDraft((await services.loadProfile(name)).file);
+  const { draft, dropped } = buildCloneDraft((await services.loadProfile(name)).file, { isPiped: !io.interactive });
   const unfinished = await services.loadDraft();
   if (
     unfinished !== undefined &&

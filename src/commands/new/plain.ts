@@ -42,7 +42,7 @@ export async function runPlainWizard(
   const probes = new Map<string, HostProbe>();
   const answers = await askWizardQuestions(prompter, {
     ...services,
-    context: { ...context, takenNames: context.takenNames.filter((name) => name !== before) },
+    context: { ...context, takenNames: context.takenNames.filter((name) => name !== before), isPiped: !io.interactive },
     ...(preset === undefined ? { draft: await services.loadDraft() } : { preset }),
     // Scripts that pipe their answers are asked nothing more.
     isUnattended: !io.interactive,

@@ -16,12 +16,15 @@ export const listHandoffEntries = (tools: MenuTools, name: string): PlainMenuEnt
     detail: HANDOFF_TARGETS.find((target) => target.kind === kind)?.detail,
     menu: buildFormatsMenu(tools, name, kind),
   })),
-  {
-    label: 'connect',
-    detail: t`install a client’s certificate and settings on its hosts`,
-    menu: buildConnectMenu(tools, name),
-  },
+  // In a pipe, it would take the number of "back".
+  ...(tools.io.interactive ? [buildConnectEntry(tools, name)] : []),
 ];
+
+const buildConnectEntry = (tools: MenuTools, name: string): PlainMenuEntry => ({
+  label: 'connect',
+  detail: t`install a client’s certificate and settings on its hosts`,
+  menu: buildConnectMenu(tools, name),
+});
 
 function buildConnectMenu({ io, services, prompter }: MenuTools, name: string): Menu {
   const connect = async (program: ClientKind) => {

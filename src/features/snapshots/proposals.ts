@@ -29,7 +29,7 @@ export async function listSnapshots(io: CommandIo, name: string, access: HostAcc
   const { profile } = await openProfile(io, name);
   const request = { profile, options: {}, questions: access.interaction };
   const { backups, hosts, copies } = await findBackups(withSignal(io, access), request, COPIES_MS);
-  const proposals = toProposals(backups);
+  const proposals = toProposals(io.interactive ? backups : selectForPipe(backups));
   const failed = [...hosts, { host: t`off-site`, error: copies?.error }].filter(({ error }) => error !== undefined);
   if (failed.length === 0) return { proposals };
   return {
@@ -38,6 +38,12 @@ export async function listSnapshots(io: CommandIo, name: string, access: HostAcc
     reasons: unique(failed.map(({ error }) => [error?.headline, error?.why].filter(Boolean).join(' '))),
   };
 }
+
+/** Piped answers choose by position, so their list stays that of 1.0: local files, then off-site copies. */
+const selectForPipe = (backups: readonly Backup[]): Backup[] => [
+  ...backups.filter(({ path }) => path !== undefined),
+  ...backups.filter(({ path, isOffSite }) => path === undefined && isOffSite),
+];
 
 function toProposals(backups: readonly Backup[]): Proposal[] {
   const rows = formatTable(

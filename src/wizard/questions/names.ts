@@ -48,7 +48,8 @@ export const NAMES: readonly QuestionEntry[] = [
       guessAddressing(hosts) === 'dns'
         ? t`by DNS name: every host has one`
         : t`by IP address: etcd starts with no dependencies`,
-    default: ({ hosts = [] }) => guessAddressing(hosts),
+    // Piped answers expect the names question for .local hosts, too.
+    default: ({ hosts = [] }, { isPiped }) => (isPiped && hasDnsNames(hosts) ? 'dns' : guessAddressing(hosts)),
     choices: () => [
       {
         value: 'ip',

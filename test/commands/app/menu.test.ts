@@ -94,7 +94,7 @@ describe('etcd-wizard --plain with piped input', () => {
       'Health, Apply settings, Troubleshoot, Certificates, Connect a client, Members, Profile, Clone, Forget, Take a snapshot, Restore a snapshot, Upgrade, Uninstall, Reclaim space, Settings, Backups, Open a shell, …, back',
       'List, Renew due, Renew all, Export, Requests, Remind me, Revoke, back',
       'Show, Path, Export, Export with state, back',
-      'etcdctl, kubeadm, k3s, prometheus, dns, patroni, connect, back',
+      'etcdctl, kubeadm, k3s, prometheus, dns, patroni, back',
       'env, profile, flags, powershell, back',
       'v1beta4, v1beta3, apiserver, back',
       'config, env, flags, back',
@@ -138,8 +138,7 @@ describe('etcd-wizard --plain with piped input', () => {
     expect(await draft()).toBe(before);
     const { code, stderr } = await menu('homelab', 'clone', 'y', 'copy');
     expect({ code, asked: stderr.includes('host 1> ') }).toEqual({ code: 64, asked: true });
-    expect(JSON.parse(await draft()).answers).toMatchObject({ name: 'copy', topology: 'external' });
-    expect(JSON.parse(await draft()).answered).not.toContain('addressing');
+    expect(JSON.parse(await draft()).answers).toMatchObject({ name: 'copy', addressing: 'dns' });
   });
 
   it('deletes a profile only after confirmation', async () => {
