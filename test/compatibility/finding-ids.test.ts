@@ -33,8 +33,8 @@ const ROWS = readFileSync(new URL('finding-ids.txt', import.meta.url), 'utf8')
 
 it.each(ROWS)('keeps the released ids: %s', async (row) => {
   const columns = row.replace(/^\? /, '').split(' | ');
-  const answers = columns.slice(0, 3).flatMap((ids) => (ids === '-' ? [] : [ids.split(' ')]));
-  const input = columns.slice(3).join(' | ');
+  const answers = columns.slice(0, 4).flatMap((ids) => (ids === '-' ? [] : [ids.split(' ')]));
+  const input = columns.slice(4).join(' | ');
   const { findings, harmless } = input.startsWith('fault: ')
     ? await inspect(input.slice('fault: '.length))
     : await explain(input.replaceAll(' ⏎ ', '\n'));

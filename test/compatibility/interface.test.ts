@@ -4,7 +4,8 @@ import { Home } from '../support/home.ts';
 import { Recording } from './recording.ts';
 
 /** By command with its arguments. */
-const recording = new Recording<string[]>('flags.ndjson');
+const first = new Recording<string[]>('flags.ndjson');
+const version1 = new Recording<string[]>('output-cf997bfa/flags.ndjson');
 const home = new Home();
 
 /** `--out <>` takes a value, `--yes` takes none; the value's name is only a hint for the reader. */
@@ -13,16 +14,26 @@ const flagsIn = (help: string): string[] =>
     [short, long].flatMap((flag) => (flag === undefined ? [] : [`${flag} ${brackets.join('')}`.trim()])),
   );
 
+function expectKept(recording: Recording<string[]>, command: string, help: string): void {
+  const usage = /^Usage: (.*)/m.exec(help)?.[1]?.replace(/ \[(options|command)\]/g, '') ?? '';
+  expect(usage.slice(0, command.length)).toBe(command);
+  expect(usage.slice(command.length), 'only optional arguments may be added').toMatch(/^( \[.*\])?$/);
+  const flags = flagsIn(help);
+  expect(recording.expected(command, flags).filter((flag) => !flags.includes(flag))).toEqual([]);
+}
+
 describe('released command-line interface', () => {
-  it.each(recording.commands)('keeps the arguments and flags of %s', async (command) => {
+  it.each(first.commands)('keeps the arguments and flags of %s', async (command) => {
     const [words = ''] = command.split(/ [<[]/);
     const { code, stdout, stderr } = await home.pin([...words.split(' ').slice(1), '--help']);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatch(new RegExp(`^Examples:\n {2}${words}`));
-    const usage = /^Usage: (.*)/m.exec(stdout)?.[1]?.replace(/ \[(options|command)\]/g, '') ?? '';
-    expect(usage.slice(0, command.length)).toBe(command);
-    expect(usage.slice(command.length), 'only optional arguments may be added').toMatch(/^( \[.*\])?$/);
-    const flags = flagsIn(stdout);
-    expect(recording.expected(command, flags).filter((flag) => !flags.includes(flag))).toEqual([]);
+    expectKept(first, command, stdout);
+  });
+
+  it.each(version1.commands)('keeps what 1.0.0 had in %s', async (command) => {
+    const [words = ''] = command.split(/ [<[]/);
+    const { stdout } = await home.run([...words.split(' ').slice(1), '--help']);
+    expectKept(version1, command, stdout);
   });
 });

@@ -20,23 +20,33 @@ function fieldsOf(value: unknown, path = ''): string[] {
   return Object.entries(value).flatMap(([key, inner]) => fieldsOf(inner, own === '' ? key : `${own}.${key}`));
 }
 
+interface Answer {
+  code: number | null;
+  fields: string[];
+}
+
 export class JsonOutput {
-  readonly #recording: Recording<{ code: number | null; fields: string[] }>;
+  readonly #first: Recording<Answer>;
+  readonly #version1: Recording<Answer>;
 
   /** @param name file of the recording */
   constructor(name: string) {
-    this.#recording = new Recording(name);
+    this.#first = new Recording(name);
+    this.#version1 = new Recording(`output-cf997bfa/${name}`);
   }
 
   /**
    * The exit code is the recorded one, and no field or fixed value is missing.
-   * @param corrected fields that only a wrong result of the release had
+   * @param corrected fields that only a wrong result of the first release had
    */
   check(command: string, code: number | null, stdout: string, corrected: readonly string[] = []): void {
     const lines = stdout.split('\n').filter(Boolean);
     const fields = [...new Set(lines.flatMap((line) => fieldsOf(JSON.parse(line))))];
-    const before = this.#recording.expected(command, { code, fields: fields.filter((field) => !VARYING.test(field)) });
-    expect(code, stdout).toBe(before.code);
-    expect(before.fields.filter((field) => !fields.includes(field) && !corrected.includes(field))).toEqual([]);
+    const present = { code, fields: fields.filter((field) => !VARYING.test(field)) };
+    const first = this.#first.expected(command, present);
+    const version1 = this.#version1.expected(command, present);
+    expect([code, code], stdout).toEqual([first.code, version1.code]);
+    const released = [...first.fields.filter((field) => !corrected.includes(field)), ...version1.fields];
+    expect(released.filter((field) => !fields.includes(field))).toEqual([]);
   }
 }

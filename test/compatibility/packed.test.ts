@@ -1,4 +1,4 @@
-/** Packed clusters that release 34db9607 wrote open whole. Only consents and the text of commands no longer count. */
+/** Packed clusters that releases wrote open whole. Only consents and the text of commands no longer count. */
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -56,4 +56,16 @@ it('requests for an external CA stay open, with the command that goes on', async
   expect(others).toEqual(JSON.parse(read(before, 'corporate/requests/index.json')));
   expect(added).toMatchObject({ command, spec: { host: 'desk2' } });
   expect(read(state, 'corporate/requests/README.txt')).toContain(`    ${command}\n`);
+});
+
+it('a pack of 1.0.0 keeps its keys and its unfinished change of CAs', async () => {
+  const release = join(import.meta.dirname, 'state-cf997bfa');
+  home.clear();
+  writeFileSync(join(home.path, 'secret'), 'correct horse\n', { mode: 0o600 });
+  const pack = join(release, 'homelab.etcd-wizard');
+  const { code, stderr } = await home.run(['profile', 'import', pack, '--yes', '--passphrase-file', 'secret']);
+  expect(code, stderr).toBe(0);
+  for (const path of ['ca.pem', 'ca-key.pem', 'peer-ca-key.pem', 'next-ca-key.pem', 'clients/root.pem'])
+    expect(read(state, 'homelab', path), path).toBe(read(release, 'rotate-ca', path));
+  expect(JSON.parse(read(state, 'homelab/rotation.json'))).toMatchObject({ phase: 'trust' });
 });

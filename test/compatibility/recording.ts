@@ -1,5 +1,6 @@
 /**
- * What release 616d8f1 answered, one command a line. To record another release, run these tests in its checkout with RECORD=1
+ * What a release answered, one command a line: 616d8f1, unless the folder names another.
+ * To record another release, run these tests in its checkout with RECORD=1
  * and take the files that they write; for a new command add a line without an answer first: `["COMMAND", {}]`.
  */
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Profiles and a state folder of release 616d8f1 open, with the values that it printed itself. */
+/** Profiles and state folders of releases open, with the values that those printed themselves. */
 import { cpSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -43,10 +43,10 @@ function comparable(value: unknown): unknown {
   return Object.fromEntries(entries.map(([name, inner]) => [name, comparable(inner)]));
 }
 
-async function check(command: string): Promise<void> {
+async function check(command: string, recorded = recording): Promise<void> {
   const { code, stdout, stderr } = await home.run([...command.split(' '), '--json']);
   const answer = { code, document: comparable(JSON.parse(stdout)) };
-  expect(answer, stderr).toMatchObject(comparable(recording.expected(command, answer)) as object);
+  expect(answer, stderr).toMatchObject(comparable(recorded.expected(command, answer)) as object);
 }
 
 /** These need something done before them. */
@@ -56,7 +56,7 @@ const IMPORT = 'certs import corporate signed/client.pem signed/peer.pem signed/
 describe('profiles and state saved by a released version', () => {
   it.each(recording.commands.filter((command) => ![AFTER_WIZARD, IMPORT].includes(command)))(
     'give the same output for %s',
-    check,
+    (command) => check(command),
   );
 
   it('are enough for certs export to write a client’s files', async () => {
@@ -80,3 +80,16 @@ it('new continues a draft of a released version and saves its profile', async ()
 });
 
 it('certs import accepts certificates for requests of a released version', () => check(IMPORT));
+
+describe('a profile and state saved by 1.0.0', () => {
+  const recorded: typeof recording = new Recording('state-cf997bfa/output.ndjson');
+
+  beforeAll(() => {
+    const folder = join(import.meta.dirname, 'state-cf997bfa');
+    home.clear('.config', '.local');
+    cpSync(join(folder, 'homelab.yaml'), at('.config/etcd-wizard/profiles/homelab.yaml'));
+    cpSync(join(folder, 'rotate-ca'), at('.local/state/etcd-wizard/homelab'), { recursive: true });
+  });
+
+  it.each(recorded.commands)('give the same output for %s', (command) => check(command, recorded));
+});

@@ -1,4 +1,4 @@
-/** State folders that release 34db9607 left in the middle of a change. */
+/** State folders that releases left in the middle of a change. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -8,22 +8,29 @@ import { ClusterState } from '../../src/state/cluster.ts';
 import { healthyWorld } from '../plan/fixtures.ts';
 
 const release = join(import.meta.dirname, 'state-34db9607');
+const version1 = join(import.meta.dirname, 'state-cf997bfa');
 
 it.each([
   ['restore', 'etcd-wizard snapshot restore homelab /home/pi/saved.db --over homelab'],
   ['uninstall', 'etcd-wizard uninstall homelab'],
 ])('an unfinished %s stops a replay, and plan and health name its command', async (folder, command) => {
-  const state = await new ClusterState(release, folder).read();
-  const { actions, findings } = planCluster({ ...healthyWorld().input, state });
-  expect(actions).toEqual([]);
-  expect(findings.map(({ id, remedy }) => [id, remedy.at(-1)])).toEqual([[`${folder}-unfinished`, command]]);
-  expect(listUnfinished(state, 'homelab')).toMatchObject([{ command }]);
+  for (const root of [release, version1]) {
+    const state = await new ClusterState(root, folder).read();
+    const { actions, findings } = planCluster({ ...healthyWorld().input, state });
+    expect(actions).toEqual([]);
+    expect(findings.map(({ id, remedy }) => [id, remedy.at(-1)])).toEqual([[`${folder}-unfinished`, command]]);
+    expect(listUnfinished(state, 'homelab')).toMatchObject([{ command }]);
+  }
 });
 
 it('an unfinished restore keeps the snapshot and the token that some members have already', async () => {
   expect((await new ClusterState(release, 'restore').read()).restore).toMatchObject({
     checksum: '181a09ca0dc06527547511f651351beecde1758d90a90dcb20e238a818895f0e',
     token: 'homelab-0829e028',
+  });
+  expect((await new ClusterState(version1, 'restore').read()).restore).toMatchObject({
+    checksum: 'ffeb9d79f78b8e3ac0b4113769f9e07a3495831b62e2c59dbd243f822bd6d449',
+    token: 'homelab-c2ad3446',
   });
 });
 
@@ -35,4 +42,10 @@ it('an unfinished change of CAs goes on in its phase, in which the new ones sign
     read('next-ca-key.pem'),
     read('next-peer-ca-key.pem'),
   ]);
+});
+
+it('a change of CAs that 1.0.0 left in its first phase still signs with the old ones', async () => {
+  const { cas } = new ClusterState(version1, 'rotate-ca');
+  expect(await cas.rotation()).toMatchObject({ phase: 'trust' });
+  expect(await cas.key('client')).toBe(readFileSync(join(version1, 'rotate-ca/ca-key.pem'), 'utf8'));
 });

@@ -10,7 +10,7 @@ import { findServer } from '../setup/servers.ts';
 import { findVault } from '../setup/vault.ts';
 import { emulatedLibraries } from './emulator.ts';
 import { aptRepository, ETCD_VARIANTS, extraRepository, imageLayers, MAIL_SERVER, pythonLayer } from './image.ts';
-import { findRelease, RELEASES, VERSION_1_0 } from './releases.ts';
+import { findRelease, RELEASES } from './releases.ts';
 import { removeStale } from './stale.ts';
 import { windowsDisk } from './windows.ts';
 
@@ -46,7 +46,7 @@ export async function setup(): Promise<void> {
   if (process.arch === 'x64') await windowsDisk();
   await findServer('nft');
   await findVault();
-  for (const commit of [...RELEASES, VERSION_1_0] as const) await findRelease(commit);
+  for (const commit of RELEASES) await findRelease(commit);
   if ((await findKubernetes()) === undefined)
     console.error('lab: Kubernetes could not be fetched with micromamba: static pods are not tested');
   else {

@@ -33,6 +33,16 @@ const CHANGES: Record<ReleaseCommit, Change[]> = {
     { command: 'certs rotate-ca homelab --all-phases', killedAt: 7, named: 'certs rotate-ca homelab' },
     { command: 'uninstall homelab --confirm homelab', killedAt: 7, named: 'uninstall homelab', members: [] },
   ],
+  // stranded.test.ts has its member changes.
+  cf997bfa: [
+    {
+      command: 'snapshot restore homelab saved.db --over homelab',
+      killedAt: 16,
+      named: 'snapshot restore homelab saved.db --over homelab',
+    },
+    { command: 'certs rotate-ca homelab --all-phases', killedAt: 7, named: 'certs rotate-ca homelab' },
+    { command: 'uninstall homelab --confirm homelab', killedAt: 7, named: 'uninstall homelab', members: [] },
+  ],
 };
 
 let lab: Lab;

@@ -5,15 +5,15 @@ import { fileURLToPath } from 'node:url';
 import { once } from '../setup/cache.ts';
 import { must, run } from '../setup/process.ts';
 
-export const RELEASES = ['616d8f1', '34db9607'] as const;
-export type ReleaseCommit = (typeof RELEASES)[number];
-
 export const VERSION_1_0 = 'cf997bfa';
+
+export const RELEASES = ['616d8f1', '34db9607', VERSION_1_0] as const;
+export type ReleaseCommit = (typeof RELEASES)[number];
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** @returns the path of its `cli.js`; undefined in a checkout without history. Later calls find it in the cache. */
-export async function findRelease(commit: ReleaseCommit | typeof VERSION_1_0): Promise<string | undefined> {
+export async function findRelease(commit: ReleaseCommit): Promise<string | undefined> {
   if ((await run('git', ['cat-file', '-e', commit], { cwd: root })).code !== 0) return undefined;
   const built = await once('release', commit, async (folder) => {
     await must('sh', ['-c', 'git archive "$0" | tar -x -C "$1"', commit, folder], { cwd: root });
