@@ -19,6 +19,10 @@ it('a page without the marks is refused, not written over', () => {
   expect(() => withSection('# x\n', 'questions', 'y')).toThrow(/questions:begin/);
 });
 
+it('the table of causes has no empty conditions', () => {
+  expect(read('docs/causes.md').match(/ \(\) /g)).toBeNull();
+});
+
 it('the table names every question that takes an answer', () => {
   const text = read('docs/answers.md');
   for (const { id } of ANSWERABLE_QUESTIONS) expect(text).toMatch(new RegExp(`\\| \`--${toFlagName(id)}[ \`]`));

@@ -70,13 +70,17 @@ const CONDITIONS: Readonly<Partial<Record<Need, string>>> = {
   'others-healthy': 'Only while the other members work',
   'quorum-lost': 'Only once more than half of the members are gone',
   alone: 'Only if there is no other member',
+  'writes-ignored': 'Only once the doctor has confirmed it',
 };
 
-const formatStep = (step: RemedyStep): string =>
-  typeof step === 'string' ? step : `(${step.needs.flatMap((need) => CONDITIONS[need] ?? []).join(', ')}) ${step.text}`;
+function formatStep(step: RemedyStep): string {
+  if (typeof step === 'string') return step;
+  const conditions = step.needs.flatMap((need) => CONDITIONS[need] ?? []);
+  return conditions.length === 0 ? step.text : `(${conditions.join(', ')}) ${step.text}`;
+}
 
 function renderRow({ title, instructions }: Cause, lines: readonly string[]): string {
-  const seen = lines.slice(0, MAX_LINES).map(renderCode).join('<br>') || 'found by the doctor alone';
+  const seen = lines.slice(0, MAX_LINES).map(renderCode).join('<br>') || '(doctor only)';
   // A step that is only a placeholder is useless in the table.
   const steps = [instructions]
     .flat()
