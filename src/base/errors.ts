@@ -4,7 +4,7 @@ import { t } from './language.ts';
 import { nameProgram } from './program-name.ts';
 import { hideInLines, hideSecrets } from './secrets/hide.ts';
 
-/** Exit codes of the command; documented in the README. */
+/** Exit codes of the command; documented in docs/commands.md. */
 export const EXIT = {
   ok: 0,
   failed: 1,

@@ -75,7 +75,7 @@ describe('reading a client’s settings', () => {
   });
 
   it('documents every row of the table', () => {
-    const page = readFileSync(new URL('../../../docs/clients.md', import.meta.url), 'utf8');
+    const page = readFileSync(new URL('../../../docs/diagnose-clients.md', import.meta.url), 'utf8');
     for (const { program } of CLIENTS) expect(page).toContain(`| ${program.name} |`);
   });
 

@@ -12,7 +12,7 @@ export function getVaultSettings(profile: Profile): VaultProfile {
   const { vault, source } = profile.ca;
   if (vault === undefined || source !== 'vault')
     throw new WizardError('bad-input', t`${profile.name} does not get its certificates from Vault.`, {
-      next: [t`Set ca.source: vault and ca.vault in the profile (README, "With Vault").`],
+      next: [t`Set ca.source: vault and ca.vault in the profile (see docs/certificates.md).`],
     });
   return vault;
 }

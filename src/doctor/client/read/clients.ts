@@ -1,4 +1,4 @@
-/** The table of clients. docs/clients.md describes it for users. */
+/** The table of clients. docs/diagnose-clients.md describes it for users. */
 
 import { t } from '../../../base/language.ts';
 import { commandLines, variables } from './commands.ts';
