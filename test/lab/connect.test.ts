@@ -1,13 +1,11 @@
-/**
- * From empty hosts to connected clients, with only the keys and commands that the screen offers. sudo asks for a password.
- * K3s is not available here: a fake installer creates a k3s.service that runs the real kube-apiserver with the drop-in's values.
- */
+/** From empty hosts to connected clients, with only the keys and commands that the screen offers. sudo asks for a password. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { DEFAULT_ETCD, findEtcd } from '../setup/etcd.ts';
 import { findKubernetes } from '../setup/kubernetes.ts';
 import { waitFor } from '../setup/process.ts';
+import { DROP_INS, fakeK3sInstaller } from './fake-k3s.ts';
 import { USERS } from './image.ts';
 import { Lab } from './lab.ts';
 import { serveReleases } from './mirror.ts';
@@ -15,25 +13,7 @@ import { MEMBER_NET } from './network.ts';
 import { Screen } from './screen.ts';
 
 const kubernetes = await findKubernetes();
-const DROP_INS = '/etc/rancher/k3s/config.yaml.d';
 const { password } = USERS.pat;
-
-const FAKE_K3S = `#!/bin/sh
-get() { sed -n "s/^datastore-$1: //p" ${DROP_INS}/*.yaml; }
-cd /root
-[ -f sa.key ] || openssl genrsa -out sa.key 2048
-echo 'lab,lab,1,system:masters' >tokens.csv
-exec kube-apiserver --etcd-servers="$(get endpoint)" --etcd-cafile="$(get cafile)" --etcd-certfile="$(get certfile)" \\
-  --etcd-keyfile="$(get keyfile)" --service-account-key-file=sa.key --service-account-signing-key-file=sa.key \\
-  --service-account-issuer=lab --token-auth-file=tokens.csv --watch-cache=false --advertise-address="$1"
-`;
-/** Like the real installer, it calls sudo while its input is the pipe. */
-const fakeDownload = (address: string) => `#!/bin/sh
-cat <<'END'
-printf '[Service]\\nExecStart=/usr/local/bin/k3s ${address}\\nKillSignal=SIGKILL\\n' | sudo tee /etc/systemd/system/k3s.service
-sudo systemctl start k3s
-END
-`;
 
 describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === undefined)('connected clients', () => {
   let lab: Lab;
@@ -122,11 +102,7 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     const tokens = await Promise.all([0, 1, 2].map((index) => lab.host(index).sh(`grep -h ^token: ${DROP_INS}/*`)));
     expect(new Set(tokens).size).toBe(1);
 
-    const server = lab.host(0);
-    const mode = 0o755;
-    await server.write('/usr/bin/kube-apiserver', await readFile(join(kubernetes ?? '', 'kube-apiserver')), { mode });
-    await server.write('/usr/local/bin/k3s', FAKE_K3S, { mode });
-    await server.write('/usr/local/bin/curl', fakeDownload(server.address), { mode });
+    await fakeK3sInstaller(lab.host(0), kubernetes ?? '');
     await paste(await screen.text());
     await expectAnswer('/readyz', 'ok');
     await askKubernetes('/api/v1/namespaces', '--json', '{"metadata":{"name":"kept"}}');

@@ -1,0 +1,179 @@
+/** The manual's five guides on one cluster, with the commands taken from their pages. sudo asks for a password, and K3s is a fake. */
+import { cp, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { DEFAULT_ETCD, findEtcd } from '../setup/etcd.ts';
+import { findKubernetes } from '../setup/kubernetes.ts';
+import { waitFor } from '../setup/process.ts';
+import { DROP_INS, fakeK3sInstaller } from './fake-k3s.ts';
+import { pasteCommands } from './home-network.ts';
+import { USERS } from './image.ts';
+import { Lab } from './lab.ts';
+import { serveReleases } from './mirror.ts';
+import { answerUntil, openTerminal, readCommands, runCommand } from './reader.ts';
+import type { Screen } from './screen.ts';
+
+const kubernetes = await findKubernetes();
+const FILES = '--cacert /etc/etcd/ssl/ca.pem --cert /etc/etcd/ssl/client.pem --key /etc/etcd/ssl/client-key.pem';
+
+describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === undefined)('the guides', () => {
+  let lab: Lab;
+  let screen: Screen;
+  let mirror: Record<string, string>;
+  const members = () => lab.hosts.slice(0, 3);
+  const read = (page: string, heading: string) => readCommands(lab, page, heading);
+  const run = (command: string | undefined, code = 0) => runCommand(screen, command, code);
+  const follow = async (page: string, heading: string, file = '') => {
+    for (const command of read(page, heading)) await run(command.replace('FILE', file));
+  };
+  const press = async (key: string, when: RegExp) => {
+    await answerUntil(screen, when);
+    await screen.press(key);
+  };
+  const etcdctl = (args: string, host = lab.host(0)) =>
+    host.sh(`etcdctl --endpoints https://${host.address}:2379 ${FILES} ${args}`);
+  const expectGreeting = async (host = lab.host(0)) => expect(await etcdctl('get greeting', host)).toContain('hello');
+  const moveToComputer = async (name: string, path: string) => {
+    const computer = await lab.newController(name, { knownHosts: false });
+    await cp(join(lab.controller.home, path), join(computer.home, path), { recursive: true });
+    await screen.close();
+    screen = await openTerminal(computer, mirror);
+  };
+
+  beforeAll(async () => {
+    lab = await Lab.start({ hosts: 4, etcd: 'raspberry-pi', knownHosts: false });
+    mirror = await serveReleases(lab, DEFAULT_ETCD);
+  });
+  beforeEach(async () => {
+    screen = await openTerminal(lab.controller, mirror);
+  });
+  afterEach(() => screen?.close());
+  afterAll(() => lab?.stop());
+
+  it('set up a first cluster', async () => {
+    await screen.paste(...read('first-cluster', 'Set up your first cluster'));
+    await press('Enter', /❯ New cluster/);
+    await screen.shows(/Which hosts will run etcd/);
+    for (const [index, { address }] of members().entries()) {
+      await screen.type(`pat@${address}`);
+      await screen.shows(new RegExp(`pi${index + 1} +pat@${address}`));
+    }
+    await press('Enter', /(▲.*){3}/s);
+    await press('Enter', /on its own or inside Kubernetes/);
+    await press('Enter', /Which CA signs the certificates/);
+    await press('e', /e {2}open a shell/);
+    await screen.shows(/Type "exit" to leave/);
+    await follow('first-cluster', 'Use it');
+    await screen.type('exit');
+    await screen.shows(/homelab +● healthy/);
+    await expectGreeting();
+  });
+
+  it('connect K3s', async () => {
+    const printed = await run(read('k3s', 'Connect and install')[0]);
+    await fakeK3sInstaller(lab.host(0), kubernetes ?? '');
+    const [install = ''] = /ssh -t .*/.exec(printed) ?? [];
+    // The wizard keeps host keys in its own file, so OpenSSH has yet to see this one.
+    await lab.controller.openssh(['-o', 'StrictHostKeyChecking=accept-new', `pat@${lab.host(0).address}`, 'true']);
+    expect(await pasteCommands(lab, install)).toBe(1);
+    const hasStarted = async () => (await etcdctl('get /registry/namespaces/default --keys-only')) !== '';
+    await waitFor('the API server has started', hasStarted, 120_000, 1000);
+    await lab.host(0).sh('systemctl stop k3s; rm /usr/local/bin/curl');
+
+    const [list, check] = read('k3s', 'Check it');
+    await screen.type('etcd-wizard shell homelab');
+    await screen.shows(/Type "exit" to leave/);
+    expect(await run(list)).toContain('/registry/namespaces/default');
+    await run(check);
+  });
+
+  it('fix a member’s certificate', async () => {
+    await run(read('fix-tls', 'Start with the error')[0], 5);
+    await lab.host(2).sh(`cd /etc/etcd/ssl
+openssl req -x509 -key server-key.pem -subj /CN=other -addext subjectAltName=IP:${lab.host(2).address} -out server.pem
+systemctl restart etcd`);
+    const [fix, inspect] = read('fix-tls', 'Check the cluster');
+    await run('etcd-wizard certs export homelab --client root --out .');
+    expect(await run(inspect, 5)).toMatch(/✗ .*self-signed/);
+    await run(fix);
+    await expectGreeting(lab.host(2));
+  });
+
+  it('fix a client', async () => {
+    const host = lab.host(0);
+    const script = '/usr/local/bin/report.sh';
+    const write = (program: string) =>
+      host.write(script, `#!/bin/sh\n${program} --endpoints https://${host.address}:2379 get greeting\n`, {
+        mode: 0o755,
+      });
+    await write('etcdctl');
+    await screen.type(`${read('fix-tls', 'Watch the logs')[0]}; echo "status $?"`);
+    await answerUntil(screen, /Run your client now/);
+    await host.exec(script);
+    await answerUntil(screen, /^status 5$/m);
+
+    const [check] = read('fix-tls', 'Check the client');
+    await run(check, 5);
+    const printed = await run(`${check} --fix`, 5);
+    const [, program = ''] = /replace etcdctl with (.*)/.exec(printed) ?? expect.fail(printed);
+    await write(program);
+    await run(check);
+    expect(await host.sh(`su - pat -c ${script}`)).toContain('hello');
+  });
+
+  it('undo drift', async () => {
+    await lab.host(1).sh('echo ETCD_LOG_LEVEL=debug >>/etc/etcd/etcd.conf');
+    const [plan, replay] = read('replay', 'Undo drift');
+    expect(await run(plan, 2)).toContain('ETCD_LOG_LEVEL');
+    await run(replay);
+    expect(await lab.host(1).read('/etc/etcd/etcd.conf')).not.toContain('debug');
+  });
+
+  it('replay from a script', async () => {
+    await lab.host(1).sh('systemctl stop etcd');
+    await writeFile(join(lab.controller.home, '.sudo-password'), `${USERS.pat.password}\n`, { mode: 0o600 });
+    const [plan, replay] = read('replay', 'From a script').map((line) => `setsid -w ${line} </dev/null >log 2>&1`);
+    await run(plan, 2);
+    await run(replay);
+    await run(plan);
+    await expectGreeting(lab.host(1));
+  });
+
+  it('replay from another computer', async () => {
+    const [pack, ...commands] = read('replay', 'From another computer');
+    await run(pack);
+    await moveToComputer('laptop', 'homelab.etcd-wizard');
+    for (const command of commands) await run(command);
+  });
+
+  it('back up, and restore keys and all data', async () => {
+    await follow('back-up-and-recover', 'Turn on daily backups');
+    await follow('back-up-and-recover', 'Keep a recovery kit');
+    const [list] = read('back-up-and-recover', 'Restore deleted keys');
+    const [file] = /homelab-pi\S+\.db/.exec(await run(list)) ?? [];
+    for (const heading of ['Restore deleted keys', 'Restore all data']) {
+      await etcdctl('del greeting');
+      await follow('back-up-and-recover', heading, file);
+      await expectGreeting();
+    }
+  });
+
+  it('start over from the kit', async () => {
+    const readToken = () => lab.host(0).sh(`grep -h ^token: ${DROP_INS}/*`);
+    const token = await readToken();
+    await Promise.all(members().map((host) => host.reflash()));
+    await moveToComputer('replacement', 'kit');
+    await follow('back-up-and-recover', 'Start over from the kit');
+    await expectGreeting();
+    expect(await readToken()).toBe(token);
+  });
+
+  it('replay on new hosts', async () => {
+    const [save, create = ''] = read('replay', 'On new hosts');
+    await run(save);
+    await screen.type(create);
+    await press('Enter', /❯ Show the plan/);
+    await answerUntil(screen, /staging is healthy/);
+    expect(await etcdctl('get greeting', lab.host(3))).toBe('');
+  });
+});
