@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { labObstacle } from '../../scripts/prerequisites.mjs';
 import { Lab } from '../lab/lab.ts';
+import { serveReleases } from '../lab/mirror.ts';
 import { Screen } from '../lab/screen.ts';
+import { DEFAULT_ETCD } from '../setup/etcd.ts';
 import { sleep } from '../setup/process.ts';
 import { recordFirstEvening } from './record.ts';
 import { svg } from './svg.ts';
@@ -28,8 +30,9 @@ if (obstacle !== undefined) throw new Error(`pictures are taken of real hosts: $
 await mkdir(folder, { recursive: true });
 await writeFile(join(folder, 'first-evening.svg'), await recordFirstEvening());
 console.error('docs/pictures/first-evening.svg');
-const lab = await Lab.start({ hosts: 3 });
-const screen = await Screen.shell(lab.controller, { env: { FORCE_COLOR: '1' } });
+const lab = await Lab.start({ hosts: 3, etcd: 'none' });
+const mirror = await serveReleases(lab, DEFAULT_ETCD);
+const screen = await Screen.shell(lab.controller, { env: { FORCE_COLOR: '1', ...mirror } });
 
 async function take(name: keyof typeof TITLES, columns?: number): Promise<void> {
   await writeFile(join(folder, `${name}.svg`), svg(await screen.styled(), TITLES[name], columns));

@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { walkFirstEvening } from '../components/first-evening.ts';
 import { USERS } from '../lab/image.ts';
 import { Lab } from '../lab/lab.ts';
+import { serveReleases } from '../lab/mirror.ts';
 import { Screen } from '../lab/screen.ts';
+import { DEFAULT_ETCD } from '../setup/etcd.ts';
 import { sleep } from '../setup/process.ts';
 import { animate, type Frame } from './animation.ts';
 
@@ -19,7 +21,8 @@ export async function recordFirstEvening(): Promise<string> {
   const lab = await Lab.start({ hosts: 3, etcd: 'none' });
   try {
     await rm(join(lab.controller.home, '.ssh'), { recursive: true });
-    const screen = await Screen.shell(lab.controller, { env: { FORCE_COLOR: '1' } });
+    const mirror = await serveReleases(lab, DEFAULT_ETCD);
+    const screen = await Screen.shell(lab.controller, { env: { FORCE_COLOR: '1', ...mirror } });
     try {
       await screen.type('clear; $EW');
       await screen.shows(/❯ New cluster/);
