@@ -34,7 +34,7 @@ it('npm run lab opens a shell with etcd-wizard and a host and removes everything
   await startLab(1);
   await screen.until(/hosts +pi1 [\s\S]*^lab:~# /m, 90_000);
   await screen.type('etcd-wizard --version; ssh pi@pi1 hostname; ip netns identify; sleep 1000 &');
-  await screen.until(/^\d+\.\d+\.\d+\npi1\newl\d+$/m);
+  await screen.until(/^\d+\.\d+\.\d+(\+[\w-]+)?\npi1\newl\d+$/m);
   const id = /^ewl\d+$/m.exec(await screen.text())?.[0] ?? '';
   expect(await remainsOf(id)).not.toEqual([]);
   await screen.type('exit');
