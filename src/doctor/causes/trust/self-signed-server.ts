@@ -44,6 +44,6 @@ export const selfSignedServer: Cause = {
   checks: [checkHandshakes, detectAutoTls, detectAutoTlsWithoutAuth],
   blocksRequests: true,
   leadsTo: ['wrong-ca', 'intermediate-missing', 'no-existing-cluster'],
-  instructions: t`Remove --auto-tls and --peer-auto-tls, and give the member certificates from your CA, with --client-cert-auth and --peer-client-cert-auth enabled.`,
+  instructions: t`Remove --auto-tls and --peer-auto-tls if they are set, and give the member certificates from your CA, with --client-cert-auth and --peer-client-cert-auth enabled.`,
   fixedBy: 'replay',
 };
