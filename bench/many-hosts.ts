@@ -1,4 +1,5 @@
 /** `plan` over 50 hosts against 3, where every host takes half a second to answer a command. */
+import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { alternate, factorRow, getRatio, type Row, ratioRow, timeRow } from './report.ts';
 import { type Setup, withSetup } from './setup.ts';
@@ -17,6 +18,8 @@ export async function manyHosts(runs: number): Promise<Row[]> {
   const before = new Map<string, string>();
   try {
     for (const [path, needed] of Object.entries(LIMITS)) {
+      // Inside a network namespace, the neighbor limits are hidden: raise them before entering it.
+      if (!existsSync(path)) continue;
       before.set(path, await readFile(path, 'utf8'));
       await writeFile(path, String(Math.max(Number(before.get(path)), needed)));
     }
