@@ -95,7 +95,8 @@ plain() {
 }
 
 step 'unpacking'
-[ ! -O /run ] || anchor=/run
+# In a user namespace, root's folders seem to belong to the account "nobody".
+if [ -O /run ] && [ -w /run ]; then anchor=/run; fi
 while [ ! -d "$anchor" ]; do anchor=${anchor%/*}; anchor=${anchor:-/}; done
 trap 'cleanup; exit 143' HUP INT TERM
 enter "$anchor"
