@@ -94,7 +94,7 @@ function run(
       },
       (error, stdout, stderr) => {
         if (signal.aborted) return reject(new WizardError('interrupted', t`Interrupted while downloading etcd.`));
-        if (error?.code === 'ENOENT')
+        if (error?.code === 'ENOENT' || error?.code === 'EACCES')
           return reject(
             new WizardError('install', t`The distribution’s package cannot be used on this computer.`, {
               why: t`This requires apt-get and dpkg (Debian, Ubuntu, Raspberry Pi OS).`,

@@ -95,9 +95,11 @@ async function runEditor(environment: CommandIo['environment'], file: string): P
   const start = (name: string) =>
     new Promise<string | number>((resolve, reject) => {
       const child = spawn(name, [...args, file], { stdio: 'inherit', env: { ...environment } });
-      child.on('error', ({ code, message }: NodeJS.ErrnoException) =>
-        code === 'ENOENT' ? resolve(code) : reject(new WizardError('usage', message)),
-      );
+      child.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+        // A search that passes an unreadable folder in PATH ends with EACCES.
+        if (code === 'ENOENT' || (code === 'EACCES' && !name.includes('/'))) resolve('ENOENT');
+        else reject(new WizardError('usage', message));
+      });
       child.on('close', (code, signal) => resolve(code ?? signal ?? 0));
     });
   let end = await start(program);

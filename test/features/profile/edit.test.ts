@@ -132,6 +132,14 @@ describe('profile edit', () => {
     expect(saved()).toBe(VALID);
   });
 
+  it('falls back on vi if the search for the default editor is denied', async () => {
+    // A file that cannot be run gives the same error as a folder in PATH that cannot be read, also for root.
+    for (const name of ['nano', 'editor']) writeFileSync(join(root, name), '');
+    writeFileSync(join(root, 'vi'), '#!/bin/sh\necho "# edited" >>"$1"\n', { mode: 0o755 });
+    await edit([], '', { VISUAL: '', EDITOR: '', PATH: root });
+    expect(saved()).toBe(`${TEXT}# edited\n`);
+  });
+
   it('says which editor is missing, and keeps the profile', async () => {
     await expect(edit([VALID], '', { VISUAL: 'no-such-editor' })).rejects.toThrow(
       'Editor no-such-editor was not found.',
