@@ -101,7 +101,13 @@ export class Home {
 
   /** @returns the text with names for what differs from run to run */
   nameWords(text: string): string {
-    return nameValues([...this.words].reduce((named, [word, name]) => named.replaceAll(word, name), text));
+    let named = text;
+    for (const [word, name] of this.words) {
+      // A random port must not match inside a longer number, such as a date.
+      const pattern = /^\d+$/.test(word) ? new RegExp(`(?<!\\d)${word}(?!\\d)`, 'g') : word;
+      named = named.replaceAll(pattern, name);
+    }
+    return nameValues(named);
   }
 
   /** @returns lines for what changed outside this home since the last call */
