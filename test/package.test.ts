@@ -8,7 +8,7 @@ describe('the package', () => {
   const lockText = readFileSync(join(root, 'package-lock.json'), 'utf8');
 
   it('gives the command and says which Node it needs', () => {
-    expect(manifest.bin).toEqual({ 'etcd-wizard': 'dist/cli.js' });
+    expect(manifest.bin).toEqual({ 'etcd-wizard': 'scripts/bin.cjs' });
     expect(manifest.engines).toEqual({ node: '>=20.19' });
     expect(manifest.license).toBe('MIT');
     expect(manifest.type).toBe('module');

@@ -67,12 +67,14 @@ function startOnChannel(client: Client, command: string, createLostError: () => 
  * sudo end when their pipes break.
  */
 function stop(client: Client, channel: ClientChannel): void {
-  // channel.signal() has no effect after standard input has ended (ssh2 1.17), so the message is sent directly.
+  // channel.signal() has no effect after standard input has ended, so the message is sent directly.
   const internals = client as unknown as { _protocol?: { signal?: (channel: number, name: string) => void } };
-  const remote = channel as unknown as { outgoing?: { id?: number; state?: string } };
+  const remote = channel as unknown as { outgoing?: { id?: number; state?: string }; _chunk?: Buffer };
   const id = remote.outgoing?.id;
   if (id !== undefined && (remote.outgoing?.state === 'open' || remote.outgoing?.state === 'eof'))
     internals._protocol?.signal?.(id, 'TERM');
+  // ssh2 would send the remaining input before it closes, and so let a canceled upload finish.
+  remote._chunk = undefined;
   channel.close();
   channel.resume();
   channel.stderr.resume();

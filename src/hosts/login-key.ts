@@ -72,13 +72,9 @@ export async function findOrCreateLoginKey(
   return { path, publicKey: pair.public, isNew: true };
 }
 
-/** About one in a hundred keys that ssh2 generates is unreadable, by ssh2 and by ssh. */
 export async function createLoginKeyPair(comment: string): Promise<{ private: string; public: string }> {
   const { utils } = await loadSsh2();
-  for (;;) {
-    const pair = utils.generateKeyPairSync('ed25519', { comment });
-    if (!(utils.parseKey(pair.private) instanceof Error)) return pair;
-  }
+  return utils.generateKeyPairSync('ed25519', { comment });
 }
 
 /** @returns as in authorized_keys @throws Error for a damaged key */

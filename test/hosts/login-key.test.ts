@@ -3,19 +3,25 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { formatKeyNotice } from '../../src/base/key-notice.ts';
-import { findOrCreateLoginKey, formatAuthorizedKey, installLoginKey } from '../../src/hosts/login-key.ts';
+import {
+  createLoginKeyPair,
+  findOrCreateLoginKey,
+  formatAuthorizedKey,
+  installLoginKey,
+} from '../../src/hosts/login-key.ts';
 import { fakeTransport } from '../support/fake-transport.ts';
 
-test('is made again if it cannot be read, as some keys that ssh2 generates', async () => {
+test('is readable, also the one in 256 that starts with a zero byte', async () => {
+  const pairs = await Promise.all(Array.from({ length: 1000 }, () => createLoginKeyPair('pi')));
+  expect(pairs.filter((pair) => ssh2.utils.parseKey(pair.private) instanceof Error)).toEqual([]);
+});
+
+test('is created as ssh-keygen would', async () => {
   const home = mkdtempSync(join(tmpdir(), 'login-key-'));
   onTestFinished(() => rmSync(home, { recursive: true, force: true }));
-  const generate = vi.spyOn(ssh2.utils, 'generateKeyPairSync');
-  onTestFinished(() => generate.mockRestore());
-  generate.mockReturnValueOnce({ private: 'broken', public: 'broken' });
   const { path, publicKey } = await findOrCreateLoginKey({ HOME: home, USER: 'pi' });
-  expect(generate.mock.calls.length).toBeGreaterThan(1);
   expect(ssh2.utils.parseKey(readFileSync(path))).not.toBeInstanceOf(Error);
   expect(publicKey).toMatch(/^ssh-ed25519 \S+ pi@etcd-wizard$/);
   expect(await formatAuthorizedKey(readFileSync(path, 'utf8'), 'pi@etcd-wizard')).toBe(publicKey);
