@@ -1,7 +1,6 @@
 /** The state that outlives a screen, and the transitions that all routes share. */
 import type { ReactNode } from 'react';
 import { t } from '../src/base/language.ts';
-import { nameProgram } from '../src/base/program-name.ts';
 import type { ClusterStep } from './command-keys.ts';
 import { type Destination, followAction, UNCHANGED } from './navigate.ts';
 import { type OpenPage, type Place, revealFault } from './places.ts';
@@ -98,7 +97,7 @@ export class Router {
       return;
     }
     this.place?.pane?.source.close();
-    if (this.hasDraft) this.messages.push(nameProgram(t`Your answers are saved. Run etcd-wizard new to resume.`));
+    if (this.hasDraft) this.messages.push(t`Your answers are saved. Run etcd-wizard new to resume.`);
     this.exit();
   };
 }

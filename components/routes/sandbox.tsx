@@ -1,6 +1,7 @@
 /** Routes of the embedded cluster: its start, its pane, practice faults and its end. */
 import { asWizardError } from '../../src/base/errors.ts';
 import { t } from '../../src/base/language.ts';
+import { nameProgram } from '../../src/base/program-name.ts';
 import type { HealthSource, Sandbox } from '../../src/health/types.ts';
 import { BLANK, bold, line } from '../lines.ts';
 import type { Destination } from '../navigate.ts';
@@ -60,7 +61,9 @@ function chooseFault(app: Router, pane: Pane, sandbox: Sandbox): void {
       title={line(bold(t`Practice troubleshooting`))}
       head={[line(' ', t`Break the sandbox, then press d to diagnose and fix it.`), BLANK]}
       entries={listFaultChoices(sandbox).map(({ id, title }) => ({ title, run: () => inject(app, pane, sandbox, id) }))}
-      about={t`A fault affects only the sandbox cluster on this computer. "etcd-wizard try --fault list" lists many more.`}
+      about={nameProgram(
+        t`A fault affects only the sandbox cluster on this computer. "etcd-wizard try --fault list" lists many more.`,
+      )}
       onBack={() => showSandbox(app, pane)}
     />
   );

@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import type { WizardError } from '../../src/base/errors.ts';
 import { t } from '../../src/base/language.ts';
 import type { Nested } from '../../src/base/nested.ts';
+import { nameProgram } from '../../src/base/program-name.ts';
 import { formatPlace } from '../../src/plan/groups.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
 import { useFailure } from '../failure.ts';
@@ -33,7 +34,8 @@ export function addEvidence(log: readonly LogEntry[], error: WizardError | undef
 
 /** Keeps lines that fit, so that commands can be copied. Longer ones wrap with their own indent. */
 export function renderSummary(summary: readonly string[], columns: number): Line[] {
-  return summary.flatMap((text) => {
+  return summary.flatMap((given) => {
+    const text = nameProgram(given);
     const indent = 3 + (text.length - text.trimStart().length);
     if (width(text) + 3 <= columns) return [line('   ', text)];
     const folded = foldSshCommand(text.trim(), columns - indent - 1);

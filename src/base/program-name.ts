@@ -1,7 +1,7 @@
 import { quote } from './quote.ts';
 import { isPowerShell, isWindows, quoteForPowerShell } from './system.ts';
 
-const matchCommands = (names: string) => new RegExp(`(?<![\\w./-])etcd-wizard (?=(?:${names})\\b|--)`, 'g');
+const matchCommands = (names: string) => new RegExp(`(?<![\\w./\\\\-])etcd-wizard (?=(?:${names})\\b|--)`, 'g');
 
 let command = matchCommands('[a-z]+');
 let executable: string | undefined;

@@ -93,5 +93,6 @@ export interface CommandIo {
 /** Names this program as the user can type it, in everything but data. */
 export const nameCommands = (io: CommandIo): CommandIo => ({
   ...io,
+  out: (text, wrapping) => io.out(io.flags.json || wrapping === 'as-is' ? text : nameProgram(text), wrapping),
   err: (text, wrapping) => io.err(nameProgram(text), wrapping),
 });

@@ -3,7 +3,6 @@ import { toText } from '../../../components/lines.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
-import { nameProgram } from '../../base/program-name.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 
 /** Roles are shown if the cluster answers without prompts. */
@@ -17,5 +16,5 @@ export async function showMembers({ io, services }: MenuTools, name: string): Pr
   ]);
   for (const line of renderMemberTable(profile, check, Number.POSITIVE_INFINITY)) io.out(toText(line).trim());
   io.out(cleanLine(check.said));
-  io.out(nameProgram(t`To change them: etcd-wizard member add|replace|remove ${name} MEMBER`));
+  io.out(t`To change them: etcd-wizard member add|replace|remove ${name} MEMBER`);
 }

@@ -5,7 +5,6 @@ import { cleanLine } from '../../base/clean.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { formatRelativeTime } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { nameProgram } from '../../base/program-name.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
 import { parseSnapshotName } from '../../etcd/snapshot-file.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
@@ -67,7 +66,7 @@ function printBackups(io: CommandIo, backups: readonly Backup[], reference: stri
   ]);
   for (const line of formatTable([[t`name`, t`taken`, t`size`, t`location`], ...rows])) io.out(line, 'as-is');
   const printCommand = (...words: string[]) =>
-    io.out(nameProgram(`  ${quoteAll(['etcd-wizard', 'snapshot', ...words, ...(from ? ['--from', from] : [])])}`));
+    io.out(`  ${quoteAll(['etcd-wizard', 'snapshot', ...words, ...(from ? ['--from', from] : [])])}`);
   io.out('');
   io.out(t`To see what has changed since a backup and restore selected keys:`);
   printCommand('show', newest.name, '--compare', reference);
