@@ -97,6 +97,7 @@ function build(target, bundle) {
 }
 
 // With --fetch it only brings what it needs from the registry, for tests that have no network.
+// It then prints the folder of this machine's Node, with which the tests also run.
 const words = process.argv.slice(2);
 const wanted = words.filter((word) => word !== '--fetch');
 const targets = wanted.length === 0 ? Object.keys(TARGETS) : wanted;
@@ -104,12 +105,13 @@ if (targets.some((target) => !(target in TARGETS))) fail(`npm run executables [-
 if (process.platform !== 'linux' || !(process.arch in TARGETS))
   fail('executables can be built on Linux only, x64 or arm64.');
 mkdirSync(cache, { recursive: true });
-if (words.includes('--fetch'))
+if (words.includes('--fetch')) {
   for (const { source, release } of [process.arch, ...targets].map((target) => TARGETS[target])) {
     fetchWriter(release);
     fetchNode(source, release);
   }
-else {
+  console.log(join(fetchWriter(TARGETS[process.arch].release), 'bin'));
+} else {
   ensurePackages();
   const { bundle } = await import('./build.mjs');
   const folder = join(cache, 'bundle');

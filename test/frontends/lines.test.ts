@@ -3,13 +3,14 @@ import { getEventListeners } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { getLineSource } from '../../src/frontends/plain/lines.ts';
+import { readWritten } from './read-written.ts';
 
 function open(isTTY: boolean, input = Object.assign(new PassThrough(), { isTTY, setRawMode() {} })) {
   const output = new PassThrough();
   const stop = new AbortController();
   const source = getLineSource({ input, output, signal: stop.signal, canEdit: false });
   const countListeners = () => getEventListeners(stop.signal, 'abort').length;
-  return { input, stop, source, countListeners, written: () => String(output.read() ?? '') };
+  return { input, stop, source, countListeners, written: () => readWritten(output) };
 }
 
 describe.each([

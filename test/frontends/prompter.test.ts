@@ -3,6 +3,7 @@
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { createPrompter } from '../../src/frontends/plain/prompter.ts';
+import { readWritten } from './read-written.ts';
 
 function open(isTTY: boolean, { signal = new AbortController().signal, columns = 80 } = {}) {
   const modes: boolean[] = [];
@@ -25,7 +26,7 @@ it('the plain prompter escapes control characters in messages and questions', as
   expect(await prompter.text(hostile)).toBe('answer');
   expect(await prompter.secret(hostile)).toBe('secret');
   prompter.close();
-  const text = String(stderr.read());
+  const text = readWritten(stderr);
   expect(text).toMatchInlineSnapshot(`
     "CA\\x1b]0;title\\x07\\u{202e}\\x9b2J
     there it is: CA\\x1b]0;title\\x07\\u{202e}\\x9b2J
@@ -46,7 +47,7 @@ it('a choice that needs several lines keeps their order', () => {
     { value: 'b', label: 'ten' },
   ]);
   prompter.close();
-  expect(String(stderr.read()).split('\n')).toEqual([
+  expect(readWritten(stderr).split('\n')).toEqual([
     '  1. one two three four',
     '     five - six seven',
     '     eight nine',
@@ -70,7 +71,7 @@ describe('a secret', () => {
     stdin.write(keys);
     expect(await typed).toBe(expected);
     expect(modes).toEqual([true, false]);
-    expect(String(stderr.read())).toBe('Password: \n');
+    expect(readWritten(stderr)).toBe('Password: \n');
   });
 
   it.each([

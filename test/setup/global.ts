@@ -1,7 +1,7 @@
 /** Before the first test: everything that tests download. They have no network themselves. Later runs find it in the cache. */
 import { prepareEtcd } from './etcd.ts';
 import { findMoto } from './moto.ts';
-import { hasNodePackage } from './node-package.ts';
+import { fetchNpm, hasNodePackage, NPM_VERSIONS } from './node-package.ts';
 import { findRestic } from './restic.ts';
 import { findServer } from './servers.ts';
 import { findVault } from './vault.ts';
@@ -16,5 +16,6 @@ export async function setup(): Promise<void> {
   await findVault();
   if (!hasNodePackage(process.arch, 'macos', 'windows'))
     console.error('Node could not be fetched: the single executable is not tested');
+  for (const version of NPM_VERSIONS) await fetchNpm(version);
   await building;
 }

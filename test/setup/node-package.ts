@@ -1,14 +1,34 @@
-/** The Node that single executables bring along; `npm run executables` fetches it. */
+/** The Node that single executables bring along, which is also the newest tested one, and npm's releases. */
 import { spawnSync } from 'node:child_process';
+import { mkdir, symlink } from 'node:fs/promises';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { requireNetwork } from './apt.ts';
+import { once } from './cache.ts';
+import { must } from './process.ts';
+
+const fetchNode = (targets: readonly string[]) =>
+  spawnSync(process.execPath, ['scripts/executables.mjs', '--fetch', process.arch, ...targets], {
+    cwd: fileURLToPath(new URL('../..', import.meta.url)),
+    encoding: 'utf8',
+  });
 
 /** @returns false where there is none for this machine, or no network to fetch it. Later calls find it in the cache. */
-export const hasNodePackage = (...targets: string[]): boolean =>
-  spawnSync(
-    process.execPath,
-    ['scripts/executables.mjs', '--fetch', ...(targets.length > 0 ? targets : [process.arch])],
-    {
-      cwd: fileURLToPath(new URL('../..', import.meta.url)),
-      stdio: 'ignore',
-    },
-  ).status === 0;
+export const hasNodePackage = (...targets: string[]): boolean => fetchNode(targets).status === 0;
+
+/** @returns the folder with `node`; undefined where it cannot be had */
+export const findNewestNode = (): string | undefined => fetchNode([]).stdout.trim() || undefined;
+
+export const NPM_VERSIONS = ['10.9.11', '11.19.1', '12.2.3'];
+
+/** @returns the folder with `npm` */
+export async function fetchNpm(version: string): Promise<string> {
+  const folder = await once('npm', { version }, async (cwd) => {
+    requireNetwork('npm');
+    const archive = await must('npm', ['pack', '--silent', `npm@${version}`], { cwd });
+    await must('tar', ['-xzf', archive.trim()], { cwd });
+    await mkdir(join(cwd, 'bin'));
+    await symlink('../package/bin/npm-cli.js', join(cwd, 'bin/npm'));
+  });
+  return join(folder, 'bin');
+}
