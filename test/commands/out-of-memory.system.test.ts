@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -13,7 +14,18 @@ beforeAll(async () => {
   await writeFile(join(home.path, 'homelab.yaml'), profile);
 });
 
-describe.runIf(process.platform === 'linux')('with a limited address space', () => {
+const isLinux = process.platform === 'linux';
+/** Node 26 notices the limit, and reserves less. */
+const adapts =
+  isLinux &&
+  spawnSync('sh', ['-c', `${LIMIT}; "$0" -e 'new WebAssembly.Memory({ initial: 1 })'`, process.execPath]).status === 0;
+
+it.runIf(adapts)('a command works in a limited address space if Node adapts to it', async () => {
+  const { stdout, stderr } = await home.shell(`${LIMIT}; $W plan ./homelab.yaml`);
+  expect(stdout + stderr).toContain('pi1 could not be reached');
+});
+
+describe.runIf(isLinux && !adapts)('with a limited address space', () => {
   it('a command reports the lack of memory, and works after the step that it suggests', async () => {
     const { code, stdout, stderr } = await home.shell(`${LIMIT}; $W plan ./homelab.yaml --json`);
     const { error } = JSON.parse(stdout);
