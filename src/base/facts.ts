@@ -209,6 +209,8 @@ export interface HostFacts {
   firewall?: 'firewalld' | 'ufw' | 'nftables' | 'iptables';
   /** With nftables: the input chains that refuse packets, as "FAMILY TABLE CHAIN". */
   firewallChains?: string[];
+  /** With firewalld: the interfaces and source networks that are bound to a zone. */
+  firewallZones?: { zone: string; binding: string }[];
   /** With nftables or iptables: the file that its rules are loaded from at boot. */
   firewallFile?: string;
   /** With a firewall: the address that the SSH connection comes from. */

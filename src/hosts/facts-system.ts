@@ -277,9 +277,14 @@ const FIREWALLS = ['firewalld', 'ufw', 'nftables', 'iptables'] as const;
 /** These values end up in commands that the user pastes. */
 export function parseFirewall(records: readonly FactRecord[]): Partial<HostFacts> {
   const firewall = FIREWALLS.find((name) => listLines(records, 'firewall').includes(name));
+  const zones = listLines(records, 'firewallzone').flatMap((line) => {
+    const [zone = '', ...bindings] = line.split(' ');
+    return /^\w[\w-]*$/.test(zone) ? bindings.map((binding) => ({ zone, binding })) : [];
+  });
   const chains = listLines(records, 'firewallchain').filter((each) => /^(?:inet|ip6?)(?: \w[\w.-]*){2}$/.test(each));
   return {
     firewall,
+    ...(zones.length > 0 && { firewallZones: zones }),
     firewallChains: firewall === 'nftables' ? chains : undefined,
     firewallFile: listLines(records, 'firewallfile').find((path) => /^\/etc\/(?:\w+\/)?\w[\w.-]*$/.test(path)),
   };

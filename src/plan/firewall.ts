@@ -1,17 +1,18 @@
-/** The commands that open a member's ports in its host's firewall, now and after a reboot. Pure. */
+/** The commands that open ports in a host's firewall, now and after a reboot. Pure. */
 
-import { isIP } from 'node:net';
+import { BlockList, isIP } from 'node:net';
 import type { HostFacts } from '../base/facts.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import { unique } from '../base/unique.ts';
-import { formatOnHost, toRootCommands } from '../hosts/service-commands.ts';
+import { formatOnHost, type HostLogin, toRootCommands } from '../hosts/service-commands.ts';
 import type { Profile, ProfileHost } from '../profile/schema.ts';
 
 interface Rule {
-  /** Addresses, or shell expressions that give one. */
+  /** Addresses, networks or DNS names. */
   sources: string[];
   ports: number[];
+  protocol?: 'udp';
 }
 
 /** This computer, and the hosts of the profile's clients. */
@@ -22,18 +23,16 @@ function listClients({ consumers }: Profile, host: ProfileHost, { sshClient, isT
   return [...own, ...hosts.map(({ address }) => address)];
 }
 
-function listRules(profile: Profile, host: ProfileHost, facts: HostFacts, ports: [number, number]): Rule[] {
-  const family = isIP(host.address);
-  const members = profile.hosts.map(({ address }) => address);
-  // ufw takes no names, and rules are loaded before DNS works.
-  const resolve = (name: string) => `$(getent ahostsv${family} ${quote(name)} | head -n1 | cut -d" " -f1)`;
-  const clients = unique(listClients(profile, host, facts))
-    .filter((each) => !members.includes(each) && [0, family].includes(isIP(each)))
-    .map((each) => (isIP(each) === 0 ? resolve(each) : each));
-  return [
-    { sources: members.filter((each) => each !== host.address), ports },
-    { sources: clients, ports: [ports[0]] },
-  ].filter(({ sources }) => sources.length > 0);
+/** Keeps the sources of one address family. Names become shell expressions: ufw takes none, and rules are loaded before DNS works. */
+function resolveSources(rules: readonly Rule[], family: number): Rule[] {
+  const resolve = (source: string) => {
+    const own = isIP(source.replace(/\/\d+$/, ''));
+    if (own === 0) return `$(getent ahostsv${family} ${quote(source)} | head -n1 | cut -d" " -f1)`;
+    return own === family ? source : [];
+  };
+  return rules
+    .map((rule) => ({ ...rule, sources: rule.sources.flatMap(resolve) }))
+    .filter(({ sources }) => sources.length > 0);
 }
 
 /** Where distributions save IPv6 rules, by their file for IPv4. */
@@ -48,10 +47,14 @@ function listIptablesCommands(rules: readonly Rule[], facts: HostFacts, isIpv6: 
   const program = isIpv6 ? 'ip6tables' : 'iptables';
   const file = isIpv6 ? IP6TABLES_FILES[facts.firewallFile ?? ''] : facts.firewallFile;
   const inserts = rules.map(
-    ({ sources, ports }) =>
-      `${program} -I INPUT -p tcp -s ${sources.join()} -m multiport --dports ${ports.join()} -j ACCEPT`,
+    ({ sources, ports, protocol = 'tcp' }) =>
+      `-I INPUT -p ${protocol} -s ${sources.join()} -m multiport --dports ${ports.join()} -j ACCEPT`,
   );
-  return toRootCommands(facts, file === undefined ? inserts : [...inserts, `${program}-save -f ${file}`]);
+  const commands = inserts.map((insert) => `${program} ${insert}`);
+  // Saving the live rules would store those of Docker and Kubernetes, and a file with their ipsets does not load at boot.
+  if (file !== undefined && inserts.length > 0)
+    commands.push(`sed -i "/^[*]filter/,/^COMMIT/s|^COMMIT|${inserts.join('\\n')}\\n&|" ${file}`);
+  return toRootCommands(facts, commands);
 }
 
 /** Reloading the file would flush the rules of Docker and Kubernetes, and saving the rule set would store them. */
@@ -62,8 +65,8 @@ function listNftCommands(rules: readonly Rule[], facts: HostFacts, isIpv6: boole
   const script = chains
     .flatMap((chain) =>
       rules.map(
-        ({ sources, ports }) =>
-          `insert rule ${chain} ${family} saddr {${sources.join()}} tcp dport {${ports.join()}} accept`,
+        ({ sources, ports, protocol = 'tcp' }) =>
+          `insert rule ${chain} ${family} saddr {${sources.join()}} ${protocol} dport {${ports.join()}} accept`,
       ),
     )
     .join('; ');
@@ -72,41 +75,87 @@ function listNftCommands(rules: readonly Rule[], facts: HostFacts, isIpv6: boole
   return firewallFile === undefined ? [apply] : [apply, `printf "\\n%s\\n" "${script}" | ${append}`];
 }
 
-function listCommands(profile: Profile, host: ProfileHost, facts: HostFacts): string[] {
-  const { clientPort = profile.etcd.clientPort, peerPort = profile.etcd.peerPort } = host;
-  const rules = listRules(profile, host, facts, [clientPort, peerPort]);
+function isInNetwork(address: string, network: string): boolean {
+  const [start = '', bits] = network.split('/');
+  const family = isIP(start);
+  const [type, most] = family === 6 ? (['ipv6', 128] as const) : (['ipv4', 32] as const);
+  if (family === 0 || isIP(address) !== family || !/^\d+$/.test(bits ?? '0') || Number(bits) > most) return false;
+  const list = new BlockList();
+  list.addSubnet(start, Number(bits ?? most), type);
+  return list.check(address, type);
+}
+
+/** firewalld picks a packet's zone by its source, then by its interface. @returns undefined for the default zone */
+function findZone({ firewallZones = [], addresses }: HostFacts, source: string, own: string): string | undefined {
+  const device = addresses.find(({ address }) => address === own)?.interface;
+  const bySource = firewallZones.find(({ binding }) => binding === source || isInNetwork(source, binding));
+  // A whole network is one of containers, which come through a bridge of their own.
+  if (bySource || source.includes('/')) return bySource?.zone;
+  return firewallZones.find(({ binding }) => binding === device)?.zone;
+}
+
+/** Once live and once saved, because a reload would drop the user's runtime rules. */
+function listFirewalldCommands(rules: readonly Rule[], facts: HostFacts, own: string): string[] {
+  const zones = new Map<string | undefined, string[]>();
+  for (const { sources, ports, protocol = 'tcp' } of rules)
+    for (const zone of sources.map((source) => findZone(facts, source, own)))
+      zones.set(zone, [...(zones.get(zone) ?? []), ...ports.map((port) => `--add-port=${port}/${protocol}`)]);
+  const commands = [...zones].flatMap(([zone, ports]) => {
+    const options = [...(zone ? [`--zone=${zone}`] : []), ...unique(ports)].join(' ');
+    return [`firewall-cmd ${options}`, `firewall-cmd --permanent ${options}`];
+  });
+  return toRootCommands(facts, commands);
+}
+
+function listCommands({ address }: HostLogin, facts: HostFacts, wanted: readonly Rule[]): string[] {
+  const family = isIP(address) || 4;
+  const rules = resolveSources(wanted, family);
   switch (facts.firewall) {
     case 'firewalld':
-      return toRootCommands(facts, [
-        `firewall-cmd --permanent --add-port=${clientPort}/tcp --add-port=${peerPort}/tcp`,
-        'firewall-cmd --reload',
-      ]);
+      return listFirewalldCommands(rules, facts, address);
     case 'ufw':
       // First in the list, where no rule of the user's can deny them.
       return toRootCommands(
         facts,
-        rules.flatMap(({ sources, ports }) =>
-          sources.map((source) => `ufw prepend allow proto tcp from ${source} to any port ${ports.join()}`),
+        rules.flatMap(({ sources, ports, protocol = 'tcp' }) =>
+          sources.map((source) => `ufw prepend allow proto ${protocol} from ${source} to any port ${ports.join()}`),
         ),
       );
     case 'nftables':
-      return listNftCommands(rules, facts, isIP(host.address) === 6);
+      return listNftCommands(rules, facts, family === 6);
     case 'iptables':
-      return listIptablesCommands(rules, facts, isIP(host.address) === 6);
+      return listIptablesCommands(rules, facts, family === 6);
     case undefined:
       return [];
   }
 }
 
-/** @returns one line to paste on this computer; undefined if the host has no known firewall */
-export function adviseOnFirewall(profile: Profile, facts: HostFacts): { command: string; notes: string[] } | undefined {
-  const host = profile.hosts.find(({ name }) => name === facts.host);
-  const commands = host ? listCommands(profile, host, facts) : [];
-  if (host === undefined || commands.length === 0) return undefined;
+interface Advice {
+  /** One line to paste on this computer. */
+  command: string;
+  notes: string[];
+}
+
+/** @returns undefined if the host has no known firewall */
+export function adviseOnRules(host: HostLogin, facts: HostFacts, rules: readonly Rule[]): Advice | undefined {
+  const commands = listCommands(host, facts, rules);
+  if (commands.length === 0) return undefined;
   const notes: string[] = [];
-  if (facts.firewall === 'firewalld')
-    notes.push(t`This opens them to any client that can reach the host. etcd itself still requires a certificate.`);
+  if (facts.firewall === 'firewalld') notes.push(t`This opens them to every host in that firewalld zone.`);
   else if (facts.firewall !== 'ufw' && facts.firewallFile === undefined)
     notes.push(t`To keep these rules after a reboot, also add them to the file or script that sets up the firewall.`);
   return { command: formatOnHost(host, commands, facts), notes };
+}
+
+/** Opens a member's ports to the other members and to clients. */
+export function adviseOnFirewall(profile: Profile, facts: HostFacts): Advice | undefined {
+  const host = profile.hosts.find(({ name }) => name === facts.host);
+  if (host === undefined) return undefined;
+  const { clientPort = profile.etcd.clientPort, peerPort = profile.etcd.peerPort } = host;
+  const members = profile.hosts.map(({ address }) => address);
+  const clients = unique(listClients(profile, host, facts)).filter((each) => !members.includes(each));
+  return adviseOnRules(host, facts, [
+    { sources: members.filter((each) => each !== host.address), ports: [clientPort, peerPort] },
+    { sources: clients, ports: [clientPort] },
+  ]);
 }

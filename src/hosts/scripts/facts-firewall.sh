@@ -29,6 +29,13 @@ if [ -z "$firewall" ] && [ "$uid" = 0 ] && [ -n "$uses_iptables" ] && has iptabl
   case $(iptables -S INPUT 2>/dev/null) in *' DROP'* | *' REJECT'*) firewall=iptables ;; esac
 fi
 case $firewall in
+  firewalld)
+    IFS=$NL
+    for line in $(firewall-cmd --get-active-zones 2>/dev/null); do
+      case $line in ' '*) say firewallzone "${zone-} ${line#*: }" ;; *) zone=${line%% *} ;; esac
+    done
+    IFS=' '
+    ;;
   nftables)
     ## A rule for a table that the file does not define would keep all of it from loading.
     for path in /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/nftables.nft; do
