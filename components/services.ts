@@ -53,6 +53,7 @@ export type HostProbe =
       etcd?: EtcdSource;
       hostname?: string;
       hasKubelet?: boolean;
+      hasDataDisk?: boolean;
     }
   | {
       state: 'failed';

@@ -3,7 +3,7 @@
 import type { ProfileFile } from '../profile/schema.ts';
 import { addDefaults } from './defaults.ts';
 import { QUESTIONS } from './questions.ts';
-import { buildProfile } from './to-profile.ts';
+import { buildProfile, getOwnDataDir } from './to-profile.ts';
 import type { Answers, CaFacts, ProfilePart, Question, QuestionId, WizardDraft } from './types.ts';
 
 export interface ConvertedProfile {
@@ -133,6 +133,8 @@ const LOSSLESS_VALUES: Readonly<Record<string, readonly unknown[] | 'recorded'>>
 /** Fields that a profile built from these answers would lack. */
 function findDroppedFields(file: ProfileFile, answers: Answers): string[] {
   const made = flattenValues(buildProfile(answers));
+  // A new cluster gets its own.
+  if (!made.has('etcd.dataDir')) made.set('etcd.dataDir', getOwnDataDir(file.name));
   const { consumers = [], ...rest } = file;
   const lost = [...flattenValues(rest)].flatMap(([path, value]) => {
     const field = path.replace(/\[\d+\]/g, '[]');

@@ -124,6 +124,7 @@ const clearProbeResults = ({
   etcd: _etcd,
   hostname: _hostname,
   hasKubelet: _hasKubelet,
+  hasDataDisk: _hasDataDisk,
   ...host
 }: HostAnswer): HostAnswer => host;
 

@@ -130,10 +130,12 @@ function clearDependentAnswers(id: QuestionId, answers: Answers): Answers {
 /** The host may have been changed or removed while its connection test ran. */
 function recordHostProbe(
   state: WizardState,
-  { host, ca, arch, addresses, etcd, hostname, hasKubelet }: Extract<WizardAction, { type: 'seenHost' }>,
+  { host, ca, arch, addresses, etcd, hostname, hasKubelet, hasDataDisk }: Extract<WizardAction, { type: 'seenHost' }>,
 ): WizardState {
   const hosts = state.answers.hosts?.map((each) =>
-    getProbeKey(each) === getProbeKey(host) ? { ...each, ca, arch, addresses, etcd, hostname, hasKubelet } : each,
+    getProbeKey(each) === getProbeKey(host)
+      ? { ...each, ca, arch, addresses, etcd, hostname, hasKubelet, hasDataDisk }
+      : each,
   );
   return hosts === undefined ? state : { ...state, answers: { ...state.answers, hosts: applyHostnames(hosts) } };
 }

@@ -22,7 +22,10 @@ export function openSettings(file: ProfileFile): WizardDraft {
 
 /** Fields that no question knows stay as they are. */
 export function changeSettings(file: ProfileFile, before: Answers, after: Answers): ProfileFile {
-  const changed = change(file, buildProfile(before), buildProfile(after)) as ProfileFile;
+  // A connection test must not give an existing cluster another data directory.
+  const build = (answers: Answers) =>
+    buildProfile({ ...answers, hosts: answers.hosts?.map((host) => ({ ...host, hasDataDisk: undefined })) });
+  const changed = change(file, build(before), build(after)) as ProfileFile;
   if (changed.consumers === undefined || changed.consumers === file.consumers) return changed;
   // The question knows only the programs, not their hosts.
   const consumers = changed.consumers.flatMap((kind) => {

@@ -28,7 +28,19 @@ export function buildProfile(answers: Answers): ProfileFile {
   if (name === undefined || hosts.length === 0 || !hasCa)
     throw new RangeError('the wizard is not finished: the name, the hosts or the CA are missing');
   const parts = QUESTIONS.filter(({ when }) => when(answers)).map((question) => writeAnswer(question, answers));
-  return removeEmpty([{ schemaVersion: 1 }, answers.cloned, ...parts].reduce<unknown>(merge, ORDER)) as ProfileFile;
+  return removeEmpty(
+    [{ schemaVersion: 1 }, chooseDataDir(answers), answers.cloned, ...parts].reduce<unknown>(merge, ORDER),
+  ) as ProfileFile;
+}
+
+/** Outside /var/lib/etcd, which "kubeadm reset" empties on any host. */
+export const getOwnDataDir = (name: string): string => `/var/lib/etcd-data/${name}`;
+
+/** Only a connection test shows that no disk is mounted for etcd. kubeadm finds a static pod's data wherever it is. */
+function chooseDataDir({ name = '', hosts = [], topology, runtime }: Answers): Fields {
+  if (topology === 'stacked' || runtime === 'static-pod' || hosts.some(({ hasDataDisk }) => hasDataDisk !== false))
+    return {};
+  return { etcd: { dataDir: getOwnDataDir(name) } };
 }
 
 const writeAnswer = ({ id, profileField, toProfile }: Question, answers: Answers): unknown =>

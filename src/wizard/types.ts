@@ -66,6 +66,8 @@ export interface HostAnswer {
   hostname?: string;
   /** From the connection test. */
   hasKubelet?: boolean;
+  /** From the connection test: /var/lib/etcd is a disk of its own. */
+  hasDataDisk?: boolean;
   /** The user gave no name, so the member's name follows `hostname`. */
   isUnnamed?: true;
 }
@@ -280,7 +282,7 @@ export type WizardAction =
   /** Result of the connection test for the host with this address and login. */
   | ({ type: 'seenHost'; host: Pick<HostAnswer, 'address' | 'ssh'>; ca: FoundCa | undefined } & Pick<
       HostAnswer,
-      'arch' | 'addresses' | 'etcd' | 'hostname' | 'hasKubelet'
+      'arch' | 'addresses' | 'etcd' | 'hostname' | 'hasKubelet' | 'hasDataDisk'
     >)
   | { type: 'seenCa'; file: string; ca: CaFile }
   /** Whether etcd's releases can be downloaded: '' or the reason why not. */

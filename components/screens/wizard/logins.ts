@@ -15,8 +15,12 @@ export function useLogins(
   hosts: readonly HostAnswer[],
   dispatch: (action: WizardAction) => void,
 ) {
-  const probes = useProbes(services, prompts, hosts, (host, { ca, arch, addresses, etcd, hostname, hasKubelet }) =>
-    dispatch({ type: 'seenHost', host, ca, arch, addresses, etcd, hostname, hasKubelet }),
+  const probes = useProbes(
+    services,
+    prompts,
+    hosts,
+    (host, { ca, arch, addresses, etcd, hostname, hasKubelet, hasDataDisk }) =>
+      dispatch({ type: 'seenHost', host, ca, arch, addresses, etcd, hostname, hasKubelet, hasDataDisk }),
   );
   /** The list is complete, and some hosts are still connecting. */
   const [isWaiting, setWaiting] = useState(false);

@@ -60,7 +60,13 @@ export async function probeHost(
   try {
     const facts = await gatherFacts(
       transport,
-      { ...CA_FACTS, mounts: ['/'], names: host.dnsNames ?? [], services: ['etcd'], installs: true },
+      {
+        ...CA_FACTS,
+        mounts: ['/', '/var/lib', '/var/lib/etcd'],
+        names: host.dnsNames ?? [],
+        services: ['etcd'],
+        installs: true,
+      },
       { signal },
     );
     if (facts.etcdProcesses.length > 0)
@@ -79,12 +85,15 @@ export async function probeHost(
       etcd: findEtcdSource(facts),
       hostname: cleanLine(getShortHostname(facts)),
       hasKubelet: facts.kubelet !== undefined,
+      hasDataDisk: findMountPoint(facts, '/var/lib/etcd') !== findMountPoint(facts, '/var/lib'),
       ...(ca !== undefined && { ca }),
     };
   } finally {
     if (!watching) await transport.close();
   }
 }
+
+const findMountPoint = ({ mounts }: HostFacts, path: string) => mounts.find((each) => each.path === path)?.point;
 
 /** "Raspberry Pi OS 13, arm64, systemd, clock +0.1 s" */
 function formatSummary(facts: HostFacts): string {

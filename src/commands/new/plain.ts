@@ -52,7 +52,7 @@ export async function runPlainWizard(
       const lines = wrapLines(formatProbe(host.name, probe), prompter.cells);
       probes.set(getProbeKey(host), probe);
       if (probe.state === 'failed') return { lines, refusesLogin: io.interactive && probe.refusesLogin };
-      const { ca, arch, addresses, etcd, hostname, hasKubelet } = probe;
+      const { ca, arch, addresses, etcd, hostname, hasKubelet, hasDataDisk } = probe;
       return {
         lines,
         ...(ca && { ca }),
@@ -60,7 +60,7 @@ export async function runPlainWizard(
         ...(addresses && { addresses }),
         // Scripts that pipe their answers get the package, as from the first release on: they may have no internet.
         // They also keep the generated member names.
-        ...(io.interactive && { etcd, hostname, hasKubelet }),
+        ...(io.interactive && { etcd, hostname, hasKubelet, hasDataDisk }),
       };
     },
     checkCa: async (present) => {
