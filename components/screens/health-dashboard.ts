@@ -5,6 +5,7 @@ import { flatten } from '../../src/base/nested.ts';
 import { nameProgram } from '../../src/base/program-name.ts';
 import type { ClusterHealth, HealthSource, MemberHealth } from '../../src/health/types.ts';
 import { countDaysLeft, isExpiryNear, isShortLived } from '../../src/pki/expiry.ts';
+import { CLIENT_TITLES, listConnected } from '../../src/profile/consumers.ts';
 import { findService } from '../../src/profile/notify-services.ts';
 import type { Profile } from '../../src/profile/schema.ts';
 import { formatMillis } from '../../src/terminal/units.ts';
@@ -154,10 +155,12 @@ function buildCertificates(view: View, cells: number): Panel {
     : hasRenewalTimer === true
       ? t`on, from this computer`
       : hasRenewalTimer === false && key !== undefined && t`off; press ${key} to set it up`;
+  const clients = source.profile ? listConnected(source.profile).map(({ kind }) => CLIENT_TITLES[kind]) : [];
   const facts = renderFacts([
     first && [t`next expiry`, line(renderExpiry(first.daysLeft ?? 0, first.isShortLived), dim(` (${first.name})`))],
     ca && [t`CA expiry`, renderExpiry(countDaysLeft(ca.notAfter, now), isShortLived(ca, now))],
     renewal !== false && [t`auto-renewal`, renewal],
+    clients.length > 0 && [t`clients`, clients.join(', ')],
   ]);
   return {
     title: t`Certificates`,

@@ -15,7 +15,6 @@ import { isSamePlan } from '../plan/compare-plans.ts';
 import type { RevokedCertificate } from '../plan/controller-state.ts';
 import type { PlanInput } from '../plan/input.ts';
 import type { PlanChange } from '../plan/interaction.ts';
-import { isVerified } from '../plan/phases.ts';
 import type { Plan, Waiting } from '../plan/types.ts';
 import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
 import { addProgress, assertNoStop, createUnfinishedError } from './failures.ts';
@@ -128,7 +127,7 @@ async function runPhases(run: Run): Promise<RoundResult> {
 
 async function makePlan({ options, planNow, members }: Run, locks?: readonly HeldLock[]): Promise<Plan> {
   const plan = await options.state.acceptedWarnings.mark(await planNow(locks));
-  if (options.clients === undefined || !isVerified(plan) || isStopped(plan)) return plan;
+  if (options.clients === undefined || plan.waiting || plan.unfinished || isStopped(plan)) return plan;
   return options.clients.extendPlan(options, plan, members);
 }
 
@@ -211,13 +210,17 @@ async function apply(
 /** Runs under the lock, so that two concurrent runs cannot record different cluster tokens. */
 async function begin({ options, members }: Run, plan: Plan): Promise<void> {
   await options.operation.begin?.(options, members);
+  await options.clients?.begin?.();
   await recordDecisions(options, plan);
   await options.state.forgetProof();
 }
 
 async function verify({ options, members, stamp }: Run, applied: Applied): Promise<RoundResult> {
   const { plan, peerCredentials, formerUrls } = applied;
-  if (plan.removal) return { outcome: 'removed', plan, summary: await conclude(options, plan, stamp) };
+  if (plan.removal) {
+    const clients = (await options.clients?.conclude(options, plan)) ?? [];
+    return { outcome: 'removed', plan, summary: [...(await conclude(options, plan, stamp)), ...clients] };
+  }
   const { waiting } = plan;
   // Writing CSRs does not change the cluster, so there is nothing to verify.
   if (waiting && plan.actions.every(({ kind }) => ['request', 'adopt-ca', 'rotate-ca'].includes(kind)))
@@ -247,12 +250,17 @@ async function verify({ options, members, stamp }: Run, applied: Applied): Promi
 async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Promise<ConvergeResult> {
   const { unchangedHeadline = t`Nothing to do: the hosts match the profile.` } = options.operation;
   await options.operation.beforeVerification?.(options, plan);
-  const summary = plan.removal ? [] : [unchangedHeadline, ...(await verifyRun(options, members, true))];
+  const headline = typeof unchangedHeadline === 'string' ? unchangedHeadline : unchangedHeadline(plan);
+  const summary = plan.removal ? [] : [headline, ...(await verifyRun(options, members, true))];
   // The run that applied the plan may have been killed before it recorded the result.
   await recordDecisions(options, plan);
   const concluded = await conclude(options, plan, stamp);
   const clients = (await options.clients?.conclude(options, plan)) ?? [];
-  return { outcome: 'nothing-to-do', plan, summary: [...summary, ...clients, ...concluded] };
+  return {
+    outcome: 'nothing-to-do',
+    plan,
+    summary: plan.removal ? [...concluded, ...clients] : [...summary, ...clients, ...concluded],
+  };
 }
 
 /** After a change of members, or from http to https, their clients may have old endpoints. */

@@ -92,6 +92,8 @@ export interface Operation {
   journal?: Pick<UnfinishedOperation, 'kind'> & Partial<Pick<UnfinishedOperation, 'members' | 'decided'>>;
   /** It records its progress itself, and needs no entry in the journal. */
   hasOwnRecord?: true;
+  /** It takes the cluster down, and with it the files of its clients. */
+  disconnectsClients?: true;
   /** A host that is no longer in the profile, and is connected, too. */
   formerHost?: ProfileHost;
   /** Client URLs of before, which clients may still have. */
@@ -112,7 +114,7 @@ export interface Operation {
   /** What it achieved, as the first line of its summary. Default: the state of the cluster. */
   headline?(plan: Plan): string | undefined;
   /** The headline if there was nothing to do. */
-  unchangedHeadline?: string;
+  unchangedHeadline?: string | ((plan: Plan) => string);
   /** After everything is done and verified. @returns what the user should know */
   conclude?(run: ConvergeOptions, plan: Plan): Promise<string[]>;
 }
@@ -131,6 +133,8 @@ export interface HostJob extends JobPlan {
 /** Keeps the files on the clients' hosts in step with the cluster. Its actions come after all others. */
 export interface ClientUpdater {
   extendPlan(run: ConvergeOptions, plan: Plan, members: ReadonlyMap<string, Transport>): Promise<Plan>;
+  /** Records its decisions before the first host is changed. */
+  begin?(): Promise<void>;
   /** Skips a host that fails. */
   apply(run: ConvergeOptions, plan: Plan, stamp: string, touched: Set<string>): Promise<void>;
   /** @returns what the user has to do on those hosts @throws WizardError if a requested connection does not work */

@@ -30,7 +30,7 @@ interface Entry {
   key: Buffer;
   value: Buffer;
   isBucket: boolean;
-  /** Of the value, from the start of its page. */
+  /** Of the value, from the start of the file. */
   offset: number;
 }
 
@@ -109,14 +109,9 @@ export class BoltFile {
         if (page.length < this.#pageBytes) break;
         const bytes = (1 + page.readUInt32LE(12)) * this.#pageBytes;
         const isWhole = bytes <= page.length && toNumber(page, 0) === id;
-        yield toLeaf(isWhole ? parsePage(page.subarray(0, bytes)) : await this.#readPage(id));
+        yield toLeaf(isWhole ? parsePage(page.subarray(0, bytes), id * this.#pageBytes) : await this.#readPage(id));
       }
     }
-  }
-
-  /** Where the file has the value of an entry that {@link scan} has passed. @param leaf its id, not 0 */
-  locate(leaf: number, { offset }: Entry): number {
-    return leaf * this.#pageBytes + offset;
   }
 
   /** All leaves of a tree are equally deep. */
@@ -140,7 +135,7 @@ export class BoltFile {
     if (found === undefined) return undefined;
     const root = toNumber(found.value, 0);
     // A small bucket has no page of its own: it lies behind its header.
-    return root === 0 ? parsePage(found.value.subarray(16)) : this.#readPage(root);
+    return root === 0 ? parsePage(found.value.subarray(16), found.offset + 16) : this.#readPage(root);
   }
 
   async #entriesOf(page: Page, depth: number): Promise<Entry[]> {
@@ -157,7 +152,7 @@ export class BoltFile {
     if (first.length < this.#pageBytes || toNumber(first, 0) !== id) throw damaged();
     const more = first.readUInt32LE(12) * this.#pageBytes;
     if (more > MAX_RUN_BYTES) throw damaged();
-    return parsePage(more === 0 ? first : await this.#read(at, this.#pageBytes + more));
+    return parsePage(more === 0 ? first : await this.#read(at, this.#pageBytes + more), at);
   }
 }
 
@@ -179,7 +174,8 @@ const toLeaf = ({ id, entries }: Page): Leaf => ({
 
 const toNumber = (bytes: Buffer, at: number): number => Number(bytes.readBigUInt64LE(at));
 
-function parsePage(bytes: Buffer): Page {
+/** @param position of the page in the file */
+function parsePage(bytes: Buffer, position: number): Page {
   try {
     const flags = bytes.readUInt16LE(8);
     if (flags !== LEAF && flags !== BRANCH) throw damaged();
@@ -197,7 +193,7 @@ function parsePage(bytes: Buffer): Page {
       return {
         isBucket: (bytes.readUInt32LE(at) & BUCKET) !== 0,
         key: take(start, keyBytes),
-        offset: start + keyBytes,
+        offset: position + start + keyBytes,
         value: take(start + keyBytes, bytes.readUInt32LE(at + 12)),
       };
     });

@@ -39,8 +39,8 @@ export const FEATURES = [...CORE_FEATURES, ...MAINTENANCE_FEATURES];
 export const FEATURE_HOOKS: FeatureHooks = {
   journalKinds: Object.fromEntries(FEATURES.flatMap(({ journal = {} }) => Object.entries(journal))),
   loadJobs: () => Promise.all(FEATURES.flatMap(({ loadJob }) => loadJob?.() ?? [])),
-  createClientUpdater: async (access) =>
-    FEATURES.find((each) => each.createClientUpdater)?.createClientUpdater?.(access),
+  createClientUpdater: async (access, operation) =>
+    FEATURES.find((each) => each.createClientUpdater)?.createClientUpdater?.(access, operation),
   async createHealthChecks(access) {
     const checks = await Promise.all(FEATURES.map(({ createHealthCheck }) => createHealthCheck?.(access)));
     return checks.filter((check) => check !== undefined);

@@ -3,7 +3,7 @@
 import { nameProgram } from '../base/program-name.ts';
 import type { RememberedSecrets } from '../ca/remembered-secrets.ts';
 import type { VaultSecrets } from '../ca/vault/secrets.ts';
-import type { ClientUpdater, HostJob } from '../engine/options.ts';
+import type { ClientUpdater, HostJob, Operation } from '../engine/options.ts';
 import type { FeatureCheck } from '../health/types.ts';
 import type { ConnectOptions } from '../hosts/connect.ts';
 import type { AcceptedSecrets } from '../hosts/prompter.ts';
@@ -57,7 +57,7 @@ export interface ClientAccess {
 export interface FeatureHooks {
   journalKinds: JournalKinds;
   loadJobs(): Promise<HostJob[]>;
-  createClientUpdater(access: ClientAccess): Promise<ClientUpdater | undefined>;
+  createClientUpdater(access: ClientAccess, operation: Operation): Promise<ClientUpdater | undefined>;
   createHealthChecks(access: HealthAccess): Promise<FeatureCheck[]>;
 }
 

@@ -12,18 +12,20 @@ export interface PreflightFinding {
   remedy: string[];
   /** A warning of an earlier plan, which the user has accepted. Only JSON and `--diff` repeat it. */
   isAccepted?: true;
+  /** It warns of a loss in this run, so having accepted it before does not hide it. */
+  isLoss?: true;
   /** What the app offers in place of the remedy. Not part of the JSON. */
   recovery?: Recovery;
 }
 
-type Text = Pick<PreflightFinding, 'what' | 'why' | 'recovery'> & { remedy?: string[] };
+type Text = Pick<PreflightFinding, 'what' | 'why' | 'recovery' | 'isLoss'> & { remedy?: string[] };
 
 const build =
   (severity: PreflightFinding['severity']) =>
   (
     id: string,
     hosts: readonly (string | { name: string })[],
-    { what, why, remedy = [], recovery }: Text,
+    { what, why, remedy = [], recovery, isLoss }: Text,
   ): PreflightFinding => ({
     id,
     severity,
@@ -31,6 +33,7 @@ const build =
     what,
     why,
     remedy: remedy.map((line) => nameProgram(line)),
+    ...(isLoss && { isLoss }),
     ...(recovery && { recovery }),
   });
 

@@ -18,6 +18,7 @@ import { flattenFindings, note, warn } from './finding.ts';
 import { planHostActions, planInstallation } from './host-actions.ts';
 import type { PlanInput } from './input.ts';
 import type { OperationPlan } from './operation.ts';
+import { estimateOutage } from './outage.ts';
 import { notePeerTls, orderFirstRound, planSecondRound } from './peer-tls.ts';
 import { noteWaiting, planRequests, type RequestPlan } from './plan-requests.ts';
 import { preflight } from './preflight/index.ts';
@@ -238,7 +239,10 @@ function notePackageLists(views: readonly HostView[]): PreflightFinding {
 }
 
 /** With one or two members a restart interrupts the quorum. */
-export function warnOfOutage({ input: { profile, observed } }: ClusterView, actions: readonly Action[]): Findings {
+export function warnOfOutage(
+  { input: { profile, observed }, hosts }: ClusterView,
+  actions: readonly Action[],
+): Findings {
   const restarts = actions.filter((action) => action.kind === 'restart' && action.wasRunning);
   const restarted = [...new Set(restarts.map(({ host }) => host))];
   // Counts the profile's hosts, since unreachable ones have a member, too.
@@ -247,7 +251,7 @@ export function warnOfOutage({ input: { profile, observed } }: ClusterView, acti
   const voters = listMembers(profile).filter((member) => !findListed(learners, member) || isPromoted(member.name));
   if (voters.length > 2 || restarted.length === 0) return [];
   return warn('restart-outage', restarted, {
-    what: t`The cluster will be unavailable for a few seconds while ${formatList(restarted, t`restarts`, t`restart`)}.`,
+    what: t`The cluster will be unavailable for ${estimateOutage({ hosts })} while ${formatList(restarted, t`restarts`, t`restart`)}.`,
     why:
       voters.length === 1
         ? t`Its only member is restarted.`

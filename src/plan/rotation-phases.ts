@@ -11,6 +11,7 @@ import { isTrustUpdateOnly } from './adopted.ts';
 import { checkHostCertificates, isDue } from './certificates.ts';
 import { type ControllerState, ROTATION_PHASES, type Rotation } from './controller-state.ts';
 import { note, stop, warn } from './finding.ts';
+import { estimateOutage } from './outage.ts';
 import type { Check } from './preflight/check.ts';
 import { canSign } from './rotation.ts';
 import type { Action } from './types.ts';
@@ -67,7 +68,7 @@ const listClientNeeds = (profile: Clients, phase: Phase, profileArg: string): st
     ? []
     : [
         phase === 'trust'
-          ? t`Before phase 2, every external client needs the new ca.pem, which contains both CAs, and a restart if it reads that file only at startup (as the Kubernetes API server does):`
+          ? t`Before phase 2, every external client needs the new ca.pem, which contains both CAs, and a restart if it reads that file only at startup:`
           : t`Before phase 3, every external client needs its new certificate:`,
         ...listExports(profile, profileArg),
       ];
@@ -136,7 +137,7 @@ export const checkRotation: Check = (cluster) => {
     });
   if (input.state.beginsPhase && atOnce)
     return warn('rotation-at-once', [], {
-      what: t`All members of ${input.profile.name} get the new CA at once and restart together: the cluster is unavailable for a few seconds.`,
+      what: t`All members of ${input.profile.name} get the new CA at once and restart together: the cluster is unavailable for ${estimateOutage(cluster)}.`,
       why: t`There is no period in which both CAs are trusted, because the old one can no longer be trusted or used.`,
       remedy: [
         t`Afterward, every external client needs its new files; the old ones are rejected:`,

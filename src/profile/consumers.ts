@@ -16,7 +16,7 @@ export const CLIENT_TITLES: Record<ClientKind, string> = {
   prometheus: 'Prometheus',
 };
 
-/** The value of `--hosts` that disconnects a program from all its hosts. */
+/** The value of `--hosts` that stops updating a program on all its hosts, and leaves its files there. */
 export const NO_HOSTS = 'none';
 
 /** The kinds of a profile's consumers, each once. */
@@ -32,6 +32,16 @@ export function listConsumerHosts(profile: Profile, kind: ClientKind): ClientHos
   const members = profile.hosts.filter(({ name }) => entries.some((each) => each.members?.includes(name)));
   const others = entries.flatMap(({ hosts }) => hosts.map((host) => ({ name: host.address, ...host })));
   return uniqueBy([...members, ...others], ({ address }) => address);
+}
+
+export const findControlPlaneEndpoint = (profile: Pick<Profile, 'consumers'>): string | undefined =>
+  listEntries(profile).find(({ kind }) => kind === 'kubeadm')?.controlPlaneEndpoint;
+
+/** Without a load balancer, the first host's own address still lets others join. @param first a member's name or a login */
+export function proposeControlPlaneEndpoint(profile: Profile, first: string): string {
+  const typed = first.replace(/^.*@/, '').replace(/^\[(.*)\].*|^([^:]*):\d+$/, '$1$2');
+  const address = profile.hosts.find(({ name }) => name === typed)?.address ?? typed;
+  return findControlPlaneEndpoint(profile) ?? (address.includes(':') ? `[${address}]:6443` : `${address}:6443`);
 }
 
 export const getOwnClient = (kind: ClientKind): string => (kind === 'etcdctl' ? kind : OWN_CLIENT[kind]);

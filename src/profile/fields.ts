@@ -65,3 +65,10 @@ export const httpUrl = (expected: string) =>
 export const sha256 = z.string().regex(/^[0-9a-f]{64}$/, t`a SHA-256 checksum: 64 hexadecimal digits`);
 export const oneOf = <const T extends readonly [string, ...string[]]>(values: T) =>
   z.enum(values, { error: t`one of ${values.join(', ')}` });
+export const hostAndPort = validatedLine(
+  t`a DNS name or IP address with an optional port, such as k8s.home:6443`,
+  (text) => {
+    const [, name, ipv6, port = '1'] = /^(?:([^:[\]]+)|\[(.*:.*)\])(?::(\d+))?$/.exec(text) ?? [];
+    return hostOrIp.safeParse(name ?? ipv6).success && Number(port) >= 1 && Number(port) <= 65_535;
+  },
+);

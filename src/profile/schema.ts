@@ -5,6 +5,7 @@ import {
   certificateName,
   dnsName,
   folder,
+  hostAndPort,
   hostOrIp,
   httpUrl,
   ipAddress,
@@ -128,6 +129,8 @@ const consumer = z.union(
       connected: z.boolean().optional(),
       /** Default: the client named after the program. */
       client: client.shape.commonName.optional(),
+      /** For kubeadm: the address that its control plane hosts share. */
+      controlPlaneEndpoint: hostAndPort.optional(),
       /** Members that it runs on, by name, so that it follows their addresses. */
       members: z.array(memberName).optional(),
       hosts: z.array(z.strictObject({ address: hostOrIp, ssh: ssh.default({}) })).default([]),

@@ -50,8 +50,7 @@ export async function convergeOverSsh(
   const jobs = (await io.features?.loadJobs()) ?? [];
   const connect = buildConnectOptions(io, interaction, signal, access);
   const clientAccess = { io: { ...io, signal }, profile, profileName: request.profileName, state, connect };
-  // An operation that replaces the replay, such as a restart, changes nothing that clients have.
-  const clients = operation.plan?.replace ? undefined : await io.features?.createClientUpdater(clientAccess);
+  const clients = await io.features?.createClientUpdater(clientAccess, operation);
   const secrets: JobSecrets = {};
   for (const job of jobs) Object.assign(secrets, await job.loadSecrets?.(profile, state, request));
   const archives =

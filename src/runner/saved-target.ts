@@ -3,7 +3,7 @@ import { requireMemberAccess } from '../engine/verify/run.ts';
 import { listMembers } from '../etcd/members.ts';
 import type { CommandIo } from '../frontends/io.ts';
 import { getQuota } from '../health/database-size.ts';
-import type { ClusterTarget } from '../health/wait.ts';
+import { askWithQuorum, type ClusterTarget } from '../health/wait.ts';
 import type { Profile } from '../profile/schema.ts';
 import { ClusterState } from '../state/cluster.ts';
 import { SshTunnels } from './health-source.ts';
@@ -42,4 +42,15 @@ export async function withSavedTarget<T>(
   } finally {
     await tunnels.close();
   }
+}
+
+/** Whether the member with this client URL serves a read that needs a quorum. */
+export async function isMemberServing(io: CommandIo, profile: Profile, url: string): Promise<boolean> {
+  const ask = async (target: NamedTarget) => {
+    const members = target.members.filter(({ clientUrl }) => clientUrl === url);
+    if (members.length === 0) return false;
+    await askWithQuorum({ ...target, members }, (client) => client.revision());
+    return true;
+  };
+  return withSavedTarget(io, profile, profile.name, ask).catch(() => false);
 }

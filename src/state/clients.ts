@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { WizardError } from '../base/errors.ts';
+import { formatStamp } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import type { IssuedLeaf, TlsCredentials } from '../pki/types.ts';
 import type { CaFiles } from './cas.ts';
@@ -13,6 +14,9 @@ import { listFolder, prepareFolder, readIfExists, writeAtomic } from './files.ts
 /** No client of a profile can have these names. */
 const PROBE = '.rotation';
 const REVOKED = '.revoked';
+
+/** Stored like a client's password, so that exports with state include it. */
+export const K3S_TOKEN = 'k3s-token';
 
 export class ClientBundles {
   readonly #cluster: string;
@@ -120,6 +124,26 @@ export class ClientBundles {
     await prepareFolder(this.#cluster);
     await writeAtomic(path, `${made}\n`, 0o600);
     return made;
+  }
+
+  /** The current one, if any, then those that it replaced, newest first. */
+  async listPasswords(name: string): Promise<string[]> {
+    const current = await readIfExists(this.getPasswordPath(name));
+    if (current === undefined) return [];
+    const files = (await listFolder(this.#folder))
+      .map((entry) => entry.name)
+      .filter((file) => file.startsWith(`${name}-`) && file.endsWith('.password'));
+    const former = await Promise.all(files.sort().map((file) => readIfExists(join(this.#folder, file))));
+    return [current, ...former.reverse()].flatMap((text) => text?.trim() || []);
+  }
+
+  /** Keeps the one that it replaces, which older backups may need. */
+  async replacePassword(name: string, password: string): Promise<void> {
+    const path = this.getPasswordPath(name);
+    const before = await readIfExists(path);
+    const former = `${name}-${formatStamp(Date.now())}-${randomBytes(2).toString('hex')}`;
+    if (before !== undefined) await writeAtomic(this.getPasswordPath(former), before, 0o600);
+    await writeAtomic(path, `${password}\n`, 0o600);
   }
 
   getPasswordPath(name: string): string {

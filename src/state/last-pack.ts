@@ -7,6 +7,7 @@ import { nameProgram } from '../base/program-name.ts';
 import { sha256 } from '../base/sha256.ts';
 import { formatMoment } from '../base/time.ts';
 import type { Profile } from '../profile/schema.ts';
+import { K3S_TOKEN } from './clients.ts';
 import type { ClusterState } from './cluster.ts';
 import { readJson, writeJson } from './files.ts';
 
@@ -35,7 +36,8 @@ async function computeDigest(state: ClusterState, profile: Profile): Promise<str
     state.notifySecret.read(profile),
   ]);
   const revoked = resolved?.revoked?.map(({ serial }) => serial) ?? [];
-  return sha256(JSON.stringify([profile, ca, Object.values(clients).sort(), revoked, secrets]));
+  const tokens = await state.clients.listPasswords(K3S_TOKEN);
+  return sha256(JSON.stringify([profile, ca, Object.values(clients).sort(), revoked, secrets, ...tokens]));
 }
 
 export async function recordPack(state: ClusterState, profile: Profile, how: Pick<LastPack, 'isImported'> = {}) {

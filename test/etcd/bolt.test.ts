@@ -58,9 +58,8 @@ it.each([0, 1, 5, 17, 100])(
     const read = reading(writeDatabase({ key: items }));
     const file = await BoltFile.open(read);
     const found: string[] = [];
-    for await (const { id, entries } of file.scan('key'))
-      for (const entry of entries)
-        found.push(String(id === 0 ? entry.value : await read(file.locate(id, entry), entry.value.length)));
+    for await (const { entries } of file.scan('key'))
+      for (const entry of entries) found.push(String(await read(entry.offset, entry.value.length)));
     expect(found).toEqual(items.map(({ value }) => String(value)));
   },
 );

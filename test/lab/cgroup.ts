@@ -84,3 +84,13 @@ export async function groups(prefix: string): Promise<string[]> {
   const names = await Promise.all((await folders('')).map((each) => readdir(each).catch(() => [])));
   return [...new Set(names.flat())].filter((name) => name.startsWith(prefix));
 }
+
+/** Limits a group to a share of one core. */
+export async function limitGroup(name: string, share: number): Promise<void> {
+  const quotaUs = Math.round(share * 100_000);
+  // cgroup v2 has the first file, v1 the second. Both default to a period of 100 ms.
+  const files = (await folders(name)).flatMap((folder) => [join(folder, 'cpu.max'), join(folder, 'cpu.cfs_quota_us')]);
+  const file = files.find((each) => existsSync(each));
+  if (file === undefined) throw new Error('the cpu controller of cgroups is not enabled');
+  await writeFile(file, String(quotaUs));
+}

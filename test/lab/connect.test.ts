@@ -10,6 +10,7 @@ import { USERS } from './image.ts';
 import { Lab } from './lab.ts';
 import { serveReleases } from './mirror.ts';
 import { MEMBER_NET } from './network.ts';
+import { listSshCommands, pasteCommand } from './paste.ts';
 import { Screen } from './screen.ts';
 
 const kubernetes = await findKubernetes();
@@ -30,21 +31,7 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     await screen.press(key);
   };
   /** Pastes the first printed ssh command into another terminal. @returns what that terminal shows */
-  const paste = async (text: string) => {
-    const [command = ''] = /ssh -t (?:.*\\\n)*.*/.exec(text.replace(/ +$/gm, '')) ?? expect.fail(text);
-    const shell = await Screen.shell(lab.controller);
-    try {
-      // OpenSSH ignores HOME.
-      await shell.type('alias ssh="ssh -F none -i .ssh/id_ed25519 -o UserKnownHostsFile=.ssh/known_hosts"');
-      await shell.paste(`${command}; echo "exit $?"`);
-      await shell.shows(/password for pat|exit \d/);
-      if (/password for pat/.test(await shell.visible())) await shell.type(password);
-      await shell.shows(/exit 0/, 90_000);
-      return await shell.text();
-    } finally {
-      await shell.close();
-    }
-  };
+  const paste = (text: string) => pasteCommand(lab, listSshCommands(text)[0]);
   const askKubernetes = async (path: string, ...args: string[]) => {
     const url = `https://${lab.host(0).address}:6443${path}`;
     return (await lab.controller.exec('curl', ['-sfk', '-m', '5', '-H', 'Authorization: Bearer lab', url, ...args]))
@@ -67,6 +54,8 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
       hosts: ['pi1', 'pi2', 'pi3', 'db1'],
       etcd: ['raspberry-pi', 'raspberry-pi', 'raspberry-pi', 'consumers'],
     });
+    await fakeK3sInstaller(lab.host(0), kubernetes ?? '');
+    for (const host of lab.hosts.slice(1)) await host.sh('ln -s /bin/false /usr/local/bin/curl');
     screen = await Screen.shell(lab.controller, { env: await serveReleases(lab, DEFAULT_ETCD) });
   });
   afterAll(async () => {
@@ -102,7 +91,6 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     const tokens = await Promise.all([0, 1, 2].map((index) => lab.host(index).sh(`grep -h ^token: ${DROP_INS}/*`)));
     expect(new Set(tokens).size).toBe(1);
 
-    await fakeK3sInstaller(lab.host(0), kubernetes ?? '');
     await paste(await screen.text());
     await expectAnswer('/readyz', 'ok');
     await askKubernetes('/api/v1/namespaces', '--json', '{"metadata":{"name":"kept"}}');
@@ -164,8 +152,18 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
 
     await press('n', /n new CA/);
     await press('y', /y apply/);
-    await screen.shows(/✓ CA rotation phase 1 of 3.*K3s on pi1 needs a restart/s, 180_000);
+    await screen.shows(/✓ CA rotation phase 1 of 3.*K3s on pi1 has not been restarted/s, 180_000);
+    expect(await run('certs', 'rotate-ca', 'homelab', '--yes')).toMatchObject({ code: 1 });
+    expect((await run('health', 'homelab')).stdout).toContain('K3s on pi1');
+    const client = ['--client', `${DROP_INS}/90-etcd-wizard.yaml`, '--ssh', `pat@${lab.host(0).address}`];
+    for (const args of [['homelab'], client])
+      expect(await run('doctor', ...args)).toMatchObject({
+        code: 5,
+        stdout: expect.stringContaining('systemctl restart k3s'),
+      });
     await paste(await screen.text());
+    await expectRun('doctor', ...client);
+    expect((await run('health', 'homelab')).stdout).not.toContain('K3s on pi1');
     await expectObject();
     await press('Enter', /⏎ continue/);
     await press('n', /n continue new CA/);
@@ -176,6 +174,7 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     await expectLeader();
     await lab.host(1).sh('su - guest -c "etcdctl endpoint health"');
     await expectRun('plan', 'homelab');
+    expect((await run('health', 'homelab')).stdout).not.toContain('K3s on pi1');
     await lab.host(0).sh('systemctl stop k3s');
   }, 600_000);
 

@@ -17,8 +17,8 @@ exec kube-apiserver --etcd-servers="$(get endpoint)" --etcd-cafile="$(get cafile
 /** Like the real installer, it calls sudo while its input is the pipe. */
 const fakeDownload = (address: string) => `#!/bin/sh
 cat <<'END'
-printf '[Service]\\nExecStart=/usr/local/bin/k3s ${address}\\nKillSignal=SIGKILL\\n' | sudo tee /etc/systemd/system/k3s.service
-sudo systemctl start k3s
+printf '[Service]\\nExecStart=/usr/local/bin/k3s ${address}\\nKillSignal=SIGKILL\\n[Install]\\nWantedBy=multi-user.target\\n' | sudo tee /etc/systemd/system/k3s.service
+sudo systemctl enable --now k3s
 END
 `;
 

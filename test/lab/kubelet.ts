@@ -2,9 +2,9 @@
  * Hosts with a kubelet of Kubernetes and a containerd, which run static pods. Containers in a container need some help: groups that can be
  * written, and kernel settings that are as the kubelet wants them already.
  */
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { packContainerRuntime } from '../setup/container-runtime.ts';
+import { packContainerRuntime, packControlPlane } from '../setup/container-runtime.ts';
 import { findKubernetes } from '../setup/kubernetes.ts';
 import { must } from '../setup/process.ts';
 import type { Host } from './host.ts';
@@ -114,4 +114,28 @@ export const editManifest = (expressions: string): string =>
 export async function makeNode(host: Host): Promise<void> {
   await host.write('/var/lib/kubelet/config.yaml', NODE_CONFIG);
   await host.write('/usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf', NODE_DROP_IN);
+}
+
+/** As in Kubernetes' package. */
+const KUBEADM_DROP_IN = `[Service]
+EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env
+ExecStart=
+ExecStart=/usr/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf --config=/var/lib/kubelet/config.yaml $KUBELET_KUBEADM_ARGS
+`;
+
+/** Adds kubeadm and its images to a host that has a kubelet. @param etcdImage gets the default etcd */
+export async function installKubeadm(host: Host, etcdImage: string): Promise<void> {
+  await host.write('/usr/bin/kubeadm', await readFile(join(programs ?? '', 'kubeadm')), { mode: 0o755 });
+  await host.write('/usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf', KUBEADM_DROP_IN);
+  await must('ip', ['netns', 'exec', host.ns, 'sysctl', '-w', 'net.ipv4.ip_forward=1']);
+  const listed = await host.sh(
+    'systemctl daemon-reload && kubeadm config images list --kubernetes-version "$(kubeadm version -o short)"',
+  );
+  const images = listed
+    .trim()
+    .split('\n')
+    .filter((image) => !image.includes('/etcd:'));
+  const folder = await packControlPlane(programs ?? '', [...images, etcdImage]);
+  for (const file of await readdir(folder))
+    await host.sh('ctr -n k8s.io images import --snapshotter native -', { input: await readFile(join(folder, file)) });
 }

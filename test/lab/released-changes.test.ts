@@ -43,6 +43,7 @@ const CHANGES: Record<ReleaseCommit, Change[]> = {
     { command: 'certs rotate-ca homelab --all-phases', killedAt: 7, named: 'certs rotate-ca homelab' },
     { command: 'uninstall homelab --confirm homelab', killedAt: 7, named: 'uninstall homelab', members: [] },
   ],
+  '6eda1390': [{ command: 'certs rotate-ca homelab --all-phases', killedAt: 7, named: 'certs rotate-ca homelab' }],
 };
 
 let lab: Lab;

@@ -85,15 +85,13 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
 
   it('keeps etcd running when kubeadm takes over the kubelet, and has nothing to do afterwards', async () => {
     const running = await pids();
-    const { stdout, stderr } = await lab.run(['handoff', 'kubeadm', profile]);
+    const { stdout } = await lab.run(['handoff', 'kubeadm', profile]);
     expect(stdout).toContain('external:');
-    const command = /^ *sudo (rm .* && )sudo (systemctl daemon-reload)$/m.exec(stdout + stderr);
-    expect(command?.[1], stdout + stderr).toContain(DROP_IN);
-    await each(`${command?.[1]}${command?.[2]}`);
-    expect(await pids()).toEqual(running);
     // What kubeadm init and kubeadm join do to the kubelet.
     await Promise.all(lab.hosts.map(makeNode));
-    await each('systemctl daemon-reload && systemctl restart kubelet');
+    await each(
+      `touch /etc/kubernetes/kubelet.conf && systemctl daemon-reload && systemctl restart kubelet && test ! -e ${DROP_IN}`,
+    );
     expect(await each("ps -o args= -C kubelet | sed 's/.*--config=//'")).toEqual(
       Array(3).fill('/var/lib/kubelet/config.yaml\n'),
     );

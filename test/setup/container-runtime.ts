@@ -4,7 +4,7 @@ import { copyFile, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promis
 import { join } from 'node:path';
 import { unpackPackages } from './apt.ts';
 import { once } from './cache.ts';
-import { etcdBinaries } from './etcd.ts';
+import { DEFAULT_ETCD, etcdBinaries } from './etcd.ts';
 import { must } from './process.ts';
 
 /** containerd 1.6 gives each pod a container with this image. */
@@ -55,4 +55,25 @@ export async function packContainerRuntime(etcdImage: string): Promise<string> {
     await rm(root, { recursive: true });
   });
   return join(folder, 'runtime.tar');
+}
+
+/**
+ * The images of a kubeadm control plane, from the real programs. kube-proxy and CoreDNS are fakes that only sleep.
+ * @param images as `kubeadm config images list` names them
+ * @returns a folder with an archive for each
+ */
+export async function packControlPlane(programs: string, images: readonly string[]): Promise<string> {
+  const etcd = await etcdBinaries(DEFAULT_ETCD);
+  const contents: Record<string, string[]> = { etcd: [etcd.etcd, etcd.etcdctl] };
+  for (const name of ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'])
+    contents[name] = [join(programs, name)];
+  return once('control-plane', { contents, images }, async (part) => {
+    for (const image of images) {
+      const name = image.replace(/^.*\/|:.*$/g, '');
+      const root = join(part, name);
+      for (const file of LIBRARIES) await must('install', ['-D', file, join(root, file)]);
+      await must('install', ['-D', '-t', join(root, 'usr/local/bin'), ...(contents[name] ?? ['/bin/sleep'])]);
+      await writeImage(`${root}.tar`, image, root, ['sleep', 'infinity']);
+    }
+  });
 }

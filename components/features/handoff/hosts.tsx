@@ -3,7 +3,14 @@
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { unique } from '../../../src/base/unique.ts';
-import { CLIENT_TITLES, type ClientKind, listConsumerHosts, NO_HOSTS } from '../../../src/profile/consumers.ts';
+import {
+  CLIENT_TITLES,
+  type ClientKind,
+  listConnected,
+  listConsumerHosts,
+  NO_HOSTS,
+  proposeControlPlaneEndpoint,
+} from '../../../src/profile/consumers.ts';
 import type { Profile } from '../../../src/profile/schema.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { useInlineError } from '../../failure.ts';
@@ -11,6 +18,7 @@ import type { OperationPageProps } from '../../feature.ts';
 import { Frame } from '../../frame.tsx';
 import { LEVEL, useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, fitWidth, type Line, line, ok, paragraph, renderPointer, width } from '../../lines.ts';
+import type { OperationOf } from '../../operations.ts';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import { useLoaded } from '../../use-loaded.ts';
 import { useSelect } from '../../widgets/select.ts';
@@ -46,19 +54,37 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
     return saved.length > 0 || program === 'patroni' || program === 'prometheus' ? saved : members;
   });
   const [hosts, setHosts] = useState(unique([...members, ...saved, ...selected]));
-  const [isAdding, setAdding] = useState(false);
+  const [field, setField] = useState<'host' | 'endpoint'>();
+  const isConnected = listConnected(profile).some(({ kind }) => kind === program);
+  const dropped = saved.filter((host) => !selected.includes(host));
+  const connect = { kind: 'connect', program, hosts: selected.join(',') } as const;
+  // With new hosts as well, connecting comes first. Its result says how to disconnect the others.
+  const disconnects = dropped.length > 0 && selected.every((host) => saved.includes(host));
   const canContinue = selected.length > 0 || saved.length > 0;
   const toggle = (host = '') => select(hosts.filter((each) => selected.includes(each) !== (each === host)));
   const [index, setIndex] = useSelect({
     count: hosts.length,
-    active: !isAdding,
-    verb: () => (canContinue ? t`show plan` : undefined),
-    onChoose: () => onOperate({ kind: 'connect', program, hosts: selected.join(',') || NO_HOSTS }),
+    active: field === undefined,
+    verb() {
+      if (disconnects) return t`disconnect`;
+      return canContinue ? t`show plan` : undefined;
+    },
+    onChoose() {
+      if (disconnects) onOperate({ kind: 'disconnect', program, hosts: dropped.join(',') });
+      else if (program === 'kubeadm') setField('endpoint');
+      else onOperate(connect);
+    },
   });
   useBindings(
     [
       { keys: [' '], hint: t`select`, run: () => toggle(hosts[index]) },
-      { keys: ['a'], hint: t`add host`, help: t`add a host that is not a member`, run: () => setAdding(true) },
+      { keys: ['a'], hint: t`add host`, help: t`add a host that is not a member`, run: () => setField('host') },
+      saved.length > 0 && {
+        keys: ['x'],
+        hint: t`disconnect all`,
+        help: t`move a client’s files aside on its hosts`,
+        run: () => onOperate({ kind: 'disconnect', program }),
+      },
       {
         keys: ['v'],
         hint: t`view settings`,
@@ -67,7 +93,7 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
       },
       { keys: ['escape', 'q'], hint: t`back`, run: onBack },
     ],
-    { active: !isAdding },
+    { active: field === undefined },
   );
   const label = CLIENT_TITLES[program];
   const title = line(bold(name), dim(t`   connect ${label}`));
@@ -76,9 +102,12 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
     setHosts(unique([...hosts, ...splitHosts(typed)]));
     select(unique([...selected, ...splitHosts(typed)]));
     setIndex(hosts.length);
-    setAdding(false);
+    setField(undefined);
   };
-  if (isAdding) return <HostField title={title} onAdd={add} onCancel={() => setAdding(false)} />;
+  const common = { title, onCancel: () => setField(undefined) };
+  if (field === 'host')
+    return <AddressField {...common} label={t`Host: `} verb={t`add host`} placeholder="pi@10.0.11.4" onAccept={add} />;
+  if (field === 'endpoint') return <EndpointField {...props} {...common} operation={connect} />;
   const nameCells = Math.max(...hosts.map(width)) + 3;
   const about = t`Installs a client’s certificate and settings on its hosts, and keeps them up to date. Nothing changes until you review the plan.`;
   return (
@@ -91,7 +120,8 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
           renderPointer(row === index),
           selected.includes(host) ? ok('[x] ') : '[ ] ',
           fitWidth(host, nameCells),
-          dim(profile.hosts[row]?.address ?? ''),
+          dim(profile.hosts[row] ? `${profile.hosts[row].address}   ` : ''),
+          isConnected && saved.includes(host) && ok(t`● connected`),
         ),
       )}
       tail={[BLANK, paragraph(about, columns - 2, { indent: 1, role: 'dim' })]}
@@ -101,29 +131,82 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
   );
 }
 
-interface HostFieldProps {
+type EndpointFieldProps = ClientHostsProps &
+  Pick<AddressFieldProps, 'title' | 'onCancel'> & { profile: Profile; operation: OperationOf<'connect'> };
+
+function EndpointField({
+  name,
+  services,
+  profile,
+  operation,
+  title,
+  onOperate,
+  onCancel,
+}: EndpointFieldProps): ReactNode {
+  const accept = async (controlPlaneEndpoint: string) => {
+    await services.checkOperation(name, { ...operation, controlPlaneEndpoint });
+    onOperate({ ...operation, controlPlaneEndpoint });
+  };
+  return (
+    <AddressField
+      {...{ title, onCancel }}
+      label={`${t`Control plane address`}: `}
+      verb={t`show plan`}
+      placeholder="k8s.home:6443"
+      initial={proposeControlPlaneEndpoint(profile, splitHosts(operation.hosts)[0] ?? '')}
+      about={t`Nodes and kubectl reach Kubernetes at one address. With a load balancer or a DNS name, it survives the loss of a host. If you have neither, keep the first host’s address.`}
+      onAccept={accept}
+    />
+  );
+}
+
+interface AddressFieldProps {
   title: Line;
-  /** @throws WizardError for an invalid host */
-  onAdd(typed: string): Promise<void>;
+  label: string;
+  verb: string;
+  placeholder: string;
+  initial?: string;
+  about?: string;
+  /** @throws WizardError for an invalid address */
+  onAccept(typed: string): Promise<void>;
   onCancel(): void;
 }
 
-function HostField({ title, onAdd, onCancel }: HostFieldProps): ReactNode {
+function AddressField({
+  title,
+  label,
+  verb,
+  placeholder,
+  initial = '',
+  about,
+  onAccept,
+  onCancel,
+}: AddressFieldProps): ReactNode {
   const { columns } = useWindowSize();
-  const [text, setText] = useState('');
+  const [text, setText] = useState(initial);
   const [error, setError] = useState<unknown>();
   const change = (next: string) => {
     setError(undefined);
     setText(next);
   };
-  const { field } = useTextInput({ value: text, placeholder: 'pi@10.0.11.4', onChange: change });
+  const { field } = useTextInput({ value: text, placeholder, onChange: change });
   const errorRows = useInlineError(error, columns);
   useBindings(
     [
-      text.trim() !== '' && { keys: ['enter'], hint: t`add host`, run: () => void onAdd(text).catch(setError) },
+      text.trim() !== '' && { keys: ['enter'], hint: verb, run: () => void onAccept(text.trim()).catch(setError) },
       { keys: ['escape'], hint: t`cancel`, run: onCancel },
     ],
     { level: LEVEL.widget },
   );
-  return <Frame title={title} body={[line(' ', dim(t`Host: `), field(columns - 8)), BLANK, errorRows]} />;
+  return (
+    <Frame
+      title={title}
+      body={[
+        line(' ', dim(label), field(columns - width(label) - 2)),
+        BLANK,
+        errorRows,
+        about !== undefined && paragraph(about, columns - 2, { indent: 1, role: 'dim' }),
+      ]}
+    />
+  );
 }

@@ -5,7 +5,8 @@ import { Handoffs } from './page.tsx';
 declare module '../../operations.ts' {
   interface Operations {
     /** hosts: as `handoff --hosts` takes them. */
-    connect: { program: ClientKind; hosts: string };
+    connect: { program: ClientKind; hosts: string; controlPlaneEndpoint?: string };
+    disconnect: { program: ClientKind; hosts?: string };
   }
 }
 

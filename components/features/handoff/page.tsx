@@ -1,9 +1,12 @@
 /** Lists the programs that can use the cluster, and shows their configuration for copying or saving. */
 
 import { type ReactNode, useState } from 'react';
+import { formatList } from '../../../src/base/format.ts';
 import { t } from '../../../src/base/language.ts';
 import { nameProgram } from '../../../src/base/program-name.ts';
+import { listConnected, listConsumerHosts } from '../../../src/profile/consumers.ts';
 import type { HandoffKind } from '../../../src/profile/handoffs.ts';
+import type { Profile } from '../../../src/profile/schema.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { UPGRADE_KEY } from '../../actions.ts';
 import { useInlineError } from '../../failure.ts';
@@ -26,6 +29,7 @@ export function Handoffs({ name, services, last, message, onOperate, onAction, o
     ),
   );
   const [view, setView] = useState<'list' | 'hosts' | 'text'>(before ? 'hosts' : 'list');
+  const profile = useLoaded(() => services.loadProfile(name)).value?.profile;
   const consumer = HANDOFF_TARGETS[chosen];
   if (view === 'hosts' && consumer !== undefined && consumer.kind !== 'dns')
     return (
@@ -50,6 +54,7 @@ export function Handoffs({ name, services, last, message, onOperate, onAction, o
       head={[line(' ', dim(t`What will use the cluster?`)), BLANK]}
       entries={HANDOFF_TARGETS.map((target, index) => ({
         ...target,
+        detail: (profile && describeConnection(profile, target.kind)) ?? target.detail,
         run: () => {
           setChosen(index);
           setView('hosts');
@@ -60,6 +65,11 @@ export function Handoffs({ name, services, last, message, onOperate, onAction, o
       onBack={onBack}
     />
   );
+}
+
+function describeConnection(profile: Profile, kind: HandoffKind): string | undefined {
+  const connected = listConnected(profile).find((each) => each.kind === kind);
+  return connected && t`● connected on ${formatList(listConsumerHosts(profile, connected.kind))}`;
 }
 
 type HandoffTextProps = ClusterPageProps & Pick<PageProps, 'onAction'> & { consumer: HandoffTarget };

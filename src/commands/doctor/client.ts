@@ -17,6 +17,7 @@ import { EMPTY_EVIDENCE } from '../../doctor/diagnose-symptom.ts';
 import type { ClientHost } from '../../doctor/gather/client-check/host.ts';
 import { testClient } from '../../doctor/gather/client-check/index.ts';
 import { createLocalHost } from '../../doctor/gather/client-check/local-host.ts';
+import { Prober } from '../../doctor/gather/client-check/prober.ts';
 import { readClient } from '../../doctor/gather/client-check/read-client.ts';
 import { HostScripts, openRemoteHost } from '../../doctor/gather/client-check/remote-host.ts';
 import { tryFixes } from '../../doctor/gather/client-check/try-fixes.ts';
@@ -24,8 +25,13 @@ import { THIS_COMPUTER } from '../../doctor/progress.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import { createLocalTransport } from '../../hosts/local.ts';
+import { listOwnAddresses } from '../../hosts/own-addresses.ts';
 import { MAX_CONFIG_BYTES } from '../../hosts/scripts/client.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import { openProfile } from '../../profile/store.ts';
 import { buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
+import { isMemberServing } from '../../runner/saved-target.ts';
+import { ClusterState } from '../../state/cluster.ts';
 import { findClusterByCa, findSavedCluster } from './client-cluster.ts';
 import type { Inspection } from './diagnosis.ts';
 import { readInput } from './explain.ts';
@@ -63,9 +69,16 @@ export async function inspectClient(
   const { signal, interaction, access, emit } = options;
   const { ssh, text } = target;
   if (ssh === undefined) {
-    const host = createLocalHost(io.environment, new HostScripts(createLocalTransport(THIS_COMPUTER), signal));
+    const transport = createLocalTransport(THIS_COMPUTER);
+    const host = createLocalHost(io.environment, new HostScripts(transport, signal));
     const file = target.file === undefined ? undefined : resolve(target.file.replace(/^~(?=\/)/, homedir()));
-    return inspectOn(io, host, { ...target, file, text: text ?? (await readLocalConfig(file ?? '')) }, options);
+    const inspection = await inspectOn(
+      io,
+      host,
+      { ...target, file, text: text ?? (await readLocalConfig(file ?? '')) },
+      options,
+    );
+    return addRunningProgram(io, inspection, { transport, names: listOwnAddresses(), signal });
   }
   const remote = typeof ssh === 'string' ? toConnectHost(ssh) : ssh;
   emit({ host: remote.name, check: 'SSH', state: 'running' });
@@ -75,8 +88,29 @@ export async function inspectClient(
     emit({ host: remote.name, check: 'SSH', state: 'done' });
     const read = await openRemoteHost(transport, signal, text === undefined ? target.file : undefined);
     if (text === undefined && read.text === undefined) throw refuseFile(`${remote.name}:${read.path}`, read.refusal);
-    return inspectOn(io, read.host, { ...target, file: read.path, text: text ?? read.text }, options);
+    const inspection = await inspectOn(io, read.host, { ...target, file: read.path, text: text ?? read.text }, options);
+    return addRunningProgram(io, inspection, { transport, names: [remote.name, remote.address], signal });
   });
+}
+
+/** Its files may be right while the running program still has those from before a CA rotation. */
+async function addRunningProgram(
+  io: CommandIo,
+  inspection: ClientInspection,
+  { transport, names, signal }: { transport: Transport; names: readonly string[]; signal: AbortSignal },
+): Promise<ClientInspection> {
+  const {
+    diagnosis,
+    tests: [test],
+  } = inspection;
+  if (test?.cluster === undefined || diagnosis.client === undefined || diagnosis.findings.length > 0) return inspection;
+  const { diagnoseProgram } = await import('../../features/handoff/connect/doctor.ts');
+  const { profile } = await openProfile(io, test.cluster.name);
+  const cluster = { profile, state: new ClusterState(io.paths.state, profile.name), signal };
+  const { findings, gaps } = await diagnoseProgram(cluster, transport, { names, caFile: test.files.ca?.path });
+  if (findings.length + gaps.length === 0) return inspection;
+  const client = { ...diagnosis.client, verdict: findings.length > 0 ? 'fails' : 'unchecked' } as const;
+  return { ...inspection, next: [], diagnosis: { ...diagnosis, findings, gaps: [...diagnosis.gaps, ...gaps], client } };
 }
 
 async function inspectOn(
@@ -107,7 +141,12 @@ async function inspectOn(
       cause: thrown,
     });
   };
-  const testing = configs.map((config) => testClient({ host, config, file, cluster, signal }));
+  const prober = new Prober(
+    host,
+    signal,
+    cluster && (async (url) => isMemberServing(io, (await openProfile(io, cluster.name)).profile, url)),
+  );
+  const testing = configs.map((config) => testClient({ host, config, file, cluster, signal, prober }));
   const tests = await Promise.all(testing).catch(explainFailure);
   const [first, ...others] = tests;
   if (first === undefined)

@@ -94,7 +94,16 @@ export async function inspectProfile(
   };
   const located = locateProfile(profile, here?.folders);
   located.hosts = withLastSeen(located.hosts, known);
-  const evidence = await withHosts(io, located, options, (opened) => gather(io, what, located, opened, options));
+  const [evidence, programs] = await withHosts(
+    io,
+    located,
+    options,
+    async (opened) =>
+      [
+        await gather(io, what, located, opened, options),
+        await inspectPrograms(io, { profile, state }, opened, options),
+      ] as const,
+  );
   const {
     diagnoseEvidence,
     hasAnyMember,
@@ -115,7 +124,25 @@ export async function inspectProfile(
   const inspection = diagnoseEvidence({ ...marked, ...(isNotSetUp && { isNotSetUp }) });
   const healthy = inspection.diagnosis.findings.length === 0 ? recordHealthy(evidence, before) : undefined;
   if (healthy) await state.lastHealthy.save(healthy);
-  return { ...inspection, diagnosis: addNetworkRemedies(inspection.diagnosis, inspection.evidence, profile) };
+  const diagnosis = addNetworkRemedies(inspection.diagnosis, inspection.evidence, profile);
+  // A measured client explains the members' complaints about it better than a guess from their logs.
+  const hasProof = diagnosis.findings[0]?.certainty === 'proved';
+  const findings = hasProof
+    ? [...diagnosis.findings, ...programs.findings]
+    : [...programs.findings, ...diagnosis.findings];
+  return { ...inspection, diagnosis: { ...diagnosis, findings, gaps: [...diagnosis.gaps, ...programs.gaps] } };
+}
+
+async function inspectPrograms(
+  io: CommandIo,
+  { profile, state }: Pick<LoadedProfile, 'profile'> & { state: ClusterState },
+  opened: OpenedHosts,
+  { interaction, signal, access }: InspectOptions,
+): Promise<Pick<Diagnosis, 'findings' | 'gaps'>> {
+  const hasPrograms = profile.topology === 'stacked' || profile.consumers.some((each) => typeof each === 'object');
+  if (!hasPrograms) return { findings: [], gaps: [] };
+  const { diagnosePrograms } = await import('../../features/handoff/connect/doctor.ts');
+  return diagnosePrograms({ profile, state, signal }, buildConnectOptions(io, interaction, signal, access), opened);
 }
 
 /** @throws WizardError `usage`, `interrupted` */

@@ -69,6 +69,8 @@ export interface Probe {
   advertised?: string[];
   /** The client has this endpoint from the member list, not from its settings. */
   isDiscovered?: true;
+  /** The request timed out, although this member serves the controller. */
+  isServing?: true;
   /** A name or address from the server's certificate that leads to the same server. Tried only after a failure. */
   alias?: string;
 }

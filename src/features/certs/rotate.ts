@@ -34,7 +34,7 @@ export async function rotateCa(given: CommandIo, name: string, options: RotateOp
   }
   if (options.dryRun) {
     const access = { interaction: await createInteraction(io), signal: io.signal, access: options };
-    return planRequest(io, await preparePhase(io, name, wanted, access), options);
+    return planRequest(io, await preparePhase(io, name, { ...wanted, allPhases: options.allPhases }, access), options);
   }
   // In a terminal the plan of each phase asks whether to continue.
   const goesOn = options.allPhases === true || canAsk(io);

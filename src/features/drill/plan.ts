@@ -9,6 +9,7 @@ import { planAction } from '../../plan/action.ts';
 import { type Findings, flattenFindings, note, stop, warn } from '../../plan/finding.ts';
 import { planStart } from '../../plan/host-actions.ts';
 import type { OperationPlan } from '../../plan/operation.ts';
+import { estimateOutage } from '../../plan/outage.ts';
 import { orderRestarts } from '../../plan/plan.ts';
 import { stopForAdopted } from '../../plan/preflight/adopted.ts';
 import { checkConnections, checkPrivileges, checkReadAccess } from '../../plan/preflight/host.ts';
@@ -141,7 +142,7 @@ function describeOutage({ hosts, input: { profile }, profileArg }: ClusterView):
   return (
     profile.hosts.length === 1 &&
     warn('drill-outage', hosts, {
-      what: t`The cluster will be unavailable for a few seconds while its only member restarts.`,
+      what: t`The cluster will be unavailable for ${estimateOutage({ hosts })} while its only member restarts.`,
       why: t`Clients get errors or have to wait during that time.`,
     })
   );

@@ -32,6 +32,9 @@ export interface HandoffOptions extends AccessOptions {
   check: boolean;
   install?: boolean;
   hosts?: string;
+  /** Hosts, or all of them. */
+  disconnect?: string | true;
+  controlPlaneEndpoint?: string | undefined;
   dryRun?: boolean;
   user?: string;
   member?: string;

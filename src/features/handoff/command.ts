@@ -77,6 +77,7 @@ export function defineHandoffCommands(handoff: CliCommand): void {
     else
       command
         .option('--hosts <list>', 'connect it on these hosts and keep it up to date: members, user@host, or "none"')
+        .option('--disconnect [list]', 'move its files aside on these hosts; default: all of its hosts')
         .dryRunOption()
         .option(
           '--client <name>',
@@ -85,7 +86,10 @@ export function defineHandoffCommands(handoff: CliCommand): void {
         .option('--bundle <folder>', 'directory written by "certs export"; default: the files stored by etcd-wizard')
         .option('--no-check', 'do not test the files against the members')
         .option('--install', `${install}; shown first`);
-    if (kind === 'kubeadm') command.option('--member <name>', 'print kubeadmcfg.yaml for this static pod member');
+    if (kind === 'kubeadm')
+      command
+        .option('--control-plane-endpoint <address>', 'with --hosts: the shared address; default: the first host’s')
+        .option('--member <name>', 'print kubeadmcfg.yaml for this static pod member');
     if (kind === 'etcdctl')
       command.option('--user <login>', 'with --install: also install a certificate for this user on the members');
   }

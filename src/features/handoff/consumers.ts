@@ -10,6 +10,7 @@ import { unique } from '../../base/unique.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { dialFrom } from '../../health/link.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
+import { formatOnHost, type HostLogin, toRootCommands } from '../../hosts/service-commands.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { inspectCertificates } from '../../pki/certificate.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
@@ -111,13 +112,17 @@ interface WantedFiles extends ConsumerFiles {
   settings: readonly SettingsFile[];
   /** To include in the facts. */
   services?: string[];
+  /** For printed commands. */
+  login?: HostLogin;
+  /** Asked if another etcd's CA is in the way. */
+  mayReplace?(): Promise<boolean>;
 }
 
 /** @throws WizardError `preflight` without the program's account, or if another etcd's CA is in the way */
 export async function planConsumerFiles(
   io: CommandIo,
   transport: Transport,
-  { profile, place, isCaOnly, client, settings, services = [] }: WantedFiles,
+  { profile, place, isCaOnly, client, settings, services = [], login, mayReplace }: WantedFiles,
 ): Promise<Install & { facts: HostFacts }> {
   const { files, modes, owner, group, account } = place;
   const root = { owner: 'root', group: 'root' };
@@ -145,14 +150,19 @@ export async function planConsumerFiles(
   if (
     client &&
     before !== undefined &&
-    !(await isOwnCa(new ClusterState(io.paths.state, profile.name), client.caPem, before))
+    !(await isOwnCa(new ClusterState(io.paths.state, profile.name), client.caPem, before)) &&
+    !(await mayReplace?.())
   ) {
+    const commands = toRootCommands(facts, [
+      `openssl x509 -in ${files.ca} -noout -subject -dates`,
+      `mv -i ${files.ca} ${files.ca}.old`,
+    ]);
     throw new WizardError('preflight', t`${files.ca} belongs to a different CA.`, {
       host: transport.host,
       why: t`Another application on that host uses it for a different etcd, which would become unreachable.`,
       next: [
         t`Check its subject, and move it aside if it is not needed:`,
-        `sudo openssl x509 -in ${files.ca} -noout -subject -dates`,
+        ...commands.map((command) => (login ? formatOnHost(login, [command], facts) : command)),
       ],
     });
   }

@@ -22,11 +22,17 @@ export const handoff: Feature = {
       }),
     },
   ],
-  operations: { connect: { start: connectOperation.start, check: connectOperation.build } },
-  async createClientUpdater(access) {
+  operations: {
+    connect: { start: connectOperation.start, check: connectOperation.build },
+    disconnect: { start: async (...args) => (await import('./connect/disconnect.ts')).disconnect(...args) },
+  },
+  async createClientUpdater(access, operation) {
     const { listCopies } = await import('./connect/copies.ts');
     const copies = await listCopies(access.profile, access.state);
-    if (copies.length === 0) return undefined;
+    // The API servers of a stacked cluster use the members' own files.
+    if (copies.length === 0 && access.profile.topology !== 'stacked') return undefined;
+    if (operation.disconnectsClients)
+      return new (await import('./connect/disconnector.ts')).Disconnector(access, copies);
     const { CopyUpdater } = await import('./connect/updater.ts');
     return new CopyUpdater(access, copies);
   },

@@ -1,12 +1,14 @@
 /** Hand-offs in the plain-text menu. */
 
 import { FORMAT_DESCRIPTIONS, HANDOFF_TARGETS } from '../../../components/features/handoff/targets.ts';
+import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { Menu, PlainMenuEntry } from '../../frontends/plain/menu.ts';
-import { type ClientKind, listConsumerHosts } from '../../profile/consumers.ts';
+import { type ClientKind, listConnected, listConsumerHosts } from '../../profile/consumers.ts';
 import { FORMATS, HANDOFFS, type HandoffKind } from '../../profile/handoffs.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { BACK, saveWithPrompts } from '../../runner/menu-prompts.ts';
+import { askEndpoint } from './connect/ask-endpoint.ts';
 import { connectOperation } from './connect/operation.ts';
 
 /** Answers that come through a pipe choose by number or name, so both stay, also those of the forms below. */
@@ -17,7 +19,7 @@ export const listHandoffEntries = (tools: MenuTools, name: string): PlainMenuEnt
     menu: buildFormatsMenu(tools, name, kind),
   })),
   // In a pipe, it would take the number of "back".
-  ...(tools.io.interactive ? [buildConnectEntry(tools, name)] : []),
+  ...(tools.io.interactive ? [buildConnectEntry(tools, name), buildDisconnectEntry(tools, name)] : []),
 ];
 
 const buildConnectEntry = (tools: MenuTools, name: string): PlainMenuEntry => ({
@@ -26,13 +28,33 @@ const buildConnectEntry = (tools: MenuTools, name: string): PlainMenuEntry => ({
   menu: buildConnectMenu(tools, name),
 });
 
+const buildDisconnectEntry = ({ io, services }: MenuTools, name: string): PlainMenuEntry => ({
+  label: 'disconnect',
+  detail: t`move a client’s files aside on its hosts`,
+  menu: {
+    title: t`Connected clients`,
+    async entries() {
+      const { profile } = await services.loadProfile(name);
+      const { runDisconnect } = await import('./connect/disconnect.ts');
+      return listConnected(profile).map(({ kind: program }) => ({
+        label: program,
+        detail: formatList(listConsumerHosts(profile, program)),
+        run: () => runDisconnect(io, name, { program }),
+      }));
+    },
+  },
+});
+
 function buildConnectMenu({ io, services, prompter }: MenuTools, name: string): Menu {
   const connect = async (program: ClientKind) => {
     const { profile } = await services.loadProfile(name);
     const known = listConsumerHosts(profile, program);
     const usual = (known.length > 0 ? known : profile.hosts).map((host) => host.name).join(',');
     const typed = (await prompter.text(t`Hosts (members or user@host) [${usual}]`)).trim();
-    if (typed !== BACK) await connectOperation.run(io, name, { program, hosts: typed || usual });
+    if (typed === BACK) return;
+    const hosts = typed || usual;
+    const controlPlaneEndpoint = program === 'kubeadm' ? await askEndpoint(prompter, profile, hosts) : undefined;
+    if (controlPlaneEndpoint !== BACK) await connectOperation.run(io, name, { program, hosts, controlPlaneEndpoint });
   };
   const programs = HANDOFFS.filter((kind) => kind !== 'dns');
   return {

@@ -13,6 +13,7 @@ import type { CommandIo } from '../../frontends/io.ts';
 import type { FORMATS, HandoffInput, HandoffKind, Rendered } from '../../profile/handoffs.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { openProfile } from '../../profile/store.ts';
+import { canAsk } from '../../runner/confirm.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import {
@@ -24,8 +25,10 @@ import {
   formatMetricsCheck,
   type HandoffOptions,
 } from './check.ts';
+import { askEndpoint } from './connect/ask-endpoint.ts';
 import { listEndpoints, recordInstall } from './connect/copies.ts';
 import { connectOperation } from './connect/operation.ts';
+import type { ConnectOptions } from './connect/run.ts';
 import type { InstallResult } from './consumers.ts';
 import { renderDns } from './render/dns.ts';
 import { renderEtcdctl } from './render/etcdctl.ts';
@@ -50,8 +53,12 @@ export async function runHandoff(
   options: HandoffOptions,
 ): Promise<number> {
   assertOptionsFit(kind, options);
+  if (options.disconnect !== undefined && kind !== 'dns') {
+    const hosts = options.disconnect === true ? undefined : options.disconnect;
+    return (await import('./connect/disconnect.ts')).runDisconnect(given, name, { ...options, program: kind, hosts });
+  }
   if (options.hosts !== undefined && kind !== 'dns')
-    return connectOperation.run(given, name, { ...options, program: kind, hosts: options.hosts });
+    return connect(given, name, { ...options, program: kind, hosts: options.hosts });
   const io = await loadSecretFiles(given, options);
   const { profile } = await openProfile(io, name);
   const profileArg = quote(name);
@@ -92,7 +99,14 @@ function assertOptionsFit(kind: HandoffKind, options: HandoffOptions): void {
   };
   if (options.hosts !== undefined && (user ?? bundle ?? member) !== undefined)
     refuse(t`--hosts cannot be combined with --user, --bundle or --member.`, t`Pass only one of them.`);
-  if (options.dryRun && options.hosts === undefined)
+  if (
+    options.disconnect !== undefined &&
+    (options.hosts ?? install ?? user ?? bundle ?? member ?? client) !== undefined
+  )
+    refuse(t`--disconnect cannot be combined with options that install or print files.`, '--disconnect pi1,pi2');
+  if (options.controlPlaneEndpoint !== undefined && options.hosts === undefined)
+    refuse(t`--control-plane-endpoint requires --hosts.`, '--hosts pi1,pi2,pi3');
+  if (options.dryRun && (options.hosts ?? options.disconnect) === undefined)
     refuse(t`--dry-run requires --hosts.`, '--hosts pi1,pi2,pi3 --dry-run');
   if (user !== undefined && !install) refuse(t`--user requires --install.`, t`Pass both: --install --user pi`);
   if (member !== undefined && install)
@@ -193,4 +207,14 @@ function formatCheck({ client, why, next }: Bundle, profileArg: string, checked?
         ]
       : []),
   ];
+}
+
+async function connect(io: CommandIo, name: string, options: HandoffOptions & ConnectOptions): Promise<number> {
+  const { program, hosts, dryRun } = options;
+  if (program !== 'kubeadm' || options.controlPlaneEndpoint !== undefined || dryRun || !canAsk(io))
+    return connectOperation.run(io, name, options);
+  const { profile } = await openProfile(io, name);
+  const prompter = (await import('../../frontends/plain/prompter.ts')).createPrompter(io);
+  const controlPlaneEndpoint = await askEndpoint(prompter, profile, hosts).finally(() => prompter.close());
+  return connectOperation.run(io, name, { ...options, controlPlaneEndpoint });
 }

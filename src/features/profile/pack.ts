@@ -74,16 +74,18 @@ export async function promptPassphrase(prompter: Prompter, isNew: boolean): Prom
  * @returns a function that writes the pack to an absolute path, and returns what the other computer needs
  * @throws WizardError `bad-input` if there is no state to pack
  */
-export async function preparePack({ paths }: Pick<CommandIo, 'paths'>, { profile, text }: LoadedProfile) {
+export async function preparePack(io: CommandIo, { profile, text, stored, path }: LoadedProfile) {
   const { name, notify } = profile;
-  const state = new ClusterState(paths.state, name);
+  const state = new ClusterState(io.paths.state, name);
   const files = await readStateFiles(state.folder, name);
   // Earlier versions left it on the hosts only.
   const lacksSecret = notify && needsSecret(notify) !== 'no' && (await state.notifySecret.read(profile)) === undefined;
   return async (target: string, passphrase: string): Promise<string[]> => {
     await writeAtomic(target, await sealCluster({ name, profile: text, files }, passphrase), 0o600);
     await recordPack(state, profile);
+    const { checkPackedSecrets } = await import('../handoff/connect/secrets.ts');
     return [
+      ...(await checkPackedSecrets(io, profile, stored ? name : path)),
       ...(lacksSecret
         ? [
             t`The export does not include the alert service’s secret. To add it, run "etcd-wizard notify ${name}" and export again.`,
@@ -100,7 +102,7 @@ export async function preparePack({ paths }: Pick<CommandIo, 'paths'>, { profile
 
 /** Also reports the file. @param target absolute */
 export async function writePacked(
-  io: Pick<CommandIo, 'flags' | 'paths' | 'out' | 'err'>,
+  io: CommandIo,
   loaded: LoadedProfile,
   target: string,
   passphrase: string,

@@ -93,5 +93,7 @@ function formatConsumer(consumer: Exclude<Profile['consumers'][number], string>)
   const { kind, connected, client = getOwnClient(kind), members = [], hosts } = consumer;
   const places = [...members, ...hosts.map((host) => `${host.address}  ${formatSsh(host)}`)];
   const key = connected ? t`  (gets the key of client ${client})` : '';
-  return places.map((place) => `  ${kind.padEnd(10)} ${place}${key}`);
+  const lines = places.map((place) => `${place}${key}`);
+  if (consumer.controlPlaneEndpoint) lines.push(`controlPlaneEndpoint ${consumer.controlPlaneEndpoint}`);
+  return lines.map((text) => `  ${kind.padEnd(10)} ${text}`);
 }

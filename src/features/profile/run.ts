@@ -151,7 +151,7 @@ export function reportSaved(io: Pick<CommandIo, 'out' | 'err' | 'flags'>, name: 
  * @returns 0, also if replacing a file was declined
  */
 export async function exportProfile(
-  io: ProfileIo,
+  io: CommandIo,
   reference: string,
   file?: string,
   options: ExportOptions = {},
@@ -174,7 +174,7 @@ export async function exportProfile(
 }
 
 async function exportPacked(
-  io: ProfileIo,
+  io: CommandIo,
   loaded: LoadedProfile,
   file = `${loaded.profile.name}.etcd-wizard`,
   passphraseFile?: string,

@@ -14,6 +14,7 @@ import type { Action, Plan } from '../../plan/types.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
 import { findInit } from '../../runtimes/init.ts';
 import { listDataFolders } from '../../runtimes/layout.ts';
+import { PROGRAMS as CLIENT_PROGRAMS } from '../handoff/connect/programs.ts';
 
 interface UninstallOptions {
   /** Hosts on which etcd-wizard installed the packages of etcd. */
@@ -36,7 +37,7 @@ export function planUninstall(
   const findings = flattenFindings([
     checkPrivileges(cluster),
     checkReadAccess(cluster),
-    checkControlPlane(ours),
+    Object.values(CLIENT_PROGRAMS).map((program) => program.checkRemoval?.(ours)),
     warnOfUnreachable(cluster),
     warnOfEnd(cluster, ours),
     noteOthers(hosts),
@@ -135,16 +136,6 @@ const notePackages = ({ profileArg }: ClusterView, views: readonly HostView[]): 
     why: t`etcd-wizard installed them, but other programs may be using them now.`,
     remedy: [t`To remove them as well:`, `etcd-wizard uninstall ${profileArg} --remove-packages`],
   });
-
-function checkControlPlane(ours: readonly HostView[]): Findings {
-  const views = ours.filter((view) => view.isControlPlane || view.runtime.isShared(view));
-  if (views.length === 0) return [];
-  return stop('control-plane', views, {
-    what: t`Kubernetes on ${formatList(views)} stores all of its state in this etcd.`,
-    why: t`That Kubernetes cluster cannot work without it.`,
-    remedy: [t`To remove Kubernetes as well, first run this on each of these hosts:`, 'sudo kubeadm reset'],
-  });
-}
 
 /** Its member would keep running, or come back with its host. With no host at all there is nothing to do yet. */
 const warnOfUnreachable = ({ input: { unreachable }, profileArg, hosts }: ClusterView): Findings =>

@@ -58,6 +58,7 @@ export async function buildRequest(
     operation: {
       command,
       allowed: {},
+      disconnectsClients: true,
       plan: { replace: (cluster) => planUninstall(cluster, { installedOn, removesPackages }) },
       begin: ({ state }) => state.saveUninstall(command),
       async conclude({ state }, { findings, actions }) {

@@ -33,10 +33,17 @@ export function renderKubeletConfig(cluster: string, manifests: string, socket: 
   return `${renderHeader(cluster)}\n${stringify(config, { lineWidth: 0 })}`;
 }
 
+export const KUBELET_DROP_IN = '/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf';
+
+/** `kubeadm init` writes the first kubeconfig and `kubeadm join` the second, before they restart the kubelet. */
+const IS_NODE = `test -e ${NODE_CONFIG} && test -e /etc/kubernetes/kubelet.conf -o -e /etc/kubernetes/bootstrap-kubelet.conf`;
+
 /** @param binary path of the kubelet */
 export function renderKubeletDropIn(cluster: string, binary: string, configFile: string): string {
   return `${renderHeader(cluster)}
 [Service]
+# Once kubeadm has configured this host, the kubelet starts with kubeadm's settings, and keeps running etcd.
+ExecStartPre=/bin/sh -c 'if ${IS_NODE}; then rm -f ${KUBELET_DROP_IN} && systemctl daemon-reload; fi'
 ExecStart=
 ExecStart=${quoteUnitWord(binary)} ${quoteUnitWord(`--config=${configFile}`)}
 Restart=always

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import type { Profile } from '../../profile/schema.ts';
 import { getBackupRoot, type Layout } from '../layout.ts';
 import { buildKubeadmCertificateLayout, getDataPaths, listDataFolderSpecs, ROOT } from '../layout-parts.ts';
+import { KUBELET_DROP_IN } from './kubelet.ts';
 
 /** kubeadm's folder for static pods. The kubelet starts every file in it that is no dot file. */
 export const MANIFESTS = '/etc/kubernetes/manifests';
@@ -19,7 +20,7 @@ export function buildStaticPodLayout(profile: Profile): Layout {
     waitingFile: posix.join(BESIDE, 'etcd.yaml'),
     kubelet: {
       configFile: posix.join(BESIDE, 'kubelet.yaml'),
-      dropIn: '/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf',
+      dropIn: KUBELET_DROP_IN,
       file: { mode: 0o644, ...ROOT },
     },
     // In the folder that the pod mounts.

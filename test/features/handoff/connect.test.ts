@@ -118,3 +118,74 @@ it('offers the members in the plain menu and shows the plan', async () => {
   await expectMenu(cluster, ['5', 'connect', 'k3s', '', 'n', '<', '<'], 'pi1 pi2 pi3 connect K3s');
   expect(read('pi1', DROP_IN)).toBeUndefined();
 });
+
+/** Has a host answer the script that contains `part`. */
+function answerWith(host: Name, part: string, print: () => string): void {
+  const { answer } = cluster.hosts[host];
+  cluster.hosts[host].answer = (request) => (request.script.includes(part) ? { stdout: print() } : answer(request));
+}
+
+it('disconnects a host after showing a plan, also while the cluster is down', async () => {
+  await connect(`pi1,${OTHER}`);
+  await cluster.expectRun('handoff k3s lab --disconnect --dry-run --json', 2, '"client-removal"');
+  expect(read('pi4', CERTIFICATE)).toBeDefined();
+  await run(`handoff k3s lab --disconnect ${OTHER}`, 'etcd-wizard certs revoke lab k3s');
+  await run('replay lab');
+  expect([read('pi4', CERTIFICATE), read('pi1', CERTIFICATE)]).toEqual([undefined, await readCurrent()]);
+  // The fake hosts have K3s installed, which must not fall back to SQLite.
+  expect(read('pi4', DROP_IN)).toContain('datastore-endpoint');
+  for (const name of ['pi1', 'pi2', 'pi3'] as const) await cluster.etcd.halt(name);
+  await run('handoff k3s lab --disconnect');
+  expect(read('pi1', CERTIFICATE)).toBeUndefined();
+});
+
+it('uninstalls without a client host that is off, whose files the printed command moves later', async () => {
+  await connect(`pi1,${OTHER}`);
+  cluster.hosts.pi4.refusesLogins = true;
+  const { stdout } = await cluster.run('uninstall lab --confirm lab --yes'.split(' '));
+  expect([read('pi1', CERTIFICATE), read('pi4', CERTIFICATE)]).toEqual([undefined, await readCurrent()]);
+  cluster.hosts.pi4.refusesLogins = false;
+  await run(/handoff k3s lab --disconnect .*/.exec(stdout)?.[0] ?? '');
+  expect(read('pi4', CERTIFICATE)).toBeUndefined();
+});
+
+it('gives a removed member no key from the CA that replaces a stolen one', async () => {
+  await connect('pi1,pi3');
+  await run('member remove lab pi3 --json', '"client-stays"');
+  const stolen = read('pi3', CERTIFICATE);
+  await run('certs rotate-ca lab --stolen --json', '"client-revoked"', '"client-outage"');
+  await run('replay lab');
+  expect([read('pi1', CERTIFICATE), read('pi3', CERTIFICATE)]).toEqual([await readCurrent(), stolen]);
+});
+
+it.each([
+  ['that started before it got the new CA', 1, { skew: 0, age: 7200 }],
+  ['that was restarted', 0, { skew: 0, age: 60 }],
+  ['whose host has booted with yesterday’s time', 0, { skew: -86_400, age: 60 }],
+])('with a K3s %s, phase 2 of a rotation exits with %i', async (_, code, later) => {
+  await connect('pi1');
+  const written = Date.now() / 1000 - 3600;
+  let now = { skew: 0, age: 7200 };
+  const print = () =>
+    `${Date.now() / 1000 + now.skew} ${written} ${now.age * 100}\n${read('pi1', '/etc/rancher/k3s/etcd/ca.pem')}`;
+  answerWith('pi1', 'MainPID --value', print);
+  await run('certs rotate-ca lab --json', '"client-restart"');
+  await cluster.expectRun('health lab', 0, 'K3s on pi1');
+  now = later;
+  await cluster.expectRun('certs rotate-ca lab --yes --json', code, code === 0 ? [] : '"client-restart-due"');
+  await run('certs rotate-ca lab --all-phases');
+});
+
+it('refuses a K3s client that may not write its bootstrap key', async () => {
+  const clients = '[{ commonName: root }, { commonName: k3s, access: [{ prefix: /registry/, may: write }] }]';
+  await cluster.edit(/^etcd:/m, `certificates: { clients: ${clients} }\netcd:`);
+  await cluster.expectRun('handoff k3s lab --hosts pi1 --yes --json', 1, '"k3s-access"');
+});
+
+it('writes kubeadm’s shared address, keeps it, and warns of a reset', async () => {
+  const kubeadm = 'handoff kubeadm lab --no-check --hosts pi1,pi2';
+  await cluster.expectRun(`${kubeadm} --control-plane-endpoint https://k8s --yes`, 64, 'https://k8s');
+  await run(`${kubeadm} --control-plane-endpoint k8s.home:6443 --json`, '"kubeadm-reset"');
+  await run(`${kubeadm},pi3`);
+  expect(read('pi3', '/etc/kubernetes/etcd-lab.yaml')).toContain('controlPlaneEndpoint: k8s.home:6443');
+});

@@ -5,7 +5,9 @@ import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
 import * as profile from '../../../src/features/profile/run.ts';
+import type { CommandIo } from '../../../src/frontends/io.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
+import { fakeIo } from '../../commands/app/fake-io.ts';
 
 const TEXT = `# mine
 schemaVersion: 1
@@ -29,6 +31,7 @@ function surroundings(flags: { json?: boolean; yes?: boolean } = {}, answers?: s
   const [stdin, stderr] = [new PassThrough(), new PassThrough()];
   if (answers !== undefined) stdin.end(answers);
   const io = {
+    ...fakeIo(root),
     out: (text: string) => void out.push(text),
     err: (text: string) => void err.push(text),
     stdin: stdin as unknown as NodeJS.ReadStream,
@@ -205,7 +208,7 @@ describe('profile validate', () => {
 describe('commands for saved profiles', () => {
   it('list, show, path and export print a saved profile', async () => {
     await imported();
-    const run = async (work: (io: profile.ProfileIo) => Promise<number>, json = false): Promise<string> => {
+    const run = async (work: (io: CommandIo) => Promise<number>, json = false): Promise<string> => {
       const { io, out } = surroundings({ json });
       expect(await work(io)).toBe(0);
       return out.join('\n');

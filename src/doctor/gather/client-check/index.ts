@@ -1,5 +1,6 @@
 /** Measures a client's connection to etcd with exactly its settings, on its own host. Changes nothing. */
 
+import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import { parseAddress } from '../../../etcd-client/connect.ts';
 import type { ClientTest, Probe } from '../../client/evidence.ts';
@@ -8,7 +9,8 @@ import type { ClientConfig, ClientEndpoint } from '../../client/types.ts';
 import { findAccount } from './account.ts';
 import { getPathRules, type PlannedFiles, readClientFiles, readNearbyFiles } from './client-files.ts';
 import type { ClientHost } from './host.ts';
-import { findAlias, probeEndpoint, reprobeEndpoint } from './probe.ts';
+import { findAlias, reprobeEndpoint } from './probe.ts';
+import { Prober } from './prober.ts';
 
 const MAX_DISCOVERED = 16;
 
@@ -17,6 +19,8 @@ export interface ClientTestRequest extends Pick<ClientTest, 'config' | 'file' | 
   /** The account that runs the client. Default: that of its service, its settings or the login. */
   user?: string | undefined;
   signal: AbortSignal;
+  /** Shared by the tests that run on one host at once. */
+  prober?: Prober;
 }
 
 /** @throws WizardError if the host fails; the signal's reason */
@@ -27,6 +31,7 @@ export async function testClient({
   cluster,
   user,
   signal,
+  prober = new Prober(host, signal),
 }: ClientTestRequest): Promise<ClientTest> {
   const path = getPathRules(host);
   const folder = file === undefined ? host.workingFolder : path.dirname(file);
@@ -41,7 +46,7 @@ export async function testClient({
     readClientFiles(host, { config, folder, account }),
     readSystemCas(host, config),
   ]);
-  const probes = await probeAll(config.endpoints, (each) => probeEndpoint(host, { ...read, account }, each, signal));
+  const probes = await probeAll(config.endpoints, (each) => prober.probe({ ...read, account }, each));
   const sudo = host.getSudo((read.files.key ?? read.files.ca)?.owner);
   const test: ClientTest = {
     ...read,
@@ -58,6 +63,13 @@ export async function testClient({
     nearby: [],
     cluster,
   };
+  for (const { probe, id } of listFailures(test)) {
+    if (id !== 'majority-lost' || !probe.isServing) continue;
+    probe.answer = undefined;
+    test.gaps.push(
+      t`${probe.endpoint.url} is healthy, but the request from ${host.name} timed out. That host may be overloaded.`,
+    );
+  }
   const failures = listFailures(test);
   if (failures.length === 0) return test;
   test.nearby = await readNearbyFiles(host, test);

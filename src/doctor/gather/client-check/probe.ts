@@ -19,7 +19,7 @@ import { parseFields, requestOnce } from '../exchange.ts';
 import { sendHello, toDialEvidence } from '../hello.ts';
 import type { Channel, ClientHost, TlsRequest } from './host.ts';
 
-type Client = Pick<ClientTest, 'config' | 'files' | 'account'>;
+export type Client = Pick<ClientTest, 'config' | 'files' | 'account'>;
 
 /** The key that `etcdctl endpoint health` reads. It need not exist. */
 const KEY = 'health';

@@ -24,9 +24,14 @@ export interface RotationStep {
 }
 
 /** @param command runs it again */
-export const createPhase = (step: RotationStep, command: string): Operation => {
+export const createPhase = (
+  step: RotationStep,
+  command: string,
+  clients: Pick<Operation, 'distrustsClients' | 'waitsForClients'> = {},
+): Operation => {
   const headline = describeDone(step.rotation.phase);
   const operation: Operation = {
+    ...clients,
     command,
     allowed: {},
     hasOwnRecord: true,

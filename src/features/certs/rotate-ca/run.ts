@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
+import type { Operation } from '../../../engine/options.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import type { RunEnd } from '../../../frontends/run-types.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
@@ -56,7 +57,7 @@ export async function rotate(
   run: RunContext,
 ): Promise<RunEnd> {
   for (let done: RunEnd | undefined; ; ) {
-    const request = await preparePhase(io, name, { ca, loss }, { ...run, access });
+    const request = await preparePhase(io, name, { ca, loss, allPhases }, { ...run, access });
     const { outcome, summary, plan } = await converge(request, run);
     // What was done before stays done.
     if (outcome === 'declined') return done ?? { outcome, summary };
@@ -78,16 +79,22 @@ const openState = (io: CommandIo, { profile }: LoadedProfile) => new ClusterStat
 export async function preparePhase(
   io: CommandIo,
   name: string,
-  { ca, loss }: NewCa,
+  { ca, loss, allPhases }: RotateOptions,
   by: CaAccess,
 ): Promise<ConvergeRequest & { step: RotationStep }> {
   const before = await openProfile(io, name);
   const state = openState(io, before);
   const current = await state.cas.rotation();
   const command = `etcd-wizard certs rotate-ca ${quote(name)}${loss === undefined ? '' : ` --${loss}`}`;
+  const isStolen = loss === 'stolen';
+  const createOperation = (step: RotationStep): Operation =>
+    createPhase(step, command, {
+      distrustsClients: isStolen,
+      waitsForClients: !isStolen && !allPhases && !step.rotation.atOnce,
+    });
   if (current) {
-    const step = getNextStep(current, Date.now(), loss === 'stolen');
-    return { profile: before, profileName: name, step, operation: createPhase(step, command) };
+    const step = getNextStep(current, Date.now(), isStolen);
+    return { profile: before, profileName: name, step, operation: createOperation(step) };
   }
   const { profile } = ca
     ? readProfile(writeProfile({ ...before.file, ca }), t`${before.profile.name} with this CA`)
@@ -116,7 +123,7 @@ export async function preparePhase(
     profile: { ...before, profile },
     profileName: name,
     step,
-    operation: createPhase(step, command),
+    operation: createOperation(step),
     ...(ca && { edit: { apply: (file: ProfileFile) => ({ ...file, ca }), when: 'planned' } }),
   };
 }

@@ -108,7 +108,7 @@ function readReleasedCopies(log: readonly IssuedClient[], profile: Profile): Ins
 }
 
 /** Files on hosts and in a damaged state folder may hold anything. */
-function tryInspect(pem: string | undefined) {
+export function tryInspect(pem: string | undefined) {
   try {
     return inspectCertificates(pem ?? '');
   } catch {

@@ -3,10 +3,12 @@ import { formatDaysLeft, formatList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
 import { nameProgram } from '../../../base/program-name.ts';
+import { formatMoment } from '../../../base/time.ts';
 import type { FeatureHealth } from '../../../health/types.ts';
 import { countDaysLeft, isExpiryNear, isShortLived } from '../../../pki/expiry.ts';
 import { CLIENT_TITLES } from '../../../profile/consumers.ts';
 import type { Profile } from '../../../profile/schema.ts';
+import { readClientProcesses } from '../../../state/client-processes.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { type Copy, formatInstallCommand, isOutdated, listCopies } from './copies.ts';
 
@@ -14,9 +16,9 @@ const DAY_MS = 86_400_000;
 
 export async function checkCopies(profile: Profile, state: ClusterState): Promise<FeatureHealth> {
   const copies = await listCopies(profile, state);
-  if (copies.length === 0) return {};
+  const warnings = await listPendingRestarts(profile, state, copies);
+  if (copies.length === 0) return { warnings };
   const known = await state.read();
-  const warnings: string[] = [];
   const outdated = copies.filter((copy) => copy.isRevoked || isOutdated(copy, profile, known));
   for (const same of groupBy(outdated, ({ kind, isRevoked }) => `${kind} ${isRevoked}`).values()) {
     const [first] = same;
@@ -34,6 +36,22 @@ export async function checkCopies(profile: Profile, state: ClusterState): Promis
   if (clientExpiry && isExpiryNear(clientExpiry.daysLeft, clientExpiry.isShortLived))
     warnings.push(t`the certificate of ${clientExpiry.name}: ${formatDaysLeft(clientExpiry.daysLeft)}`);
   return { warnings, clientExpiry };
+}
+
+/** From what the last run or doctor saw, so that the dashboard needs no SSH for it. */
+async function listPendingRestarts(profile: Profile, state: ClusterState, copies: readonly Copy[]): Promise<string[]> {
+  const records = await readClientProcesses(state);
+  if (records.length === 0) return [];
+  const { describePending, findRecord, isPending, listReaderPlaces } = await import('./ca-readers.ts');
+  const pending = listReaderPlaces(profile, copies).filter((place) => isPending(findRecord(records, place)));
+  const command = nameProgram(`etcd-wizard doctor ${profile.name}`);
+  return [...groupBy(pending, (place) => `${place.kind} ${findRecord(records, place)?.status}`).values()].flatMap(
+    (places) => {
+      const seen = places[0] && findRecord(records, places[0]);
+      if (seen === undefined) return [];
+      return t`${describePending(places, seen.status)} (as of ${formatMoment(seen.seenAt)}). To check again: ${command}`;
+    },
+  );
 }
 
 function findNextExpiry({ certificates }: Profile, copies: readonly Copy[]): FeatureHealth['clientExpiry'] {

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
+import { unique } from '../../../base/unique.ts';
 import { compareVersions } from '../../../etcd/versions.ts';
 import type { ClientAccess } from '../../../frontends/io.ts';
 import type { Transport } from '../../../hosts/transport.ts';
@@ -17,17 +18,19 @@ import type { Install } from '../install.ts';
 import { BUNDLE, bundleFolders, isOurScript, PROFILE_SCRIPT } from '../render/etcdctl.ts';
 import { getInstallPlace } from '../render/places.ts';
 import { type Copy, describeCertificate, listEndpoints, listFingerprints } from './copies.ts';
-import type { Changes, ProgramHost, ProgramInput } from './program.ts';
+import type { ProgramHost, ProgramInput } from './program.ts';
 import { PROGRAMS } from './programs.ts';
 
-export interface Inspection extends ProgramHost, Changes {
+export interface Inspection extends ProgramHost {
   copy: Copy;
   transport: Transport;
   install: Pick<Install, 'files' | 'folders'>;
   /** The account that uses etcdctl. */
   user: string | undefined;
-  /** Its settings are not on the host yet. */
-  isNew: boolean;
+  hasNewCa: boolean;
+  hasNewSettings: boolean;
+  /** Its files on the host that this cluster has put there. */
+  ownFiles: string[];
   /** An installed file names the endpoints. */
   hasSettings: boolean;
   /** The user has removed a copy of `--install`, or put another client's certificate in its place. */
@@ -36,13 +39,14 @@ export interface Inspection extends ProgramHost, Changes {
 
 /**
  * @param isReissued the plan replaces its certificate, so the content is not known yet
+ * @param replacesLeftovers those of an earlier cluster on the same hosts
  * @throws WizardError if the host fails, or has files that must not be replaced
  */
 export async function inspectCopy(
   run: ClientAccess,
   copy: Copy,
   transport: Transport,
-  isReissued: boolean,
+  { isReissued = false, replacesLeftovers = false } = {},
 ): Promise<Inspection> {
   const { io, profile, state } = run;
   const { kind, host, isConnected } = copy;
@@ -51,6 +55,12 @@ export async function inspectCopy(
   const input = await buildInput(run, copy, paths);
   const credentials = await readCredentials(state, copy, isReissued);
   const settings = PROGRAMS[kind].listSettings(input);
+  const main = settings[0]?.path ?? PROFILE_SCRIPT;
+  let isLeftover = false;
+  const mayReplace = async () => {
+    isLeftover = replacesLeftovers && (await namesMember(run, transport, PROGRAMS[kind].settingsPattern ?? main));
+    return isLeftover;
+  };
   const planning =
     kind === 'etcdctl'
       ? planEtcdctlFiles(io, transport, { profile, user, sent: credentials && { client: input.client, credentials } })
@@ -60,16 +70,24 @@ export async function inspectCopy(
           client: credentials && { name: input.client, ...credentials },
           settings,
           services: [kind],
+          login: host,
+          mayReplace,
         });
   const [{ facts, files, folders }, found] = await Promise.all([planning, runScript(run, copy, transport)]);
-  const main = settings[0]?.path ?? PROFILE_SCRIPT;
   const hadSettings = facts.files[main] !== undefined;
-  if (kind === 'etcdctl' && hadSettings) assertOwnScript(profile, transport, facts.files[main]?.content);
+  if (kind === 'etcdctl' && hadSettings)
+    await assertOwnScript(profile, transport, facts.files[main]?.content, mayReplace);
   const present = describeCertificate(facts.files[paths.cert]?.content);
   const isGone = !isConnected && (copy.client === undefined ? !hadSettings : present?.client !== copy.client);
   const existing = isGone ? [] : files.filter(({ path }) => facts.files[path] !== undefined);
   const trusted = listFingerprints(facts.files[paths.ca]?.content);
+  // A disconnect may leave the settings in place.
+  const hasCa = copy.client === undefined || facts.files[paths.ca] !== undefined;
+  // The CA goes last: by it, an interrupted disconnect still knows whose files these are.
+  const certificates = copy.client === undefined ? [] : [paths.key, paths.cert, paths.ca];
+  const ownFiles = unique([main, ...settings.map(({ path }) => path), ...certificates]);
   return {
+    ownFiles: ownFiles.filter((path) => facts.files[path] !== undefined),
     copy,
     host,
     transport,
@@ -78,7 +96,7 @@ export async function inspectCopy(
     input,
     user,
     install: isConnected ? { files, folders } : { files: existing },
-    isNew: isConnected && !hadSettings,
+    isNew: isConnected && (!hadSettings || !hasCa || isLeftover),
     isGone,
     hasSettings: isConnected || hadSettings,
     hasNewCa: trusted.length > 0 && listFingerprints(credentials?.caPem).some((each) => !trusted.includes(each)),
@@ -143,8 +161,27 @@ async function runScript({ io, profile }: ClientAccess, { kind }: Copy, transpor
   return found;
 }
 
-function assertOwnScript({ name }: Profile, { host }: Transport, text = ''): void {
-  if (isOurScript(text) && text.includes(`${bundleFolders(name, '')[1]}/`)) return;
+/** This cluster now has an address of the etcd that those settings were for, so that etcd is gone. */
+async function namesMember({ io, profile }: ClientAccess, transport: Transport, pattern: string): Promise<boolean> {
+  const endpoints = profile.hosts.flatMap(({ address, dnsNames, clientPort = profile.etcd.clientPort }) =>
+    [address.includes(':') ? `[${address}]` : address, ...dnsNames].map((host) => `${host}:${clientPort}`),
+  );
+  const options = {
+    args: [endpoints.join('\n'), pattern],
+    privileged: true,
+    signal: io.signal,
+    label: t`inspect the client`,
+  };
+  return (await transport.exec('grep -lwF -e "$1" $2', options)).stdout.length > 0;
+}
+
+async function assertOwnScript(
+  { name }: Profile,
+  { host }: Transport,
+  text: string | undefined,
+  mayReplace: () => Promise<boolean>,
+): Promise<void> {
+  if (text && isOurScript(text) && (text.includes(`${bundleFolders(name, '')[1]}/`) || (await mayReplace()))) return;
   throw new WizardError('preflight', t`${PROFILE_SCRIPT} was not written for this cluster.`, {
     host,
     next: [t`Move it aside if you no longer need it.`],

@@ -1,37 +1,73 @@
 ## Reports what K3s has on this host. Arguments: the members' endpoints as HOST:PORT.
-## Of the user's settings it prints no values, because a datastore's URL may have a password.
+## It prints no datastore URL, because that may have a password.
+
+say() { printf '%s\t%s\n' "$1" "$2"; }
+has() { printf '%s\n' "$text" | grep -qE -e "$1"; }
+## A setting as YAML, flag or variable. The installer writes each word of a command on a line of its own.
+setting() {
+  printf '%s\n' "$text" | tr -d "\"'\\\\\r" | tr -s '=\t ' '   ' | awk -v yaml="$1:" -v flags=" --$1 $2 $3 " '
+    { for (i = 1; i <= NF; i++) { if (take) value = $i; take = $i == yaml || index(flags, " " $i " ") } }
+    END { print value }'
+}
 
 config=/etc/rancher/k3s/config.yaml
 data=/var/lib/rancher/k3s
-for file in "$config" "$config".d/*.yaml "$config".d/*.yml /etc/rancher/k3s/k3s.env \
-  /etc/systemd/system/k3s.service /etc/systemd/system/k3s.service.env /etc/init.d/k3s; do
-  if [ ! -f "$file" ] || [ "$file" = @DROP_IN@ ]; then continue; fi
+for file in "$config" "$config".d/*.yaml "$config".d/*.yml /etc/rancher/k3s/k3s*.env /etc/default/k3s* /etc/sysconfig/k3s* \
+  /etc/conf.d/k3s* /etc/init.d/k3s* /usr/lib/systemd/system/k3s*.service /etc/systemd/system/k3s*.service \
+  /etc/systemd/system/k3s*.service.env /etc/systemd/system/k3s*.service.d/*.conf; do
+  if [ ! -f "$file" ] || [ "$file" = @DROP_IN@ ] || [ "$file" = @TOKEN_DROP_IN@ ]; then continue; fi
   text=$(grep -v '^[[:space:]]*#' "$file")
-  case $text in
-    *datastore-endpoint* | *K3S_DATASTORE_ENDPOINT*)
-      store=other
-      for endpoint in "$@"; do
-        case $text in *"//$endpoint"*) store=same ;; esac
-      done
-      printf '%s\t%s\n' "$store" "$file"
+  if has 'datastore-endpoint|K3S_DATASTORE_ENDPOINT'; then
+    store=other
+    for endpoint in "$@"; do
+      case $text in *"//$endpoint"*) store=same ;; esac
+    done
+    say "$store" "$file"
+  fi
+  if has '^cluster-init: *true|--cluster-init'; then say other "$file"; fi
+  if has '^token(-file)?:|--token|K3S_TOKEN'; then
+    say hastoken "$file"
+    say configured "$(setting token -t K3S_TOKEN)"
+  fi
+  if has '^with-node-id: *true|--with-node-id'; then say nodeid yes; fi
+  if has 'node-name|K3S_NODE_NAME'; then say nodename "$(setting node-name '' K3S_NODE_NAME)"; fi
+  folder=$(setting data-dir -d K3S_DATA_DIR)
+  case $folder in /*) data=$folder ;; esac
+
+  name=${file##*/} ran=
+  case $file in
+    *.service)
+      started=$(systemctl show -p ExecMainStartTimestampMonotonic --value -- "$name" 2>/dev/null)
+      [ "${started:-0}" = 0 ] || ran=yes
       ;;
+    /etc/init.d/*) if [ -e "/run/openrc/started/$name" ] || [ -s "/var/log/$name.log" ]; then ran=yes; fi ;;
+    *) continue ;;
   esac
-  if printf '%s\n' "$text" | grep -qE '^cluster-init: *true|--cluster-init'; then printf 'other\t%s\n' "$file"; fi
-  if printf '%s\n' "$text" | grep -qE '^token(-file)?:|--token|K3S_TOKEN'; then printf 'hastoken\t%s\n' "$file"; fi
-  folder=$(printf '%s\n' "$text" | sed -n "s/^data-dir: *[\"']*\([^\"' ]*\).*/\1/p")
-  data=${folder:-$data}
+  if has "(^|k3s|command_args=)[[:space:]\"']*agent([[:space:]\"']|\$)"; then
+    ## Packages ship an agent's unit to servers, too.
+    case $ran$file in yes* | /etc/*) say agent "$file" ;; esac
+  else
+    say service "${name%.service}"
+  fi
+  [ -z "$ran" ] || say ran "$file"
 done
 
-[ ! -f "$data/server/db/state.db" ] || printf 'sqlite\t%s\n' "$data/server/db/state.db"
-[ ! -d "$data/server/db/etcd/member/wal" ] || printf 'embedded\t%s\n' "$data/server/db/etcd"
-if [ -f "$data/server/token" ]; then
-  printf 'token\t%s\n' "$(head -n 1 "$data/server/token")"
-elif [ -f @TOKEN_DROP_IN@ ]; then
-  printf 'token\t%s\n' "$(sed -n 's/^token: "\(.*\)"$/\1/p' @TOKEN_DROP_IN@)"
-fi
-for file in /boot/firmware/cmdline.txt /boot/cmdline.txt; do
+## K3s writes the first at its first start, wherever its data is.
+for file in /etc/rancher/node/password "$data/server/token" "$data/agent/kubelet.kubeconfig"; do
+  [ ! -f "$file" ] || say ran "$file"
+done
+[ ! -f "$data/server/db/state.db" ] || say sqlite "$data/server/db/state.db"
+[ ! -d "$data/server/db/etcd/member/wal" ] || say embedded "$data/server/db/etcd"
+[ ! -f "$data/server/token" ] || say token "$(head -n 1 "$data/server/token")"
+[ ! -f @TOKEN_DROP_IN@ ] || say dropin "$(sed -n 's/^token: //p' @TOKEN_DROP_IN@)"
+command -v curl >/dev/null || say missing curl
+text=$({ nft list ruleset; iptables -S; ip6tables -S; } 2>/dev/null | grep -i accept)
+for port in 6443 8472 10250; do
+  has "dports? .*\\b$port\\b" || say closed "$port"
+done
+for file in /boot/firmware/current/cmdline.txt /boot/firmware/cmdline.txt /boot/cmdline.txt; do
   if [ -f "$file" ]; then
-    printf 'cmdline\t%s\n' "$file"
+    say cmdline "$file"
     break
   fi
 done

@@ -5,16 +5,17 @@ import { formatMode } from '../../../base/file-mode.ts';
 import { formatList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
-import { quote } from '../../../base/quote.ts';
+import { quote, quoteAll } from '../../../base/quote.ts';
 import type { ClientAccess } from '../../../frontends/io.ts';
 import { planAction } from '../../../plan/action.ts';
-import { type PreflightFinding, stop, warn } from '../../../plan/finding.ts';
+import { flattenFindings, type PreflightFinding, stop, warn } from '../../../plan/finding.ts';
 import { issuesCertificates } from '../../../plan/phases.ts';
 import type { Action, Plan } from '../../../plan/types.ts';
-import { CLIENT_TITLES } from '../../../profile/consumers.ts';
+import { CLIENT_TITLES, type ClientHost, type ClientKind } from '../../../profile/consumers.ts';
+import { isCommand } from '../../../terminal/plain-lines.ts';
 import { type Copy, formatInstallCommand } from './copies.ts';
 import type { Inspection } from './inspect.ts';
-import { needsToken, TOKEN_DROP_IN } from './k3s.ts';
+import type { SecretPlan } from './program.ts';
 import { PROGRAMS } from './programs.ts';
 
 export function isReissued({ actions }: Plan, { client, host, isHostsOwn }: Copy): boolean {
@@ -27,24 +28,19 @@ export function isReissued({ actions }: Plan, { client, host, isHostsOwn }: Copy
 export const getActionId = ({ kind, host, record }: Copy): string =>
   ['client-files', kind, host.name, record?.user].filter(Boolean).join(':');
 
-export const listK3sServers = (all: readonly Inspection[]): Inspection[] =>
-  all.filter(({ copy }) => copy.kind === 'k3s' && copy.isConnected);
-
-export const getsToken = (each: Inspection, all: readonly Inspection[]): boolean =>
-  each.copy.kind === 'k3s' && each.isNew && needsToken(each, listK3sServers(all));
-
-export function planFiles(each: Inspection, all: readonly Inspection[]): Action[] {
-  const { copy, install, input, isNew } = each;
-  if (install.files.length === 0) return [];
-  const token = { path: TOKEN_DROP_IN, mode: 0o600, owner: 'root', group: 'root' };
-  const files = [...install.files, ...(getsToken(each, all) ? [token] : [])];
+export function planFiles({ copy, install, input, isNew }: Inspection, secret: SecretPlan | undefined): Action[] {
+  const tokens = secret?.hosts.includes(copy.host.name)
+    ? [{ path: secret.path, mode: 0o600, owner: 'root', group: 'root' }]
+    : [];
+  const files = [...install.files, ...tokens];
+  if (files.length === 0) return [];
   const has = (path: string) => files.some((file) => file.path === path);
-  const hasSettings = files.some(({ path }) => !Object.values(input.files).includes(path));
+  const hasSettings = install.files.some(({ path }) => !Object.values(input.files).includes(path));
   const parts = formatList([
     ...(has(input.files.ca) ? [t`CA`] : []),
     ...(has(input.files.cert) || has(input.files.key) ? [t`certificate`] : []),
     ...(hasSettings ? [t`settings`] : []),
-    ...(has(TOKEN_DROP_IN) ? [t`shared token`] : []),
+    ...(tokens.length > 0 ? [t`shared token`] : []),
   ]);
   const program = CLIENT_TITLES[copy.kind];
   return planAction('client-files', copy.host.name, {
@@ -56,26 +52,50 @@ export function planFiles(each: Inspection, all: readonly Inspection[]): Action[
   });
 }
 
-/** @param isDue the members are about to present certificates of a CA that the clients got in the phase before */
-export function warnOfRestarts(all: readonly Inspection[], isDue = false): PreflightFinding[] {
-  const restarts = all.flatMap((each) => {
-    if (each.isNew || each.isGone || (isDue && each.hasNewCa)) return [];
-    const changes = isDue ? { hasNewCa: true, hasNewSettings: false } : each;
-    const command = PROGRAMS[each.copy.kind].formatRestart?.(each, changes);
-    return command === undefined ? [] : { ...each.copy, command };
-  });
-  return [...groupBy(restarts, ({ kind }) => kind)].map(([kind, same]) => {
-    const hosts = same.map(({ host }) => host);
-    const program = kind === 'kubeadm' ? 'kube-apiserver' : CLIENT_TITLES[kind];
-    return warn(isDue ? 'client-restart-due' : 'client-restart', hosts, {
-      what: isDue
-        ? t`Restart ${program} on ${formatList(hosts)} first, unless you did after phase 1.`
-        : t`${program} on ${formatList(hosts)} needs a restart after this update.`,
-      why: t`It reads these settings only at startup.`,
-      remedy: [t`Restart it on one host at a time:`, ...same.map(({ command }) => command)],
-    });
-  });
+export const groupByProgram = (all: readonly Inspection[]) =>
+  [...groupBy(all, ({ copy }) => copy.kind)].map(([kind, hosts]) => ({ kind, program: PROGRAMS[kind], hosts }));
+
+export function describeUpdates(all: readonly Inspection[]): PreflightFinding[] {
+  const changed = all.filter(({ hasNewSettings, isNew, isGone }) => hasNewSettings && !isNew && !isGone);
+  return flattenFindings(groupByProgram(changed).map(({ program, hosts }) => program.describeUpdate?.(hosts)));
 }
+
+/** @param former the host of a member that leaves */
+export function warnOfFormerMember(
+  run: ClientAccess,
+  copies: readonly Copy[],
+  former: ClientHost | undefined,
+): PreflightFinding[] {
+  const staying = copies.filter(({ host, isRevoked }) => host.address === former?.address && !isRevoked);
+  return staying.map(({ kind, host }) =>
+    warn('client-stays', [host], {
+      what: t`${former?.name} (${host.address}) stays a client, because ${CLIENT_TITLES[kind]} is connected there.`,
+      why: t`It keeps its access, and gets new certificates.`,
+      remedy: [t`To disconnect it:`, formatDisconnectCommand(run, kind, [host])],
+    }),
+  );
+}
+
+/** Names other hosts by their logins, because the profile may not have them by then. */
+export function formatDisconnectCommand(
+  { profile, profileName }: Pick<ClientAccess, 'profile' | 'profileName'>,
+  kind: ClientKind,
+  hosts: readonly ClientHost[],
+): string {
+  const logins = hosts.map(({ name, address, ssh: { user, port } }) => {
+    if (profile.hosts.some((member) => member.name === name)) return name;
+    const host = port && address.includes(':') ? `[${address}]` : address;
+    return `${user ? `${user}@` : ''}${host}${port ? `:${port}` : ''}`;
+  });
+  return quoteAll(['etcd-wizard', 'handoff', kind, profileName, '--disconnect', logins.join(',')]);
+}
+
+export const toSummary = (warnings: readonly PreflightFinding[]): string[] =>
+  warnings.flatMap(({ what, why, remedy }) => [
+    '',
+    `▲ ${what} ${why}`,
+    ...remedy.map((line) => (isCommand(line) ? `  ${line}` : line)),
+  ]);
 
 export const warnOutdated = ({ profileName }: ClientAccess, { kind, host }: Copy, why: string): PreflightFinding =>
   warn('client-outdated', [host], {

@@ -9,23 +9,28 @@ import { uniqueBy } from '../../../base/unique.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { parseHop } from '../../../hosts/ssh-target.ts';
 import { warn } from '../../../plan/finding.ts';
+import type { Plan } from '../../../plan/types.ts';
 import { hasLimitedClients } from '../../../profile/client-access.ts';
 import {
   CLIENT_TITLES,
   type ClientHost,
   type ClientKind,
+  findControlPlaneEndpoint,
   getOwnClient,
   listConnected,
   listConsumerHosts,
   NO_HOSTS,
+  proposeControlPlaneEndpoint,
 } from '../../../profile/consumers.ts';
-import { hostOrIp } from '../../../profile/fields.ts';
+import { hostAndPort, hostOrIp } from '../../../profile/fields.ts';
 import type { Profile, ProfileFile } from '../../../profile/schema.ts';
 import type { LoadedProfile } from '../../../profile/store.ts';
 import { createOwnFileError, parseChangedProfile } from '../../../runner/profile-edit.ts';
 import type { OperationRequest } from '../../../runner/run.ts';
 import { listClientHosts } from '../render/places.ts';
 import { needsCertificate } from './copies.ts';
+import { formatDisconnectCommand } from './plan.ts';
+import { PROGRAMS } from './programs.ts';
 import { withVaultRole } from './vault.ts';
 
 export interface ConnectOptions {
@@ -34,6 +39,7 @@ export interface ConnectOptions {
   hosts: string;
   client?: string;
   check?: boolean;
+  controlPlaneEndpoint?: string | undefined;
 }
 
 /** @throws WizardError `usage` for an invalid host, `bad-input` */
@@ -41,7 +47,7 @@ export async function buildRequest(
   io: CommandIo,
   loaded: LoadedProfile,
   reference: string,
-  { program: kind, hosts: list, client: named, check = true }: ConnectOptions,
+  { program: kind, hosts: list, client: named, check = true, controlPlaneEndpoint: endpoint }: ConnectOptions,
 ): Promise<OperationRequest> {
   const before = loaded.profile;
   const hosts = readHosts(before, list);
@@ -53,8 +59,9 @@ export async function buildRequest(
       next: [t`Add it under certificates.clients in the profile, run a replay, then run this again.`],
     });
   const isAdded = !isKnown && hosts.some((host) => needsCertificate(before, kind, host));
+  const controlPlaneEndpoint = kind === 'kubeadm' ? chooseEndpoint(loaded, hosts, endpoint) : undefined;
   const apply = (file: ProfileFile) => {
-    const connected = withConsumer(file, kind, hosts, client);
+    const connected = withConsumer(file, kind, hosts, { client, controlPlaneEndpoint });
     return isAdded ? withClient(connected, before, kind, client) : connected;
   };
   const file = apply(loaded.file);
@@ -72,6 +79,11 @@ export async function buildRequest(
     hosts.every(({ address }) => address !== old.address),
   );
   const flags = [...(named === undefined ? [] : ['--client', named]), ...(check ? [] : ['--no-check'])];
+  if (endpoint !== undefined) flags.push('--control-plane-endpoint', endpoint);
+  const describeResult = ({ findings }: Plan) =>
+    findings.some(({ id }) => PROGRAMS[kind].requirements?.includes(id))
+      ? t`${title} has its files, but needs the steps below before it can run.`
+      : headline;
   const request: OperationRequest = {
     profile: { ...loaded, profile },
     profileName: reference,
@@ -81,19 +93,36 @@ export async function buildRequest(
       command: quoteAll(['etcd-wizard', 'handoff', kind, reference, '--hosts', list, ...flags]),
       connects: { kind, verifies: check && hosts.length > 0 },
       plan: { check: () => isAdded && (hasLimitedClients(profile) || kind === 'prometheus') && warnOfRights(client) },
-      headline: () => headline,
-      unchangedHeadline: headline,
+      headline: describeResult,
+      unchangedHeadline: describeResult,
       async conclude() {
         if (dropped.length === 0 || !isKnown) return [];
         return [
           '',
           t`The files on ${formatList(dropped)} stay there and remain valid. To revoke their certificate:`,
           `  ${quoteAll(['etcd-wizard', 'certs', 'revoke', reference, client])}`,
+          t`To move them aside:`,
+          `  ${formatDisconnectCommand({ profile, profileName: reference }, kind, dropped)}`,
         ];
       },
     },
   };
   return isAdded && profile.ca.source === 'vault' ? withVaultRole(io, request, client) : request;
+}
+
+/** Without a shared address, kubeadm lets no second control plane host join. The user's own file gets no default. */
+function chooseEndpoint(
+  { profile, stored }: LoadedProfile,
+  hosts: readonly ClientHost[],
+  given: string | undefined,
+): string | undefined {
+  if (given !== undefined && !hostAndPort.safeParse(given).success)
+    throw new WizardError('usage', t`"${given}" is not a valid address.`, {
+      why: t`Expected a DNS name or IP address with an optional port, such as k8s.home:6443.`,
+    });
+  const [first, second] = hosts;
+  const proposed = stored && first && second ? proposeControlPlaneEndpoint(profile, first.name) : undefined;
+  return given ?? proposed ?? findControlPlaneEndpoint(profile);
 }
 
 const warnOfRights = (client: string) =>
@@ -102,7 +131,7 @@ const warnOfRights = (client: string) =>
     why: t`To limit it, set its access under certificates.clients in the profile.`,
   });
 
-function readHosts(profile: Profile, list: string): ClientHost[] {
+export function readHosts(profile: Profile, list: string): ClientHost[] {
   if (list === NO_HOSTS) return [];
   const words = list.split(/[\s,]+/).filter((word) => word !== '');
   if (words.length === 0) throw refuseHost(profile, list);
@@ -132,7 +161,12 @@ const refuseHost = ({ hosts }: Profile, word: string): WizardError =>
     why: t`Expected a member, such as ${hosts[0]?.name}, or user@host.`,
   });
 
-function withConsumer(file: ProfileFile, kind: ClientKind, all: readonly ClientHost[], client: string): ProfileFile {
+function withConsumer(
+  file: ProfileFile,
+  kind: ClientKind,
+  all: readonly ClientHost[],
+  { client, controlPlaneEndpoint }: Pick<ConnectOptions, 'client' | 'controlPlaneEndpoint'>,
+): ProfileFile {
   const isMember = ({ name }: ClientHost) => file.hosts.some((host) => host.name === name);
   const members = all.filter(isMember).map(({ name }) => name);
   const hosts = all.filter((host) => !isMember(host)).map(({ address, ssh }) => ({ address, ssh }));
@@ -140,6 +174,7 @@ function withConsumer(file: ProfileFile, kind: ClientKind, all: readonly ClientH
     kind,
     connected: true,
     ...(client !== getOwnClient(kind) && { client }),
+    ...(controlPlaneEndpoint && { controlPlaneEndpoint }),
     ...(members.length > 0 && { members }),
     ...(hosts.length > 0 && { hosts }),
   };

@@ -2,19 +2,21 @@
 
 import { cleanLine } from '../../../base/clean.ts';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
-import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
+import { uniqueBy } from '../../../base/unique.ts';
 import type { ClientUpdater, ConvergeOptions } from '../../../engine/options.ts';
 import { performAction } from '../../../engine/perform.ts';
 import type { ClientAccess } from '../../../frontends/io.ts';
 import { putBundle } from '../../../hosts/bundle.ts';
-import { openTransports } from '../../../hosts/connect.ts';
-import type { Transport } from '../../../hosts/transport.ts';
+import type { RemoteFile, Transport } from '../../../hosts/transport.ts';
+import type { ControllerState } from '../../../plan/controller-state.ts';
 import { flattenFindings, type PreflightFinding } from '../../../plan/finding.ts';
 import type { Plan } from '../../../plan/types.ts';
 import type { ClientKind } from '../../../profile/consumers.ts';
+import type { Profile } from '../../../profile/schema.ts';
 import type { InstalledClient } from '../../../state/installed-clients.ts';
-import { isCommand } from '../../../terminal/plain-lines.ts';
+import { listReaderPlaces, type ReaderPlace } from './ca-readers.ts';
+import { ClientConnections } from './connections.ts';
 import {
   type Copy,
   describeCertificate,
@@ -23,68 +25,138 @@ import {
   listEndpoints,
   listFingerprints,
 } from './copies.ts';
+import { describeEffects, findEvent } from './effects.ts';
 import { type Inspection, inspectCopy } from './inspect.ts';
-import { createTokenFile } from './k3s.ts';
 import {
+  describeUpdates,
   getActionId,
-  getsToken,
+  groupByProgram,
   isReissued,
-  listK3sServers,
   planFiles,
   stopConnecting,
-  warnOfRestarts,
+  toSummary,
+  warnOfFormerMember,
   warnOutdated,
   warnRevoked,
 } from './plan.ts';
+import type { ClusterEvent, ProgramKeys, SecretPlan } from './program.ts';
 import { PROGRAMS } from './programs.ts';
+import { Restarts } from './restarts.ts';
+import { createSecretAccess } from './secrets.ts';
 
 declare module '../../../engine/options.ts' {
   interface Operation {
     /** The user asks to connect this program, so its problems stop the run. */
     connects?: { kind: ClientKind; verifies: boolean };
+    /** It replaces all data with a snapshot that has these keys of known programs. */
+    restores?: ProgramKeys;
+    /** It stops if it would lock out a program that has not read the new CA. */
+    waitsForClients?: boolean;
+    /** Keys were stolen, so hosts that are not members get no new ones until they are connected again. */
+    distrustsClients?: boolean;
   }
 }
-
-/** Shorter than for members, since the run goes on without the host. */
-const READY_MS = 8000;
 
 export class CopyUpdater implements ClientUpdater {
   readonly #run: ClientAccess;
   readonly #copies: readonly Copy[];
-  readonly #opened = new Map<string, Transport | WizardError>();
+  readonly #connections: ClientConnections;
+  readonly #restarts: Restarts;
+  readonly #secrets = new Map<ClientKind, SecretPlan>();
   #last: { given: Plan; plan: Plan } | undefined;
-  #members: ReadonlyMap<string, Transport> = new Map();
   #inspections: Inspection[] = [];
   #revoked: Copy[] = [];
   /** Repeated in the summary. */
   #warnings: PreflightFinding[] = [];
+  #notes: string[] = [];
   #failure: WizardError | undefined;
 
   constructor(run: ClientAccess, copies: readonly Copy[]) {
     this.#run = run;
     this.#copies = copies;
+    this.#connections = new ClientConnections(run.connect, run.profile.hosts);
+    this.#restarts = new Restarts(this.#connections);
   }
 
   async extendPlan(options: ConvergeOptions, plan: Plan, members: ReadonlyMap<string, Transport>): Promise<Plan> {
-    this.#members = members;
+    this.#connections.members = members;
     if (this.#last?.given.actions !== plan.actions) this.#last = { given: plan, plan: await this.#plan(options, plan) };
     return this.#last.plan;
   }
 
   async #plan(options: ConvergeOptions, plan: Plan): Promise<Plan> {
+    const { profile, state } = this.#run;
+    const { operation } = options;
+    const event = findEvent(operation, plan);
+    // An operation that replaces the replay, such as a restart, changes nothing that clients have.
+    if (operation.plan?.replace) {
+      if (event) await this.#restarts.measure(options, listReaderPlaces(profile, []), true);
+      return { ...plan, findings: [...plan.findings, ...this.#describeEffects(event)] };
+    }
+    const known = await state.read();
+    this.#revoked = this.#copies.filter((copy) => isWithheld(options, profile, copy));
+    const trusted = this.#copies.filter((copy) => !this.#revoked.includes(copy));
+    this.#warnings = [
+      ...warnRevoked(this.#run, this.#revoked),
+      ...warnOfFormerMember(this.#run, trusted, operation.formerHost),
+    ];
+    const findings = await this.#inspectAll(options, plan, trusted, known);
+    const all = this.#inspections;
+    await this.#planSecrets(options, plan);
+
+    const gaining = all.filter(({ hasNewCa, isNew }) => hasNewCa && !isNew);
+    const isAffected = event !== undefined || known.rotation !== undefined || gaining.length > 0;
+    await this.#restarts.measure(options, listReaderPlaces(profile, trusted), isAffected);
+    const getsCa = ({ kind, host }: ReaderPlace) =>
+      gaining.some(({ copy }) => copy.kind === kind && copy.host.name === host.name);
+    findings.push(...this.#restarts.planFindings(options, known, getsCa));
+    if (event === 'restore') findings.push(...this.#checkRestore(operation.restores));
+
+    if (findings.some(isStop)) return { ...plan, actions: [], findings: [...plan.findings, ...findings] };
+    return {
+      ...plan,
+      actions: [...plan.actions, ...all.flatMap((each) => planFiles(each, this.#secrets.get(each.copy.kind)))],
+      findings: [
+        ...findings,
+        ...describeUpdates(all),
+        ...this.#warnings,
+        ...plan.findings,
+        ...this.#describeEffects(event),
+      ],
+    };
+  }
+
+  #describeEffects(event: ClusterEvent | undefined): PreflightFinding[] {
+    return describeEffects(event, [...this.#copies.filter(({ isRevoked }) => !isRevoked), ...this.#restarts.running]);
+  }
+
+  async #inspectAll(
+    options: ConvergeOptions,
+    plan: Plan,
+    trusted: readonly Copy[],
+    known: ControllerState,
+  ): Promise<PreflightFinding[]> {
     const run = this.#run;
-    const known = await run.state.read();
+    const { connects, restores } = options.operation;
     const isAsked = (copy: Copy) => isRequested(options, copy);
     const isDue = (copy: Copy) => isReissued(plan, copy) || isOutdated(copy, run.profile, known);
-    this.#revoked = this.#copies.filter((copy) => copy.isRevoked && !isAsked(copy));
-    const copies = this.#copies.filter((copy) => !this.#revoked.includes(copy) && (copy.isConnected || isDue(copy)));
-    await this.#open(options, copies);
+    const copies = trusted.filter((copy) => copy.isConnected || isDue(copy) || restores);
+    await this.#connections.open(
+      copies.map(({ host }) => host),
+      options.emit,
+      connects !== undefined,
+    );
+    const inspect = async (copy: Copy) =>
+      inspectCopy(run, copy, this.#connections.get(copy.host), {
+        isReissued: isReissued(plan, copy),
+        replacesLeftovers: isAsked(copy),
+      });
     const results = await Promise.all(
-      copies.map(async (copy) => ({ copy, result: await this.#inspect(copy, plan).catch(asWizardError) })),
+      copies.map(async (copy) => ({ copy, result: await inspect(copy).catch(asWizardError) })),
     );
     options.signal.throwIfAborted();
+    const reached = results.flatMap(({ result }) => (result instanceof WizardError ? [] : result));
     const findings: PreflightFinding[] = [];
-    this.#warnings = warnRevoked(run, this.#revoked);
     this.#inspections = [];
     for (const { copy, result } of results) {
       if (result instanceof WizardError) {
@@ -93,55 +165,77 @@ export class CopyUpdater implements ClientUpdater {
         else if (isAsked(copy)) this.#warnings.push({ ...stopConnecting(copy, result), severity: 'warn' });
         continue;
       }
-      const found = flattenFindings((result.isNew || isAsked(copy)) && PROGRAMS[copy.kind].check?.(result));
+      const same = reached.filter((each) => each.copy.kind === copy.kind);
+      const found = flattenFindings((result.isNew || isAsked(copy)) && PROGRAMS[copy.kind].check?.(result, same));
       const blocker = found.find(isStop);
       if (blocker && !isAsked(copy)) this.#warnings.push({ ...blocker, severity: 'warn' });
       else findings.push(...found);
       if (!blocker) this.#inspections.push(result);
     }
-    if (findings.some(isStop)) return { ...plan, actions: [], findings: [...plan.findings, ...findings] };
-    const all = this.#inspections;
-    if (known.beginsPhase && known.rotation?.phase === 'certificates') findings.push(...warnOfRestarts(all, true));
-    return {
-      ...plan,
-      actions: [...plan.actions, ...all.flatMap((each) => planFiles(each, all))],
-      findings: [...findings, ...warnOfRestarts(all), ...this.#warnings, ...plan.findings],
-    };
+    // Each host reports what concerns the program as a whole.
+    return uniqueBy(findings, ({ what, hosts }) => `${what} ${hosts}`);
   }
 
-  /** Members have the run's own connections. */
-  async #open({ emit, operation }: ConvergeOptions, copies: readonly Copy[]): Promise<void> {
-    const hosts = new Map(copies.map(({ host }) => [host.name, host]));
-    for (const name of [...this.#run.profile.hosts.map((host) => host.name), ...this.#opened.keys()])
-      hosts.delete(name);
-    if (hosts.size === 0) return;
-    const { connect } = this.#run;
-    const options = operation.connects ? connect : { ...connect, readyMs: READY_MS };
-    for (const [host, opened] of await openTransports([...hosts.values()], options)) {
-      this.#opened.set(host, opened);
-      if (!(opened instanceof WizardError)) emit({ type: 'host', host, state: 'connected', detail: opened.label });
+  async #planSecrets({ operation }: ConvergeOptions, plan: Plan): Promise<void> {
+    const access = createSecretAccess(
+      this.#run,
+      operation.restores ?? (plan.state === 'running' ? 'cluster' : undefined),
+    );
+    this.#secrets.clear();
+    for (const { kind, program, hosts } of groupByProgram(this.#inspections.filter(({ copy }) => copy.isConnected))) {
+      const secret = await program.planSecret?.(hosts, access);
+      if (secret === undefined) continue;
+      this.#secrets.set(kind, secret);
+      this.#warnings.push(...flattenFindings(secret.findings));
     }
   }
 
-  async #inspect(copy: Copy, plan: Plan): Promise<Inspection> {
-    const { name } = copy.host;
-    const transport = this.#members.get(name) ?? this.#opened.get(name);
-    if (transport === undefined) throw new WizardError('connect', t`Could not inspect ${name}.`);
-    if (transport instanceof WizardError) throw transport;
-    return inspectCopy(this.#run, copy, transport, isReissued(plan, copy));
+  #checkRestore(keys: ProgramKeys = new Map()): PreflightFinding[] {
+    const checks = groupByProgram(this.#inspections).map(({ kind, program, hosts }) => {
+      const unreached = this.#copies.filter((copy) => copy.kind === kind && !hosts.some((each) => each.copy === copy));
+      return program.checkRestore?.(
+        hosts,
+        unreached.map(({ host }) => host),
+        keys,
+      );
+    });
+    return flattenFindings(checks);
+  }
+
+  /** A replay that finishes an interrupted run must withhold the same keys. */
+  async begin(): Promise<void> {
+    const records = this.#revoked.map(({ kind, host, record }) => ({
+      kind,
+      host: host.name,
+      ...record,
+      isRevoked: true as const,
+    }));
+    await this.#run.state.installedClients.save(records);
+  }
+
+  async #saveSecrets(): Promise<Map<ClientKind, RemoteFile | undefined>> {
+    const files = new Map<ClientKind, RemoteFile | undefined>();
+    for (const [kind, secret] of this.#secrets) {
+      const { file, lines } = await secret.save();
+      files.set(kind, file);
+      if (lines.length > 0) this.#notes.push('', ...lines);
+    }
+    return files;
   }
 
   async apply(options: ConvergeOptions, plan: Plan, stamp: string, touched: Set<string>): Promise<void> {
-    const { profile, state } = this.#run;
+    const { profile } = this.#run;
     const all = this.#inspections;
-    const servers = listK3sServers(all);
-    const token = servers.some(({ isNew }) => isNew) ? await createTokenFile(state, servers) : undefined;
+    const secrets = await this.#saveSecrets();
     const backupFolder = `/var/backups/etcd-wizard/${profile.name}/${stamp}`;
     const write = async (each: Inspection) => {
+      const { copy, transport } = each;
+      const replacesLeftovers = isRequested(options, copy);
       // The certificates that the plan named exist now.
-      const { files, folders = [] } = (await inspectCopy(this.#run, each.copy, each.transport, false)).install;
+      const { files, folders = [] } = (await inspectCopy(this.#run, copy, transport, { replacesLeftovers })).install;
+      const secret = secrets.get(copy.kind);
       // Before the settings, whose presence marks the host as connected.
-      if (token && getsToken(each, all)) files.unshift(token);
+      if (secret && this.#secrets.get(copy.kind)?.hosts.includes(copy.host.name)) files.unshift(secret);
       touched.add(each.host.name);
       const bundle = { files, folders, versioned: [], backupFolder };
       await putBundle(each.transport, bundle, { privileged: true, signal: options.signal });
@@ -153,7 +247,8 @@ export class CopyUpdater implements ClientUpdater {
       if (action === undefined) continue;
       await performAction(action, options, () => write(each).catch((thrown) => this.#skip(options, each, thrown)));
     }
-    await this.#record();
+    await this.#restarts.measureAgain(options);
+    await this.#record(options);
   }
 
   /** @returns the reason */
@@ -166,7 +261,7 @@ export class CopyUpdater implements ClientUpdater {
     return error.withoutHost;
   }
 
-  async #record(): Promise<void> {
+  async #record(options: ConvergeOptions): Promise<void> {
     const { profile, state } = this.#run;
     const known = await state.read();
     const records: InstalledClient[] = [];
@@ -188,34 +283,49 @@ export class CopyUpdater implements ClientUpdater {
         ...(isGone && { isGone }),
       });
     }
-    for (const { record } of this.#revoked) if (record) records.push({ ...record, isRevoked: true });
     await state.installedClients.save(records);
+    await this.#restarts.save(options);
   }
 
   async conclude(options: ConvergeOptions, plan: Plan): Promise<string[]> {
-    if (plan.actions.length === 0) await this.#record();
+    if (plan.actions.length === 0) {
+      await this.begin();
+      await this.#saveSecrets();
+      await this.#record(options);
+    }
     if (this.#failure) throw this.#failure;
-    const { connects } = options.operation;
-    const asked = this.#inspections.filter(({ copy }) => isRequested(options, copy));
+    const { connects, restores } = options.operation;
+    const all = this.#inspections;
+    const asked = all.filter(({ copy }) => isRequested(options, copy));
     const lines: string[] = [];
     if (connects?.verifies) {
       const { verifyClients } = await import('./verify.ts');
-      lines.push(await verifyClients(this.#run, asked, this.#members));
+      lines.push(await verifyClients(this.#run, asked, this.#connections.members));
     }
-    const others = this.#inspections.filter((each) => !asked.includes(each));
-    for (const { what, why, remedy } of [...this.#warnings, ...warnOfRestarts(others)])
-      lines.push('', `▲ ${what} ${why}`, ...remedy.map((line) => (isCommand(line) ? `  ${line}` : line)));
-    const starting = [...others.filter(({ isNew }) => isNew), ...asked];
-    for (const [kind, [first, ...rest]] of groupBy(starting, ({ copy }) => copy.kind))
-      if (first) lines.push('', ...PROGRAMS[kind].listNextSteps([first, ...rest]));
+    // New settings and a new CA need only one restart.
+    const restarts = uniqueBy([...describeUpdates(all), ...this.#restarts.listWarnings()], ({ remedy }) => `${remedy}`);
+    lines.push(...toSummary([...this.#warnings, ...restarts]), ...this.#notes);
+    for (const { program, hosts } of groupByProgram(all)) {
+      const [first, ...rest] = hosts.filter((each) => each.isNew || asked.includes(each));
+      const steps = [
+        ...(first ? program.listNextSteps([first, ...rest]) : []),
+        ...((restores && program.listStepsAfterRestore?.(hosts)) ?? []),
+      ];
+      if (steps.length > 0) lines.push('', ...steps);
+    }
     return lines.map((line) => cleanLine(line));
   }
 
-  async close(): Promise<void> {
-    for (const each of this.#opened.values())
-      if (!(each instanceof WizardError)) await each.close().catch(() => undefined);
-    this.#opened.clear();
+  close(): Promise<void> {
+    return this.#connections.close();
   }
+}
+
+function isWithheld(options: ConvergeOptions, { hosts }: Profile, copy: Copy): boolean {
+  if (isRequested(options, copy)) return false;
+  if (copy.isRevoked) return true;
+  const isMember = hosts.some(({ address }) => address === copy.host.address);
+  return options.operation.distrustsClients === true && copy.client !== undefined && !isMember;
 }
 
 const isStop = ({ severity }: PreflightFinding): boolean => severity === 'stop';

@@ -6,6 +6,7 @@ import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import { diagnoseClient } from '../../../doctor/client/diagnose-client.ts';
 import { testClient } from '../../../doctor/gather/client-check/index.ts';
+import { Prober } from '../../../doctor/gather/client-check/prober.ts';
 import { readClient } from '../../../doctor/gather/client-check/read-client.ts';
 import { openRemoteHost } from '../../../doctor/gather/client-check/remote-host.ts';
 import { listMembers } from '../../../etcd/members.ts';
@@ -16,6 +17,7 @@ import type { Transport } from '../../../hosts/transport.ts';
 import { adviseOnFirewall } from '../../../plan/firewall.ts';
 import { CLIENT_TITLES } from '../../../profile/consumers.ts';
 import type { Profile } from '../../../profile/schema.ts';
+import { isMemberServing } from '../../../runner/saved-target.ts';
 import { checkMetrics } from '../check.ts';
 import { renderEtcdctlCommand } from '../render/etcdctl.ts';
 import { getInstallPlace } from '../render/places.ts';
@@ -28,7 +30,10 @@ type Members = ReadonlyMap<string, Transport>;
 /** @returns a line for the summary @throws WizardError `proof` for the first host that cannot connect */
 export async function verifyClients(run: ClientAccess, all: readonly Inspection[], members: Members): Promise<string> {
   if (all.length === 0) throw new WizardError('connect', t`None of the client’s hosts could be reached.`);
-  const [gap] = (await Promise.all(all.map((each) => verifyClient(run, each, members)))).flat();
+  const gaps: string[] = [];
+  // One at a time: these hosts are often the members, too, and must answer the others' probes.
+  for (const each of all) gaps.push(...(await verifyClient(run, each, members)));
+  const [gap] = gaps;
   const hosts = formatList(all.map(({ host }) => host));
   if (gap !== undefined) return `▲ ${t`The client check on ${hosts} is incomplete.`} ${gap}`;
   return t`Checked on ${hosts}: its settings connect to every member.`;
@@ -36,10 +41,11 @@ export async function verifyClients(run: ClientAccess, all: readonly Inspection[
 
 /** @returns what could not be checked */
 async function verifyClient(
-  { io: { signal }, profile, state }: ClientAccess,
+  { io, profile, state }: ClientAccess,
   each: Inspection,
   members: Members,
 ): Promise<string[]> {
+  const { signal } = io;
   const { copy, transport } = each;
   const fail = (why: string[], next: string[] = []) =>
     new WizardError('proof', t`${CLIENT_TITLES[copy.kind]} has its files, but cannot connect.`, {
@@ -60,7 +66,8 @@ async function verifyClient(
   const cluster = { name: profile.name, members: listMembers(profile), caPem };
   // The program may have no unit yet.
   const user = copy.kind === 'etcdctl' ? each.user : (getInstallPlace(copy.kind, profile.name).account ?? 'root');
-  const test = await testClient({ host, config, file, cluster, user, signal });
+  const prober = new Prober(host, signal, (url) => isMemberServing(io, profile, url));
+  const test = await testClient({ host, config, file, cluster, user, signal, prober });
   const { findings, gaps, client } = diagnoseClient([test], []);
   const [first] = findings;
   if (first === undefined) return gaps;

@@ -5,7 +5,9 @@ import { stringify } from 'yaml';
 import { t } from '../../../base/language.ts';
 import { compareVersions, KUBEADM_MINIMUM } from '../../../etcd/versions.ts';
 import { formatUpgradeCommand } from '../../../plan/upgrade-command.ts';
+import { findControlPlaneEndpoint } from '../../../profile/consumers.ts';
 import type { HandoffInput, Rendered } from '../../../profile/handoffs.ts';
+import { usesStaticPods } from '../../../profile/kubeadm.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 import type { Layout } from '../../../runtimes/layout.ts';
 import { MANIFESTS } from '../../../runtimes/static-pod/layout.ts';
@@ -40,6 +42,7 @@ export function renderKubeadm(input: HandoffInput<'kubeadm'>): Rendered {
   const configuration = {
     apiVersion: `kubeadm.k8s.io/${format}`,
     kind: 'ClusterConfiguration',
+    controlPlaneEndpoint: findControlPlaneEndpoint(profile),
     etcd: { external: { endpoints, caFile: ca, certFile: cert, keyFile: key } },
   };
   const { notes, warning } = checkKubeadmMinimum(input);
@@ -49,11 +52,13 @@ export function renderKubeadm(input: HandoffInput<'kubeadm'>): Rendered {
     notes: [
       ...notes,
       API_NOTES[format],
-      t`With more than one control plane host, add their shared address: controlPlaneEndpoint: "NAME:6443"`,
+      ...(configuration.controlPlaneEndpoint
+        ? []
+        : [t`With more than one control plane host, add their shared address: controlPlaneEndpoint: "NAME:6443"`]),
       // Nor does "check-expiration" list them (phases/certs/renewal/manager.go).
       t`"kubeadm certs renew" skips the certificates for an external etcd. To renew them: etcd-wizard certs renew ${input.profileArg}`,
       ...copies,
-      ...(isStacked ? listStackedNotes(layout) : ['  sudo kubeadm init --config kubeadm.yaml --upload-certs']),
+      ...(isStacked ? listStackedNotes(input) : ['  sudo kubeadm init --config kubeadm.yaml --upload-certs']),
       ...listResetNotes(input),
     ],
   };
@@ -81,44 +86,47 @@ function checkKubeadmMinimum({ version, profile, profileArg }: HandoffInput): Pi
 }
 
 /**
- * The next commands for members that are static pods on the control-plane hosts. The ignored errors are those that kubeadm's
- * preflight/checks.go reports there: with etcd.external it skips etcd's ports and data directory, but checks every manifest.
+ * What kubeadm's preflight/checks.go reports on the host of a static pod member: with etcd.external it skips etcd's ports and data
+ * directory, but checks every manifest.
  */
-export function listStackedNotes({ kubelet }: Pick<Layout, 'kubelet'>, file = 'kubeadm.yaml'): string[] {
-  const ignore = `--ignore-preflight-errors=FileAvailable-${MANIFEST.replaceAll('/', '-')},Port-10250`;
-  return [
-    t`The members run as static pods on these same hosts, so kubeadm will find a running kubelet and a manifest that it did not write.`,
-    ...(kubelet
-      ? [
-          t`On each host, remove the kubelet drop-in before running kubeadm; etcd keeps running as long as the kubelet is not restarted.`,
-          `  sudo rm ${kubelet.dropIn} && sudo systemctl daemon-reload`,
-        ]
-      : []),
-    t`Run this on the first host, then follow its instructions on the others; do not ignore any other errors:`,
-    `  sudo kubeadm init --config ${file} --upload-certs ${ignore}`,
-    `  sudo kubeadm join … --control-plane ${ignore}`,
-  ];
-}
+export const IGNORE_STATIC_POD = `--ignore-preflight-errors=FileAvailable-${MANIFEST.replaceAll('/', '-')},Port-10250`;
+
+const listStackedNotes = ({ profileArg }: HandoffInput): string[] => [
+  t`The members run as static pods on these same hosts, so kubeadm will find a running kubelet and a manifest that it did not write.`,
+  t`If etcd-wizard 1.1 or earlier set up the cluster, update it first: etcd-wizard replay ${profileArg}`,
+  t`Run this on the first host, then follow its instructions on the others; do not ignore any other errors:`,
+  `  sudo kubeadm init --config kubeadm.yaml --upload-certs ${IGNORE_STATIC_POD}`,
+  `  sudo kubeadm join … --control-plane ${IGNORE_STATIC_POD}`,
+];
 
 /**
- * `kubeadm reset` finds a member by its manifest, else by kubeadm's default data directory, and ignores whether
- * etcd is external (phases/reset/removeetcdmember.go; reported for 1.32.6 as kubeadm#3225).
+ * A reset that keeps the member's data. `kubeadm reset` finds a member by its manifest, else by kubeadm's default data directory, and
+ * ignores whether etcd is external (phases/reset/removeetcdmember.go; reported for 1.32.6 as kubeadm#3225).
  */
-function listResetNotes({ profile: { topology, etcd }, profileArg }: HandoffInput): string[] {
-  const keep = '  sudo kubeadm reset --skip-phases=remove-etcd-member';
-  // Data without configuration stops a replay: it could be another cluster's.
-  if (topology === 'stacked')
+export function listResetCommands({ confFile, waitingFile }: Layout): string[] {
+  const reset = 'kubeadm reset --skip-phases=remove-etcd-member';
+  if (waitingFile === undefined) return [reset];
+  // The reset deletes the manifest, by which the next run knows whose data this is. A stopped member's is already aside.
+  return [`sh -c "test -e ${confFile} || exit 0; install -D -m 600 ${confFile} ${waitingFile}"`, reset];
+}
+
+/** Empty if a reset cannot harm the members. */
+export function listResetNotes({ profile, profileArg }: Pick<HandoffInput, 'profile' | 'profileArg'>): string[] {
+  const layouts = profile.hosts.map((host) => getLayout(profile, host));
+  const isErased = (folder: string | undefined) => `${folder}/`.startsWith(`${KUBEADM_DATA}/`);
+  const layout = layouts.find(
+    ({ dataDir, walDir }) => usesStaticPods(profile) || isErased(dataDir) || isErased(walDir),
+  );
+  if (layout === undefined) return [];
+  const commands = listResetCommands(layout).map((command) => `  sudo ${command}`);
+  if (usesStaticPods(profile))
     return [
       t`"kubeadm reset" removes the host’s member from etcd and deletes its data, certificates and manifest. To keep the member, preserve its data and manifest; a replay reissues the certificates:`,
-      `  sudo cp -p ${MANIFEST} /root/`,
-      keep,
-      `  sudo cp -p /root/${posix.basename(MANIFEST)} ${MANIFESTS}/`,
+      ...commands,
       `  etcd-wizard replay ${profileArg}`,
     ];
-  return `${etcd.dataDir}/`.startsWith(`${KUBEADM_DATA}/`)
-    ? [
-        t`"kubeadm reset" empties ${KUBEADM_DATA}, which holds the members’ data, even if etcd is external. On a host with a member, run only:`,
-        keep,
-      ]
-    : [];
+  return [
+    t`"kubeadm reset" empties ${KUBEADM_DATA}, which holds the members’ data, even if etcd is external. On a host with a member, run only:`,
+    ...commands,
+  ];
 }

@@ -16,6 +16,8 @@ export interface KeysPlanInput {
   owners: readonly MissingOwner[];
   /** Where the present values are saved that are overwritten. */
   replacedFile: string;
+  /** Keys that must not come back. */
+  skipped?: readonly string[];
 }
 
 /** The details of an action name so many keys. */
@@ -25,7 +27,7 @@ const MOST_COMMANDS = 1000;
 const describe = ({ name, object }: ChosenKey): string => (object ? formatObject(object) : abbreviateKey(name));
 const describeSome = (keys: readonly ChosenKey[]): string => formatSomeKeys(keys, describe);
 
-export function planKeys({ cluster, chosen, owners, replacedFile }: KeysPlanInput): Plan {
+export function planKeys({ cluster, chosen, owners, replacedFile, skipped = [] }: KeysPlanInput): Plan {
   const having = (state: ChosenKey['state']) => chosen.filter((key) => key.state === state);
   const [deleted, changed, ended] = [having('deleted'), having('changed'), having('ended')];
   const written = [...deleted, ...changed];
@@ -37,10 +39,10 @@ export function planKeys({ cluster, chosen, owners, replacedFile }: KeysPlanInpu
     cluster,
     state: 'running',
     resolved: { token: '', versions: {} },
-    findings:
-      written.length === 0
-        ? []
-        : flattenFindings([warnOfOwners(owners), explainKubernetes(written), explainLeases(ended)]),
+    findings: flattenFindings([
+      skipped.length > 0 && describeSkipped(skipped),
+      written.length > 0 && [warnOfOwners(owners), explainKubernetes(written), explainLeases(ended)],
+    ]),
     actions: [
       ...(changed.length === 0
         ? []
@@ -62,6 +64,12 @@ export function planKeys({ cluster, chosen, owners, replacedFile }: KeysPlanInpu
     ],
   };
 }
+
+export const describeSkipped = (names: readonly string[]) =>
+  warn('stale-keys', [], {
+    what: t`These keys are never restored: ${formatSomeKeys(names, abbreviateKey)}.`,
+    why: t`Their old values could make an outdated node the leader, which loses data. The running program writes them again.`,
+  });
 
 const explainLeases = (ended: readonly ChosenKey[]): Findings =>
   ended.length > 0 &&

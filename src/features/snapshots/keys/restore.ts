@@ -5,7 +5,8 @@ import type { RunContext } from '../../../plan/interaction.ts';
 import type { Plan } from '../../../plan/types.ts';
 import { type ChosenKey, chooseNames, inspectKeys } from './chosen.ts';
 import { findMissingOwners } from './owners.ts';
-import { planKeys } from './plan.ts';
+import { describeSkipped, planKeys } from './plan.ts';
+import { readProgramKeys } from './program-keys.ts';
 import { type KeysRequest, KeysWriter } from './writer.ts';
 
 export type { KeysRequest } from './writer.ts';
@@ -20,25 +21,34 @@ export async function readKeysPlan(
   { source, cluster, ask, choice, replacedFile, commands }: KeysRequest,
   run: Pick<RunContext, 'emit' | 'signal'>,
 ): Promise<{ plan: Plan; written: ChosenKey[] }> {
-  const names = chooseNames(source, choice, commands.show);
+  const wanted = chooseNames(source, choice, commands.show);
+  const stale = new Set((await readProgramKeys(source)).stale);
+  const names = wanted.filter((name) => !stale.has(name));
+  const skipped = wanted.filter((name) => stale.has(name));
+  if (names.length === 0) {
+    const { what, why } = describeSkipped(skipped);
+    throw new WizardError('bad-input', what, { why });
+  }
   return ask(async (client) => {
     const chosen = await inspectKeys(source, client, names, choice, run);
     const written = chosen.filter(({ state }) => state === 'deleted' || state === 'changed');
     const staying = chosen.filter(({ state }) => state !== 'ended');
     const owners = written.length > 0 ? await findMissingOwners(source, client, staying, run.signal) : [];
-    return { plan: planKeys({ cluster, chosen, owners, replacedFile }), written };
+    return { plan: planKeys({ cluster, chosen, owners, replacedFile, skipped }), written };
   });
 }
 
-export const describeNothing = ({ cluster }: Pick<KeysRequest, 'cluster'>): string =>
-  t`These keys in ${cluster} already match the snapshot.`;
+export const describeNothing = ({ cluster }: Pick<KeysRequest, 'cluster'>, { findings }: Plan): string[] => {
+  if (findings.length === 0) return [t`These keys in ${cluster} already match the snapshot.`];
+  return [t`Nothing was changed.`, ...findings.map(({ what, why }) => `${what} ${why}`)];
+};
 
 /** @throws WizardError `partly-applied` if some keys were not written, `quorum`, `interrupted` */
 export async function restoreKeys(request: KeysRequest, run: RunContext): Promise<KeysResult> {
   const { commands } = request;
   const { emit, interaction, signal } = run;
   const { plan, written } = await readKeysPlan(request, run);
-  if (written.length === 0) return { outcome: 'nothing-to-do', summary: [describeNothing(request)] };
+  if (written.length === 0) return { outcome: 'nothing-to-do', summary: describeNothing(request, plan) };
   emit({ type: 'plan', plan });
   if (!(await interaction.acceptPlan(plan, false))) return { outcome: 'declined', summary: [t`Nothing was changed.`] };
   const writer = new KeysWriter(request, run, written);

@@ -56,7 +56,7 @@ export async function runRestoreKeys(
       // With --json the plan is the only document.
       const emit = io.flags.json ? () => undefined : print;
       const { plan, written } = await readKeysPlan(request, { emit, signal: io.signal });
-      if (written.length === 0 && !io.flags.json) io.out(describeNothing(request));
+      if (written.length === 0 && !io.flags.json) io.out(describeNothing(request, plan).join('\n'));
       else print({ type: 'plan', plan });
       return written.length === 0 ? EXIT.ok : EXIT.changes;
     }

@@ -22,6 +22,9 @@ export interface KeySource {
   close(): Promise<void>;
 }
 
+type Wanted = string | ((name: string) => boolean);
+type OnName = (name: string, position: number) => void;
+
 const BUCKET = 'key';
 /** About 200 bytes of memory each. */
 const MOST_KEYS = 5_000_000;
@@ -32,21 +35,22 @@ export class SnapshotKeys implements KeySource {
   readonly table: KeyTable;
   readonly #path: string;
   readonly #handle: FileHandle;
-  readonly #inline: ReadonlyMap<string, Buffer>;
+  readonly #file: BoltFile;
 
-  private constructor(path: string, handle: FileHandle, { table, inline }: Awaited<ReturnType<typeof readTable>>) {
+  private constructor(path: string, handle: FileHandle, file: BoltFile, table: KeyTable) {
     this.#path = path;
     this.#handle = handle;
-    this.#inline = inline;
+    this.#file = file;
     this.table = table;
   }
 
   /**
    * The caller closes it.
-   * @param prefix of the keys that count
+   * @param wanted the keys that count, or their prefix
+   * @param onName gets the position of a key's name in the file, for each of its revisions
    * @throws WizardError `bad-input` for a damaged file; the signal's reason
    */
-  static async open(path: string, prefix: string, signal: AbortSignal): Promise<SnapshotKeys> {
+  static async open(path: string, wanted: Wanted, signal: AbortSignal, onName?: OnName): Promise<SnapshotKeys> {
     const handle = await open(path, 'r').catch((thrown: unknown) => {
       throw explainSnapshotError(path, thrown);
     });
@@ -57,7 +61,7 @@ export class SnapshotKeys implements KeySource {
         return buffer.subarray(0, bytesRead);
       };
       const file = await BoltFile.open(read);
-      return new SnapshotKeys(path, handle, await readTable(file, prefix));
+      return new SnapshotKeys(path, handle, file, await readTable(file, wanted, onName));
     } catch (thrown) {
       await handle.close();
       throw signal.aborted ? thrown : explainSnapshotError(path, thrown);
@@ -67,7 +71,7 @@ export class SnapshotKeys implements KeySource {
   async read(name: string): Promise<StoredValue> {
     const { place = 0, bytes = 0 } = this.table.get(name) ?? {};
     try {
-      const fields = parseEntry(this.#inline.get(name) ?? this.#readAt(place, bytes));
+      const fields = parseEntry(this.#readAt(place, bytes));
       return { value: fields.bytes(5), lease: fields.id(6) };
     } catch (thrown) {
       throw explainSnapshotError(this.#path, thrown);
@@ -82,30 +86,40 @@ export class SnapshotKeys implements KeySource {
     return buffer;
   }
 
+  /** @throws WizardError `bad-input` for a damaged file */
+  async countLeases(): Promise<number> {
+    let count = 0;
+    try {
+      for await (const { entries } of this.#file.scan('lease')) count += entries.length;
+    } catch (thrown) {
+      throw explainSnapshotError(this.#path, thrown);
+    }
+    return count;
+  }
+
   close(): Promise<void> {
     return this.#handle.close();
   }
 }
 
-/** @returns `inline`: the entries of a bucket so small that it has no page of its own */
-async function readTable(file: BoltFile, prefix: string): Promise<{ table: KeyTable; inline: Map<string, Buffer> }> {
-  const inline = new Map<string, Buffer>();
+async function readTable(file: BoltFile, wanted: Wanted, onName?: OnName): Promise<KeyTable> {
   const table = new Map<string, StoredKey>();
   const deleted: string[] = [];
-  for await (const { id, entries } of file.scan(BUCKET)) {
+  for await (const { entries } of file.scan(BUCKET)) {
     for (const entry of entries) {
       const { key, value } = entry;
       // A restore that raised the revision has left an empty entry.
       if (value.length === 0) continue;
       const name = readName(value);
-      if (!name.startsWith(prefix)) continue;
+      if (!(typeof wanted === 'string' ? name.startsWith(wanted) : wanted(name))) continue;
+      // After the field's tag and length.
+      onName?.(name, entry.offset + value.indexOf(name, 2, 'latin1'));
       const revision = Number(key.readBigUInt64BE(0));
       const known = table.get(name);
       if (known !== undefined && known.revision >= revision) continue;
       const isDeleted = key.length > REVISION_BYTES;
       if (isDeleted) deleted.push(name);
-      table.set(name, { revision, bytes: isDeleted ? 0 : value.length, place: file.locate(id, entry) });
-      if (id === 0) inline.set(name, value);
+      table.set(name, { revision, bytes: isDeleted ? 0 : value.length, place: entry.offset });
       if (table.size > MOST_KEYS)
         throw new WizardError('unsupported', t`There are more than ${MOST_KEYS} keys.`, {
           next: [t`Specify a prefix for the keys you need.`],
@@ -113,7 +127,7 @@ async function readTable(file: BoltFile, prefix: string): Promise<{ table: KeyTa
     }
   }
   for (const name of deleted) if (table.get(name)?.bytes === 0) table.delete(name);
-  return { table, inline };
+  return table;
 }
 
 /** The first field of a KeyValue, without reading the others. */

@@ -11,15 +11,16 @@ import type { RestoreRecord } from '../../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../../plan/types.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 import { formatBytes } from '../../../terminal/units.ts';
-import { readFileParts, type SnapshotFile } from '../file/read.ts';
+import type { ProgramKeys } from '../../handoff/connect/program.ts';
+import type { SnapshotFile } from '../file/read.ts';
 import PLACE_DATA from './place-data.sh';
 import { planRestore, type RestoreInput } from './plan.ts';
+import { readUpload, type Upload } from './programs.ts';
 import RESTORE_DATA from './restore-data.sh';
 
 /** The file was checked. */
-export interface RestoreRequest extends RestoreInput, RestoreRecord {
-  path: string;
-  bytes: number;
+export interface RestoreRequest extends RestoreInput, RestoreRecord, Upload {
+  programKeys?: ProgramKeys;
   /** Hexadecimal, of the members in it. */
   memberIds: string[];
   /** The cluster served clients when the file was checked. */
@@ -35,6 +36,7 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
     takeOverCommand: restore.command,
   },
   hasOwnRecord: true,
+  restores: restore.programKeys,
   async open(state) {
     if (restore.revocations?.added.length) state.revocation = { certificates: restore.revocations.added };
     return createRestore(restore);
@@ -85,8 +87,9 @@ const explain = (output: string): string | undefined => {
 async function restoreData(
   context: ApplyContext,
   { host, folder, flags, token }: ActionOf<'snapshot-restore'>,
-  { path, bytes, checksum }: Pick<SnapshotFile, 'bytes' | 'checksum'> & { path: string },
+  upload: Upload & Pick<SnapshotFile, 'checksum'>,
 ): Promise<void> {
+  const { bytes, checksum } = upload;
   let reported = 0;
   const report = (sent: number) => {
     // In steps of a tenth: every second would be too often over a slow connection.
@@ -99,7 +102,7 @@ async function restoreData(
   const { image = '' } = context.profile.etcd;
   await runScript(context, host, `profile_image=${quote(image)}\n${RESTORE_DATA}`, {
     args: [folder, token, checksum, String(Math.ceil(bytes / 1024)), dataDir, ...flags],
-    input: () => readFileParts(path, report),
+    input: () => readUpload(upload, report),
     timeoutMs: RESTORE_MS,
     step: t`restore the snapshot`,
     what: t`the new data could not be created. The current data is untouched`,

@@ -16,6 +16,7 @@ import type { OperationPlan } from '../../../plan/operation.ts';
 import type { Action, ActionKind } from '../../../plan/types.ts';
 import type { ClusterView, HostView } from '../../../plan/view.ts';
 import { getRestoredMark, getRestoreFolder } from '../../../runtimes/layout.ts';
+import type { RevisionUse } from '../../handoff/connect/program.ts';
 import { checkRevocations, type SnapshotRevocations } from './check-revocations.ts';
 import { checkStorageVersion } from './check-version.ts';
 
@@ -31,8 +32,10 @@ export interface RestoreInput {
   at?: number;
   /** Identifies the new cluster, and its data on each host. */
   token: string;
-  /** Kubernetes keeps its state there. */
-  kubernetes: boolean;
+  /** Set if a program needs revisions that it has not seen before. */
+  revisionUse?: RevisionUse | undefined;
+  /** What the programs in the snapshot will see. */
+  programFindings?: Findings;
   /** It brings users that limit clients. */
   limitsClients?: true;
   /** Absent before etcd 3.6. */
@@ -91,7 +94,7 @@ function planData({ input: { profile } }: ClusterView, view: HostView, restore: 
   const { name, layout, facts, member, version = '' } = view;
   const folder = getRestoreFolder(layout);
   if (facts.files[getRestoredMark(layout)]?.content?.trim() === restore.token) return [];
-  const isBumped = restore.kubernetes && canBumpRevision(version);
+  const isBumped = restore.revisionUse && canBumpRevision(version);
   const members = listMembers(profile).map((each) => `${each.name}=${each.peerUrl}`);
   const flags = [
     ...['--name', name],
@@ -112,7 +115,7 @@ function planData({ input: { profile } }: ClusterView, view: HostView, restore: 
   });
 }
 
-/** Above all revisions that Kubernetes may have seen: etcd's own advice (op-guide/recovery.md). */
+/** Above all revisions that a client may have seen: etcd's own advice (op-guide/recovery.md). */
 const BUMP = 1_000_000_000;
 
 function planExchange({ name, layout }: HostView): Action[] {
@@ -132,7 +135,7 @@ function describe(cluster: ClusterView, restore: RestoreInput): Findings {
   const replaced = cluster.hosts.filter(({ newcomer }) => newcomer);
   if (replaced.length === 0) return [];
   const { input, serves } = cluster;
-  const { revision, at, present, kubernetes, isNamed, command } = restore;
+  const { revision, at, present, revisionUse, isNamed, command } = restore;
   const moment = at === undefined ? '' : `, ${formatMoment(new Date(at))}`;
   const later = present !== undefined && present > revision ? present - revision : undefined;
   const old = replaced.filter(({ version = '' }) => !canBumpRevision(version));
@@ -148,18 +151,17 @@ function describe(cluster: ClusterView, restore: RestoreInput): Findings {
       what: t`All members are restored to revision ${revision}${moment}.`,
       why: t`Every change acknowledged after that is lost${later === undefined ? '' : t`: ${formatCount(later, 'revision')} so far`}. The current data is moved aside on each host, not deleted.`,
     }),
-    kubernetes &&
+    restore.programFindings,
+    revisionUse &&
       (old.length === 0
         ? note('revision-bump', replaced, {
             what: t`Revisions continue from ${BUMP + revision}, and all earlier ones are marked as compacted.`,
-            why: t`Kubernetes remembers the revisions it has seen. If they were reused with different content, its controllers would act on stale data.`,
+            why: t`${revisionUse.program} remembers the revisions it has seen. If they were reused with different content, its controllers would act on stale data.`,
           })
         : warn('revision-repeats', old, {
-            what: t`etcd on ${formatList(old)} is too old to bump the revision, so revisions that Kubernetes has seen will be reused.`,
+            what: t`etcd on ${formatList(old)} is too old to bump the revision, so revisions that ${revisionUse.program} has seen will be reused.`,
             why: t`Its controllers would act on stale data until they are restarted.`,
-            remedy: [
-              t`After the restore, restart all Kubernetes components: first the kubelet’s pods or K3s on control plane hosts, then the kubelets.`,
-            ],
+            remedy: [revisionUse.restart],
           })),
   ];
 }

@@ -15,8 +15,7 @@ import type { CommandIo } from '../../../frontends/io.ts';
 import { createInteraction } from '../../../frontends/run.ts';
 import { DECLINED } from '../../../frontends/run-types.ts';
 import type { ControllerState } from '../../../plan/controller-state.ts';
-import { listConsumerKinds } from '../../../profile/consumers.ts';
-import { usesStaticPods } from '../../../profile/kubeadm.ts';
+import type { Plan } from '../../../plan/types.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { type LoadedProfile, openProfile } from '../../../profile/store.ts';
 import { canAsk } from '../../../runner/confirm.ts';
@@ -28,6 +27,7 @@ import { fetchBackup } from '../backups/fetch.ts';
 import type { CopyReadOptions } from '../copies/read.ts';
 import { inspectSnapshotFile, readSnapshotFile } from '../file/read.ts';
 import { createRestore, type RestoreRequest } from './operation.ts';
+import { prepareSnapshot } from './programs.ts';
 import { readRevocations } from './revocations.ts';
 
 export interface RestoreOptions extends CopyReadOptions {
@@ -85,20 +85,21 @@ export async function buildRequest(
     });
   const opened = await openSnapshot(io, loaded, reference, file, options, inspectSnapshotFile);
   const { path, command, found, state, known } = opened;
-  const before = known.restore?.checksum === found.checksum ? known.restore : undefined;
+  const prepared = await prepareSnapshot({ ...found, path }, profile, io.signal);
+  // If 1.1.0 began with keys that are now renamed, the checksums differ, and all members get new data.
+  const before = known.restore?.checksum === prepared.checksum ? known.restore : undefined;
   const at = parseSnapshotName(basename(path))?.at.getTime();
   const restore: RestoreRequest = {
     file: basename(path),
     path,
     bytes: found.bytes,
     memberIds: found.members.map(({ id }) => id),
-    checksum: found.checksum,
+    ...prepared,
     revision: found.revision,
     storageVersion: found.storageVersion,
     ...(at !== undefined && { at }),
     token: before?.token ?? `${profile.name}-${randomBytes(4).toString('hex')}`,
     begunAt: before?.begunAt ?? Date.now(),
-    kubernetes: keepsKubernetes(profile),
     ...(!options.skipRevocations && { revocations: await readRevocations(path, known, io.signal) }),
     ...(found.limitsClients && { limitsClients: true }),
     // Also of another snapshot: it left members without their data.
@@ -115,8 +116,8 @@ export async function buildRequest(
         if (!(await run.interaction.typeName(profile.name, describeLoss(profile.name, restore)))) return DECLINED;
         restore.isNamed = true;
       }
-      const { outcome, summary } = await converge(request, run);
-      return { outcome, summary: [...summary, ...(outcome === 'healthy' ? listNextSteps(restore) : [])] };
+      const { outcome, summary, plan } = await converge(request, run);
+      return { outcome, summary: [...summary, ...(outcome === 'healthy' ? listNextSteps(plan) : [])] };
     },
   };
 }
@@ -157,9 +158,6 @@ async function openSnapshot<File extends SnapshotContent>(
     );
   return { path, found, state, known, command };
 }
-
-const keepsKubernetes = (profile: Profile): boolean =>
-  usesStaticPods(profile) || listConsumerKinds(profile).some((kind) => kind === 'kubeadm' || kind === 'k3s');
 
 /** Asks the cluster if neither recorded member ids nor the token match: older state folders have no member ids. */
 async function isOfCluster(
@@ -206,11 +204,11 @@ async function askCluster<T>(
 const describeLoss = (name: string, { revision, at }: RestoreRequest): string =>
   t`${name} is working. A restore resets its data to revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}: every later change is lost.`;
 
-const listNextSteps = ({ kubernetes }: RestoreRequest): string[] => [
-  t`On each host, the previous data is next to the new data, in a directory with ".before-" in its name. Delete it when you no longer need it.`,
-  ...(kubernetes
-    ? [
-        t`Restart the API servers, the other control plane components and the kubelets: they still hold the newer state.`,
-      ]
-    : []),
-];
+function listNextSteps({ actions, findings }: Plan): string[] {
+  const restarts = findings.find(({ id }) => id === 'revision-repeats')?.remedy ?? [];
+  if (!actions.some(({ kind }) => kind === 'move-aside')) return restarts;
+  return [
+    t`On each host, the previous data is next to the new data, in a directory with ".before-" in its name. Delete it when you no longer need it.`,
+    ...restarts,
+  ];
+}

@@ -60,9 +60,6 @@ describe('the hand-off to kubeadm', () => {
     expect(notes.match(/--ignore-preflight-errors=\S+/g)).toEqual(
       Array(2).fill(`--ignore-preflight-errors=${always.filter((each) => inTheWay.includes(each)).join(',')}`),
     );
-    expect(notes).toContain(
-      'sudo rm /etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf && sudo systemctl daemon-reload',
-    );
     expect(notes).not.toContain('restart kubelet');
   });
 

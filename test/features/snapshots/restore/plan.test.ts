@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { KUBERNETES_DATA } from '../../../../src/features/handoff/connect/kubernetes.ts';
 import { createRestore, type RestoreRequest } from '../../../../src/features/snapshots/restore/operation.ts';
 import { planCluster } from '../../../../src/plan/plan.ts';
 import type { Plan } from '../../../../src/plan/types.ts';
 import { getRestoredMark } from '../../../../src/runtimes/layout.ts';
+import { profileOf } from '../../../etcd/fixtures.ts';
 import {
   carryOut,
   factsOf,
@@ -17,6 +19,7 @@ import { podWorld } from '../../../plan/worlds.ts';
 import { changed, planOperation, readPlan, stopAll } from '../../plans.ts';
 import { RESTORE } from './request.ts';
 
+const revisionUse = KUBERNETES_DATA.describeRevisions?.(new Map(), profileOf({ consumers: ['k3s'] }));
 const steps = ({ actions }: Plan, host = 'pi1') =>
   actions.filter((action) => action.host === host).map(({ round = 1, kind }) => `${round} ${kind}`);
 const plan = (world: World, restore: Partial<RestoreRequest> = {}) =>
@@ -104,14 +107,14 @@ describe('a restore', () => {
   });
 
   it('raises the revision for Kubernetes where etcd can do it', () => {
-    const planned = plan(stoppedWorld(), { kubernetes: true });
+    const planned = plan(stoppedWorld(), { revisionUse });
     expect(planned.findings.map(({ id }) => id)).toContain('revision-bump');
     expect(planned.actions.find(({ kind }) => kind === 'snapshot-restore')).toMatchObject({
       flags: expect.arrayContaining(['--bump-revision', '1000000000', '--mark-compacted']),
     });
     const old = stoppedWorld();
     for (const facts of old.input.facts) facts.etcd = { path: '/usr/bin/etcd', version: '3.4.23' };
-    expect(plan(old, { kubernetes: true }).findings.map(({ id }) => id)).toContain('revision-repeats');
+    expect(plan(old, { revisionUse }).findings.map(({ id }) => id)).toContain('revision-repeats');
   });
 
   it('keeps a replay from starting the cluster before it is complete', () => {
@@ -136,7 +139,7 @@ describe('the steps of a restore', () => {
   ])('keep the revision with Kubernetes %s and etcd %s', (kubernetes, version) => {
     const world = stoppedWorld();
     for (const facts of world.input.facts) facts.etcd = { path: '/usr/bin/etcd', version };
-    expect(find(plan(world, { kubernetes }), 'snapshot-restore')).toMatchObject({
+    expect(find(plan(world, kubernetes ? { revisionUse } : {}), 'snapshot-restore')).toMatchObject({
       token: 'homelab-restored',
       flags: [
         ...['--name', 'pi1', '--initial-cluster'],

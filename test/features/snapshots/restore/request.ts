@@ -9,7 +9,6 @@ export const RESTORE: RestoreRequest = {
   file: 'homelab.db',
   revision: 1234,
   token: 'homelab-restored',
-  kubernetes: false,
   isNamed: false,
   command: 'etcd-wizard snapshot restore homelab homelab.db',
 };

@@ -125,7 +125,11 @@ export const KUBEADM_PATTERNS: readonly SetupPattern[] = [
       t`If this host is an active control plane node, there is nothing to set up: leave it as is.`,
       t`If the earlier attempt failed or that cluster is no longer needed, first back up any data you need: "kubeadm reset" deletes it. Run the reset on this host only, then rerun "init" or "join".`,
     ],
-    commands: ['sudo ls -l /var/lib/etcd/member /etc/kubernetes/manifests', CONTAINERS, 'sudo kubeadm reset'],
+    commands: [
+      'sudo ls -l /var/lib/etcd/member /etc/kubernetes/manifests',
+      CONTAINERS,
+      'sudo cp -a /var/lib/etcd /var/lib/etcd.before-$(date +%s) && sudo kubeadm reset',
+    ],
   },
   {
     match:

@@ -1,0 +1,59 @@
+/**
+ * Schedules the probes from one host. Over SSH, each starts sudo and openssl twice, so many at once time out on a Raspberry Pi
+ * although the cluster is healthy.
+ */
+import { createQueue, type Queue } from '../../../base/parallel.ts';
+import type { Probe } from '../../client/evidence.ts';
+import type { ClientEndpoint } from '../../client/types.ts';
+import type { ClientHost } from './host.ts';
+import { type Client, probeEndpoint } from './probe.ts';
+
+const PARALLEL_PROBES = 3;
+
+export class Prober {
+  readonly #host: ClientHost;
+  readonly #signal: AbortSignal;
+  readonly #isServing: ((url: string) => Promise<boolean>) | undefined;
+  readonly #lanes: Queue[] = Array.from({ length: PARALLEL_PROBES }, createQueue);
+  readonly #alone = createQueue();
+  readonly #probes = new Map<string, Promise<Probe>>();
+  readonly #firstTries: Promise<unknown>[] = [];
+  #retries = true;
+
+  /** @param isServing asks a member from this computer */
+  constructor(host: ClientHost, signal: AbortSignal, isServing?: (url: string) => Promise<boolean>) {
+    this.#host = host;
+    this.#signal = signal;
+    this.#isServing = isServing;
+  }
+
+  /** Services with the same settings share one probe. @throws as `probeEndpoint` */
+  async probe(client: Client, endpoint: ClientEndpoint): Promise<Probe> {
+    const { config, files, account } = client;
+    const request = [config.program.id, config.api, config.path, config.followsMembers, config.certificate?.value];
+    const key = JSON.stringify([endpoint.url, endpoint.name, request, files, account]);
+    const probing = this.#probes.get(key) ?? this.#run(() => probeEndpoint(this.#host, client, endpoint, this.#signal));
+    this.#probes.set(key, probing);
+    return { ...(await probing), endpoint };
+  }
+
+  async #run(send: () => Promise<Probe>): Promise<Probe> {
+    if (this.#host.name === undefined) return send();
+    const lane = this.#lanes[this.#firstTries.length % PARALLEL_PROBES] ?? this.#alone;
+    const trying = lane(send);
+    this.#firstTries.push(trying);
+    const first = await trying;
+    if (!hasTimedOut(first)) return first;
+    await Promise.allSettled(this.#firstTries);
+    const second = await this.#alone(async () => {
+      const probe = this.#retries ? await send() : first;
+      // It was not the load, so the other endpoints would only time out again, too.
+      if (hasTimedOut(probe)) this.#retries = false;
+      return probe;
+    });
+    if (second.answer?.kind !== 'timeout' || !(await this.#isServing?.(second.endpoint.url))) return second;
+    return { ...second, isServing: true };
+  }
+}
+
+const hasTimedOut = ({ answer, port }: Probe): boolean => answer?.kind === 'timeout' || port.plain === 'silent';

@@ -1,0 +1,20 @@
+## $1 the CA file, $2 the name of the process, $3 its systemd unit, if any.
+## Prints the clock, the file's time and the age of the process in clock ticks, then the file's certificates.
+## Ticks count from boot, so the age stays right when the clock jumps, as a Raspberry Pi's does.
+
+[ -f "$1" ] || exit 0
+started() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d ' ' -f 20; }
+
+pid=0
+[ -z "$3" ] || pid=$(systemctl show -p MainPID --value -- "$3" 2>/dev/null) || pid=0
+for process in /proc/[0-9]*; do
+  [ "$pid" = 0 ] || break
+  { read -r comm <"$process/comm"; } 2>/dev/null || continue
+  [ "$comm" = "$2" ] || continue
+  if [ -n "$3" ] || tr '\0' '\n' <"$process/cmdline" | grep -qF -e "$1"; then pid=${process##*/}; fi
+done
+start=$(started "$pid")
+age=stopped
+[ -z "$start" ] || age=$(($(started self) - start))
+printf '%s %s %s\n' "$(date +%s.%N)" "$(date -r "$1" +%s.%N)" "$age"
+sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$1" | head -c 65536

@@ -1,0 +1,117 @@
+/** Measures whether programs that read their CA file only at startup have been restarted since it gained a CA. */
+import { formatList } from '../../../base/format.ts';
+import { groupBy } from '../../../base/group.ts';
+import { t } from '../../../base/language.ts';
+import { uniqueBy } from '../../../base/unique.ts';
+import { formatOnHost, toRootCommands } from '../../../hosts/service-commands.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import type { ClientHost, ClientKind } from '../../../profile/consumers.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import type { ClientProcess } from '../../../state/client-processes.ts';
+import { getInstallPlace } from '../render/places.ts';
+import SCRIPT from './ca-reader.sh';
+import { type Copy, tryInspect } from './copies.ts';
+import type { CaReader } from './program.ts';
+import { PROGRAMS } from './programs.ts';
+
+export interface ReaderPlace {
+  kind: ClientKind;
+  host: ClientHost;
+  caFile: string;
+  reader: CaReader;
+}
+
+export interface Reading {
+  place: ReaderPlace;
+  seen: ClientProcess;
+  /** To paste on this computer. */
+  restart: string;
+}
+
+/** Linux reports start times in hundredths of a second. */
+const TICK_MS = 10;
+/** A clock that is further off may have jumped since the file was written. */
+const MAX_SKEW_MS = 60_000;
+
+export function listReaderPlaces(profile: Profile, copies: readonly Copy[]): ReaderPlace[] {
+  return (Object.keys(PROGRAMS) as ClientKind[]).flatMap((kind) => {
+    const { caReader: reader, listBuiltIn } = PROGRAMS[kind];
+    if (reader === undefined || kind === 'etcdctl') return [];
+    const caFile = getInstallPlace(kind, profile.name).files.ca;
+    const installed = copies
+      .filter((copy) => copy.kind === kind && !copy.isRevoked)
+      .map(({ host }) => ({ host, caFile }));
+    const all = uniqueBy([...(listBuiltIn?.(profile) ?? []), ...installed], ({ host }) => host.address);
+    return all.map((place) => ({ ...place, kind, reader }));
+  });
+}
+
+export const findRecord = (records: readonly ClientProcess[], { kind, host }: ReaderPlace): ClientProcess | undefined =>
+  records.find((each) => each.kind === kind && each.host === host.name);
+
+export const isPending = (seen: ClientProcess | undefined): boolean =>
+  seen?.status === 'stale' || seen?.status === 'unknown';
+
+interface MeasureOptions {
+  before: ClientProcess | undefined;
+  /** If the file has a CA that `before` lacks, its last write added it. Otherwise that write may have only removed an old CA. */
+  isRecent: boolean;
+  signal: AbortSignal;
+}
+
+/** @returns undefined without a CA file @throws WizardError if the host fails */
+export async function measureReader(
+  place: ReaderPlace,
+  transport: Transport,
+  { before, isRecent, signal }: MeasureOptions,
+): Promise<Reading | undefined> {
+  const { kind, host, caFile, reader } = place;
+  const args = [caFile, reader.process, reader.unit ?? ''];
+  const label = t`inspect the client`;
+  const { stdout } = await transport.exec(SCRIPT, { args, privileged: true, signal, timeoutMs: 30_000, label });
+  const [times = '', ...pem] = stdout.toString().split('\n');
+  const [clock = 0, written = 0, ticks = Number.NaN] = times.split(' ').map(Number.parseFloat);
+  const certificates = tryInspect(pem.join('\n'));
+  if (certificates.length === 0 || !Number.isFinite(clock + written)) return undefined;
+
+  const cas = certificates.map(({ fingerprint }) => fingerprint);
+  let gainedAt = written * 1000;
+  if (before && cas.every((each) => before.cas.includes(each))) gainedAt = Math.min(gainedAt, before.gainedAt);
+  else if (!isRecent) gainedAt = Math.min(gainedAt, Math.max(...certificates.map(({ notBefore }) => notBefore)));
+  const status = Number.isNaN(ticks) ? 'stopped' : compareStart(ticks * TICK_MS, clock * 1000, gainedAt);
+  const commands = toRootCommands(transport, [reader.restart(transport.init ?? 'systemd')]);
+  return {
+    place,
+    seen: { kind, host: host.name, cas, gainedAt, status, seenAt: Date.now() },
+    restart: formatOnHost(host, commands, transport),
+  };
+}
+
+function compareStart(ageMs: number, hostNow: number, gainedAt: number): ClientProcess['status'] {
+  const judge = (now: number) => (now - ageMs >= gainedAt ? 'current' : 'stale');
+  if (Math.abs(hostNow - Date.now()) <= MAX_SKEW_MS) return judge(hostNow);
+  // The host has booted since, and its clock is not set yet.
+  if (hostNow < gainedAt) return judge(Date.now());
+  return judge(hostNow) === judge(Date.now()) ? judge(hostNow) : 'unknown';
+}
+
+export function describePending(places: readonly ReaderPlace[], status: ClientProcess['status']): string {
+  const program = t`${places[0]?.reader.title} on ${formatList(places.map(({ host }) => host))}`;
+  if (status === 'unknown') return t`${program} may not have the new CA: the host’s clock is too far off to tell`;
+  return t`${program} has not been restarted since it got the new CA`;
+}
+
+/** The programs that still need a restart, one entry for all hosts of each. */
+export function groupPending(readings: readonly Reading[]) {
+  const pending = readings.filter(({ seen }) => isPending(seen));
+  return [...groupBy(pending, ({ seen }) => `${seen.kind} ${seen.status}`).values()].map((same) => {
+    const places = same.map(({ place }) => place);
+    const isCertain = same[0]?.seen.status === 'stale';
+    return {
+      title: describePending(places, isCertain ? 'stale' : 'unknown'),
+      isCertain,
+      hosts: places.map(({ host }) => host.name),
+      commands: same.map(({ restart }) => restart),
+    };
+  });
+}

@@ -1,0 +1,51 @@
+/** Connections to the hosts of clients. Members have the run's own. */
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { uniqueBy } from '../../../base/unique.ts';
+import { type ConnectOptions, openTransports } from '../../../hosts/connect.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import type { Emit } from '../../../plan/events.ts';
+import type { ClientHost } from '../../../profile/consumers.ts';
+
+/** Shorter than for members, since the run goes on without the host. */
+const READY_MS = 8000;
+
+export class ClientConnections {
+  members: ReadonlyMap<string, Transport> = new Map();
+  readonly #connect: ConnectOptions;
+  readonly #borrowed: readonly ClientHost[];
+  readonly #opened = new Map<string, Transport | WizardError>();
+
+  /** @param borrowed hosts that the caller connects to, and gives in `members` if it has reached them */
+  constructor(connect: ConnectOptions, borrowed: readonly ClientHost[]) {
+    this.#connect = connect;
+    this.#borrowed = borrowed;
+  }
+
+  /** @param isRequired the user asked for these hosts, so they get the usual time to respond */
+  async open(wanted: readonly ClientHost[], emit?: Emit, isRequired = false): Promise<void> {
+    const hosts = uniqueBy(wanted, ({ name }) => name).filter(
+      ({ name }) => !this.#opened.has(name) && !this.#borrowed.some((each) => each.name === name),
+    );
+    if (hosts.length === 0) return;
+    const options = isRequired ? this.#connect : { ...this.#connect, readyMs: READY_MS };
+    for (const [host, opened] of await openTransports(hosts, options)) {
+      this.#opened.set(host, opened);
+      if (!(opened instanceof WizardError)) emit?.({ type: 'host', host, state: 'connected', detail: opened.label });
+    }
+  }
+
+  /** @throws WizardError if the host was not reached */
+  get({ name }: ClientHost): Transport {
+    const transport = this.members.get(name) ?? this.#opened.get(name);
+    if (transport === undefined) throw new WizardError('connect', t`Could not inspect ${name}.`);
+    if (transport instanceof WizardError) throw transport;
+    return transport;
+  }
+
+  async close(): Promise<void> {
+    for (const each of this.#opened.values())
+      if (!(each instanceof WizardError)) await each.close().catch(() => undefined);
+    this.#opened.clear();
+  }
+}

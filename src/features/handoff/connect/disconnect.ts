@@ -1,0 +1,167 @@
+/** `handoff KIND --disconnect`. It needs only the program's hosts, so it also works while the cluster is down or gone. */
+import { EXIT, WizardError, withResumeCommand } from '../../../base/errors.ts';
+import { formatList, formatStamp } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { quoteAll } from '../../../base/quote.ts';
+import { performAction } from '../../../engine/perform.ts';
+import { formatJsonLine } from '../../../frontends/headless.ts';
+import type { CommandIo } from '../../../frontends/io.ts';
+import { createInteraction, runWithFrontend } from '../../../frontends/run.ts';
+import { DECLINED, type RunEnd } from '../../../frontends/run-types.ts';
+import { planAction } from '../../../plan/action.ts';
+import type { RunContext } from '../../../plan/interaction.ts';
+import { formatPlan, toPlanJson } from '../../../plan/render.ts';
+import type { Plan } from '../../../plan/types.ts';
+import {
+  CLIENT_TITLES,
+  type ClientHost,
+  type ClientKind,
+  getOwnClient,
+  listConnected,
+  listConsumerHosts,
+} from '../../../profile/consumers.ts';
+import type { ProfileFile } from '../../../profile/schema.ts';
+import { openProfile, ProfileStore } from '../../../profile/store.ts';
+import { type AccessOptions, buildConnectOptions } from '../../../runner/connect-options.ts';
+import { loadSecretFiles } from '../../../runner/converge.ts';
+import { createOwnFileError } from '../../../runner/profile-edit.ts';
+import { ClusterState } from '../../../state/cluster.ts';
+import { type Copy, needsCertificate } from './copies.ts';
+import { Disconnector } from './disconnector.ts';
+import { formatDisconnectCommand } from './plan.ts';
+import { readHosts } from './run.ts';
+
+interface DisconnectOptions extends AccessOptions {
+  program: ClientKind;
+  /** As for `--hosts`. Default: all of the program's hosts. */
+  hosts?: string | undefined;
+  dryRun?: boolean;
+}
+
+/** @returns 0; with `--dry-run` as `plan` */
+export async function runDisconnect(given: CommandIo, name: string, options: DisconnectOptions): Promise<number> {
+  const io = await loadSecretFiles(given, options);
+  if (!options.dryRun) {
+    await runWithFrontend(io, name, (run) => disconnect(io, name, options, run));
+    return EXIT.ok;
+  }
+  const { outcome } = await disconnect(io, name, options, {
+    interaction: { ...(await createInteraction(io)), acceptPlan: async () => false },
+    signal: io.signal,
+    emit(event) {
+      if (event.type !== 'plan') return;
+      io.out(io.flags.json ? formatJsonLine(toPlanJson(event.plan)) : formatPlan(event.plan).join('\n'));
+    },
+  });
+  return outcome === 'declined' ? EXIT.changes : EXIT.ok;
+}
+
+/** @throws WizardError `usage` without hosts, `bad-input` for a profile that is the user's own file */
+export async function disconnect(
+  io: CommandIo,
+  name: string,
+  options: DisconnectOptions,
+  run: RunContext,
+): Promise<RunEnd> {
+  const { program: kind } = options;
+  const title = CLIENT_TITLES[kind];
+  const loaded = await openProfile(io, name);
+  const { profile } = loaded;
+  const listed = listConsumerHosts(profile, kind);
+  const named = options.hosts === undefined ? listed : readHosts(profile, options.hosts);
+  const hosts = named.map((host) => listed.find(({ address }) => address === host.address) ?? host);
+  if (hosts.length === 0)
+    throw new WizardError('usage', t`The profile lists no ${kind} hosts.`, {
+      next: [t`To remove files from a host anyway, name it after --disconnect.`],
+    });
+  const staying = listed.filter((host) => !hosts.includes(host));
+  const isListed = staying.length < listed.length;
+  const edit = (file: ProfileFile) => withoutHosts(file, kind, hosts);
+  const command = formatDisconnectCommand({ profile, profileName: name }, kind, hosts);
+  if (isListed && !loaded.stored)
+    throw createOwnFileError(loaded, [t`Remove these hosts under consumers in the file, then run:`, command]);
+
+  const state = new ClusterState(io.paths.state, profile.name);
+  const records = (await state.installedClients.read()).filter(
+    (record) => record.kind === kind && hosts.some((host) => host.name === record.host),
+  );
+  const connected = listConnected(profile).find((each) => each.kind === kind);
+  const client = connected?.client ?? records[0]?.certificate?.client ?? getOwnClient(kind);
+  const copies = hosts.flatMap((host): Copy[] => {
+    const own = records.filter((record) => record.host === host.name);
+    const copy = { kind, host, isConnected: true, isHostsOwn: false, isRevoked: false };
+    const used = needsCertificate(profile, kind, host) ? client : undefined;
+    return (own.length > 0 ? own : [undefined]).map((record) => ({ ...copy, client: used, record }));
+  });
+  const connect = buildConnectOptions(io, run.interaction, run.signal, options);
+  const disconnector = new Disconnector(
+    { io: { ...io, signal: run.signal }, profile, profileName: name, state, connect },
+    copies,
+    [],
+  );
+  try {
+    const empty: Plan = {
+      cluster: profile.name,
+      state: 'running',
+      resolved: { token: '', versions: {} },
+      findings: [],
+      actions: [],
+    };
+    const plan = await disconnector.extendPlan(run, empty, new Map());
+    const edits = isListed ? planProfileEdit(title, hosts) : [];
+    plan.actions.push(...edits);
+    run.emit({ type: 'plan', plan });
+    if (plan.actions.length === 0)
+      return { outcome: 'nothing-to-do', summary: [t`Nothing was changed.`, ...(await disconnector.conclude())] };
+    if (!(await run.interaction.acceptPlan(plan, false))) return DECLINED;
+    await disconnector.apply(run, plan, formatStamp(Date.now()), new Set());
+    // A revocation is remembered, in case the host returns to the profile.
+    await state.installedClients.save(
+      records.filter(({ isRevoked }) => !isRevoked).map((each) => ({ ...each, isGone: true })),
+    );
+    for (const action of edits)
+      await performAction(action, run, async () => void (await new ProfileStore(io.paths.config).record(loaded, edit)));
+
+    const isPartial = disconnector.warnings.length > 0;
+    const headline = isPartial
+      ? t`${title} is disconnected, but some of its files remain.`
+      : t`${title} is disconnected on ${formatList(hosts)}.`;
+    const summary = [headline, ...(await disconnector.conclude())];
+    const isValid =
+      copies.some((copy) => copy.client !== undefined) && (await state.read()).bootstrappedAt !== undefined;
+    if (isValid && profile.certificates.clients.some(({ commonName }) => commonName === client))
+      summary.push('', ...offerRevocation(name, client, staying));
+    return { outcome: 'saved', summary };
+  } catch (thrown) {
+    throw withResumeCommand(thrown, command);
+  } finally {
+    await disconnector.close();
+  }
+}
+
+const planProfileEdit = (program: string, hosts: readonly ClientHost[]) =>
+  planAction('client-files', 'controller', {
+    title: t`remove ${program} on ${formatList(hosts)} from the profile`,
+    why: t`Otherwise a replay would connect it again.`,
+    program,
+    files: [],
+  });
+
+const offerRevocation = (name: string, client: string, staying: readonly ClientHost[]): string[] => [
+  t`The certificate of client "${client}" is still valid. To revoke it:`,
+  `  ${quoteAll(['etcd-wizard', 'certs', 'revoke', name, client])}`,
+  ...(staying.length > 0
+    ? [t`That also locks out ${formatList(staying)} until you connect the program there again.`]
+    : []),
+];
+
+function withoutHosts(file: ProfileFile, kind: ClientKind, gone: readonly ClientHost[]): ProfileFile {
+  const consumers = file.consumers?.map((consumer) => {
+    if (typeof consumer === 'string' || consumer.kind !== kind) return consumer;
+    const members = consumer.members?.filter((name) => !gone.some((host) => host.name === name));
+    const hosts = consumer.hosts?.filter(({ address }) => !gone.some((host) => host.address === address));
+    if (!members?.length && !hosts?.length) return kind;
+    return { ...consumer, ...(members && { members }), ...(hosts && { hosts }) };
+  });
+  return { ...file, consumers };
+}

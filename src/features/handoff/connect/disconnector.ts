@@ -1,0 +1,146 @@
+/** Moves the files of connected programs aside, for `handoff --disconnect` and as part of an uninstall. */
+import { posix } from 'node:path';
+import { cleanLine } from '../../../base/clean.ts';
+import { asWizardError, WizardError } from '../../../base/errors.ts';
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import MOVE_ASIDE from '../../../engine/apply/move-aside.sh';
+import type { ClientUpdater } from '../../../engine/options.ts';
+import { performAction } from '../../../engine/perform.ts';
+import type { ClientAccess } from '../../../frontends/io.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import { planAction } from '../../../plan/action.ts';
+import { type PreflightFinding, warn } from '../../../plan/finding.ts';
+import type { RunContext } from '../../../plan/interaction.ts';
+import type { Action, Plan } from '../../../plan/types.ts';
+import { CLIENT_TITLES, type ClientHost } from '../../../profile/consumers.ts';
+import { getBackupRoot } from '../../../runtimes/layout.ts';
+import { ClientConnections } from './connections.ts';
+import type { Copy } from './copies.ts';
+import { describeEffects } from './effects.ts';
+import { type Inspection, inspectCopy } from './inspect.ts';
+import { formatDisconnectCommand, getActionId, groupByProgram, toSummary } from './plan.ts';
+import { PROGRAMS } from './programs.ts';
+
+type Run = Pick<RunContext, 'emit' | 'signal'>;
+
+interface Step {
+  on: Inspection;
+  action: Action;
+  files: string[];
+}
+
+/** A service may take systemd's default of 90 seconds to stop. */
+const STEP_MS = 120_000;
+
+export class Disconnector implements ClientUpdater {
+  /** About hosts that keep their files. */
+  warnings: PreflightFinding[] = [];
+  readonly #run: ClientAccess;
+  readonly #copies: readonly Copy[];
+  readonly #connections: ClientConnections;
+  readonly #done: Inspection[] = [];
+  #steps: Step[] = [];
+
+  /** @param borrowed hosts whose connections `extendPlan` gets */
+  constructor(run: ClientAccess, copies: readonly Copy[], borrowed: readonly ClientHost[] = run.profile.hosts) {
+    this.#run = run;
+    this.#copies = copies;
+    this.#connections = new ClientConnections(run.connect, borrowed);
+  }
+
+  async extendPlan({ emit, signal }: Run, plan: Plan, members: ReadonlyMap<string, Transport>): Promise<Plan> {
+    // Copies from `--install` stay, because no later run would put them back.
+    const copies = this.#copies.filter(({ isConnected }) => isConnected);
+    this.#connections.members = members;
+    await this.#connections.open(
+      copies.map(({ host }) => host),
+      emit,
+    );
+    this.warnings = [];
+    const planning = copies.map((copy) =>
+      this.#planStep(copy).catch((thrown) => {
+        this.#warn(copy, thrown);
+        return [];
+      }),
+    );
+    this.#steps = (await Promise.all(planning)).flat();
+    signal.throwIfAborted();
+    const actions = [...plan.actions, ...this.#steps.map(({ action }) => action)];
+    const effects = actions.length > 0 ? describeEffects('removal', this.#copies) : [];
+    return { ...plan, actions, findings: [...plan.findings, ...effects, ...this.warnings] };
+  }
+
+  async #planStep(copy: Copy): Promise<Step[]> {
+    // The client's current certificate does not matter, and may be gone.
+    const on = await inspectCopy(this.#run, copy, this.#connections.get(copy.host), { isReissued: true });
+    const { files, stop, why = '' } = PROGRAMS[copy.kind].planDisconnect?.(on, on.ownFiles) ?? { files: on.ownFiles };
+    if (files.length === 0) return [];
+    const title = CLIENT_TITLES[copy.kind];
+    const actions = planAction('client-files', copy.host.name, {
+      id: getActionId(copy),
+      title: stop
+        ? t`stop and disable ${title}, and move its etcd files aside`
+        : t`disconnect ${title}: move its etcd files aside`,
+      why: `${t`Nothing is deleted; it is moved to ${getBackupRoot(this.#run.profile)}.`} ${why}`.trim(),
+      commands: stop ?? [],
+      program: copy.kind,
+      files,
+    });
+    return actions.map((action) => ({ on, action, files }));
+  }
+
+  /** @returns the reason */
+  #warn({ kind, host }: Copy, thrown: unknown): string {
+    const why = asWizardError(thrown).withoutHost;
+    this.warnings.push(
+      warn('client-files-stay', [host], {
+        what: t`The files of ${CLIENT_TITLES[kind]} stay on ${host.name}.`,
+        why,
+        remedy: [t`To move them aside later:`, formatDisconnectCommand(this.#run, kind, [host])],
+      }),
+    );
+    return why;
+  }
+
+  async apply(run: Run, _plan: Plan, stamp: string, touched: Set<string>): Promise<void> {
+    const folder = posix.join(getBackupRoot(this.#run.profile), stamp);
+    for (const step of this.#steps) {
+      touched.add(step.action.host);
+      await performAction(step.action, run, async () => {
+        try {
+          await performStep(step, folder, run.signal);
+          this.#done.push(step.on);
+          return undefined;
+        } catch (thrown) {
+          run.signal.throwIfAborted();
+          return this.#warn(step.on.copy, thrown);
+        }
+      });
+    }
+  }
+
+  async conclude(): Promise<string[]> {
+    const folder = getBackupRoot(this.#run.profile);
+    const lines = groupByProgram(this.#done).flatMap(({ kind, program, hosts }) => [
+      '',
+      t`The etcd files of ${CLIENT_TITLES[kind]} on ${formatList(hosts.map(({ host }) => host))} are now in ${folder}.`,
+      ...(program.effects.removal ? [program.effects.removal] : []),
+    ]);
+    return [...lines, ...toSummary(this.warnings)].map((line) => cleanLine(line));
+  }
+
+  close(): Promise<void> {
+    return this.#connections.close();
+  }
+}
+
+async function performStep({ on, action, files }: Step, folder: string, signal: AbortSignal): Promise<void> {
+  const exec = async (script: string, ...args: string[]) => {
+    const options = { args, privileged: true, signal, timeoutMs: STEP_MS, label: t`move aside` };
+    const { code, stderr } = await on.transport.exec(script, options);
+    if (code !== 0) throw new WizardError('remote', cleanLine(stderr.toString().trim()));
+  };
+  if (action.commands.length > 0) await exec(action.commands.join('\n'));
+  for (const path of files) await exec(MOVE_ASIDE, path, posix.join(folder, path.slice(1).replaceAll('/', '-')));
+}

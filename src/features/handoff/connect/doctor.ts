@@ -1,0 +1,122 @@
+/** What the doctor cannot see in files and handshakes: running programs that lack the cluster's new CA. */
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import type { Diagnosis, Finding } from '../../../doctor/types.ts';
+import type { ConnectOptions } from '../../../hosts/connect.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import { CLIENT_TITLES } from '../../../profile/consumers.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { readClientProcesses, saveClientProcesses } from '../../../state/client-processes.ts';
+import type { ClusterState } from '../../../state/cluster.ts';
+import {
+  findRecord,
+  groupPending,
+  isPending,
+  listReaderPlaces,
+  measureReader,
+  type ReaderPlace,
+  type Reading,
+} from './ca-readers.ts';
+import { ClientConnections } from './connections.ts';
+import { type Copy, listCopies, listFingerprints } from './copies.ts';
+
+export type ProgramDiagnosis = Pick<Diagnosis, 'findings' | 'gaps'>;
+
+interface Cluster {
+  profile: Profile;
+  state: ClusterState;
+  signal: AbortSignal;
+}
+
+/** Logs in to the hosts of clients only during a rotation, or if the last run left a warning. */
+export async function diagnosePrograms(
+  cluster: Cluster,
+  connect: ConnectOptions,
+  opened: ReadonlyMap<string, Transport | WizardError>,
+): Promise<ProgramDiagnosis> {
+  const { profile, state } = cluster;
+  // Damaged records must not prevent the diagnosis of the cluster.
+  const copies = await listCopies(profile, state).catch(() => []);
+  const [records, { rotation, ca }] = await Promise.all([readClientProcesses(state), state.read()]);
+  const places = listReaderPlaces(profile, copies).filter((place) => rotation || isPending(findRecord(records, place)));
+  const connections = new ClientConnections(connect, profile.hosts);
+  connections.members = new Map(
+    [...opened].flatMap(([name, each]) => (each instanceof WizardError ? [] : [[name, each]])),
+  );
+  try {
+    await connections.open(places.map(({ host }) => host));
+    const { findings, gaps } = await measure(cluster, places, ({ host }) => connections.get(host));
+    const current = listFingerprints(ca.client?.certificatePem);
+    const lacking = copies.filter(
+      ({ record, client, isRevoked }) =>
+        client && !isRevoked && current.some((each) => record?.cas?.includes(each) === false),
+    );
+    return { findings: [...findings, ...lacking.map((copy) => describeOutdated(profile, copy))], gaps };
+  } finally {
+    await connections.close();
+  }
+}
+
+/** For `doctor --client`. @param client the names of its host, and the CA file in its settings */
+export async function diagnoseProgram(
+  cluster: Cluster,
+  transport: Transport,
+  client: { names: readonly string[]; caFile: string | undefined },
+): Promise<ProgramDiagnosis> {
+  const copies = await listCopies(cluster.profile, cluster.state).catch(() => []);
+  const places = listReaderPlaces(cluster.profile, copies).filter(({ host, caFile }) => {
+    const dnsNames = cluster.profile.hosts.find(({ name }) => name === host.name)?.dnsNames ?? [];
+    const names = [host.name, host.address, host.ssh.host, ...dnsNames];
+    return caFile === client.caFile && client.names.some((name) => names.includes(name));
+  });
+  return measure(cluster, places, () => transport);
+}
+
+async function measure(
+  { state, signal }: Cluster,
+  places: readonly ReaderPlace[],
+  getTransport: (place: ReaderPlace) => Transport,
+): Promise<ProgramDiagnosis> {
+  const records = await readClientProcesses(state);
+  const isRecent = (await state.cas.stored()) !== undefined;
+  const readings: Reading[] = [];
+  const gaps: string[] = [];
+  for (const place of places) {
+    try {
+      const reading = await measureReader(place, getTransport(place), {
+        before: findRecord(records, place),
+        isRecent,
+        signal,
+      });
+      if (reading) readings.push(reading);
+    } catch {
+      gaps.push(t`Could not check whether ${place.reader.title} on ${place.host.name} has the new CA.`);
+    }
+  }
+  await saveClientProcesses(
+    state,
+    readings.map(({ seen }) => seen),
+  );
+  const findings = groupPending(readings).map(
+    ({ title, hosts, commands, isCertain }): Finding => ({
+      id: 'wrong-ca',
+      title,
+      certainty: isCertain ? 'proved' : 'possible',
+      hosts,
+      evidence: [t`It reads the CA file only at startup.`],
+      explanation: t`Open connections keep working. New ones fail once the members have certificates from the new CA.`,
+      fix: { words: [t`Restart it on one host at a time:`], commands },
+    }),
+  );
+  return { findings, gaps };
+}
+
+const describeOutdated = ({ name }: Profile, { kind, host }: Copy): Finding => ({
+  id: 'wrong-ca',
+  title: t`${CLIENT_TITLES[kind]} on ${host.name} does not have the new CA`,
+  certainty: 'likely',
+  hosts: [host.name],
+  evidence: [t`No run on this computer has updated its files since the CA changed.`],
+  explanation: t`Open connections keep working. New ones fail once the members have certificates from the new CA.`,
+  fix: { words: [t`Update its files:`], commands: [`etcd-wizard replay ${name}`] },
+});

@@ -1,0 +1,35 @@
+/** Names the programs that a plan affects when it stops, rewinds or removes the cluster. */
+import { formatList } from '../../../base/format.ts';
+import { groupBy } from '../../../base/group.ts';
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import type { Operation } from '../../../engine/options.ts';
+import { type PreflightFinding, warn } from '../../../plan/finding.ts';
+import type { Plan } from '../../../plan/types.ts';
+import { CLIENT_TITLES } from '../../../profile/consumers.ts';
+import type { Copy } from './copies.ts';
+import type { ClusterEvent } from './program.ts';
+import { PROGRAMS } from './programs.ts';
+
+/** The warnings by which a plan declares an outage. */
+const OUTAGES = ['restart-outage', 'rotation-at-once', 'drill-outage'];
+
+export function findEvent({ restores }: Operation, { removal, actions, findings }: Plan): ClusterEvent | undefined {
+  if (actions.length === 0) return undefined;
+  if (removal) return 'removal';
+  if (restores && actions.some(({ kind }) => kind === 'start' || kind === 'snapshot-place')) return 'restore';
+  return findings.some(({ id }) => OUTAGES.includes(id)) ? 'outage' : undefined;
+}
+
+export function describeEffects(
+  event: ClusterEvent | undefined,
+  places: readonly Pick<Copy, 'kind' | 'host'>[],
+): PreflightFinding[] {
+  return [...groupBy(places, ({ kind }) => kind)].flatMap(([kind, same]) => {
+    const why = event && PROGRAMS[kind].effects[event];
+    if (why === undefined) return [];
+    const hosts = unique(same.map(({ host }) => host.name));
+    const title = PROGRAMS[kind].caReader?.title ?? CLIENT_TITLES[kind];
+    return warn(`client-${event}`, hosts, { what: t`This affects ${title} on ${formatList(hosts)}.`, why });
+  });
+}

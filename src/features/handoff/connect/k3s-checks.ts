@@ -1,0 +1,167 @@
+/** What K3s needs of its hosts, and the installations that connecting would damage. */
+import { cleanLine } from '../../../base/clean.ts';
+import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
+import { getEtcdPackages } from '../../../etcd/packages.ts';
+import { formatOnHost, toRootCommands } from '../../../hosts/service-commands.ts';
+import { type Findings, stop, warn } from '../../../plan/finding.ts';
+import { adviseOnRules } from '../../../plan/firewall.ts';
+import { formatAsRoot, type ProgramHost } from './program.ts';
+
+export const DROP_INS = '/etc/rancher/k3s/config.yaml.d';
+export const DROP_IN = `${DROP_INS}/90-etcd-wizard.yaml`;
+const CGROUP_FLAGS = 'cgroup_memory=1 cgroup_enable=memory';
+/** K3s's default. Pods reach the API server and the kubelets at the hosts' own addresses. */
+const POD_NETWORK = '10.42.0.0/16';
+
+export const isInstalled = ({ facts, found }: ProgramHost): boolean =>
+  facts.services.k3s?.exists === true || found.has('service');
+
+export const checkK3s = (each: ProgramHost, all: readonly ProgramHost[]): Findings => [
+  checkData(each),
+  checkNodeName(each, all),
+  checkAccess(each),
+  each.facts.memoryCgroup === false &&
+    warn('memory-cgroup', [each.host], {
+      what: t`The memory cgroup is disabled in the kernel on ${each.host.name}.`,
+      why: t`K3s does not start without it.`,
+      remedy: trim(listCgroupSteps([each])),
+    }),
+  lacksCurl(each) &&
+    warn('k3s-needs-curl', [each.host], {
+      what: t`curl is not installed on ${each.host.name}.`,
+      why: t`It downloads the K3s installer.`,
+      remedy: trim(listCurlSteps([each])),
+    }),
+  isFiltered(each) &&
+    warn('k3s-ports-closed', [each.host], {
+      what: t`The firewall on ${each.host.name} has no rules for the ports of K3s.`,
+      why: t`Unless a broader rule allows them, its nodes cannot reach each other.`,
+      remedy: trim(listFirewallSteps([each], all)),
+    }),
+  (each.found.get('same') ?? [])
+    .filter((file) => /\.service$|init\.d/.test(file))
+    .map((file) =>
+      warn('k3s-flags-override', [each.host], {
+        what: t`${file} on ${each.host.name} sets the datastore with flags.`,
+        why: t`Flags override the drop-in file, so K3s will not follow changes of the endpoints.`,
+        remedy: [t`Remove the --datastore flags from that file.`],
+      }),
+    ),
+];
+
+/** What the user does before K3s is installed. Commands are indented. */
+export const listPreparations = (hosts: readonly ProgramHost[]): string[] => [
+  ...listCgroupSteps(hosts.filter(({ facts }) => facts.memoryCgroup === false)),
+  ...listCurlSteps(hosts.filter(lacksCurl)),
+  ...listFirewallSteps(hosts.filter(isFiltered), hosts),
+];
+
+const trim = (lines: readonly string[]): string[] => lines.map((line) => line.trim());
+const lacksCurl = (each: ProgramHost): boolean => each.found.has('missing') && !isInstalled(each);
+const isFiltered = ({ facts, found }: ProgramHost): boolean => facts.firewall !== undefined && found.has('closed');
+
+/** Any K3s that has run has data somewhere, so only one that is known to use this etcd may get our settings. */
+function checkData({ host, found, facts, isNew }: ProgramHost): Findings {
+  const find = (key: string) => found.get(key)?.[0];
+  const remedy = [t`Choose other hosts. To start over on this one, back up your workloads and uninstall K3s first.`];
+  const what = t`K3s on ${host.name} already has a datastore, and its data would not be moved.`;
+  if (found.has('agent'))
+    return stop('k3s-agent', [host], {
+      what: t`${host.name} is a K3s agent. Only servers connect to etcd.`,
+      why: t`Found ${find('agent')}. A new token would lock the agent out of its cluster.`,
+      remedy,
+    });
+  if (found.has('embedded')) {
+    const why = t`Found ${find('embedded')}. K3s would keep using this embedded etcd and ignore the new settings.`;
+    return stop('k3s-has-data', [host], { what, why, remedy });
+  }
+  if (facts.files[DROP_IN] !== undefined) {
+    if (!isNew || !found.has('ran')) return [];
+    return warn('k3s-was-connected', [host], {
+      what: t`K3s on ${host.name} was connected to an etcd before.`,
+      why: t`It gets the objects that this cluster has now. If there are none, it starts as an empty cluster.`,
+    });
+  }
+  // A server that the user has already moved to this cluster keeps its unused SQLite file.
+  const path = find('other') ?? (found.has('same') ? undefined : (find('sqlite') ?? find('ran')));
+  if (path === undefined) return [];
+  const why = t`Found ${path}. With these settings, K3s would start as an empty cluster.`;
+  return stop('k3s-has-data', [host], { what, why, remedy });
+}
+
+const getNodeName = ({ found, facts }: ProgramHost): string =>
+  (found.get('nodename')?.at(-1) || facts.hostname).toLowerCase();
+
+/** One host keeps the name: a node that has run, or else the first. */
+function checkNodeName(each: ProgramHost, all: readonly ProgramHost[]): Findings {
+  const { host, facts, found } = each;
+  const same = all.filter((other) => !other.found.has('nodeid') && getNodeName(other) === getNodeName(each));
+  const owner = same.find((other) => other.found.has('ran')) ?? same[0];
+  if (owner === undefined || owner === each || found.has('nodeid')) return [];
+  const own = host.name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
+  const name = /^[a-z]/.test(own) && own !== getNodeName(each) ? own : `node-${own}`;
+  const [mkdir = '', tee] = toRootCommands(facts, [`mkdir -p ${DROP_INS}`, `tee ${DROP_INS}/95-node-name.yaml`]);
+  return stop('k3s-same-hostname', [host], {
+    what: t`${host.name} and ${owner.host.name} are both called "${cleanLine(getNodeName(each))}".`,
+    why: t`K3s rejects a second node with the same name.`,
+    remedy: [
+      t`Give this node a name of its own:`,
+      formatOnHost(host, [mkdir, `echo "node-name: ${name}" | ${tee}`], facts),
+    ],
+  });
+}
+
+function checkAccess({ input: { profile, client } }: ProgramHost): Findings {
+  const { access } = profile.certificates.clients.find(({ commonName }) => commonName === client) ?? {};
+  if (access === undefined) return [];
+  const denied = ['/bootstrap', '/registry/'].filter(
+    (needed) => !access.some(({ prefix, may }) => may === 'write' && needed.startsWith(prefix)),
+  );
+  if (denied.length === 0) return [];
+  const wanted = [...access, ...denied.map((prefix) => ({ prefix, may: 'write' }))];
+  return stop('k3s-access', [], {
+    what: t`The client "${client}" may not write to ${denied.join(', ')}.`,
+    why: t`K3s does not start without it.`,
+    remedy: [t`Set this for the client in the profile:`, `access: ${JSON.stringify(wanted)}`],
+  });
+}
+
+function listCgroupSteps(hosts: readonly ProgramHost[]): string[] {
+  if (hosts.length === 0) return [];
+  const steps = hosts.map((each) => {
+    const [file] = each.found.get('cmdline') ?? [];
+    if (file === undefined) return t`${each.host.name}: add "${CGROUP_FLAGS}" to the kernel command line and reboot.`;
+    const append = `sed -i "/cgroup_enable=memory/b;s/.*root=[[:print:]]*/& ${CGROUP_FLAGS}/" ${quote(file)}`;
+    return `  ${formatAsRoot(each, append, 'reboot')}`;
+  });
+  return [t`Enable the memory cgroup first. This reboots the host, so wait for each one to come back:`, ...steps];
+}
+
+function listCurlSteps(hosts: readonly ProgramHost[]): string[] {
+  if (hosts.length === 0) return [];
+  const commands = hosts.map((each) => {
+    const { manager } = each.facts.package;
+    const { install = 'apt-get install' } = getEtcdPackages(manager) ?? {};
+    const update = install.includes('apt-get') ? ['apt-get update'] : [];
+    return `  ${formatAsRoot(each, ...update, `${install} curl`)}`;
+  });
+  return [t`Install curl:`, ...commands];
+}
+
+function listFirewallSteps(hosts: readonly ProgramHost[], all: readonly ProgramHost[]): string[] {
+  const nodes = all.map(({ host }) => host.address);
+  const advice = hosts.flatMap(
+    ({ host, facts }) =>
+      adviseOnRules(host, facts, [
+        { sources: [...nodes, POD_NETWORK], ports: [6443, 10250] },
+        { sources: nodes, ports: [8472], protocol: 'udp' },
+      ]) ?? [],
+  );
+  if (advice.length === 0) return [];
+  return [
+    t`Open the ports of K3s to its servers and pods. Agents and kubectl need rules of their own:`,
+    ...advice.map(({ command }) => `  ${command}`),
+    ...new Set(advice.flatMap(({ notes }) => notes)),
+  ];
+}

@@ -1,0 +1,93 @@
+/** All K3s servers share one token, which encrypts their CA keys in etcd. A backup is useless without it. */
+import { t } from '../../../base/language.ts';
+import { parseJson } from '../../../base/objects.ts';
+import { sha256 } from '../../../base/sha256.ts';
+import { warn } from '../../../plan/finding.ts';
+import { K3S_TOKEN } from '../../../state/clients.ts';
+import { DROP_INS } from './k3s-checks.ts';
+import type { ProgramHost, SecretAccess, SecretPlan } from './program.ts';
+
+export const TOKEN_DROP_IN = `${DROP_INS}/10-etcd-wizard-token.yaml`;
+export const BOOTSTRAP = '/bootstrap/';
+
+/** A server stores the token as K10<CA hash>::<user>:<password>. Only the password counts. */
+const getPassword = (token = ''): string => token.replace(/^K10[^:]*::[^:]*:/, '');
+
+/** K3s names its key after the token (pkg/cluster/encrypt.go). */
+const opens = (keys: readonly string[], token: string): boolean =>
+  keys.includes(`${BOOTSTRAP}${sha256(getPassword(token)).slice(0, 12)}`);
+
+/** @param source `token`: a server has started with it. `configured`: in the user's files. `dropin`: in ours. */
+const listTokens = (hosts: readonly ProgramHost[], source: 'token' | 'configured' | 'dropin'): string[] =>
+  hosts
+    .flatMap(({ found }) => found.get(source) ?? [])
+    .map((text) => (source === 'dropin' ? String(parseJson(text) ?? text) : text))
+    .filter((token) => /^[\x21-\x7e]{1,300}$/.test(token));
+
+/** Our drop-in overrides the user's settings, so it must follow a rotated token. */
+function needsFile(host: ProgramHost, token: string | undefined): boolean {
+  const [ours] = listTokens([host], 'dropin');
+  if (ours === undefined && host.found.has('hastoken')) return false;
+  const present = ours ?? listTokens([host], 'token')[0];
+  return present === undefined ? host.isNew : getPassword(present) !== getPassword(token);
+}
+
+export async function planToken(hosts: readonly ProgramHost[], access: SecretAccess): Promise<SecretPlan> {
+  const { clients } = access.state;
+  const [stored, keys] = await Promise.all([clients.listPasswords(K3S_TOKEN), access.listKeys(BOOTSTRAP)]);
+  const onHosts = (['token', 'dropin', 'configured'] as const).flatMap((source) => listTokens(hosts, source));
+  const nothing = { path: TOKEN_DROP_IN, hosts: [], findings: [], save: async () => ({ lines: [] }) };
+  const proved = [...onHosts, ...stored].find((each) => opens(keys ?? [], each));
+  if (keys?.length && proved === undefined) return { ...nothing, findings: warnOfUnknownToken(hosts, access) };
+  // The user keeps it in a file that is not read here, and no server has started yet.
+  if (proved === undefined && onHosts.length === 0 && hosts.some(({ found }) => found.has('hastoken'))) {
+    const lines = hosts.every(({ found }) => found.has('hastoken')) ? [] : [t`Give all K3s servers the same token.`];
+    return { ...nothing, save: async () => ({ lines }) };
+  }
+  const token = proved ?? onHosts[0] ?? stored[0];
+  // Only etcd can say which of two servers has the right token.
+  const receivers = hosts.filter((each) => (each.isNew || proved !== undefined) && needsFile(each, token));
+  return {
+    ...nothing,
+    hosts: receivers.map(({ host }) => host.name),
+    async save() {
+      const isChanged = token !== undefined && getPassword(token) !== getPassword(stored[0]);
+      if (isChanged) await clients.replacePassword(K3S_TOKEN, token);
+      const lines = isChanged
+        ? [t`Saved the token that K3s uses. Export a new recovery kit:`, formatExport(access)]
+        : [];
+      if (receivers.length === 0) return { lines };
+      const content = Buffer.from(`token: ${JSON.stringify(token ?? (await clients.readPassword(K3S_TOKEN)))}\n`);
+      return { lines, file: { path: TOKEN_DROP_IN, content, mode: 0o600, owner: 'root', group: 'root' } };
+    },
+  };
+}
+
+const formatExport = ({ profileArg }: SecretAccess): string =>
+  `  etcd-wizard profile export ${profileArg} --with-state`;
+
+const warnOfUnknownToken = (hosts: readonly ProgramHost[], { profileArg }: SecretAccess) =>
+  warn(
+    'k3s-token-unknown',
+    hosts.map(({ host }) => host),
+    {
+      what: t`No token on this computer or these hosts opens the data of K3s.`,
+      why: t`K3s does not start with another token, so none is written.`,
+      remedy: [
+        t`Take it from /var/lib/rancher/k3s/server/token of a server that used this data. Set it as "token:" in /etc/rancher/k3s/config.yaml on each server, then run:`,
+        `etcd-wizard replay ${profileArg}`,
+      ],
+    },
+  );
+
+export async function checkToken(access: SecretAccess): Promise<string[]> {
+  const [stored, keys] = await Promise.all([access.state.clients.listPasswords(K3S_TOKEN), access.listKeys(BOOTSTRAP)]);
+  if (keys === undefined)
+    return [`▲ ${t`The cluster did not respond, so the K3s token in this export was not checked.`}`];
+  if (keys.length === 0 || stored.some((token) => opens(keys, token))) return [];
+  return [
+    `▲ ${t`This export lacks the token that K3s uses, so K3s could not use a restored backup. To add it:`}`,
+    `  etcd-wizard replay ${access.profileArg}`,
+    formatExport(access),
+  ];
+}

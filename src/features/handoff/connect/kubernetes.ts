@@ -1,0 +1,25 @@
+/** What kubeadm and K3s have in common. */
+import { t } from '../../../base/language.ts';
+import { listConsumerKinds } from '../../../profile/consumers.ts';
+import { usesStaticPods } from '../../../profile/kubeadm.ts';
+import type { Program, ProgramData } from './program.ts';
+
+const SYSTEM_NAMESPACE = '/registry/namespaces/kube-system';
+
+export const KUBERNETES_EFFECTS: Program['effects'] = {
+  outage: t`Pods keep running. The Kubernetes API is down until etcd is back, and can take two more minutes to recover.`,
+  restore: t`The Kubernetes API is down during the restore, and can take two more minutes to recover. Objects created since the snapshot disappear, and their pods stop.`,
+  removal: t`The Kubernetes API stops working there. Pods keep running, but cannot be managed from there.`,
+};
+
+export const KUBERNETES_DATA: ProgramData = {
+  keys: new RegExp(`^${SYSTEM_NAMESPACE}$`),
+  describeRevisions(keys, profile) {
+    const isListed = listConsumerKinds(profile).some((kind) => kind === 'kubeadm' || kind === 'k3s');
+    if (!isListed && !usesStaticPods(profile) && !keys.has(SYSTEM_NAMESPACE)) return undefined;
+    return {
+      program: 'Kubernetes',
+      restart: t`After the restore, restart all Kubernetes components: first the kubelet’s pods or K3s on control plane hosts, then the kubelets.`,
+    };
+  },
+};

@@ -1,0 +1,98 @@
+/**
+ * Keeps a restore from promoting a stale PostgreSQL. A node that finds its own name in the leader key promotes itself, and the others
+ * are rewound to match it. Without that key, each node first compares its WAL position with those of the listed members (ha.py).
+ */
+import { cleanLine } from '../../../base/clean.ts';
+import { formatList, formatSome } from '../../../base/format.ts';
+import { groupBy } from '../../../base/group.ts';
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { type Findings, stop, warn } from '../../../plan/finding.ts';
+import type { ClientHost } from '../../../profile/consumers.ts';
+import { listInstances, type PatroniInstance, sortLatestFirst } from './patroni-instances.ts';
+import { formatAsRoot, type ProgramData, type ProgramHost, type ProgramKeys } from './program.ts';
+
+/**
+ * `sync` and `failsafe` limit who may lead, `failover` repeats a switchover, and `status` and `optime/leader` hold old WAL positions.
+ * `members/` must stay: it tells a stale node whom to ask.
+ */
+const STALE = ['leader', 'sync', 'failover', 'failsafe', 'status', 'optime/leader'];
+
+/** The namespace is configurable, so a cluster is recognized by PostgreSQL's system identifier or a member's record. */
+function listScopes(keys: ProgramKeys): string[] {
+  const scopes = [...keys].flatMap(([name, value]) => {
+    if (/^\d{15,20}$/.test(value)) return /^(.*)\/initialize$/.exec(name)?.[1] ?? [];
+    if (/"conn_url": ?"postgres/.test(value)) return /^(.*)\/members\/[^/]+$/.exec(name)?.[1] ?? [];
+    return [];
+  });
+  return unique(scopes);
+}
+
+export const PATRONI_DATA: ProgramData = {
+  keys: new RegExp(`/(?:initialize|members/[^/]+|${STALE.join('|')})$`),
+  listStaleKeys: (keys) =>
+    listScopes(keys)
+      .flatMap((scope) => STALE.map((name) => `${scope}/${name}`))
+      .filter((name) => keys.has(name)),
+  describeRestore(keys) {
+    const scopes = listScopes(keys).map((scope) => cleanLine(scope));
+    if (scopes.length === 0) return [];
+    return warn('patroni-election', [], {
+      isLoss: true,
+      what: t`Patroni (${formatSome(scopes)}) elects a new leader. The latest primary must be running, or its newest rows are lost.`,
+      why: t`The snapshot’s leader, sync, failover, failsafe and status keys are set aside before any client can read them. Patroni’s dynamic configuration goes back to the snapshot’s.`,
+      remedy: [
+        t`If PostgreSQL is down on that host, or the host joined after the snapshot, stop Patroni on all hosts first. After the restore, start the latest primary before the others.`,
+      ],
+    });
+  },
+};
+
+const listOwn = (hosts: readonly ProgramHost[]): PatroniInstance[] =>
+  sortLatestFirst(listInstances(hosts).filter(({ isOurs }) => isOurs));
+
+const formatService = ({ on, service }: PatroniInstance, verb: 'start' | 'stop'): string =>
+  formatAsRoot(on, on.facts.init === 'openrc' ? `rc-service ${service} ${verb}` : `systemctl ${verb} ${service}`);
+
+/** The election is safe if every node that may have the newest rows takes part in it, or if no node does. */
+export function checkRestore(
+  hosts: readonly ProgramHost[],
+  unreached: readonly ClientHost[],
+  keys: ProgramKeys,
+): Findings {
+  const takesPart = ({ scope, name, isRunning, isPostgresRunning }: PatroniInstance) =>
+    isRunning && isPostgresRunning && [...keys.keys()].some((key) => key.endsWith(`/${scope}/members/${name}`));
+  return [...groupBy(listOwn(hosts), ({ scope }) => scope).values()].map((nodes) => {
+    const running = nodes.filter(({ isRunning }) => isRunning);
+    const latest = nodes.filter(({ timeline }) => timeline === undefined || timeline === nodes[0]?.timeline);
+    const absent = latest.filter((node) => !takesPart(node) && running.some((other) => other !== node));
+    const names = [...absent.map(({ on }) => on.host), ...unreached];
+    if (running.length === 0 || names.length === 0) return [];
+    return stop('patroni-unsafe', names, {
+      what: t`Patroni could elect a leader without ${formatList(names)}, which may have the newest rows.`,
+      why: t`A node takes part only if Patroni and PostgreSQL are running on it, and the snapshot lists it.`,
+      remedy: [
+        t`Stop Patroni in this order, which also stops PostgreSQL. Then restore; the result shows how to start it again:`,
+        ...running.toReversed().map((node) => formatService(node, 'stop')),
+      ],
+    });
+  });
+}
+
+export function listStepsAfterRestore(hosts: readonly ProgramHost[]): string[] {
+  const nodes = listOwn(hosts);
+  const stopped = nodes.filter(({ isRunning }) => !isRunning);
+  const [first, second] = nodes;
+  if (first === undefined || stopped.length === 0) return [];
+  // A primary that loses etcd demotes itself, and then looks like a replica.
+  const isKnown = first.isRunning || first.isPrimary || first.timeline !== second?.timeline;
+  return [
+    t`Start Patroni in this order, and wait for the first host to become the leader. If a host that is not listed here was the latest primary, start that one first:`,
+    ...stopped.map((node) => `  ${formatService(node, 'start')}`),
+    ...(isKnown
+      ? []
+      : [
+          t`The data directories do not show which host was the latest primary. Check Patroni’s logs, and start that one first.`,
+        ]),
+  ];
+}

@@ -1,0 +1,89 @@
+/** Connects Patroni. It reloads its certificates and discovers members by itself, and each restart of a primary is a failover. */
+import { fillScript } from '../../../base/fill-script.ts';
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { quoteAll } from '../../../base/quote.ts';
+import { unique } from '../../../base/unique.ts';
+import { FIXED_PATH } from '../../../hosts/scripts/path.ts';
+import { warn } from '../../../plan/finding.ts';
+import { renderPatroni } from '../render/patroni.ts';
+import FIND_PATRONI from './find-patroni.sh';
+import { listInstances, type PatroniInstance, sortLatestFirst } from './patroni-instances.ts';
+import { checkRestore, listStepsAfterRestore, PATRONI_DATA } from './patroni-restore.ts';
+import { formatAsRoot, type Program, type ProgramInput, restartService } from './program.ts';
+import USE_ETCD from './use-etcd.sh';
+
+const getSection = ({ profile }: ProgramInput): string => `/etc/patroni/etcd-${profile.name}/etcd3.yml`;
+/** Root runs it, and /etc/patroni may belong to postgres. */
+const getScript = ({ profile }: ProgramInput): string => `/usr/local/sbin/patroni-use-${profile.name}`;
+
+/** Patroni has no drop-in folder, and its file is the user's. The user runs this command to change it. */
+const formatSwitch = ({ on, file }: PatroniInstance, ...more: string[]): string =>
+  formatAsRoot(on, quoteAll([getScript(on.input), file]), ...more);
+
+const formatRestart = (each: PatroniInstance): string => formatSwitch(each, restartService(each.on, each.service));
+
+/** None of its endpoints is left, or it cannot be made to reload its password. */
+const needsRestart = ({ on, isRunning, endpoints }: PatroniInstance): boolean =>
+  isRunning && (endpoints === 0 || (on.input.password !== undefined && on.facts.init !== 'systemd'));
+
+function formatUpdate(each: PatroniInstance): string {
+  if (needsRestart(each)) return formatRestart(each);
+  if (each.isRunning && each.on.input.password) return formatSwitch(each, `systemctl reload ${each.service}`);
+  return formatSwitch(each);
+}
+
+export const patroni: Program = {
+  script: FIND_PATRONI,
+  effects: {
+    outage: t`If etcd is down for longer than Patroni’s retry_timeout (10 seconds by default), PostgreSQL turns read-only until etcd is back, and may then fail over.`,
+    restore: t`PostgreSQL may be read-only during the restore and for about half a minute after it, and may fail over.`,
+    removal: t`PostgreSQL turns read-only there until Patroni has another store. Its data is not touched.`,
+  },
+  data: PATRONI_DATA,
+  checkRestore,
+  listStepsAfterRestore,
+  listSettings(input) {
+    const section = getSection(input);
+    const { content, file } = renderPatroni({ ...input, format: 'etcd3' });
+    const script = fillScript(USE_ETCD, { FIXED_PATH, SECTION: section, CLUSTER: input.profile.name });
+    return [
+      file ?? { path: section, content: `${content}\n`, isSecret: true },
+      { path: getScript(input), content: script, mode: 0o755 },
+    ];
+  },
+  listNextSteps(hosts) {
+    const isWorking = (each: PatroniInstance) => each.isOurs && each.isRunning && !each.on.isNew && each.endpoints > 0;
+    const open = sortLatestFirst(listInstances(hosts)).filter((each) => !isWorking(each));
+    const lines = hosts
+      .filter(({ found }) => !found.has('config'))
+      .map(
+        ({ host, input }) =>
+          t`${host.name} has no Patroni configuration yet. When you create it, add the section in ${getSection(input)}.`,
+      );
+    if (open.length === 0) return lines;
+    return [
+      t`If Patroni already runs with another store, stop it on all hosts first, and begin with the primary.`,
+      t`Put the etcd3 section into Patroni’s configuration (a backup is kept) and start it:`,
+      ...open.map((each) => `  ${formatRestart(each)}`),
+      ...lines,
+    ];
+  },
+  describeUpdate(changed) {
+    const instances = sortLatestFirst(listInstances(changed).filter(({ isOurs }) => isOurs)).reverse();
+    if (instances.length === 0) return [];
+    const hosts = unique(instances.map(({ on }) => on.host.name));
+    const commands = instances.map(formatUpdate);
+    if (instances.some(needsRestart))
+      return warn('client-restart', hosts, {
+        what: t`${'Patroni'} on ${formatList(hosts)} needs a restart after this update.`,
+        why: t`PostgreSQL restarts with it, and restarting the primary causes a failover.`,
+        remedy: [t`Run these in order, replicas first:`, ...commands],
+      });
+    return warn('client-settings', hosts, {
+      what: t`Patroni on ${formatList(hosts)} needs the new settings in its configuration.`,
+      why: t`It needs no restart, and PostgreSQL keeps running.`,
+      remedy: commands,
+    });
+  },
+};

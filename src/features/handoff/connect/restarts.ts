@@ -1,0 +1,117 @@
+/** Follows, through one run, the programs that need a restart to read a new CA. */
+import { groupBy } from '../../../base/group.ts';
+import { t } from '../../../base/language.ts';
+import type { ConvergeOptions } from '../../../engine/options.ts';
+import type { ControllerState } from '../../../plan/controller-state.ts';
+import { type PreflightFinding, stop, warn } from '../../../plan/finding.ts';
+import { readClientProcesses, saveClientProcesses } from '../../../state/client-processes.ts';
+import { findRecord, groupPending, isPending, measureReader, type ReaderPlace, type Reading } from './ca-readers.ts';
+import type { ClientConnections } from './connections.ts';
+import { listFingerprints } from './copies.ts';
+import { warnOfRestart } from './program.ts';
+
+export class Restarts {
+  readonly #connections: ClientConnections;
+  #readings: Reading[] = [];
+  #unreached: ReaderPlace[] = [];
+
+  constructor(connections: ClientConnections) {
+    this.#connections = connections;
+  }
+
+  get running(): ReaderPlace[] {
+    return this.#readings.filter(({ seen }) => seen.status !== 'stopped').map(({ place }) => place);
+  }
+
+  /** @param isAffected the plan changes CAs or stops the cluster; otherwise only earlier warnings are checked */
+  async measure(options: ConvergeOptions, all: readonly ReaderPlace[], isAffected: boolean): Promise<void> {
+    const { state, signal } = options;
+    const records = await readClientProcesses(state);
+    const places = all.filter((place) => isAffected || isPending(findRecord(records, place)));
+    const isRecent = (await state.cas.stored()) !== undefined;
+    await this.#connections.open(
+      places.map(({ host }) => host),
+      options.emit,
+    );
+    this.#unreached = [];
+    const measuring = places.map(async (place) => {
+      const before = findRecord(records, place);
+      try {
+        return await measureReader(place, this.#connections.get(place.host), { before, isRecent, signal });
+      } catch {
+        this.#unreached.push(place);
+        return undefined;
+      }
+    });
+    this.#readings = (await Promise.all(measuring)).filter((each) => each !== undefined);
+  }
+
+  /** After the files were written. A host that fails now keeps its earlier reading. */
+  async measureAgain({ signal }: ConvergeOptions): Promise<void> {
+    const measuring = this.#readings.map(async (reading) => {
+      const { place, seen: before } = reading;
+      const transport = this.#connections.get(place.host);
+      return (
+        (await measureReader(place, transport, { before, isRecent: true, signal }).catch(() => undefined)) ?? reading
+      );
+    });
+    this.#readings = await Promise.all(measuring);
+  }
+
+  save({ state }: ConvergeOptions): Promise<void> {
+    return saveClientProcesses(
+      state,
+      this.#readings.map(({ seen }) => seen),
+    );
+  }
+
+  /** @param getsCa this plan adds a CA to the program's file */
+  planFindings(
+    options: ConvergeOptions,
+    known: ControllerState,
+    getsCa: (place: ReaderPlace) => boolean,
+  ): PreflightFinding[] {
+    const { rotation, beginsPhase } = known;
+    const wanted = rotation ? listFingerprints(known.ca.client?.certificatePem) : [];
+    const gaining = this.#readings.filter(
+      ({ place, seen }) => seen.status !== 'stopped' && (getsCa(place) || wanted.some((ca) => !seen.cas.includes(ca))),
+    );
+    const findings = [...groupBy(gaining, ({ place }) => place.reader.title)].map(([title, same]) =>
+      warnOfRestart(
+        title,
+        same.map(({ place }) => place.host),
+        same.map(({ restart }) => restart),
+      ),
+    );
+    const others = this.#readings.filter((each) => !gaining.includes(each));
+    const locksOut = beginsPhase && rotation?.phase !== 'trust';
+    if (!locksOut) return [...findings, ...warnOfPending(others)];
+
+    const { waitsForClients, command } = options.operation;
+    const why = t`This phase locks out a program that does not have the new CA.`;
+    for (const { title, hosts, commands, isCertain } of groupPending(others)) {
+      const isHeld = waitsForClients && isCertain;
+      const remedy = [t`Restart it on one host at a time:`, ...commands];
+      if (isHeld) remedy.push(t`Or, to finish the rotation without waiting for it:`, `${command} --all-phases`);
+      findings.push((isHeld ? stop : warn)('client-restart-due', hosts, { what: `${title}.`, why, remedy }));
+    }
+    for (const { reader, host } of this.#unreached) {
+      const what = t`Could not check whether ${reader.title} on ${host.name} has the new CA.`;
+      findings.push(warn('client-restart-due', [host], { what, why }));
+    }
+    return findings;
+  }
+
+  listWarnings(): PreflightFinding[] {
+    return warnOfPending(this.#readings);
+  }
+}
+
+const warnOfPending = (readings: readonly Reading[]): PreflightFinding[] =>
+  groupPending(readings).map(({ title, hosts, commands }) =>
+    warn('client-restart', hosts, {
+      what: `${title}.`,
+      why: t`It reads the CA file only at startup.`,
+      remedy: [t`Restart it on one host at a time:`, ...commands],
+    }),
+  );

@@ -1,0 +1,40 @@
+/** Lets programs check their shared secrets against the cluster's data. */
+import { quote } from '../../../base/quote.ts';
+import type { ClientAccess, CommandIo } from '../../../frontends/io.ts';
+import { listConnected } from '../../../profile/consumers.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { ClusterState } from '../../../state/cluster.ts';
+import type { ProgramKeys, SecretAccess } from './program.ts';
+import { PROGRAMS } from './programs.ts';
+
+type Run = Pick<ClientAccess, 'io' | 'profile' | 'profileName' | 'state'>;
+
+const MAX_KEYS = 100;
+
+/** @param data the running cluster, a snapshot that is about to replace it, or neither */
+export const createSecretAccess = (run: Run, data: 'cluster' | ProgramKeys | undefined): SecretAccess => ({
+  state: run.state,
+  profileArg: quote(run.profileName),
+  async listKeys(prefix) {
+    if (data === 'cluster') return listClusterKeys(run, prefix).catch(() => undefined);
+    return data && [...data.keys()].filter((name) => name.startsWith(prefix));
+  },
+});
+
+async function listClusterKeys({ io, profile, profileName }: Run, prefix: string): Promise<string[]> {
+  const { withSavedTarget } = await import('../../../runner/saved-target.ts');
+  const { askWithQuorum } = await import('../../../health/wait.ts');
+  const end = Buffer.from(`${prefix}\xff`, 'latin1');
+  const { keys } = await withSavedTarget(io, profile, profileName, (target) =>
+    askWithQuorum(target, (client) => client.readRange(Buffer.from(prefix), end, MAX_KEYS)),
+  );
+  return keys.map(({ key }) => key.toString('latin1'));
+}
+
+/** @returns warnings about what a pack of this computer's state lacks */
+export async function checkPackedSecrets(io: CommandIo, profile: Profile, profileName: string): Promise<string[]> {
+  const state = new ClusterState(io.paths.state, profile.name);
+  const access = createSecretAccess({ io, profile, profileName, state }, 'cluster');
+  const checks = listConnected(profile).map(({ kind }) => PROGRAMS[kind].checkSecret?.(access) ?? []);
+  return (await Promise.all(checks)).flat();
+}

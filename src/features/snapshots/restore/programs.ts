@@ -1,0 +1,89 @@
+/**
+ * Prepares a snapshot for the programs that will read it. Deleting a stale key after the start would be too late, so it is renamed in
+ * the uploaded copy: its last "/" becomes "~". etcd orders its file by revision and rebuilds its index of names at startup, so that one
+ * byte is the whole change, and every member gets the same data.
+ */
+import { createHash } from 'node:crypto';
+import { t } from '../../../base/language.ts';
+import { CHECKSUM_BYTES } from '../../../etcd/snapshot-file.ts';
+import { type Findings, note } from '../../../plan/finding.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import type { ProgramKeys, RevisionUse } from '../../handoff/connect/program.ts';
+import { readFileParts, type SnapshotFile } from '../file/read.ts';
+import { isProgramKey, PROGRAM_DATA, readProgramKeys } from '../keys/program-keys.ts';
+import { SnapshotKeys } from '../keys/snapshot-keys.ts';
+
+export interface Upload {
+  path: string;
+  bytes: number;
+  /** Positions of the slashes to replace, in ascending order. */
+  renames?: readonly number[];
+}
+
+interface PreparedSnapshot extends Pick<Upload, 'renames'> {
+  /** Of the uploaded copy. */
+  checksum: string;
+  programKeys: ProgramKeys;
+  programFindings: Findings;
+  revisionUse: RevisionUse | undefined;
+}
+
+/** @throws WizardError `bad-input`; the signal's reason */
+export async function prepareSnapshot(
+  file: Pick<SnapshotFile, 'bytes' | 'checksum'> & { path: string },
+  profile: Profile,
+  signal: AbortSignal,
+): Promise<PreparedSnapshot> {
+  const slashes = new Map<string, number[]>();
+  const source = await SnapshotKeys.open(file.path, isProgramKey, signal, (name, position) => {
+    const positions = slashes.get(name) ?? [];
+    positions.push(position + name.lastIndexOf('/'));
+    slashes.set(name, positions);
+  });
+  try {
+    const { keys, stale } = await readProgramKeys(source);
+    const renames = stale.flatMap((name) => slashes.get(name) ?? []).sort((one, other) => one - other);
+    const leases = note('leases-return', [], {
+      what: t`Keys with leases, such as old locks, come back until their leases expire.`,
+      why: '',
+    });
+    return {
+      renames,
+      checksum: renames.length > 0 ? await computeChecksum({ ...file, renames }, signal) : file.checksum,
+      programKeys: keys,
+      programFindings: [
+        PROGRAM_DATA.map((data) => data.describeRestore?.(keys)),
+        (await source.countLeases()) > 0 && leases,
+      ],
+      revisionUse: PROGRAM_DATA.map((data) => data.describeRevisions?.(keys, profile)).find(Boolean),
+    };
+  } finally {
+    await source.close();
+  }
+}
+
+async function computeChecksum(upload: Upload, signal: AbortSignal): Promise<string> {
+  const hash = createHash('sha256');
+  for await (const part of readUpload(upload, () => signal.throwIfAborted())) hash.update(part);
+  return hash.digest('hex');
+}
+
+/** The snapshot with its renamed keys, and with a new checksum at its end. The file stays as it is. */
+export async function* readUpload(
+  { path, bytes, renames = [] }: Upload,
+  report: (sent: number) => void,
+): AsyncGenerator<Buffer, void> {
+  if (renames.length === 0) return yield* readFileParts(path, report);
+  const hash = createHash('sha256');
+  let start = 0;
+  let next = 0;
+  for await (const read of readFileParts(path, report)) {
+    const part = read.subarray(0, bytes - CHECKSUM_BYTES - start);
+    const end = start + part.length;
+    for (; (renames[next] ?? end) < end; next += 1) part.write('~', (renames[next] ?? 0) - start);
+    hash.update(part);
+    start = end;
+    if (part.length > 0) yield part;
+  }
+  yield hash.digest();
+}
