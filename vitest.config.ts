@@ -25,7 +25,7 @@ export default defineConfig({
     sequence: { sequencer: LongestFirst },
     projects: [
       {
-        plugins: [scriptsForVite],
+        plugins: [cataloguesForVite, scriptsForVite],
         // React's development build takes twice as long to draw a frame, and the bundle has the other one.
         oxc: { jsx: { runtime: 'automatic', development: false } },
         test: {

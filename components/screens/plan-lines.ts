@@ -4,6 +4,7 @@ import { formatCount } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
 import { unique } from '../../src/base/unique.ts';
+import { formatChange } from '../../src/plan/applied/changes.ts';
 import type { PreflightFinding } from '../../src/plan/finding.ts';
 import { formatPlace, groupByPhase, groupSimilarActions, selectFindings } from '../../src/plan/groups.ts';
 import type { PlanChange } from '../../src/plan/interaction.ts';
@@ -62,9 +63,15 @@ export function renderPlan(plan: Plan, cells: number, rows: number): PlanRows {
   const shown = selectFindings(plan.findings);
   const of = (wanted: PreflightFinding['severity']) => shown.filter(({ severity }) => severity === wanted);
   const stops = of('stop');
+  const changes = (plan.changes ?? []).map((change): PlanEntry => {
+    const render = (wide: number) =>
+      notice(change.loss ? 'warn' : 'note', formatChange(change), wide - POINTER_CELLS - 1, 0);
+    return { lines: render(cells), details: render };
+  });
+  const steps = plan.state === 'new' && !plan.removal ? renderSetup(plan, cells, rows) : renderChanges(plan, cells);
   return {
     stops: stops.length > 0 && [stops.map((finding) => renderFinding(finding, cells)), BLANK],
-    steps: plan.state === 'new' && !plan.removal ? renderSetup(plan, cells, rows) : renderChanges(plan, cells),
+    steps: [...changes, ...steps],
     warnings: of('warn').map((finding) => foldFinding(finding, cells)),
     notes: of('note').map((finding) => foldFinding(finding, cells)),
   };

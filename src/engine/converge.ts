@@ -11,20 +11,25 @@ import type { HeldLock } from '../hosts/lock.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { CertificateAuthority } from '../pki/types.ts';
 import { canServeWithoutTls, listAdoptedUrls } from '../plan/adopted.ts';
+import { planRecord } from '../plan/applied/index.ts';
 import { isSamePlan } from '../plan/compare-plans.ts';
 import type { RevokedCertificate } from '../plan/controller-state.ts';
+import { listUnmet } from '../plan/finding.ts';
 import type { PlanInput } from '../plan/input.ts';
 import type { PlanChange } from '../plan/interaction.ts';
 import type { Plan, Waiting } from '../plan/types.ts';
 import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
+import { recordApplied, recordUnchanged } from './applied-record.ts';
 import { addProgress, assertNoStop, createUnfinishedError } from './failures.ts';
 import { pickMembers } from './gather.ts';
 import { toUnreachableHosts } from './host-errors.ts';
 import { beginOperation, endOperations, listOwnRequests } from './journal.ts';
 import { withLocks } from './locks.ts';
-import type { ApplyContext, ConvergeOptions } from './options.ts';
+import { type ApplyContext, type ConvergeOptions, REPLAY } from './options.ts';
+import { performAction } from './perform.ts';
 import { createPlanner, type PlanNow } from './planner.ts';
 import { readChangedHosts, recordHealthy } from './record-healthy.ts';
+import { toSummary } from './summary.ts';
 import { canCompletePhase } from './verify/rotation.ts';
 import { requireMemberAccess, verifyRun } from './verify/run.ts';
 
@@ -126,9 +131,12 @@ async function runPhases(run: Run): Promise<RoundResult> {
 }
 
 async function makePlan({ options, planNow, members }: Run, locks?: readonly HeldLock[]): Promise<Plan> {
-  const plan = await options.state.acceptedWarnings.mark(await planNow(locks));
-  if (options.clients === undefined || plan.waiting || plan.unfinished || isStopped(plan)) return plan;
-  return options.clients.extendPlan(options, plan, members);
+  const own = await options.state.acceptedWarnings.mark(await planNow(locks));
+  if (own.waiting || own.unfinished || isStopped(own)) return own;
+  const plan = (await options.clients?.extendPlan(options, own, members)) ?? own;
+  if (plan.actions.length > 0 || isStopped(plan)) return plan;
+  if (plan.applied?.isChanged && options.operation === REPLAY) return { ...plan, actions: planRecord() };
+  return { ...plan, changes: undefined };
 }
 
 const isStopped = ({ findings }: Plan): boolean => findings.some(({ severity }) => severity === 'stop');
@@ -189,6 +197,7 @@ async function apply(
     peerCredentials: new Map(),
     plain: canServeWithoutTls(known),
     touched,
+    started: new Set(),
   };
   let plan = first;
   if (plan.unfinished) {
@@ -200,9 +209,15 @@ async function apply(
       return { outcome: 'declined', plan, summary: [t`The first plan was applied; nothing else was changed.`] };
     await begin(run, plan);
   }
-  const actions = plan.actions.filter(({ kind }) => kind !== 'client-files');
+  const actions = plan.actions.filter(({ kind }) => kind !== 'client-files' && kind !== 'record-settings');
+  const members = pickMembers(options.profile, transports);
+  // Even if this run is interrupted, no other computer may take the new CA away.
+  if (actions.some(({ kind }) => kind === 'rotate-ca')) await recordApplied(options, members, plan);
   await applyPlan({ ...context, plan: { ...plan, actions } });
   await options.clients?.apply(options, plan, stamp, touched);
+  const record = async () => void (await recordApplied(options, members, plan));
+  const recording = plan.actions.find(({ kind }) => kind === 'record-settings');
+  if (!plan.waiting) await (recording ? performAction(recording, options, record) : record());
   const formerUrls = options.operation.formerUrls ?? listAdoptedUrls(known);
   return { plan, peerCredentials: context.peerCredentials, formerUrls };
 }
@@ -242,26 +257,36 @@ async function verify({ options, members, stamp }: Run, applied: Applied): Promi
   const advice = await adviseClients(options, members, formerUrls);
   const headline = options.operation.headline?.(plan);
   const clients = (await options.clients?.conclude(options, plan)) ?? [];
-  const details = [...summary, ...clients, ...advice, ...concluded];
+  const details = [...summary, ...describeUnmet(plan), ...clients, ...advice, ...concluded];
   return { outcome: 'healthy', plan, summary: headline ? [headline, ...details] : details };
 }
 
 /** A plan without actions needs neither a confirmation nor a lock. */
 async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Promise<ConvergeResult> {
-  const { unchangedHeadline = t`Nothing to do: the hosts match the profile.` } = options.operation;
+  const unmet = describeUnmet(plan);
+  const usual =
+    listUnmet(plan).length > 0 || plan.keepsSettings
+      ? t`Nothing was changed.`
+      : t`Nothing to do: the hosts match the profile.`;
+  const { unchangedHeadline = usual } = options.operation;
   await options.operation.beforeVerification?.(options, plan);
   const headline = typeof unchangedHeadline === 'string' ? unchangedHeadline : unchangedHeadline(plan);
   const summary = plan.removal ? [] : [headline, ...(await verifyRun(options, members, true))];
   // The run that applied the plan may have been killed before it recorded the result.
   await recordDecisions(options, plan);
+  await recordUnchanged(options, members, plan);
   const concluded = await conclude(options, plan, stamp);
   const clients = (await options.clients?.conclude(options, plan)) ?? [];
   return {
     outcome: 'nothing-to-do',
     plan,
-    summary: plan.removal ? [...concluded, ...clients] : [...summary, ...clients, ...concluded],
+    summary: plan.removal ? [...concluded, ...clients] : [...summary, ...unmet, ...clients, ...concluded],
   };
 }
+
+/** The clients' own summary repeats their warnings. */
+const describeUnmet = (plan: Plan): string[] =>
+  toSummary(listUnmet(plan).filter(({ id }) => !id.startsWith('client-')));
 
 /** After a change of members, or from http to https, their clients may have old endpoints. */
 async function adviseClients(

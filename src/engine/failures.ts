@@ -4,6 +4,7 @@ import { WizardError } from '../base/errors.ts';
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
+import { formatChange } from '../plan/applied/changes.ts';
 import { selectFindings } from '../plan/groups.ts';
 import { BlockedPlan } from '../plan/recovery.ts';
 import type { Plan } from '../plan/types.ts';
@@ -28,7 +29,7 @@ export function assertNoStop(plan: Plan, options: StoppedRun): void {
     step: 'preflight',
     host: isOne && first.hosts.length === 1 ? first.hosts[0] : undefined,
     why: isOne
-      ? first.why
+      ? [first.why, ...(first.id === 'profile-outdated' ? (plan.changes ?? []).map(formatChange) : [])].join('\n')
       : [...groupBy(problems, ({ why }) => why)]
           .flatMap(([why, same]) => [...same.map(({ what }) => what), why])
           .join('\n'),

@@ -7,6 +7,8 @@ import type { ClusterTarget } from '../health/wait.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { TlsCredentials } from '../pki/types.ts';
 import type { Allowed } from '../plan/allowed.ts';
+import { RECORD_FILE } from '../plan/applied/record.ts';
+import { findFormerPorts, withClientPorts } from '../plan/client-ports.ts';
 import type { ControllerState } from '../plan/controller-state.ts';
 import type { DialFact, ObservedCluster, PlanInput } from '../plan/input.ts';
 import { listUnnamedSources } from '../plan/peer-sources.ts';
@@ -15,7 +17,7 @@ import type { Profile } from '../profile/schema.ts';
 import { toUnreachableHosts } from './host-errors.ts';
 import type { ConvergeOptions } from './options.ts';
 
-export type Gathered = Pick<PlanInput, 'facts' | 'unreachable' | 'observed' | 'dials'>;
+export type Gathered = Pick<PlanInput, 'facts' | 'unreachable' | 'observed' | 'dials' | 'formerPorts'>;
 
 export interface GatherOptions extends Pick<ConvergeOptions, 'profile' | 'embedded' | 'jobs' | 'emit' | 'signal'> {
   transports: ReadonlyMap<string, Transport>;
@@ -60,10 +62,11 @@ export async function gather({
   });
   const inspect = async (
     { name, transport, asked }: (typeof targets)[number],
-    { reverse, onBegun }: { reverse?: string[]; onBegun?: () => void },
+    { reverse, dropIns = [], onBegun }: { reverse?: string[]; dropIns?: string[]; onBegun?: () => void },
   ) => {
+    const files = embedded ? asked.files : [...asked.files, RECORD_FILE, ...dropIns];
     try {
-      const found = await gatherFacts(transport, { ...asked, reverse, ...upgrades }, { signal, onBegun });
+      const found = await gatherFacts(transport, { ...asked, files, reverse, ...upgrades }, { signal, onBegun });
       if (!embedded) await countForeignKeys(transport, found);
       facts.set(name, found);
       emit({ type: 'host', host: name, state: 'facts' });
@@ -83,14 +86,17 @@ export async function gather({
         inspections.push(inspect(target, { onBegun: resolve }).finally(resolve));
       }),
   );
-  const observe = async () => {
+  const observe = async (running: Profile) => {
     await Promise.all(busy);
     return (
-      credentials && observeMembers(profile, { credentials, transports, plain, signal }, allowed.peerUrls === 'profile')
+      credentials && observeMembers(running, { credentials, transports, plain, signal }, allowed.peerUrls === 'profile')
     );
   };
-  const [observed] = await Promise.all([observe(), ...inspections]);
+  let [observed] = await Promise.all([observe(profile), ...inspections]);
   const list = () => profile.hosts.flatMap(({ name }) => facts.get(name) ?? []);
+  // Asked at a port that they do not have yet, running members would pass for stopped, and all be restarted at once.
+  const formerPorts = embedded ? undefined : findFormerPorts(profile, list());
+  if (formerPorts) observed = await observe(withClientPorts(profile, formerPorts));
   await Promise.all(
     targets.map(async (target) => {
       const { name } = target;
@@ -101,7 +107,9 @@ export async function gather({
         observed?.serving.includes(name) && Object.values(found.dataDirs).every(({ hasWal }) => hasWal !== true);
       // Members look up the names of unexpected source addresses, so these are needed, too.
       const reverse = listUnnamedSources(profile, list(), name);
-      if (early || reverse.length > 0) await inspect(target, { reverse });
+      // Their paths are known only now.
+      const dropIns = found.services.etcd?.fragment?.match(/\/\S+\/etcd\.service\.d\/\S+/g) ?? [];
+      if (early || reverse.length + dropIns.length > 0) await inspect(target, { reverse, dropIns });
     }),
   );
   const unreachable = toUnreachableHosts(errors);
@@ -109,7 +117,7 @@ export async function gather({
   // Closed ports of an unreachable host are no additional finding.
   const reached = members.filter(({ name }) => facts.has(name));
   const dials = whole || embedded ? [] : await dialAll(transports, reached, signal);
-  return { facts: list(), unreachable, observed, dials };
+  return { facts: list(), unreachable, observed, dials, ...(formerPorts && { formerPorts }) };
 }
 
 /** Counts the keys of an etcd without certificates: the package's default member is only stopped if it is empty. */

@@ -6,6 +6,7 @@ import type { CaSource } from '../ca/types.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { CertificateAuthority, TlsCredentials } from '../pki/types.ts';
 import type { Allowed } from '../plan/allowed.ts';
+import type { History } from '../plan/applied/index.ts';
 import type { ControllerState, Resolved, UnfinishedOperation } from '../plan/controller-state.ts';
 import type { Emit } from '../plan/events.ts';
 import type { JobPlan } from '../plan/host-jobs.ts';
@@ -41,6 +42,8 @@ export interface ConvergeOptions extends JobSecrets {
   /** Identifies this run and earlier ones of this machine, for locks. */
   runId?: () => Promise<RunId>;
   operation: Operation;
+  /** With this program's version. Absent for an embedded cluster, whose members keep no record. */
+  history?: History & { version: string };
   /** Only show the plan. */
   dryRun: boolean;
   /** The run was asked for more than the saved profile has, which a later plan would not show. */
@@ -169,6 +172,8 @@ export interface ApplyContext extends Omit<ConvergeOptions, 'authority'> {
   peerCredentials: Map<string, TlsCredentials>;
   /** Members of an adopted cluster may still have no TLS. */
   plain?: boolean;
+  /** Members that this run has started, and that therefore have the profile's client port. */
+  started?: Set<string>;
   /** Hosts that this run has changed, possibly with `controller`. Decides between "failed" and "partly applied". */
   touched: Set<string>;
 }

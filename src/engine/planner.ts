@@ -7,14 +7,17 @@ import type { CaSource } from '../ca/types.ts';
 import { listMembers } from '../etcd/members.ts';
 import type { HeldLock } from '../hosts/lock.ts';
 import type { Transport } from '../hosts/transport.ts';
+import { planWithHistory } from '../plan/applied/index.ts';
 import { listNeededArchives } from '../plan/archive-actions.ts';
 import type { ControllerState, UnfinishedOperation } from '../plan/controller-state.ts';
 import type { PlanInput } from '../plan/input.ts';
 import { getJournalKind } from '../plan/journal-kinds.ts';
-import { listLeavesToSign, needsAuthority, planCluster } from '../plan/plan.ts';
+import { listLeavesToSign, needsAuthority } from '../plan/plan.ts';
 import { planRevokedKey } from '../plan/revocation.ts';
 import type { Plan } from '../plan/types.ts';
+import { getSnapshotFolder } from '../profile/snapshots-schema.ts';
 import { readMemberAccess } from '../state/cluster.ts';
+import { countBackups } from './applied-record.ts';
 import { type Gathered, gather, inspectFormerHost, pickMembers } from './gather.ts';
 import { isFinishedBy } from './journal.ts';
 import type { ConvergeOptions } from './options.ts';
@@ -81,11 +84,13 @@ export async function createPlanner(
         stamp,
       };
       for (const job of jobs ?? []) Object.assign(input, await job.readInput(options, gathered.facts, known));
-      return { input, plan: planCluster(input, operation.plan) };
+      return { input, plan: planWithHistory(input, operation.plan, options.history) };
     };
     const reading = await readUntilStable(read, signal);
     facts = reading.input.facts;
-    return withRevokedKey(options, transports, await completePlan(options, source, reading));
+    const history = await withBackupCounts(options, transports, reading.plan);
+    if (history !== options.history) reading.plan = planWithHistory(reading.input, operation.plan, history);
+    return withRevokedKey(options, transports, await completePlan({ ...options, history }, source, reading));
   };
   let last: { at: number; plan: Plan } | undefined;
   return async (locks) => {
@@ -99,10 +104,20 @@ export async function createPlanner(
   };
 }
 
+/** Only a plan that keeps fewer backups needs to know how many there are. */
+async function withBackupCounts(
+  { history, profile: { name, snapshots }, signal }: ConvergeOptions,
+  members: ReadonlyMap<string, Transport>,
+  { changes = [] }: Plan,
+): Promise<ConvergeOptions['history']> {
+  if (!history || !snapshots || !changes.some(({ field, loss }) => field === 'snapshots.keep' && loss)) return history;
+  return { ...history, backups: await countBackups(members, getSnapshotFolder(name, snapshots), signal) };
+}
+
 /** Plans again with what the first plan turned out to need: archives, the state of etcd's authentication, the CA. */
 async function completePlan(options: ConvergeOptions, source: CaSource, reading: Reading): Promise<Plan> {
   const { input: observed, plan: first } = reading;
-  const planWith = (input: PlanInput) => planCluster(input, options.operation.plan);
+  const planWith = (input: PlanInput) => planWithHistory(input, options.operation.plan, options.history);
   const needed = listNeededArchives(first);
   const archives =
     needed.size > 0 ? await options.archives?.examine(needed, observed.state.resolved?.archives) : undefined;

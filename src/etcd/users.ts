@@ -63,6 +63,16 @@ export const hasOwnLogin = ({ users }: EtcdUsers, name: string): boolean => user
 /** Whether users were switched on by a replay, and not by hand. */
 export const isManaged = ({ roles }: EtcdUsers): boolean => MARK in roles;
 
+/** The limits that a replay has set, by client. */
+export function readAccess({ users, roles }: EtcdUsers = { users: {}, roles: {} }): Map<string, KeyAccess[]> {
+  const toAccess = ({ key, type }: RolePermission): KeyAccess => ({
+    prefix: key === '00' ? '' : Buffer.from(key, 'hex').toString(),
+    may: type === 0 ? 'read' : 'write',
+  });
+  const limited = Object.keys(users).filter((name) => users[name]?.includes(getRole(name)));
+  return new Map(limited.map((name) => [name, (roles[getRole(name)] ?? []).map(toAccess)]));
+}
+
 /** @param wanted its first user is root, without which etcd does not switch users on */
 export function listUserSteps(
   wanted: readonly WantedUser[],

@@ -4,6 +4,8 @@ export interface Allowed {
   renews?: 'due' | 'all';
   /** Only what the change needs is done now. Whatever else differs, adopted members too, waits for the next replay. */
   postpones?: true;
+  /** It repairs a fault. Settings in which the profile differs wait for the next replay. */
+  repairs?: true;
   /** Id of the member that leaves. All else is planned for the cluster without it. */
   leaving?: string;
   /** The host that becomes a member. */

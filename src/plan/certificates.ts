@@ -9,6 +9,7 @@ import type { CertificateInfo, LeafSpec } from '../pki/types.ts';
 import { hasOwnAuthority } from '../profile/authority.ts';
 import { getPairPaths } from '../runtimes/layout.ts';
 import { listEffectiveNames } from './allowed-names.ts';
+import { findRecord } from './applied/record.ts';
 import type { RequestRecord } from './controller-state.ts';
 import type { PlanInput } from './input.ts';
 import { chainsTo, findLeafProblems, findNearestCa, listLeafSpecs } from './leaves.ts';
@@ -69,10 +70,22 @@ export const checkClientCertificates = (cluster: ClusterView): DueLeaf[] =>
       const checked = checkLeaf(cluster, leaf, cluster.input.state.clients[leaf.commonName], () => []);
       return {
         ...checked,
-        ...(isBorrowedFromHost(cluster, checked) && { reasons: [] }),
+        ...((isBorrowedFromHost(cluster, checked) || isOnlyElsewhere(cluster, checked)) && { reasons: [] }),
         request: findOpenRequest(cluster.input, leaf, 'here'),
       };
     });
+
+/** After "profile recover" without the CA's key, the clients still have certificates that this computer lacks and cannot issue. */
+function isOnlyElsewhere({ input: { state, profile, facts } }: ClusterView, { leaf, found }: DueLeaf): boolean {
+  if (
+    found ||
+    !hasOwnAuthority(profile) ||
+    state.ca.client?.hasKey !== false ||
+    Object.keys(state.clients).length === 0
+  )
+    return false;
+  return findRecord(facts)?.clients.some(({ client }) => client === leaf.commonName) === true;
+}
 
 /** "profile recover" takes a host's own certificate where the CA's key is missing. Members accept it as any other. */
 function isBorrowedFromHost(cluster: ClusterView, { found }: DueLeaf): boolean {

@@ -14,18 +14,20 @@ export interface PreflightFinding {
   isAccepted?: true;
   /** It warns of a loss in this run, so having accepted it before does not hide it. */
   isLoss?: true;
+  /** Part of the profile is not in effect, and a replay cannot change that. */
+  isUnmet?: true;
   /** What the app offers in place of the remedy. Not part of the JSON. */
   recovery?: Recovery;
 }
 
-type Text = Pick<PreflightFinding, 'what' | 'why' | 'recovery' | 'isLoss'> & { remedy?: string[] };
+type Text = Pick<PreflightFinding, 'what' | 'why' | 'recovery' | 'isLoss' | 'isUnmet'> & { remedy?: string[] };
 
 const build =
   (severity: PreflightFinding['severity']) =>
   (
     id: string,
     hosts: readonly (string | { name: string })[],
-    { what, why, remedy = [], recovery, isLoss }: Text,
+    { what, why, remedy = [], recovery, isLoss, isUnmet }: Text,
   ): PreflightFinding => ({
     id,
     severity,
@@ -34,6 +36,7 @@ const build =
     why,
     remedy: remedy.map((line) => nameProgram(line)),
     ...(isLoss && { isLoss }),
+    ...(isUnmet && { isUnmet }),
     ...(recovery && { recovery }),
   });
 
@@ -46,3 +49,6 @@ export type Findings = PreflightFinding | false | undefined | Findings[];
 
 export const flattenFindings = (found: Findings): PreflightFinding[] =>
   Array.isArray(found) ? found.flatMap(flattenFindings) : found ? [found] : [];
+
+export const listUnmet = ({ findings }: { findings: readonly PreflightFinding[] }): PreflightFinding[] =>
+  findings.filter(({ isUnmet }) => isUnmet);

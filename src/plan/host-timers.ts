@@ -14,8 +14,15 @@ export const renderStarter = (timer: HostTimer, starter: Starter & { init: InitS
 
 export function isTimerOff({ init, services }: Pick<HostFacts, 'init' | 'services'>, timer: HostTimer): boolean {
   const service = findInit(init)?.getTimerService(timer);
-  return service !== undefined && services[service]?.enabled === false;
+  const found = services[service ?? ''];
+  return found !== undefined && (!found.enabled || ['inactive', 'failed'].includes(found.active));
 }
+
+/** Those with other content, and scripts that cannot be run. */
+export const listStaleFiles = ({ files }: Pick<HostFacts, 'files'>, wanted: HostTimerFiles): HostTimerFiles['files'] =>
+  wanted.files.filter(
+    ({ path, text, mode }) => files[path]?.content !== text || (mode & 0o100) > (files[path].mode & 0o100),
+  );
 
 interface Removal {
   id: string;

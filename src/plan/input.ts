@@ -36,6 +36,8 @@ export interface PlanInput extends JobInput {
   usesAuth?: boolean;
   /** During a change of members: without the one that leaves. */
   observed?: ObservedCluster;
+  /** The client ports of running members, where they are not the profile's. */
+  formerPorts?: Record<string, number>;
   dials: DialFact[];
   /** Epoch milliseconds. */
   now: number;

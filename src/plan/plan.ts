@@ -19,10 +19,12 @@ import { planHostActions, planInstallation } from './host-actions.ts';
 import type { PlanInput } from './input.ts';
 import type { OperationPlan } from './operation.ts';
 import { estimateOutage } from './outage.ts';
+import { warnOfOverrides } from './overrides.ts';
 import { notePeerTls, orderFirstRound, planSecondRound } from './peer-tls.ts';
 import { noteWaiting, planRequests, type RequestPlan } from './plan-requests.ts';
 import { preflight } from './preflight/index.ts';
 import { listUnwritable } from './preflight/machine.ts';
+import { planRaftSnapshot } from './raft-snapshot.ts';
 import { canNeedRequests } from './requests.ts';
 import { listRevoked, noteRevocation } from './revocation.ts';
 import { planPhase } from './rotation-phases.ts';
@@ -58,7 +60,14 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
   };
   const down = hosts.map(({ name }) => name).filter((name) => !input.observed?.serving.includes(name));
   const isDegraded = state === 'running' && down.length > 0;
-  const base = { cluster: input.profile.name, state, resolved, ...(isDegraded && { down }) };
+  const { formerPorts } = input;
+  const base = {
+    cluster: input.profile.name,
+    state,
+    resolved,
+    ...(formerPorts && { formerPorts }),
+    ...(isDegraded && { down }),
+  };
   if (operation.replace) return { ...base, ...operation.replace(cluster) };
   const findings = preflight(cluster, operation.check);
   if (findings.some(({ severity }) => severity === 'stop'))
@@ -81,6 +90,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
   const planHost = (view: HostView) => planHostActions(cluster, view, operation.prepareHost);
   const steps = [
     ...planPhase(input.state),
+    ...(waiting ? [] : planRaftSnapshot(cluster)),
     ...planController(cluster, requests),
     ...orderFirstRound(cluster, order)
       .filter(isParticipant(cluster))
@@ -123,6 +133,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
       noteCompaction(cluster, actions),
       noteRevocation(cluster, actions),
       noteRenewals(cluster),
+      warnOfOverrides(cluster),
       requests?.findings,
       waiting && noteWaiting(cluster, waiting, actions),
     ]),

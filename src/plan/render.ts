@@ -7,7 +7,9 @@ import { formatMode } from '../base/file-mode.ts';
 import { capitalize, formatCount } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import type { LeafSpec } from '../pki/types.ts';
+import { formatChange } from './applied/changes.ts';
 import type { PreflightFinding } from './finding.ts';
+import { listUnmet } from './finding.ts';
 import { formatPlace, groupByPhase, groupSimilarActions, selectFindings } from './groups.ts';
 import { isVerified, PHASE_NAMES, VERIFICATION } from './phases.ts';
 import type { Action, FileChange, Plan } from './types.ts';
@@ -27,7 +29,15 @@ export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}
     .flatMap(formatFinding)
     .map(cleanLine);
   const end = (words: string) => [...findings, cleanLine(`${plan.cluster}: ${words}`)];
-  if (stops > 0) return end(t`nothing is applied until ${stops === 1 ? t`this is` : t`these ${stops} are`} resolved.`);
+  const changes = (plan.changes ?? []).map((each) => cleanLine(`${each.loss ? '▲' : '·'} ${formatChange(each)}`));
+  if (changes.length > 0) changes.push('');
+  if (stops > 0)
+    return [
+      ...changes,
+      ...end(t`nothing is applied until ${stops === 1 ? t`this is` : t`these ${stops} are`} resolved.`),
+    ];
+  if (plan.actions.length === 0 && !plan.renewal && listUnmet(plan).length > 0)
+    return end(t`the hosts do not match the profile, and a replay cannot change that.`);
   if (plan.actions.length === 0)
     return end(
       plan.waiting
@@ -40,6 +50,7 @@ export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}
     );
   return [
     t`Plan for ${plan.cluster}: not applied yet`,
+    ...changes,
     ...formatSteps(plan).map(cleanLine),
     ...(findings.length > 0 ? ['', ...findings] : []),
     ...(diff ? plan.actions.flatMap((action) => ['', ...formatActionDiff(action)]) : []),
@@ -177,9 +188,10 @@ const formatOwner = (owner?: string, group?: string): string =>
   owner === undefined ? '' : ` ${owner}:${group ?? owner}`;
 
 /** The output of `--json`: public text and names of keys, no secrets. Not escaped yet: the printing function does that. */
-export const toPlanJson = ({ cluster, state, actions, findings, resolved, waiting }: Plan) => ({
+export const toPlanJson = ({ cluster, state, actions, findings, resolved, waiting, changes }: Plan) => ({
   cluster,
   state,
+  ...(changes && { changes }),
   actions: actions.map(({ column: _, ...action }) => action),
   findings: findings.map(({ recovery: _, ...finding }) => finding),
   resolved,

@@ -5,6 +5,7 @@ import { t } from '../base/language.ts';
 import { withoutDiskSettings } from '../etcd/data-disk.ts';
 import type { WrittenFile } from '../runtimes/types.ts';
 import type { MemberFiles } from './member-files.ts';
+import { findOverrides } from './overrides.ts';
 import type { FileChange } from './types.ts';
 import type { HostView } from './view.ts';
 
@@ -24,7 +25,10 @@ export function listRestartReasons(
   const effective = process ? runtime.readProcessSettings(process, variables) : {};
   const isKnown = Object.keys(effective).some((name) => name.startsWith('ETCD_'));
   const given = pickRestartSettings((isKnown ? effective : current) ?? {});
-  const changed = Object.keys({ ...wanted, ...given }).filter((name) => wanted[name] !== given[name]);
+  const overridden = findOverrides(view, variables);
+  const changed = Object.keys({ ...wanted, ...given }).filter(
+    (name) => wanted[name] !== given[name] && !overridden.has(name),
+  );
   const differing = texts.filter(({ before, content }) => content.kind !== 'text' || before !== content.text);
   return [
     ...runtime.listRestartReasons(view, {

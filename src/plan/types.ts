@@ -15,6 +15,12 @@ export interface Plan {
   findings: PreflightFinding[];
   /** Empty: nothing to do. The final verification belongs to every run and is not listed. */
   actions: Action[];
+  /** The settings that change, losses first. In a plan that is blocked as outdated, those that would be undone. */
+  changes?: SettingChange[];
+  /** The profile differs in settings that this run leaves as they are. */
+  keepsSettings?: true;
+  /** The client ports of running members that get another one. */
+  formerPorts?: Record<string, number>;
   /** Written to the state folder before the first host is changed. */
   resolved: Resolved;
   /** Further steps depend on the result of these actions (such as a version that is not known yet), and are planned afterwards. */
@@ -29,6 +35,16 @@ export interface Plan {
   down?: string[];
   /** Set while signed certificates are missing. Steps that need them are planned when they are there. */
   waiting?: Waiting;
+}
+
+export interface SettingChange {
+  /** Hosts, clients and consumers by name: `hosts.pi1.zone`. */
+  field: string;
+  /** Null if the field is absent. */
+  from: unknown;
+  to: unknown;
+  /** What it takes away. */
+  loss?: string;
 }
 
 /** Certificates requested from an external CA. */

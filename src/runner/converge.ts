@@ -12,9 +12,10 @@ import type { CommandIo, Secrets } from '../frontends/io.ts';
 import { getArchiveSource } from '../plan/archive.ts';
 import type { RunContext } from '../plan/interaction.ts';
 import { withSigningCa } from '../plan/rotation.ts';
-import type { ProfileFile } from '../profile/schema.ts';
+import type { Profile, ProfileFile } from '../profile/schema.ts';
 import { type LoadedProfile, ProfileStore } from '../profile/store.ts';
 import { ClusterState } from '../state/cluster.ts';
+import { readLastApplied } from '../state/last-applied.ts';
 import { withLastSeen } from '../state/last-seen.ts';
 import { createRunId } from '../state/run-id.ts';
 import { readSecretFile } from '../state/secret-file.ts';
@@ -29,6 +30,8 @@ export interface ConvergeRequest
   profile: LoadedProfile;
   /** As typed by the user. */
   profileName: string;
+  /** Applies the saved profile even if another computer has made newer changes. */
+  undoNewer?: boolean | undefined;
   /**
    * A change of the stored profile, made when the plan is accepted, when an external CA has signed what the plan needs, or after
    * the final verification.
@@ -71,6 +74,12 @@ export async function convergeOverSsh(
     ...request,
     operation,
     profile,
+    history: {
+      wanted: request.profile.profile,
+      saved: request.profile.stored && !request.undoNewer ? await readSaved(io, request) : undefined,
+      seen: await readLastApplied(state),
+      version: io.version,
+    },
     dryRun: request.dryRun ?? false,
     isUnsaved: request.edit !== undefined || state.revocation !== undefined,
     takeOver: request.takeOver ?? [],
@@ -109,6 +118,12 @@ export async function convergeOverSsh(
     record: (decided) => saveResolvedSettings(io, request, decided),
     now: Date.now,
   });
+}
+
+/** An operation may have edited the profile in its request. */
+async function readSaved(io: CommandIo, { profile: { profile }, operation, edit }: ConvergeRequest): Promise<Profile> {
+  if (operation === undefined && edit === undefined) return profile;
+  return (await new ProfileStore(io.paths.config).load(profile.name)).profile;
 }
 
 /** The host that joins, if the profile's file does not have it yet. */

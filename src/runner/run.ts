@@ -8,6 +8,7 @@ import { openLogFile } from '../frontends/log-file.ts';
 import { createInteraction, runWithFrontend, shortenPreflightError } from '../frontends/run.ts';
 import type { RunEnd } from '../frontends/run-types.ts';
 import type { Emit } from '../plan/events.ts';
+import { listUnmet } from '../plan/finding.ts';
 import type { RunContext } from '../plan/interaction.ts';
 import { formatPlan, toPlanJson } from '../plan/render.ts';
 import { openProfile } from '../profile/store.ts';
@@ -91,5 +92,6 @@ export async function planRequest(
     else if (shown) io.out(formatPlan(shown, options).join('\n'), options.diff ? 'as-is' : undefined);
   }
   const isDone = shown === undefined || (shown.actions.length === 0 && shown.waiting === undefined);
-  return isDone ? EXIT.ok : EXIT.changes;
+  const isMet = shown === undefined || request.operation !== undefined || listUnmet(shown).length === 0;
+  return isDone && isMet ? EXIT.ok : EXIT.changes;
 }

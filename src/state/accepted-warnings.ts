@@ -25,7 +25,7 @@ export class AcceptedWarnings {
   async mark<Plan extends { findings: PreflightFinding[] }>(plan: Plan): Promise<Plan> {
     const known = new Set(await this.#read());
     const findings = plan.findings.map((each) =>
-      each.severity === 'warn' && !each.isLoss && known.has(toKey(each))
+      each.severity === 'warn' && !each.isLoss && !each.isUnmet && known.has(toKey(each))
         ? { ...each, isAccepted: true as const }
         : each,
     );

@@ -261,6 +261,8 @@ const PACKED_FILES: readonly (readonly [RegExp, Read])[] = [
   [/^database-sizes\.json$/, json(() => z.array(z.object({ at: z.number(), bytes: z.number() })))],
   [/^journal\.ndjson$/, lines(journalLine)],
   [/^issued-clients\.ndjson$/, lines(clientLine)],
+  // It is only compared with, and validated whenever it is read.
+  [/^last-applied\.json$/, (bytes) => bytes.toString()],
   [/^installed-clients\.json$/, json(() => installedClients)],
   [/^clients\/[\w.][\w.:@-]*\.pem$/, pem({ keys: true, certificates: true })],
   [/^clients\/\w[\w.:@-]*\.pending$/, KEY],

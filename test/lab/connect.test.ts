@@ -90,6 +90,8 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     await screen.shows(/✓ K3s connected.*Checked on pi1, pi2 and pi3/s, 120_000);
     const tokens = await Promise.all([0, 1, 2].map((index) => lab.host(index).sh(`grep -h ^token: ${DROP_INS}/*`)));
     expect(new Set(tokens).size).toBe(1);
+    // All of them are called raspberrypi.
+    expect(await lab.host(1).sh(`grep -h ^node-name: ${DROP_INS}/*`)).toContain('pi2');
 
     await paste(await screen.text());
     await expectAnswer('/readyz', 'ok');

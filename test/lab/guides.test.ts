@@ -1,5 +1,5 @@
 /** The manual's five guides on one cluster, with the commands taken from their pages. sudo asks for a password, and K3s is a fake. */
-import { cp, writeFile } from 'node:fs/promises';
+import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { DEFAULT_ETCD, findEtcd } from '../setup/etcd.ts';
@@ -10,7 +10,7 @@ import { pasteCommands } from './home-network.ts';
 import { USERS } from './image.ts';
 import { Lab } from './lab.ts';
 import { serveReleases } from './mirror.ts';
-import { answerUntil, openTerminal, readCommands, runCommand } from './reader.ts';
+import { answerUntil, openTerminal, PASSPHRASE, readCommands, runCommand } from './reader.ts';
 import type { Screen } from './screen.ts';
 
 const kubernetes = await findKubernetes();
@@ -144,6 +144,35 @@ systemctl restart etcd`);
     await run(pack);
     await moveToComputer('laptop', 'homelab.etcd-wizard');
     for (const command of commands) await run(command);
+  });
+
+  it('replay from Git and CI', async () => {
+    const commands = read('replay', 'From Git and CI');
+    const start = commands.findIndex((line) => line.includes('profile import'));
+    await run('git config --global user.name test; git config --global user.email test@home.test');
+    for (const command of commands.slice(0, start)) await run(command);
+    await run('cd');
+    const profile = join(lab.controller.home, 'etcd/homelab.yaml');
+    const original = await readFile(profile, 'utf8');
+    // Each job starts with an empty home and the pack from before the first change.
+    for (const level of ['warn', 'error']) {
+      await writeFile(profile, original.replace(/^etcd:/m, `etcd:\n  extraArgs: { log-level: ${level} }`));
+      await moveToComputer(`ci-${level}`, 'etcd');
+      await run(`cd etcd; umask 077; PACK=${lab.controller.home}/homelab.etcd-wizard PASSPHRASE=~/p SUDO=~/s`);
+      await run(`echo '${PASSPHRASE}' >~/p; echo '${USERS.pat.password}' >~/s`);
+      const [unpack, plan, replay] = commands.slice(start).map((line) => `setsid -w ${line} </dev/null`);
+      await run(unpack);
+      await run(plan, 2);
+      await run(replay);
+      await run(plan);
+      expect(await lab.host(1).read('/etc/etcd/etcd.conf')).toContain(`ETCD_LOG_LEVEL="${level}"`);
+    }
+  }, 300_000);
+
+  it('catch up with another computer', async () => {
+    await run('etcd-wizard plan homelab', 1);
+    await follow('replay', 'Catch up');
+    await run('etcd-wizard plan homelab');
   });
 
   it('back up, and restore keys and all data', async () => {

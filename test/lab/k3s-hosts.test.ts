@@ -50,9 +50,7 @@ describe('the hosts of K3s', { timeout: 400_000 }, () => {
     );
   });
 
-  it('need distinct names and curl', async () => {
-    await lab.host(1).sh('hostname pi1');
-    await pasteAll(lab, (await run(CONNECT, 1)).replace(/.*apt-get.*/g, ''));
+  it('need curl', async () => {
     expect(await run(`${CONNECT} --dry-run --json`, 2)).toContain('"k3s-needs-curl"');
     for (const host of lab.hosts) await host.sh('ln -s /bin/false /usr/local/bin/curl');
   });

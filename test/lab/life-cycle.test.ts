@@ -9,6 +9,7 @@ import { Cluster } from './life-cycle/cluster.ts';
 import { EVENTS } from './life-cycle/events.ts';
 import { type Fault, runWithFault } from './life-cycle/faults.ts';
 import { expectInvariants } from './life-cycle/invariants.ts';
+import { setUpOldComputer } from './life-cycle/old-computer.ts';
 import { exportPack, FEATURES, STEPS, type StepContext } from './life-cycle/steps.ts';
 
 const asked = Number(process.env.ETCD_WIZARD_TEST_STEPS ?? 0);
@@ -45,8 +46,14 @@ it(
       change: async (...args) => void log(`${args.join(' ')}: ${await runWithFault(cluster, args, draw())}`),
     });
     await cluster.run('replay', 'homelab', '--yes');
+    await exportPack(cluster);
+    // With draws of its own, a seed has the same steps with and without it.
+    const oldRandom = createRandom(seed + 1);
+    const runOldComputer = await setUpOldComputer(cluster, oldRandom);
     for (const feature of features) await FEATURES[feature](createContext(() => undefined));
     await exportPack(cluster);
+    log(await runOldComputer());
+    await expectInvariants(cluster);
     for (const [index, step] of steps.entries()) {
       const event = events[index] ?? '';
       log(`── ${event}, then ${step} (${install})`);
@@ -57,6 +64,7 @@ it(
       await STEPS[step]?.(createContext(drawFault));
       // The settings for the new version stay pending through operations that change nothing else.
       if (event === 'package') await cluster.run('replay', 'homelab', '--yes');
+      if (oldRandom.below(3) > 0) log(await runOldComputer());
       // As a user does whom the wizard tells so. A later fire fails if it did not.
       if ((await expectInvariants(cluster)).isPackOutdated) await exportPack(cluster);
     }

@@ -10,7 +10,7 @@ import { USERS } from './image.ts';
 import type { Lab } from './lab.ts';
 import { Screen } from './screen.ts';
 
-const PASSPHRASE = 'a long passphrase for the pack';
+export const PASSPHRASE = 'a long passphrase for the pack';
 const TIMEOUT_MS = 180_000;
 
 /** What the window shows, and the keys that answer it. */

@@ -115,8 +115,8 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
 
   it('recovers a member after kubeadm reset by the steps of the hand-off', async () => {
     const { stderr } = await lab.run(['handoff', 'kubeadm', profile, '--no-check']);
-    const [before, after] = stderr.split('sudo kubeadm reset --skip-phases=remove-etcd-member');
-    const command = (text?: string) => /^ *sudo (cp -p .*)$/m.exec(text ?? '')?.[1] ?? '';
+    const [before] = stderr.split('sudo kubeadm reset --skip-phases=remove-etcd-member');
+    const command = (text?: string) => /^ *sudo (sh -c .*)$/m.exec(text ?? '')?.[1] ?? '';
     const host = lab.host(1);
     const id = () => host.sh('cd /var/lib/etcd/member && ls -1 wal | head -1 && stat -c %i snap/db');
     const data = await id();
@@ -126,7 +126,6 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
     });
     await host.sh('kubeadm reset --force --skip-phases=remove-etcd-member');
     expect(await host.exec('pgrep -x etcd')).toMatchObject({ code: 1 });
-    await host.sh(command(after));
     const result = await lab.run(['replay', profile, '--yes']);
     expect(result, result.stdout + result.stderr).toMatchObject({ code: 0 });
     expect(result.stdout).toContain('masters-stacked is healthy: 3 of 3 up, tolerates 1 failure');

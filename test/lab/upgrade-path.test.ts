@@ -16,7 +16,7 @@ const listUpgradeCommands = (output: string): string[] =>
   output.match(/(?<=etcd-wizard )upgrade homelab --to [\d.]+\d/g) ?? [];
 
 // In CI, a release that could not be built must fail a test.
-describe.skipIf(binaries.includes(undefined) && !process.env.CI)('a cluster on Debian’s etcd 3.5', () => {
+describe.skipIf(binaries.includes(undefined) && !process.env.CI)('a cluster on Debian’s etcd 3.4', () => {
   let lab: Lab;
   let env: Record<string, string>;
 
@@ -42,12 +42,14 @@ describe.skipIf(binaries.includes(undefined) && !process.env.CI)('a cluster on D
   }
 
   beforeAll(async () => {
-    lab = await Lab.start({ release: 'trixie' });
+    lab = await Lab.start();
     env = await serveReleases(lab, ...VERSIONS);
     const clients = [{ commonName: 'root' }, { commonName: 'app', access: [{ prefix: '/app/', may: 'write' }] }];
     await lab.controller.profile({ certificates: { clients } });
     await run('profile import homelab.yaml');
     await run('replay homelab');
+    // On 3.4, its health check leaves a request in the Raft log at which 3.6 panics.
+    await lab.run(['doctor', 'homelab']);
     for (const name of ['root', 'app']) await run(`certs export homelab --client ${name} --out ${name}`);
     expect(await putAsApp('/app/first')).toMatchObject({ code: 0 });
   });

@@ -19,6 +19,7 @@ import {
   PROGRAMS,
 } from '../../src/etcd/release.ts';
 import DISK_SCRIPT from '../../src/hosts/scripts/disk.sh';
+import { RECORD_FILE } from '../../src/plan/applied/record.ts';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
 import { makeAuthority } from '../health/cluster.ts';
@@ -351,6 +352,7 @@ export class FakeCluster extends Home {
         return file ? { stdout: file.bytes ?? file.text } : { code: 1 };
       },
     ],
+    ['grep -l QGET', () => undefined],
     ['starts_at_boot', () => undefined],
     ['journalctl', () => undefined],
   ];
@@ -369,7 +371,11 @@ export class FakeCluster extends Home {
     });
   }
 
-  async #answer(name: Name, { script, args }: Request): Promise<Answer> {
+  async #answer(name: Name, { script, args, input }: Request): Promise<Answer> {
+    if (args[0] === RECORD_FILE && input.length > 0) {
+      this.hosts[name].files.set(RECORD_FILE, { text: input.toString(), mode: '0600' });
+      return {};
+    }
     const { name: host, part: interrupted = '', controller } = this.#interruption ?? {};
     if (host === name && script.includes(interrupted)) controller?.abort();
     const failing = this.failures.get(name);

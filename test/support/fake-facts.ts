@@ -65,7 +65,7 @@ export function listFacts(files: MemoryHost['files'], state: HostState): FactRec
     ...units.flatMap((id) => [
       record('unit', [`Id=${id}`]),
       record('unit', ['LoadState=loaded']),
-      record('unit', [`ActiveState=${running ? 'active' : 'inactive'}`]),
+      record('unit', [`ActiveState=${running || id.endsWith('.timer') ? 'active' : 'inactive'}`]),
       record('unit', [`FragmentPath=${UNITS}${id}`]),
       record('unit', ['NeedDaemonReload=no']),
       record('unit', ['']),

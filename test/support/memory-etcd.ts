@@ -4,6 +4,7 @@ import type { ServerHttp2Stream } from 'node:http2';
 import { encodeMessage, Message } from '../../src/etcd/protobuf.ts';
 import { bucket, formatHeads, page, revision } from '../etcd/bolt-pages.ts';
 import { answerCall, type EtcdTls, etcdServer, type Running } from '../health/servers.ts';
+import type { MemoryUsers } from './memory-users.ts';
 
 interface MemoryMember {
   id: bigint;
@@ -29,6 +30,8 @@ export class MemoryEtcd {
   readonly keys = new Map<string, string>();
   /** Of the last change of a key; the others are from revision 5. */
   readonly #revisions = new Map<string, number>();
+  /** Absent: changes to users are accepted and forgotten. */
+  users: MemoryUsers | undefined;
   revision = 9;
   leader = 1n;
   isFull = false;
@@ -75,7 +78,7 @@ export class MemoryEtcd {
         const [other = '', url = ''] = each.split('=');
         this.#add(other, url);
       }
-    const clientUrl = settings.ETCD_ADVERTISE_CLIENT_URLS ?? '';
+    const clientUrl = settings.ETCD_ADVERTISE_CLIENT_URLS?.split(',').at(-1) ?? '';
     const ownUrl = settings.ETCD_INITIAL_ADVERTISE_PEER_URLS ?? '';
     const own = this.members.find(({ peerUrl }) => peerUrl === ownUrl);
     if (own) Object.assign(own, { name, version, clientUrl });
@@ -185,7 +188,7 @@ export class MemoryEtcd {
         answer();
       },
       DeleteRange: () => answer({ 2: BigInt(this.keys.delete(request.text(1))) }),
-      Authenticate: () => fail('authentication is not enabled'),
+      Authenticate: () => (this.users?.isOn ? answer() : fail('authentication is not enabled')),
       LeaseGrant: () => (this.isCrammed ? fail('mvcc: database space exceeded') : answer({ 2: 5n })),
       MemberAdd: () => {
         this.#add('', request.text(1), '', request.number(2) === 1);
@@ -226,9 +229,11 @@ export class MemoryEtcd {
         change('clear the alarm');
       },
     };
+    const method = path.slice(path.lastIndexOf('/') + 1);
+    if (path.includes('.Auth/')) calls[method] ??= () => answer(...(this.users?.answer(method, request) ?? []));
     const isServed = leader !== 0n || ['Status', 'MemberList'].some((call) => path.endsWith(call));
     if (member.isDown || !isServed) fail('no leader');
-    else (calls[path.slice(path.lastIndexOf('/') + 1)] ?? answer)();
+    else (calls[method] ?? answer)();
   }
 
   #listKeys(request: Message): Fields[] {

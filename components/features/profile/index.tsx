@@ -3,6 +3,12 @@ import { MissingState } from './missing-state.tsx';
 import { ProfilePage } from './page.tsx';
 import { Settings } from './settings.tsx';
 
+declare module '../../operations.ts' {
+  interface Operations {
+    pull: Record<never, never>;
+  }
+}
+
 export const profile: Pages = {
   profile: ({ onAction, ...props }) => <ProfilePage {...props} onEdit={() => onAction('edit')} />,
   'missing-state': MissingState,

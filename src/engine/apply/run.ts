@@ -14,6 +14,7 @@ import { needsCa, putFiles } from './files.ts';
 import { ensureUser, measureDisk, moveAside, runFix, stopForeign } from './host-actions.ts';
 import { updateMember } from './members.ts';
 import { installPackage, installTools } from './package.ts';
+import { forceRaftSnapshot } from './raft-snapshot.ts';
 import { importClient, makeRequests } from './requests.ts';
 import {
   assertMemberServes,
@@ -123,6 +124,7 @@ const STEPS: Partial<Steps> = {
   'measure-disk': measureDisk,
   files: putFiles,
   users: setUsers,
+  'raft-snapshot': forceRaftSnapshot,
   'store-revocations': async (context) => storeRevocations(context, await getHealthTarget(context), false),
 };
 

@@ -1,5 +1,6 @@
 /** Starts members: all of a new cluster together, or one of a running cluster while the others keep the quorum. */
 
+import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { pause } from '../../base/parallel.ts';
@@ -7,6 +8,7 @@ import { getQuorum, listLoopbackMembers, listMembers } from '../../etcd/members.
 import { compareVersions } from '../../etcd/versions.ts';
 import type { ClusterHealth } from '../../health/types.ts';
 import { sampleCluster, waitForQuorum } from '../../health/wait.ts';
+import { withClientPorts } from '../../plan/client-ports.ts';
 import type { StartAction } from '../../plan/rounds.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
@@ -106,6 +108,7 @@ function assertVersions({ plan }: ApplyContext, actions: readonly StartAction[],
 
 async function startService(context: ApplyContext, { host, kind }: StartAction, signal: AbortSignal): Promise<void> {
   context.touched.add(host);
+  context.started?.add(host);
   const options = { restart: kind === 'restart', timeoutMs: START_MS, signal };
   await context.service.start(getTransport(context, host), options);
   await context.state.saveUnreadTrust(host, false);
@@ -182,8 +185,8 @@ async function waitForHealth(context: ApplyContext, excused: readonly string[] =
   return await waitForQuorum({ ...target, members }, { signal, timeoutMs: START_MS, emit });
 }
 
-export const getHealthTarget = async ({ profile, transports, credentials, plain, plan }: ApplyContext) => ({
-  members: plan.scattered ? listLoopbackMembers(profile) : listMembers(profile),
+export const getHealthTarget = async ({ profile, transports, credentials, plain, plan, started }: ApplyContext) => ({
+  members: (plan.scattered ? listLoopbackMembers : listMembers)(withClientPorts(profile, plan.formerPorts, started)),
   fromHosts: plan.scattered === true,
   credentials: await credentials(),
   transports,
@@ -212,9 +215,11 @@ async function addLogs(context: ApplyContext, error: WizardError): Promise<Wizar
   if (error.code === 'connect') return error;
   const logs = await readMemberLogs(context);
   const { explainLogs } = await import('../../doctor/explain.ts');
-  const meaning = explainLogs(logs, context.profileArg);
+  const fatal = await findFatalLine(context, error.host);
+  // The other members only log that this one is gone.
+  const meaning = explainLogs(fatal ? logs.filter(({ host }) => host === error.host) : logs, context.profileArg);
   return error.extend({
-    why: meaning.map(({ sentence }) => sentence).join(' '),
+    why: [...meaning.map(({ sentence }) => sentence), ...(fatal ? [t`etcd’s last error: ${fatal}`] : [])].join(' '),
     next: meaning.flatMap(({ next }) => next),
     evidence: logs.flatMap(({ host, lines }) =>
       lines
@@ -223,4 +228,20 @@ async function addLogs(context: ApplyContext, error: WizardError): Promise<Wizar
         .map((line) => `${host}: ${line}`),
     ),
   });
+}
+
+const FATAL = /"level":"(?:fatal|panic)"|\bpanic: | C \| /;
+const FIRST_LINE = /"msg":"Running: "|etcd Version: |"msg":"starting an etcd server"/;
+
+/** A stack trace, and the next attempt to start, push it out of the last lines. */
+async function findFatalLine({ transports, service }: ApplyContext, host = ''): Promise<string | undefined> {
+  const transport = transports.get(host);
+  const lines = (transport && (await service.logs(transport, 300).catch(() => undefined))) ?? [];
+  const index = lines.findLastIndex((line) => FATAL.test(line));
+  const later = lines.slice(index + 1);
+  // It belongs to an earlier failure if etcd has served, or started more than once, since then.
+  if (later.some((line) => line.includes('ready to serve')) || later.filter((line) => FIRST_LINE.test(line)).length > 2)
+    return undefined;
+  const message = lines[index]?.replace(/^.*?(?="msg":|panic: )/, '').replace(/,"stacktrace":.*|}$/, '');
+  return message && cleanLine(message.slice(0, 400));
 }

@@ -4,17 +4,20 @@ import { isIP } from 'node:net';
 import { asWizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { readRecord } from '../../engine/applied-record.ts';
 import type { CopySecrets } from '../../etcd/host-timers.ts';
 import { type EtcdMember, normalizeUrl } from '../../etcd/members.ts';
 import { readClusterName } from '../../etcd/render.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { IssuedLeaf, LeafSpec } from '../../pki/types.ts';
+import { CONFIGURATIONS, type SeenRecord } from '../../plan/applied/record.ts';
 import type { AdoptedMember } from '../../plan/controller-state.ts';
 import { type BuiltProfile, buildProfile } from './build-profile.ts';
 import { type Connected, connectAll, connectOther, getHost, type LoginOptions, listMembers } from './connect.ts';
 import { AdoptionError } from './error.ts';
 import { type CaOptions, type FoundCa, findCa } from './find-ca.ts';
 import { findClient } from './find-client.ts';
+import { addRecordedSettings } from './recorded-settings.ts';
 import type { FailedMember, FoundMember, RunningMember } from './running-member.ts';
 
 export type AdoptOptions = CaOptions & LoginOptions;
@@ -28,6 +31,7 @@ export interface AdoptedCluster extends BuiltProfile {
   ca?: FoundCa;
   /** etcd-wizard built it, and this machine only lost what it knew. */
   isRecovered: boolean;
+  record?: SeenRecord;
   /** For this machine. */
   client?: IssuedLeaf;
   /** Open the copies of snapshots elsewhere. */
@@ -111,9 +115,15 @@ async function describeCluster(
   const client = early ?? (await getClient(ca, own, options))?.client;
   const built = buildProfile(members, failed, ca);
   const name = await readFormerName(getTransports(connected), options);
+  const record = name === undefined ? undefined : await readRecord(getTransports(own), options.signal);
+  const recovered =
+    name === undefined
+      ? undefined
+      : addRecordedSettings({ ...built.file, name }, record, members[0]?.running.version ?? '');
   return {
     ...built,
-    file: { ...built.file, ...(name !== undefined && { name }) },
+    ...(recovered && { file: recovered.file, dropped: [...built.dropped, ...recovered.notes] }),
+    ...(record && { record }),
     members,
     failed,
     isRecovered: name !== undefined,
@@ -125,8 +135,6 @@ async function describeCluster(
     ...(ca && client && { ca, client }),
   };
 }
-
-const CONFIGURATIONS = ['/etc/etcd/etcd.conf', '/etc/etcd/conf.yml', '/etc/kubernetes/manifests/etcd.yaml'];
 
 /** The cluster's name, if etcd-wizard built it and this machine only lost what it knew. */
 async function readFormerName(

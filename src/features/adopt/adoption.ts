@@ -21,6 +21,7 @@ import { getLayout } from '../../runtimes/index.ts';
 import { buildMemberSettings } from '../../runtimes/settings.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { writeAtomic } from '../../state/files.ts';
+import { saveLastApplied } from '../../state/last-applied.ts';
 import { type AdoptedCluster, readCluster } from './adopt.ts';
 import { nameProfile } from './build-profile.ts';
 import { AdoptionError } from './error.ts';
@@ -162,7 +163,8 @@ export async function saveCluster(
     file,
     vaultCa,
     copySecrets,
-  }: Pick<AdoptedCluster, 'client' | 'adopted' | 'file' | 'vaultCa' | 'copySecrets'> & {
+    record,
+  }: Pick<AdoptedCluster, 'client' | 'adopted' | 'file' | 'vaultCa' | 'copySecrets' | 'record'> & {
     ca?: Pick<FoundCa, 'trusted' | 'keys'>;
   },
   name: string,
@@ -177,6 +179,7 @@ export async function saveCluster(
     if (certificatePem !== undefined) await state.saveCa(anchor, { certificatePem, keyPem: ca?.keys[anchor] });
   }
   if (client) await state.clients.save(client);
+  if (record) await saveLastApplied(state, record);
   if (copySecrets) await state.copies.save(copySecrets);
   if (vaultCa !== undefined) await writeAtomic(join(state.folder, VAULT_CA_HERE), vaultCa, 0o600);
   return new ProfileStore(io.paths.config).save(named);

@@ -15,11 +15,11 @@ import { gatherFacts, inspectHost } from '../../hosts/facts.ts';
 import { DialError, type Transport } from '../../hosts/transport.ts';
 import { stripBrackets } from '../../pki/hostname.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
+import { readNotifySettings, readSnapshotSettings } from '../../plan/timer-settings.ts';
 import { LOGIN_FILE } from '../certs/host-renewal/plan.ts';
 import { AdoptionError } from './error.ts';
 import { listPkiFiles } from './pki-files.ts';
 import { CONTROL_PLANE, type FailedMember, type RunningMember, readRunningMember } from './running-member.ts';
-import { readNotifySettings, readSnapshotSettings } from './timer-settings.ts';
 import type { RenewalFiles } from './vault-settings.ts';
 
 export interface LoginOptions {

@@ -1,8 +1,8 @@
 /** Decides whether the secret that a host already has may be used for the profile's destination. Pure. */
 
 import { sha256 } from '../../base/sha256.ts';
+import { readNotifySettings } from '../../plan/timer-settings.ts';
 import { isSameServer, type NotifyDestination, needsSecret } from '../../profile/notify-services.ts';
-import { readNotifySettings } from '../adopt/timer-settings.ts';
 
 /** @param settings the text of the host's settings, which name the server that its secret was given for */
 export function isSetUpFor(notify: NotifyDestination, settings: string | undefined): boolean {

@@ -10,7 +10,7 @@ import { NOTIFY } from '../../etcd/host-timers.ts';
 import { planAction } from '../../plan/action.ts';
 import { warn } from '../../plan/finding.ts';
 import { type JobHost, type JobPlan, LAST_ROUND } from '../../plan/host-jobs.ts';
-import { isTimerOff, planTimerRemoval } from '../../plan/host-timers.ts';
+import { isTimerOff, listStaleFiles, planTimerRemoval } from '../../plan/host-timers.ts';
 import type { Check } from '../../plan/preflight/check.ts';
 import { explainUpdate, isSetUp, readLastResult } from '../../plan/timer-result.ts';
 import type { Action } from '../../plan/types.ts';
@@ -60,7 +60,7 @@ function planAlerts(cluster: ClusterView, view: HostView): Action[] {
   if (profile.notify === undefined) return planRemoval(view, t`The profile does not enable them.`);
   const wanted = alertFiles?.[name];
   if (wanted === undefined || !knowsSecret(cluster, profile.notify)) return [];
-  const stale = wanted.files.filter(({ path, text }) => facts.files[path]?.content !== text);
+  const stale = listStaleFiles(facts, wanted);
   const last = readLastResult(facts.files[NOTIFY.result]?.content);
   const secret = facts.files[SECRET_FILE]?.sha256;
   const hasSecret = notifySecret === undefined ? secret !== undefined : secret === notifySecret;
@@ -96,6 +96,7 @@ const checkAlerts: Check = (cluster) => {
   if (notify === undefined) return [];
   if (!knowsSecret(cluster, notify))
     return warn('notify-secret-missing', hosts, {
+      isUnmet: true,
       what: t`The hosts cannot send alerts to ${notify.to}: none of them has the password or token.`,
       why: t`It is not in the profile, and this computer has no copy.`,
       remedy: [t`To provide it:`, `etcd-wizard notify ${profileArg}`],

@@ -52,7 +52,15 @@ export function createMemberChange(request: MemberChange): Operation {
     },
     steps: MEMBER_STEPS,
     headline: ({ cluster }) => describeChange(cluster, leaves?.name, joins),
-    conclude: async ({ profile }) => (leaves ? adviseLogins(profile, leaves.name) : []),
+    async conclude({ profile }) {
+      if (leaves === undefined) return [];
+      const lines = await adviseLogins(profile, leaves.name);
+      if (retires || joins || leavingId === undefined) return lines;
+      return [
+        t`▲ The profile has no login for ${leaves.name}, so its host was not touched. Stop and disable etcd there, and delete its keys, which still work.`,
+        ...lines,
+      ];
+    },
   };
 }
 

@@ -13,6 +13,8 @@ import type { Profile, ProfileFile, ProfileHost } from '../../profile/schema.ts'
 import type { LoadedProfile } from '../../profile/store.ts';
 import type { ConvergeRequest } from '../../runner/converge.ts';
 import { createOwnFileError } from '../../runner/profile-edit.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { readLastApplied } from '../../state/last-applied.ts';
 import { type Change, editHosts, type Verb } from './edit.ts';
 import { createMemberChange, createMemberUpdate } from './operation.ts';
 import { BEFORE } from './plan.ts';
@@ -47,7 +49,7 @@ function readAddresses(name: string | undefined, given: readonly string[]): Pick
 
 /** The profile as it will be, who leaves and who joins. @throws WizardError `bad-input`, `bad-profile` */
 export async function buildRequest(
-  _io: CommandIo,
+  io: CommandIo,
   loaded: LoadedProfile,
   reference: string,
   {
@@ -73,7 +75,10 @@ export async function buildRequest(
   const edit = (file: ProfileFile): ProfileFile =>
     followMembers(file, { ...file, hosts: editHosts(file.hosts, change, profileArg) }, [name, newName]);
   const file = edit(loaded.file);
-  const former = loaded.profile.hosts.find((host) => host.name === name);
+  // The user may have deleted its line already.
+  const applied = await readLastApplied(new ClusterState(io.paths.state, loaded.profile.name));
+  const before = [...loaded.profile.hosts, ...((verb === 'remove' && applied?.profile.hosts) || [])];
+  const former = before.find((host) => host.name === name);
   if (file.hosts.length === 0)
     throw new WizardError('bad-input', t`${name} is the only member of ${loaded.profile.name}.`, {
       why: t`Removing it would destroy the cluster.`,

@@ -1,6 +1,7 @@
 /** The command line of `profile`. */
 
 import type { CliCommand } from '../../runner/cli-command.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
 import type { AdoptCommandOptions } from '../adopt/run.ts';
 import type { ExportOptions } from './run.ts';
 
@@ -46,6 +47,12 @@ export function defineProfileCommands(profile: CliCommand): void {
     .runs(async (io, hosts: string[], options: AdoptCommandOptions) =>
       (await import('../adopt/run.ts')).runAdopt(io, hosts, options),
     );
+  add('pull <profile>', 'take over the changes that other computers have applied', 'pull homelab')
+    .accessOptions()
+    .runs(async (io, name: string, options: AccessOptions) => {
+      const { runStandalone } = await import('../../runner/standalone.ts');
+      return runStandalone(io, name, options, (await import('./pull.ts')).pullProfile);
+    });
   add(
     'import <file>',
     'import a profile from a file, after showing which hosts and addresses it contacts',

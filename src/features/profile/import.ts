@@ -71,7 +71,11 @@ async function unpack(
   const { lines, isOther } = describeState(packed);
   return {
     name: packed.name,
-    access: [...listReach({ profile: packed.profile, path: file.path }), ...lines],
+    access: [
+      ...listReach({ profile: packed.profile, path: file.path }),
+      ...lines,
+      ...(packed.isUpdate ? [t`It replaces this computer’s older profile and state. Copies of both are kept.`] : []),
+    ],
     ...(isOther && { consent: t`Allow that CA to sign until then?` }),
     advice: [],
     save: () => savePacked(io, store, packed, file.path),

@@ -6,12 +6,22 @@ import { defineProfileCommands } from './command.ts';
 
 export const profile: Feature = {
   commands: { profile: defineProfileCommands },
+  operations: {
+    pull: { start: async (io, name, _, run) => (await import('./pull.ts')).pullProfile(io, name, {}, run) },
+  },
   menu: [
     {
       id: 'profile',
       position: 7,
       title: t`Profile`,
       detail: t`view it, or export it for another computer`,
+      steps: {
+        'profile pull': () => ({
+          title: t`take over the changes; shows them first`,
+          key: 't',
+          operation: { kind: 'pull' },
+        }),
+      },
       plain: (tools, name) => ({
         menu: {
           title: t`Profile ${name}`,

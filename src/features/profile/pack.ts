@@ -12,8 +12,10 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { createPrompter, type Prompter } from '../../frontends/plain/prompter.ts';
 import { isUnknownHere } from '../../plan/other-computer.ts';
 import { hasOwnAuthority } from '../../profile/authority.ts';
+import { withOwnSsh } from '../../profile/differences.ts';
 import { needsSecret } from '../../profile/notify-services.ts';
 import { readProfile } from '../../profile/read.ts';
+import { rewriteProfile } from '../../profile/rewrite.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { LoadedProfile, ProfileStore } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
@@ -22,6 +24,7 @@ import { recordPack } from '../../state/last-pack.ts';
 import { openCluster, sealCluster } from '../../state/pack.ts';
 import { readStateFiles, type StateFiles, selectFiles } from '../../state/packed-files.ts';
 import { readSecretFile } from '../../state/secret-file.ts';
+import { isNewerPack, replaceState } from './newer-pack.ts';
 
 type PackIo = Pick<CommandIo, 'flags' | 'paths' | 'interactive' | 'stdin' | 'stderr' | 'signal' | 'environment'>;
 
@@ -38,6 +41,8 @@ export interface OpenedCluster {
   files: StateFiles;
   /** The same cluster's profile, which is on this computer without its state. */
   saved?: LoadedProfile;
+  /** This computer has an older state of the same cluster. */
+  isUpdate?: true;
 }
 
 /** @throws WizardError `no-terminal` without a terminal; `bad-input` if the two entries differ */
@@ -123,7 +128,7 @@ export async function openPacked(
     throw new WizardError('bad-input', t`${path} could not be opened.`, {
       why: t`The passphrase is wrong, or the file is damaged.`,
     });
-  const { profile } = readProfile(packed.profile, path);
+  const { profile, file } = readProfile(packed.profile, path);
   const { name } = profile;
   if (packed.name !== name)
     throw new WizardError(
@@ -135,17 +140,25 @@ export async function openPacked(
     );
   const state = new ClusterState(io.paths.state, name);
   const saved = (await store.has(name)) ? await store.load(name) : undefined;
+  const files = selectFiles(packed.files, name, path);
+  if (saved && (await isNewerPack(state, files))) {
+    const text = rewriteProfile(packed.profile, withOwnSsh(file, saved.file));
+    return { name, profile: readProfile(text, path).profile, text, files, saved, isUpdate: true };
+  }
   // A profile that was imported without its state must not keep the state out.
   if (saved && !(isSameCluster(saved.profile, profile) && isUnknownHere(await state.read())))
     throw new WizardError('bad-input', t`A saved profile named ${name} already exists.`, {
       why: t`Overwriting a profile would permanently lose what it records about its cluster. Nothing was changed.`,
+      next: [
+        t`This pack is older than that profile, or belongs to another cluster. To update this computer, export a new pack after a replay.`,
+      ],
     });
   const { folder } = state;
   if ((await readIfExists(join(folder, 'ca.pem'))) !== undefined)
     throw new WizardError('bad-input', t`A cluster named ${name} already exists on this computer.`, {
       why: t`Its CA is in ${folder}. Nothing was changed.`,
     });
-  return { name, profile, text: packed.profile, files: selectFiles(packed.files, name, path), saved };
+  return { name, profile, text: packed.profile, files, saved };
 }
 
 const listAddresses = ({ hosts }: Profile): string => `${hosts.map(({ address }) => address).sort()}`;
@@ -157,13 +170,15 @@ const isSameCluster = (one: Profile, other: Profile): boolean =>
 export async function savePacked(
   io: Pick<PackIo, 'paths'>,
   store: ProfileStore,
-  { name, profile, text, files, saved }: OpenedCluster,
+  { name, profile, text, files, saved, isUpdate }: OpenedCluster,
   source: string,
 ): Promise<string> {
   const state = new ClusterState(io.paths.state, name);
   if (saved && saved.text !== text) await writeAtomic(`${saved.path}.${formatStamp(Date.now())}`, saved.text, 0o600);
+  if (isUpdate) await replaceState(state, name, files);
   if (saved) await store.delete(name);
-  for (const [path, content] of Object.entries(files)) await writeAtomic(join(state.folder, path), content, 0o600);
+  if (!isUpdate)
+    for (const [path, content] of Object.entries(files)) await writeAtomic(join(state.folder, path), content, 0o600);
   await recordPack(state, profile, { isImported: true });
   // The profile last: without it an interrupted import has left nothing that counts.
   return store.saveText(text, source);

@@ -20,6 +20,7 @@ import { createFix, type Fix } from './repair.ts';
 export interface ReplayOptions extends AccessOptions, Fix {
   takeOver?: string[];
   encryptCa?: boolean;
+  undoNewer?: boolean;
   /** From the wizard: why it could not download a newer etcd. */
   downloadProblem?: string;
 }
@@ -31,10 +32,16 @@ export async function buildRequest(
   reference: string,
   options: ReplayOptions,
 ): Promise<OperationRequest> {
-  const { takeOver = [], encryptCa, remediation, downloadProblem } = options;
+  const { takeOver = [], encryptCa, remediation, downloadProblem, undoNewer } = options;
   const { profile } = loaded;
   assertHostsKnown(profile, takeOver);
-  const request = { profile: loaded, profileName: reference, takeOver, operation: createFix(reference, options) };
+  const request = {
+    profile: loaded,
+    profileName: reference,
+    takeOver,
+    undoNewer,
+    operation: createFix(reference, options),
+  };
   return {
     ...request,
     async around(converge, run) {

@@ -6,6 +6,7 @@ import { quoteAll } from '../../base/quote.ts';
 import { getEtcdPackages } from '../../etcd/packages.ts';
 import { CURRENT, getProgramLink, PROGRAM_FOLDER, PROGRAMS } from '../../etcd/release.ts';
 import { planAction } from '../../plan/action.ts';
+import { RECORD_FILE } from '../../plan/applied/record.ts';
 import { type Findings, flattenFindings, note, stop, warn } from '../../plan/finding.ts';
 import { planJobRemovals } from '../../plan/host-jobs.ts';
 import { checkPrivileges, checkReadAccess } from '../../plan/preflight/host.ts';
@@ -81,7 +82,7 @@ function planHost({ input }: ClusterView, view: HostView): Action[] {
     ...stopping,
     ...planJobRemovals(input, view, t`Part of the uninstall.`, { endsEverywhere: true }),
     ...removal.steps.flatMap((step) => planAction('mend', name, { ...step, id: `${step.id}:${name}` })),
-    ...aside([...(versionedFolder ? [certificateRoot] : files), layout.revocations, ...removal.files]),
+    ...aside([...(versionedFolder ? [certificateRoot] : files), layout.revocations, ...removal.files, RECORD_FILE]),
     ...(reload.length > 0
       ? planAction('mend', name, {
           id: `daemon-reload:${name}`,

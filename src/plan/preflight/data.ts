@@ -12,7 +12,7 @@ import { hasLeftoverData } from '../foreign-etcd.ts';
 import { isServing } from '../input.ts';
 import { describeProblem, type Recovery } from '../recovery.ts';
 import type { ClusterView, HostView } from '../view.ts';
-import { isKnownCluster } from '../view.ts';
+import { isKnownCluster, tryInspect } from '../view.ts';
 import type { Check } from './check.ts';
 import { formatCommand } from './identity.ts';
 
@@ -123,6 +123,11 @@ export const checkLogs: Check = (cluster) => {
         t`Starting now would replace it with an empty cluster.`,
       ),
       remedy: [
+        ...(hasOnlyNewHosts(cluster)
+          ? [
+              t`${profile.name} ran at other addresses. For a second cluster, change the name in the profile and remove its token and fingerprint. With this name, both would accept the same certificates.`,
+            ]
+          : []),
         t`Restore a snapshot:`,
         formatCommand('snapshot', 'restore', profileArg, 'FILE'),
         t`Or start empty:`,
@@ -205,4 +210,11 @@ function describeLoss(
 function wasStarted({ input: { observed, state } }: ClusterView, { name }: HostView): boolean {
   if (observed) return (observed.members.find((each) => each.name === name)?.clientUrls.length ?? 0) > 0;
   return state.bootstrappedAt !== undefined;
+}
+
+function hasOnlyNewHosts({ input }: ClusterView): boolean {
+  const former = Object.values(input.state.issued).flatMap(
+    ({ certificatePem }) => tryInspect(input, certificatePem)?.ipAddresses ?? [],
+  );
+  return former.length > 0 && input.profile.hosts.every(({ address }) => !former.includes(address));
 }

@@ -7,7 +7,7 @@ import { ALLOWED_NAME_FLAGS } from '../../etcd/setting.ts';
 import { findFlagProblem } from '../../etcd/versions.ts';
 import { hasOwnAuthority } from '../../profile/authority.ts';
 import type { Profile } from '../../profile/schema.ts';
-import { GUARDED_PORTS, listDelayedPorts } from '../allowed-names.ts';
+import { GUARDED_PORTS, listDelayedPorts, listEffectiveNames } from '../allowed-names.ts';
 import { note, stop, warn } from '../finding.ts';
 import { formatVaultVariables } from '../vault-environment.ts';
 import type { Check } from './check.ts';
@@ -117,11 +117,21 @@ export const checkAllowedNames: Check = (cluster) => {
     });
   });
   const waiting = listDelayedPorts(cluster);
+  const effective = listEffectiveNames(cluster);
+  const dropped = GUARDED_PORTS.filter((port) => !wanted.includes(port)).flatMap((port) => effective[port]);
   return [
     ...unknown,
+    dropped.length > 0 &&
+      warn('allowed-names-later', [], {
+        isUnmet: true,
+        what: t`The certificates keep the name ${formatList(dropped)} until the next run.`,
+        why: t`Members require it until they have restarted.`,
+        remedy: [t`After this run: etcd-wizard replay ${profileArg}`],
+      }),
     wanted.includes('client') && input.state.bootstrappedAt === undefined && GATEWAY_LOCKED_OUT,
     waiting.length > 0 &&
       warn('allowed-names-later', [], {
+        isUnmet: true,
         what: t`This run does not restrict clients ${formatList(waiting.map((port) => t`on the ${formatCertificate(port)} port`))} yet.`,
         why: t`Every certificate needs the name first, or members would reject each other. The next run enables the check.`,
         remedy: [

@@ -2,11 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { sha256 } from '../../../src/base/sha256.ts';
 import { NOTIFY } from '../../../src/etcd/host-timers.ts';
-import { readNotifySettings } from '../../../src/features/adopt/timer-settings.ts';
 import { renderAlertFiles } from '../../../src/features/alerts/host-files.ts';
 import { SECRET_FILE } from '../../../src/features/alerts/plan.ts';
 import { planUninstall } from '../../../src/features/uninstall/plan.ts';
 import { planCluster } from '../../../src/plan/plan.ts';
+import { readNotifySettings } from '../../../src/plan/timer-settings.ts';
 import type { ActionOf } from '../../../src/plan/types.ts';
 import { factsOf, healthyWorld, NOW, rootFile, type World } from '../../plan/fixtures.ts';
 

@@ -8,7 +8,7 @@ import { RENEWAL } from '../../../etcd/host-timers.ts';
 import { planAction } from '../../../plan/action.ts';
 import { warn } from '../../../plan/finding.ts';
 import type { JobHost, JobPlan } from '../../../plan/host-jobs.ts';
-import { isTimerOff, planTimerRemoval } from '../../../plan/host-timers.ts';
+import { isTimerOff, listStaleFiles, planTimerRemoval } from '../../../plan/host-timers.ts';
 import type { Check } from '../../../plan/preflight/check.ts';
 import { findRenewalFailure } from '../../../plan/renewal-failure.ts';
 import { explainUpdate, readLastResult } from '../../../plan/timer-result.ts';
@@ -45,7 +45,7 @@ function planHostRenewal({ input }: ClusterView, view: HostView): Action[] {
   const { name, facts } = view;
   const wanted = input.hostRenewals?.[name];
   if (wanted === undefined) return planRemoval(view, t`The profile does not enable it.`);
-  const stale = wanted.files.filter(({ path, text }) => facts.files[path]?.content !== text);
+  const stale = listStaleFiles(facts, wanted);
   const last = readLastResult(facts.files[RENEWAL.result]?.content);
   const isRefused = last?.state === 'failed' && last.text.includes('refuses the login');
   const needsLogin = facts.files[LOGIN_FILE] === undefined || last === undefined || isRefused;

@@ -7,8 +7,10 @@ import { formatCount, formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quote, quoteAll } from '../../../base/quote.ts';
 import { unique } from '../../../base/unique.ts';
+import { readRecord } from '../../../engine/applied-record.ts';
 import type { Operation } from '../../../engine/options.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
+import type { Transport } from '../../../hosts/transport.ts';
 import { inspectCertificate, inspectCertificates } from '../../../pki/certificate.ts';
 import { toPem } from '../../../pki/pem.ts';
 import { readPkiFile } from '../../../pki/pki-file.ts';
@@ -53,8 +55,8 @@ export async function buildRequest(
   const issued = log.filter((each) => each.client === client);
   const found = [...given, ...(await findCertificates(client, known, issued))];
   const { revoked = [] } = known.resolved ?? {};
-  if (found.length + issued.length === 0 && revoked.every((each) => each.client !== client))
-    throw createUnknownError(loaded, name, client, log);
+  const isUnknown = found.length + issued.length === 0 && revoked.every((each) => each.client !== client);
+  if (isUnknown && known.bootstrappedAt === undefined) throw createUnknownError(loaded, name, client, log);
   // A run that continues an interrupted one spares the replacement certificate, unless that has left this machine.
   const continues = known.operations?.some(({ decided }) => decided.client === client) === true;
   const exposed = [...given, ...issued.filter(({ copies }) => copies.length > 0)].map((each) => each.fingerprint);
@@ -85,7 +87,9 @@ export async function buildRequest(
       .size;
   const notes = [
     ...noteUnknown(nameless.length + Math.max(0, unrecorded), name, client),
-    ...(chosen.length > 0 || continues ? [] : [t`All known certificates of ${client} are already revoked.`]),
+    ...(chosen.length > 0 || continues || isUnknown
+      ? []
+      : [t`All known certificates of ${client} are already revoked.`]),
   ];
   if (dryRun) for (const text of notes) io.err(text);
   const operation: Operation = {
@@ -100,6 +104,16 @@ export async function buildRequest(
     async open(present) {
       present.revocation = { certificates };
       return operation;
+    },
+    async settle(run, members) {
+      // Other computers may have issued more.
+      const recorded = await listRecorded(members, client, known, run.signal);
+      if (isUnknown && recorded.length === 0) throw createUnknownError(loaded, name, client, log);
+      const isNew = ({ serial }: Found) =>
+        [...found, ...revoked, ...certificates].every((each) => each.serial !== serial);
+      for (const { serial, fingerprint } of recorded.filter(isNew))
+        certificates.push({ serial, fingerprint, client, at, authorities: trusted.map(identifyAuthority) });
+      return run;
     },
     // The run replaces this key, and whichever run finishes the job needs it to verify that members refuse it.
     begin: async ({ state }) => (isChosen ? state.clients.saveRevoked(bundle) : undefined),
@@ -131,6 +145,21 @@ export async function buildRequest(
 }
 
 type Found = Pick<CertificateInfo, 'serial' | 'fingerprint'>;
+
+/** The record is untrusted. Revoking a CA's serial number would lock out all of its clients. */
+async function listRecorded(
+  members: ReadonlyMap<string, Transport>,
+  client: string,
+  { ca }: ControllerState,
+  signal: AbortSignal,
+): Promise<Found[]> {
+  const record = await readRecord(members, signal);
+  if (!record?.isAgreed) return [];
+  const cas = Object.values(ca).flatMap(({ certificatePem, chainPem = '' }) =>
+    inspectCertificates(certificatePem + chainPem),
+  );
+  return record.clients.filter((each) => each.client === client && cas.every(({ serial }) => serial !== each.serial));
+}
 
 /** Records of 0.1 have no serial numbers: those are read from the certificates that are still here. */
 async function findCertificates(

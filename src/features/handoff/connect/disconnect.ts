@@ -1,17 +1,14 @@
 /** `handoff KIND --disconnect`. It needs only the program's hosts, so it also works while the cluster is down or gone. */
-import { EXIT, WizardError, withResumeCommand } from '../../../base/errors.ts';
+import { WizardError, withResumeCommand } from '../../../base/errors.ts';
 import { formatList, formatStamp } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quoteAll } from '../../../base/quote.ts';
+import { recordField } from '../../../engine/applied-record.ts';
 import { performAction } from '../../../engine/perform.ts';
-import { formatJsonLine } from '../../../frontends/headless.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
-import { createInteraction, runWithFrontend } from '../../../frontends/run.ts';
 import { DECLINED, type RunEnd } from '../../../frontends/run-types.ts';
 import { planAction } from '../../../plan/action.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
-import { formatPlan, toPlanJson } from '../../../plan/render.ts';
-import type { Plan } from '../../../plan/types.ts';
 import {
   CLIENT_TITLES,
   type ClientHost,
@@ -23,8 +20,8 @@ import {
 import type { ProfileFile } from '../../../profile/schema.ts';
 import { openProfile, ProfileStore } from '../../../profile/store.ts';
 import { type AccessOptions, buildConnectOptions } from '../../../runner/connect-options.ts';
-import { loadSecretFiles } from '../../../runner/converge.ts';
 import { createOwnFileError } from '../../../runner/profile-edit.ts';
+import { createEmptyPlan, runStandalone, withMembers } from '../../../runner/standalone.ts';
 import { ClusterState } from '../../../state/cluster.ts';
 import { type Copy, needsCertificate } from './copies.ts';
 import { Disconnector } from './disconnector.ts';
@@ -39,22 +36,8 @@ interface DisconnectOptions extends AccessOptions {
 }
 
 /** @returns 0; with `--dry-run` as `plan` */
-export async function runDisconnect(given: CommandIo, name: string, options: DisconnectOptions): Promise<number> {
-  const io = await loadSecretFiles(given, options);
-  if (!options.dryRun) {
-    await runWithFrontend(io, name, (run) => disconnect(io, name, options, run));
-    return EXIT.ok;
-  }
-  const { outcome } = await disconnect(io, name, options, {
-    interaction: { ...(await createInteraction(io)), acceptPlan: async () => false },
-    signal: io.signal,
-    emit(event) {
-      if (event.type !== 'plan') return;
-      io.out(io.flags.json ? formatJsonLine(toPlanJson(event.plan)) : formatPlan(event.plan).join('\n'));
-    },
-  });
-  return outcome === 'declined' ? EXIT.changes : EXIT.ok;
-}
+export const runDisconnect = (io: CommandIo, name: string, options: DisconnectOptions): Promise<number> =>
+  runStandalone(io, name, options, disconnect);
 
 /** @throws WizardError `usage` without hosts, `bad-input` for a profile that is the user's own file */
 export async function disconnect(
@@ -100,14 +83,7 @@ export async function disconnect(
     [],
   );
   try {
-    const empty: Plan = {
-      cluster: profile.name,
-      state: 'running',
-      resolved: { token: '', versions: {} },
-      findings: [],
-      actions: [],
-    };
-    const plan = await disconnector.extendPlan(run, empty, new Map());
+    const plan = await disconnector.extendPlan(run, createEmptyPlan(profile.name), new Map());
     const edits = isListed ? planProfileEdit(title, hosts) : [];
     plan.actions.push(...edits);
     run.emit({ type: 'plan', plan });
@@ -120,7 +96,14 @@ export async function disconnect(
       records.filter(({ isRevoked }) => !isRevoked).map((each) => ({ ...each, isGone: true })),
     );
     for (const action of edits)
-      await performAction(action, run, async () => void (await new ProfileStore(io.paths.config).record(loaded, edit)));
+      await performAction(action, run, async () => {
+        await new ProfileStore(io.paths.config).record(loaded, edit);
+        const { profile: after } = await openProfile(io, name);
+        const change = { state, profile: after, path: ['consumers', kind], version: io.version };
+        // If no member can be reached, the next replay records it.
+        await withMembers(after, connect, (members) => recordField(members, change, run)).catch(() => undefined);
+        return undefined;
+      });
 
     const isPartial = disconnector.warnings.length > 0;
     const headline = isPartial

@@ -7,6 +7,7 @@ import { t } from '../../../base/language.ts';
 import MOVE_ASIDE from '../../../engine/apply/move-aside.sh';
 import type { ClientUpdater } from '../../../engine/options.ts';
 import { performAction } from '../../../engine/perform.ts';
+import { toSummary } from '../../../engine/summary.ts';
 import type { ClientAccess } from '../../../frontends/io.ts';
 import type { Transport } from '../../../hosts/transport.ts';
 import { planAction } from '../../../plan/action.ts';
@@ -19,7 +20,7 @@ import { ClientConnections } from './connections.ts';
 import type { Copy } from './copies.ts';
 import { describeEffects } from './effects.ts';
 import { type Inspection, inspectCopy } from './inspect.ts';
-import { formatDisconnectCommand, getActionId, groupByProgram, toSummary } from './plan.ts';
+import { formatDisconnectCommand, getActionId, groupByProgram } from './plan.ts';
 import { PROGRAMS } from './programs.ts';
 
 type Run = Pick<RunContext, 'emit' | 'signal'>;

@@ -7,8 +7,9 @@ import { quote } from '../../../base/quote.ts';
 import { unique } from '../../../base/unique.ts';
 import { compareVersions } from '../../../etcd/versions.ts';
 import type { ClientAccess } from '../../../frontends/io.ts';
-import type { Transport } from '../../../hosts/transport.ts';
-import type { TlsCredentials } from '../../../pki/types.ts';
+import type { RemoteFile, Transport } from '../../../hosts/transport.ts';
+import type { CertificateInfo, TlsCredentials } from '../../../pki/types.ts';
+import { chainsTo } from '../../../plan/leaves.ts';
 import type { ClientFiles } from '../../../profile/handoffs.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
@@ -17,7 +18,7 @@ import { planEtcdctlFiles } from '../etcdctl.ts';
 import type { Install } from '../install.ts';
 import { BUNDLE, bundleFolders, isOurScript, PROFILE_SCRIPT } from '../render/etcdctl.ts';
 import { getInstallPlace } from '../render/places.ts';
-import { type Copy, describeCertificate, listEndpoints, listFingerprints } from './copies.ts';
+import { type Copy, describeCertificate, listEndpoints, listFingerprints, tryInspect } from './copies.ts';
 import type { ProgramHost, ProgramInput } from './program.ts';
 import { PROGRAMS } from './programs.ts';
 
@@ -27,6 +28,10 @@ export interface Inspection extends ProgramHost {
   install: Pick<Install, 'files' | 'folders'>;
   /** The account that uses etcdctl. */
   user: string | undefined;
+  /** From the program's `listHostFiles`. */
+  hostFiles?: RemoteFile[] | undefined;
+  /** The certificate that the host has now, if it is this client's and from this cluster's CA. */
+  certificate: CertificateInfo | undefined;
   hasNewCa: boolean;
   hasNewSettings: boolean;
   /** Its files on the host that this cluster has put there. */
@@ -40,13 +45,14 @@ export interface Inspection extends ProgramHost {
 /**
  * @param isReissued the plan replaces its certificate, so the content is not known yet
  * @param replacesLeftovers those of an earlier cluster on the same hosts
+ * @param revoked serial numbers
  * @throws WizardError if the host fails, or has files that must not be replaced
  */
 export async function inspectCopy(
   run: ClientAccess,
   copy: Copy,
   transport: Transport,
-  { isReissued = false, replacesLeftovers = false } = {},
+  { isReissued = false, replacesLeftovers = false, revoked = [] as readonly string[] } = {},
 ): Promise<Inspection> {
   const { io, profile, state } = run;
   const { kind, host, isConnected } = copy;
@@ -73,11 +79,20 @@ export async function inspectCopy(
           login: host,
           mayReplace,
         });
-  const [{ facts, files, folders }, found] = await Promise.all([planning, runScript(run, copy, transport)]);
+  const [{ facts, files: differing, folders }, found] = await Promise.all([planning, runScript(run, copy, transport)]);
   const hadSettings = facts.files[main] !== undefined;
   if (kind === 'etcdctl' && hadSettings)
     await assertOwnScript(profile, transport, facts.files[main]?.content, mayReplace);
   const present = describeCertificate(facts.files[paths.cert]?.content);
+  const certificate = findOwnCertificate(facts.files[paths.cert]?.content, copy, credentials?.caPem);
+  const [ours] = tryInspect(credentials?.certPem);
+  // Another computer has issued it. This one has an older certificate, or none after `profile recover`.
+  const isNewer =
+    certificate && facts.files[paths.key] && !isReissued && certificate.notBefore > (ours?.notBefore ?? 0);
+  const keepsPair = isNewer && !revoked.includes(certificate.serial);
+  if (credentials && !ours && !isReissued && !keepsPair)
+    throw new WizardError('state', t`This computer has no client certificate for ${copy.client}.`);
+  const files = differing.filter(({ path }) => !keepsPair || (path !== paths.cert && path !== paths.key));
   const isGone = !isConnected && (copy.client === undefined ? !hadSettings : present?.client !== copy.client);
   const existing = isGone ? [] : files.filter(({ path }) => facts.files[path] !== undefined);
   const trusted = listFingerprints(facts.files[paths.ca]?.content);
@@ -88,6 +103,7 @@ export async function inspectCopy(
   const ownFiles = unique([main, ...settings.map(({ path }) => path), ...certificates]);
   return {
     ownFiles: ownFiles.filter((path) => facts.files[path] !== undefined),
+    certificate,
     copy,
     host,
     transport,
@@ -102,6 +118,19 @@ export async function inspectCopy(
     hasNewCa: trusted.length > 0 && listFingerprints(credentials?.caPem).some((each) => !trusted.includes(each)),
     hasNewSettings: hadSettings && files.some(({ path }) => path === main),
   };
+}
+
+function findOwnCertificate(
+  pem: string | undefined,
+  { client }: Copy,
+  caPem: string | undefined,
+): CertificateInfo | undefined {
+  const [leaf, ...chain] = tryInspect(pem);
+  if (leaf === undefined || (leaf.commonName ?? leaf.organization) !== client || leaf.notAfter < Date.now())
+    return undefined;
+  // During a rotation, the first CA is the one that signs.
+  const [ca] = tryInspect(caPem);
+  return ca && chainsTo(leaf, ca, chain) ? leaf : undefined;
 }
 
 /** The profile may leave the user to ~/.ssh/config. */
@@ -136,12 +165,9 @@ async function readCredentials(
   isReissued: boolean,
 ): Promise<Required<TlsCredentials> | undefined> {
   if (client === undefined || (isHostsOwn && !isReissued)) return undefined;
+  const credentials = isReissued ? undefined : await state.clients.read(client);
   // Empty text differs from any installed file.
-  if (isReissued) return { caPem: (await state.cas.read('client'))?.certificatePem ?? '', certPem: '', keyPem: '' };
-  const credentials = await state.clients.read(client);
-  if (credentials === undefined)
-    throw new WizardError('state', t`This computer has no client certificate for ${client}.`);
-  return credentials;
+  return credentials ?? { caPem: (await state.cas.read('client'))?.certificatePem ?? '', certPem: '', keyPem: '' };
 }
 
 async function runScript({ io, profile }: ClientAccess, { kind }: Copy, transport: Transport) {

@@ -3,7 +3,7 @@ import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
 import { getEtcdPackages } from '../../../etcd/packages.ts';
-import { formatOnHost, toRootCommands } from '../../../hosts/service-commands.ts';
+import type { RemoteFile } from '../../../hosts/transport.ts';
 import { type Findings, stop, warn } from '../../../plan/finding.ts';
 import { adviseOnRules } from '../../../plan/firewall.ts';
 import { formatAsRoot, type ProgramHost } from './program.ts';
@@ -93,22 +93,28 @@ function checkData({ host, found, facts, isNew }: ProgramHost): Findings {
 const getNodeName = ({ found, facts }: ProgramHost): string =>
   (found.get('nodename')?.at(-1) || facts.hostname).toLowerCase();
 
-/** One host keeps the name: a node that has run, or else the first. */
-function checkNodeName(each: ProgramHost, all: readonly ProgramHost[]): Findings {
-  const { host, facts, found } = each;
+/** Raspberry Pis often share a hostname. One keeps it: a node that has run, or else the first. */
+function chooseNodeName(each: ProgramHost, all: readonly ProgramHost[]): string | undefined {
   const same = all.filter((other) => !other.found.has('nodeid') && getNodeName(other) === getNodeName(each));
   const owner = same.find((other) => other.found.has('ran')) ?? same[0];
-  if (owner === undefined || owner === each || found.has('nodeid')) return [];
-  const own = host.name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
-  const name = /^[a-z]/.test(own) && own !== getNodeName(each) ? own : `node-${own}`;
-  const [mkdir = '', tee] = toRootCommands(facts, [`mkdir -p ${DROP_INS}`, `tee ${DROP_INS}/95-node-name.yaml`]);
-  return stop('k3s-same-hostname', [host], {
-    what: t`${host.name} and ${owner.host.name} are both called "${cleanLine(getNodeName(each))}".`,
+  if (owner === each || !same.includes(each)) return undefined;
+  const own = each.host.name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
+  return /^[a-z]/.test(own) && all.every((other) => getNodeName(other) !== own) ? own : `node-${own}`;
+}
+
+export function listNodeNameFile(each: ProgramHost, all: readonly ProgramHost[]): RemoteFile[] {
+  const name = chooseNodeName(each, all);
+  if (name === undefined) return [];
+  const content = Buffer.from(`node-name: "${name}"\n`);
+  return [{ path: `${DROP_INS}/95-node-name.yaml`, content, mode: 0o644, owner: 'root', group: 'root' }];
+}
+
+function checkNodeName(each: ProgramHost, all: readonly ProgramHost[]): Findings {
+  const name = chooseNodeName(each, all);
+  if (name === undefined) return [];
+  return warn('k3s-same-hostname', [each.host], {
+    what: t`${each.host.name} gets the node name "${name}", because another host is also called "${cleanLine(getNodeName(each))}".`,
     why: t`K3s rejects a second node with the same name.`,
-    remedy: [
-      t`Give this node a name of its own:`,
-      formatOnHost(host, [mkdir, `echo "node-name: ${name}" | ${tee}`], facts),
-    ],
   });
 }
 

@@ -6,7 +6,7 @@ import { formatOnHost } from '../../../hosts/service-commands.ts';
 import { getInit } from '../../../runtimes/init.ts';
 import { renderK3s } from '../render/k3s.ts';
 import template from './k3s.sh';
-import { checkK3s, DROP_IN, isInstalled, listPreparations } from './k3s-checks.ts';
+import { checkK3s, DROP_IN, isInstalled, listNodeNameFile, listPreparations } from './k3s-checks.ts';
 import { BOOTSTRAP, checkToken, planToken, TOKEN_DROP_IN } from './k3s-token.ts';
 import { KUBERNETES_EFFECTS } from './kubernetes.ts';
 import { formatAsRoot, type Program, type ProgramHost, restartService, warnOfRestart, withHeader } from './program.ts';
@@ -23,6 +23,7 @@ export const k3s: Program = {
     restart: (init) => getInit(init).start('k3s', 'restart'),
   },
   check: checkK3s,
+  listHostFiles: listNodeNameFile,
   requirements: ['k3s-needs-curl', 'k3s-ports-closed', 'k3s-token-unknown'],
   planSecret: planToken,
   checkSecret: checkToken,

@@ -12,7 +12,6 @@ import { flattenFindings, type PreflightFinding, stop, warn } from '../../../pla
 import { issuesCertificates } from '../../../plan/phases.ts';
 import type { Action, Plan } from '../../../plan/types.ts';
 import { CLIENT_TITLES, type ClientHost, type ClientKind } from '../../../profile/consumers.ts';
-import { isCommand } from '../../../terminal/plain-lines.ts';
 import { type Copy, formatInstallCommand } from './copies.ts';
 import type { Inspection } from './inspect.ts';
 import type { SecretPlan } from './program.ts';
@@ -28,14 +27,18 @@ export function isReissued({ actions }: Plan, { client, host, isHostsOwn }: Copy
 export const getActionId = ({ kind, host, record }: Copy): string =>
   ['client-files', kind, host.name, record?.user].filter(Boolean).join(':');
 
-export function planFiles({ copy, install, input, isNew }: Inspection, secret: SecretPlan | undefined): Action[] {
+export function planFiles(
+  { copy, install, input, isNew, hostFiles = [] }: Inspection,
+  secret: SecretPlan | undefined,
+): Action[] {
   const tokens = secret?.hosts.includes(copy.host.name)
     ? [{ path: secret.path, mode: 0o600, owner: 'root', group: 'root' }]
     : [];
-  const files = [...install.files, ...tokens];
+  const files = [...install.files, ...hostFiles, ...tokens];
   if (files.length === 0) return [];
   const has = (path: string) => files.some((file) => file.path === path);
-  const hasSettings = install.files.some(({ path }) => !Object.values(input.files).includes(path));
+  const hasSettings =
+    hostFiles.length > 0 || install.files.some(({ path }) => !Object.values(input.files).includes(path));
   const parts = formatList([
     ...(has(input.files.ca) ? [t`CA`] : []),
     ...(has(input.files.cert) || has(input.files.key) ? [t`certificate`] : []),
@@ -90,15 +93,17 @@ export function formatDisconnectCommand(
   return quoteAll(['etcd-wizard', 'handoff', kind, profileName, '--disconnect', logins.join(',')]);
 }
 
-export const toSummary = (warnings: readonly PreflightFinding[]): string[] =>
-  warnings.flatMap(({ what, why, remedy }) => [
-    '',
-    `▲ ${what} ${why}`,
-    ...remedy.map((line) => (isCommand(line) ? `  ${line}` : line)),
-  ]);
+export const warnOfUnlistedClient = ({ profile, profileName }: ClientAccess, copy: Copy): PreflightFinding =>
+  warn('client-outdated', [copy.host], {
+    isUnmet: true,
+    what: t`${CLIENT_TITLES[copy.kind]} on ${copy.host.name} is not connected, because certificates.clients has no "${copy.client}".`,
+    why: '',
+    remedy: [t`Add it to the profile, or run:`, formatInstallCommand(copy, profile, profileName)],
+  });
 
 export const warnOutdated = ({ profileName }: ClientAccess, { kind, host }: Copy, why: string): PreflightFinding =>
   warn('client-outdated', [host], {
+    isUnmet: true,
     what: t`The files of ${CLIENT_TITLES[kind]} on ${host.name} are outdated and cannot be updated now.`,
     why,
     remedy: [t`To update them later:`, `etcd-wizard replay ${quote(profileName)}`],

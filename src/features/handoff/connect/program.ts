@@ -85,6 +85,8 @@ export interface Program {
   settingsPattern?: string;
   /** Runs before the settings are first written. @param all every host of the program that was reached */
   check?(host: ProgramHost, all: readonly ProgramHost[]): Findings;
+  /** Settings that one host gets once, when it is connected. */
+  listHostFiles?(host: ProgramHost, all: readonly ProgramHost[]): RemoteFile[];
   /** Ids of its warnings that keep it from starting. */
   requirements?: readonly string[];
   /** What the user does to make the program use the settings. Commands are indented. */

@@ -6,6 +6,7 @@ import { t } from '../../../base/language.ts';
 import { uniqueBy } from '../../../base/unique.ts';
 import type { ClientUpdater, ConvergeOptions } from '../../../engine/options.ts';
 import { performAction } from '../../../engine/perform.ts';
+import { toSummary } from '../../../engine/summary.ts';
 import type { ClientAccess } from '../../../frontends/io.ts';
 import { putBundle } from '../../../hosts/bundle.ts';
 import type { RemoteFile, Transport } from '../../../hosts/transport.ts';
@@ -34,8 +35,8 @@ import {
   isReissued,
   planFiles,
   stopConnecting,
-  toSummary,
   warnOfFormerMember,
+  warnOfUnlistedClient,
   warnOutdated,
   warnRevoked,
 } from './plan.ts';
@@ -96,11 +97,9 @@ export class CopyUpdater implements ClientUpdater {
     const known = await state.read();
     this.#revoked = this.#copies.filter((copy) => isWithheld(options, profile, copy));
     const trusted = this.#copies.filter((copy) => !this.#revoked.includes(copy));
-    this.#warnings = [
-      ...warnRevoked(this.#run, this.#revoked),
-      ...warnOfFormerMember(this.#run, trusted, operation.formerHost),
-    ];
+    this.#warnings = warnOfFormerMember(this.#run, trusted, operation.formerHost);
     const findings = await this.#inspectAll(options, plan, trusted, known);
+    this.#warnings.unshift(...warnRevoked(this.#run, this.#revoked));
     const all = this.#inspections;
     await this.#planSecrets(options, plan);
 
@@ -146,9 +145,12 @@ export class CopyUpdater implements ClientUpdater {
       options.emit,
       connects !== undefined,
     );
+    const revoked = listRevokedSerials(plan);
+    const log = revoked.length > 0 ? await run.state.clientLog.read() : [];
     const inspect = async (copy: Copy) =>
       inspectCopy(run, copy, this.#connections.get(copy.host), {
         isReissued: isReissued(plan, copy),
+        revoked,
         replacesLeftovers: isAsked(copy),
       });
     const results = await Promise.all(
@@ -161,14 +163,24 @@ export class CopyUpdater implements ClientUpdater {
     for (const { copy, result } of results) {
       if (result instanceof WizardError) {
         if (isAsked(copy) && copy.record === undefined) findings.push(stopConnecting(copy, result));
+        else if (isUnlisted(run.profile, copy)) this.#warnings.push(warnOfUnlistedClient(run, copy));
         else if (isDue(copy)) this.#warnings.push(warnOutdated(run, copy, result.withoutHost));
         else if (isAsked(copy)) this.#warnings.push({ ...stopConnecting(copy, result), severity: 'warn' });
         continue;
       }
+      // Only the members know what another computer has revoked.
+      const last =
+        result.certificate ?? log.find(({ fingerprint }) => fingerprint === copy.record?.certificate?.fingerprint);
+      if (revoked.includes(last?.serial ?? '') && !isAsked(copy)) {
+        this.#revoked.push(copy);
+        continue;
+      }
+      if (plan.keepsSettings && (result.isNew || result.hasNewSettings)) continue;
       const same = reached.filter((each) => each.copy.kind === copy.kind);
       const found = flattenFindings((result.isNew || isAsked(copy)) && PROGRAMS[copy.kind].check?.(result, same));
+      if (result.isNew || isAsked(copy)) result.hostFiles = PROGRAMS[copy.kind].listHostFiles?.(result, same);
       const blocker = found.find(isStop);
-      if (blocker && !isAsked(copy)) this.#warnings.push({ ...blocker, severity: 'warn' });
+      if (blocker && !isAsked(copy)) this.#warnings.push({ ...blocker, severity: 'warn', isUnmet: true });
       else findings.push(...found);
       if (!blocker) this.#inspections.push(result);
     }
@@ -232,7 +244,10 @@ export class CopyUpdater implements ClientUpdater {
       const { copy, transport } = each;
       const replacesLeftovers = isRequested(options, copy);
       // The certificates that the plan named exist now.
-      const { files, folders = [] } = (await inspectCopy(this.#run, copy, transport, { replacesLeftovers })).install;
+      const { files, folders = [] } = (
+        await inspectCopy(this.#run, copy, transport, { replacesLeftovers, revoked: listRevokedSerials(plan) })
+      ).install;
+      files.unshift(...(each.hostFiles ?? []));
       const secret = secrets.get(copy.kind);
       // Before the settings, whose presence marks the host as connected.
       if (secret && this.#secrets.get(copy.kind)?.hosts.includes(copy.host.name)) files.unshift(secret);
@@ -320,6 +335,11 @@ export class CopyUpdater implements ClientUpdater {
     return this.#connections.close();
   }
 }
+
+const listRevokedSerials = ({ resolved }: Plan): string[] => resolved.revoked?.map(({ serial }) => serial) ?? [];
+
+const isUnlisted = ({ certificates }: Profile, { client, isConnected }: Copy): boolean =>
+  isConnected && client !== undefined && certificates.clients.every(({ commonName }) => commonName !== client);
 
 function isWithheld(options: ConvergeOptions, { hosts }: Profile, copy: Copy): boolean {
   if (isRequested(options, copy)) return false;

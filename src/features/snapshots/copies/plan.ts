@@ -54,6 +54,7 @@ export const checkHostCopies: Check = ({ input, hosts, profileArg }) => {
   const { to } = snapshots.copies;
   if (!knowsCopySecrets(input.copySecrets, input.facts))
     return warn('copies-secret-missing', hosts, {
+      isUnmet: true,
       what: t`The hosts cannot copy snapshots to ${to}: the password for the copies is not on any host or on this computer.`,
       why: t`It is not in the profile.`,
       remedy: [t`To provide it:`, `etcd-wizard snapshot schedule ${profileArg} --copy-to ${to}`],

@@ -8,7 +8,7 @@ import { COPIES, SNAPSHOTS } from '../../../etcd/host-timers.ts';
 import { planAction } from '../../../plan/action.ts';
 import { warn } from '../../../plan/finding.ts';
 import { type JobHost, type JobPlan, LAST_ROUND } from '../../../plan/host-jobs.ts';
-import { isTimerOff, planTimerRemoval } from '../../../plan/host-timers.ts';
+import { isTimerOff, listStaleFiles, planTimerRemoval } from '../../../plan/host-timers.ts';
 import type { Check } from '../../../plan/preflight/check.ts';
 import { explainUpdate, isSetUp, readLastResult } from '../../../plan/timer-result.ts';
 import type { Action } from '../../../plan/types.ts';
@@ -70,7 +70,7 @@ function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
   if (layout.kind === 'embedded') return [];
   if (snapshots === undefined) return planRemoval(view, t`The profile does not enable them.`, true);
   const wanted = hostSnapshots?.[name];
-  const stale = wanted?.files.filter(({ path, text }) => facts.files[path]?.content !== text) ?? [];
+  const stale = wanted ? listStaleFiles(facts, wanted) : [];
   const last = readLastResult(facts.files[SNAPSHOTS.result]?.content);
   const copies = explainMissingCopies(cluster, view);
   const isDone = stale.length === 0 && isSetUp(last) && !isTimerOff(facts, SNAPSHOTS) && copies === undefined;
@@ -84,7 +84,7 @@ function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
         ? t`The last attempt failed. ${last.text}`
         : stale.length > 0 || !isSetUp(last)
           ? (explainUpdate(stale, last) ?? t`Enabled in the profile (snapshots).`)
-          : (copies ?? t`Its timer does not start at boot.`),
+          : (copies ?? t`Its timer is stopped or disabled.`),
     commands: [...(stale.length > 0 ? [`# ${formatList(stale.map(({ path }) => path))}`] : []), ...wanted.start],
     files: wanted.files,
     start: wanted.start,

@@ -1,7 +1,6 @@
 /** Hosts that save the data of their members by themselves. */
 import { describe, expect, it } from 'vitest';
 import { COPIES, SNAPSHOTS } from '../../../../src/etcd/host-timers.ts';
-import { readSnapshotSettings } from '../../../../src/features/adopt/timer-settings.ts';
 import { findCopyFailure } from '../../../../src/features/snapshots/copies/failure.ts';
 import { hashCopySecrets } from '../../../../src/features/snapshots/copies/plan.ts';
 import { renderHostSnapshots } from '../../../../src/features/snapshots/schedule/host-files.ts';
@@ -9,6 +8,7 @@ import { planUninstall } from '../../../../src/features/uninstall/plan.ts';
 import { planJobRemovals } from '../../../../src/plan/host-jobs.ts';
 import { planCluster } from '../../../../src/plan/plan.ts';
 import { formatPlan } from '../../../../src/plan/render.ts';
+import { readSnapshotSettings } from '../../../../src/plan/timer-settings.ts';
 import type { ActionOf } from '../../../../src/plan/types.ts';
 import { factsOf, healthyWorld, NOW, newWorld, rootFile, stopsOf, type World } from '../../../plan/fixtures.ts';
 

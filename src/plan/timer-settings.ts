@@ -1,9 +1,9 @@
 /** Reads back what the profile asked of a host's timers, from their settings there. */
 import { posix } from 'node:path';
-import { getLanguage } from '../../base/language.ts';
-import { parseCopyPlace } from '../../profile/copies-schema.ts';
-import { parseNotifyVariables } from '../../profile/notify-services.ts';
-import type { ProfileFile } from '../../profile/schema.ts';
+import { getLanguage } from '../base/language.ts';
+import { parseCopyPlace } from '../profile/copies-schema.ts';
+import { parseNotifyVariables } from '../profile/notify-services.ts';
+import type { ProfileFile } from '../profile/schema.ts';
 
 const DAY_S = 86_400;
 const HOUR_S = 3600;

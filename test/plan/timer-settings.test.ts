@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readSnapshotSettings } from '../../../src/features/adopt/timer-settings.ts';
+import { readSnapshotSettings } from '../../src/plan/timer-settings.ts';
 
 const ALL = { every: '3600', keep: '1', folder: "'/var/backups/etcd/lab'", copy_to: '/mnt/disk', copy_keep: '1' };
 const read = (changes: Partial<Record<keyof typeof ALL, string>>) =>

@@ -1,0 +1,131 @@
+/** Reads and writes the members' record of what was applied. */
+import { formatList } from '../base/format.ts';
+import { t } from '../base/language.ts';
+import { uniqueBy } from '../base/unique.ts';
+import type { Transport } from '../hosts/transport.ts';
+import {
+  type AppliedRecord,
+  CONFIGURATIONS,
+  type FoundRecord,
+  findRecord,
+  formatRecord,
+  MAX_CLIENTS,
+  MAX_SERIAL,
+  RECORD_FILE,
+} from '../plan/applied/record.ts';
+import type { RunContext } from '../plan/interaction.ts';
+import { identifyAuthority } from '../plan/revocation.ts';
+import type { Plan } from '../plan/types.ts';
+import { inspectChain } from '../plan/view.ts';
+import { copyFields, type FieldPath } from '../profile/differences.ts';
+import { CLIENT_NAME } from '../profile/names.ts';
+import { readLastApplied, saveLastApplied } from '../state/last-applied.ts';
+import type { ConvergeOptions } from './options.ts';
+import WRITE_RECORD from './write-record.sh';
+
+type Members = ReadonlyMap<string, Transport>;
+
+/** For commands that do not plan. Hosts that fail are left out. */
+export async function readRecord(members: Members, signal: AbortSignal): Promise<FoundRecord | undefined> {
+  const { gatherFacts } = await import('../hosts/facts.ts');
+  const questions = { files: [RECORD_FILE, ...CONFIGURATIONS] };
+  const facts = await Promise.all(
+    [...members.values()].map((each) => gatherFacts(each, questions, { signal }).catch(() => [])),
+  );
+  signal.throwIfAborted();
+  return findRecord(facts.flat());
+}
+
+/** A member without it only knows less, so no failure ends the run. */
+async function putRecord(
+  members: Members,
+  record: AppliedRecord,
+  { emit, signal }: Pick<RunContext, 'emit' | 'signal'>,
+): Promise<void> {
+  const input = Buffer.from(formatRecord(record));
+  const options = {
+    args: [RECORD_FILE],
+    input,
+    privileged: true,
+    signal,
+    timeoutMs: 30_000,
+    label: t`record the settings`,
+  };
+  const writing = [...members].map(async ([name, transport]) => {
+    const result = await transport.exec(WRITE_RECORD, options).catch(() => undefined);
+    return result?.code === 0 ? [] : [name];
+  });
+  const failed = (await Promise.all(writing)).flat();
+  if (failed.length > 0 && !signal.aborted)
+    emit({ type: 'note', text: t`Could not write ${RECORD_FILE} on ${formatList(failed)}.` });
+}
+
+export async function recordApplied(
+  options: ConvergeOptions,
+  members: Members,
+  { applied, resolved }: Plan,
+): Promise<void> {
+  const { state, history, now } = options;
+  if (applied === undefined || history === undefined) return;
+  const { before, profile, isBehind } = applied;
+  const { inspectCertificates: inspect } = await import('../pki/certificate.ts');
+  const [known, seen, log] = await Promise.all([state.read(), readLastApplied(state), state.clientLog.read()]);
+  const issued = log.flatMap(({ client, serial, fingerprint, notAfter }) =>
+    serial && CLIENT_NAME.test(client) ? { client, serial, fingerprint, notAfter } : [],
+  );
+  const clients = uniqueBy([...(before?.isAgreed ? before.clients : []), ...issued], ({ serial }) => serial);
+  const record: AppliedRecord = {
+    format: 1,
+    serial: Math.min(MAX_SERIAL, Math.max(before?.serial ?? 0, seen?.serial ?? 0) + 1),
+    date: new Date(now()).toISOString(),
+    version: history.version,
+    profile: { ...profile, etcd: { ...profile.etcd, token: resolved.token } },
+    authorities: inspectChain({ inspect }, known.ca.client?.certificatePem ?? '').map(identifyAuthority),
+    rotation: known.rotation?.phase,
+    clients: clients.filter(({ notAfter }) => notAfter > now()).slice(-MAX_CLIENTS),
+  };
+  // First, so that after an interruption this computer does not take its own record for another's.
+  if (!isBehind) await saveLastApplied(state, record);
+  await putRecord(members, record, options);
+}
+
+/** For a change outside of a run. Without it, another computer's replay would undo that change. */
+export async function recordField(
+  members: Members,
+  { state, profile, path, version }: Pick<ConvergeOptions, 'state' | 'profile'> & { path: FieldPath; version: string },
+  run: Pick<RunContext, 'emit' | 'signal'>,
+): Promise<void> {
+  const [before, seen] = await Promise.all([readRecord(members, run.signal), readLastApplied(state)]);
+  if (!before?.isAgreed) return;
+  const serial = Math.min(MAX_SERIAL, before.serial + 1);
+  if (seen) await saveLastApplied(state, { serial, profile: copyFields(seen.profile, profile, [path]) });
+  const date = new Date().toISOString();
+  await putRecord(
+    members,
+    { ...before, serial, date, version, profile: copyFields(before.profile, profile, [path]) },
+    run,
+  );
+}
+
+/** After a run without actions, which writes to the members only if its operation has edited the profile. */
+export async function recordUnchanged(options: ConvergeOptions, members: Members, plan: Plan): Promise<void> {
+  const { before, isBehind, isChanged } = plan.applied ?? {};
+  if (before === undefined || isBehind) return;
+  if (isChanged && options.isUnsaved) return recordApplied(options, members, plan);
+  if (before.serial > (options.history?.seen?.serial ?? 0)) await saveLastApplied(options.state, before);
+}
+
+/** @returns how many backups each host has in the folder; undefined if a host does not say */
+export async function countBackups(
+  members: Members,
+  folder: string,
+  signal: AbortSignal,
+): Promise<number[] | undefined> {
+  const script = 'set -- "$1"/*.db; [ -e "$1" ] || set --; echo "$#"';
+  const options = { args: [folder], privileged: true, signal, label: t`count the backups` };
+  const results = await Promise.all(
+    [...members.values()].map((each) => each.exec(script, options).catch(() => undefined)),
+  );
+  const counts = results.map((result) => Number.parseInt(`${result?.stdout}`, 10));
+  return counts.some(Number.isNaN) ? undefined : counts;
+}

@@ -1,0 +1,49 @@
+/** etcd has no request for a Raft snapshot, but writes one after `snapshot-count` entries. Unlike a lower count, this needs no restart. */
+import { randomUUID } from 'node:crypto';
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { changeCluster } from '../../health/change.ts';
+import type { ActionOf } from '../../plan/types.ts';
+import type { ApplyContext } from '../options.ts';
+import { getTransport } from './context.ts';
+import { getHealthTarget } from './start.ts';
+
+const DEFAULT_SNAPSHOT_COUNT = 100_000;
+/** etcd syncs concurrent requests together, so an SD card sees few writes. */
+const AT_ONCE = 250;
+const BATCH = 10_000;
+
+export async function forceRaftSnapshot(
+  context: ApplyContext,
+  { host, members }: ActionOf<'raft-snapshot'>,
+): Promise<void> {
+  const { signal, emit, profile } = context;
+  const ask = async (name: string, script: string, folder: string) => {
+    const options = { args: [folder], privileged: true, signal, timeoutMs: 300_000, label: t`inspect the Raft log` };
+    return (await getTransport(context, name).exec(script, options)).stdout.toString();
+  };
+  const found = await Promise.all(members.map(({ name, log }) => ask(name, 'grep -l QGET "$1"/*.wal', log)));
+  const affected = members.filter((_, index) => found[index] !== '');
+  if (affected.length === 0) return;
+
+  const listSnapshots = () =>
+    Promise.all(affected.map(({ name, snapshots }) => ask(name, 'ls "$1"/*.snap', snapshots)));
+  const before = await listSnapshots();
+  const count = Number(profile.etcd.extraArgs['snapshot-count']) || DEFAULT_SNAPSHOT_COUNT;
+  const target = await getHealthTarget(context);
+  // Deleting a key that does not exist goes through the log, and leaves the revision as it is.
+  const key = `etcd-wizard/${randomUUID()}`;
+  for (let sent = 0; sent <= Math.max(count, DEFAULT_SNAPSHOT_COUNT) + BATCH; sent += BATCH) {
+    emit({ type: 'waiting', host, reason: t`${sent} of at most ${count} empty requests sent` });
+    await changeCluster(
+      target,
+      async (client) => {
+        for (let done = 0; done < BATCH && !signal.aborted; done += AT_ONCE)
+          await Promise.all(Array.from({ length: AT_ONCE }, () => client.delete(key)));
+      },
+      { signal },
+    );
+    if ((await listSnapshots()).every((files, index) => files !== before[index])) return;
+  }
+  throw new WizardError('proof', t`The members did not write a Raft snapshot.`, { why: t`No member was upgraded.` });
+}

@@ -1,0 +1,96 @@
+/** `profile pull`: takes over what other computers have applied, and keeps this computer's own edits and SSH settings. */
+import { WizardError } from '../../base/errors.ts';
+import { formatStamp } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { readRecord } from '../../engine/applied-record.ts';
+import { performAction } from '../../engine/perform.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { DECLINED, type RunEnd } from '../../frontends/run-types.ts';
+import { planAction } from '../../plan/action.ts';
+import { describeChanges } from '../../plan/applied/changes.ts';
+import { describeOrigin, listUnseen } from '../../plan/applied/outdated.ts';
+import type { FoundRecord } from '../../plan/applied/record.ts';
+import { type Findings, flattenFindings, warn } from '../../plan/finding.ts';
+import type { RunContext } from '../../plan/interaction.ts';
+import { copyFields, listDifferences, withOwnSsh } from '../../profile/differences.ts';
+import { readProfile } from '../../profile/read.ts';
+import { writeProfile } from '../../profile/rewrite.ts';
+import type { Profile, ProfileFile } from '../../profile/schema.ts';
+import { type LoadedProfile, ProfileStore } from '../../profile/store.ts';
+import { type AccessOptions, buildConnectOptions } from '../../runner/connect-options.ts';
+import { createEmptyPlan, withMembers } from '../../runner/standalone.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { writeAtomic } from '../../state/files.ts';
+import { readLastApplied, saveLastApplied } from '../../state/last-applied.ts';
+import { listReach } from './reach.ts';
+
+/** @throws WizardError `usage` for a path, `bad-profile` if the two sets of changes conflict; errors of SSH */
+export async function pullProfile(
+  io: CommandIo,
+  name: string,
+  access: AccessOptions,
+  run: RunContext,
+): Promise<RunEnd> {
+  const store = new ProfileStore(io.paths.config);
+  const loaded = await store.load(name);
+  if (!loaded.stored)
+    throw new WizardError('usage', t`Only a saved profile can take over changes.`, {
+      why: t`This is your own file, so the wizard does not change it.`,
+    });
+  const state = new ClusterState(io.paths.state, name);
+  const connect = buildConnectOptions(io, run.interaction, run.signal, access);
+  const record = await withMembers(loaded.profile, connect, (members) => readRecord(members, run.signal));
+  if (record?.profile.name !== name)
+    return { outcome: 'nothing-to-do', summary: [t`The members have no record of their settings yet.`] };
+  const paths = listUnseen(record, loaded.profile, await readLastApplied(state)).map(({ path }) => path);
+  if (paths.length === 0)
+    return { outcome: 'nothing-to-do', summary: [t`The saved profile has all changes from other computers.`] };
+
+  const file = copyFields(withDefaultLists(loaded), withOwnSsh(record.profile, loaded.file), paths);
+  const { profile } = readProfile(writeProfile(file), t`${name} with this change`);
+  const backup = `${loaded.path}.${formatStamp(Date.now())}`;
+  const plan = {
+    ...createEmptyPlan(name),
+    changes: describeChanges(listDifferences(loaded.profile, profile)),
+    findings: flattenFindings(warnOfSource(record, loaded, profile)),
+    actions: planAction('record-settings', 'controller', {
+      title: t`update the saved profile; the hosts are not changed`,
+      why: `${describeOrigin(record)} ${t`The previous version is kept as ${backup}.`}`,
+    }),
+  };
+  run.emit({ type: 'plan', plan });
+  if (!(await run.interaction.acceptPlan(plan, false))) return DECLINED;
+  for (const action of plan.actions)
+    await performAction(action, run, async () => {
+      await writeAtomic(backup, loaded.text, 0o600);
+      await store.record(loaded, () => file);
+      await saveLastApplied(state, record);
+      return undefined;
+    });
+  const summary = [
+    t`The saved profile has all changes from other computers.`,
+    t`To apply it:`,
+    `  etcd-wizard replay ${quote(name)}`,
+  ];
+  return { outcome: 'saved', summary };
+}
+
+/** An entry that is added to an absent list must not replace the list's default. */
+const withDefaultLists = ({ file, profile }: LoadedProfile): ProfileFile => ({
+  ...file,
+  certificates: { ...file.certificates, clients: file.certificates?.clients ?? profile.certificates.clients },
+  consumers: file.consumers ?? profile.consumers,
+});
+
+/** Root on a member can write anything into its record, so the user sees what an import would show. */
+function warnOfSource(record: FoundRecord, loaded: LoadedProfile, profile: Profile): Findings {
+  const before = listReach(loaded);
+  const added = listReach({ ...loaded, profile }).filter((line) => !before.includes(line));
+  const why = t`This comes from the hosts. Take it over only if you know who changed it.`;
+  return [
+    !record.isAgreed &&
+      warn('record-disputed', record.hosts, { what: t`Most members do not have these changes.`, why }),
+    added.map((line) => warn('profile-reach', [], { what: t`New in the profile: ${line.trim()}`, why })),
+  ];
+}

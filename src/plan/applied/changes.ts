@@ -1,0 +1,104 @@
+/** Describes the differences between two profiles, and what each takes away. */
+import { formatCount, formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { nameProgram } from '../../base/program-name.ts';
+import { quote } from '../../base/quote.ts';
+import { hasLimitedClients } from '../../profile/client-access.ts';
+import type { Difference } from '../../profile/differences.ts';
+import type { Profile } from '../../profile/schema.ts';
+import type { SettingChange } from '../types.ts';
+
+export interface LossContext {
+  /** After the change. */
+  profile: Profile;
+  profileArg: string;
+  /** How many backups each host has, if they were counted. */
+  backups?: readonly number[] | undefined;
+  /** Clients whose certificates this computer or the members know to be valid. */
+  isValid(client: string): boolean;
+}
+
+type DescribeLoss = (change: Difference, context: LossContext) => string | false;
+
+const listRemoved = ({ from, to }: Difference): string[] => {
+  const toNames = (list: unknown) => (Array.isArray(list) ? list.map((each) => each?.address ?? each) : []);
+  return toNames(from).filter((name) => !toNames(to).includes(name));
+};
+
+const describeKeep: DescribeLoss = ({ from, to }, { backups }) => {
+  const counts = (backups ?? [Number(from)]).map((count) => count - Number(to));
+  const most = Math.max(...counts);
+  if (Number(to) >= Number(from) || most <= 0) return false;
+  if (backups && counts.every((count) => count === most))
+    return t`deletes ${formatCount(most, 'backup')} on each host, and replaces one more`;
+  return t`deletes up to ${formatCount(most, 'backup')} on each host`;
+};
+
+const describeClient: DescribeLoss = ({ path: [, , client = ''], to }, { profile, profileArg, isValid }) => {
+  if (to !== undefined || !isValid(client)) return false;
+  const revoke = nameProgram(`etcd-wizard certs revoke ${profileArg} ${quote(client)}`);
+  if (hasLimitedClients(profile))
+    return t`${client} is locked out while other clients have limits; revoke it for good with: ${revoke}`;
+  return t`${client} leaves the profile but can read and write everything; revoke it with: ${revoke}`;
+};
+
+const describeNames: DescribeLoss = (change) =>
+  listRemoved(change).length > 0 && t`clients can no longer connect to ${formatList(listRemoved(change))}`;
+
+const describeConsumer: DescribeLoss = (change) =>
+  (listRemoved(change).length > 0 || (change.to === undefined && JSON.stringify(change.from).includes('true'))) &&
+  t`the installed files stay valid, but are no longer renewed`;
+
+/** Only what is lost needs words. Any other field is shown by its old and new value. A star stands for a name. */
+const LOSSES: Readonly<Record<string, DescribeLoss>> = {
+  snapshots: ({ from, to }) =>
+    to === undefined &&
+    ((from as Profile['snapshots'])?.copies ? t`stops backups and off-site copies` : t`stops backups`),
+  'snapshots.keep': describeKeep,
+  'snapshots.directory': () => t`existing backups stay in the old directory, and are no longer listed`,
+  'snapshots.copies': ({ to }) => to === undefined && t`stops off-site copies`,
+  'snapshots.copies.keep': ({ from, to }) =>
+    Number(to) < Number(from) && t`deletes all but the newest ${Number(to)} off-site copies`,
+  notify: ({ to }) => to === undefined && t`stops alerts`,
+  'ca.vault.renewOnHosts': ({ to }) => !to && t`the hosts stop renewing their certificates`,
+  'ca.allowedNames.*': ({ to }) =>
+    to ? t`certificates without this name are rejected` : t`any certificate from the CA is accepted`,
+  'certificates.clients.*': describeClient,
+  'certificates.clients.*.access': ({ path, to }) =>
+    to ? t`${path[2]} can use no other keys` : t`${path[2]} can read and write everything`,
+  'certificates.extraSans': describeNames,
+  'hosts.*.dnsNames': describeNames,
+  'etcd.clientPort': () => t`clients fail until they have the new port`,
+  'hosts.*.clientPort': () => t`clients fail until they have the new port`,
+  'etcd.plainHttp': ({ to }) =>
+    to ? t`anyone on the network can read and write everything` : t`clients without TLS are locked out`,
+  'consumers.*': describeConsumer,
+  'consumers.*.*': describeConsumer,
+};
+
+const matches = (pattern: string, { path }: Difference): boolean => {
+  const keys = pattern.split('.');
+  return keys.length === path.length && keys.every((key, index) => key === '*' || key === path[index]);
+};
+
+/** Losses come first. @param context absent: only the values are described */
+export function describeChanges(differences: readonly Difference[], context?: LossContext): SettingChange[] {
+  const changes = differences.map((each): SettingChange => {
+    const [, describe] = Object.entries(LOSSES).find(([pattern]) => matches(pattern, each)) ?? [];
+    const loss = context && describe?.(each, context);
+    return { field: each.path.join('.'), from: each.from ?? null, to: each.to ?? null, ...(loss && { loss }) };
+  });
+  return changes.sort((one, other) => Number(other.loss !== undefined) - Number(one.loss !== undefined));
+}
+
+function formatValue(value: unknown): string {
+  if (value === null) return t`(none)`;
+  if (Array.isArray(value)) return `[${value.map(formatValue).join(', ')}]`;
+  if (typeof value !== 'object') return String(value);
+  const fields = Object.entries(value).map(([key, each]) => `${key}: ${formatValue(each)}`);
+  return fields.length > 0 ? `{ ${fields.join(', ')} }` : t`(listed)`;
+}
+
+/** "snapshots.keep 30 → 7: deletes 5 backups on each host" */
+export const formatChange = ({ field, from, to, loss }: SettingChange): string =>
+  `${field} ${formatValue(from)} → ${formatValue(to)}${loss ? `: ${loss}` : ''}`;

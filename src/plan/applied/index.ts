@@ -1,0 +1,127 @@
+/** Plans with the knowledge of what was applied before: shows old and new settings, and keeps an outdated computer from undoing them. */
+import { t } from '../../base/language.ts';
+import { copyFields, type FieldPath, keepOverlapping, listDifferences } from '../../profile/differences.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { planAction } from '../action.ts';
+import type { PlanInput } from '../input.ts';
+import type { OperationPlan } from '../operation.ts';
+import { planCluster } from '../plan.ts';
+import { listRevoked } from '../revocation.ts';
+import type { Action, Plan } from '../types.ts';
+import { buildClusterView, type ClusterView, tryInspect } from '../view.ts';
+import { buildBaseline } from './baseline.ts';
+import { describeChanges, type LossContext } from './changes.ts';
+import { planKeepingSettings } from './keep-settings.ts';
+import { checkAuthorities, listUnseen, stopForProfile } from './outdated.ts';
+import { type FoundRecord, findRecord, type SeenRecord } from './record.ts';
+
+declare module '../types.ts' {
+  interface FeatureActions {
+    'record-settings': Record<never, never>;
+  }
+  interface Plan {
+    /** What the members' next record is made of. Absent if the run changes no settings or certificates. */
+    applied?: Applied;
+  }
+}
+
+export interface Applied {
+  before: FoundRecord | undefined;
+  /** In effect after the run. */
+  profile: Profile;
+  /** The record needs an update, even if nothing else does. */
+  isChanged: boolean;
+  /** This computer has not taken over everything in it. */
+  isBehind: boolean;
+}
+
+export interface History {
+  /** With all hosts, also those that this run leaves out. */
+  wanted: Profile;
+  /** Before the operation's own edit. Absent if the user chose this version of the profile: by its path, or with a flag. */
+  saved: Profile | undefined;
+  seen: SeenRecord | undefined;
+  backups?: readonly number[] | undefined;
+}
+
+/** The only settings that a member change, or a renewal, puts into effect. */
+const MEMBER_FIELDS: FieldPath[] = [['hosts'], ['consumers'], ['addressing']];
+const RENEWAL_FIELDS: FieldPath[] = ['extraSans', 'keyAlgorithm', 'validityDays'].map((key) => ['certificates', key]);
+
+const isStopped = ({ findings }: Plan): boolean => findings.some(({ severity }) => severity === 'stop');
+
+export function planWithHistory(
+  input: PlanInput,
+  operation: OperationPlan | undefined,
+  history: History | undefined,
+): Plan {
+  if (history === undefined || operation?.replace) return planCluster(input, operation);
+  const { wanted, saved, seen } = history;
+  const { renews, repairs, postpones } = input.allowed;
+  const cluster = buildClusterView(input);
+  const found = findRecord(input.facts);
+  const record = found?.profile.name === wanted.name ? found : undefined;
+  const baseline = buildBaseline(cluster, wanted, record?.profile);
+  const differences = listDifferences(baseline, wanted);
+  const unseen =
+    record && saved ? keepOverlapping(listUnseen(record, saved, seen), listDifferences(baseline, saved)) : [];
+  const isBehind = unseen.length > 0;
+  // A fix also finishes the replay that this computer has begun.
+  const keeps = isBehind ? repairs || renews !== undefined : repairs && !input.state.operations?.length;
+  const next = `etcd-wizard ${isBehind ? 'profile pull' : 'replay'} ${cluster.profileArg}`;
+  const plan = keeps
+    ? planKeepingSettings(cluster, operation, { baseline, differences, next })
+    : planCluster(input, operation);
+  const context = createLossContext(cluster, history, record);
+
+  // Other findings would only be consequences, with advice that undoes more.
+  const newerCa = record && checkAuthorities(cluster, record);
+  if (newerCa) return { ...plan, actions: [], findings: [newerCa] };
+  if (record && isBehind && (!keeps || isStopped(plan)))
+    return {
+      ...plan,
+      actions: [],
+      findings: [stopForProfile(cluster, record)],
+      changes: describeChanges(unseen, context),
+    };
+
+  let fields: FieldPath[] | undefined;
+  if (keeps) fields = [];
+  else if (renews) fields = RENEWAL_FIELDS;
+  else if (postpones) fields = MEMBER_FIELDS;
+  // One member's word must not reach the others through a run that does not show it.
+  const isTrusted = record === undefined || record.isAgreed || record.serial === seen?.serial;
+  const profile = fields ? copyFields(record?.profile ?? baseline, wanted, fields) : wanted;
+  const shown = fields ? listDifferences(baseline, copyFields(baseline, wanted, fields)) : differences;
+  const isChanged = record !== undefined && keepOverlapping(shown, listDifferences(record.profile, profile)).length > 0;
+  return {
+    ...plan,
+    ...(shown.length > 0 && !isStopped(plan) && { changes: describeChanges(shown, context) }),
+    ...((isTrusted || !fields) && { applied: { before: record, profile, isChanged, isBehind } }),
+  };
+}
+
+function createLossContext(
+  cluster: ClusterView,
+  { wanted, backups }: History,
+  record: FoundRecord | undefined,
+): LossContext {
+  const { input, profileArg } = cluster;
+  const isValid = (name: string) => {
+    const revoked = listRevoked(cluster);
+    const known = [
+      tryInspect(input, input.state.clients[name] ?? '') ?? [],
+      record?.clients.filter(({ client }) => client === name) ?? [],
+    ].flat();
+    if (known.length === 0) return revoked.every(({ client }) => client !== name);
+    return known.some(({ serial }) => revoked.every((each) => each.serial !== serial));
+  };
+  return { profile: wanted, profileArg, backups, isValid };
+}
+
+/** For settings that change no file by themselves, such as a removed client or the validity of future certificates. */
+export const planRecord = (): Action[] =>
+  planAction('record-settings', 'controller', {
+    title: t`record the new settings on the members`,
+    why: t`Nothing else changes there.`,
+  });

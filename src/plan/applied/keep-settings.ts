@@ -1,0 +1,76 @@
+/** Plans a fix, or an outdated computer's renewal, without applying the settings in which the profile differs. */
+import { formatSome } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import type { Difference } from '../../profile/differences.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { note, stop } from '../finding.ts';
+import type { OperationPlan } from '../operation.ts';
+import { planCluster } from '../plan.ts';
+import type { Action, ActionOf, Plan } from '../types.ts';
+import type { ClusterView } from '../view.ts';
+import { listSignedNames } from './baseline.ts';
+
+/** Settings that are in no member's files, or that `withPresentSettings` keeps. */
+const SEPARABLE =
+  /^(?:snapshots|notify|consumers|certificates\.(?!directory)|ca\.(?:dedicated|vault|existing)|etcd\.(?:extraArgs|token)|hosts\..+\.(?:zone|dnsNames)$)/;
+
+/** Takes only values that the members' own files and certificates confirm, because nobody is asked. */
+function withPresentSettings(cluster: ClusterView, baseline: Profile): Profile {
+  const { profile } = cluster.input;
+  const { extraArgs, token } = baseline.etcd;
+  const { extraSans, keyAlgorithm } = baseline.certificates;
+  const hosts = profile.hosts.map((host) => {
+    const view = cluster.hosts.find(({ name }) => name === host.name);
+    const allowed = [...host.dnsNames, ...((view && listSignedNames(cluster, view)) ?? [])];
+    const { dnsNames } = baseline.hosts.find(({ name }) => name === host.name) ?? host;
+    return dnsNames.every((name) => allowed.includes(name)) ? { ...host, dnsNames } : host;
+  });
+  const hasToken = cluster.hosts.every(({ current }) => current?.ETCD_INITIAL_CLUSTER_TOKEN === token);
+  return {
+    ...profile,
+    hosts,
+    etcd: { ...profile.etcd, extraArgs, ...(hasToken && { token }) },
+    certificates: { ...profile.certificates, extraSans, keyAlgorithm },
+  };
+}
+
+const isStart = (action: Action): action is ActionOf<'start' | 'restart'> =>
+  action.kind === 'start' || (action.kind === 'restart' && !action.wasRunning);
+
+/** @param next the command that deals with the differences */
+export function planKeepingSettings(
+  cluster: ClusterView,
+  operation: OperationPlan | undefined,
+  { baseline, differences, next }: { baseline: Profile; differences: readonly Difference[]; next: string },
+): Plan {
+  const { input } = cluster;
+  const fields = differences.map(({ path }) => path.join('.'));
+  const differs = (start: string) => fields.some((field) => `${field}.`.startsWith(`${start}.`));
+  // Backups and alerts are never what the doctor repairs.
+  const jobs = input.jobs?.filter(({ changesMember }) => changesMember && !differs('ca') && !differs('certificates'));
+  const plan = planCluster({ ...input, jobs, profile: withPresentSettings(cluster, baseline) }, operation);
+  if (fields.length === 0) return plan;
+
+  let actions = plan.actions.filter((action) => {
+    if (action.kind === 'users') return !differs('certificates.clients');
+    if (action.kind !== 'issue-client') return true;
+    const field = `certificates.clients.${action.leaf.commonName}`;
+    return !fields.includes(field) && !differs(`${field}.anonymous`);
+  });
+  let findings = plan.findings.filter(({ id }) => id !== 'users-on');
+  const text = { what: t`The profile also differs in ${formatSome(fields)}.`, remedy: [next] };
+  if (
+    input.allowed.renews === undefined &&
+    actions.length > 0 &&
+    !plan.unfinished &&
+    !fields.every((field) => SEPARABLE.test(field))
+  ) {
+    // A member's files cannot be written without those settings, but it can start with the ones that it has.
+    actions = actions.filter(isStart).map((action) => ({ ...action, version: undefined }));
+    findings = [];
+    const why = t`This fix would have to apply that, too.`;
+    if (actions.length === 0) return { ...plan, actions, findings: [stop('settings-differ', [], { ...text, why })] };
+  }
+  const left = note('settings-differ', [], { ...text, why: t`This run leaves that as it is.` });
+  return { ...plan, actions, findings: [...findings, left], keepsSettings: true };
+}

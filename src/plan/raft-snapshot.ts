@@ -1,0 +1,37 @@
+/**
+ * etcd 3.4 logs a v2 request (QGET) for every call of /health. A member replays its log from its last Raft snapshot, which a quiet
+ * cluster may never have written, and 3.6 panics at such a request. Pure.
+ */
+import { posix } from 'node:path';
+import { t } from '../base/language.ts';
+import { getMinorVersion } from '../etcd/versions.ts';
+import { planAction } from './action.ts';
+import { findVersionChange } from './archive-actions.ts';
+import type { Action } from './types.ts';
+import type { ClusterView } from './view.ts';
+
+declare module './types.ts' {
+  interface FeatureActions {
+    'raft-snapshot': { members: { name: string; log: string; snapshots: string }[] };
+  }
+}
+
+export function planRaftSnapshot({ hosts, input, state }: ClusterView): Action[] {
+  const upgraded = hosts.filter((view) => {
+    const change = findVersionChange(view);
+    const isStep = change && getMinorVersion(change.from) === '3.5' && getMinorVersion(change.to) === '3.6';
+    return isStep && input.observed?.serving.includes(view.name);
+  });
+  const [first] = upgraded;
+  if (first === undefined || state !== 'running' || input.allowed.renews || input.allowed.postpones) return [];
+  return planAction('raft-snapshot', first.name, {
+    title: t`clear any requests from etcd 3.4 out of the Raft log`,
+    why: t`etcd 3.6 does not start with them. If there are any, empty requests make the members write a Raft snapshot. That changes no data, but can take a few minutes.`,
+    members: upgraded.map(({ name, layout: { dataDir, walDir } }) => ({
+      name,
+      log: walDir ?? posix.join(dataDir, 'member/wal'),
+      snapshots: posix.join(dataDir, 'member/snap'),
+    })),
+    round: 0,
+  });
+}

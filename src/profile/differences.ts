@@ -1,0 +1,126 @@
+/** Compares two profiles field by field, and copies fields from one to the other. */
+import { isDeepStrictEqual } from 'node:util';
+import { groupBy } from '../base/group.ts';
+import { isObject } from '../base/objects.ts';
+import type { ProfileFile } from './schema.ts';
+
+/** Hosts, clients and consumers are addressed by name, so that their order does not matter. */
+export type FieldPath = readonly string[];
+
+export interface Difference {
+  path: FieldPath;
+  /** Undefined if the field is absent. */
+  from: unknown;
+  to: unknown;
+}
+
+type Tree = Record<string, unknown>;
+
+/** How this computer reaches the hosts and the CA, and what a run records by itself. */
+const LOCAL_FIELDS = new Set([
+  ...['ssh', 'certFile', 'keyFile', 'chainFile', 'caFile', 'auth', 'authMount', 'roleId', 'username'],
+  ...['fingerprint', 'sha256', 'path'],
+]);
+/** Their keys are the user's names, not fields. */
+const NAMED_LISTS = ['hosts', 'certificates.clients', 'etcd.extraArgs'];
+
+function toTree(profile: ProfileFile): Tree {
+  const { hosts, certificates, consumers } = profile;
+  const clients = certificates?.clients?.map(({ commonName, ...client }) => [commonName, client]);
+  const entries = (consumers ?? []).map((each) => (typeof each === 'string' ? { kind: each } : each));
+  const programs = [...groupBy(entries, ({ kind }) => kind)].map(([kind, same]) => {
+    const settings = same.map(({ kind: _, ...rest }) => rest);
+    return [kind, settings.length === 1 ? settings[0] : settings];
+  });
+  return structuredClone({
+    ...profile,
+    hosts: Object.fromEntries(hosts.map(({ name, ...host }) => [name, host])),
+    ...(clients && { certificates: { ...certificates, clients: Object.fromEntries(clients) } }),
+    ...(consumers && { consumers: Object.fromEntries(programs) }),
+  });
+}
+
+function fromTree(tree: Tree): ProfileFile {
+  const toList = (named: unknown, key: string): Tree[] =>
+    Object.entries(named as Tree).flatMap(([name, value]) =>
+      [value].flat().map((each) => ({ [key]: name, ...(each as Tree) })),
+    );
+  const file: Tree = { ...tree, hosts: toList(tree.hosts, 'name') };
+  const { certificates, consumers } = tree;
+  if (isObject(certificates) && certificates.clients)
+    file.certificates = { ...certificates, clients: toList(certificates.clients, 'commonName') };
+  if (consumers)
+    file.consumers = toList(consumers, 'kind').map((each) => (Object.keys(each).length > 1 ? each : each.kind));
+  return file as ProfileFile;
+}
+
+/** Without local fields. An empty list and `false` mean the same as an absent field, except in `access` and etcd's flags. */
+function normalize(value: unknown, path: FieldPath): unknown {
+  const isMeaningful = path.at(-1) === 'access' || path[1] === 'extraArgs';
+  if (!isMeaningful && (value === false || isDeepStrictEqual(value, []))) return undefined;
+  if (Array.isArray(value)) return value.map((each) => normalize(each, [...path, '']));
+  if (!isObject(value)) return path[1] === 'extraArgs' ? String(value) : value;
+  const hasNames = NAMED_LISTS.includes(path.join('.'));
+  const shared = Object.entries(value).filter(([key]) => hasNames || !LOCAL_FIELDS.has(key));
+  const entries = shared.map(([key, each]) => [key, normalize(each, [...path, key])]);
+  return Object.fromEntries(entries.filter(([, each]) => each !== undefined));
+}
+
+const getOwn = (tree: unknown, key: string): unknown =>
+  isObject(tree) && Object.hasOwn(tree, key) ? tree[key] : undefined;
+
+function compare(from: unknown, to: unknown, path: FieldPath): Difference[] {
+  if (Array.isArray(from) || Array.isArray(to) || !isObject(from) || !isObject(to)) {
+    const sort = (value: unknown) => (path.at(-1) === 'extraSans' && Array.isArray(value) ? value.toSorted() : value);
+    return isDeepStrictEqual(sort(from), sort(to)) ? [] : [{ path, from, to }];
+  }
+  return Object.keys({ ...from, ...to }).flatMap((key) => compare(getOwn(from, key), getOwn(to, key), [...path, key]));
+}
+
+/** Both profiles must have their defaults filled in. A profile without a token accepts the cluster's. */
+export const listDifferences = (from: ProfileFile, to: ProfileFile): Difference[] =>
+  compare(normalize(toTree(from), []), normalize(toTree(to), []), []).filter(
+    (each) => each.path.join('.') !== 'etcd.token' || (each.from !== undefined && each.to !== undefined),
+  );
+
+/** One field is, or contains, the other. */
+const overlaps = (one: FieldPath, other: FieldPath): boolean =>
+  one.every((key, index) => index >= other.length || other[index] === key);
+
+export const keepOverlapping = (all: readonly Difference[], others: readonly Difference[]): Difference[] =>
+  all.filter(({ path }) => others.some((other) => overlaps(path, other.path)));
+
+/** @returns the target with these fields as the source has them; not validated */
+export function copyFields<Target extends ProfileFile>(
+  target: Target,
+  source: ProfileFile,
+  paths: readonly FieldPath[],
+): Target {
+  const copy = (into: unknown, from: unknown, [key, ...rest]: FieldPath): unknown => {
+    if (key === undefined) return from;
+    const entries = Object.entries({ ...(into as Tree), [key]: copy(getOwn(into, key), getOwn(from, key), rest) });
+    return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+  };
+  const values = toTree(source);
+  return fromTree(paths.reduce((tree, path) => copy(tree, values, path) as Tree, toTree(target))) as Target;
+}
+
+/** Gives another computer's profile the SSH settings of this one. A new host is reached like the last known member. */
+export function withOwnSsh(theirs: ProfileFile, own: ProfileFile): ProfileFile {
+  const { host: _host, port: _port, ...shared } = own.hosts.at(-1)?.ssh ?? {};
+  const known = [
+    ...own.hosts,
+    ...(own.consumers ?? []).flatMap((each) => (typeof each === 'string' ? [] : (each.hosts ?? []))),
+  ];
+  const adapt = <Host extends (typeof known)[number]>({ ssh: given, ...host }: Host) => {
+    const same = known.find(({ address }) => address === host.address);
+    const ssh = same
+      ? same.ssh
+      : { ...(given?.user && { user: given.user }), ...shared, ...(given?.port && { port: given.port }) };
+    return { ...host, ...(ssh && { ssh }) };
+  };
+  const consumers = theirs.consumers?.map((each) =>
+    typeof each === 'string' || !each.hosts ? each : { ...each, hosts: each.hosts.map(adapt) },
+  );
+  return { ...theirs, hosts: theirs.hosts.map(adapt), ...(consumers && { consumers }) };
+}
