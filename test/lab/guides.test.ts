@@ -70,8 +70,8 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
   });
 
   it('connect K3s', async () => {
-    const printed = await run(read('k3s', 'Connect and install')[0]);
     await fakeK3sInstaller(lab.host(0), kubernetes ?? '');
+    const printed = await run(read('k3s', 'Connect and install')[0]);
     const [install = ''] = /ssh -t .*/.exec(printed) ?? [];
     // The wizard keeps host keys in its own file, so OpenSSH has yet to see this one.
     await lab.controller.openssh(['-o', 'StrictHostKeyChecking=accept-new', `pat@${lab.host(0).address}`, 'true']);
