@@ -121,7 +121,7 @@ export async function countBackups(
   folder: string,
   signal: AbortSignal,
 ): Promise<number[] | undefined> {
-  const script = 'set -- "$1"/*.db; [ -e "$1" ] || set --; echo "$#"';
+  const script = 'set -- "$1"/*.db; [ -e "$1" ] || set --; printf %s "$#"';
   const options = { args: [folder], privileged: true, signal, label: t`count the backups` };
   const results = await Promise.all(
     [...members.values()].map((each) => each.exec(script, options).catch(() => undefined)),

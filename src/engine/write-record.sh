@@ -1,9 +1,6 @@
 ## $1 the record of what was applied. Its text comes on standard input. A record that a power cut damages is ignored.
-set -eu
-folder=${1%/*}
-umask 022
-[ -d "$folder" ] || mkdir -p -- "$folder"
-[ -O "$folder" ]
+fail() { printf '%s\n' "$1" >&2; exit 1; }
+. ../hosts/scripts/enter.sh
+enter_or_create "${1%/*}" 022 && [ -O . ] || exit 1
 umask 077
-cat >"$folder/.applied.$$"
-mv -f -- "$folder/.applied.$$" "$1"
+cat >".applied.$$" && mv -f -- ".applied.$$" "${1##*/}"

@@ -120,7 +120,7 @@ describe('static pods with another version of etcd', () => {
   it.each([
     ['3.5.24', '3.5.33', '', ['files', 'restart']],
     ['3.5.33', '3.5.24', '', ['files', 'restart']],
-    ['3.5.33', '3.6.11', '', ['files', 'restart']],
+    ['3.5.33', '3.6.11', '', ['raft-snapshot', 'files', 'restart']],
     ['3.5.24', '3.6.11', 'upgrade-step', []],
     ['3.5.33', '3.7.1', 'upgrade-step', []],
     ['3.5.24', '3.4.45', 'downgrade', []],

@@ -33,7 +33,7 @@ export function listFacts(files: MemoryHost['files'], state: HostState): FactRec
     ['memory', `${4 * 2 ** 20}`],
     ['etcduser', 'yes'],
     ['init', 'systemd'],
-    ['uptime', '5000.0'],
+    ['uptime', (5000 + process.uptime()).toFixed(1)],
     ['timekeeper', 'systemd-timesyncd', 'yes', 'systemd-timesyncd.service'],
     ['ip', `2: eth0    inet ${address}/24 scope global eth0`],
     ...peers.map((to): [string, ...string[]] => ['source', to, address]),

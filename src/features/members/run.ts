@@ -75,10 +75,12 @@ export async function buildRequest(
   const edit = (file: ProfileFile): ProfileFile =>
     followMembers(file, { ...file, hosts: editHosts(file.hosts, change, profileArg) }, [name, newName]);
   const file = edit(loaded.file);
+  let former = loaded.profile.hosts.find((host) => host.name === name);
   // The user may have deleted its line already.
-  const applied = await readLastApplied(new ClusterState(io.paths.state, loaded.profile.name));
-  const before = [...loaded.profile.hosts, ...((verb === 'remove' && applied?.profile.hosts) || [])];
-  const former = before.find((host) => host.name === name);
+  if (former === undefined && verb === 'remove') {
+    const applied = await readLastApplied(new ClusterState(io.paths.state, loaded.profile.name));
+    former = applied?.profile.hosts.find((host) => host.name === name);
+  }
   if (file.hosts.length === 0)
     throw new WizardError('bad-input', t`${name} is the only member of ${loaded.profile.name}.`, {
       why: t`Removing it would destroy the cluster.`,

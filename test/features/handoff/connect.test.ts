@@ -3,6 +3,7 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
 import { expectMenu } from '../../support/app.ts';
 import { ADDRESSES, describeHost, FakeCluster, type Name, PORTS } from '../../support/fake-cluster.ts';
 
@@ -75,6 +76,7 @@ it('stops updating hosts that are no longer listed', async () => {
 });
 
 it('updates a copy that 1.0 recorded, adds no settings, and does not bring back a deleted one', async () => {
+  for (const { files } of Object.values(cluster.hosts)) files.delete(RECORD_FILE);
   await cluster.edit(/^etcd:/m, `consumers: [{ kind: k3s, hosts: [${JSON.stringify(describeHost('pi4'))}] }]\netcd:`);
   await cluster.expectRun('plan lab --json', 0, '"actions":[]');
   await run('handoff k3s lab --install');

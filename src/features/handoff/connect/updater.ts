@@ -14,7 +14,6 @@ import type { ControllerState } from '../../../plan/controller-state.ts';
 import { flattenFindings, type PreflightFinding } from '../../../plan/finding.ts';
 import type { Plan } from '../../../plan/types.ts';
 import type { ClientKind } from '../../../profile/consumers.ts';
-import type { Profile } from '../../../profile/schema.ts';
 import type { InstalledClient } from '../../../state/installed-clients.ts';
 import { listReaderPlaces, type ReaderPlace } from './ca-readers.ts';
 import { ClientConnections } from './connections.ts';
@@ -27,6 +26,7 @@ import {
   listFingerprints,
 } from './copies.ts';
 import { describeEffects, findEvent } from './effects.ts';
+import { isRequested, isUnlisted, isWithheld } from './eligibility.ts';
 import { type Inspection, inspectCopy } from './inspect.ts';
 import {
   describeUpdates,
@@ -338,17 +338,4 @@ export class CopyUpdater implements ClientUpdater {
 
 const listRevokedSerials = ({ resolved }: Plan): string[] => resolved.revoked?.map(({ serial }) => serial) ?? [];
 
-const isUnlisted = ({ certificates }: Profile, { client, isConnected }: Copy): boolean =>
-  isConnected && client !== undefined && certificates.clients.every(({ commonName }) => commonName !== client);
-
-function isWithheld(options: ConvergeOptions, { hosts }: Profile, copy: Copy): boolean {
-  if (isRequested(options, copy)) return false;
-  if (copy.isRevoked) return true;
-  const isMember = hosts.some(({ address }) => address === copy.host.address);
-  return options.operation.distrustsClients === true && copy.client !== undefined && !isMember;
-}
-
 const isStop = ({ severity }: PreflightFinding): boolean => severity === 'stop';
-
-const isRequested = ({ operation }: ConvergeOptions, { kind, isConnected }: Copy): boolean =>
-  isConnected && operation.connects?.kind === kind;

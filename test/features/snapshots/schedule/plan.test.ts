@@ -33,7 +33,7 @@ function worldWith(result: string): World {
   const world = healthyWorld({ snapshots });
   for (const { host, files } of listActions(world))
     for (const { path, text } of [...files, { path: SNAPSHOTS.result, text: result }])
-      factsOf(world, host).files[path] = rootFile(path, text);
+      factsOf(world, host).files[path] = rootFile(path, text, { mode: 0o755 });
   return world;
 }
 
@@ -54,7 +54,7 @@ describe('the snapshots by a host', () => {
     const timer = { name, exists: true, active: 'active', masked: false };
     for (const { host, services } of world.input.facts) services[name] = { ...timer, enabled: host !== 'pi2' };
     expect(listActions(world).map(({ host, why }) => `${host}: ${why}`)).toEqual([
-      'pi2: Its timer does not start at boot.',
+      'pi2: Its timer is stopped or disabled.',
     ]);
     expect(formatPlan(plan(world))).toContain(`WARNING: pi2 does not start ${name} at boot.`);
   });
@@ -178,7 +178,7 @@ key=/etc/etcd/ssl/client-key.pem
           { path: SNAPSHOTS.result, text: `ok ${SECONDS} Saved.\n` },
           { path: COPIES.result, text: results[host] ?? `copies: ok ${SECONDS} Copied.\ncopied: ${SECONDS} x.db\n` },
         ])
-          factsOf(world, host).files[path] = rootFile(path, text);
+          factsOf(world, host).files[path] = rootFile(path, text, { mode: 0o755 });
       for (const facts of world.input.facts)
         for (const [path, sum] of Object.entries(copySecrets))
           facts.files[path] = { ...rootFile(path, ''), sha256: sum };
