@@ -39,6 +39,7 @@ export async function findClusterByCa(io: CommandIo, test: ClientTest): Promise<
 
 async function openCluster(io: CommandIo, name: string): Promise<SavedTarget> {
   const { profile } = await (await import('../../profile/store.ts')).openProfile(io, name);
-  const { ca } = await new ClusterState(io.paths.state, profile.name).read();
-  return { name, members: listMembers(profile), caPem: ca.client?.certificatePem };
+  const { ca, resolved } = await new ClusterState(io.paths.state, profile.name).read();
+  const revoked = resolved?.revoked?.map(({ serial }) => serial);
+  return { name, members: listMembers(profile), caPem: ca.client?.certificatePem, revoked };
 }

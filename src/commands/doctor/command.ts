@@ -15,6 +15,7 @@ export const addDoctorCommand = (program: CliCommand): CliCommand =>
       '--client <file>',
       'test a client using its configuration file (- reads its command line from standard input); with --ssh, test from that host',
     )
+    .option('--strict', 'with --client, exit with 6 if something could not be checked')
     .option('--explain <line>', 'explain a log line (- reads a whole log from standard input); works offline')
     .option('--explain-file <file>', 'explain a log file')
     .option('--watch', 'follow the members’ logs while you run your client, and report who was rejected and why')

@@ -14,6 +14,8 @@ export interface DoctorOptions extends AccessOptions, EndpointOptions {
   explainFile?: string;
   /** A client's configuration file, or "-" for standard input. */
   client?: string;
+  /** A client that could not be fully checked is no success. */
+  strict?: boolean;
   /** Seconds. Checks that take longer are reported as gaps. */
   timeout: number;
   /** Fixes the findings after the plan is confirmed, and inspects again. */

@@ -13,13 +13,15 @@ import type { DoctorOptions } from './options.ts';
 const ENDPOINTS_EXAMPLE =
   'etcd-wizard doctor --endpoints https://10.0.11.1:2379 --cacert ca.pem --cert root.pem --key root-key.pem';
 
-/** @returns 0 nothing found, 5 findings */
+/** @returns 0 nothing found, 5 findings, 6 not fully checked with --strict */
 export async function runDoctor(io: CommandIo, profile: string | undefined, options: DoctorOptions): Promise<number> {
   if (options.fix && options.bundle !== undefined)
     throw new WizardError('usage', t`Use either --fix or --bundle, not both.`, {
       why: t`A bundle records the problems, so create it before fixing them.`,
       next: ['etcd-wizard doctor homelab --bundle homelab.tgz', 'etcd-wizard doctor homelab --fix'],
     });
+  if (options.strict && (options.client === undefined || options.fix))
+    throw new WizardError('usage', t`--strict works only with --client, and without --fix.`);
   if (options.client === undefined) assertOptionsFit(profile, options);
   else assertClientOptionsFit(options);
   const { endpoints, cacert, cert, key, ssh, explain, explainFile, bundle } = options;
@@ -116,7 +118,8 @@ async function diagnoseClient(io: CommandIo, profile: string | undefined, file: 
   const isFixable = diagnosis.findings.length > 0 && tests.some(({ cluster }) => cluster !== undefined);
   const fixCommand = isFixable ? (await import('./install-client.ts')).suggestInstall(inspection, target) : undefined;
   const report = { evidence, diagnosis, next, fixCommand, bundle: options.bundle };
-  return (await import('./report.ts')).printReport(io, report);
+  const code = await (await import('./report.ts')).printReport(io, report);
+  return code === EXIT.ok && options.strict && diagnosis.client?.verdict === 'unchecked' ? EXIT.unknown : code;
 }
 
 /** Prints what log lines mean, and the command that would confirm the cause. */

@@ -98,6 +98,13 @@ function explainRefusal(
       fact: t`It was signed by "${issuer}", but etcd accepts only ${accepted}.`,
     };
   }
+  // This needs no request, so it also works if the key may not be used.
+  if (test.cluster?.revoked?.includes(leaf.serial))
+    return {
+      id: 'certificate-revoked',
+      title: t`etcd rejects ${name}’s certificate`,
+      fact: t`It was revoked in ${test.cluster.name}.`,
+    };
   if (answer?.kind !== 'closed') return undefined;
   if (hasCaWithSameName(test, file))
     return {

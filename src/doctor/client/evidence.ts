@@ -53,6 +53,8 @@ export interface SavedTarget {
   name: string;
   members: { clientUrl: string; peerUrl: string }[];
   caPem?: string | undefined;
+  /** Serial numbers. */
+  revoked?: string[] | undefined;
 }
 
 export interface Probe {

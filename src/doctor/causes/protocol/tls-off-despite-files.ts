@@ -20,7 +20,7 @@ const OF_CLIENT_PORT = {
 };
 const OF_PEER_PORT = {
   title: t`TLS is off on the peer port: its listen URL is http`,
-  instructions: t`Change --listen-peer-urls to https:// and restart the member. If the member list has an http URL for it, change that with "member update".`,
+  instructions: t`One member at a time: first give it an https peer URL with "member update", then change its --listen-peer-urls to https:// and restart it.`,
 };
 
 /** Names the port, unless both are affected. */
@@ -46,6 +46,6 @@ export const tlsOffDespiteFiles: Cause = {
   checks: [detectTlsOffDespiteFiles],
   ruledOutBy: [portHasTls],
   leadsTo: ['tls-to-http-port', 'peer-http-https-mix'],
-  instructions: t`Change --listen-client-urls and --advertise-client-urls (or their peer equivalents) to https:// and restart the member. In an existing cluster, change the peer URLs with "member update".`,
+  instructions: t`One member at a time, change its listen and advertise URLs to https:// and restart it. In an existing cluster, first change its peer URL with "member update".`,
   fixedBy: 'peer-tls',
 };

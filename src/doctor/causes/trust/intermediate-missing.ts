@@ -24,7 +24,8 @@ export const intermediateMissing: Cause = {
     t`Or add the intermediate to the CA files, then restart the members one at a time.`,
   ],
   commands: [
-    'cat LEAF.pem INTERMEDIATE.pem > server.pem',
+    // The certificate file may not end with a line break.
+    '(echo; cat INTERMEDIATE.pem) >> LEAF.pem',
     'openssl verify -CAfile CA-FILE -untrusted INTERMEDIATE.pem LEAF.pem',
   ],
   fixedBy: 'replay',
