@@ -57,6 +57,7 @@ export interface PlanRows {
 
 /** Blank and pointer before each entry. */
 const POINTER_CELLS = 3;
+const MAX_HOST_CELLS = 24;
 
 /** @param rows the height in which the steps of a new cluster have to fit */
 export function renderPlan(plan: Plan, cells: number, rows: number): PlanRows {
@@ -84,7 +85,10 @@ function foldFinding(finding: PreflightFinding, cells: number): PlanEntry {
   const { severity, what, hosts } = finding;
   const room = cells - POINTER_CELLS - 1;
   const details = (wide: number) => flatten(renderFinding(finding, wide));
-  if (severity === 'warn') return { lines: notice('warn', what, room, 0), details };
+  if (severity === 'warn') {
+    const consequence = finding.isLoss ? paragraph(finding.why, room, { indent: 2 }) : [];
+    return { lines: [...notice('warn', what, room, 0), ...consequence], details };
+  }
   const [whole = BLANK] = notice(SEVERITIES[severity], what, Number.POSITIVE_INFINITY, 0);
   const names = ` (${hosts.join(', ')})`;
   const end = what.slice(0, -1).endsWith(names) && width(names) < room / 2 ? names : '';
@@ -170,14 +174,16 @@ const SETUP_TITLES: Partial<Record<Action['kind'], string>> = {
 function renderChanges(plan: Plan, cells: number): PlanEntry[] {
   const groups = groupSimilarActions(plan.actions).map((actions): Group => {
     const hosts = listHosts(actions);
-    const isForAll = hosts.length > 1 && hosts.length === countMembers(plan);
+    const names = hosts.map(formatPlace).join(' ');
+    // A plan may leave members out, so names are better wherever they fit.
+    const isForAll = width(names) > MAX_HOST_CELLS && hosts.length > 1 && hosts.length === countMembers(plan);
     return {
-      label: isForAll ? t`all hosts` : hosts.map(formatPlace).join(' '),
+      label: isForAll ? t`all hosts` : names,
       title: actions[0]?.title ?? '',
       actions,
     };
   });
-  const hostCells = Math.min(24, Math.max(8, ...groups.map(({ label }) => width(label))));
+  const hostCells = Math.min(MAX_HOST_CELLS, Math.max(8, ...groups.map(({ label }) => width(label))));
   return groups.flatMap((group) => renderGroup(group, hostCells, cells));
 }
 

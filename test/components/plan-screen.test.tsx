@@ -46,6 +46,11 @@ describe('the plan screen', () => {
     await screen.shows('y apply');
   });
 
+  test('shows what a warning of a loss means without opening it', async () => {
+    const findings = [warn('client-outage', [], { what: 'This affects K3s.', why: 'Its API stops.', isLoss: true })];
+    await plan(undefined, undefined, { state: 'running', findings }).shows('Its API stops.');
+  });
+
   test('accepts y only after time to read, also for fifty hosts', async () => {
     const screen = plan(undefined, undefined, fakePlan(Array.from({ length: 50 }, (_, index) => `host${index}`)));
     await screen.press('y');

@@ -30,6 +30,10 @@ export function describeEffects(
     if (why === undefined) return [];
     const hosts = unique(same.map(({ host }) => host.name));
     const title = PROGRAMS[kind].caReader?.title ?? CLIENT_TITLES[kind];
-    return warn(`client-${event}`, hosts, { what: t`This affects ${title} on ${formatList(hosts)}.`, why });
+    return warn(`client-${event}`, hosts, {
+      what: t`This affects ${title} on ${formatList(hosts)}.`,
+      why,
+      isLoss: true,
+    });
   });
 }
