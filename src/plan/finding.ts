@@ -14,7 +14,7 @@ export interface PreflightFinding {
   isAccepted?: true;
   /** It warns of a loss in this run, so having accepted it before does not hide it. */
   isLoss?: true;
-  /** Part of the profile is not in effect, and a replay cannot change that. */
+  /** Part of the profile is not in effect, even after this run. */
   isUnmet?: true;
   /** What the app offers in place of the remedy. Not part of the JSON. */
   recovery?: Recovery;
