@@ -33,6 +33,7 @@ const CHANGES: Record<ReleaseCommit, Change[]> = {
     { command: 'certs rotate-ca homelab --all-phases', killedAt: 7, named: 'certs rotate-ca homelab' },
     { command: 'uninstall homelab --confirm homelab', killedAt: 7, named: 'uninstall homelab', members: [] },
   ],
+  '40685530': [{ command: 'certs rotate-ca homelab --all-phases', killedAt: 7, named: 'certs rotate-ca homelab' }],
   // stranded.test.ts has its member changes.
   cf997bfa: [
     {
