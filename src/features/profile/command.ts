@@ -47,7 +47,7 @@ export function defineProfileCommands(profile: CliCommand): void {
     .runs(async (io, hosts: string[], options: AdoptCommandOptions) =>
       (await import('../adopt/run.ts')).runAdopt(io, hosts, options),
     );
-  add('pull <profile>', 'take over the changes that other computers have applied', 'pull homelab')
+  add('pull <profile>', 'get the changes that other computers have applied', 'pull homelab')
     .accessOptions()
     .runs(async (io, name: string, options: AccessOptions) => {
       const { runStandalone } = await import('../../runner/standalone.ts');

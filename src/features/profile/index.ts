@@ -17,7 +17,7 @@ export const profile: Feature = {
       detail: t`view it, or export it for another computer`,
       steps: {
         'profile pull': () => ({
-          title: t`take over the changes; shows them first`,
+          title: t`pull the changes; shows them first`,
           key: 't',
           operation: { kind: 'pull' },
         }),

@@ -1,4 +1,4 @@
-/** `profile pull`: takes over what other computers have applied, and keeps this computer's own edits and SSH settings. */
+/** `profile pull`: gets what other computers have applied, and keeps this computer's own edits and SSH settings. */
 import { WizardError } from '../../base/errors.ts';
 import { formatStamp } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -35,7 +35,7 @@ export async function pullProfile(
   const store = new ProfileStore(io.paths.config);
   const loaded = await store.load(name);
   if (!loaded.stored)
-    throw new WizardError('usage', t`Only a saved profile can take over changes.`, {
+    throw new WizardError('usage', t`Only a saved profile can pull changes.`, {
       why: t`This is your own file, so the wizard does not change it.`,
     });
   const state = new ClusterState(io.paths.state, name);
@@ -87,7 +87,7 @@ const withDefaultLists = ({ file, profile }: LoadedProfile): ProfileFile => ({
 function warnOfSource(record: FoundRecord, loaded: LoadedProfile, profile: Profile): Findings {
   const before = listReach(loaded);
   const added = listReach({ ...loaded, profile }).filter((line) => !before.includes(line));
-  const why = t`This comes from the hosts. Take it over only if you know who changed it.`;
+  const why = t`This comes from the hosts. Pull it only if you know who changed it.`;
   return [
     !record.isAgreed &&
       warn('record-disputed', record.hosts, { what: t`Most members do not have these changes.`, why }),

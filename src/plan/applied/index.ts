@@ -31,7 +31,7 @@ export interface Applied {
   profile: Profile;
   /** The record needs an update, even if nothing else does. */
   isChanged: boolean;
-  /** This computer has not taken over everything in it. */
+  /** This computer has not pulled everything in it. */
   isBehind: boolean;
 }
 

@@ -25,7 +25,7 @@ export const stopForProfile = ({ profileArg }: ClusterView, record: FoundRecord)
     what: t`The saved profile would undo changes that were made from another computer.`,
     why: describeOrigin(record),
     remedy: [
-      t`To take them over:`,
+      t`To pull them:`,
       `etcd-wizard profile pull ${profileArg}`,
       t`Or to undo them:`,
       `etcd-wizard replay ${profileArg} --undo-newer`,
