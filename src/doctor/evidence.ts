@@ -6,13 +6,16 @@ import type { EffectiveSetting } from '../etcd/effective-settings.ts';
 import type { Sample } from '../health/types.ts';
 import type { Directive, EtcdService, RunningProxy } from '../hosts/discovery/types.ts';
 import type { HostLogin } from '../hosts/service-commands.ts';
-import type { Crl } from '../pki/crl.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import type { Change } from './changes/compare.ts';
 import type { UserStatement } from './context/types.ts';
 import type { DialAnswers } from './dial-answers.ts';
+import type { FileEvidence, FileRole } from './files/types.ts';
+import type { SettingPlace } from './gather/setting-places.ts';
 import type { PastedClient } from './log/client-settings.ts';
 import type { Printed } from './printed/types.ts';
+
+export type { FileEvidence, FileRole };
 
 /** profile: full settings and SSH. endpoints: a cluster without a profile. lines: only a pasted log. */
 export type EvidenceSource = 'profile' | 'endpoints' | 'lines';
@@ -68,63 +71,10 @@ export interface ClientEvidence {
   ca?: FileEvidence;
   certificate?: FileEvidence;
   key?: FileEvidence;
+  /** The CA's key, if it is beside the CA file under a usual name. */
+  caKey?: FileEvidence;
   /** ETCDCTL_* and *_proxy variables of this computer, without the values of secrets. */
   environment: Record<string, string>;
-}
-
-export type FileRole =
-  | 'server-cert'
-  | 'server-key'
-  | 'client-ca'
-  | 'peer-cert'
-  | 'peer-key'
-  | 'peer-ca'
-  | 'client-crl'
-  | 'peer-crl'
-  | 'client-cert-of-server';
-
-/** Metadata and content of a certificate, key, CA or CRL file. */
-export interface FileEvidence {
-  path: string;
-  /** Path in etcd's container. `mounted`: `path` is the host's path for it; otherwise it exists only in the container. */
-  inside?: { path: string; mounted: boolean };
-  exists: boolean;
-  /** Why the file could not be read, as root or because root access was not available. */
-  unreadable?: string;
-  mode?: number;
-  owner?: string;
-  group?: string;
-  /** Epoch milliseconds. */
-  modifiedAt?: number;
-  /** First folder or file on the path that the service user cannot access, with mode and owner. */
-  denied?: string;
-  /** Resolved path, if links lead to the file. */
-  target?: string;
-  /** Format of the content. `none`: text without a PEM block. `oversized`: too large to be inspected. */
-  form?: 'pem' | 'der' | 'pkcs12' | 'empty' | 'none' | 'binary' | 'oversized';
-  /** Public PEM blocks (certificates, requests, CRLs), never keys. */
-  text?: string;
-  /** Labels of all PEM blocks in file order: CERTIFICATE, EC PRIVATE KEY, … */
-  blocks?: string[];
-  /** Why etcd cannot read part of the file: "the END line is missing". */
-  damage?: string;
-  /** In file order, without certificates that do not parse. */
-  certificates: CertificateInfo[];
-  /** Go's errors for certificates that do not parse. */
-  malformed?: string[];
-  key?: {
-    encrypted: boolean;
-    algorithm?: string;
-    /** base64 DER SubjectPublicKeyInfo; absent for a key that cannot be parsed. */
-    publicKey?: string;
-    /** Its host has no openssl, so nothing is known of the key. */
-    unread?: true;
-  };
-  /**
-   * etcd reads PEM and DER of any version. Since 3.6 it reads only DER of version 2 and otherwise rejects every client
-   * (x509.ParseRevocationList).
-   */
-  crl?: Crl;
 }
 
 /** What starts the members of a `try` cluster, which run on this computer as this user. */
@@ -215,6 +165,17 @@ export interface MemberEvidence {
   /** Configuration keys and variables that this etcd version does not know. */
   unknownSettings: { name: string; from: string }[];
   files: Partial<Record<FileRole, FileEvidence>>;
+  /** What the steps of a manual fix can use. Gathered only for a cluster without a profile. */
+  resources?: {
+    /** Other certificates and keys in the folders of `files`. */
+    nearby: FileEvidence[];
+    /** Paths of etcdctl, curl and kubeadm, if installed. */
+    tools: Record<string, string>;
+    /** The members as its log last names them. Ids are hexadecimal. */
+    peers: { id: string; peerUrls: string[] }[];
+    /** By flag. */
+    places: Record<string, SettingPlace>;
+  };
   dataDir?: {
     path: string;
     exists: boolean;

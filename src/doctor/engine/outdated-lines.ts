@@ -6,12 +6,13 @@ import { isPortFree } from '../checks/listeners.ts';
 import { mayBeOwnProbe } from '../checks/own-traffic.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { findMember, findMemberAt, hasReachedTls, isController, isLoopback } from '../queries.ts';
+import { getFileTime, getLastTime, getStartTime, isHistory, isStable, isWaitForLeader } from './history.ts';
 
 /**
  * etcd repeats current errors within this time: it retries streams several times a second and probes peers every 5 s.
  */
 const REPEAT_INTERVAL_MS = 30_000;
-/** A started member and its peers have found each other after this time. */
+/** A started or repaired member and its peers have found each other after this time. */
 const STARTUP_MS = 3_000;
 /**
  * In an unhealthy cluster, errors not repeated for this long are over. With backoff, etcd retries every 1 to 2 minutes.
@@ -51,12 +52,13 @@ export function dropOutdatedLines(evidence: Evidence): Evidence {
   if (source === 'lines') return evidence;
   const isWell = isAllWell(evidence) || seemsWell(evidence);
   const endOf = isWell ? () => at - REPEAT_INTERVAL_MS : (line: LogLine) => findEnd(evidence, line);
-  const started = isWell ? members.map(({ name }) => findStart(evidence, name) + STARTUP_MS) : [];
+  const settled = isWell
+    ? members.map((each) => Math.max(getStartTime(each), getFileTime(each, evidence)) + STARTUP_MS)
+    : [];
   const recent = lines.filter((line) => {
-    const { lastAt = line.at, host = '' } = line;
-    const skewMs = findMember(evidence, host)?.clock?.skewMs ?? 0;
-    const isPast = lastAt !== undefined && lastAt - skewMs < Math.max(changedAt, endOf(line), ...started);
-    if (isPast || mayBeOwnProbe(line)) return false;
+    const time = getLastTime(evidence, line);
+    const isPast = time !== undefined && time < Math.max(changedAt, endOf(line), ...settled);
+    if (isPast || mayBeOwnProbe(line) || isHistory(evidence, line) || isWaitForLeader(evidence, line)) return false;
     return ![isPortFree, isNameKnown, isAlarmCleared, isHostBack].some((refutes) => refutes(evidence, line));
   });
   if (!isWell) return { ...evidence, lines: recent };
@@ -107,27 +109,18 @@ function isRepeated(lines: readonly LogLine[], message: string): boolean {
   return !isBurst && alike.reduce((sum, { count }) => sum + count, 0) >= MIN_REPEATS;
 }
 
-/** By this computer's clock; 0 if unknown. */
-function findStart(evidence: Evidence, host: string): number {
-  const { process, clock } = findMember(evidence, host) ?? {};
-  return (process?.startedAt ?? 0) - (clock?.skewMs ?? 0);
-}
-
 /** In an unhealthy cluster: the time before which a running process would have repeated the line, were the fault still there. */
 function findEnd(evidence: Evidence, line: LogLine): number {
   const { at } = evidence;
-  const { host = '', side, program, count } = line;
-  const { process, sample } = findMember(evidence, host) ?? {};
-  if (process === undefined) return 0;
-  const start = findStart(evidence, host);
-  // A process that is restarted again and again has not got over its fault.
-  const isStable = !process.restarts || start < at - REPEAT_INTERVAL_MS;
+  const { host = '', side, count } = line;
+  const member = findMember(evidence, host);
+  if (member?.process === undefined) return 0;
   // A member that responds was not removed, and a removed one that still runs keeps connecting to it.
-  const isOfFormerMember = isStable && sample?.memberId !== undefined && OF_FORMER_MEMBER.test(line.raw);
+  const isOfFormerMember =
+    isStable(member, evidence) && member.sample?.memberId !== undefined && OF_FORMER_MEMBER.test(line.raw);
   if (isOfFormerMember && (count < MIN_REPEATS || isBrief(line))) return Number.POSITIVE_INFINITY;
   return Math.max(
     isOfFormerMember ? at - REPEAT_INTERVAL_MS : 0,
-    program === 'etcd' && isStable ? start : 0,
     count >= MIN_REPEATS ? at - SILENT_MS : 0,
     isSingleVisit(line) ? at - VISIT_MS : 0,
     side === undefined ? 0 : at - (isRestored(evidence, line) ? RESTORED_MS : RETRY_INTERVAL_MS[side]),

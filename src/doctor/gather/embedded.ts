@@ -11,10 +11,10 @@ import { resolveSettings } from '../../etcd/effective-settings.ts';
 import { parseVariables } from '../../etcd/launch-config.ts';
 import { ARGUMENTS_FILE, LOG_FILE, PID_FILE } from '../../runtimes/embedded.ts';
 import { type FileEvidence, type MemberEvidence, TRY_MANAGER } from '../evidence.ts';
+import { FILE_FLAGS } from '../files/flags.ts';
 import { LogCollector } from '../log/lines.ts';
 import { readLocalFile } from './client.ts';
 import type { HostEvidence, HostTarget } from './host.ts';
-import { FILE_FLAGS } from './host-questions.ts';
 
 /** Bytes read from the end of a log. */
 const LOG_BYTES = 4_000_000;

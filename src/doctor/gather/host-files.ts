@@ -21,6 +21,9 @@ export class FileReport {
       .filter((record) => record.key === key && record.fields[0] === path)
       .map(({ fields }) => fields.slice(1));
   }
+  list(key: string): string[][] {
+    return this.#records.filter((record) => record.key === key).map(({ fields }) => [...fields]);
+  }
   has(key: string, path: string): boolean {
     return this.all(key, path).length > 0;
   }
@@ -43,22 +46,26 @@ export class FileReport {
 
 function readMetadata(found: FileReport, path: string) {
   const [, stat = '', real = path] = found.all('stat', path)[0] ?? [];
-  const [mode = '', owner, group, , modified] = stat.split(' ');
+  const [mode = '', owner, group, , times = ''] = stat.split(' ');
+  const [modifiedAt, changedAt] = times.split(':').map((seconds) => Number(seconds) * 1000);
   const isKnown = /^[0-7]+$/.test(mode);
   return {
     path,
-    ...(isKnown && { mode: Number.parseInt(mode, 8) & 0o7777, owner, group, modifiedAt: Number(modified) * 1000 }),
+    ...(isKnown && { mode: Number.parseInt(mode, 8) & 0o7777, owner, group, modifiedAt, changedAt }),
     target: real === path ? undefined : real || undefined,
-    denied: describeDenial(found, path),
+    ...readDenial(found, path),
   };
 }
 
-function describeDenial(found: FileReport, path: string): string | undefined {
+function readDenial(found: FileReport, path: string): Pick<FileEvidence, 'denied' | 'blockedBy'> {
   const [which, owned, label] = found.all('denied', path)[0] ?? [];
-  if (which === undefined) return undefined;
+  if (which === undefined) return {};
   const [mode = '', owner = ''] = (owned ?? '').split(' ');
   const words = /^[0-7]+$/.test(mode) ? t`mode ${formatMode(Number.parseInt(mode, 8))}, ${owner}` : t`mode unknown`;
-  return `${which} (${words}${label && label !== '?' ? `, ${label}` : ''})`;
+  return {
+    denied: `${which} (${words}${label && label !== '?' ? `, ${label}` : ''})`,
+    blockedBy: { path: which, mode: Number.parseInt(mode, 8) || 0, group: owner.split(':')[1] ?? '' },
+  };
 }
 
 /**

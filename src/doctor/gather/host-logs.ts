@@ -31,6 +31,24 @@ export function parseLogs(
   };
 }
 
+/** zap's messages, then those of capnslog (3.4). A start replays the membership changes in their order. */
+const MEMBER_ENTRIES = [
+  /"(?:added|recovered|updated)(?:-remote)?-peer-id":"([\da-f]{1,16})","[a-z-]{1,40}-urls":\[(".{1,500}?")\]/,
+  /: (?:added|updated) member ([\da-f]{1,16}) \[(.{1,500}?)\] /,
+];
+
+export function listLoggedPeers(logs: FileReport['logs']): { id: string; peerUrls: string[] }[] {
+  const peers = new Map<string, string[]>();
+  // The newest of a member's log files comes first.
+  for (const { data } of logs.toReversed()) {
+    for (const row of (decompress(data) ?? '').split('\n')) {
+      const [, id, urls = ''] = MEMBER_ENTRIES.map((pattern) => pattern.exec(row)).find(Boolean) ?? [];
+      if (id !== undefined) peers.set(id, urls.match(/https?:\/\/[^\s",]+/g) ?? []);
+    }
+  }
+  return [...peers].map(([id, peerUrls]) => ({ id, peerUrls }));
+}
+
 function decompress(data: Buffer): string | undefined {
   if (data.length === 0) return '';
   try {

@@ -1,21 +1,10 @@
 /** Builds the questions for the host script that inspects etcd's files and logs. */
 
-import { uniqueBy } from '../../base/unique.ts';
+import { posix } from 'node:path';
+import { unique, uniqueBy } from '../../base/unique.ts';
 import { type EtcdInstance, type FileLocation, getSetting, isConflicting } from '../../hosts/discovery/instances.ts';
 import type { Discovery, EtcdService } from '../../hosts/discovery/types.ts';
-import type { FileRole } from '../evidence.ts';
-
-export const FILE_FLAGS: readonly [role: FileRole, flag: string, secret?: true][] = [
-  ['server-cert', 'cert-file'],
-  ['server-key', 'key-file', true],
-  ['client-ca', 'trusted-ca-file'],
-  ['peer-cert', 'peer-cert-file'],
-  ['peer-key', 'peer-key-file', true],
-  ['peer-ca', 'peer-trusted-ca-file'],
-  ['client-crl', 'client-crl-file'],
-  ['peer-crl', 'peer-crl-file'],
-  ['client-cert-of-server', 'client-cert-file'],
-];
+import { FILE_FLAGS } from '../files/flags.ts';
 
 export type HostQuestion = readonly [kind: string, value: string, ...more: string[]];
 
@@ -32,6 +21,8 @@ export interface InspectionTarget {
   etcd?: EtcdInstance;
   others: readonly EtcdInstance[];
   found: Discovery;
+  /** Also asks what a manual fix can use. */
+  needsResources?: boolean | undefined;
 }
 
 export function listQuestions(target: InspectionTarget): HostQuestion[] {
@@ -45,6 +36,7 @@ export function listQuestions(target: InspectionTarget): HostQuestion[] {
     ...(user?.ids === undefined ? [] : ([['ids', user.ids, user.groups ?? '']] as const)),
     ...(user === undefined ? [] : ([['user', user.name]] as const)),
     ...(etcd ? listFileQuestions(etcd) : []),
+    ...(etcd && target.needsResources ? listResourceQuestions(etcd) : []),
     ...listLogQuestions(target),
     ['kernel', ''],
   ];
@@ -90,6 +82,17 @@ function listFileQuestions(etcd: EtcdInstance): HostQuestion[] {
   const folders = ['data-dir', 'wal-dir'].flatMap((flag) => locateSetting(etcd, flag) ?? []);
   const all = [...files, ...folders.map((place) => asked('data', place))];
   return uniqueBy(all, (each) => each.join('\t'));
+}
+
+function listResourceQuestions(etcd: EtcdInstance): HostQuestion[] {
+  const onHost = listFiles(etcd).filter(({ place }) => place.inside === undefined || place.from !== undefined);
+  const folders = unique(onHost.map(({ place }) => posix.dirname(place.path)));
+  // A release that was unpacked by hand may not be on the PATH.
+  const beside = posix.dirname(etcd.process?.exe ?? etcd.manager?.launch.command[0]?.value ?? '/');
+  return [
+    ...folders.map((folder): HostQuestion => ['nearby', folder]),
+    ...['etcdctl', 'curl', 'kubeadm'].map((name): HostQuestion => ['tool', name, posix.resolve('/', beside)]),
+  ];
 }
 
 export const listFiles = (etcd: EtcdInstance) =>

@@ -16,7 +16,7 @@ import { DOCTOR_FILES_SCRIPT } from '../../hosts/scripts/doctor-files.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../evidence.ts';
 import { buildDataDir, buildKeyFile, buildPublicFile, FileReport } from './host-files.ts';
-import { parseLogs } from './host-logs.ts';
+import { listLoggedPeers, parseLogs } from './host-logs.ts';
 import {
   encodeQuestions,
   getTestUser,
@@ -29,6 +29,7 @@ import {
 } from './host-questions.ts';
 import { DEFAULT_QUESTIONS } from './lookups.ts';
 import { buildMemberEvidence, describeOther } from './member-evidence.ts';
+import { findSettingPlaces } from './setting-places.ts';
 
 export interface HostTarget {
   /** Member name, or host:port if unknown. Lines and gaps carry it. */
@@ -38,6 +39,8 @@ export interface HostTarget {
   peerUrl?: string;
   /** Questions of a profile's plan (plan/questions), so that `facts` suffice for planning. */
   questions?: Partial<FactQuestions>;
+  /** Also gathers what a manual fix can use. */
+  needsResources?: boolean;
 }
 
 export interface HostEvidence {
@@ -60,7 +63,7 @@ export async function gatherHost(
   about: HostTarget,
   { signal }: { signal: AbortSignal },
 ): Promise<HostEvidence> {
-  const { name, clientUrl, peerUrl, questions = DEFAULT_QUESTIONS } = about;
+  const { name, clientUrl, peerUrl, needsResources, questions = DEFAULT_QUESTIONS } = about;
   const member: MemberEvidence = {
     name,
     host: transport.label,
@@ -105,8 +108,9 @@ export async function gatherHost(
     member.clientUrl ??= first('advertise-client-urls');
     member.peerUrl ??= first('initial-advertise-peer-urls');
     Object.assign(member, buildMemberEvidence(etcd, others));
-    const seen = await inspectFiles(transport, { etcd, found, others }, signal);
+    const seen = await inspectFiles(transport, { etcd, found, others, needsResources }, signal);
     Object.assign(member, buildFiles(etcd, seen, gap));
+    if (needsResources) member.resources = { ...readResources(seen), places: findSettingPlaces(etcd, found) };
     if (seen.missingUser !== undefined) gap(t`the etcd user "${seen.missingUser}" does not exist`);
     else if (getTestUser(etcd) !== undefined && seen.testedUser === undefined)
       gap(t`could not check whether the etcd user can read its files`);
@@ -180,6 +184,12 @@ function buildFiles(
   const hasWal = dataDir.hasWal || (wal !== undefined && buildDataDir(seen, wal).hasWal);
   return { files, dataDir: { ...dataDir, hasWal } };
 }
+
+const readResources = (seen: FileReport) => ({
+  peers: listLoggedPeers(seen.logs),
+  nearby: seen.list('nearby').map(([path = '', kind]) => (kind === 'key' ? buildKeyFile : buildPublicFile)(seen, path)),
+  tools: Object.fromEntries(seen.list('tool').flatMap(([name = '', path]) => (path ? [[name, path]] : []))),
+});
 
 function collectLines(seen: FileReport, name: string, running: boolean, gap: (what: string) => void): LogLine[] {
   const { lines, broken } = parseLogs(seen.logs, name, running);

@@ -15,7 +15,7 @@ import type { Transport } from '../../hosts/transport.ts';
 import type { DialEvidence, Evidence, LogLine, MemberEvidence } from '../evidence.ts';
 import { type EmitCheck, THIS_COMPUTER } from '../progress.ts';
 import { getMemberList } from '../queries.ts';
-import { type CredentialSources, readLocalClientFiles } from './client.ts';
+import { type CredentialSources, findCaKey, readLocalClientFiles } from './client.ts';
 import { type DialsRequest, gatherDials } from './dials.ts';
 import { gatherEmbedded } from './embedded.ts';
 import { gatherHost, type HostEvidence } from './host.ts';
@@ -110,6 +110,8 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   const others = dials.filter(({ to }) => direct.every((each) => each.to !== to));
   const around = [...new Set(others.flatMap((dial) => (dial.viaSsh === true && dial.stage !== 'tcp' ? dial.to : [])))];
   if (around.length > 0) gaps.push({ what: formatDetour(around) });
+  if (own?.evidence.ca && members.some(({ resources }) => resources))
+    own.evidence.caKey = await findCaKey(own.evidence.ca);
   return renameMembers({
     source: request.source,
     at,
@@ -198,7 +200,11 @@ async function gatherHosts(
       const folder = request.folders?.get(name);
       if (folder !== undefined) return runCheck(name, t`settings, files and log`, () => gatherEmbedded(folder, about));
       const inspection = await runCheck(name, t`settings, files and log`, (until) =>
-        gatherHost(transport, { ...about, questions }, { signal: until }),
+        gatherHost(
+          transport,
+          { ...about, questions, needsResources: request.source === 'endpoints' },
+          { signal: until },
+        ),
       );
       return inspection && transport.kind === 'local' ? ignoreForeignEtcd(inspection, about) : inspection;
     }),

@@ -1,7 +1,7 @@
 ## Part of doctor-files.sh: asks each program once about all of the host's files, not once for each. Files of containers, and all files if
 ## the answers do not line up with the paths, are examined one at a time.
 
-STAT_FORMAT='%a %U %G %s %Y %F'
+STAT_FORMAT='%a %U %G %s %Y:%Z %F'
 known= with_pem= without_key=
 ## `examine_all PATHS PUBLIC`, both one a line: fills `known` with `PATH<tab>REAL<tab>STAT` lines, and the two lists of public files.
 examine_all() {

@@ -105,6 +105,18 @@ key_file() {
     openssl pkey -in "$place" -passin pass: -pubout -outform DER 2>/dev/null | base64
   fi
 }
+# nearby_files FOLDER: the certificates and keys there that no question names.
+nearby_files() {
+  set +f; set -- "$1"/*.pem "$1"/*.crt "$1"/*.cer "$1"/*.key; set -f
+  # A larger folder is a system's store.
+  [ $# -le @NEARBY@ ] || return 0
+  for path; do
+    case $path in *"$NL"* | *"$TAB"*) continue ;; esac
+    case $questions in *"$TAB$path$TAB"*) continue ;; esac
+    [ -f "$path" ] || continue
+    if grep -qs 'PRIVATE KEY' "$path"; then say nearby "$path" key; key_file; else say nearby "$path" public; public_file; fi
+  done
+}
 . ./is-read-only.sh
 . ./block-devices.sh
 data_folder() {
@@ -199,6 +211,8 @@ for question in $questions; do
       [ -n "$uid" ] || uid=$(id -u -- "$user" 2>/dev/null) && gid=${gid:-$(id -g -- "$user")} || say nouser "$user" ;;
     public) public_file ;;
     key) key_file ;;
+    nearby) nearby_files "$path" ;;
+    tool) say tool "$path" "$(command -v "$path" || command -v "$inside/$path")" ;;
     data) data_folder ;;
     journal) unit_log "$path" "$inside" ;;
     log) file_log "$path" ;;

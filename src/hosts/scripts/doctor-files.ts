@@ -16,9 +16,12 @@ import WALK from './doctor-files-walk.sh';
 const FILE = 1_048_577;
 const LOG = 1_000_000;
 const LOG_LINES = 4000;
+/** Files in one folder. */
+const NEARBY = 64;
 
 export const DOCTOR_FILES_SCRIPT = fillScript(doctorFilesTemplate, {
   FILE,
+  NEARBY,
   LOG_LINES,
   LOG,
   WALK: WALK.replaceAll("'", "'\\''"),

@@ -104,3 +104,34 @@ it('drops lines about a full database as soon as the alarm is cleared', async ()
   expect(await isKept(1000, line, withAlarms('NOSPACE'))).toBe(true);
   expect(await isKept(1000, line, withAlarms())).toBe(false);
 });
+
+describe('after a repair, while another member is still down', () => {
+  const isDegraded: Alter = (_pi1, evidence) => {
+    down(evidence, evidence.members[2] as MemberEvidence);
+    evidence.dials = evidence.dials.filter(({ from }) => from !== 'pi3');
+  };
+  const error = 'tls: bad certificate';
+  const rejection = { ...REFUSAL, side: 'acceptor', port: 'peer', error, raw: error } as const;
+  const replacesFile: Alter = (_pi1, { members }) =>
+    void Object.assign(members[2]?.files['peer-cert'] ?? {}, { changedAt: NOW - 5000 });
+
+  it.each<[string, boolean, number, Partial<LogLine>]>([
+    ['a rejection from before the peer’s new certificate', false, 6000, { ...rejection, remote: '10.0.20.13' }],
+    ['a rejection from after it', true, 3000, { ...rejection, remote: '10.0.20.13' }],
+    ['an earlier line that is not about TLS', true, 6000, { port: 'peer', remote: '10.0.20.13' }],
+    ['a rejection of a peer that connects now', false, 3000, { ...rejection, remote: '10.0.20.12' }],
+    ['a rejection that goes on although the files look right', true, 500, { ...rejection, remote: '10.0.20.12' }],
+  ])('%s is kept: %s', async (_title, expected, age, line) => {
+    expect(await isKept(age, line, isDegraded, replacesFile)).toBe(expected);
+  });
+});
+
+it('drops slow requests of a member without a leader, but not its slow disk writes', async () => {
+  const { evidence } = await healthy();
+  down(evidence, evidence.members[2] as MemberEvidence);
+  const messages = ['apply request took too long', 'slow fdatasync', '1a is starting a new election at term 2'];
+  const usual = { host: 'pi1', program: 'etcd', error: '', fields: {}, count: 3, at: NOW } as const;
+  const lines = messages.map((message) => ({ ...usual, message, raw: message }));
+  expect(dropOutdatedLines({ ...evidence, lines }).lines).toEqual(lines.slice(1));
+  expect(dropOutdatedLines({ ...evidence, lines: lines.slice(0, 2) }).lines).toHaveLength(2);
+});

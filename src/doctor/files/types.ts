@@ -1,0 +1,61 @@
+import type { Crl } from '../../pki/crl.ts';
+import type { CertificateInfo } from '../../pki/types.ts';
+
+export type FileRole =
+  | 'server-cert'
+  | 'server-key'
+  | 'client-ca'
+  | 'peer-cert'
+  | 'peer-key'
+  | 'peer-ca'
+  | 'client-crl'
+  | 'peer-crl'
+  | 'client-cert-of-server';
+
+/** Metadata and content of a certificate, key, CA or CRL file. */
+export interface FileEvidence {
+  path: string;
+  /** Path in etcd's container. `mounted`: `path` is the host's path for it; otherwise it exists only in the container. */
+  inside?: { path: string; mounted: boolean };
+  exists: boolean;
+  /** Why the file could not be read, as root or because root access was not available. */
+  unreadable?: string;
+  mode?: number;
+  owner?: string;
+  group?: string;
+  /** Epoch milliseconds. */
+  modifiedAt?: number;
+  /** Last change of content, owner or mode. Unlike `modifiedAt`, a copy cannot preserve it. */
+  changedAt?: number;
+  /** First folder or file on the path that the service user cannot access, with mode and owner. */
+  denied?: string;
+  /** The same as data. */
+  blockedBy?: { path: string; mode: number; group: string };
+  /** Resolved path, if links lead to the file. */
+  target?: string;
+  /** Format of the content. `none`: text without a PEM block. `oversized`: too large to be inspected. */
+  form?: 'pem' | 'der' | 'pkcs12' | 'empty' | 'none' | 'binary' | 'oversized';
+  /** Public PEM blocks (certificates, requests, CRLs), never keys. */
+  text?: string;
+  /** Labels of all PEM blocks in file order: CERTIFICATE, EC PRIVATE KEY, … */
+  blocks?: string[];
+  /** Why etcd cannot read part of the file: "the END line is missing". */
+  damage?: string;
+  /** In file order, without certificates that do not parse. */
+  certificates: CertificateInfo[];
+  /** Go's errors for certificates that do not parse. */
+  malformed?: string[];
+  key?: {
+    encrypted: boolean;
+    algorithm?: string;
+    /** base64 DER SubjectPublicKeyInfo; absent for a key that cannot be parsed. */
+    publicKey?: string;
+    /** Its host has no openssl, so nothing is known of the key. */
+    unread?: true;
+  };
+  /**
+   * etcd reads PEM and DER of any version. Since 3.6 it reads only DER of version 2 and otherwise rejects every client
+   * (x509.ParseRevocationList).
+   */
+  crl?: Crl;
+}

@@ -1,0 +1,79 @@
+/** Finds how etcd's TLS settings are written in its files, so that a fix can edit them. Other text stays out of the evidence. */
+
+import { unique } from '../../base/unique.ts';
+import type { EffectiveSetting } from '../../etcd/effective-settings.ts';
+import { toFlagOfVariable, toVariableName } from '../../etcd/setting.ts';
+import type { EtcdInstance } from '../../hosts/discovery/instances.ts';
+import type { Discovery } from '../../hosts/discovery/types.ts';
+
+/** `name`, `separator`, `value` and `quote` follow each other in the file. */
+export interface SettingPlace {
+  path: string;
+  /** The start of the line, if the setting comes first on it: indentation, "- ", "export ". */
+  lead?: string;
+  /** "--cert-file", "ETCD_CERT_FILE", "cert-file" */
+  name: string;
+  /** Includes an opening quote. */
+  separator: string;
+  /** May contain variables. */
+  value: string;
+  /** The closing quote, or ''. */
+  quote: string;
+}
+
+const RELEVANT = /(?:-urls|(?:cert|key|ca)-file|cert-auth|auto-tls|^initial-cluster)$/;
+const LEAD = /^\s*(?:- +|export +|Environment=)?["']?$/;
+const QUOTE = String.raw`(?:\\?["'])?`;
+const VALUE = String.raw`(?<value>[^\s"'\\#]*)(?<quote>${QUOTE})`;
+const MAX_LINE_LENGTH = 20_000;
+
+const dropLineNumber = (from: string): string => from.replace(/:\d+$/, '');
+
+export function findSettingPlaces(
+  { effective, manager }: EtcdInstance,
+  found: Discovery,
+): Record<string, SettingPlace> {
+  // A flag may come from a variable such as ETCD_OPTS.
+  const { command = [], environment = [] } = manager?.launch ?? {};
+  const launchFiles = unique([...command, ...environment].map(({ from }) => dropLineNumber(from)));
+  const places: Record<string, SettingPlace> = {};
+  for (const setting of effective.settings) {
+    if (setting.kind === 'default' || !/^[a-z-]+$/.test(setting.flag) || !RELEVANT.test(setting.flag)) continue;
+    const paths = setting.kind === 'flag' ? launchFiles : [dropLineNumber(setting.from)];
+    const [place, second] = paths.flatMap((path) => searchFile(setting, path, found.findText(path)?.text ?? ''));
+    if (place !== undefined && second === undefined) places[setting.flag] = place;
+  }
+  // etcd ignores an empty variable, but it would override a new line above it.
+  for (const { name, value, from } of effective.configFile ? [] : environment) {
+    const flag = toFlagOfVariable(name);
+    if (
+      value !== '' ||
+      !/^ETCD_[A-Z_]+_FILE$/.test(name) ||
+      effective.settings.some((each) => each.flag === flag && each.value)
+    )
+      continue;
+    const path = dropLineNumber(from);
+    const [place] = searchFile({ flag, value, from, kind: 'environment' }, path, found.findText(path)?.text ?? '');
+    if (place?.value === '') places[flag] = place;
+  }
+  return places;
+}
+
+function searchFile(setting: EffectiveSetting, path: string, text: string): SettingPlace[] {
+  const pattern = new RegExp(`${describeName(setting)}${VALUE}`);
+  return text.split('\n').flatMap((line, index) => {
+    // Both TLS sections of a YAML file have the same keys.
+    if (setting.kind === 'config-file' && setting.from !== `${path}:${index + 1}`) return [];
+    const match = line.length > MAX_LINE_LENGTH || /^\s*[#;]/.test(line) ? null : pattern.exec(line);
+    if (match === null) return [];
+    const { name = '', separator = '', value = '', quote = '' } = match.groups ?? {};
+    const before = line.slice(0, match.index);
+    return { path, name, separator, value, quote, ...(LEAD.test(before) && { lead: before }) };
+  });
+}
+
+function describeName({ kind, flag }: EffectiveSetting): string {
+  if (kind === 'environment') return `\\b(?<name>${toVariableName(flag)})(?<separator>=${QUOTE})`;
+  if (kind === 'flag') return `(?<![\\w-])(?<name>--?${flag})(?<separator>(?:=| +)${QUOTE})`;
+  return `(?<=^ *)(?<name>${flag.replace(/^peer-/, '')})(?<separator>: *${QUOTE})`;
+}
