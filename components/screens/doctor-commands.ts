@@ -53,8 +53,10 @@ const renderComment = (text: string, cells: number, role: Role): Line[] =>
 export const renderCommands = (groups: readonly CommandGroup[], cells: number): Line[] =>
   groups.flatMap((group, index) => [
     ...(index === 0 ? [] : [BLANK]),
-    ...(group.title === groups[index - 1]?.title ? [] : renderComment(group.title, cells, 'dim')),
-    ...renderComment(describeEffect(group), cells, group.isReadOnly ? 'ok' : 'warn'),
+    ...(group.title === groups[index - 1]?.title
+      ? []
+      : renderComment(group.title, cells, group.isStep ? 'accent' : 'dim')),
+    ...(group.isStep ? [] : renderComment(describeEffect(group), cells, group.isReadOnly ? 'ok' : 'warn')),
     ...(group.isRisky ? renderComment(t`Caution: read all steps in the full report first.`, cells, 'bad') : []),
     ...group.commands.flatMap((command) =>
       command
@@ -70,10 +72,10 @@ function foldLongWord(row: string, cells: number): string[] {
   if (width(row) <= cells) return [row];
   const indent = /^ */.exec(row)?.[0] ?? '';
   const quoted = /^'[^']*'( \\)?$/.test(row.trim());
-  // With quotes or backslashes, only a single-quoted word can be split safely.
-  if (!quoted && /['"\\]/.test(row.trim().replace(/ \\$/, ''))) return [row];
+  // Between single quotes, a backslash does not continue the line.
+  if (!quoted && row.includes("'")) return [row];
   const cut = quoted ? `'\\` : '\\';
-  const first = take(row, cells - cut.length);
+  const first = take(row, cells - cut.length).replace(/\\+$/, '');
   const rest = row.slice(first.length);
   return first.trim() === '' || indent.length >= cells - 8
     ? [row]

@@ -44,6 +44,15 @@ export interface FixTrial {
 /** Kinds of fixes that can cost data or the quorum if a step is skipped. */
 export type Procedure = 'member' | 'recovery';
 
+/** One step of a manual fix that is built from the evidence. */
+export interface FixStep {
+  /** The member that it acts on; '' is this computer. */
+  host: string;
+  text: string;
+  /** To paste into a POSIX shell on this computer. Absent if the user has to use their own tools. */
+  command?: string;
+}
+
 /** The steps that fit the cluster. */
 export interface SelectedFix extends Instructions {
   /** Absent: manual fix. */
@@ -51,6 +60,10 @@ export interface SelectedFix extends Instructions {
   /** Changes to the file in the finding's `source`, made after the commands have run. */
   edits?: Edit[];
   trial?: FixTrial;
+  /** The whole fix in order. `words` sums it up, and `commands` lists its commands. */
+  steps?: FixStep[];
+  /** Id of the finding whose `steps` also fix this one. */
+  partOf?: string;
   /** The command that makes the client read its changed files; it comes last. */
   restart?: string;
   /** Its steps remove a member or restore data. */

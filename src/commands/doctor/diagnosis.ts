@@ -5,6 +5,7 @@ import { diagnose } from '../../doctor/diagnose.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import { fillCommands } from '../../doctor/fix/commands.ts';
 import { addPeerTlsCommands } from '../../doctor/fix/peer-tls.ts';
+import { addFixSteps } from '../../doctor/fix/steps/index.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
 
 export { listChanges, recordHealthy } from '../../doctor/changes/list.ts';
@@ -18,10 +19,7 @@ export interface Inspection {
 }
 
 /** Diagnoses evidence and fills this cluster's values into the commands. */
-export const diagnoseEvidence = (evidence: Evidence): Inspection => ({
-  evidence,
-  diagnosis: explainByChanges(
-    addPeerTlsCommands(fillCommands(diagnose(evidence, CATALOGUE), evidence), evidence),
-    evidence,
-  ),
-});
+export function diagnoseEvidence(evidence: Evidence): Inspection {
+  const general = addPeerTlsCommands(fillCommands(diagnose(evidence, CATALOGUE), evidence), evidence);
+  return { evidence, diagnosis: explainByChanges(addFixSteps(general, evidence), evidence) };
+}

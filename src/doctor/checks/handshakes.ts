@@ -241,9 +241,10 @@ const firstOf = (pem: string): string => pem.slice(0, pem.indexOf(END) + END.len
 export const collectCertificates = memoize((evidence: Evidence): CertificateSource[] => {
   const { client } = evidence;
   const ofClient = [client?.ca, client?.certificate].flatMap((file) => openCertificateFile(file, CLIENT) ?? []);
-  const ofMembers = evidence.members.flatMap(({ name, files }) =>
-    Object.values(files).flatMap((file) => openCertificateFile(file, name) ?? []),
-  );
+  const ofMembers = evidence.members.flatMap(({ name, files, resources }) => {
+    const nearbyCas = resources?.nearby.filter(({ certificates }) => certificates[0]?.isCa) ?? [];
+    return [...Object.values(files), ...nearbyCas].flatMap((file) => openCertificateFile(file, name) ?? []);
+  });
   return [...ofClient, ...ofMembers, ...evidence.dials.flatMap((dial) => sent(dial, dial.to) ?? [])];
 });
 

@@ -9,6 +9,7 @@ import type { EffectiveSetting } from '../../etcd/effective-settings.ts';
 import { formatMemberId } from '../../etcd/members.ts';
 import { orderPeerTlsSteps, toHttps } from '../../etcd/peer-tls.ts';
 import { toVariableName } from '../../etcd/setting.ts';
+import { formatOnHost } from '../../hosts/service-commands.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
 import { getMemberList } from '../queries.ts';
 import type { Diagnosis } from '../types.ts';
@@ -135,7 +136,8 @@ const valueIn = (member: MemberEvidence | undefined, flag: string): string | und
 function listRestartCommands(member: MemberEvidence | undefined): string[] {
   if (member === undefined || !isInitName(member.manager?.kind)) return [];
   const { reload, restart } = describeService(member);
-  return [reload, restart].filter((command) => command !== '');
+  const commands = [reload, restart].filter((command) => command !== '');
+  return member.login === undefined ? commands : [formatOnHost(member.login, commands, member.facts)];
 }
 
 function buildEtcdctl({ client, members }: Evidence): string {

@@ -32,7 +32,11 @@ export function describeRepair(
 export function listActionable(findings: readonly Finding[], cluster: Cluster, causes: readonly Cause[]): Finding[] {
   const endsWithRoot = ({ under }: Finding): boolean => {
     const above = findings.find(({ id }) => id === under);
-    return above !== undefined && (describeRepair(above, cluster, causes) !== undefined || endsWithRoot(above));
+    if (above === undefined) return false;
+    return (
+      (above.fix.steps ?? above.fix.partOf ?? describeRepair(above, cluster, causes)) !== undefined ||
+      endsWithRoot(above)
+    );
   };
-  return findings.filter((finding) => !endsWithRoot(finding));
+  return findings.filter((finding) => finding.fix.steps !== undefined || !endsWithRoot(finding));
 }

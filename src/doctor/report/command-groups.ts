@@ -3,10 +3,11 @@
 import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
 import { describeProcedure } from '../fix/procedures.ts';
-import type { Finding } from '../types.ts';
+import type { Finding, FixStep } from '../types.ts';
 import { locateCommand } from './locate-command.ts';
 import { isComplete } from './placeholders.ts';
 import { type CommandRun, groupByEffect } from './read-only.ts';
+import { describeStep, STEP_RULES } from './render-fix.ts';
 import type { ReportInput } from './sections.ts';
 
 export interface CommandGroup extends CommandRun {
@@ -14,7 +15,21 @@ export interface CommandGroup extends CommandRun {
   title: string;
   /** They are steps of a procedure that can cost data or the quorum. */
   isRisky?: boolean;
+  /** Its title says what it does, and where. */
+  isStep?: boolean;
 }
+
+const groupSteps = (steps: readonly FixStep[]): CommandGroup[] =>
+  [
+    { title: STEP_RULES, command: undefined },
+    ...steps.map((step, index) => ({ ...step, title: describeStep(step, index) })),
+  ].map(({ title, command }) => ({
+    title,
+    commands: command ? [command] : [],
+    isStep: true,
+    isReadOnly: false,
+    place: undefined,
+  }));
 
 /** Lists each complete command under the first cause that needs it. A group has one effect and runs on one machine. */
 export function groupCommands(
@@ -34,6 +49,7 @@ export function groupCommands(
   return [
     ...findings.flatMap((finding) => {
       const { title, certainty, fix } = finding;
+      if (fix.steps !== undefined) return groupSteps(fix.steps);
       const cause = certainty === 'possible' ? t`If this is the cause: ${title}` : title;
       const isProcedure = describeProcedure(finding, catalogue.causes) !== undefined;
       const groups = group(cause, [...fix.commands, fix.restart], finding);

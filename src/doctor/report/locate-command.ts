@@ -21,7 +21,9 @@ export function locateCommand(
   // An inspection ran here and fills in this computer's files; a pasted text may come from anywhere.
   const client = evidence.source === 'lines' ? undefined : THIS_COMPUTER;
   if (REMOTE_TOOL.test(command)) return client;
-  const places = hosts.map((host) => {
+  // The members' tools are not on the client's machine, even if its certificate has the same fault.
+  const members = hosts.filter((host) => host !== '');
+  const places = (command.startsWith('sudo ') && members.length > 0 ? members : hosts).map((host) => {
     if (host === '') return client ?? t`the client’s host`;
     return evidence.members.find(({ name }) => name === host)?.host === THIS_COMPUTER ? THIS_COMPUTER : host;
   });

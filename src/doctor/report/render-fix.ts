@@ -2,7 +2,7 @@
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
-import type { Edit, FixTrial, SelectedFix } from '../types.ts';
+import type { Edit, FixStep, FixTrial, SelectedFix } from '../types.ts';
 import { describePlaceholders, isComplete } from './placeholders.ts';
 import { groupByEffect } from './read-only.ts';
 import { code, command, type ReportSection, text, verbatim } from './sections.ts';
@@ -69,14 +69,30 @@ export const reportCommand = (each: string, label?: string): ReportSection =>
     ? command(each, label)
     : text(t`Fill in your own values: ${describePlaceholders(each)}`, label, true);
 
+export const STEP_RULES = t`Paste the steps into a shell on this computer, one at a time, and stop if one fails. Replaced files are kept as *.bak.`;
+
+export const describeStep = ({ host, text: words }: FixStep, index: number): string =>
+  `${index + 1}. ${host === '' ? words : `${cleanLine(host)}: ${words}`}`;
+
+const reportSteps = (steps: readonly FixStep[]): ReportSection[] => [
+  text(STEP_RULES, 'fix'),
+  ...steps.flatMap((step, index) => [
+    text(describeStep(step, index), 'change'),
+    ...(step.command === undefined ? [] : [command(step.command, 'change')]),
+  ]),
+];
+
 /** @param locate names the machine that a command runs on */
 export const reportFix = (fix: SelectedFix, locate?: (command: string) => string | undefined): ReportSection[] => [
   ...fix.words.map((each) => text(each, 'fix')),
-  ...groupByEffect(fix.commands, locate).flatMap(({ isReadOnly, place, commands }, index, runs) => {
-    const label = isReadOnly ? 'inspect' : 'change';
-    const where = place === undefined || place === runs[index - 1]?.place ? [] : [text(t`On ${place}:`, label, true)];
-    return [...where, ...commands.map((each) => reportCommand(each, label))];
-  }),
+  ...(fix.steps === undefined ? [] : reportSteps(fix.steps)),
+  ...groupByEffect(fix.steps === undefined ? fix.commands : [], locate).flatMap(
+    ({ isReadOnly, place, commands }, index, runs) => {
+      const label = isReadOnly ? 'inspect' : 'change';
+      const where = place === undefined || place === runs[index - 1]?.place ? [] : [text(t`On ${place}:`, label, true)];
+      return [...where, ...commands.map((each) => reportCommand(each, label))];
+    },
+  ),
   ...reportFileChange(fix, { label: 'change' }),
   ...reportTrial(fix, 'change'),
 ];

@@ -14,11 +14,12 @@ const detectClosedSettings: Check = ({ lines }) =>
     if (file === undefined || line.program === 'etcdctl') return [];
     return {
       ...citeLine(line),
-      title: t`etcd is not allowed to read its configuration file {file}`,
+      title: t`etcd is not allowed to read its configuration file {config}`,
       certainty: line.isOwn ? 'proved' : 'likely',
-      values: { file },
+      // A closed folder also hides certificates, whose path would replace {file}.
+      values: { config: file },
       instructions: t`Let the user that etcd runs as read the file and traverse every parent directory. The file contains no keys, so mode 0644 is fine.`,
-      commands: ['namei -l {file}', 'sudo chmod 0644 {file}', ({ restart }) => restart],
+      commands: ['namei -l {config}', 'sudo chmod 0644 {config}', ({ restart }) => restart],
     };
   });
 

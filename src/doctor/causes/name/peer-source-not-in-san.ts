@@ -24,7 +24,7 @@ function resolve({ lookups }: Evidence, { name: host, facts }: MemberEvidence, n
 }
 
 /** The source address of one member's connections to another, from its routing table. */
-function findSource(evidence: Evidence, from: MemberEvidence, to: MemberEvidence): string | undefined {
+export function findSource(evidence: Evidence, from: MemberEvidence, to: MemberEvidence): string | undefined {
   for (const { host } of getPeerUrls(from, to)) {
     const destinations = isIpAddress(host) ? [host] : (resolve(evidence, from, host)?.addresses ?? []);
     for (const destination of destinations) {
@@ -47,6 +47,12 @@ const detectPeerSourceNotInSan = forEachMember((acceptor, evidence) =>
     ? evidence.members.flatMap((caller) => (caller === acceptor ? [] : (checkCaller(evidence, caller, acceptor) ?? [])))
     : undefined,
 );
+
+/** The addresses from which other members would reject this member's present certificate. */
+export const listRejectedSources = (evidence: Evidence, caller: MemberEvidence): string[] =>
+  evidence.members
+    .filter((acceptor) => acceptor !== caller && !skipsCheck(acceptor))
+    .flatMap((acceptor) => checkCaller(evidence, caller, acceptor)?.values.name ?? []);
 
 function checkCaller(evidence: Evidence, caller: MemberEvidence, acceptor: MemberEvidence) {
   const held = getPeerClientCertificate(caller);
@@ -94,9 +100,9 @@ export const peerSourceNotInSan: Cause = {
   ruledOutBy: [certificateHasName],
   suggestedBy: { 'address-changed': 4 },
   instructions: [
-    t`Find out why that member connects from {name}: on its host, "ip route get" with another member’s address shows the source address. Address translation (NAT) between members is not allowed.`,
+    t`If {name} is that member’s own address, reissue its peer certificate with it in the SANs.`,
     t`If the certificate has only DNS names, the receiving member must be able to resolve them through DNS or /etc/hosts; wildcards also need a reverse lookup (etcd-wizard handoff dns PROFILE --ptr).`,
-    t`Then reissue its peer certificate with that address in the SANs, or make it connect from the correct address (routes, NAT or, in etcd 3.6 and later, feature-gates: SetMemberLocalAddr=true if members advertise addresses).`,
+    t`Otherwise, make it connect from its own address: check its routes ("ip route get") and remove any NAT between members. In etcd 3.6 and later, you can also set feature-gates: SetMemberLocalAddr=true if members advertise addresses.`,
   ],
   fixedBy: 'replay',
   remedies: {

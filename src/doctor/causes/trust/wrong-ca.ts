@@ -2,6 +2,7 @@ import { t } from '../../../base/language.ts';
 import { CERTIFICATE_REQUIRED, NONE_PROVIDED, WITHHOLDING } from '../../checks/client-tls.ts';
 import { chainIsVerified, refusingMemberIsHealthy } from '../../checks/contradictions.ts';
 import { checkHandshakes, isShownByHandshakes } from '../../checks/handshake-causes.ts';
+import { hasAutoTls } from '../../checks/handshakes.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import { checkPastedClients } from '../../checks/pasted-clients.ts';
 import {
@@ -14,7 +15,15 @@ import {
 } from '../../checks/printed-certificates.ts';
 import { detectOutdatedCa, findRefusedDials, isRefusedByCa } from '../../checks/trust.ts';
 import { quoteLine } from '../../engine/patterns.ts';
-import { CLIENT, findSetting, formatSetting, getSettingValue, isFlagOn } from '../../queries.ts';
+import {
+  CLIENT,
+  findMemberAt,
+  findSetting,
+  formatSetting,
+  getSettingValue,
+  hasKnownSettings,
+  isFlagOn,
+} from '../../queries.ts';
 import { FORMER_RANCHER } from '../remedies.ts';
 import type { Cause, Check } from '../types.ts';
 import { isRefusedByMember, UNKNOWN_AUTHORITY } from './shared.ts';
@@ -70,6 +79,23 @@ const detectMissingTrustedCa = forEachMember((member, { members }) =>
   }),
 );
 
+/** A member also verifies the peers that it dials. The system's CAs may include theirs, so a rejection must confirm it. */
+const detectMissingPeerCa = forEachMember((member, evidence) => {
+  if (evidence.source === 'lines' || !hasKnownSettings(member) || hasAutoTls(member, 'peer')) return [];
+  if (getSettingValue(member, 'peer-trusted-ca-file') !== '' || isFlagOn(member, 'peer-client-cert-auth')) return [];
+  const rejection = evidence.lines.find(({ host, remote = '', port, error }) => {
+    if (port !== 'peer') return false;
+    if (host === member.name) return UNKNOWN_AUTHORITY.test(error);
+    return findMemberAt(evidence, remote) === member && /remote error: tls: (?:bad|unknown) certificate/.test(error);
+  });
+  if (rejection === undefined) return [];
+  return {
+    title: t`peer-trusted-ca-file is not set, so the other members’ certificates are rejected`,
+    text: [t`${member.name} connects to its peers over https, but trusts only the system CAs.`, quoteLine(rejection)],
+    instructions: t`Set --peer-trusted-ca-file to the CA that signed the peer certificates, and restart the member.`,
+  };
+});
+
 const detectPrintedOtherIssuer: Check = (evidence) => {
   const all = listCertificates(evidence);
   const cas = all.filter((each) => each.subject !== undefined && isIssuer(each, all));
@@ -106,6 +132,7 @@ export const wrongCa: Cause = {
     detectWithheldCertificate,
     detectUnacceptableCa,
     detectMissingTrustedCa,
+    detectMissingPeerCa,
     detectPrintedOtherIssuer,
   ],
   ruledOutBy: [chainIsVerified, refusingMemberIsHealthy],

@@ -1,0 +1,132 @@
+/** What has to change on one member. Planners fill it in, and the steps are written from it. */
+
+import { posix } from 'node:path';
+import { t } from '../../../base/language.ts';
+import type { Evidence, FileEvidence, FileRole, MemberEvidence } from '../../evidence.ts';
+import { FILE_FLAGS } from '../../files/flags.ts';
+import type { Finding } from '../../types.ts';
+import type { StoredCertificate } from './certificates.ts';
+
+export type Port = 'client' | 'peer';
+
+export const ROLES = {
+  client: { certificate: 'server-cert', key: 'server-key', ca: 'client-ca' },
+  peer: { certificate: 'peer-cert', key: 'peer-key', ca: 'peer-ca' },
+} as const;
+
+/** The kinds of faults that steps can repair. */
+export type Fault = 'trust' | 'name' | 'usage' | 'dates' | 'file' | 'access' | 'scheme';
+
+/** The evidence is not enough for a safe and complete fix. The message says why. */
+export class NoStepsError extends Error {}
+
+export interface Cluster {
+  evidence: Evidence;
+  findings: readonly Finding[];
+  /** Epoch milliseconds. */
+  now: number;
+  /** Makes the names of new files unique. */
+  stamp: string;
+}
+
+export interface Issuance {
+  /** Its file name in the work folder, without extension. */
+  name: string;
+  keyPath: string;
+  isNewKey: boolean;
+  /** As `openssl req -subj` takes it. */
+  subject: string;
+  /** "DNS:pi1", "IP:10.0.11.1" */
+  names: string[];
+  days: number;
+  signer: StoredCertificate;
+}
+
+export interface Installation {
+  path: string;
+  isReplacing: boolean;
+  /** Comes first in the file. */
+  issuance?: Issuance;
+  certificates: StoredCertificate[];
+}
+
+export interface MemberChange {
+  member: MemberEvidence;
+  /** The ports that use TLS afterwards. */
+  ports: Port[];
+  /** The files in use afterwards, as they are now. */
+  files: MemberEvidence['files'];
+  /** The CAs that each port trusts afterwards. */
+  trusts: Partial<Record<Port, StoredCertificate[]>>;
+  /** The chain that each port presents afterwards. A new certificate is left out, so that its signer comes first. */
+  presents: Partial<Record<Port, StoredCertificate[]>>;
+  faults: Set<Fault>;
+  /** One sentence for each change to a file. */
+  summary: string[];
+  installations: Installation[];
+  /** To run as root after the installations. */
+  commands: string[];
+  /** New values by flag. */
+  settings: Map<string, string>;
+  /** etcd reads its CA files only at startup. */
+  hasNewCa: boolean;
+  /** Its process cannot reach its peers until it is restarted. */
+  isCutOff: boolean;
+}
+
+export const createChange = (member: MemberEvidence, ports: Port[]): MemberChange => ({
+  member,
+  ports,
+  files: { ...member.files },
+  trusts: {},
+  presents: {},
+  faults: new Set(),
+  summary: [],
+  installations: [],
+  commands: [],
+  settings: new Map(),
+  hasNewCa: false,
+  isCutOff: member.process === undefined,
+});
+
+export const hasFinding = ({ findings }: Cluster, id: string, { name }: MemberEvidence): boolean =>
+  findings.some((finding) => finding.id === id && finding.hosts.includes(name));
+
+export const listHostFiles = ({ files, resources }: MemberEvidence): FileEvidence[] => [
+  ...Object.values(files),
+  ...(resources?.nearby ?? []),
+];
+
+/** Points a setting at a file, unless it already names it. */
+export function assignFile(change: MemberChange, role: FileRole, file: FileEvidence): void {
+  const { member } = change;
+  const [, flag = ''] = FILE_FLAGS.find(([each]) => each === role) ?? [];
+  const path = toMemberPath(member, file.path);
+  change.files[role] = file;
+  if (member.files[role]?.path === file.path) change.settings.delete(flag);
+  else change.settings.set(flag, path);
+}
+
+function toMemberPath({ name, container, files }: MemberEvidence, path: string): string {
+  if (container === undefined) return path;
+  const { dir, base } = posix.parse(path);
+  const sibling = Object.values(files).find((file) => file.inside?.mounted && posix.dirname(file.path) === dir);
+  if (sibling?.inside === undefined) throw new NoStepsError(t`${path} is not mounted from the host of ${name}.`);
+  return posix.join(posix.dirname(sibling.inside.path), base);
+}
+
+/** A path that is not in use, beside the member's other files. */
+export function chooseNewFile({ files }: MemberEvidence, name: string, { stamp }: Cluster): FileEvidence {
+  const sibling = Object.values(files).find(({ exists }) => exists);
+  const folder = sibling === undefined ? '/etc/etcd' : posix.dirname(sibling.path);
+  return { path: posix.join(folder, `${name}-${stamp}.pem`), exists: false, certificates: [] };
+}
+
+/** A file that holds a key, or that serves another purpose too, has to stay as it is. */
+export function canOverwrite({ files }: MemberChange, file: FileEvidence, roles: readonly FileRole[]): boolean {
+  if (file.blocks?.some((label) => label.includes('PRIVATE KEY'))) return false;
+  if (file.exists && file.form !== 'pem' && file.form !== 'empty') return false;
+  // The target of a link is managed elsewhere, such as by an ACME client.
+  if (file.target !== undefined && posix.basename(file.target) !== posix.basename(file.path)) return false;
+  return Object.entries(files).every(([role, { path }]) => path !== file.path || roles.includes(role as FileRole));
+}

@@ -1,0 +1,159 @@
+/** Plans the certificate and key of each port. Files that are already on the host come before new ones. */
+
+import { posix } from 'node:path';
+import { groupBy } from '../../../base/group.ts';
+import { t } from '../../../base/language.ts';
+import { isValidForHost } from '../../../pki/hostname.ts';
+import type { FileEvidence } from '../../evidence.ts';
+import { parseUrl } from '../../queries.ts';
+import { isValid, listCas, readCertificates, type StoredCertificate } from './certificates.ts';
+import {
+  assignFile,
+  canOverwrite,
+  chooseNewFile,
+  type Fault,
+  hasFinding,
+  type Installation,
+  listHostFiles,
+  type MemberChange,
+  type Port,
+  ROLES,
+} from './change.ts';
+import { chooseSigner, describeIdentity } from './identity.ts';
+import { type Context, completeChain, listDefects, listRequirements } from './requirements.ts';
+
+export function planKeyPairs(change: MemberChange, context: Context): void {
+  const { files } = change;
+  for (const port of change.ports) findPairOnHost(change, port, context);
+  const namePair = (port: Port): string =>
+    `${files[ROLES[port].certificate]?.path ?? port}\n${files[ROLES[port].key]?.path}`;
+  for (const ports of groupBy(change.ports, namePair).values()) planPair(change, ports, context);
+}
+
+const isPair = (certificate: FileEvidence | undefined, key: FileEvidence | undefined): boolean =>
+  certificate?.form === 'pem' &&
+  certificate.certificates.some(({ publicKey }) => key?.key?.unread || publicKey === key?.key?.publicKey);
+
+/** A setting may name the wrong file, or none, while the right one is beside it. */
+function findPairOnHost(change: MemberChange, port: Port, context: Context): void {
+  const { member, files } = change;
+  const roles = ROLES[port];
+  const [certificate, key] = [files[roles.certificate], files[roles.key]];
+  if (isPair(certificate, key)) return;
+  change.faults.add('file');
+
+  const all = listHostFiles(member);
+  const pairs = all
+    .filter(({ certificates }) => certificates[0]?.isCa === false)
+    .flatMap((each) =>
+      all.filter((other) => !other.key?.unread && isPair(each, other)).map((other) => [each, other] as const),
+    );
+  const requirements = listRequirements(change, [port], context);
+  const fitting = pairs.filter(([each]) => {
+    const [leaf] = readCertificates(each, member.name);
+    return leaf !== undefined && listDefects(leaf, requirements, context.now).length === 0;
+  });
+  const word = port === 'peer' ? 'peer' : 'server';
+  const found =
+    pairs.find(([each]) => each.path === certificate?.path) ??
+    pairs.find(([, each]) => each.path === key?.path) ??
+    fitting.find(([{ path }]) => posix.basename(path).includes(word));
+  if (found === undefined) return;
+  assignFile(change, roles.certificate, found[0]);
+  assignFile(change, roles.key, found[1]);
+}
+
+/** @param ports those that share the pair */
+function planPair(change: MemberChange, ports: Port[], context: Context): void {
+  const { member, files } = change;
+  const { now, evidence } = context;
+  const roles = ROLES[ports[0] ?? 'client'];
+  const [file, key] = [files[roles.certificate], files[roles.key]];
+  const held = readCertificates(file, member.name);
+  const leaf = held.find(({ info }) => info.publicKey === key?.key?.publicKey) ?? held.find(({ info }) => !info.isCa);
+  if (leaf === undefined) {
+    reissue(change, { ports, leaf, faults: ['file'] }, context);
+    return;
+  }
+
+  const requirements = listRequirements(change, ports, context);
+  const cas = [...held, ...listCas(evidence)].filter((each) => each.info.isCa && isValid(each, now));
+  const chain = completeChain(leaf, requirements, cas);
+  const faults = listDefects(leaf, requirements, now);
+  const isWeak = hasFinding(context, 'weak-signature', member) && /sha-?1|md5/i.test(leaf.info.signatureAlgorithm);
+  if (chain === undefined || isWeak) faults.push('trust');
+  if (!isPair(file, key)) faults.push('file');
+  if (chain === undefined || faults.length > 0) {
+    reissue(change, { ports, leaf, faults }, context);
+    return;
+  }
+
+  const isComplete = held[0] === leaf && chain.every((each) => held.includes(each));
+  for (const port of ports) change.presents[port] = isComplete ? held : [leaf, ...chain];
+  if (isComplete) return;
+  change.faults.add(held[0] === leaf ? 'trust' : 'file');
+  const path = install(change, { ports, certificates: [leaf, ...chain] }, context);
+  change.summary.push(t`Put the certificate, followed by its intermediate CAs, in ${path}.`);
+}
+
+function reissue(
+  change: MemberChange,
+  { ports, leaf, faults }: { ports: Port[]; leaf: StoredCertificate | undefined; faults: Fault[] },
+  context: Context,
+): void {
+  const { member, files } = change;
+  const port = ports[0] ?? 'client';
+  const kind = port === 'peer' ? 'peer' : 'server';
+  const requirements = listRequirements(change, ports, context);
+  // Neither a CA's identity nor another member's may be carried over, and neither may their keys.
+  const isForeign =
+    leaf !== undefined && faults.includes('name') && (isOfOtherMember(leaf, change, context) || isBareCa(leaf));
+
+  let key = files[ROLES[port].key];
+  const isCaKey = Object.values(context.authorities).some((ca) => ca && ca.info.publicKey === key?.key?.publicKey);
+  const isShared = isForeign && key?.key?.publicKey === leaf.info.publicKey;
+  const isNewKey = key?.key?.publicKey === undefined || isShared || isCaKey;
+  if (key === undefined || (isNewKey && key.exists)) key = chooseNewFile(member, `${kind}-key`, context);
+  for (const each of ports) assignFile(change, ROLES[each].key, key);
+
+  const { signer, chain } = chooseSigner(leaf, requirements, context);
+  const { added, ...identity } = describeIdentity(isForeign ? undefined : leaf, requirements, member, ports);
+  const name = `${context.changes.indexOf(change) + 1}-${kind}`;
+  const issuance = { ...identity, name, keyPath: key.path, isNewKey, signer };
+  const path = install(change, { ports, issuance, certificates: chain }, context);
+  for (const each of ports) change.presents[each] = [signer, ...chain];
+  for (const fault of faults) change.faults.add(fault);
+
+  if (isNewKey) change.summary.push(t`Create the key ${key.path}.`);
+  if (faults.includes('name')) change.summary.push(t`Reissue ${path} with ${added.join(', ')} in its SANs.`);
+  else if (faults.includes('usage')) change.summary.push(t`Reissue ${path} with serverAuth and clientAuth.`);
+  else change.summary.push(t`Reissue ${path} from the cluster’s CA.`);
+}
+
+const isBareCa = ({ info }: StoredCertificate): boolean =>
+  info.isCa && info.dnsNames.length + info.ipAddresses.length === 0;
+
+function isOfOtherMember({ info }: StoredCertificate, { member }: MemberChange, { evidence }: Context): boolean {
+  const owners = evidence.members.filter(({ peerUrl = '' }) => isValidForHost(info, parseUrl(peerUrl)?.host ?? '-'));
+  return owners.length === 1 && owners[0] !== member;
+}
+
+/** @returns the path of the certificate file */
+function install(
+  change: MemberChange,
+  { ports, ...content }: { ports: Port[] } & Pick<Installation, 'issuance' | 'certificates'>,
+  context: Context,
+): string {
+  const { member, files } = change;
+  const roles = ports.map((port) => ROLES[port].certificate);
+  const { certificate, key } = ROLES[ports[0] ?? 'client'];
+  const old = files[certificate];
+  // A running etcd would load the new certificate with the old key.
+  const isKeyMoving = member.process !== undefined && files[key]?.path !== member.files[key]?.path;
+  const isCaFile = old !== undefined && old.certificates.length > 0 && old.certificates.every(({ isCa }) => isCa);
+  const isReplaced = old !== undefined && !isKeyMoving && !isCaFile && canOverwrite(change, old, roles);
+  const target = isReplaced ? old : chooseNewFile(member, certificate, context);
+  for (const role of roles) assignFile(change, role, target);
+  change.installations.push({ ...content, path: target.path, isReplacing: target.exists });
+  return target.path;
+}

@@ -1,0 +1,111 @@
+/** What a member's certificate has to meet, and where the present one falls short. */
+
+import { unique } from '../../../base/unique.ts';
+import { isValidForHost } from '../../../pki/hostname.ts';
+import { findSource, listRejectedSources } from '../../causes/name/peer-source-not-in-san.ts';
+import type { Evidence, MemberEvidence } from '../../evidence.ts';
+import { CLIENT, getClientUrls, getPeerUrls, getSettingUrls, isWildcardAddress } from '../../queries.ts';
+import type { Authorities } from './authority.ts';
+import { findChain, isValid, readCertificates, type StoredCertificate } from './certificates.ts';
+import { type Cluster, type Fault, hasFinding, type MemberChange, type Port } from './change.ts';
+
+export interface Requirements {
+  names: string[];
+  /** Added to a new certificate, but no reason to issue one. */
+  usefulNames: string[];
+  usages: string[];
+  /** The CAs of each side that verifies it. */
+  verifiers: StoredCertificate[][];
+  /** Signs a new certificate, directly or through an intermediate. */
+  authority: StoredCertificate | undefined;
+}
+
+export interface Context extends Cluster {
+  authorities: Authorities;
+  /** Of all members, with their CA files planned. */
+  changes: readonly MemberChange[];
+}
+
+/** @param ports those that share the certificate */
+export function listRequirements(change: MemberChange, ports: readonly Port[], context: Context): Requirements {
+  const all = ports.map((port) => (port === 'peer' ? ofPeerPort : ofClientPort)(change, context));
+  return {
+    names: unique(all.flatMap(({ names }) => names)).filter((name) => !isWildcardAddress(name)),
+    usefulNames: all.flatMap(({ usefulNames }) => usefulNames).filter((name) => !isWildcardAddress(name)),
+    usages: all.flatMap(({ usages }) => usages),
+    verifiers: all.flatMap(({ verifiers }) => verifiers),
+    authority: all.findLast(({ authority }) => authority)?.authority,
+  };
+}
+
+function ofClientPort({ member, trusts }: MemberChange, context: Context): Requirements {
+  const { evidence, authorities } = context;
+  const { servers } = authorities;
+  const urls = ['advertise-client-urls', 'listen-client-urls'].flatMap((flag) => getSettingUrls(member, flag));
+  const hasFailingGateway = hasFinding(context, 'server-without-client-auth', member);
+  const ofClient = readCertificates(evidence.client?.ca, CLIENT);
+  return {
+    names: getClientUrls(evidence, member).map(({ host }) => host),
+    usefulNames: urls.map(({ host }) => host),
+    usages: hasFailingGateway ? ['serverAuth', 'clientAuth'] : ['serverAuth'],
+    verifiers: servers === undefined ? [] : [[servers, ...(evidence.client ? ofClient : (trusts.client ?? []))]],
+    authority: servers ?? authorities.clients,
+  };
+}
+
+function ofPeerPort({ member, files }: MemberChange, { evidence, authorities, changes }: Context): Requirements {
+  const others = changes.filter((each) => each.member !== member);
+  const verifiers = others.flatMap(({ trusts }) => (trusts.peer ? [trusts.peer] : []));
+  const dialed = others.flatMap((other) => getPeerUrls(other.member, member)).map(({ host }) => host);
+  const isChecked = verifiers.length > 0 && files['peer-cert'] === member.files['peer-cert'];
+  return {
+    names: [
+      ...dialed,
+      ...(isChecked ? listRejectedSources(evidence, member) : []),
+      ...listLoggedSources(member, evidence),
+    ],
+    usefulNames: [
+      ...['initial-advertise-peer-urls', 'listen-peer-urls']
+        .flatMap((flag) => getSettingUrls(member, flag))
+        .map(({ host }) => host),
+      ...others.flatMap((other) => findSource(evidence, member, other.member) ?? []),
+    ],
+    usages: verifiers.length > 0 ? ['serverAuth', 'clientAuth'] : ['serverAuth'],
+    verifiers,
+    authority: authorities.peers,
+  };
+}
+
+/** Its own addresses that a peer misses in its certificate. Any other address comes from NAT, and may change. */
+function listLoggedSources({ addresses }: MemberEvidence, { lines }: Evidence): string[] {
+  const errors = lines.flatMap(({ side, error }) => (side === 'acceptor' ? error : []));
+  return addresses.filter((address) =>
+    errors.some((error) => error.includes(`"${address}" does not match`) || error.endsWith(`, not ${address}`)),
+  );
+}
+
+/** @returns the intermediates with which every verifier accepts the certificate; undefined if one never does */
+export function completeChain(
+  certificate: StoredCertificate,
+  { verifiers }: Requirements,
+  intermediates: readonly StoredCertificate[],
+): StoredCertificate[] | undefined {
+  let longest: StoredCertificate[] = [];
+  for (const roots of verifiers) {
+    const chain = findChain(certificate, roots, intermediates);
+    if (chain === undefined) return undefined;
+    if (chain.length > longest.length) longest = chain;
+  }
+  return longest;
+}
+
+/** Faults that only a new certificate repairs, apart from its issuer. */
+export function listDefects(leaf: StoredCertificate, { names, usages }: Requirements, now: number): Fault[] {
+  const { extendedKeyUsage: allowed = usages } = leaf.info;
+  const faults: Fault[] = [];
+  if (!isValid(leaf, now)) faults.push('dates');
+  if (!names.every((name) => isValidForHost(leaf.info, name))) faults.push('name');
+  if (!allowed.includes('anyExtendedKeyUsage') && !usages.every((usage) => allowed.includes(usage)))
+    faults.push('usage');
+  return faults;
+}

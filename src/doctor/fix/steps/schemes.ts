@@ -1,0 +1,92 @@
+/** Plans the change from http to https. Members dial the peer URLs in the cluster's data, whatever their settings say. */
+
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { findListed, formatMemberId } from '../../../etcd/members.ts';
+import { isHttp, toHttps } from '../../../etcd/peer-tls.ts';
+import { listOutside } from '../../causes/protocol/shared.ts';
+import { hasAutoTls } from '../../checks/handshakes.ts';
+import type { MemberEvidence } from '../../evidence.ts';
+import { getMemberList, getSettingUrls, getSettingValue, parseUrl } from '../../queries.ts';
+import { type Cluster, hasFinding, type MemberChange, NoStepsError, type Port } from './change.ts';
+
+/** A member's entry in the member list. The id is hexadecimal. */
+export interface Registration {
+  id: string;
+  peerUrls: string[];
+}
+
+const listensWith = (member: MemberEvidence, port: Port, scheme: string): boolean =>
+  listOutside(member, `listen-${port}-urls`).some((url) => url.scheme === scheme);
+
+const hasUnusedFiles = (member: MemberEvidence, port: Port, cluster: Cluster): boolean =>
+  hasFinding(cluster, 'tls-off-despite-files', member) &&
+  getSettingValue(member, port === 'peer' ? 'peer-cert-file' : 'cert-file') !== '' &&
+  !listensWith(member, port, 'https');
+
+/** The ports that are meant to use certificate files. If one member has TLS for its peers, all need it. */
+export function listTlsPorts(member: MemberEvidence, cluster: Cluster): Port[] {
+  const wantsTls = (each: MemberEvidence, port: Port) =>
+    listensWith(each, port, 'https') || hasUnusedFiles(each, port, cluster);
+  const ports: Port[] = [];
+  if (wantsTls(member, 'client')) ports.push('client');
+  if (cluster.evidence.members.some((each) => wantsTls(each, 'peer'))) ports.push('peer');
+  return ports.filter((port) => !hasAutoTls(member, port));
+}
+
+/** Otherwise the settings can be trusted more than a log. A stopped member hides its scheme. */
+const hasMixedSchemes = ({ findings, evidence }: Cluster): boolean =>
+  findings.some(({ id }) => id === 'peer-http-https-mix') ||
+  evidence.members.some((member) => member.process === undefined || listensWith(member, 'peer', 'http'));
+
+/** Without a quorum or a client certificate, the members' logs still tell which URLs they dial. */
+function findRegistration(member: MemberEvidence, cluster: Cluster): Registration | undefined {
+  const { evidence } = cluster;
+  const listed = findListed(getMemberList(evidence), member);
+  if (listed !== undefined) return { id: formatMemberId(listed.id), peerUrls: listed.peerUrls };
+  if (!hasMixedSchemes(cluster)) return undefined;
+  const own = parseUrl(member.peerUrl ?? '');
+  const isOwn = (url: string): boolean => parseUrl(url)?.host === own?.host && parseUrl(url)?.port === own?.port;
+  const logged = evidence.members
+    .flatMap(({ resources }) => resources?.peers ?? [])
+    .filter(({ peerUrls }) => peerUrls.some(isOwn));
+  // A member that was down may have missed a change.
+  return unique(logged.map(({ id, peerUrls }) => `${id} ${peerUrls}`)).length === 1 ? logged[0] : undefined;
+}
+
+export function withScheme(member: MemberEvidence, flag: string, scheme: string): string {
+  return getSettingUrls(member, flag)
+    .map(({ url }) => url.replace(/^https?/, scheme))
+    .join(',');
+}
+
+/**
+ * Makes the member listen as the others dial it, which restores the quorum that "member update" needs.
+ * @returns its new entry, if it then has to move to https
+ */
+export function planSchemes(change: MemberChange, cluster: Cluster): Registration | undefined {
+  const { member, settings, ports, faults } = change;
+  if (ports.includes('client') && !listensWith(member, 'client', 'https')) {
+    for (const flag of ['listen-client-urls', 'advertise-client-urls']) {
+      const value = withScheme(member, flag, 'https');
+      if (value !== getSettingValue(member, flag)) settings.set(flag, value);
+    }
+    faults.add('scheme');
+  }
+  if (!ports.includes('peer')) return undefined;
+
+  const registration = findRegistration(member, cluster);
+  if (registration === undefined) {
+    if (listensWith(member, 'peer', 'https') && !hasFinding(cluster, 'peer-http-https-mix', member)) return undefined;
+    throw new NoStepsError(t`The cluster’s member list could not be read.`);
+  }
+  const dialed = registration.peerUrls.some(isHttp) ? 'http' : 'https';
+  if (!listensWith(member, 'peer', dialed)) {
+    settings.set('listen-peer-urls', withScheme(member, 'listen-peer-urls', dialed));
+    faults.add('scheme');
+    change.isCutOff = true;
+  }
+  if (dialed === 'https') return undefined;
+  faults.add('scheme');
+  return { ...registration, peerUrls: registration.peerUrls.map(toHttps) };
+}

@@ -1,0 +1,79 @@
+/** What the steps for a hand-built cluster must not do. The lab runs them on real hosts. */
+import { describe, expect, it } from 'vitest';
+import { diagnoseEvidence } from '../../../src/commands/doctor/diagnosis.ts';
+import { type Break, broken, down } from '../clusters/break.ts';
+import { all, makeCa, presents, SANS } from '../clusters/changes.ts';
+import { DAY, fileOf, NOW, SHAPES } from '../clusters/healthy.ts';
+
+const withoutProfile: Break = ({ evidence }) => {
+  evidence.source = 'endpoints';
+  for (const member of evidence.members) {
+    const place = { path: '/etc/etcd.service', separator: '=', quote: '' };
+    const places = Object.fromEntries(
+      member.settings.map(({ flag, value }) => [flag, { ...place, name: `--${flag}`, value }]),
+    );
+    member.login = { address: member.name, ssh: {} };
+    member.resources = { nearby: [], tools: { curl: '/usr/bin/curl' }, peers: [], places };
+  }
+};
+
+async function findFix(change: Break, shape = SHAPES[1]) {
+  const { findings } = diagnoseEvidence(await broken(all(withoutProfile, change), shape)).diagnosis;
+  expect(findings).not.toEqual([]);
+  const steps = findings.flatMap(({ fix }) => fix.steps ?? []);
+  return { findings, steps, script: steps.map(({ command }) => command).join('\n') };
+}
+
+const expires = presents('peer', { ...SANS, notAfter: NOW - DAY });
+
+describe('the steps for a cluster without a profile', () => {
+  it.each(SHAPES.filter(({ network }) => !network))(
+    'replace only the faulty file, without a restart: $name',
+    async (shape) => {
+      const { script, steps } = await findFix(expires, shape);
+      expect(steps.filter(({ command }) => command?.includes('.bak')).map(({ host }) => host)).toEqual(['pi2']);
+      expect(script.match(/cp -p \S+/g)).toEqual([expect.stringMatching(/peer\.(?:pem|crt)$/)]);
+      expect(script).not.toContain('restart');
+    },
+  );
+
+  it('keep the existing names, and drop one that would inject an extension', async () => {
+    const { script } = await findFix(presents('peer', { dns: ['old.lan', 'a,IP:10.9.9.9'], ips: ['10.0.20.21'] }));
+    expect(script).toContain('subjectAltName=DNS:old.lan,IP:10.0.20.21,IP:10.0.20.12 ');
+  });
+
+  it('never overwrite a certificate file that also holds the key', async () => {
+    const { script } = await findFix(
+      all(expires, ({ pi2 }) => void pi2.files['peer-cert']?.blocks?.push('PRIVATE KEY')),
+    );
+    expect(script).not.toContain('cp -p /etc/ssl');
+    expect(script).toMatch(/--peer-cert-file=\/etc\/ssl\/etcd\/peer-cert-[\d-]+\.pem/);
+  });
+
+  it('wait for a member that is down for another reason before they restart a running one', async () => {
+    const { script } = await findFix(async ({ evidence, pi2, pi3 }) => {
+      pi2.files['client-ca'] = fileOf('/etc/ssl/etcd/ca.pem', (await makeCa('other')).pem);
+      down(evidence, pi3);
+    });
+    expect(script).toMatch(/10\.0\.20\.13:2379\/health.*systemctl restart/s);
+  });
+
+  it('leave the members alone if only the client has the wrong CA', async () => {
+    const { steps } = await findFix(async ({ evidence }) => {
+      Object.assign(evidence.client ?? {}, { ca: fileOf('/home/me/ca.pem', (await makeCa('other')).pem) });
+    });
+    expect(steps).toEqual([]);
+  });
+
+  it.each<[string, Break]>([
+    ['a host was not inspected', ({ pi3 }) => void Object.assign(pi3, { resources: undefined })],
+    [
+      'a path has control characters',
+      ({ pi2 }) => void Object.assign(pi2.files['peer-key'] ?? {}, { path: '/a\nreboot' }),
+    ],
+  ])('give way to the general advice if %s', async (_title, change) => {
+    const { steps, findings } = await findFix(all(expires, change));
+    expect(steps).toEqual([]);
+    expect(findings[0]?.fix.words.at(-1)).toContain('No exact steps');
+  });
+});

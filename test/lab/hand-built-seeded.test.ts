@@ -1,0 +1,48 @@
+/**
+ * Clusters in three layouts get one or two random TLS faults, and the doctor's printed steps repair them.
+ * ETCD_WIZARD_TEST_SEED chooses the cases, and LAB_CASES their number for each layout.
+ */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { chooseSeed, createRandom } from '../doctor/measures/random.ts';
+import { FAULTS, type Fault, type FaultName } from './hand-built/faults.ts';
+import { LAYOUTS, type Layout } from './hand-built/layouts.ts';
+import { buildBroken, type Case, repair, startLab } from './hand-built/repair.ts';
+import { hasKubelet } from './kubelet.ts';
+import type { Lab } from './lab.ts';
+
+const random = createRandom(chooseSeed(false));
+const length = Number(process.env.LAB_CASES ?? 2);
+
+function chooseCase({ user }: Layout): Case {
+  const possible = (Object.entries(FAULTS) as [FaultName, Fault][]).filter(
+    ([, { needsUser }]) => !needsUser || user !== 'root',
+  );
+  const chosen = random.shuffle(possible).slice(0, 1 + random.below(2));
+  return {
+    faults: possible
+      .filter((each) => chosen.includes(each))
+      .map(([name, { isOfOne }]) => {
+        const kind = random.pick(['server', 'peer'] as const);
+        return isOfOne || random.below(3) > 0 ? [name, kind, random.below(3)] : [name, kind];
+      }),
+    caKey: random.pick(['host', 'hosts', 'client', 'hidden'] as const),
+    hasIntermediate: random.below(4) === 0,
+    isShared: random.below(4) === 0,
+  };
+}
+
+for (const name of ['flags', 'yaml', 'kubeadm'] as const) {
+  const layout = LAYOUTS[name];
+  const cases = Array.from({ length }, () => chooseCase(layout));
+  describe.skipIf(name === 'kubeadm' && !hasKubelet)(name, () => {
+    let lab: Lab;
+    beforeAll(async () => {
+      lab = await startLab(layout);
+    });
+    afterAll(async () => await lab?.stop());
+
+    it.each(cases)('case %$: %j', { timeout: 400_000 }, async (given) => {
+      expect(await repair(await buildBroken(lab, layout, given), given)).toBeGreaterThan(0);
+    });
+  });
+}

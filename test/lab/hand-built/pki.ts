@@ -1,0 +1,65 @@
+/** Certificates from openssl, as the owner of a hand-built cluster has them. */
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { must } from '../../setup/process.ts';
+
+export interface Pair {
+  certificate: string;
+  key: string;
+}
+
+export interface Request {
+  name: string;
+  /** Absent: self-signed. */
+  signer?: Pair | undefined;
+  /** Absent: a CA. */
+  usages?: string;
+  sans?: string[];
+  isExpired?: boolean;
+  /** Default: a new one. */
+  key?: string;
+}
+
+/** Only `openssl ca` takes dates in the past. */
+const CONFIG = `[ca]
+default_ca = c
+[c]
+database = index
+new_certs_dir = .
+rand_serial = yes
+default_md = sha256
+policy = p
+[p]
+organizationName = optional
+commonName = supplied
+[e]
+`;
+
+const inDays = (days: number): string =>
+  new Date(Date.now() + days * 86_400_000).toISOString().replace(/[-:T]|\.\d+/g, '');
+
+export async function issue(
+  folder: string,
+  { name, signer, usages, sans = [], isExpired, key }: Request,
+): Promise<Pair> {
+  await mkdir(folder, { recursive: true });
+  const openssl = (line: string, ...more: string[]) => must('openssl', [...line.split(' '), ...more], { cwd: folder });
+  const extensions = usages
+    ? [`extendedKeyUsage=${usages}`]
+    : ['basicConstraints=critical,CA:true', 'keyUsage=keyCertSign'];
+  if (sans.length > 0) extensions.push(`subjectAltName=${sans.join(',')}`);
+  const own = key ?? (await openssl('ecparam -name prime256v1 -genkey -noout'));
+  const files = {
+    config: CONFIG + extensions.join('\n'),
+    index: '',
+    key: own,
+    ca: signer?.certificate ?? '',
+    'ca-key': signer?.key ?? own,
+  };
+  for (const [file, text] of Object.entries(files)) await writeFile(join(folder, file), text);
+  await openssl('req -new -key key -out request -subj', `/O=Attic's Lab, Inc./CN=${name}`);
+  const dates = `-startdate ${inDays(-400)} -enddate ${inDays(isExpired ? -2 : 800)}`;
+  const authority = `${signer ? '-cert ca' : '-selfsign'} -keyfile ca-key`;
+  await openssl(`ca -batch -notext -config config -extensions e -in request -out issued ${dates} ${authority}`);
+  return { certificate: await readFile(join(folder, 'issued'), 'utf8'), key: own };
+}

@@ -1,0 +1,122 @@
+/** Breaks a hand-built cluster, and repairs it with nothing but the doctor's printed steps. */
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect } from 'vitest';
+import { etcdBinaries } from '../../setup/etcd.ts';
+import { Lab } from '../lab.ts';
+import { CLIENT_FILES, HandBuiltCluster, type Kind, PEER_DOMAIN, type Variant } from './cluster.ts';
+import { FAULTS, type Fault, type FaultName } from './faults.ts';
+import type { Layout } from './layouts.ts';
+
+export interface Case extends Variant {
+  /** Without an index, all hosts have the fault. */
+  faults: [name: FaultName, kind: Kind, host?: number][];
+  /** The doctor gets only the logins. */
+  hasNoClient?: boolean;
+}
+
+/** An election after the leader's restart is no loss of quorum. */
+const ELECTION_MS = 6_000;
+
+export async function startLab(layout: Layout): Promise<Lab> {
+  const lab = await Lab.start({ hosts: 3, etcd: layout.version });
+  await Promise.all(lab.hosts.map(layout.prepare));
+  await lab.dns(Object.fromEntries(lab.hosts.map(({ name, address }) => [`${name}.${PEER_DOMAIN}`, address])));
+  const { home } = lab.controller;
+  await mkdir(join(home, 'bin'));
+  // OpenSSH ignores HOME.
+  const options = `-F none -i ${home}/.ssh/id_ed25519 -o UserKnownHostsFile=${home}/.ssh/known_hosts`;
+  for (const name of ['ssh', 'scp'])
+    await writeFile(join(home, 'bin', name), `#!/bin/sh\nexec /usr/bin/${name} ${options} "$@"\n`, { mode: 0o755 });
+  return lab;
+}
+
+export async function buildBroken(lab: Lab, layout: Layout, { faults, ...variant }: Case): Promise<HandBuiltCluster> {
+  const needs = faults.map(([name]) => (FAULTS[name] as Fault).needs);
+  const cluster = new HandBuiltCluster(lab, layout, Object.assign(variant, ...needs));
+  await cluster.build();
+  const listHosts = (index?: number) => (index === undefined ? lab.hosts : [lab.host(index)]);
+  for (const [name, kind, index] of faults)
+    for (const host of listHosts(index))
+      await FAULTS[name].inject({ cluster, host, kind, prefix: kind === 'peer' ? 'peer-' : '' });
+  await cluster.restart([...new Set(faults.flatMap(([, , index]) => listHosts(index)))]);
+  // The members' prober reports after 5 s.
+  await sleep(6_000);
+  return cluster;
+}
+
+export function runDoctor(lab: Lab, { hasNoClient }: Case, ...more: string[]) {
+  const endpoints = lab.hosts.map(({ address }) => `https://${address}:2379`).join(',');
+  const client = hasNoClient ? [] : ['--endpoints', endpoints, ...CLIENT_FILES];
+  return lab.run(['doctor', ...client, ...lab.hosts.flatMap(({ address }) => ['--ssh', `pi@${address}`]), ...more]);
+}
+
+/** Each numbered step has its commands below it, up to the next step or label. */
+const readSteps = (report: string): string[] =>
+  [...report.matchAll(/^ +(?:change +)?\d+\. .*\n((?: {8,}(?!\d+\. )\S.*\n)+)/gm)].map(([, command = '']) => command);
+
+/** @param report may ask for the path of a CA's key */
+export async function runStep({ lab, layout }: HandBuiltCluster, command: string, report: string) {
+  const { etcdctl } = await etcdBinaries(layout.version);
+  const env: Record<string, string> = { PATH: `${lab.controller.home}/bin:${dirname(etcdctl)}:${process.env.PATH}` };
+  for (const [, ca, variable = ''] of report.matchAll(/CA "(\S+)" was not found.*?(CA_KEY\w*)=/g))
+    env[variable] = `tls/${ca}.secret`;
+  return lab.controller.exec('bash', ['-c', command], { env, timeoutMs: 200_000 });
+}
+
+/** @returns stops watching, and gives the longest time without a healthy member after there was one */
+function watchQuorum(cluster: HandBuiltCluster): () => Promise<number> {
+  let isWatching = true;
+  const watch = async (): Promise<number> => {
+    let longest = 0;
+    let lastHealthy = Number.POSITIVE_INFINITY;
+    while (isWatching) {
+      const asked = Date.now();
+      if ((await cluster.countHealthy()) > 0) lastHealthy = Date.now();
+      else longest = Math.max(longest, asked - lastHealthy);
+      await sleep(500);
+    }
+    return longest;
+  };
+  const done = watch();
+  return () => {
+    isWatching = false;
+    return done;
+  };
+}
+
+/** @returns the number of rounds that it took */
+export async function repair(cluster: HandBuiltCluster, given: Case): Promise<number> {
+  const { lab } = cluster;
+  const before = await cluster.listContents();
+  const stopWatching = watchQuorum(cluster);
+  let transcript = '';
+  let rounds = 0;
+  try {
+    for (;;) {
+      const { code, stdout, stderr } = await runDoctor(lab, given, '--verbose');
+      transcript += `\n== doctor\n${stdout}${stderr}`;
+      const steps = readSteps(stdout);
+      if (steps.length === 0 || rounds === 2) {
+        expect(code, `the doctor is not quiet${transcript}`).toBe(0);
+        break;
+      }
+      rounds += 1;
+      for (const step of steps) {
+        const result = await runStep(cluster, step, stdout);
+        expect(result.code, `a step failed\n${step}${result.stderr.slice(-600)}${transcript}`).toBe(0);
+      }
+    }
+  } finally {
+    expect.soft(await stopWatching(), `the quorum was lost${transcript}`).toBeLessThan(ELECTION_MS);
+  }
+  for (const host of lab.hosts) {
+    const { stdout, stderr } = await cluster.etcdctl(host, 'get kept --print-value-only');
+    expect(stdout, `etcdctl fails on ${host.name}\n${stderr}${transcript}`).toBe('before\n');
+    expect(await host.sh('grep -rls "PRIVATE KEY" /home/pi/etcd-fix-* || true')).toBe('');
+  }
+  const after = await cluster.listContents();
+  expect(after, `a file was lost${transcript}`).toEqual(before.map((sums) => expect.arrayContaining(sums)));
+  return rounds;
+}
