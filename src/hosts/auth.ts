@@ -168,11 +168,16 @@ export class Login {
   }
 
   async #askPassword(): Promise<string | undefined> {
-    const { user, host, answerKeyOffer } = this.#target;
+    const { user, hostname, port, answerKeyOffer } = this.#target;
+    const host = this.#hostLabel;
+    const endpoint = formatEndpoint(this.#target);
     const question = {
       id: this.#passwordId,
       kind: 'ssh-password' as const,
-      prompt: t`Password for ${user} on ${host} (${formatEndpoint(this.#target)})`,
+      prompt:
+        host === hostname
+          ? t`Password for ${user} on ${port === 22 ? host : endpoint}`
+          : t`Password for ${user} on ${host} (${endpoint})`,
       ...(answerKeyOffer && this.#methods.includes('publickey') && { answerKeyOffer }),
     };
     this.#password = await this.#pauseTimeout(async () => {
@@ -196,7 +201,13 @@ export class Login {
   /** Call after a successful login, which proves the password, if one was used. */
   rememberPassword(): void {
     if (this.#password !== undefined)
-      this.#prompter.rememberAccepted(this.#passwordId, this.#account, this.#target.host, this.#password);
+      this.#prompter.rememberAccepted(this.#passwordId, this.#account, this.#hostLabel, this.#password);
+  }
+
+  /** A member without a profile is named after its endpoint, whose port has nothing to do with the login. */
+  get #hostLabel(): string {
+    const { host, hostname } = this.#target;
+    return host.startsWith(`${hostname}:`) || host.startsWith(`[${hostname}]:`) ? hostname : host;
   }
 
   get #passwordId(): string {

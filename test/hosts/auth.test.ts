@@ -50,6 +50,12 @@ describe('passwords for several hosts', () => {
   });
 });
 
+it('asks for the password of a host without the etcd port in its name', async () => {
+  const { asked, begin } = prepare();
+  await (await begin({ host: '10.0.11.1:2379' })).next(['password']);
+  expect(asked).toEqual(['ssh-password:pat@10.0.11.1:22: Password for pat on 10.0.11.1']);
+});
+
 describe('a refused login', () => {
   const SEE = ['or try ssh directly:', "ssh -i '/my key' -p 22 pat@10.0.11.1"];
   const WITH_KEY: Partial<SshTarget> = { identityFiles: [{ path: KEY.label, from: 'config' }] };
