@@ -20,7 +20,7 @@ export function UserScreen({ onDone, onCancel }: UserScreenProps): ReactNode {
   const [problem, setProblem] = useState<string>();
   const input = useTextInput({
     value: user,
-    placeholder: 'pi',
+    placeholder: t`e.g. ${'pi'}`,
     onChange: (text) => {
       setProblem(undefined);
       setUser(text);
