@@ -22,19 +22,19 @@ export const ENDPOINT_FIELDS: readonly {
     id: 'endpoints',
     title: t`Endpoints`,
     placeholder: 'https://10.0.11.1:2379',
-    why: t`Same as etcdctl’s --endpoints; separate with commas.`,
+    why: t`Same as etcdctl’s --endpoints; separate with commas. Leave blank to read them from the hosts.`,
   },
   {
     id: 'cacert',
     title: t`CA file`,
     placeholder: 'ca.pem',
-    why: t`etcdctl’s --cacert; leave blank to use the system CAs.`,
+    why: t`etcdctl’s --cacert, if the file is on this computer.`,
   },
   {
     id: 'cert',
     title: t`Certificate`,
     placeholder: 'client.pem',
-    why: t`etcdctl’s --cert; leave blank to connect without one.`,
+    why: t`etcdctl’s --cert, if the file is on this computer. Needed only to check health and client access.`,
   },
   {
     id: 'key',
@@ -46,18 +46,24 @@ export const ENDPOINT_FIELDS: readonly {
     id: 'ssh',
     title: 'SSH',
     placeholder: 'pi@10.0.11.1 pi@10.0.21.1',
-    why: t`Optional: checks files, settings and logs on the hosts. Most causes cannot be confirmed without this. Nothing is changed.`,
+    why: t`Type the SSH login of every member, or the names of saved members. The doctor reads their files, settings and logs. Nothing is changed.`,
   },
 ];
 
-/** embedded: title of the embedded cluster that is running. */
-export type DiagnoseTarget = { profile: string } | { embedded: string } | EndpointsTarget;
+/** Logins come first, since they are enough. Piped answers keep the order above. */
+export const GUIDED_FIELDS = [
+  ...ENDPOINT_FIELDS.filter(({ id }) => id === 'ssh').map((field) => ({ ...field, title: t`SSH logins` })),
+  ...ENDPOINT_FIELDS.filter(({ id }) => id !== 'ssh'),
+];
+
+/** embedded: title of the embedded cluster that is running. isGuided: the files are optional, and not under test. */
+export type DiagnoseTarget = { profile: string } | { embedded: string } | (EndpointsTarget & { isGuided?: true });
 
 /** A diagnosis, formatted for the screen. */
 export interface DoctorReport {
   /** For example "homelab" or "What was pasted". */
   title: string;
-  findings: readonly Pick<Finding, 'id' | 'title' | 'certainty' | 'hosts' | 'under'>[];
+  findings: readonly Pick<Finding, 'id' | 'title' | 'certainty' | 'hosts' | 'under' | 'source'>[];
   /** `summary` has the most important evidence, `details` all of it. */
   summary: ReportSection[];
   details: ReportSection[];
@@ -80,6 +86,12 @@ export interface DoctorReport {
   program?: { id: string; name: string; path?: string | undefined } | undefined;
   /** A pasted text, if it has a client's settings. */
   settings?: string | undefined;
+  /** The etcdctl command in a pasted text, even if it has no settings. */
+  command?: string | undefined;
+  /** The error in a pasted text, without secrets. */
+  excerpt?: string;
+  /** The report on the pasted text that led to this check. */
+  pasted?: DoctorReport | undefined;
 }
 
 /** How work in progress talks to the user. */
@@ -111,6 +123,8 @@ export interface FoundClients {
   clients: FoundClient[];
   /** Hosts that could not be searched. */
   gaps: string[];
+  /** The host that was asked for, with its saved address and login. */
+  host?: ConnectHost | undefined;
 }
 
 export interface SymptomChoice {

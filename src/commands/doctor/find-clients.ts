@@ -1,4 +1,5 @@
 /** Finds the programs that use etcd: on this computer, and on the hosts of a saved cluster. */
+
 import type { FoundClient, FoundClients } from '../../../components/doctor-services.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, WizardError } from '../../base/errors.ts';
@@ -12,6 +13,7 @@ import type { ConnectHost } from '../../hosts/connect.ts';
 import { createLocalTransport } from '../../hosts/local.ts';
 import { openProfile } from '../../profile/store.ts';
 import { formatLogin, type InspectOptions, toConnectHost, withHosts } from './inspect.ts';
+import { findSavedHost, listSavedHosts } from './saved-hosts.ts';
 
 /**
  * @param ssh look only on this host
@@ -24,7 +26,8 @@ export async function findClients(
   options: InspectOptions,
 ): Promise<FoundClients> {
   const known = profile === undefined ? [] : listClientHosts((await openProfile(io, profile)).profile);
-  const hosts = ssh === undefined ? known : [resolveLogin(ssh, known)];
+  const searched = ssh === undefined ? undefined : await findHost(io, ssh, known);
+  const hosts = searched === undefined ? known : [searched];
   const isHere = ssh === undefined && !isWindows();
   const here = new Map(isHere ? [[THIS_COMPUTER, createLocalTransport(THIS_COMPUTER)]] : []);
   const gaps: string[] = [];
@@ -56,7 +59,15 @@ export async function findClients(
   return {
     clients: [...found.flat(), ...(ssh === undefined && io.environment.ETCDCTL_ENDPOINTS ? [shell] : [])],
     gaps,
+    host: searched,
   };
+}
+
+/** @param known the hosts of the cluster in question, which come before those of other saved clusters */
+async function findHost(io: CommandIo, login: string, known: readonly ConnectHost[]): Promise<ConnectHost> {
+  const host = resolveLogin(login, known);
+  if (known.includes(host)) return host;
+  return findSavedHost(host, known) ?? findSavedHost(host, await listSavedHosts(io)) ?? host;
 }
 
 /** A host of the profile keeps its SSH settings, such as a jump host. */

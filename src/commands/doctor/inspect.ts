@@ -28,6 +28,7 @@ import { ClusterState } from '../../state/cluster.ts';
 import { withLastSeen } from '../../state/last-seen.ts';
 import type { Inspection } from './diagnosis.ts';
 import type { EndpointOptions } from './options.ts';
+import { gatherWithFiles, getFiles } from './own-files.ts';
 
 export interface InspectOptions {
   access: AccessOptions;
@@ -151,16 +152,11 @@ export async function inspectEndpoints(
   given: EndpointOptions,
   options: InspectOptions,
 ): Promise<EndpointsInspection> {
-  const files = getFiles(io, given);
-  // Endpoints and files are a client's settings, which may be incomplete. SSH hosts alone describe no client.
-  const hasClient =
-    given.ssh.length === 0 ||
-    [given.endpoints, io.environment.ETCDCTL_ENDPOINTS, ...Object.values(files)].some(Boolean);
-  const withoutClient = hasClient ? undefined : t`health and client access (add --cacert, --cert and --key)`;
-  const what = { source: 'endpoints', files, withoutClient } as const;
   const located = await locateEndpoints(io, given);
   const { evidence, clients } = await withHosts(io, located, options, async (opened) => ({
-    evidence: await gather(io, what, located, opened, options),
+    evidence: await gatherWithFiles(io, given, (files, withoutClient) =>
+      gather(io, { source: 'endpoints', files, withoutClient }, located, opened, options),
+    ),
     clients: await listClients(located.hosts, opened, options.signal),
   }));
   return { ...(await loadDiagnosis()).diagnoseEvidence(evidence), clients };
@@ -183,17 +179,10 @@ async function listClients(hosts: readonly ConnectHost[], opened: OpenedHosts, s
   return (await Promise.all(found)).flat();
 }
 
-/** An empty text of the form means none, whatever the shell has. */
-const getFiles = ({ environment }: CommandIo, given: EndpointOptions) => ({
-  cacert: given.cacert ?? environment.ETCDCTL_CACERT,
-  cert: given.cert ?? environment.ETCDCTL_CERT,
-  key: given.key ?? environment.ETCDCTL_KEY,
-});
-
 /** @throws WizardError `usage` */
 export async function locateEndpoints(io: CommandIo, given: EndpointOptions): Promise<MemberHosts> {
   const secure = Object.values(getFiles(io, given)).some((path) => path !== undefined && path !== '');
-  const text = given.endpoints || io.environment.ETCDCTL_ENDPOINTS;
+  const text = given.isGuided ? given.endpoints : given.endpoints || io.environment.ETCDCTL_ENDPOINTS;
   const endpoints = text || given.ssh.length === 0 ? parseEndpoints(text || '127.0.0.1:2379', secure) : [];
   const tried = await findRunningMembers(
     io.paths.cache,
@@ -201,7 +190,12 @@ export async function locateEndpoints(io: CommandIo, given: EndpointOptions): Pr
   );
   const folders = new Map(tried.map(({ name, folder }) => [name, folder]));
   const members: GatherTarget[] = matchEmbeddedMembers(endpoints, tried);
-  const hosts = await matchSshHosts(given.ssh, members);
+  const typed = given.ssh.map(toConnectHost);
+  const logins = given.isGuided ? await (await import('./saved-hosts.ts')).completeHosts(io, typed) : typed;
+  const hosts = await matchSshHosts(logins, members, given.isGuided);
+  // A host without an endpoint stays in the report even if its login fails.
+  for (const { name } of given.isGuided ? hosts : [])
+    if (!members.some((each) => each.name === name)) members.push({ name });
   const named = new Set(hosts.map(({ name }) => name));
   const here = new Map(
     members
@@ -280,24 +274,31 @@ function gather(
 
 const listFaultyHosts = ({ findings }: Diagnosis): string[] => [...new Set(findings.flatMap(({ hosts }) => hosts))];
 
-/** Names each SSH host after the endpoint that it serves: one with the same host name, else one that resolves to the same address. */
-async function matchSshHosts(given: readonly string[], members: readonly GatherTarget[]): Promise<ConnectHost[]> {
+/**
+ * Names each SSH host after the endpoint that it serves: one with the same host name, else one that resolves to the same address.
+ * @param keepsNames renames the member instead, so that prompts and progress show the host as it was typed
+ */
+async function matchSshHosts(
+  given: readonly ConnectHost[],
+  members: GatherTarget[],
+  keepsNames = false,
+): Promise<ConnectHost[]> {
   const taken = new Set<string>();
   const hosts: ConnectHost[] = [];
-  for (const text of given) {
-    const hop = parseSshHost(text);
+  for (const host of given) {
     const free = members.filter(({ name }) => !taken.has(name));
-    const exact = free.find(({ clientUrl }) => getUrlHost(clientUrl) === hop.host.toLowerCase());
-    const own = exact === undefined ? await resolveAddresses(hop.host) : [];
+    const exact = free.find(({ clientUrl }) => getUrlHost(clientUrl) === host.address.toLowerCase());
+    const own = exact === undefined ? await resolveAddresses(host.address) : [];
     let found = exact;
     for (const member of exact === undefined ? free : [])
       found ??= (await resolveAddresses(getUrlHost(member.clientUrl))).some((address) => own.includes(address))
         ? member
         : undefined;
-    const name = found?.name ?? hop.host;
+    if (found !== undefined && keepsNames && !taken.has(host.name)) found.name = host.name;
+    const name = found?.name ?? host.name;
     if (taken.has(name)) continue;
     taken.add(name);
-    hosts.push({ name, address: hop.host, ssh: { ...hop } });
+    hosts.push({ ...host, name });
   }
   return hosts;
 }

@@ -6,6 +6,8 @@ import type { AccessOptions } from '../../runner/connect-options.ts';
 export interface EndpointOptions extends TargetFlags {
   /** user@host, user@host:port. */
   ssh: readonly string[];
+  /** Typed in the guide instead of given as flags: the files are optional, and a host may be a saved one. */
+  isGuided?: boolean;
 }
 
 export interface DoctorOptions extends AccessOptions, EndpointOptions {

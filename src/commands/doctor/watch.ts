@@ -44,6 +44,8 @@ const MAX_SHOWN = 2;
 export type WatchTarget = { name: string; profile: Profile } | EndpointOptions;
 
 export interface WatchOptions extends InspectOptions {
+  /** The target comes from the command line instead of the guide. */
+  hasFlags?: true;
   /** The logs of these members are being followed: the user can run the client. */
   onReady(members: readonly string[]): void;
   /** A connection that does not end the watch. */
@@ -67,7 +69,10 @@ export interface WatchResult {
  * @throws WizardError `remote` if no log is readable; `interrupted` before the watch has begun
  */
 export async function watchClients(io: CommandIo, target: WatchTarget, options: WatchOptions): Promise<WatchResult> {
-  const located = 'profile' in target ? locateProfile(target.profile) : await locateEndpoints(io, target);
+  const located =
+    'profile' in target
+      ? locateProfile(target.profile)
+      : await locateEndpoints(io, { ...target, isGuided: !options.hasFlags });
   const known = 'profile' in target ? listClientHosts(target.profile) : located.hosts;
   const addresses = await Promise.all(
     known.map(async ({ address, name }) => (await resolveAddresses(address)).map((each) => [each, name] as const)),
@@ -224,6 +229,7 @@ export function describeWatch({ diagnosis, members, seconds, hasOwn }: WatchResu
 export async function runWatch(io: CommandIo, target: WatchTarget, options: InspectOptions): Promise<number> {
   const result = await watchClients(io, target, {
     ...options,
+    hasFlags: true,
     onReady: (members) =>
       io.err(t`Run your client now. Watching ${formatList(members)} for ${options.timeout} s (Ctrl-C to stop).`),
     onNote: (note) => io.err(note),

@@ -1,4 +1,5 @@
 /** What the doctor's screens get for pasted text, and for the endpoints of a cluster in memory. */
+import { relative } from 'node:path';
 import { expect, it } from 'vitest';
 import { followPaste } from '../../../components/doctor-guide.ts';
 import type { DoctorReport } from '../../../components/doctor-services.ts';
@@ -93,6 +94,39 @@ it('names typed endpoints in the title, and has no run that fixes them', async (
       etcdctl FLAGS --command-timeout=60s defrag --cluster
       etcdctl FLAGS alarm disarm"
   `);
+});
+
+it('reports its own missing files as a gap in the guide, and finds them under "~"', async () => {
+  const paths = cluster.state.clients.paths('root');
+  const [cacert = '', cert = '', key = ''] = [paths.ca, paths.cert, paths.key].map(
+    (path) => `~/${relative(cluster.path, path)}`,
+  );
+  const endpoints = cluster.etcd.members[0]?.clientUrl ?? '';
+  const diagnose = (files: object) =>
+    open({ HOME: cluster.path }).diagnose({ ...NONE, endpoints, ...files, isGuided: true }, CAUTIOUS, () => {}, signal);
+  const [complete, ...lacking] = await Promise.all(
+    [{ cacert, cert, key }, {}, { cert, key }, { cacert: '~/none.pem', cert, key }].map(diagnose),
+  );
+  expect(complete?.inspection?.evidence.client?.key).toMatchObject({ path: paths.key, exists: true });
+  for (const { findings, inspection } of lacking) {
+    expect(findings).toEqual([]);
+    expect(inspection?.diagnosis.gaps.join()).toContain('health and client access');
+  }
+});
+
+it('reaches a saved member by its name, with its saved address and login', async () => {
+  const hosts = [{ name: 'shelf', address: ADDRESSES.pi1, ssh: { user: 'root', port: PORTS.ssh } }];
+  await createAppServices(fakeIo(cluster.path)).saveProfile({ schemaVersion: 1, name: 'cellar', hosts });
+  const report = await open().diagnose({ ...NONE, ssh: 'shelf', isGuided: true }, CAUTIOUS, () => {}, signal);
+  expect(report.inspection?.evidence.members[0]?.host).toContain(`root@${ADDRESSES.pi1}`);
+});
+
+it('blames no client if the only host cannot be reached', async () => {
+  const { ca: cacert, cert, key } = cluster.state.clients.paths('root');
+  const target = { ...NONE, cacert, cert, key, ssh: 'pi@127.0.0.1:1', isGuided: true } as const;
+  const { findings, inspection } = await open().diagnose(target, CAUTIOUS, () => {}, signal);
+  expect(findings.map(({ id }) => id)).not.toContain('request-wrong');
+  expect(inspection?.evidence.members).toMatchObject([{ sshError: 'connect' }]);
 });
 
 it('inspects the practice cluster while it runs, without commands for a profile', async () => {

@@ -1,0 +1,49 @@
+/** The CA, certificate and key with which the doctor connects to a cluster without a profile. */
+import { existsSync } from 'node:fs';
+import { t } from '../../base/language.ts';
+import type { Evidence } from '../../doctor/evidence.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { expandHome } from '../../state/paths.ts';
+import type { EndpointOptions } from './options.ts';
+
+const NO_FILES = { cacert: '', cert: '', key: '' };
+
+/** An empty text of the form means none, whatever the shell has. */
+export function getFiles({ environment }: CommandIo, given: EndpointOptions) {
+  // etcdctl does not expand "~" in its flags or variables, so there it is the fault to report.
+  const expand = (path?: string) => (path && given.isGuided ? expandHome(path, environment.HOME || undefined) : path);
+  return {
+    cacert: expand(given.cacert) ?? environment.ETCDCTL_CACERT,
+    cert: expand(given.cert) ?? environment.ETCDCTL_CERT,
+    key: expand(given.key) ?? environment.ETCDCTL_KEY,
+  };
+}
+
+/** Flags are a client's settings, so a missing file is a finding. In the guide, it only limits what can be checked. */
+export async function gatherWithFiles(
+  io: CommandIo,
+  given: EndpointOptions,
+  gather: (files: ReturnType<typeof getFiles>, withoutClient?: string) => Promise<Evidence>,
+): Promise<Evidence> {
+  const files = getFiles(io, given);
+  const paths = Object.values(files).flatMap((path) => path || []);
+  if (!given.isGuided) {
+    // SSH hosts alone describe no client.
+    const hasClient = given.ssh.length === 0 || paths.length > 0 || given.endpoints || io.environment.ETCDCTL_ENDPOINTS;
+    return gather(files, hasClient ? undefined : t`health and client access (add --cacert, --cert and --key)`);
+  }
+  const missing = paths.find((path) => !existsSync(path));
+  if (missing !== undefined) return gather(NO_FILES, t`health and client access (${missing} is not on this computer)`);
+  if (paths.length > 0 && Boolean(files.cert) === Boolean(files.key)) {
+    // Only the members can show whether the blank fields are needed.
+    const evidence = await gather(files);
+    const failed = evidence.dials.filter(
+      ({ from, port, stage }) => from === 'controller' && port === 'client' && stage !== 'ok',
+    );
+    const needsCa = !files.cacert && failed.some(({ stage }) => stage === 'tls');
+    const needsCertificate = !files.cert && failed.some(({ asksCertificate }) => asksCertificate);
+    const hasEndpoint = evidence.members.some(({ clientUrl }) => clientUrl !== undefined);
+    if (hasEndpoint && !needsCa && !needsCertificate) return evidence;
+  }
+  return gather(NO_FILES, t`health and client access (needs a CA file, certificate and key)`);
+}

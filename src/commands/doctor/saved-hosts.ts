@@ -1,0 +1,27 @@
+/** Finds a host that was typed in the guide among the hosts of saved clusters. */
+import { listClientHosts } from '../../features/handoff/render/places.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { ConnectHost } from '../../hosts/connect.ts';
+import { ProfileStore } from '../../profile/store.ts';
+
+export async function listSavedHosts(io: CommandIo): Promise<ConnectHost[]> {
+  const store = new ProfileStore(io.paths.config);
+  const usable = (await store.list()).filter(({ problem }) => problem === undefined);
+  const loaded = await Promise.all(usable.map(({ name }) => store.load(name)));
+  return loaded.flatMap(({ profile }) => listClientHosts(profile));
+}
+
+/** A typed user or port replaces the saved one. A name that clusters use for different hosts matches none. */
+export function findSavedHost(typed: ConnectHost, saved: readonly ConnectHost[]): ConnectHost | undefined {
+  const [host, ...others] = saved.filter(({ name, address }) => name === typed.address || address === typed.address);
+  if (host === undefined || others.some(({ address }) => address !== host.address)) return undefined;
+  const { user = host.ssh.user, port = host.ssh.port } = typed.ssh;
+  return { name: typed.name, address: host.address, ssh: { ...host.ssh, user, port } };
+}
+
+/** The last login for a host counts, since the user may type it after the suggested address. */
+export async function completeHosts(io: CommandIo, typed: readonly ConnectHost[]): Promise<ConnectHost[]> {
+  const saved = await listSavedHosts(io);
+  const hosts = typed.map((host) => findSavedHost(host, saved) ?? host);
+  return [...new Map(hosts.map((host) => [`${host.address} ${host.ssh.port}`, host])).values()];
+}
