@@ -1,83 +1,73 @@
 /** The doctor's guide to a failing client, one question at a time. The screens and the plain menus both show these steps. */
+
+import { asWizardError } from '../src/base/errors.ts';
 import { t } from '../src/base/language.ts';
 import { head } from '../src/doctor/report/sections.ts';
+import { type DoctorMemory, listLoginHosts, switchUser } from './doctor-memory.ts';
+import { keepUnchecked } from './doctor-recheck.ts';
 import type { ClientSource, DoctorJob, DoctorReport, DoctorServices, FoundClients } from './doctor-services.ts';
-
-export interface GuideChoice {
-  label: string;
-  detail: string;
-  next(): GuideStep;
-}
-
-export interface GuideAction extends GuideChoice {
-  key: 'enter' | 'f' | 'r';
-  /** Its result takes the place of this report, so going back skips it. */
-  replaces?: true;
-}
-
-export type GuideStep =
-  /** `canFinish`: the user may end it early, and still gets its result. */
-  | { kind: 'work'; title: string; canFinish?: true; changes?: true; run(job: DoctorJob): Promise<GuideStep> }
-  | { kind: 'choice'; intro: string[]; question: string; choices: GuideChoice[] }
-  | {
-      kind: 'text';
-      question: string;
-      why: string;
-      initial: string;
-      mayBeEmpty?: true;
-      isPath?: boolean;
-      next(text: string): GuideStep;
-    }
-  | { kind: 'report'; report: DoctorReport; actions: GuideAction[] }
-  /** Leaves the guide for the report on a saved cluster that has a fault of its own, or on the pasted text. */
-  | { kind: 'exit'; profile?: string; report: DoctorReport };
-
-/** What is known so far. */
-export interface GuideContext {
-  profile?: string | undefined;
-  /** Where the client runs: user@host. Default: this computer. */
-  ssh?: string | undefined;
-  /** The report on the error that the user pasted. */
-  pasted?: DoctorReport | undefined;
-  /** Why the guide asks. */
-  intro?: string;
-}
+import type { GuideAction, GuideChoice, GuideContext, GuideStep } from './doctor-steps.ts';
 
 export function startGuide(services: DoctorServices, context: GuideContext = {}): GuideStep {
+  const { ssh, memory } = context;
   return {
     kind: 'work',
     title: t`Looking for clients`,
+    withUser: ssh ? (user) => startGuide(services, { ...context, ssh: switchUser(ssh, user, []) }) : undefined,
     async run(job) {
       const saved = await services.listClusters();
       // A pasted error that names no saved cluster is probably about another one.
-      const isOnly = saved.length === 1 && context.pasted === undefined && context.ssh === undefined;
+      const isOnly = saved.length === 1 && context.pasted === undefined && ssh === undefined;
       const known = { ...context, profile: context.profile ?? (isOnly ? saved[0] : undefined) };
-      return askProgram(services, known, await services.findClients(known, job), saved);
+      const found = await services.findClients(known, job);
+      if (memory !== undefined && ssh !== undefined) memory.clientHost = ssh;
+      const onHost = { ...known, host: found.host };
+      return followProgram(services, onHost, found.clients) ?? askProgram(services, onHost, found, saved);
     },
   };
 }
 
+/** Continues with the client that the user has already chosen. @returns undefined if there is still a choice to make */
+function followProgram(
+  services: DoctorServices,
+  context: GuideContext,
+  clients: FoundClients['clients'],
+): GuideStep | undefined {
+  const { program, pasted, memory, host, ssh } = context;
+  if (program === undefined || memory === undefined) return undefined;
+  const text = pasted?.settings ?? (program.id === 'etcdctl' ? pasted?.command : undefined);
+  if (text !== undefined) return testClient(services, context, { text, ssh: host ?? ssh });
+  const [only, other] = clients.filter(({ id }) => id === program.id);
+  if (only === undefined) return askFile(services, context, program);
+  return other === undefined ? testClient(services, context, only.source) : undefined;
+}
+
 /** @returns undefined if the report is the answer: the text settles the cause, or is not about a client */
-export function followPaste(services: DoctorServices, pasted: DoctorReport): GuideStep | undefined {
+export function followPaste(
+  services: DoctorServices,
+  pasted: DoctorReport,
+  memory?: DoctorMemory,
+): GuideStep | undefined {
   const { isAboutClient, findings, inspectable } = pasted;
   if (!isAboutClient || findings.some(({ certainty }) => certainty !== 'possible')) return undefined;
   const intro = t`This text alone does not show the cause. Let’s test your client.`;
-  if (inspectable === undefined || !('profile' in inspectable)) return startGuide(services, { pasted, intro });
+  if (inspectable === undefined || !('profile' in inspectable)) return startGuide(services, { pasted, intro, memory });
   const { profile } = inspectable;
   return {
     kind: 'work',
     title: t`Checking ${profile} first`,
     async run({ interaction, emit, signal }) {
       const report = await services.diagnose({ profile }, interaction, emit, signal);
-      if (report.findings.length > 0 && !report.isAboutClient) return { kind: 'exit', profile, report };
+      if (report.findings.length > 0 && !report.isAboutClient)
+        return { kind: 'exit', profile, report: { ...report, pasted } };
       const intro = t`This text alone does not show the cause. ${profile} itself is fine, so let’s test your client.`;
-      return startGuide(services, { pasted, profile, intro });
+      return startGuide(services, { pasted, profile, intro, memory });
     },
   };
 }
 
 function askProgram(services: DoctorServices, context: GuideContext, found: FoundClients, saved: string[]): GuideStep {
-  const { profile, ssh, pasted, intro } = context;
+  const { profile, ssh, host = ssh, pasted, intro, memory } = context;
   const program = pasted?.program;
   const isNamed = ({ id }: { id: string }) => id === program?.id;
   const listed = (clients: FoundClients['clients']): GuideChoice[] =>
@@ -93,7 +83,7 @@ function askProgram(services: DoctorServices, context: GuideContext, found: Foun
     settings !== undefined && {
       label: t`Pasted settings`,
       detail: ssh === undefined ? t`test them from this computer` : t`test them from ${ssh}`,
-      next: () => testClient(services, context, { text: settings, ssh }),
+      next: () => testClient(services, context, { text: settings, ssh: host }),
     },
     program !== undefined &&
       (settings === undefined || ssh === undefined) &&
@@ -106,7 +96,7 @@ function askProgram(services: DoctorServices, context: GuideContext, found: Foun
     ...(profile === undefined && ssh === undefined ? saved : []).map((name) => ({
       label: t`A client of ${name}`,
       detail: t`search that cluster’s hosts`,
-      next: () => startGuide(services, { pasted, profile: name }),
+      next: () => startGuide(services, { pasted, profile: name, memory }),
     })),
     {
       label: t`Another client`,
@@ -141,20 +131,23 @@ function askProgram(services: DoctorServices, context: GuideContext, found: Foun
 type Program = DoctorReport['program'];
 
 function askHost(services: DoctorServices, context: GuideContext, program?: Program, initial = ''): GuideStep {
-  const { profile, pasted } = context;
+  const { profile, pasted, memory } = context;
+  const known = { profile, pasted, memory, program };
   return {
     kind: 'text',
     question: program === undefined ? t`Which host does the client run on?` : t`Where does ${program.name} run?`,
     why: t`Type its SSH login, such as pi@db1, or leave blank for this computer. Nothing will be changed.`,
-    initial,
+    initial: memory?.completeLogins(initial || memory.clientHost) ?? initial,
     mayBeEmpty: true,
-    next: (ssh) =>
-      ssh === '' ? askFile(services, { profile, pasted }, program) : startGuide(services, { profile, pasted, ssh }),
+    next(ssh) {
+      if (ssh === '') return followProgram(services, known, []) ?? askFile(services, known, program);
+      return startGuide(services, { ...known, ssh: memory?.completeLogins(ssh) ?? ssh });
+    },
   };
 }
 
 function askFile(services: DoctorServices, context: GuideContext, program?: Program): GuideStep {
-  const { ssh } = context;
+  const { ssh, host = ssh } = context;
   return {
     kind: 'text',
     question: t`Where are its etcd settings?`,
@@ -164,7 +157,7 @@ function askFile(services: DoctorServices, context: GuideContext, program?: Prog
         ? t`Type the path to its config file on this computer, or paste its command line or configuration.`
         : t`Type the path to its config file on ${ssh}, or paste its command line or configuration.`,
     initial: program?.path ?? '',
-    next: (text) => testClient(services, context, isPath(text) ? { file: text, ssh } : { text, ssh }),
+    next: (text) => testClient(services, context, isPath(text) ? { file: text, ssh: host } : { text, ssh: host }),
   };
 }
 
@@ -181,16 +174,20 @@ function testClient(
   services: DoctorServices,
   context: GuideContext,
   source: ClientSource,
-  pending?: Pending,
+  { pending, before }: { pending?: Pending | undefined; before?: DoctorReport | undefined } = {},
 ): GuideStep {
+  let latest = before;
   const checkAgain = (left?: Pending): GuideAction => ({
     key: 'r',
     label: t`Check again`,
     detail: t`after making the change`,
     replaces: true,
     next: () => {
-      const same = testClient(services, context, source, left);
-      return source.text === undefined ? same : askAgain(services, context, source, same);
+      const same = testClient(services, context, source, { pending: left, before: latest });
+      if (source.text === undefined) return same;
+      return askAgain((text) =>
+        text === '' ? same : testClient(services, context, { ...source, text }, { before: latest }),
+      );
     },
   });
   const showPending = (left: Pending, report = left.report): GuideStep => ({
@@ -203,6 +200,7 @@ function testClient(
     title: t`Testing the client`,
     async run(job) {
       const { report, profile, install } = await services.testClient({ ...source, profile: context.profile }, job);
+      latest = keepUnchecked(before, report);
       const fault = report.findings[0]?.title;
       // The report's own fix would name other files than the installed ones.
       if (pending !== undefined && fault === pending.fault) {
@@ -228,40 +226,56 @@ function testClient(
           next: () => ({
             kind: 'work',
             title: t`Watching etcd’s logs`,
-            run: async () => chooseWatch(services, { ...context, profile }, await services.listClusters()),
+            run: async () =>
+              chooseWatch(services, { ...context, profile, tested: source }, await services.listClusters()),
           }),
         },
         checkAgain(),
       ];
-      const result: GuideStep = { kind: 'report', report, actions: actions.filter((each) => each !== false) };
+      // Without the list of its checks, only a working client shows that a fault is gone.
+      const canCompare = report.inspection || report.summary.some((each) => each.kind === 'head' && each.mark === 'ok');
+      const result: GuideStep = {
+        kind: 'report',
+        report: { ...report, pasted: context.pasted },
+        before: canCompare ? before : undefined,
+        actions: actions.filter((each) => each !== false),
+      };
       return result;
     },
   };
 }
 
 /** Pasted settings do not follow the user's change. */
-const askAgain = (
-  services: DoctorServices,
-  context: GuideContext,
-  { ssh }: ClientSource,
-  same: GuideStep,
-): GuideStep => ({
+const askAgain = (next: (text: string) => GuideStep): GuideStep => ({
   kind: 'text',
   question: t`Have its settings changed?`,
   why: t`Paste the new command line or configuration, or leave blank to retest the current one.`,
   initial: '',
   mayBeEmpty: true,
-  next: (text) => (text === '' ? same : testClient(services, context, { text, ssh })),
+  next,
 });
 
 function chooseWatch(services: DoctorServices, context: GuideContext, saved: readonly string[]): GuideStep {
-  if (context.profile !== undefined) return watch(services, context, { profile: context.profile });
+  const { profile, memory, pasted } = context;
+  if (profile !== undefined) return watch(services, context, { profile });
+  const ssh = memory?.recallCluster(pasted?.inspectable)?.ssh.trim();
+  if (!ssh) return askCluster(services, context, saved);
+  return watch(services, context, { ssh }, (reason) => askCluster(services, context, saved, reason));
+}
+
+function askCluster(
+  services: DoctorServices,
+  context: GuideContext,
+  saved: readonly string[],
+  reason?: string,
+): GuideStep {
+  const intro = reason === undefined ? [] : [reason];
   const askMembers: GuideStep = {
     kind: 'text',
     question: t`Which hosts does etcd run on?`,
-    why: t`Type their SSH logins, such as pi@10.0.11.1 pi@10.0.21.1. This only reads their logs.`,
+    why: [...intro, t`Type their SSH logins, such as pi@10.0.11.1 pi@10.0.21.1. This only reads their logs.`].join(' '),
     initial: '',
-    next: (ssh) => watch(services, context, { ssh }),
+    next: (ssh) => watch(services, context, { ssh: context.memory?.completeLogins(ssh) ?? ssh }),
   };
   if (saved.length === 0) return askMembers;
   const choices = saved.map((profile) => ({
@@ -271,34 +285,52 @@ function chooseWatch(services: DoctorServices, context: GuideContext, saved: rea
   }));
   return {
     kind: 'choice',
-    intro: [],
+    intro,
     question: t`Which cluster does it connect to?`,
     choices: [...choices, { label: t`Another cluster`, detail: t`enter its hosts`, next: () => askMembers }],
   };
 }
 
+/** @param askOther given if the hosts are remembered ones, which may be the wrong ones this time */
 function watch(
   services: DoctorServices,
-  { profile, pasted }: GuideContext,
+  context: GuideContext,
   cluster: { profile: string } | { ssh: string },
+  askOther?: (reason?: string) => GuideStep,
 ): GuideStep {
+  const { pasted, memory } = context;
+  const ssh = 'ssh' in cluster ? cluster.ssh : '';
+  const run = async (job: DoctorJob): Promise<GuideStep> => {
+    const { report, login } = await services.watch(cluster, job);
+    const known = askOther && memory?.recallCluster();
+    if (ssh && ssh !== known?.ssh) memory?.rememberCluster({ ...(known ?? services.readEndpoints()), ssh }, pasted);
+    const test = () => testRejected(services, context, login);
+    const actions: GuideAction[] = [
+      { key: 'enter', label: t`Test its settings`, detail: t`finds the exact cause`, next: test },
+      { key: 'r', label: t`Watch again`, detail: t`and rerun the client`, replaces: true, next: () => step },
+    ];
+    if (askOther) actions.push({ key: 'o', label: t`Another cluster`, detail: t`enter its hosts`, next: askOther });
+    return { kind: 'report', report: { ...report, pasted }, actions };
+  };
   const step: GuideStep = {
     kind: 'work',
     title: t`Watching etcd’s logs`,
     canFinish: true,
-    async run(job) {
-      const { report, login } = await services.watch(cluster, job);
-      const actions: GuideAction[] = [
-        {
-          key: 'enter',
-          label: t`Test its settings`,
-          detail: t`finds the exact cause`,
-          next: () => askHost(services, { profile, pasted }, pasted?.program, login),
-        },
-        { key: 'r', label: t`Watch again`, detail: t`and rerun the client`, replaces: true, next: () => step },
-      ];
-      return { kind: 'report', report, actions };
-    },
+    run: (job) =>
+      run(job).catch((thrown: unknown) => {
+        if (askOther === undefined || job.signal.aborted) throw thrown;
+        return askOther(asWizardError(thrown).message);
+      }),
   };
+  if (ssh) step.withUser = (user, kept) => watch(services, context, { ssh: switchUser(ssh, user, kept) }, askOther);
   return step;
+}
+
+/** @param login the host of the rejected client, if the logs show it */
+function testRejected(services: DoctorServices, context: GuideContext, login = ''): GuideStep {
+  const { tested, memory, pasted } = context;
+  const address = typeof tested?.ssh === 'object' ? tested.ssh.address : undefined;
+  const isSameHost = listLoginHosts(login).every((host) => host === address);
+  if (tested !== undefined && memory !== undefined && isSameHost) return testClient(services, context, tested);
+  return askHost(services, context, pasted?.program, login);
 }

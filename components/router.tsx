@@ -1,7 +1,9 @@
 /** The state that outlives a screen, and the transitions that all routes share. */
+
 import type { ReactNode } from 'react';
 import { t } from '../src/base/language.ts';
 import type { ClusterStep } from './command-keys.ts';
+import { DoctorMemory } from './doctor-memory.ts';
 import { type Destination, followAction, UNCHANGED } from './navigate.ts';
 import { type OpenPage, type Place, revealFault } from './places.ts';
 import { PromptQueue } from './prompt-queue.ts';
@@ -24,6 +26,7 @@ export interface AppOptions {
 export class Router {
   readonly services: AppServices;
   readonly prompts = new PromptQueue();
+  readonly doctorMemory = new DoctorMemory();
   readonly memory: HomeMemory;
   /** Printed when the app exits. */
   readonly messages: ExitReport['messages'] = [];

@@ -57,6 +57,7 @@ export function openDoctor(app: Router, start: DoctorStart, from: { pane?: Pane;
       prompts={app.prompts}
       listProfiles={app.services.listProfiles}
       start={start}
+      memory={app.doctorMemory}
       onFix={({ profile, renew }, fixes) =>
         app.open({ to: 'run', name: profile, options: { operation: { kind: 'replay', fixes, renew }, pane } })
       }

@@ -1,10 +1,10 @@
-/** Form for diagnosing a cluster without a profile: endpoints, certificate files and SSH logins. */
+/** Form for diagnosing a cluster without a profile: SSH logins, and optionally endpoints and certificate files. */
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import type { EndpointsTarget } from '../../src/doctor/report/suggest-commands.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
-import { ENDPOINT_FIELDS } from '../doctor-services.ts';
+import { GUIDED_FIELDS } from '../doctor-services.ts';
 import { Frame } from '../frame.tsx';
 import { useBindings } from '../keys.tsx';
 import { BLANK, bold, dim, line, notice, paragraph } from '../lines.ts';
@@ -22,14 +22,15 @@ export function DoctorEndpoints({ initial, known, onDiagnose, onBack }: DoctorEn
   const { columns } = useWindowSize();
   const [values, setValues] = useState(initial);
   const [isMissing, setMissing] = useState(false);
-  const fields = ENDPOINT_FIELDS.map(({ id, title, placeholder }) => ({
+  const fields = GUIDED_FIELDS.map(({ id, title, placeholder }) => ({
     label: title,
     value: values[id],
+    isEnough: id === 'ssh' && values.ssh.trim() !== '',
     isPath: id === 'cacert' || id === 'cert' || id === 'key',
     placeholder: t`e.g. ${placeholder}`,
   }));
   const diagnose = () => {
-    if (values.endpoints.trim() !== '') return onDiagnose(values);
+    if (values.ssh.trim() !== '' || values.endpoints.trim() !== '') return onDiagnose(values);
     setMissing(true);
     form.setIndex(0);
   };
@@ -38,25 +39,33 @@ export function DoctorEndpoints({ initial, known, onDiagnose, onBack }: DoctorEn
     verb: t`diagnose`,
     onChange: (index, text) => {
       setMissing(false);
-      setValues({ ...values, [ENDPOINT_FIELDS[index]?.id ?? '']: text });
+      setValues({ ...values, [GUIDED_FIELDS[index]?.id ?? '']: text });
     },
     onEnd: diagnose,
   });
   useBindings([
-    form.index < fields.length - 1 && { keys: ['ctrl-g'], hint: t`diagnose now`, run: diagnose },
+    form.index < fields.length - 1 && {
+      keys: ['ctrl-g'],
+      hint: fields[form.index]?.isEnough ? undefined : t`diagnose now`,
+      help: t`diagnose now`,
+      run: diagnose,
+    },
     { keys: ['escape'], hint: t`back`, run: onBack },
   ]);
-  const { id = 'endpoints', why = '' } = ENDPOINT_FIELDS[form.index] ?? {};
+  const { id = 'endpoints', why = '' } = GUIDED_FIELDS[form.index] ?? {};
   const isKnown = values[id] !== '' && values[id] === known[id];
   return (
     <Frame
-      title={line(bold(t`Diagnose endpoints`))}
+      title={line(bold(t`Which hosts does etcd run on?`))}
       body={[
-        form.lines,
+        form.lines.slice(0, 1),
+        BLANK,
+        line('   ', dim(t`Optional:`)),
+        form.lines.slice(1),
         BLANK,
         paragraph(why, columns - 2, { indent: 3, role: 'dim' }),
         isKnown && line('   ', dim(t`from ${`ETCDCTL_${id.toUpperCase()}`}`)),
-        isMissing && notice('bad', t`Type at least one endpoint.`, columns - 2, 3),
+        isMissing && notice('bad', t`Type at least one login or endpoint.`, columns - 2, 3),
       ]}
     />
   );

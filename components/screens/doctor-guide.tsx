@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
-import type { GuideStep } from '../doctor-guide.ts';
+import type { GuideStep } from '../doctor-steps.ts';
 import { BLANK, bold, line, paragraph } from '../lines.ts';
 import type { PromptQueue } from '../prompt-queue.ts';
 import { DoctorPaste } from './doctor-paste.tsx';
@@ -23,16 +23,18 @@ export interface GuideHost {
 export function showStep(host: GuideHost, step: GuideStep, back: () => void, retreat = back): void {
   const { show, prompts } = host;
   if (step.kind === 'exit') host.onExit(step, back);
-  else if (step.kind === 'work')
+  else if (step.kind === 'work') {
+    const { withUser } = step;
     show(
       <DoctorRun
         {...{ ...step, prompts }}
+        onUser={withUser && ((user, connected) => showStep(host, withUser(user, connected), back, retreat))}
         onDone={(next) => showStep(host, next, back, retreat)}
         onFailed={(error) => show(<ErrorScreen error={error} onBack={retreat} />)}
         onBack={retreat}
       />,
     );
-  else if (step.kind === 'text') {
+  } else if (step.kind === 'text') {
     const answer = (text: string) =>
       showStep(host, step.next(text.trim()), () => showStep(host, { ...step, initial: text }, back));
     show(<DoctorPaste {...step} isSuggestion title={step.question} verb={t`next`} onSubmit={answer} onBack={back} />);
@@ -48,7 +50,7 @@ export function showStep(host: GuideHost, step: GuideStep, back: () => void, ret
       ...action,
       run: () => showStep(host, action.next(), action.replaces ? back : here, here),
     }));
-    show(<DoctorReportScreen report={step.report} actions={actions} onBack={back} />);
+    show(<DoctorReportScreen report={step.report} before={step.before} actions={actions} onBack={back} />);
   }
 }
 

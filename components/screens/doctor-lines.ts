@@ -1,16 +1,19 @@
 /** Renders the doctor's report sections, connection matrices and checks. */
 
 import { formatCertificate } from '../../src/base/certificate-name.ts';
+import { formatList } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
 import type { Check, Checks } from '../../src/doctor/progress.ts';
 import type { Matrix, MatrixCell } from '../../src/doctor/report/matrix.ts';
 import { type Emphasis, fixText, type ReportSection } from '../../src/doctor/report/sections.ts';
+import { listMissingLogins, listUnchecked } from '../doctor-recheck.ts';
 import type { DoctorReport } from '../doctor-services.ts';
 import {
   BLANK,
   bad,
   bold,
+  cut,
   dim,
   fitWidth,
   type Line,
@@ -204,10 +207,30 @@ function placeSideBySide(left: readonly Line[], right: readonly Line[], cells: n
   );
 }
 
-/** Compares the findings and connections before and after a fix. */
+/** What led to a report, the logins that it lacks, and what changed since the check before. */
+export function renderContext(report: DoctorReport, before: DoctorReport | undefined, cells: number): Rows {
+  const excerpt = report.pasted?.excerpt;
+  const hosts = listMissingLogins(report);
+  const lines = flatten([
+    excerpt !== undefined && cut(line(' ', dim(t`You pasted: ${excerpt}`)), cells - 1),
+    hosts.length > 0 &&
+      notice(
+        'warn',
+        t`Login skipped or refused on ${formatList(hosts)}, so the real cause may be missing here. Check again to log in.`,
+        cells - 2,
+      ),
+    before !== undefined && renderChange(before, report, cells),
+  ]);
+  return lines.length > 0 && [lines, BLANK];
+}
+
+/** Compares the findings of two checks. Consequences are left to the report. */
 export function renderChange(before: DoctorReport, now: DoctorReport, cells: number): Rows {
   const present = new Map(now.findings.map((finding) => [finding.id, finding]));
   const was = new Set(before.findings.map(({ id }) => id));
+  const unchecked = listUnchecked(before, now);
+  const missing = listMissingLogins(now);
+  const entered = listMissingLogins(before).filter((host) => !missing.includes(host));
   // Causes that were only possible may never have existed, so do not report them as fixed.
   const sure = before.findings.filter(({ certainty }) => certainty !== 'possible');
   const say = (severity: 'ok' | 'warn' | 'bad', word: string, { hosts, title }: DoctorReport['findings'][number]) =>
@@ -216,12 +239,23 @@ export function renderChange(before: DoctorReport, now: DoctorReport, cells: num
     (sure.length > 0 ? sure : before.findings).map((finding) => {
       // Some of its hosts may be fixed.
       const left = present.get(finding.id);
-      if (left !== undefined) return say('bad', t`still present`, left);
+      if (left !== undefined) return left.under === undefined && say('bad', t`still present`, left);
       const isImplied = finding.under !== undefined && !present.has(finding.under);
-      return !isImplied && say('ok', t`resolved`, finding);
+      if (unchecked.includes(finding)) return !isImplied && say('warn', t`could not check`, finding);
+      // A login can replace a guess about its host without any repair.
+      const wasGuess = finding.hosts.some((host) => entered.includes(host));
+      return !isImplied && !wasGuess && say('ok', t`resolved`, finding);
     }),
-    now.findings.filter(({ id }) => !was.has(id)).map((finding) => say('warn', t`new`, finding)),
+    now.findings
+      .filter(({ id, under }) => !was.has(id) && under === undefined)
+      .map((finding) => say('warn', t`new`, finding)),
   ];
+}
+
+/** For a screen that describes the remaining problem itself. */
+export function renderResolved(report: DoctorReport, before: DoctorReport | undefined, cells: number): Rows {
+  const findings = before?.findings.filter(({ id }) => report.findings.every((each) => each.id !== id)) ?? [];
+  return renderContext({ ...report, findings: [] }, before && { ...before, findings }, cells);
 }
 
 export const renderComparison = (before: DoctorReport, now: DoctorReport, cells: number): Rows =>

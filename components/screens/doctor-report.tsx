@@ -4,17 +4,18 @@ import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { describeUsualRepair } from '../../src/doctor/report/sections.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
-import type { GuideAction } from '../doctor-guide.ts';
+import { listMissingLogins } from '../doctor-recheck.ts';
 import type { DoctorReport } from '../doctor-services.ts';
+import type { GuideAction } from '../doctor-steps.ts';
 import { Frame } from '../frame.tsx';
 import { useBindings } from '../keys.tsx';
 import { accent, BLANK, bold, dim, line, paragraph, type Rows } from '../lines.ts';
 import { renderCommands } from './doctor-commands.ts';
-import { renderChange, renderComparison, renderMatrices, renderSections } from './doctor-lines.ts';
+import { renderComparison, renderContext, renderMatrices, renderSections } from './doctor-lines.ts';
 
 export interface DoctorReportProps {
   report: DoctorReport;
-  /** The report from before a fix. */
+  /** The report from before a fix, or of the previous check. */
   before?: DoctorReport;
   /** Applies a fix after the user has confirmed its plan; absent if there is no automatic one. */
   onFix?: () => void;
@@ -129,7 +130,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
       title={line(bold(report.title), actions === undefined && dim(`   ${describeCount(report, all)}`))}
       head={message !== undefined && [line(' ', accent(message)), BLANK]}
       body={[
-        before !== undefined && [renderChange(before, report, columns), BLANK],
+        renderContext(report, before, columns),
         renderSections(sections.slice(0, fixAt), columns),
         fix,
         renderSections(sections.slice(repair === -1 ? fixAt : fixAt + 1), columns),
@@ -155,7 +156,9 @@ function renderFixKey({ summary, fix }: DoctorReport, cells: number): Rows {
 const toHint = (label: string): string => `${label.charAt(0).toLowerCase()}${label.slice(1)}`;
 
 /** @param isFull consequences are shown, so they count */
-function describeCount({ findings }: DoctorReport, isFull: boolean): string {
+function describeCount(report: DoctorReport, isFull: boolean): string {
+  if (listMissingLogins(report).length > 0) return t`incomplete check`;
+  const { findings } = report;
   const sure = findings.filter(({ certainty, under }) => certainty !== 'possible' && (isFull || !under)).length;
   if (findings.length === 0) return t`nothing found`;
   if (sure === 0) return findings.length === 1 ? t`one possible cause` : t`${findings.length} possible causes`;

@@ -24,6 +24,8 @@ export interface DoctorRunProps<Result> {
   changes?: boolean;
   run(job: DoctorJob): Promise<Result>;
   prompts: PromptQueue;
+  /** Starts over as another user; absent if the logins come from a profile. */
+  onUser?: ((user: string, connected: string[]) => void) | undefined;
   onDone(result: Result): void;
   onFailed(error: unknown): void;
   onBack(): void;
@@ -39,7 +41,7 @@ interface Confirmation {
 const SHOWN_NOTES = 4;
 
 export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
-  const { title, canFinish, changes, prompts, onBack } = props;
+  const { title, canFinish, changes, prompts, onUser, onBack } = props;
   const { columns } = useWindowSize();
   const question = usePrompt(prompts);
   const { checks, notes, confirmation, finish } = useJob(props);
@@ -51,7 +53,10 @@ export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
     ],
     { active: question === undefined && confirmation === undefined },
   );
-  if (question !== undefined) return <PromptScreen prompt={question} />;
+  if (question !== undefined) {
+    const changeUser = onUser && ((user: string) => onUser(user, listConnected(checks)));
+    return <PromptScreen prompt={question} consent={{ isForAll: true }} onUser={changeUser} />;
+  }
   if (confirmation !== undefined) {
     const plan = confirmation.plan.flatMap((each) =>
       paragraph(each.trim(), columns - 5, { indent: each.startsWith(' ') ? 2 : 0 }),
@@ -95,6 +100,11 @@ export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
   );
 }
 
+const listConnected = (checks: Checks): string[] =>
+  [...checks.keys()].filter((host) =>
+    checks.get(host)?.some(({ check, state }) => check === 'SSH' && state === 'done'),
+  );
+
 function useJob<Result>({ run, prompts, onDone, onFailed }: DoctorRunProps<Result>) {
   const [checks, setChecks] = useState<Checks>(new Map());
   const [notes, setNotes] = useState<string[]>([]);
@@ -124,6 +134,8 @@ function useJob<Result>({ run, prompts, onDone, onFailed }: DoctorRunProps<Resul
       isShown = false;
       stop.abort();
       prompts.declineAll();
+      // The next job may reach other hosts, which the consent to try a password did not cover.
+      prompts.consent = undefined;
     };
   }, []);
   return { checks, notes, confirmation, finish: () => stop.abort() };

@@ -3,8 +3,11 @@
 import { Fragment, type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import type { EndpointsTarget } from '../../src/doctor/report/suggest-commands.ts';
-import { followPaste, type GuideStep, startGuide } from '../doctor-guide.ts';
+import { followPaste, startGuide } from '../doctor-guide.ts';
+import { DoctorMemory, listLoginHosts, notePaste, switchUser } from '../doctor-memory.ts';
+import { keepUnchecked } from '../doctor-recheck.ts';
 import type { DiagnoseTarget, DoctorReport, DoctorServices, DoctorStart, SymptomChoice } from '../doctor-services.ts';
+import type { GuideStep } from '../doctor-steps.ts';
 import { RecoveryScreen } from '../features/members/recovery.tsx';
 import { Frame } from '../frame.tsx';
 import { bold, dim, line } from '../lines.ts';
@@ -14,6 +17,7 @@ import type { SavedProfile } from '../services.ts';
 import { useLoaded } from '../use-loaded.ts';
 import { DoctorEndpoints } from './doctor-endpoints.tsx';
 import { type GuideHost, showStep } from './doctor-guide.tsx';
+import { renderResolved } from './doctor-lines.ts';
 import { DoctorPaste } from './doctor-paste.tsx';
 import { type DoctorReportProps, DoctorReportScreen } from './doctor-report.tsx';
 import { DoctorRun } from './doctor-run.tsx';
@@ -24,6 +28,8 @@ import { ErrorScreen } from './message-screens.tsx';
 export interface DoctorProps {
   services: DoctorServices;
   prompts: PromptQueue;
+  /** From earlier visits. */
+  memory?: DoctorMemory;
   listProfiles(): Promise<readonly SavedProfile[]>;
   /** A start with a target: going back leaves the doctor. */
   start: DoctorStart;
@@ -46,7 +52,17 @@ export function Doctor(props: DoctorProps): ReactNode {
   return <Fragment key={shown?.count}>{shown?.screen}</Fragment>;
 }
 
-type ShownReport = Pick<DoctorReportProps, 'before' | 'message'> & { target?: DiagnoseTarget; pasted?: DoctorReport };
+type ShownReport = Pick<DoctorReportProps, 'before' | 'message'> & {
+  target?: DiagnoseTarget;
+  pasted?: DoctorReport;
+  /** The screen before the form of logins. */
+  origin?: Back | undefined;
+};
+
+interface CheckOptions extends Pick<ShownReport, 'before' | 'pasted' | 'origin'> {
+  /** The wizard made the only changes since `before`, so only the failed checks are repeated. */
+  isAfterFix?: boolean;
+}
 
 interface SymptomList {
   title: string;
@@ -58,18 +74,26 @@ interface SymptomList {
 class DoctorScreens {
   readonly #props: DoctorProps;
   readonly #show: GuideHost['show'];
+  readonly #memory: DoctorMemory;
 
   constructor(props: DoctorProps, show: GuideHost['show']) {
     this.#props = props;
     this.#show = show;
+    this.#memory = props.memory ?? new DoctorMemory();
   }
 
   start(): void {
     const { start, onBack } = this.#props;
     if (start.at === 'choose') this.#choose();
     else if (start.at === 'text') this.#explain(start.text, onBack);
-    else if (start.at === 'look') this.#diagnose(start.target, start.before);
-    else this.#showReport(start.report, onBack, { target: start.target, message: t`Nothing was changed.` });
+    else if (start.at === 'look')
+      this.#diagnose(start.target, { before: start.before, pasted: start.before?.pasted, isAfterFix: true });
+    else
+      this.#showReport(start.report, onBack, {
+        target: start.target,
+        pasted: start.report.pasted,
+        message: t`Nothing was changed.`,
+      });
   }
 
   readonly #choose = (): void => {
@@ -79,7 +103,7 @@ class DoctorScreens {
       {
         title: t`Test a client`,
         detail: t`with its own settings, on its host`,
-        run: () => this.#guide(startGuide(services), this.#choose),
+        run: () => this.#guide(startGuide(services, { memory: this.#memory }), this.#choose),
       },
       { title: t`Choose a symptom`, detail: t`and see its possible causes`, run: this.#chooseSymptom },
       { title: t`Diagnose endpoints`, detail: t`any cluster`, run: () => this.#askEndpoints() },
@@ -108,8 +132,9 @@ class DoctorScreens {
 
   #explain(text: string, back: Back): void {
     const { services } = this.#props;
-    this.#read(services.explain(text), back, (pasted) => {
-      const step = followPaste(services, pasted);
+    this.#read(services.explain(text), back, (report) => {
+      const pasted = notePaste(report, text);
+      const step = followPaste(services, pasted, this.#memory);
       if (step === undefined) this.#showReport(pasted, back, { pasted });
       else this.#guide(step, back, pasted);
     });
@@ -154,14 +179,16 @@ class DoctorScreens {
     );
   }
 
-  #askEndpoints(values?: EndpointsTarget, back: Back = this.#choose): void {
+  /** @param suggested by a pasted text or a symptom */
+  #askEndpoints(suggested?: EndpointsTarget, { pasted, origin = this.#choose }: CheckOptions = {}): void {
     const known = this.#props.services.readEndpoints();
+    const diagnose = (typed: EndpointsTarget) => this.#diagnose({ ...typed, isGuided: true }, { pasted, origin });
     this.#show(
       <DoctorEndpoints
-        initial={values ?? known}
+        initial={this.#memory.fillForm(suggested ?? known)}
         known={known}
-        onDiagnose={(target) => this.#diagnose(target)}
-        onBack={back}
+        onDiagnose={diagnose}
+        onBack={origin}
       />,
     );
   }
@@ -171,20 +198,41 @@ class DoctorScreens {
     work.then(onDone, (error: unknown) => this.#show(<ErrorScreen error={error} onBack={back} />));
   }
 
-  #diagnose(target: DiagnoseTarget, before?: DoctorReport): void {
+  #diagnose(target: DiagnoseTarget, options: CheckOptions = {}): void {
     const { services, prompts, start, onBack } = this.#props;
-    const previous = 'endpoints' in target ? () => this.#askEndpoints(target) : this.#choose;
-    const back = start.at === 'choose' ? previous : onBack;
+    const { before, pasted, origin, isAfterFix } = options;
+    const typed = 'endpoints' in target ? target : undefined;
+    let back = start.at === 'choose' ? this.#choose : onBack;
+    if (typed !== undefined) {
+      this.#memory.rememberCluster(typed, pasted);
+      if (origin !== undefined) back = () => this.#askEndpoints(typed, options);
+    }
+    const finish = (report: DoctorReport) => {
+      if (typed !== undefined) this.#memory.rememberCluster(typed, pasted, report);
+      const title = typed?.ssh.trim() ? getTitle(typed) : report.title;
+      const shown = typed || pasted ? { ...report, title, pasted } : report;
+      this.#showReport(shown, back, { target, before, pasted, origin });
+    };
     this.#show(
       <DoctorRun
         title={`${before === undefined ? t`Checking` : t`Checking again:`} ${getTitle(target)}`}
-        run={({ interaction, emit, signal }) => services.diagnose(target, interaction, emit, signal, before)}
+        run={({ interaction, emit, signal }) =>
+          services.diagnose(target, interaction, emit, signal, isAfterFix ? before : undefined)
+        }
         prompts={prompts}
-        onDone={(report) => this.#showReport(report, back, { target, before })}
+        onUser={
+          typed &&
+          ((user, connected) => this.#diagnose({ ...typed, ssh: switchUser(typed.ssh, user, connected) }, options))
+        }
+        onDone={finish}
         onFailed={(error) => this.#show(<ErrorScreen error={error} onBack={back} />)}
         onBack={back}
       />,
     );
+  }
+
+  #checkAgain(target: DiagnoseTarget, report: DoctorReport, { before, pasted, origin }: ShownReport): void {
+    this.#diagnose(target, { before: keepUnchecked(before, report), pasted, origin });
   }
 
   #showReport(report: DoctorReport, back: Back, shown: ShownReport = {}): void {
@@ -197,8 +245,9 @@ class DoctorScreens {
       this.#show(
         <RecoveryScreen
           {...{ name, recovery }}
+          renderIntro={(cells) => renderResolved(report, shown.before, cells)}
           onOpen={onRecover}
-          onRetry={() => this.#diagnose({ profile: name })}
+          onRetry={() => this.#checkAgain({ profile: name }, report, shown)}
           onEvidence={() => this.#showFindings(evidence, () => this.#showReport(report, back, shown), shown)}
           onBack={back}
         />,
@@ -211,8 +260,8 @@ class DoctorScreens {
     const { fix, inspectable } = report;
     const again = () => this.#showReport(report, back, shown);
     const inspect = () => {
-      if (inspectable !== undefined && 'profile' in inspectable) this.#diagnose(inspectable);
-      else this.#askEndpoints(inspectable, again);
+      if (inspectable !== undefined && 'profile' in inspectable) this.#diagnose(inspectable, { pasted });
+      else this.#askEndpoints(inspectable, { pasted, origin: again });
     };
     const profile = getProfile(target);
     const open = (page: 'members' | 'restore') => {
@@ -220,14 +269,17 @@ class DoctorScreens {
       return profile !== undefined && found ? () => onPage(profile, page, found.member) : undefined;
     };
     const testClient = () =>
-      this.#guide(startGuide(services, { profile: profile ?? getProfile(inspectable), pasted }), again);
+      this.#guide(
+        startGuide(services, { profile: profile ?? getProfile(inspectable), pasted, memory: this.#memory }),
+        again,
+      );
     this.#show(
       <DoctorReportScreen
         {...{ report, before, message }}
         onFix={fix && (() => onFix(fix, report))}
         onMembers={open('members')}
         onRestore={open('restore')}
-        onRetry={target && (() => this.#diagnose(target))}
+        onRetry={target && (() => this.#checkAgain(target, report, shown))}
         onInspect={inspectable && target === undefined ? inspect : undefined}
         onTestClient={target && 'embedded' in target ? undefined : testClient}
         onBack={back}
@@ -241,7 +293,7 @@ const getProfile = (target?: DiagnoseTarget): string | undefined =>
 
 const getTitle = (target: DiagnoseTarget): string =>
   'endpoints' in target
-    ? target.endpoints.split(',')[0]?.trim() || 'etcd'
+    ? [...new Set(listLoginHosts(target.ssh))].join(', ') || target.endpoints.split(',')[0]?.trim() || 'etcd'
     : 'profile' in target
       ? target.profile
       : target.embedded;

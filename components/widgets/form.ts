@@ -13,6 +13,8 @@ export interface FormField {
   placeholder: string;
   /** Tab completes a path on this computer. In an empty field it moves on. */
   isPath?: boolean;
+  /** Enter ends the form here, since the fields below are optional. */
+  isEnough?: boolean;
   /** Has to be corrected before the user can go on. */
   error?: string;
   warning?: string;
@@ -31,11 +33,11 @@ export interface FormOptions {
 export function useForm(
   fields: readonly FormField[],
   { cells, first = 0, verb = t`done`, onChange, onEnd }: FormOptions,
-): { lines: Rows; index: number; setIndex(index: number): void } {
+): { lines: Rows[]; index: number; setIndex(index: number): void } {
   const [wanted, setIndex] = useState(Math.max(0, first));
   const index = Math.min(wanted, fields.length - 1);
   const focused = fields[index];
-  const isLast = index === fields.length - 1;
+  const isLast = index === fields.length - 1 || focused?.isEnough === true;
   const isPath = focused?.isPath === true && focused.value !== '';
   const input = useTextInput({
     isPath,

@@ -1,8 +1,10 @@
 /** The doctor's guide on the screens, with fake services. */
+
 import { expect, test, vi } from 'vitest';
 import type { DoctorReport, DoctorServices } from '../../components/doctor-services.ts';
 import { PromptQueue } from '../../components/prompt-queue.ts';
 import { Doctor } from '../../components/screens/doctor.tsx';
+import { EMPTY_EVIDENCE } from '../../src/doctor/diagnose-symptom.ts';
 import { fakeDoctor, fakeReport } from '../terminal/fixtures/doctor.ts';
 import { draw, KEY, paste as toPaste } from './draw.tsx';
 
@@ -18,14 +20,14 @@ const PASTED = says('Several causes.', {
 });
 const SOURCE = { file: '/etc/patroni/config.yml', ssh: { name: 'db1', address: '192.0.2.4', ssh: {} } };
 
-function paste(services: Partial<DoctorServices>) {
+function paste(services: Partial<DoctorServices>, text = 'bad certificate') {
   const all = fakeDoctor({ explain: async () => PASTED, diagnose: async () => HEALTHY, ...services });
   const nothing = () => {};
   return draw(
     <Doctor
       {...{ services: all, prompts: new PromptQueue(), onFix: nothing, onPage: nothing, onBack: nothing }}
       listProfiles={async () => []}
-      start={{ at: 'text', text: 'bad certificate' }}
+      start={{ at: 'text', text }}
     />,
     { columns: 80, rows: 24 },
   );
@@ -86,8 +88,6 @@ test('a client that was not found is asked for by host, then by file', async () 
   const screen = paste({ testClient });
   await screen.shows('named in the error');
   await screen.press(KEY.enter, 'pi@db1', KEY.enter);
-  await screen.shows('No known client was found on pi@db1.');
-  await screen.press(KEY.enter);
   await screen.shows('❯ /etc/patroni.yml');
   await screen.press(KEY.enter);
   await screen.shows('Wrong CA.');
@@ -107,4 +107,70 @@ test('Enter ends the watch with what it has seen', async () => {
   await screen.shows('Run your client now.');
   await screen.press(KEY.enter);
   await screen.shows('No client was rejected.');
+});
+
+test('logins and the password are typed once, from the pasted error to "resolved" and on to the watch', async () => {
+  const inspectable = { endpoints: '', cacert: '', cert: '', key: '', ssh: 'pi1' };
+  const watch = vi.fn<DoctorServices['watch']>(async () => ({ report: says('No client was rejected.') }));
+  let isFixed = false;
+  const diagnose: DoctorServices['diagnose'] = async (target, { secret }, emit) => {
+    if (isFixed) return HEALTHY;
+    emit({ host: 'pi3', check: 'SSH', state: 'done' });
+    const prompt = 'ssh' in target ? `Password for ${target.ssh}` : '';
+    const question = { id: prompt, kind: 'ssh-password', prompt, retry: false } as const;
+    if (await secret(question)) await secret({ ...question, mayBeEmpty: true });
+    return says('Wrong address.');
+  };
+  const screen = paste({ explain: async () => says('Likely.', { inspectable }), diagnose, watch });
+  await screen.shows('check it');
+  await screen.press(KEY.enter, ' pi2 root@pi3', KEY.enter);
+  await screen.shows('switch user');
+  await screen.press('\x0e', 'pi', KEY.enter);
+  await screen.shows('Password for pi@pi1 pi@pi2 root@pi3');
+  await screen.press('hunter22', KEY.enter);
+  await screen.shows('You pasted: bad certificate');
+  isFixed = true;
+  await screen.press('r');
+  await screen.shows('✓ resolved: pi3');
+  await screen.press('t');
+  await screen.shows('I don’t know');
+  await screen.press(KEY.up, KEY.up, KEY.enter);
+  await screen.shows('No client was rejected.');
+  expect(watch.mock.calls[0]?.[0]).toEqual({ ssh: 'pi@pi1 pi@pi2 root@pi3' });
+});
+
+test('a pasted command is tested as soon as its host is known, and is resolved once it works', async () => {
+  const works = { ...HEALTHY, summary: [{ kind: 'head', mark: 'ok', text: 'It works.' } as const] };
+  const testClient = vi.fn<DoctorServices['testClient']>(async () => ({ report: works }));
+  testClient.mockResolvedValueOnce({ report: says('Wrong CA.') });
+  const explain = async () => ({ ...PASTED, program: { id: 'etcdctl', name: 'etcdctl' } });
+  const screen = paste({ explain, testClient }, 'pi@pi1:~ $ etcdctl member list\nError: --password=hunter23 failed');
+  await screen.shows('named in the error');
+  await screen.press(KEY.enter, 'pi1', KEY.enter);
+  await screen.shows('You pasted: Error');
+  expect(screen.text()).not.toContain('hunter23');
+  expect(testClient.mock.calls[0]?.[0]).toMatchObject({ text: 'etcdctl member list', ssh: 'pi1' });
+  await screen.press('r', KEY.enter);
+  await screen.shows('✓ resolved');
+});
+
+test('a finding is not resolved while the login to its host is skipped', async () => {
+  const inspect = (more: object) => {
+    const members = [{ name: 'pi3', settings: [], unknownSettings: [], files: {}, addresses: [], ...more }];
+    const diagnosis = { findings: [], harmless: [], unknown: { lines: [], gather: [] }, gaps: [] };
+    return { inspection: { evidence: { ...EMPTY_EVIDENCE, members }, diagnosis } };
+  };
+  const reports = [
+    says('Wrong address.', inspect({ facts: {} })),
+    { ...HEALTHY, ...inspect({ sshError: 'authentication' }) },
+    { ...HEALTHY, ...inspect({ facts: {} }) },
+  ];
+  const screen = paste({ diagnose: async () => reports.shift() ?? HEALTHY });
+  await screen.shows('Wrong address.');
+  await screen.press('r');
+  await screen.shows('could not check: pi3');
+  expect(screen.text()).toContain('Login skipped or refused on pi3');
+  expect(screen.text()).not.toContain('resolved');
+  await screen.press('r');
+  await screen.shows('✓ resolved: pi3');
 });

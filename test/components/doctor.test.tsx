@@ -64,24 +64,24 @@ describe('the doctor’s start screen', () => {
     const readEndpoints = () => ({ endpoints: '', cacert: '/etc/ca.pem', cert: '', key: '', ssh: '' });
     const screen = show({ services: { readEndpoints } });
     await screen.press(KEY.down, KEY.down, KEY.down, KEY.enter);
-    await screen.shows('Diagnose endpoints');
+    await screen.shows('SSH logins');
     expect(screen.text()).not.toContain('ETCDCTL_');
-    await screen.press(KEY.down);
+    await screen.press(KEY.down, KEY.down);
     await screen.shows('from ETCDCTL_CACERT');
     await screen.press('x');
     await screen.shows('/etc/ca.pemx');
     expect(screen.text()).not.toContain('ETCDCTL_');
   });
 
-  test('moves through the endpoint fields with Enter and requires an endpoint', async () => {
+  test('moves through the endpoint fields with Enter and requires a login or an endpoint', async () => {
     const diagnose = vi.fn(async (..._given: unknown[]) => fakeReport());
     const screen = show({ services: { diagnose } });
     await screen.press(KEY.down, KEY.down, KEY.down, KEY.enter);
-    await screen.shows('Diagnose endpoints');
+    await screen.shows('SSH logins');
     await screen.press('\x07');
-    await screen.matchesSnapshot('Type at least one endpoint');
+    await screen.matchesSnapshot('Type at least one login or endpoint');
+    await screen.press('pi@10.0.11.1', KEY.down);
     await screen.press('10.0.11.1:2379', KEY.enter, 'ca.pem', KEY.enter, 'c.pem', KEY.enter, 'k.pem', KEY.enter);
-    await screen.press('pi@10.0.11.1', KEY.enter);
     await screen.shows('✗ A peer certificate');
     expect(diagnose.mock.calls[0]?.[0]).toEqual({
       endpoints: '10.0.11.1:2379',
@@ -89,6 +89,7 @@ describe('the doctor’s start screen', () => {
       cert: 'c.pem',
       key: 'k.pem',
       ssh: 'pi@10.0.11.1',
+      isGuided: true,
     });
   });
 });
@@ -270,8 +271,8 @@ describe('the doctor’s report', () => {
     await screen.press('context deadline exceeded', KEY.enter);
     await screen.shows('Pasted text');
     await screen.press(KEY.enter);
-    await screen.shows('Diagnose endpoints');
-    expect(screen.text()).toMatch(/Endpoints +http:\/\/10\.7\.0\.5:2379[\s\S]*SSH +10\.7\.0\.5/);
+    await screen.shows('SSH logins');
+    expect(screen.text()).toMatch(/SSH logins +10\.7\.0\.5[\s\S]*Endpoints +http:\/\/10\.7\.0\.5:2379/);
     await screen.press(KEY.escape);
     await screen.shows('Pasted text');
   });

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { describeProblem, type Recovery } from '../../../src/plan/recovery.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
-import { BLANK, bold, line, notice, paragraph } from '../../lines.ts';
+import { BLANK, bold, line, notice, paragraph, type Rows } from '../../lines.ts';
 import type { Destination } from '../../navigate.ts';
 import type { AppOperation } from '../../operations.ts';
 import { MenuScreen } from '../../screens/menu-screen.tsx';
@@ -13,6 +13,8 @@ import { offerRecovery, type RecoveryChoice } from './recovery-choices.ts';
 interface RecoveryScreenProps {
   name: string;
   recovery: Recovery;
+  /** What the doctor has to say first, such as resolved findings. */
+  renderIntro?(cells: number): Rows;
   onOpen(next: Destination): void;
   onRetry(): void;
   /** Opens the doctor's report; absent after a run. */
@@ -62,6 +64,7 @@ export function RecoveryScreen(props: RecoveryScreenProps): ReactNode {
     <MenuScreen
       title={line(bold(name))}
       head={[
+        props.renderIntro?.(columns),
         notice('bad', describeProblem(recovery), columns - 2),
         text.map((each) => paragraph(each, columns - 2, { indent: 3 })),
         BLANK,

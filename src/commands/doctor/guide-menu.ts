@@ -1,6 +1,9 @@
 /** The steps of the doctor's guide as plain-text menus. */
-import type { GuideStep } from '../../../components/doctor-guide.ts';
+
 import type { DoctorJob, DoctorReport } from '../../../components/doctor-services.ts';
+import type { GuideStep } from '../../../components/doctor-steps.ts';
+import { toTexts } from '../../../components/lines.ts';
+import { renderContext } from '../../../components/screens/doctor-lines.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { formatDiagnosis } from '../../frontends/doctor-text.ts';
@@ -31,6 +34,16 @@ export function printReport({ io }: MenuTools, report: DoctorReport, full = io.f
     io.out(line, 'as-is');
 }
 
+/** The pasted error, missing logins and what was resolved. Piped dialogs get only the report. */
+export function printContext(
+  { io, prompter: { cells } }: MenuTools,
+  report: DoctorReport,
+  before?: DoctorReport,
+): void {
+  if (!io.interactive) return;
+  for (const line of toTexts(renderContext(report, before, cells))) io.out(line);
+}
+
 /** Does the work and asks the questions up to the next menu. @returns undefined if the user went back */
 export async function advance(tools: MenuTools, step: GuideStep): Promise<Stop | undefined> {
   const { prompter } = tools;
@@ -38,12 +51,19 @@ export async function advance(tools: MenuTools, step: GuideStep): Promise<Stop |
   if (step.kind === 'text') {
     prompter.print('', cleanLine(step.question));
     prompter.printText(cleanLine(step.why));
+    // Enter accepts the suggestion, so a blank answer needs another way.
+    const canClear = step.mayBeEmpty && step.initial !== '' && tools.io.interactive;
+    if (canClear) prompter.printText(t`Type - to leave it blank.`);
     const typed = await prompter.text(step.initial === '' ? '> ' : `[${cleanLine(step.initial)}]> `);
     const text = [typed, ...prompter.takePasted()].join('\n').trim() || step.initial;
+    if (canClear && text === '-') return advance(tools, step.next(''));
     return text === '<' || (text === '' && !step.mayBeEmpty) ? undefined : advance(tools, step.next(text));
   }
   if (step.kind === 'choice') for (const each of step.intro) prompter.printText(cleanLine(each));
-  else printReport(tools, step.report);
+  else {
+    printContext(tools, step.report, step.kind === 'report' ? step.before : undefined);
+    printReport(tools, step.report);
+  }
   return step;
 }
 

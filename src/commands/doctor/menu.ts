@@ -1,12 +1,16 @@
 /** The doctor's plain-text menu, with the choices and services of its screens. */
 
-import { followPaste, type GuideContext, startGuide } from '../../../components/doctor-guide.ts';
+import { followPaste, startGuide } from '../../../components/doctor-guide.ts';
+import { DoctorMemory, notePaste } from '../../../components/doctor-memory.ts';
+import { keepUnchecked } from '../../../components/doctor-recheck.ts';
 import {
   type DiagnoseTarget,
   type DoctorReport,
   ENDPOINT_FIELDS,
+  GUIDED_FIELDS,
   type SymptomChoice,
 } from '../../../components/doctor-services.ts';
+import type { GuideContext } from '../../../components/doctor-steps.ts';
 import { toTexts } from '../../../components/lines.ts';
 import { renderChange } from '../../../components/screens/doctor-lines.ts';
 import { t } from '../../base/language.ts';
@@ -17,8 +21,26 @@ import { isInputEnded } from '../../frontends/plain/lines.ts';
 import { type Menu, type PlainMenuEntry, runMenu } from '../../frontends/plain/menu.ts';
 import { createPrompter, type Prompter } from '../../frontends/plain/prompter.ts';
 import type { MenuTools } from '../../runner/feature.ts';
+import { expandHome } from '../../state/paths.ts';
 import { createAppServices } from '../app/services.ts';
-import { advance, buildEvidenceEntry, buildGuideEntry, buildGuideMenu, createJob, printReport } from './guide-menu.ts';
+import {
+  advance,
+  buildEvidenceEntry,
+  buildGuideEntry,
+  buildGuideMenu,
+  createJob,
+  printContext,
+  printReport,
+} from './guide-menu.ts';
+
+/** Menus rebuild their entries after every choice, so the memory belongs to the command. */
+const memories = new WeakMap<CommandIo, DoctorMemory>();
+
+/** @returns undefined for piped answers, which expect every question */
+function getMemory({ io }: MenuTools): DoctorMemory | undefined {
+  if (io.interactive && !memories.has(io)) memories.set(io, new DoctorMemory());
+  return memories.get(io);
+}
 
 /** `doctor` without a target. @returns false if the input ended before a choice */
 export async function openDoctorMenu(io: CommandIo): Promise<boolean> {
@@ -45,7 +67,7 @@ export async function listDoctorEntries(tools: MenuTools): Promise<PlainMenuEntr
     {
       label: t`Diagnose endpoints`,
       detail: t`any cluster, without a profile; changes nothing`,
-      run: () => askEndpoints(tools, doctor.readEndpoints()),
+      ...buildEndpointsEntry(tools, doctor.readEndpoints()),
     },
     ...saved.map(({ name }) => ({
       ...buildDiagnosisEntry(tools, name),
@@ -81,10 +103,12 @@ function listNextEntries(tools: MenuTools, report: DoctorReport, pasted?: Doctor
   const { inspectable, findings } = report;
   const entries: PlainMenuEntry[] = [];
   const profile = inspectable && 'profile' in inspectable ? inspectable.profile : undefined;
-  if (inspectable !== undefined && findings.every(({ certainty }) => certainty === 'possible')) {
-    const run = () => ('profile' in inspectable ? inspect(tools, inspectable) : askEndpoints(tools, inspectable));
+  const { interactive } = tools.io;
+  if (inspectable !== undefined && (interactive || findings.every(({ certainty }) => certainty === 'possible'))) {
     // Piped answers expect no further menu.
-    const work = profile !== undefined && tools.io.interactive ? buildDiagnosisEntry(tools, profile) : { run };
+    let work: Pick<PlainMenuEntry, 'run' | 'menu'> = { run: () => inspect(tools, inspectable) };
+    if ('endpoints' in inspectable) work = buildEndpointsEntry(tools, inspectable, pasted);
+    else if (interactive) work = buildDiagnosisEntry(tools, inspectable.profile, undefined, pasted);
     entries.push({ label: t`Run checks`, detail: t`identifies the cause; changes nothing`, ...work });
   }
   if (entries.length > 0 || tools.io.interactive) entries.push(buildTestEntry(tools, { pasted, profile }));
@@ -94,7 +118,7 @@ function listNextEntries(tools: MenuTools, report: DoctorReport, pasted?: Doctor
 const buildTestEntry = (tools: MenuTools, context: GuideContext): PlainMenuEntry => ({
   label: t`Test a client`,
   detail: t`with its own settings, on its host`,
-  ...buildGuideEntry(tools, () => startGuide(tools.services.doctor, context)),
+  ...buildGuideEntry(tools, () => startGuide(tools.services.doctor, { ...context, memory: getMemory(tools) })),
 });
 
 /** Answers a pasted text, or continues with the guide. */
@@ -103,7 +127,7 @@ function buildPasteEntry(tools: MenuTools): Pick<PlainMenuEntry, 'run' | 'menu'>
   let next: Menu | undefined;
   const follow = async (pasted: DoctorReport): Promise<Menu> => {
     // Piped answers were written for the menu below, and expect that no host is contacted.
-    const step = tools.io.interactive ? followPaste(doctor, pasted) : undefined;
+    const step = tools.io.interactive ? followPaste(doctor, pasted, getMemory(tools)) : undefined;
     const stop = step && (await advance(tools, step));
     if (stop?.kind === 'exit' && stop.profile) return buildDiagnosisEntry(tools, stop.profile, stop.report).menu;
     if (stop !== undefined) return buildGuideMenu(tools, { stop });
@@ -114,7 +138,7 @@ function buildPasteEntry(tools: MenuTools): Pick<PlainMenuEntry, 'run' | 'menu'>
   return {
     async run() {
       const text = await readPastedText(tools.prompter);
-      next = text.trim() === '' ? undefined : await follow(await doctor.explain(text));
+      next = text.trim() === '' ? undefined : await follow(notePaste(await doctor.explain(text), text));
     },
     menu: {
       get title() {
@@ -125,12 +149,40 @@ function buildPasteEntry(tools: MenuTools): Pick<PlainMenuEntry, 'run' | 'menu'>
   };
 }
 
-async function askEndpoints(tools: MenuTools, known: EndpointsTarget): Promise<void> {
+function buildEndpointsEntry(
+  tools: MenuTools,
+  known: EndpointsTarget,
+  pasted?: DoctorReport,
+): Pick<PlainMenuEntry, 'run' | 'menu'> {
+  const memory = getMemory(tools);
+  if (memory === undefined) return { run: async () => inspect(tools, await askEndpoints(tools, known)) };
+  let entries: PlainMenuEntry[] = [];
+  const check = async (target: EndpointsTarget, before?: DoctorReport) => {
+    const report = { ...(await diagnose(tools, { ...target, isGuided: true })), pasted };
+    memory.rememberCluster(target, pasted, report);
+    printContext(tools, report, before);
+    printReport(tools, report);
+    entries = [
+      buildEvidenceEntry(tools, report),
+      { label: t`Check again`, name: 'again', run: () => check(target, keepUnchecked(before, report)) },
+      buildTestEntry(tools, { pasted }),
+    ];
+  };
+  return {
+    run: async () => check(await askEndpoints(tools, memory.fillForm(known))),
+    menu: { title: t`Next step`, entries: () => entries },
+  };
+}
+
+async function askEndpoints({ io, prompter }: MenuTools, known: EndpointsTarget): Promise<EndpointsTarget> {
   const target = { ...known };
-  for (const { id, title, placeholder } of ENDPOINT_FIELDS)
-    target[id] =
-      (await tools.prompter.text(`${title} [${target[id] || t`none; e.g. ${placeholder}`}]: `)) || target[id];
-  await inspect(tools, target);
+  for (const { id, title, placeholder } of io.interactive ? GUIDED_FIELDS : ENDPOINT_FIELDS) {
+    const typed = await prompter.text(`${title} [${target[id] || t`none; e.g. ${placeholder}`}]: `);
+    if (typed !== '') target[id] = expandHome(typed, io.environment.HOME || undefined);
+    const isEnough = io.interactive && id === 'ssh' && target.ssh !== '';
+    if (isEnough && !(await prompter.confirm(t`Also enter endpoints and certificate files?`, false))) break;
+  }
+  return target;
 }
 
 const inspect = async (tools: MenuTools, target: DiagnoseTarget): Promise<void> =>
@@ -146,12 +198,17 @@ export function buildDiagnosisEntry(
   tools: MenuTools,
   cluster: string | { embedded: string },
   report?: DoctorReport,
+  pasted = report?.pasted,
 ): Required<Pick<PlainMenuEntry, 'run' | 'menu'>> {
   const { io, services } = tools;
   const isSaved = typeof cluster === 'string';
   const name = isSaved ? cluster : cluster.embedded;
-  const inspect = async (before?: DoctorReport) => {
+  let compared: DoctorReport | undefined;
+  /** @param before the report that a fix was for @param previous the report that is checked again */
+  const inspect = async (before?: DoctorReport, previous?: DoctorReport) => {
     report = await diagnose(tools, isSaved ? { profile: name } : cluster, before);
+    compared = before ?? (previous && keepUnchecked(compared, previous));
+    printContext(tools, { ...report, pasted }, previous && compared);
     if (before !== undefined)
       for (const line of toTexts(renderChange(before, report, tools.prompter.cells))) io.out(line);
     // Piped answers expect the usual menu.
@@ -176,13 +233,16 @@ export function buildDiagnosisEntry(
     menu: {
       title: t`Next step`,
       entries: () => {
-        const test = buildTestEntry(tools, isSaved ? { profile: name } : {});
+        const test = buildTestEntry(tools, isSaved ? { profile: name, pasted } : {});
         // Piped answers expect no menu after a healthy cluster.
         if (report === undefined || report.findings.length === 0) return io.interactive ? [test] : [];
         const shown = report;
         if (shown.recovery !== undefined && recoveryMenu !== undefined)
           return [
-            ...recoveryMenu.listRecoveryEntries(tools, name, shown.recovery, { retry: () => inspect(), close }),
+            ...recoveryMenu.listRecoveryEntries(tools, name, shown.recovery, {
+              retry: () => inspect(undefined, shown),
+              close,
+            }),
             buildEvidenceEntry(tools, shown),
           ];
         return [
@@ -196,7 +256,7 @@ export function buildDiagnosisEntry(
                   run: () => fix(shown),
                 },
               ]),
-          { label: t`Check again`, name: 'again', run: () => inspect() },
+          { label: t`Check again`, name: 'again', run: () => inspect(undefined, shown) },
           test,
         ];
       },

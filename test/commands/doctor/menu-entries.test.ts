@@ -11,7 +11,10 @@ const FAULTY: DoctorReport = { ...EMPTY, findings: [finding], fix: { profile: 'l
 const ENDPOINTS = { endpoints: 'known:2379', cacert: '', cert: '', key: '', ssh: '' };
 
 /** @param reports one for each diagnosis @param typed one for each prompt */
-async function open(reports: DoctorReport[], { typed = [] as string[], outcome = 'healthy' } = {}) {
+async function open(
+  reports: DoctorReport[],
+  { typed = [] as string[], outcome = 'healthy', interactive = false } = {},
+) {
   const calls: unknown[][] = [];
   const shown: string[] = [];
   const note = (result: unknown, ...call: unknown[]) => {
@@ -19,11 +22,21 @@ async function open(reports: DoctorReport[], { typed = [] as string[], outcome =
     return result;
   };
   const tools = {
-    io: { out: (line: string) => shown.push(line), flags: {}, secrets: {}, stdout: {}, stderr: {}, environment: {} },
+    io: {
+      interactive,
+      out: (line: string) => shown.push(line),
+      flags: {},
+      secrets: {},
+      stdin: {},
+      stdout: {},
+      stderr: {},
+      environment: {},
+    },
     prompter: {
       cells: 80,
       print: () => {},
       printText: () => {},
+      confirm: async () => false,
       takePasted: () => [],
       text: async (prompt: string) => (shown.push(prompt) && typed.shift()) || '',
     },
@@ -124,4 +137,10 @@ it('explains no paste of blanks, and then no longer offers to check the log befo
     [],
   ]);
   expect(calls).toEqual([['explain', 'line']]);
+});
+
+it.each(['lab', 'Diagnose endpoints'])('says in a terminal what "Check again" found resolved: %s', async (entry) => {
+  const { choose, shown } = await open([FAULTY, EMPTY], { typed: ['pi@pi1'], interactive: true });
+  await choose(entry, 'Check again');
+  expect(shown).toContain(' ✓ resolved: pi1: It has expired');
 });

@@ -1,0 +1,72 @@
+/** What the user has told the doctor, so that no later screen asks for it again. Never written to disk. */
+import { cleanLine } from '../src/base/clean.ts';
+import { hideSecrets } from '../src/base/secrets/hide.ts';
+import type { EndpointsTarget } from '../src/doctor/report/suggest-commands.ts';
+import type { DoctorReport } from './doctor-services.ts';
+
+const splitLogins = (text = ''): string[] => text.split(/[\s,]+/).filter((each) => each !== '');
+const dropUser = (login: string): string => login.slice(login.lastIndexOf('@') + 1);
+
+export const listLoginHosts = (logins: string): string[] =>
+  splitLogins(logins).map((login) => dropUser(login).replace(/^\[(.*)\](?::\d+)?$|^([^:]*):\d+$/, '$1$2'));
+
+/** @param connected hosts that have accepted their present user, and keep it */
+export function switchUser(logins: string, user: string, connected: readonly string[]): string {
+  const isConnected = (login: string) => listLoginHosts(login).some((host) => connected.includes(host));
+  return splitLogins(logins)
+    .map((login) => (isConnected(login) ? login : `${user}@${dropUser(login)}`))
+    .join(' ');
+}
+
+export class DoctorMemory {
+  /** The login of the last client's host. */
+  clientHost = '';
+  #cluster: EndpointsTarget | undefined;
+  /** The suggestion that the user has answered with that cluster. */
+  #suggested: DoctorReport['inspectable'];
+  /** Logs name members by address, while the user may have typed host names. */
+  #addresses: string[] = [];
+
+  rememberCluster(cluster: EndpointsTarget, pasted?: DoctorReport, report?: DoctorReport): void {
+    this.#cluster = cluster;
+    this.#suggested = pasted?.inspectable;
+    this.#addresses = report?.inspection?.evidence.members.flatMap(({ addresses }) => addresses) ?? [];
+  }
+
+  /** The last cluster without a profile, unless the suggestion from a pasted error names only other hosts. */
+  recallCluster(suggested?: DoctorReport['inspectable']): EndpointsTarget | undefined {
+    if (this.#cluster === undefined || suggested === undefined || suggested === this.#suggested) return this.#cluster;
+    if ('profile' in suggested) return undefined;
+    const known = [...listLoginHosts(this.#cluster.ssh), ...this.#addresses];
+    const named = listLoginHosts(suggested.ssh);
+    return named.length === 0 || named.some((host) => known.includes(host)) ? this.#cluster : undefined;
+  }
+
+  fillForm(suggested: EndpointsTarget): EndpointsTarget {
+    return this.recallCluster(suggested) ?? { ...suggested, ssh: this.completeLogins(suggested.ssh) };
+  }
+
+  /** Gives each bare host the user and port that were typed for it before. */
+  completeLogins(logins: string): string {
+    const known = [...splitLogins(this.clientHost), ...splitLogins(this.#cluster?.ssh)];
+    return splitLogins(logins)
+      .map((typed) => known.find((login) => listLoginHosts(login).includes(typed)) ?? typed)
+      .join(' ');
+  }
+}
+
+/** Characters at the end of a paste that are searched. */
+const MAX_SEARCHED = 100_000;
+/** At the start of a line or after a shell prompt, with its continuation lines. */
+const ETCDCTL_COMMAND =
+  /(?:^|[$#%] )((?:sudo |[A-Z_]+=\S* )*(?:[\w./-]*\/)?etcdctl (?:-|(?:member|endpoint|get|put|del|snapshot|alarm)\b)(?:.*\\\n)*.*)/m;
+
+/** Adds what later screens need from the text itself: its error, and the command that failed. */
+export function notePaste(report: DoctorReport, text: string): DoctorReport {
+  const lines = hideSecrets(text.slice(-MAX_SEARCHED)).trim().split('\n');
+  const line = lines.findLast((each) => /error|fail|x509|tls:|refused/i.test(each)) ?? lines.at(-1) ?? '';
+  // etcd's lines begin with a time and a source file, which would fill the row.
+  const error = /error"?[:= ] ?"((?:[^"\\]|\\.)+)"/.exec(line)?.[1]?.replaceAll('\\"', '"') ?? line;
+  const command = ETCDCTL_COMMAND.exec(text.slice(-MAX_SEARCHED))?.[1];
+  return { ...report, excerpt: cleanLine(error.trim().slice(0, 200)), command };
+}

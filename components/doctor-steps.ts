@@ -1,0 +1,59 @@
+/** The kinds of steps in the doctor's guide, and what one step passes to the next. */
+import type { DoctorMemory } from './doctor-memory.ts';
+import type { ClientSource, DoctorJob, DoctorReport, FoundClients } from './doctor-services.ts';
+
+export interface GuideChoice {
+  label: string;
+  detail: string;
+  next(): GuideStep;
+}
+
+export interface GuideAction extends GuideChoice {
+  key: 'enter' | 'f' | 'o' | 'r';
+  /** Its result takes the place of this report, so going back skips it. */
+  replaces?: true;
+}
+
+export type GuideStep =
+  /** `canFinish`: the user may end it early, and still gets its result. */
+  | {
+      kind: 'work';
+      title: string;
+      canFinish?: true;
+      changes?: true;
+      run(job: DoctorJob): Promise<GuideStep>;
+      /** The same work as another user, on the hosts that are not connected yet. */
+      withUser?: ((user: string, connected: readonly string[]) => GuideStep) | undefined;
+    }
+  | { kind: 'choice'; intro: string[]; question: string; choices: GuideChoice[] }
+  | {
+      kind: 'text';
+      question: string;
+      why: string;
+      initial: string;
+      mayBeEmpty?: true;
+      isPath?: boolean;
+      next(text: string): GuideStep;
+    }
+  | { kind: 'report'; report: DoctorReport; before?: DoctorReport | undefined; actions: GuideAction[] }
+  /** Leaves the guide for the report on a saved cluster that has a fault of its own, or on the pasted text. */
+  | { kind: 'exit'; profile?: string; report: DoctorReport };
+
+/** What is known so far. */
+export interface GuideContext {
+  profile?: string | undefined;
+  /** Where the client runs: user@host. Default: this computer. */
+  ssh?: string | undefined;
+  /** That host with its saved address and login. */
+  host?: FoundClients['host'];
+  /** The report on the error that the user pasted. */
+  pasted?: DoctorReport | undefined;
+  /** The client that the user has chosen. */
+  program?: DoctorReport['program'];
+  /** The settings that were just tested. */
+  tested?: ClientSource;
+  /** Absent for piped answers, which expect every question. */
+  memory?: DoctorMemory | undefined;
+  /** Why the guide asks. */
+  intro?: string;
+}
