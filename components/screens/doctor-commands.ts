@@ -68,7 +68,7 @@ export const renderCommands = (groups: readonly CommandGroup[], cells: number): 
   ]);
 
 /** Continues a word that is longer than the window in the first column of the next line, which a shell joins. */
-function foldLongWord(row: string, cells: number): string[] {
+export function foldLongWord(row: string, cells: number): string[] {
   if (width(row) <= cells) return [row];
   const indent = /^ */.exec(row)?.[0] ?? '';
   const quoted = /^'[^']*'( \\)?$/.test(row.trim());

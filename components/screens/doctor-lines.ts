@@ -30,7 +30,7 @@ import {
 } from '../lines.ts';
 import type { Role } from '../theme.ts';
 import { type Cell, renderTable } from '../widgets/table.ts';
-import { foldCode, splitCommand } from './doctor-commands.ts';
+import { foldCode, foldLongWord, splitCommand } from './doctor-commands.ts';
 
 /** Width of the label column, such as "evidence" or "fix". */
 const LABEL = 10;
@@ -88,7 +88,8 @@ function renderBody(
     return passage.text
       .split('\n')
       .flatMap((each) => splitCommand(each, commandCells - indent - 4))
-      .map(copied);
+      .flatMap((each) => foldLongWord(`${' '.repeat(indent + 2)}${each}`, commandCells - 1))
+      .map((each) => line(span(each, getRole(passage) ?? 'accent')));
   if (passage.kind === 'code')
     return passage.text
       .split('\n')

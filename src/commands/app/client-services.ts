@@ -39,7 +39,7 @@ export async function testClient(
   const title = host === undefined ? name : t`${name} on ${host.name}`;
   const test = findFixable(inspection);
   return {
-    report: buildReport(io, title, inspection, []),
+    report: { ...buildReport(io, title, inspection, []), inspection },
     profile: inspection.tests[0]?.cluster?.name,
     install:
       test &&

@@ -121,6 +121,8 @@ export function detectMissingQuorum(evidence: Evidence): Observation | [] {
   if (health === undefined || hasQuorum !== false || evidence.members.some(({ sample }) => sample === undefined))
     return [];
   const { up, total } = health;
+  // One silent endpoint says nothing about the size of its cluster.
+  if (up === 0 && total === 1 && evidence.source !== 'profile') return [];
   const needed = getQuorum(total);
   const text =
     up < needed

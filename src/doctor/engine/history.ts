@@ -2,7 +2,7 @@
 
 import { isConnectionAccepted } from '../checks/handshakes.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../evidence.ts';
-import { findMember, findMemberAt, memoize } from '../queries.ts';
+import { findMember, findMemberAt, isLoopback, memoize } from '../queries.ts';
 
 /** The times of files, and of some logs, are cut to whole seconds. */
 const PRECISION_MS = 1_000;
@@ -11,6 +11,7 @@ const RETRY_MS = 2_000;
 /** A process that was restarted automatically has overcome its fault after this time. */
 const STABLE_MS = 30_000;
 const ABOUT_TLS = /\btls:|\bx509:|certificate|\.(?:pem|crt|key)\b/;
+const CLOSED = /connection refused|connection reset|\bEOF\b/;
 
 /** All times are by this computer's clock. */
 export function getLastTime(evidence: Evidence, { host = '', at, lastAt = at }: LogLine): number | undefined {
@@ -58,7 +59,7 @@ const listRejectingMembers = memoize((evidence): Set<string | undefined> => {
 
 /** The prober repeats its last error for a while after the connection is back, so the time of its line says nothing. */
 function worksNow(evidence: Evidence, { host = '', remote = '', side, port, raw }: LogLine): boolean {
-  if (port !== 'peer' || !ABOUT_TLS.test(raw)) return false;
+  if (port !== 'peer' || !(ABOUT_TLS.test(raw) || (side === 'dialler' && CLOSED.test(raw)))) return false;
   const named = findMemberAt(evidence, remote);
   if (named === undefined && side !== 'dialler') return false;
   const others = named ? [named] : evidence.members.filter(({ name }) => name !== host);
@@ -68,6 +69,17 @@ function worksNow(evidence: Evidence, { host = '', remote = '', side, port, raw 
     return hasLog && !listRejectingMembers(evidence).has(to) && isConnectionAccepted(evidence, { from, to, port });
   };
   return others.length > 0 && others.every(works);
+}
+
+/** etcd's gateway retries only every two minutes, so silence does not show that its certificate was replaced. */
+export function isStillTrue(evidence: Evidence, line: LogLine): boolean {
+  const { host = '', remote = '', port, error } = line;
+  const member = findMember(evidence, host);
+  if (member === undefined || port === 'peer' || !error.includes('incompatible key usage')) return false;
+  const usages = member.files['server-cert']?.certificates[0]?.extendedKeyUsage;
+  const isOwn = isLoopback(remote) || member.addresses.includes(remote);
+  const isCurrent = (getLastTime(evidence, line) ?? 0) >= getStartTime(member);
+  return isOwn && isCurrent && usages?.includes('clientAuth') === false;
 }
 
 const NO_LEADER = /starting a new election|no leader|lost leader|failed to publish local member|publish error/;

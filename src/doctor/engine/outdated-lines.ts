@@ -6,7 +6,15 @@ import { isPortFree } from '../checks/listeners.ts';
 import { mayBeOwnProbe } from '../checks/own-traffic.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { findMember, findMemberAt, hasReachedTls, isController, isLoopback } from '../queries.ts';
-import { getFileTime, getLastTime, getStartTime, isHistory, isStable, isWaitForLeader } from './history.ts';
+import {
+  getFileTime,
+  getLastTime,
+  getStartTime,
+  isHistory,
+  isStable,
+  isStillTrue,
+  isWaitForLeader,
+} from './history.ts';
 
 /**
  * etcd repeats current errors within this time: it retries streams several times a second and probes peers every 5 s.
@@ -48,8 +56,13 @@ const seemsWell = ({ client, members, dials }: Evidence): boolean =>
   members.every(({ process, sample }) => process !== undefined && sample === undefined);
 
 export function dropOutdatedLines(evidence: Evidence): Evidence {
-  const { source, members, dials, lines, at, changedAt = 0 } = evidence;
-  if (source === 'lines') return evidence;
+  if (evidence.source === 'lines') return evidence;
+  const current = new Set(listCurrentLines(evidence));
+  return { ...evidence, lines: evidence.lines.filter((line) => current.has(line) || isStillTrue(evidence, line)) };
+}
+
+function listCurrentLines(evidence: Evidence): LogLine[] {
+  const { members, dials, lines, at, changedAt = 0 } = evidence;
   const isWell = isAllWell(evidence) || seemsWell(evidence);
   const endOf = isWell ? () => at - REPEAT_INTERVAL_MS : (line: LogLine) => findEnd(evidence, line);
   const settled = isWell
@@ -61,13 +74,13 @@ export function dropOutdatedLines(evidence: Evidence): Evidence {
     if (isPast || mayBeOwnProbe(line) || isHistory(evidence, line) || isWaitForLeader(evidence, line)) return false;
     return ![isPortFree, isNameKnown, isAlarmCleared, isHostBack].some((refutes) => refutes(evidence, line));
   });
-  if (!isWell) return { ...evidence, lines: recent };
+  if (!isWell) return recent;
   // Clients on this computer were rejected before the fix and are accepted now.
   const isHere = dials.some(({ from, address }) => isController(from) && isLoopback(address ?? ''));
   const isOurs = (line: LogLine): boolean =>
     isHere && isRefusal(line) && line.port === 'client' && isLoopback(line.remote ?? '');
   const current = recent.filter((line) => !isSingleVisit(line) && !isOurs(line));
-  return { ...evidence, lines: current.filter(({ message }) => isRepeated(current, message)) };
+  return current.filter(({ message }) => isRepeated(current, message));
 }
 
 /** The host could not resolve a name when it printed the line, and can now. */

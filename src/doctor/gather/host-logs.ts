@@ -39,8 +39,9 @@ const MEMBER_ENTRIES = [
 
 export function listLoggedPeers(logs: FileReport['logs']): { id: string; peerUrls: string[] }[] {
   const peers = new Map<string, string[]>();
-  // The newest of a member's log files comes first.
-  for (const { data } of logs.toReversed()) {
+  for (const { data } of logs) {
+    // The newest file comes first. Older ones may be of an earlier cluster.
+    if (peers.size > 0) break;
     for (const row of (decompress(data) ?? '').split('\n')) {
       const [, id, urls = ''] = MEMBER_ENTRIES.map((pattern) => pattern.exec(row)).find(Boolean) ?? [];
       if (id !== undefined) peers.set(id, urls.match(/https?:\/\/[^\s",]+/g) ?? []);

@@ -280,7 +280,8 @@ function mergeMembers(known: readonly GatherTarget[], inspected: readonly Member
     const found = inspected.find((member) => member.name === name);
     const blank: MemberEvidence = { name, settings: [], unknownSettings: [], files: {}, addresses: [] };
     // The URLs to dial take precedence over the member's own settings.
-    return Object.assign(found ?? blank, before);
+    const given = Object.entries(before ?? {}).filter(([, value]) => value !== undefined);
+    return Object.assign(found ?? blank, Object.fromEntries(given));
   });
 }
 

@@ -42,6 +42,25 @@ describe('the steps for a cluster without a profile', () => {
     expect(script).toContain('subjectAltName=DNS:old.lan,IP:10.0.20.21,IP:10.0.20.12 ');
   });
 
+  it('do not take the key of an intermediate CA for the member’s lost key', async () => {
+    const { script } = await findFix(
+      ({ pi2, peerSigner }) => {
+        pi2.files['peer-key'] = { path: '/etc/etcd/peer-key.pem', exists: false, certificates: [] };
+        pi2.resources?.nearby.push(
+          fileOf('/etc/etcd/issuer.key', peerSigner.key.export({ type: 'pkcs8', format: 'pem' })),
+        );
+      },
+      { name: 'chain', layout: 'hand', intermediate: true },
+    );
+    expect(script.match(/\S+[ =]\/etc\/etcd\/issuer\.key/g)).toEqual(['-CAkey /etc/etcd/issuer.key']);
+  });
+
+  it('give a member that has another one’s pair its own key and name', async () => {
+    const { script } = await findFix(({ pi2, pi3 }) => void Object.assign(pi2.files, structuredClone(pi3.files)));
+    expect(script).toMatch(/genrsa.*-subj \/CN=pi2/s);
+    expect(script).not.toContain('IP:10.0.20.13');
+  });
+
   it('never overwrite a certificate file that also holds the key', async () => {
     const { script } = await findFix(
       all(expires, ({ pi2 }) => void pi2.files['peer-cert']?.blocks?.push('PRIVATE KEY')),

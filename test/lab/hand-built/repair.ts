@@ -100,6 +100,7 @@ export async function repair(cluster: HandBuiltCluster, given: Case): Promise<nu
       const steps = readSteps(stdout);
       if (steps.length === 0 || rounds === 2) {
         expect(code, `the doctor is not quiet${transcript}`).toBe(0);
+        expect(stdout, 'the peer ports were not checked').not.toMatch(/peer port\n.*\n.*not checked/);
         break;
       }
       rounds += 1;

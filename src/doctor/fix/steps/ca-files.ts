@@ -21,6 +21,7 @@ import {
   hasFinding,
   listHostFiles,
   type MemberChange,
+  markCutOff,
   NoStepsError,
   type Port,
   ROLES,
@@ -44,8 +45,7 @@ export function planCaFiles(change: MemberChange, authorities: Authorities, clus
     if (change.trusts[port]?.some((each) => !isValid(each, cluster.now))) change.faults.add('dates');
     change.trusts[port] = [ca];
     change.hasNewCa = true;
-    const isLoaded = (file?.modifiedAt ?? 0) <= (member.process?.startedAt ?? 0);
-    if (port === 'peer' && isLoaded && member.peerUrl?.startsWith('https:')) change.isCutOff = true;
+    if (port === 'peer') markCutOff(change, file);
   }
 }
 
@@ -95,9 +95,9 @@ function provideCa(
   const isUsualPath = cluster.evidence.members.some(
     ({ files }) => files[role]?.path === old?.path && hasOnlyCa(files[role]),
   );
+  const hasNoOtherCa = readCertificates(old, member.name).every((each) => isSameCa(each, ca));
   const roles = sharing.map((each) => ROLES[each].ca);
-  const isReplaced =
-    old !== undefined && (isUsualPath || old.certificates.length === 0) && canOverwrite(change, old, roles);
+  const isReplaced = old !== undefined && (isUsualPath || hasNoOtherCa) && canOverwrite(change, old, roles);
   const target = isReplaced ? old : chooseNewFile(member, sharing.length > 1 ? 'ca' : role, cluster);
   if (installations.some(({ path }) => path === target.path)) return target;
 

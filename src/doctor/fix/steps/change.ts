@@ -89,6 +89,13 @@ export const createChange = (member: MemberEvidence, ports: Port[]): MemberChang
   isCutOff: member.process === undefined,
 });
 
+/** A process that started before its peer file went bad still has its connections. */
+export function markCutOff(change: MemberChange, faulty: FileEvidence | undefined): void {
+  const { process, peerUrl } = change.member;
+  const isLoaded = faulty === undefined || (faulty.changedAt ?? Number.POSITIVE_INFINITY) <= (process?.startedAt ?? 0);
+  if (isLoaded && peerUrl?.startsWith('https:')) change.isCutOff = true;
+}
+
 export const hasFinding = ({ findings }: Cluster, id: string, { name }: MemberEvidence): boolean =>
   findings.some((finding) => finding.id === id && finding.hosts.includes(name));
 

@@ -16,6 +16,7 @@ import {
   type Installation,
   listHostFiles,
   type MemberChange,
+  markCutOff,
   type Port,
   ROLES,
 } from './change.ts';
@@ -30,9 +31,12 @@ export function planKeyPairs(change: MemberChange, context: Context): void {
   for (const ports of groupBy(change.ports, namePair).values()) planPair(change, ports, context);
 }
 
+/** A CA further down in the file does not count: its key may be on the host too. */
 const isPair = (certificate: FileEvidence | undefined, key: FileEvidence | undefined): boolean =>
   certificate?.form === 'pem' &&
-  certificate.certificates.some(({ publicKey }) => key?.key?.unread || publicKey === key?.key?.publicKey);
+  certificate.certificates
+    .filter(({ isCa }, index) => index === 0 || !isCa)
+    .some(({ publicKey }) => key?.key?.unread || publicKey === key?.key?.publicKey);
 
 /** A setting may name the wrong file, or none, while the right one is beside it. */
 function findPairOnHost(change: MemberChange, port: Port, context: Context): void {
@@ -41,6 +45,8 @@ function findPairOnHost(change: MemberChange, port: Port, context: Context): voi
   const [certificate, key] = [files[roles.certificate], files[roles.key]];
   if (isPair(certificate, key)) return;
   change.faults.add('file');
+  // With half a pair, etcd runs only until it has joined its cluster.
+  if ((certificate === undefined) !== (key === undefined)) change.isCutOff = true;
 
   const all = listHostFiles(member);
   const pairs = all
@@ -70,7 +76,7 @@ function planPair(change: MemberChange, ports: Port[], context: Context): void {
   const roles = ROLES[ports[0] ?? 'client'];
   const [file, key] = [files[roles.certificate], files[roles.key]];
   const held = readCertificates(file, member.name);
-  const leaf = held.find(({ info }) => info.publicKey === key?.key?.publicKey) ?? held.find(({ info }) => !info.isCa);
+  const leaf = held.find(({ info }) => !info.isCa) ?? held.find(({ info }) => info.publicKey === key?.key?.publicKey);
   if (leaf === undefined) {
     reissue(change, { ports, leaf, faults: ['file'] }, context);
     return;
@@ -110,7 +116,7 @@ function reissue(
     leaf !== undefined && faults.includes('name') && (isOfOtherMember(leaf, change, context) || isBareCa(leaf));
 
   let key = files[ROLES[port].key];
-  const isCaKey = Object.values(context.authorities).some((ca) => ca && ca.info.publicKey === key?.key?.publicKey);
+  const isCaKey = listCas(context.evidence).some((ca) => isBareCa(ca) && ca.info.publicKey === key?.key?.publicKey);
   const isShared = isForeign && key?.key?.publicKey === leaf.info.publicKey;
   const isNewKey = key?.key?.publicKey === undefined || isShared || isCaKey;
   if (key === undefined || (isNewKey && key.exists)) key = chooseNewFile(member, `${kind}-key`, context);
@@ -154,6 +160,7 @@ function install(
   const isReplaced = old !== undefined && !isKeyMoving && !isCaFile && canOverwrite(change, old, roles);
   const target = isReplaced ? old : chooseNewFile(member, certificate, context);
   for (const role of roles) assignFile(change, role, target);
+  if (!isReplaced && ports.includes('peer')) markCutOff(change, member.files['peer-cert']);
   change.installations.push({ ...content, path: target.path, isReplacing: target.exists });
   return target.path;
 }

@@ -77,6 +77,8 @@ export function planSchemes(change: MemberChange, cluster: Cluster): Registratio
 
   const registration = findRegistration(member, cluster);
   if (registration === undefined) {
+    // Once the members run again, the next diagnosis can read the list.
+    if (cluster.evidence.members.every(({ process }) => process === undefined)) return undefined;
     if (listensWith(member, 'peer', 'https') && !hasFinding(cluster, 'peer-http-https-mix', member)) return undefined;
     throw new NoStepsError(t`The cluster’s member list could not be read.`);
   }
