@@ -35,7 +35,7 @@ export const checkDates: ClientCheck = (test, probe) => {
 
 export const checkAccepted: ClientCheck = (test, probe) => {
   if (!isSecure(probe)) return 'irrelevant';
-  if (isUnread(test.config, 'certificate', 'key')) return 'skipped';
+  if (test.files.certificate === undefined && isUnread(test.config, 'certificate', 'key')) return 'skipped';
   if (!mayBeRefused(probe)) return undefined;
   const { program, ignored } = test.config;
   const { certificate } = test.files;
@@ -62,7 +62,7 @@ export const checkAccepted: ClientCheck = (test, probe) => {
 /** TLS alert "certificate expired" (RFC 8446, 6.2). */
 const EXPIRED = 45;
 
-/** etcd 3.4 sends the same alert forevery reason, so the certificate decides first. */
+/** etcd 3.4 sends the same alert for every reason, so the certificate decides first. */
 function explainRefusal(
   test: ClientTest,
   probe: Probe,

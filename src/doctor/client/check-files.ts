@@ -10,6 +10,7 @@ import {
   type Failure,
   isBlockedAtFolder,
   isSecure,
+  isUnread,
   type Remedy,
   ROLE_NAMES,
   shortenName,
@@ -202,6 +203,7 @@ export const checkKey: ClientCheck = (test, probe) => {
   const { config } = test;
   const { name } = config.program;
   if (!usesFiles(test, probe) || (certificate ?? key) === undefined) return 'irrelevant';
+  if (isUnread(config, 'key')) return 'skipped';
   if (certificate === undefined || key === undefined)
     return {
       id: 'key-pair-incomplete',

@@ -30,4 +30,7 @@ it('is not fully checked, and fails once its certificate is revoked', async () =
   expect(await diagnose('--strict')).toMatchObject({ code: 6 });
   await cluster.expectRun('certs revoke lab app --yes', 0, []);
   expect(await diagnose()).toMatchObject({ code: 5, findings: [{ id: 'certificate-revoked' }] });
+
+  await writeFile(script, (await readFile(script, 'utf8')).replace('--pass secret', '--key "$UNKNOWN"'));
+  expect(await diagnose()).toMatchObject({ code: 5, findings: [{ id: 'certificate-revoked' }] });
 });

@@ -92,8 +92,8 @@ async function locateFiles(host: ClientHost, { config, folder, account }: Client
 /** Where the program looks for the file of a role, in order. */
 function listSettings(config: ClientConfig, role: ClientFileRole): ClientFile[] {
   const { certificate, program } = config;
-  // Half of a key pair cannot be checked.
-  if (role === 'ca' ? isUnread(config, 'ca') : isUnread(config, 'certificate', 'key')) return [];
+  // A certificate can be checked without its key, but not the other way around.
+  if (isUnread(config, role) || (role === 'key' && isUnread(config, 'certificate'))) return [];
   const setting = config[role];
   if (setting !== undefined) return [setting];
   if (role !== 'key' || certificate === undefined) return [];
