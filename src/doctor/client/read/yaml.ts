@@ -43,8 +43,30 @@ export interface YamlNode extends Field {
 const MAX_FIELDS = 2000;
 const KEY_LINE = /^(?:["']?[\w./-]+["']?:(?:\s|$)|- +\S|\{\s*(?:"|$))/;
 
-const parse = (text: string) =>
+const parseStrictly = (text: string) =>
   isNestedTooDeeply(text) ? [] : [...parseAllDocuments(text, { uniqueKeys: false, prettyErrors: false })];
+
+const FLOW_TOKEN = /(?<!\S)#.*|(?<![^\s[{,])(?:"(?:[^"\\]|\\.){0,999}"|'[^']{0,999}')|[[\]{}\n]/g;
+
+/** Puts what is in brackets or quotes on one line. Offsets stay the same. */
+function joinFlowLines(text: string): string {
+  let depth = 0;
+  return text.replace(FLOW_TOKEN, (token) => {
+    if (token === '[' || token === '{') depth++;
+    if (token === ']' || token === '}') depth = Math.max(0, depth - 1);
+    if (/^["']/.test(token)) return token.replaceAll('\n', ' ');
+    return depth > 0 && /^[#\n]/.test(token) ? ' '.repeat(token.length) : token;
+  });
+}
+
+/** Unlike the standard, the parsers of Go and Python ignore indentation within brackets and quotes. */
+function parse(text: string): ReturnType<typeof parseStrictly> {
+  const strict = parseStrictly(text);
+  const [error] = strict.flatMap(({ errors }) => errors);
+  if (!/sufficiently indented|Missing closing/.test(error?.message ?? '')) return strict;
+  const lenient = parseStrictly(joinFlowLines(text));
+  return lenient.every(({ errors }) => errors.length === 0) ? lenient : strict;
+}
 
 /** Each entry is a line that looks like YAML, with the lines below it. */
 function listEntries({ text, lineStarts, part }: Source): (TextRange & { indent: number; kind: string })[] {
