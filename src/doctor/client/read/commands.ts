@@ -85,6 +85,7 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
       ...readFlags(source, words, program.switches ?? /^$/),
     ],
     container: command.container,
+    launch: command,
     words,
     notes: unknown ? [unseen(unknown.start, t`${unknown.text} has a value that is only known at run time.`)] : [],
     add: (settings) => {
@@ -113,7 +114,9 @@ export const commandLines =
     );
     const sections = commands.slice(0, MAX_CONNECTIONS).flatMap((command) => toSection(source, command, program) ?? []);
     // Flags in a variable are found where it is set, and again where it is used.
-    return [...new Map(sections.map((section) => [section.start, section])).values()];
+    const containers = listContainers(source).map(({ container }) => container);
+    const identify = ({ start, container }: Section) => `${start} ${containers.indexOf(container)}`;
+    return [...new Map(sections.map((section) => [identify(section), section])).values()];
   };
 
 /** New variables go beside an existing one, in its style. */
@@ -154,7 +157,7 @@ export const variables =
       if (last === undefined) return [];
       const add: Section['add'] =
         ('node' in each && each.addVariables) || ((settings) => addVariables(source, last, settings));
-      return refine({ start: last.start, style: 'variable', fields, add }, [], source) ?? [];
+      return refine({ start: last.start, style: 'variable', fields, add, launch: each }, [], source) ?? [];
     });
     if (contained.length > 0) return contained;
     const words = commands.flatMap((command) => command.words);

@@ -20,11 +20,12 @@ function findLaunch(source: Source, at: number): Launch | undefined {
 }
 
 export function applyLaunch(source: Source, section: Section): Section {
-  const launch = findLaunch(source, section.start);
+  const launch = section.launch ?? findLaunch(source, section.start);
   if (launch === undefined) return section;
   const fromFile = section.style === 'key' ? source.launch?.variables : undefined;
   return {
     ...section,
+    launch,
     fields: [...(fromFile ?? []), ...section.fields],
     container: launch.container ?? section.container,
     elsewhere: section.elsewhere ?? launch.elsewhere,

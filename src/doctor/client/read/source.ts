@@ -175,6 +175,8 @@ export interface Section {
   user?: string | undefined;
   /** The working directory on the host. */
   folder?: string | undefined;
+  /** Set where the position does not show it: Compose services can share their lines through an anchor. */
+  launch?: Launch;
   /** The arguments of its command. */
   words?: Value[];
   isYaml?: boolean;
