@@ -235,7 +235,7 @@ export function readCurl(section: Section, words: Word[], source: Source): Secti
 }
 
 const V3_COMMAND =
-  /^(?:get|put|del|txn|watch|lease|member|endpoint|alarm|auth|user|role|snapshot|defrag|compaction|move-leader|lock|elect|check)$/;
+  /^(?:get|put|del|txn|watch|lease|member|endpoint|alarm|auth|user|role|snapshot|defrag|compact(?:ion)?|move-leader|lock|elect|check)$/;
 const V2_COMMAND = /^(?:cluster-health|ls|mk|mkdir|rm|rmdir|set|setdir)$/;
 
 /** etcdctl has other flags for the v2 API. The word "etcdctl" in a sentence is no command. */

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { t } from '../../../../base/language.ts';
 import { listAddresses } from '../addresses.ts';
 import { followMounts } from '../files.ts';
+import { readCommands } from '../manifests.ts';
 import {
   checkSpelling,
   findMeant,
@@ -23,6 +24,7 @@ import {
   findField,
   getLead,
   type Note,
+  parseOnce,
   type Section,
   type Source,
   UNRESOLVED,
@@ -44,11 +46,36 @@ function checkFlag(source: Source, flag: Field, known: string[]): Note[] {
 
 const ETCDCTL_SWITCH = /^--(?:insecure|debug$|hex$|cluster$|prefix$|\S*-only$)/;
 
+/** etcdctl accepts the start of a subcommand's name, if only one has it. */
+function completeName(text: string, known: string[]): string {
+  const [only, another] = known.filter((name) => name.startsWith(text));
+  return only !== undefined && another === undefined ? only : text;
+}
+
+const MOVED_COMMAND = /\betcdctl .*\b(snapshot (?:status|restore)|defrag(?= .*--data-dir))/;
+
+/** A script does not show its version of etcdctl. */
+const checkMovedCommands = parseOnce((source): Note[] =>
+  readCommands(source).commands.flatMap(({ words }) => {
+    const name = MOVED_COMMAND.exec(
+      words
+        .map(({ text }) => text)
+        .join(' ')
+        .slice(0, 999),
+    )?.[1];
+    if (name === undefined) return [];
+    return unseen(
+      words.at(-1)?.start ?? -1,
+      t`Since etcd 3.6, "${name}" for local files is in etcdutl instead of etcdctl.`,
+    );
+  }),
+);
+
 function checkSubcommand(source: Source, section: Section): Note[] {
   const { words = [] } = section;
   const [first, second] = words.filter(({ text }, index) => {
     const before = words[index - 1]?.text ?? '';
-    return !text.startsWith('-') && (!/^(?:--[^=]+|-\w)$/.test(before) || ETCDCTL_SWITCH.test(before));
+    return !/^-|^\d?[<>]/.test(text) && (!/^(?:--[^=]+|-\w)$/.test(before) || ETCDCTL_SWITCH.test(before));
   });
   const last = words.at(-1);
   // An alias or a variable gets its subcommand where it is used.
@@ -62,15 +89,20 @@ function checkSubcommand(source: Source, section: Section): Note[] {
     ];
   }
   if (first.text.includes('$')) return [];
-  const verbs = ETCDCTL_COMMANDS.get(first.text);
+  const name = completeName(first.text, [...ETCDCTL_COMMANDS.keys()]);
+  const verbs = ETCDCTL_COMMANDS.get(name);
   const [word, known] = verbs === undefined ? [first, [...ETCDCTL_COMMANDS.keys()]] : [second, verbs];
-  if (word && known.length > 0 && !known.includes(word.text) && !word.text.includes('$')) {
+  if (word && known.length > 0 && !known.includes(completeName(word.text, known)) && !word.text.includes('$')) {
     const named = { ...word, name: word.text };
-    return [checkSpelling(source, named, known) ?? notAllowed({ ...named, name: '' })];
+    const typo = checkSpelling(source, named, known);
+    if (typo !== undefined) return [typo];
+    // Another version may have it. The word is not shown, because it may be a password.
+    if (/^[a-z-]+$/.test(word.text)) return [unseen(word.start, t`The doctor does not know this subcommand.`)];
+    return [notAllowed({ ...named, name: '' })];
   }
   const endpoints = findField(section, ['--endpoints', 'ETCDCTL_ENDPOINTS']);
   const [one, another] = endpoints ? listAddresses(endpoints) : [];
-  if (first.text !== 'snapshot' || one === undefined || another === undefined) return [];
+  if (name !== 'snapshot' || one === undefined || another === undefined) return [];
   const splices = endpoints?.key === '--endpoints' ? replace(one.value, one.value.write(one.item)) : undefined;
   return [refused(one.value.start, t`"snapshot save" takes exactly one endpoint.`, splices)];
 }
@@ -98,6 +130,7 @@ export function checkEtcdctl(source: Source, section: Section): Note[] {
       ...checkConflict(source, section, flag),
     ]),
     ...(section.fields.some(({ key }) => key.startsWith('--')) ? checkSubcommand(source, section) : []),
+    ...checkMovedCommands(source),
   ];
 }
 
