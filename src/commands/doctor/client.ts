@@ -116,7 +116,7 @@ async function addRunningProgram(
 async function inspectOn(
   io: CommandIo,
   host: ClientHost,
-  { file, text = '', profile }: ClientTarget,
+  { file, text = '', profile, ssh }: ClientTarget,
   options: InspectOptions,
 ): Promise<ClientInspection> {
   // The variables of this computer say nothing about another host.
@@ -166,7 +166,7 @@ async function inspectOn(
   const trials = await tryFixes({ host, tests, texts: originals, reread, signal }).catch(explainFailure);
   options.emit({ ...check, state: 'done' });
   const diagnosis = diagnoseClient([first, ...others], CATALOGUE.causes, trials);
-  const hosts = unique(first.config.endpoints.map(({ url }) => getUrlHost(url)));
+  const hosts = unique(first.config.endpoints.map(({ url }) => findMemberLogin(url, ssh)));
   const watched = first.cluster ? quote(first.cluster.name) : hosts.map((each) => `--ssh ${quote(each)}`).join(' ');
   const next = diagnosis.findings.length === 0 && watched !== '' ? [`etcd-wizard doctor ${watched} --watch`] : [];
   return {
@@ -175,6 +175,13 @@ async function inspectOn(
     next,
     tests,
   };
+}
+
+/** For a remote client, loopback is the client's host and not this computer. */
+function findMemberLogin(url: string, ssh: ClientTarget['ssh']): string {
+  const host = getUrlHost(url);
+  if (ssh === undefined || !/^(?:localhost$|127\.|\[?::1\]?$)/.test(host)) return host;
+  return typeof ssh === 'string' ? ssh : ssh.address;
 }
 
 const REFUSALS: Readonly<Record<string, string>> = {
