@@ -27,7 +27,8 @@ export function diagnoseClient(
   const groups = groupFailures(outcomes);
   const failed = [...groups.values()].flat();
   const isUntested = outcomes.some(({ failure, passed }) => !failure && !passed.includes('request'));
-  const gaps = listGaps(tests, isUntested);
+  const suspicions = unique(outcomes.flatMap(({ suspicion }) => suspicion ?? []));
+  const gaps = [...listGaps(tests, isUntested), ...suspicions.map((each) => cleanLine(t`Not confirmed: ${each}.`))];
   const verdict = failed.length > 0 ? 'fails' : gaps.length > 0 ? 'unchecked' : 'works';
   return {
     findings: [...groups].flatMap(([key, group]) => createFinding(group, causes, trials.get(key))),

@@ -35,6 +35,21 @@ export interface Outcome {
   passed: string[];
   irrelevant: string[];
   failure?: Failure & { check: string };
+  /** The title of a failure that may only come from how the settings were read. */
+  suspicion?: string;
+}
+
+/** @returns undefined if something that the reader did not follow can explain the failure */
+function applyDoubts({ config }: ClientTest, failure: Failure): Failure | undefined {
+  const { doubts = [], ca, certificate, key } = config;
+  if (doubts.includes('everything')) return undefined;
+  if (doubts.includes('access') && failure.id === 'file-unreadable') return undefined;
+  if (!doubts.includes('additions')) return failure;
+  const isOfNamedFile = [ca, certificate, key].some((file) => file !== undefined && file === failure.setting);
+  if (failure.id === 'key-pair-incomplete' || !(isOfNamedFile || failure.isOnServer)) return undefined;
+  const certainty = failure.certainty === 'possible' ? 'possible' : 'likely';
+  const { words, change, edits } = failure.fix;
+  return { ...failure, certainty, fix: change || edits ? { words } : failure.fix };
 }
 
 function runChecks(test: ClientTest, probe?: Probe): Outcome {
@@ -49,7 +64,9 @@ function runChecks(test: ClientTest, probe?: Probe): Outcome {
     if (result === undefined) passed.push(id);
     else if (result === 'irrelevant') irrelevant.push(id);
     else if (result !== 'skipped') {
-      const failure = probe?.isDiscovered && id !== 'settings' ? blameAdvertisedUrl(named, probe, result) : result;
+      const found = probe?.isDiscovered && id !== 'settings' ? blameAdvertisedUrl(named, probe, result) : result;
+      const failure = applyDoubts(named, found);
+      if (failure === undefined) return { test, probe, passed, irrelevant, suspicion: found.title };
       return { test: named, probe, passed, irrelevant, failure: { ...failure, check: id } };
     }
   }
@@ -88,7 +105,7 @@ export const listFailures = (test: ClientTest): { probe: Probe; id: string; need
   );
 
 /** The endpoints that fail in the same way. They make one finding. */
-export type FailureGroup = readonly Required<Outcome>[];
+export type FailureGroup = readonly Required<Omit<Outcome, 'suspicion'>>[];
 
 export function groupFailures(outcomes: readonly Outcome[]): Map<string, FailureGroup> {
   const failed = outcomes

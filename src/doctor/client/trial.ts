@@ -16,7 +16,8 @@ export function judgeTrial(
   edits: Edit[],
   { before, after }: Record<'before' | 'after', readonly Outcome[]>,
 ): Trial {
-  const isStuck = ({ failure, probe }: Outcome): boolean => {
+  const isStuck = ({ failure, probe, suspicion }: Outcome): boolean => {
+    if (suspicion !== undefined) return true;
     // A member that the client learns about only now was no better before.
     if (failure === undefined || (probe?.isDiscovered && !before.some((each) => each.probe?.isDiscovered)))
       return false;

@@ -90,6 +90,12 @@ export interface ClientFault {
   words?: string;
 }
 
+/**
+ * What a construct that the reader does not follow can change.
+ * access: which files the program may read. additions: it may get more settings. everything: their values, or whether it runs.
+ */
+export type Doubt = 'access' | 'additions' | 'everything';
+
 export interface ClientConfig {
   program: ClientProgram;
   /** Empty only if `faults` or `unchecked` says why. */
@@ -121,6 +127,8 @@ export interface ClientConfig {
   faults?: ClientFault[];
   /** Sentences about what the doctor cannot see. They prevent the all-clear. */
   unchecked?: string[];
+  /** Failures that these can explain are not findings. `unchecked` has the reasons. */
+  doubts?: Doubt[];
   /** The account that runs it, from the unit, the container or sudo: a name or a numeric id, or "user:group". */
   user?: string;
   /** Absolute, on the host. Absent if the settings do not show it. */

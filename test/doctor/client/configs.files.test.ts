@@ -22,6 +22,8 @@ const list = (result: string) => SAMPLES.filter((each) => each.result === result
 async function read(files: Map<string, string>, overrides?: Map<string, string>): Promise<ClientConfig> {
   const fakeHost = {
     workingFolder: '/',
+    findOwner: async () => ({ owner: 'app' }),
+    findValue: async (name: string) => ({ 'hostname -s': 'kv1', '~app': '/pki' })[name],
     readText: async (path: string) => ({ text: files.get(path), refusal: 'missing' }),
     listFolder: async (folder: string) => [...files.keys()].filter((path) => posix.dirname(path) === folder),
     readFiles: async (paths: string[]) =>
@@ -62,6 +64,7 @@ describe('reading the settings that a program receives', () => {
 
   it.each([
     ['/app/a.service', '[Service]\nUser=app\nExecStart=/usr/bin/', 'app'],
+    ['/app/b.service', '[Service]\nUser=app\nExecStart=+/usr/bin/', 'root'],
     ['/app/a.sh', 'sudo -u app ', 'app'],
     ['/etc/cron.d/a', '0 3 * * * app ', 'app'],
     ['/app/b.sh', 'docker run --user 1001:1001 etcd ', '1001'],

@@ -4,7 +4,7 @@ import { t } from '../../../base/language.ts';
 import { quote, quoteUnitWord } from '../../../base/quote.ts';
 import { CONTAINER_TOOL, listContainers } from './containers.ts';
 import { readCommands } from './manifests.ts';
-import { unseen } from './notes.ts';
+import { unclear } from './notes.ts';
 import { ETCD_SERVER } from './passed.ts';
 import type { ShellCommand } from './shell.ts';
 import { readAssignments, readFlags, type Word } from './shell-syntax.ts';
@@ -43,11 +43,16 @@ interface Program {
   refine?(section: Section, words: Word[], source: Source): Section | undefined;
 }
 
+/** Commands that name a program without running it. */
+const MENTION = /^(?:echo|printf|which|type|hash|test|command -v|\[\[?) /;
+
 function toSection(source: Source, command: ShellCommand, program: Program): Section | undefined {
   const index = command.words.findLastIndex(({ text }) => program.word.test(text));
   const anchor = command.words[index];
   if (anchor === undefined) return undefined;
   const isFlag = anchor.text.startsWith('-');
+  const isMentioned = command.nesting !== 'substitution' && MENTION.test(command.statement?.words.join(' ') ?? '');
+  if (source.isFile && !isFlag && isMentioned) return undefined;
   const [before, words] = [command.words.slice(0, index), command.words.slice(isFlag ? 0 : index + 1)];
   const isInContainer = before.some(({ text }) => CONTAINER_TOOL.test(text));
   const isSudo =
@@ -87,7 +92,9 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
     container: command.container,
     launch: command,
     words,
-    notes: unknown ? [unseen(unknown.start, t`${unknown.text} has a value that is only known at run time.`)] : [],
+    notes: unknown
+      ? [unclear(unknown.start, t`${unknown.text} has a value that is only known at run time.`, 'additions')]
+      : [],
     add: (settings) => {
       // curl does not accept `=`.
       const join = isFlag || program.prefix !== undefined ? '=' : ' ';

@@ -3,7 +3,6 @@ import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
 import { getFolder, joinPath, openFiles } from './files.ts';
 import { append, refused, unseen } from './notes.ts';
-import type { ShellCommand } from './shell.ts';
 import { readAssignments, readFlags } from './shell-syntax.ts';
 import {
   type ClientMount,
@@ -171,7 +170,7 @@ const SWITCHES =
   /^(?:-[ditPq]+|--(?:rm|detach|interactive|tty|privileged|init|read-only|replace|no-\S+|publish-all|quiet))$/;
 
 /** @returns undefined if the command starts no container */
-export function readContainerCommand(source: Source, command: ShellCommand): Launch | undefined {
+export function readContainerCommand(source: Source, command: Launch & { words: Value[] }): Launch | undefined {
   const tool = command.words.findIndex(({ text }) => CONTAINER_TOOL.test(text));
   if (tool < 0) return undefined;
   const verb = command.words.findIndex(({ text }, index) => index > tool && /^(?:run|create|exec)$/.test(text));

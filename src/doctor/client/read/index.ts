@@ -9,6 +9,7 @@ import { type Candidate, readConnection } from './connection.ts';
 import { listContainers } from './containers.ts';
 import { join, planChange } from './edit.ts';
 import { applyLaunch, listLaunchedFiles } from './launch.ts';
+import { reportNotes, unclear } from './notes.ts';
 import type { Client } from './row.ts';
 import {
   createSource,
@@ -21,6 +22,7 @@ import {
   type Source,
   toEdits,
 } from './source.ts';
+import { findCommand } from './strict/doubts.ts';
 import { describeInvalidYaml } from './strict/yaml.ts';
 import { readYaml } from './yaml.ts';
 
@@ -90,8 +92,29 @@ interface Reading {
   problem?: ClientProblem;
 }
 
+/** If all commands of a script have the same settings, it does not matter which of them run. */
+function markAlternatives(source: Source, candidates: Candidate[]): void {
+  if (source.knownOnly) return;
+  const settings = candidates.map(({ config: { endpoints, ca, certificate, key } }) =>
+    JSON.stringify([endpoints.map(({ url }) => url), ca?.path, certificate?.path, key?.path]),
+  );
+  if (unique(settings).length < 2) return;
+  for (const { config, connection } of candidates.filter(isUsable)) {
+    if (connection.section.style === 'key') continue;
+    const command = findCommand(source, connection.section);
+    if (!command?.statement?.isOptional && command?.nesting !== 'stored') continue;
+    const note = unclear(
+      connection.section.start,
+      t`The doctor cannot tell whether the script relies on this command.`,
+    );
+    const { doubts, unchecked = [] } = reportNotes(source, config.program, [note]);
+    Object.assign(config, { doubts, unchecked: [...(config.unchecked ?? []), ...unchecked] });
+  }
+}
+
 /** Connections that cannot be tested still count: with their faults, or as a gap of the others. */
 function combine(source: Source, candidates: Candidate[]): ClientConfig[] {
+  markAlternatives(source, candidates);
   const others = candidates.filter((each) => !isUsable(each)).map(({ config }) => config);
   const [first, ...rest] = mergeGroups(source, candidates.filter(isUsable));
   if (first === undefined) return others.filter(({ faults, unchecked }) => faults ?? unchecked);

@@ -1,7 +1,7 @@
 /** What a reader has to repair, drop or leave unread, and how that becomes a fault or a gap. */
 import { t } from '../../../base/language.ts';
 import { unique, uniqueBy } from '../../../base/unique.ts';
-import type { ClientConfig, ClientFault, ClientProgram } from '../types.ts';
+import type { ClientConfig, ClientFault, ClientProgram, Doubt } from '../types.ts';
 import { getLineSpan, locate, type Note, type Source, type Splice, slice, type TextRange, toEdits } from './source.ts';
 
 const MAX_NOTES = 10;
@@ -12,6 +12,12 @@ const SECRET_VALUE = /\w["']?:["']?[a-z]|=["']?[a-z][^/:.]*$/i;
 export const refused = (at: number, fact: string, splices?: Splice[]): Note => ({ kind: 'refused', at, fact, splices });
 export const lost = (at: number, fact: string, splices?: Splice[]): Note => ({ kind: 'lost', at, fact, splices });
 export const unseen = (at: number, fact: string): Note => ({ kind: 'unseen', at, fact });
+
+/** A construct that can affect the program, and that the reader does not follow. */
+export const unclear = (at: number, fact: string, doubt: Doubt = 'everything'): Note => ({
+  ...unseen(at, fact),
+  doubt,
+});
 
 export const replace = ({ start, end }: TextRange, text: string): Splice[] => [{ start, end, text }];
 export const append = (word: TextRange, text: string): Splice[] => [
@@ -105,12 +111,17 @@ export function reportNotes(
   source: Source,
   program: ClientProgram,
   all: Note[],
-): Pick<ClientConfig, 'faults' | 'unchecked'> {
+): Pick<ClientConfig, 'faults' | 'unchecked' | 'doubts'> {
   const notes = all.filter(({ kind }) => kind !== 'unseen').slice(0, MAX_NOTES);
   const faults = notes
     .filter((note) => note === notes.find(({ fact }) => fact === note.fact))
     .map((note) => toFault(source, program, notes, note));
   const gaps = all.filter(({ kind }) => kind === 'unseen').slice(0, MAX_NOTES);
   const unchecked = unique(gaps.map((note) => describeGap(source, note)));
-  return { ...(faults.length > 0 && { faults }), ...(unchecked.length > 0 && { unchecked }) };
+  const doubts = unique(all.flatMap(({ doubt }) => doubt ?? []));
+  return {
+    ...(doubts.length > 0 && { doubts }),
+    ...(faults.length > 0 && { faults }),
+    ...(unchecked.length > 0 && { unchecked }),
+  };
 }

@@ -10,13 +10,13 @@ export interface Word extends Value {
 const CONTINUATION = /[\\`^][ \t]*\n/;
 /** A quote spans lines only at the start of a value, so that an apostrophe in prose does not swallow the next command. */
 const WORD_PARTS = [
-  /\$\([^()\n]{0,999}\)|(?<==)\([^()]{0,9999}\)/,
+  /`hostname(?: -[sf])?`|\$\([^()\n]{0,999}\)|(?<==)\([^()]{0,9999}\)/,
   /(?<=[= ])(?:'[^']{0,9999}'|"(?:[^"\\]|\\[\s\S]){0,9999}")(?!\w)/,
   /'[^'\n]{0,9999}'|"[^"\n]{0,9999}"/,
   /\\\S|\\ (?![ \t]*\n)|[^\s;&|()`\\]/,
 ];
 const TOKEN = new RegExp(
-  `${CONTINUATION.source}|#.*|[\\n;&|()\`]|(?:${WORD_PARTS.map(({ source }) => source).join('|')}){1,9999}`,
+  `${CONTINUATION.source}|#.*|(?:${WORD_PARTS.map(({ source }) => source).join('|')}){1,9999}|[\\n;&|()\`]`,
   'g',
 );
 export const ASSIGNMENT = /^([A-Za-z_]\w*)=/;
@@ -102,4 +102,19 @@ export function readFlags(source: Source, words: Word[], switches: RegExp): Fiel
       next === undefined || next.text.startsWith('-') || switches.test(key) ? { ...word, text: 'true' } : next;
     return { key, name: key, start: word.start, end: value.end, values: [value] };
   });
+}
+
+/** Whether a reference to a string or an array yields all of its words separately. */
+export function splitsInShell(reference: string, value = ''): boolean {
+  if (value.startsWith('(') && !reference.includes('[')) return false;
+  return !reference.startsWith('"') || reference.includes('[@]');
+}
+
+/** Of a command within a word: `$(…)`, a variable or alias, an argument of `sh -c`, or any of these with branches. */
+export type Nesting = 'substitution' | 'stored' | 'argument' | 'script';
+
+export function findNesting(opening: string, inner: string): Nesting {
+  if (/(?:^|[;\s])(?:if|case|while|until) |\(\)|\|\|(?! *(?:true|echo|exit|:))/.test(inner)) return 'script';
+  if (opening.includes('$')) return 'substitution';
+  return ASSIGNMENT.test(opening) ? 'stored' : 'argument';
 }

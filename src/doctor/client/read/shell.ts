@@ -3,8 +3,27 @@ import { t } from '../../../base/language.ts';
 import { quote, quoteUnitWord } from '../../../base/quote.ts';
 import { splitShellWords } from '../../../base/shell-words.ts';
 import { getFolder, joinPath, openFiles } from './files.ts';
-import { findMeant, lost, rename, replace, unmatchedQuote, unseen } from './notes.ts';
-import { ASSIGNMENT, insertWords, quoteWithin, readAssignments, splitCommands, type Word } from './shell-syntax.ts';
+import { findMeant, lost, rename, replace, unmatchedQuote } from './notes.ts';
+import {
+  CRON_LINE,
+  fillHostValues,
+  findCronUser,
+  findHostVariable,
+  findSwitchedUser,
+  runsOnHost,
+} from './shell-host.ts';
+import { KEYWORD, Outline, type Statement } from './shell-outline.ts';
+import {
+  ASSIGNMENT,
+  findNesting,
+  insertWords,
+  type Nesting,
+  quoteWithin,
+  readAssignments,
+  splitCommands,
+  splitsInShell,
+  type Word,
+} from './shell-syntax.ts';
 import {
   contains,
   type Field,
@@ -31,6 +50,10 @@ import { readEnvironmentFile, readUnit } from './unit.ts';
 
 export interface ShellCommand extends Launch {
   words: Word[];
+  statement?: Statement | undefined;
+  nesting?: Nesting | undefined;
+  /** How many of the words belong to the command around it. */
+  outerCount?: number | undefined;
   /** The line that reads variables from a file that the doctor has not read. */
   sourced?: Field | undefined;
   /** Inserts words at the position of another word. */
@@ -39,18 +62,20 @@ export interface ShellCommand extends Launch {
 
 /** A command or a list of flags within a word: `sh -c "etcdctl …"`, `OPTIONS=(--cacert …)`, `$(etcdctl …)`. */
 const NESTED =
-  /^((?:\w+=)?(?:"?\$?\(|["']))(?=\s*--\w[\s\S]*[= ]|[\s\S]*(?:\s--?[a-z]|\betcdctl ))([\s\S]*?)(?:\)"?|["'])$/;
+  /^((?:\w+=)?(?:"?\$?\(|["']))(?=(?<==\()|\s*--\w[\s\S]*[= ]|[\s\S]*(?:\s--?[a-z]|\betcdctl ))([\s\S]*?)(?:\)"?|["'])$/;
 /** Its backslashes are not escapes. */
 const WINDOWS_PATH = /^(?:[\w-]+=)?"?(?:[A-Za-z]:|\.{1,2})\\\w/;
 const MAX_VARIABLES = 200;
 const MAX_WORDS = 1000;
 const MAX_SOURCED = 20;
 /** The last alternative is a shell prompt. */
-const DECLARATION = /^(?:export|declare|readonly|local|-x|ENV|then|else|do|\S*[$#%])$/;
-const CRON_LINE = /^(?:[\d*][\d*/,-]*[ \t]+){3}\S+[ \t]+\S+[ \t]|^@(?:reboot|hourly|daily|weekly)/m;
+const DECLARATION = /^(?:export|declare|readonly|local|-x|-[ar]+|ENV|then|else|do|\{|\S*[$#%])$/;
 const OWN_FOLDER = /\$\(dirname (?:-- )?"?\$\{?(?:0|BASH_SOURCE(?:\[0\])?)\}?"?\)/;
 
+type Context = Pick<ShellCommand, 'nesting'> & { outer?: Word[]; notes?: Note[] };
+
 class ShellReader {
+  readonly outline: Outline;
   readonly commands: ShellCommand[] = [];
   /** Assignments and commands that a later line replaces. */
   readonly replaced: TextRange[] = [];
@@ -66,11 +91,12 @@ class ShellReader {
   #sourced: Field | undefined;
   #sourcedCount = 0;
   #folder: string | undefined;
-  /** How many `if` and `case` blocks are open. */
-  #depth = 0;
+  /** The account and the unit of the current line. */
+  #launch: Pick<Launch, 'user' | 'directives'> = {};
 
   constructor(source: Source) {
     this.#source = source;
+    this.outline = new Outline(source);
     this.#unit = readUnit(source);
     const launch = this.#unit ?? source.launch;
     this.#environment = new Map(Object.entries((!launch && source.environment) || {}));
@@ -81,15 +107,22 @@ class ShellReader {
     this.#folder = launch?.folder;
     if (this.#unit) this.#readUnit(this.#unit);
     else this.#readScript(source);
+    // An alias is used after the whole file has been read.
+    for (const each of this.commands) if (each.statement?.words[0] === 'alias') each.variables = this.variables;
   }
 
   #readScript(file: Source): void {
-    for (const spans of splitCommands(file, file.part))
+    const { user, directives } = file.launch ?? {};
+    let end = file.part.start;
+    for (const spans of splitCommands(file, file.part)) {
+      end = this.outline.add(spans, file.text.slice(end, spans[0]?.start)).end;
+      this.#launch = { user: findCronUser(file, file.text.slice(spans[0]?.start, end)) ?? user, directives };
       this.#visit(spans, quote, { notes: isShellFile(file) ? checkLineBreaks(file, spans, false) : [] });
+    }
   }
 
   /** Variables apply regardless of their position, and environment files override them. */
-  #readUnit({ files, dropped, variables }: NonNullable<ReturnType<typeof readUnit>>): void {
+  #readUnit({ files, dropped, variables, user, directives }: NonNullable<ReturnType<typeof readUnit>>): void {
     const source = this.#source;
     const isActive = (at: number) => !dropped.some((each) => contains(each, at)) && !/^\s*;/.test(getLead(source, at));
     const lines = files
@@ -108,17 +141,22 @@ class ShellReader {
       const isStray = !/^(?:\w+ *=|\[)/.test(source.text.slice(first.start, first.end + 9));
       const notes = isStray && previous && !isScript(source) ? [lostBackslash(previous, true)] : [];
       previous = spans.at(-1);
+      // "+" and "!" run a command as root. Parts of the sandbox still apply.
+      this.#launch = { user: /[+!]/.test(directive.replace('!!', '')) ? 'root' : user, directives };
+      this.outline.add(words, '');
       this.#visit(words, quoteUnitWord, { notes: [...notes, ...checkLineBreaks(source, spans, true)] });
     };
     this.replaced.push(...dropped);
     for (const spans of lines.filter(isEnvironment)) visitLine(spans);
-    for (const field of variables.slice(0, MAX_WORDS)) {
-      this.#set(field);
+    for (const field of variables.slice(0, MAX_WORDS)) this.#set(field);
+    for (const field of this.variables) {
       const [value] = field.values;
       this.#lists.delete(field.key);
       if (!value?.text.trimStart().startsWith('-')) continue;
       const inset = Number(/^["']/.test(slice(source, value)));
-      const spans = splitCommands(source, { start: value.start + inset, end: value.end - inset }).flat();
+      // In Environment="NAME=…", the value's span includes the name.
+      const start = value.start + inset + (value.start === field.start ? field.key.length + 1 : 0);
+      const spans = splitCommands(source, { start, end: value.end - inset }).flat();
       this.#lists.set(
         field.key,
         spans.slice(0, 200).flatMap((span) => this.#expand(span, quote)),
@@ -137,27 +175,43 @@ class ShellReader {
     this.variables = [...this.variables.filter((each) => each !== old).slice(-MAX_VARIABLES), field];
   }
 
-  #expand(span: TextRange, write: Value['write']): Word | Word[] {
+  #expand(span: TextRange, write: Value['write'], outer?: Word[]): Word | Word[] {
     const source = this.#source;
-    const lookUp = (name: string) => this.#find(name)?.values[0]?.text ?? this.#environment.get(name);
-    const raw = slice(source, span)
-      .replace(/^(\w+=)?~(?=\/)/, '$1$HOME')
+    const hasShell = !this.#unit || outer !== undefined;
+    const isOnHost = hasShell && runsOnHost(source, outer);
+    const lookUp = (name: string) =>
+      this.#find(name)?.values[0]?.text ??
+      (isOnHost ? findHostVariable(source, name, findSwitchedUser(outer ?? []) ?? this.#launch.user) : undefined) ??
+      this.#environment.get(name);
+    const raw = (isOnHost ? fillHostValues(source, slice(source, span)) : slice(source, span))
+      .replace(/^(\w+=)?~(?=\/)/, hasShell ? '$1$HOME' : '$&')
+      // systemd passes "$$" on to a shell as "$".
+      .replace(/\$\$/g, (whole) => (this.#unit && hasShell ? '$' : whole))
       .replace(OWN_FOLDER, (whole) => (source.isFile ? getFolder(source) : whole))
       .replace(/\$PWD\b|\$\{PWD\}|\$\(pwd\)/, (whole) => this.#folder ?? (source.isFile ? '.' : whole));
     if (WINDOWS_PATH.test(raw)) return { ...span, text: raw.replaceAll('"', ''), write };
     const text = /["'\\$]/.test(raw) ? splitShellWords(raw, lookUp).join(' ').slice(0, 9999) : raw;
-    return this.#lists.get(/^"?\$\{?(\w+)(?:\[[@*]\])?\}?"?$/.exec(raw)?.[1] ?? '') ?? { ...span, text, write };
+    const name = /^"?\$\{?(\w+)(?:\[[@*]\])?\}?"?$/.exec(raw)?.[1] ?? '';
+    const list = this.#lists.get(name);
+    const isSplit = hasShell ? splitsInShell(raw, lookUp(name)) : !raw.includes('{');
+    if (list && (isSplit || list.length === 1)) return list;
+    return name !== '' && isSplit && text === '' ? [] : { ...span, text, write };
   }
 
   #visitNested(word: Word, outer: Word[]): void {
     const raw = slice(this.#source, word);
     const [, opening, inner = ''] = NESTED.exec(raw) ?? [];
-    if (opening === undefined || /^["']--[\w-]+=(?!.*\s--)/.test(raw)) return;
+    const name = ASSIGNMENT.exec(raw)?.[1] ?? '';
+    if (opening === undefined || /^["']--[\w-]+=(?!.*\s--)/.test(raw)) {
+      this.#lists.delete(name);
+      return;
+    }
     const start = word.start + opening.length;
     const spans = splitCommands(this.#source, { start, end: start + inner.length });
-    const words = spans.flatMap((each) => this.#visit(each, (text) => quoteWithin(opening, text), { outer }));
-    const name = ASSIGNMENT.exec(opening)?.[1];
-    if (name !== undefined && !opening.includes('$')) this.#lists.set(name, words.slice(0, 200));
+    const context = { outer, nesting: findNesting(opening, inner) };
+    const words = spans.flatMap((each) => this.#visit(each, (text) => quoteWithin(opening, text), context));
+    if (name !== '' && !opening.includes('$')) this.#lists.set(name, words.slice(0, 200));
+    else this.#lists.delete(name);
   }
 
   #describeUnexported({ key, start }: Field): Note {
@@ -188,16 +242,15 @@ class ShellReader {
     }
     for (const field of readAssignments(this.#source, words)) {
       if (!this.#exported.has(field.key)) field.note = typo ?? this.#describeUnexported(field);
-      else if (this.#depth > 0 && this.#find(field.key))
-        field.note = unseen(field.start, t`${field.name} has a value that is only known at run time.`);
       this.#set(field);
     }
     return true;
   }
 
   #readSourced(word: Word, path: string): void {
-    const reference = { at: word.start, notes: this.#notes };
+    const reference = { at: word.start, notes: [] as Note[] };
     const files = openFiles(this.#source, this.#folder ? joinPath(this.#folder, path) : path, reference);
+    this.#notes.push(...reference.notes.map((note): Note => ({ ...note, doubt: 'additions' })));
     if (files.length === 0) this.#sourced = { ...word, key: '', name: word.text.split('=')[0] ?? '', values: [] };
     for (const file of files) {
       this.#notes.push(...checkScript(file));
@@ -207,7 +260,7 @@ class ShellReader {
 
   /** Commands that change what later ones receive. */
   #applyBuiltin(words: Word[]): void {
-    const [first, ...rest] = words.filter(({ text }) => !/^(?:then|else|do|--)$/.test(text));
+    const [first, ...rest] = words.filter(({ text }) => !KEYWORD.test(text) && text !== '--');
     if (first === undefined) return;
     const [name, names] = [first.text, rest.map(({ text }) => text)];
     const [argument = ''] = names;
@@ -218,47 +271,31 @@ class ShellReader {
       this.#sourcedCount++ < MAX_SOURCED
     )
       this.#readSourced(first, argument);
-    if (name === 'if' || name === 'case') this.#depth++;
-    if (name === 'fi' || name === 'esac') this.#depth--;
     if (name === 'cd' || name === 'pushd')
       this.#folder = joinPath(this.#folder ?? getFolder(this.#source), argument.replace(/^[-~]?$/, '$$HOME'));
     const allExport = name === 'set' ? /(?:^| )([-+])(?:[a-z]*a|o allexport)/.exec(names.join(' ')) : null;
     if (allExport) this.#exportsAll = allExport[1] === '-';
-    if (/^(?:eval|export)$/.test(name) && argument.startsWith('$(')) {
+    if (/^(?:eval|export)$/.test(name) && argument.startsWith('$('))
       this.#sourced = { ...first, key: '', name, values: [] };
-      this.#notes.push(unseen(first.start, t`${name} has a value that is only known at run time.`));
-    }
     const forgotten = name === 'for' ? [argument] : name === 'unset' ? names : [];
-    for (const each of forgotten) this.#environment.delete(each);
+    for (const each of forgotten) for (const map of [this.#environment, this.#lists]) map.delete(each);
     if (forgotten.length > 0) this.variables = this.variables.filter(({ key }) => !forgotten.includes(key));
   }
 
-  #findUser(words: Word[]): string | undefined {
-    const line = words
-      .slice(0, 20)
-      .map(({ text }) => text)
-      .join(' ');
-    const named =
-      /\b(?:sudo|runuser|doas)(?: -[A-Za-z]+)*? (?:-[A-Za-z]*u ?|--user[= ])(\S+)|(?:^| )su (?:-l? )?(\w\S*)/.exec(
-        line,
-      );
-    if (named) return named[1] ?? named[2];
-    if (/(?:^| )sudo /.test(line)) return 'root';
-    const isSystemCron = /\/cron\.d\/|^\/etc\/crontab$/.test(this.#source.part.path ?? '') && CRON_LINE.test(line);
-    return isSystemCron ? words[line.startsWith('@') ? 1 : 5]?.text : (this.#unit ?? this.#source.launch)?.user;
-  }
-
-  #visit(spans: TextRange[], write: Value['write'], { outer, notes = [] }: { outer?: Word[]; notes?: Note[] }): Word[] {
+  #visit(spans: TextRange[], write: Value['write'], { outer, nesting, notes = [] }: Context): Word[] {
+    const statement = this.outline.statements.at(-1);
     const source = this.#source;
     const words = spans
       .slice(0, MAX_WORDS)
-      .flatMap((span) => this.#expand(span, write))
+      .flatMap((span) => this.#expand(span, write, outer))
       .slice(0, MAX_WORDS);
     for (const [index, word] of outer === undefined ? words.entries() : [])
       if (spans.some(({ start }) => start === word.start))
         this.#visitNested(word, words.slice(Math.max(0, index - 50), index));
     this.#applyBuiltin(words);
-    if (this.#assign(words)) return words;
+    const isAssignment = this.#assign(words);
+    if (outer === undefined && statement) this.outline.noteApplied(statement, isAssignment);
+    if (isAssignment) return words;
     const all = [...(outer ?? []), ...words];
     const start = outer === undefined && !this.#unit && isShellFile(source) ? checkCommandStart(source, words) : [];
     this.commands.push({
@@ -266,7 +303,11 @@ class ShellReader {
       variables: this.variables,
       sourced: this.#sourced,
       container: source.launch?.container,
-      user: this.#findUser(all),
+      statement,
+      nesting,
+      outerCount: outer?.length,
+      directives: this.#launch.directives,
+      user: findSwitchedUser(all) ?? this.#launch.user,
       folder: this.#folder,
       notes: [...this.#notes.slice(0, 20), ...start, ...notes],
       insert: (...args) => insertWords(source, ...args),
@@ -275,10 +316,10 @@ class ShellReader {
   }
 }
 
-export function readShell(source: Source): { commands: ShellCommand[]; variables: Field[]; replaced: TextRange[] } {
-  const { commands, variables, replaced } = new ShellReader(source);
+export function readShell(source: Source): Pick<ShellReader, 'commands' | 'variables' | 'replaced' | 'outline'> {
+  const { commands, variables, replaced, outline } = new ShellReader(source);
   if (!source.isFile || readUnit(source) || isScript(source) || /^[ \t]*export /m.test(source.text))
-    return { commands, variables, replaced };
+    return { commands, variables, replaced, outline };
   // Only the file's name shows whether systemd reads these assignments, or a shell.
   const isForSystemd = source.part.path?.endsWith('.service.env');
   const notes = new Map(readEnvironmentFile(source, 'systemd').map(({ start, note }) => [start, note]));
@@ -286,5 +327,5 @@ export function readShell(source: Source): { commands: ShellCommand[]; variables
     const note = notes.get(field.start);
     return { ...field, note: note?.kind === 'lost' && !isForSystemd ? { ...note, kind: 'unseen' } : note };
   });
-  return { commands, variables: assigned, replaced };
+  return { commands, variables: assigned, replaced, outline };
 }

@@ -6,7 +6,7 @@ import { uniqueBy } from '../../../base/unique.ts';
 import type { CauseId } from '../../causes/ids.ts';
 import type { Edit } from '../../types.ts';
 import type { ClientFileRole } from '../evidence.ts';
-import type { ClientApi } from '../types.ts';
+import type { ClientApi, Doubt } from '../types.ts';
 
 /** `refusal` says why there is no text. */
 export type FileText = { text?: string | undefined; refusal?: string | undefined };
@@ -22,6 +22,8 @@ export interface ReadOptions {
   /** The further files that have been requested so far. */
   files?: ReadonlyMap<string, FileText>;
   requestFile?(path: string): void;
+  /** Asks the host for `hostname`, `hostname -s`, `hostname -f`, `~USER`, or `~` of the account that runs the script. */
+  findHostValue?(name: string): string | undefined;
   listFolder?(folder: string): string[];
   /** One of `files`, at which reading starts: the unit or Compose file that uses the given file. */
   entry?: string;
@@ -50,6 +52,7 @@ export interface Note {
   at: number;
   fact: string;
   id?: CauseId;
+  doubt?: Doubt | undefined;
   /** Of the setting. Present only if the correction shows no value, which might be a secret. */
   name?: string;
   splices?: Splice[] | undefined;
@@ -63,6 +66,8 @@ export interface Launch extends Pick<Section, 'container' | 'user' | 'folder' | 
   notes: Note[];
   /** It is given the folder of its configuration file. */
   mergesFolder?: true;
+  /** The directives of its unit, some of which change what it can reach. */
+  directives?: { name: string; value: string; start: number }[] | undefined;
 }
 
 /** Offsets in the text; -1 for what comes from the environment. */

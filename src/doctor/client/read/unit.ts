@@ -91,6 +91,7 @@ export const readUnit = parseOnce((source) => {
   return {
     files,
     dropped: [...dropped].slice(0, 100),
+    directives: all.filter((each) => !dropped.has(each)),
     variables,
     notes,
     user: user && group ? `${user}:${group}` : user,

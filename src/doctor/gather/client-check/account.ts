@@ -29,6 +29,15 @@ interface Choice {
 
 const getName = (user: string): string => user.replace(/:.*/, '').replace(/^0$/, 'root');
 
+const isRunByRoot = (file: string | undefined, mode: number): boolean =>
+  (mode & 0o044) === 0 || RUN_BY_ROOT.test(file ?? '');
+
+/** The account whose shell runs a script. It expands `~` before sudo changes the user. */
+export async function findScriptUser(host: ClientHost, file: string | undefined): Promise<string> {
+  const { owner = host.login, mode = 0o644 } = file === undefined ? {} : await host.findOwner(file);
+  return owner !== 'root' || isRunByRoot(file, mode) ? owner : host.login;
+}
+
 async function chooseUser(host: ClientHost, { config, file, service }: Client): Promise<Choice> {
   // A container may run beside a service of the same program.
   if (service?.user !== undefined && getName(config.user ?? service.user) === service.user)
@@ -42,7 +51,7 @@ async function chooseUser(host: ClientHost, { config, file, service }: Client): 
     return { user: owner, basis: 'guess', gaps };
   }
   if (user !== undefined) return { user, basis: 'named' };
-  const isOfRoot = owner === 'root' && ((mode & 0o044) === 0 || RUN_BY_ROOT.test(file ?? ''));
+  const isOfRoot = owner === 'root' && isRunByRoot(file, mode);
   if (service !== undefined || isOfRoot || ROOT_PROGRAMS.includes(program.id)) return { user: 'root', basis: 'named' };
   return { user: host.login, basis: program.reload === 'rerun' ? 'login' : 'guess' };
 }

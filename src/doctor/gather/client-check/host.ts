@@ -33,6 +33,8 @@ export interface ClientHost {
   findOwner(path: string): Promise<{ owner?: string | undefined; mode?: number | undefined }>;
   /** @param user "name" or "name:group", also as numbers */
   findIds(user: string): Promise<ClientAccount['ids']>;
+  /** @param name `hostname`, `hostname -s`, `hostname -f` or `~USER` */
+  findValue(name: string): Promise<string | undefined>;
   /** @param account tests whether it can read them */
   readFiles(paths: readonly string[], account?: ClientAccount): Promise<ClientFileEvidence[]>;
   /** A further file with settings. `refusal` says why there is no text: "missing", "forbidden" and so on. */

@@ -18,7 +18,7 @@ import { type Channel, type ClientHost, DIAL_TIMEOUT_MS, SYSTEM_CA_FILES, type T
 export function createLocalHost(
   environment: NodeJS.ProcessEnv,
   /** Services and their users are looked up by the same scripts as on other hosts. */
-  scripts: Pick<ClientHost, 'findService' | 'findIds' | 'readFiles'>,
+  scripts: Pick<ClientHost, 'findService' | 'findIds' | 'findValue' | 'readFiles'>,
 ): ClientHost {
   const texts = new Map<string | undefined, string>();
   const isRoot = process.getuid?.() === 0;
@@ -33,6 +33,10 @@ export function createLocalHost(
     findService: async (...names) => (isLinux ? scripts.findService(...names) : undefined),
     findOwner: async (path) => (isLinux ? (await readLocalFile(path)).evidence : {}),
     findIds: async (user) => (isLinux && user !== login ? scripts.findIds(user) : undefined),
+    async findValue(name) {
+      if (name === `~${login}` && environment.HOME) return environment.HOME;
+      return isLinux ? scripts.findValue(name) : undefined;
+    },
     async readFiles(paths, account) {
       const isOther = account !== undefined && ![login, 'root'].includes(account.name);
       const [files, access] = await Promise.all([

@@ -7,6 +7,7 @@ import { K3S_CONFIG } from '../../client/read/layers.ts';
 import type { FileText, ReadOptions } from '../../client/read/source.ts';
 import { UNIT_FOLDERS } from '../../client/read/unit.ts';
 import type { FileEvidence } from '../../evidence.ts';
+import { findScriptUser } from './account.ts';
 import type { ClientHost } from './host.ts';
 
 const MAX_INSPECTED = 20;
@@ -44,11 +45,17 @@ async function readWithFiles(host: ClientHost, text: string, options: ClientRead
   const files = new Map<string, FileText>(fileName === undefined ? [] : [[fileName, { text }]]);
   const folders = new Map<string, string[]>();
   const roles = new Map<string, ClientFileRole | undefined>();
+  const values = new Map<string, string | undefined>();
   const load = async (path: string) =>
     files.set(path, overrides?.has(path) ? { text: overrides.get(path) } : await host.readText(path));
   if (entry !== undefined) await load(entry);
   for (let round = 1; ; round++) {
-    const wanted = { files: new Set<string>(), folders: new Set<string>(), roles: new Set<string>() };
+    const wanted = {
+      files: new Set<string>(),
+      folders: new Set<string>(),
+      roles: new Set<string>(),
+      values: new Set<string>(),
+    };
     const result = readClientText(text, {
       ...options,
       files,
@@ -56,6 +63,10 @@ async function readWithFiles(host: ClientHost, text: string, options: ClientRead
       listFolder(path) {
         wanted.folders.add(path);
         return folders.get(path) ?? [];
+      },
+      findHostValue(name) {
+        wanted.values.add(name);
+        return values.get(name);
       },
       findRole(path) {
         wanted.roles.add(path);
@@ -65,7 +76,8 @@ async function readWithFiles(host: ClientHost, text: string, options: ClientRead
     const newFiles = listNew(wanted.files, files, MAX_FILES);
     const newFolders = listNew(wanted.folders, folders, MAX_FILES);
     const newRoles = listNew(wanted.roles, roles, MAX_INSPECTED);
-    if (round === MAX_ROUNDS || newFiles.length + newFolders.length + newRoles.length === 0) {
+    const newValues = listNew(wanted.values, values, MAX_INSPECTED);
+    if (round === MAX_ROUNDS || newFiles.length + newFolders.length + newRoles.length + newValues.length === 0) {
       const texts = new Map(
         [...files].flatMap(([path, file]) => (file.text === undefined ? [] : [[path, file.text] as const])),
       );
@@ -73,6 +85,8 @@ async function readWithFiles(host: ClientHost, text: string, options: ClientRead
     }
     // One at a time: sshd limits the sessions of a connection.
     for (const path of newFiles) await load(path);
+    for (const name of newValues)
+      values.set(name, await host.findValue(name === '~' ? `~${await findScriptUser(host, fileName)}` : name));
     // For an empty folder, a shell lists its own wildcard.
     for (const path of newFolders)
       folders.set(

@@ -15,6 +15,7 @@ import { CLIENT_CONFIG_SCRIPT, LIST_FOLDER_SCRIPT, OWNER_SCRIPT } from '../../..
 import CLIENT_ACCOUNT_SCRIPT from '../../../hosts/scripts/client-account.sh';
 import CLIENT_SERVICE_SCRIPT from '../../../hosts/scripts/client-service.sh';
 import TLS_PIPE_SCRIPT from '../../../hosts/scripts/client-tls-pipe.sh';
+import CLIENT_VALUE_SCRIPT from '../../../hosts/scripts/client-value.sh';
 import { DOCTOR_FILES_SCRIPT } from '../../../hosts/scripts/doctor-files.ts';
 import { toRootCommands } from '../../../hosts/service-commands.ts';
 import type { ExecOptions, Transport } from '../../../hosts/transport.ts';
@@ -68,6 +69,11 @@ export class HostScripts {
     const records = await this.run(CLIENT_ACCOUNT_SCRIPT, { args: [user], privileged: false });
     const [uid, gid = '', groups = '', group = ''] = records.find(({ key }) => key === 'account')?.fields ?? [];
     return uid === undefined ? undefined : { uid, gid, groups, group };
+  }
+
+  async findValue(name: string): Promise<string | undefined> {
+    const records = await this.run(CLIENT_VALUE_SCRIPT, { args: [name], privileged: false });
+    return records.find(({ key }) => key === 'value')?.fields[0] || undefined;
   }
 
   async inspectFiles(questions: readonly HostQuestion[]): Promise<FileReport> {
@@ -131,6 +137,7 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
       const [mode = '', uid, name] = stdout.toString().trim().split(' ');
       return { owner: name === 'UNKNOWN' ? uid : name, mode: Number.parseInt(mode, 8) };
     },
+    findValue: (name) => scripts.findValue(name),
     findIds: (user) => scripts.findIds(user),
     readFiles: (paths, account) => scripts.readFiles(paths, account),
     async readText(path) {

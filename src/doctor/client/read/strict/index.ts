@@ -4,7 +4,9 @@ import type { ConnectionSettings } from '../edit.ts';
 import { unseen } from '../notes.ts';
 import { locate, type Note } from '../source.ts';
 import { readUnit } from '../unit.ts';
-import { checkScript, isShellFile } from './script.ts';
+import { listDoubts } from './doubts.ts';
+import { checkScript, isScript, isShellFile } from './script.ts';
+import { checkSandbox, checkUnitVariables } from './unit.ts';
 import { checkValues } from './values.ts';
 import { checkYaml } from './yaml.ts';
 
@@ -14,7 +16,9 @@ export function listNotes(connection: ConnectionSettings, config: ClientConfig):
   const { notes = [], obstacle, isDynamic, start } = section;
   const dynamic = obstacle && isDynamic ? [unseen(start, obstacle)] : [];
   const values = obstacle ? dynamic : checkValues(connection, config);
-  if (!source.isFile) return [...notes.filter(({ kind }) => kind === 'unseen'), ...values];
+  const isUnit = readUnit(source) !== undefined && !isScript(source);
+  const doubts = [...listDoubts(connection, config), ...checkSandbox(connection, config)];
+  if (!source.isFile) return [...doubts, ...notes.filter(({ kind }) => kind === 'unseen'), ...values];
   const isShell = isShellFile(source);
   const isYaml = /\.ya?ml$/.test(source.part.path ?? '') || (section.isYaml && !isShell && !readUnit(source));
   const syntax = isYaml ? checkYaml(source) : isShell ? checkScript(source) : [];
@@ -30,5 +34,5 @@ export function listNotes(connection: ConnectionSettings, config: ClientConfig):
     );
     return ignored && !note.splices ? { ...note, edits: ignored.edits } : note;
   });
-  return [...syntax, ...notes, ...own, ...values];
+  return [...syntax, ...doubts, ...notes, ...(isUnit ? checkUnitVariables(connection) : []), ...own, ...values];
 }

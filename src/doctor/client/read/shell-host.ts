@@ -1,0 +1,42 @@
+/** The parts of a command that depend on its host: the account, its home folder and the host's name. */
+import { CONTAINER_TOOL, listContainers } from './containers.ts';
+import type { Source } from './source.ts';
+
+export const CRON_LINE = /^(?:[\d*][\d*/,-]*[ \t]+){3}\S+[ \t]+\S+[ \t]|^@(?:reboot|hourly|daily|weekly)/m;
+const SWITCHED_USER =
+  /\b(?:sudo|runuser|doas)(?: -[A-Za-z]+)*? (?:-[A-Za-z]*u ?|--user[= ])(\S+)|(?:^| )su (?:-l? )?(\w\S*)/;
+const HOST_NAME = /(?:\$\(|`)(?:hostname(?: --?([sf])(?:hort|qdn)?)?|uname -n)[)`]/g;
+
+export function findSwitchedUser(words: { text: string }[]): string | undefined {
+  const line = words
+    .slice(0, 20)
+    .map(({ text }) => text)
+    .join(' ');
+  const named = SWITCHED_USER.exec(line);
+  if (named) return named[1] ?? named[2];
+  return /(?:^| )sudo /.test(line) ? 'root' : undefined;
+}
+
+export function findCronUser({ part }: Source, line: string): string | undefined {
+  if (!/\/cron\.d\/|^\/etc\/crontab$/.test(part.path ?? '') || !CRON_LINE.test(line)) return undefined;
+  return line.split(/\s+/)[line.startsWith('@') ? 1 : 5];
+}
+
+/** Fills in `$(hostname)` and `~USER`. */
+export function fillHostValues({ findHostValue }: Source, word: string): string {
+  if (word.includes("'")) return word;
+  return word
+    .replace(HOST_NAME, (whole, flag) => findHostValue?.(flag ? `hostname -${flag}` : 'hostname') ?? whole)
+    .replace(/(?<=^(?:\w{1,99}=)?)~\w[\w.-]*(?=\/)/, (whole) => findHostValue?.(whole) ?? whole);
+}
+
+export function findHostVariable({ findHostValue }: Source, name: string, user = ''): string | undefined {
+  if (name === 'HOME') return findHostValue?.(`~${user.split(':')[0]}`);
+  return name === 'HOSTNAME' ? findHostValue?.('hostname') : undefined;
+}
+
+/** A container has its own name and accounts. @param outer the words before a nested command */
+export function runsOnHost(source: Source, outer: { text: string }[] = []): boolean {
+  if (source.launch?.container || listContainers(source).length > 0) return false;
+  return !outer.some(({ text }) => CONTAINER_TOOL.test(text));
+}

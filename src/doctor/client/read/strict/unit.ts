@@ -1,0 +1,67 @@
+/** Where systemd differs from a shell: its rules for variables, and its sandbox. */
+import { t } from '../../../../base/language.ts';
+import { FILE_ROLES } from '../../evidence.ts';
+import type { ClientConfig, Doubt } from '../../types.ts';
+import type { ConnectionSettings } from '../edit.ts';
+import { joinPath } from '../files.ts';
+import { readCommands } from '../manifests.ts';
+import { lost, replace, unseen } from '../notes.ts';
+import { listReferences } from '../shell-outline.ts';
+import { contains, findField, type Note, slice } from '../source.ts';
+import { findCommand } from './doubts.ts';
+
+/** `paths` limits a rule to files there. A directive without `doubt` only restricts, so it cannot explain away a failure. */
+const SANDBOX: { directive: RegExp; paths?: RegExp; doubt?: Doubt }[] = [
+  { directive: /^ProtectHome=(?!read-only)/, paths: /^\/(?:home|root|run\/user)\// },
+  { directive: /^PrivateTmp=/, paths: /^(?:\/var)?\/tmp\//, doubt: 'everything' },
+  { directive: /^(?:(?:Load|Set|Import)Credential\w*|RuntimeDirectory)=/, paths: /^\/run\//, doubt: 'everything' },
+  { directive: /^(?:Root(?:Directory|Image)|Bind\w*Paths|MountImages|NetworkNamespacePath)=/, doubt: 'everything' },
+  { directive: /^(?:Unset|Pass)Environment=/, doubt: 'everything' },
+  { directive: /^(?:DynamicUser|SupplementaryGroups|PermissionsStartOnly)=/, doubt: 'access' },
+  { directive: /^AmbientCapabilities=.*CAP_DAC/, doubt: 'access' },
+  { directive: /^(?:Inaccessible\w+|TemporaryFileSystem|PrivateUsers|CapabilityBoundingSet)=/ },
+  { directive: /^(?:PrivateNetwork|IPAddressDeny|RestrictNetworkInterfaces|AppArmorProfile|SELinuxContext)=/ },
+  { directive: /^RestrictAddressFamilies=(?![^~]*AF_INET)/ },
+];
+
+export function checkSandbox({ section: { launch, folder = '/' } }: ConnectionSettings, config: ClientConfig): Note[] {
+  const files = FILE_ROLES.flatMap((role) => config[role]?.path ?? []).map((path) => joinPath(folder, path));
+  const effective = new Map(launch?.directives?.map((each) => [each.name, each]));
+  return [...effective.values()].flatMap(({ name, value, start }) => {
+    const rule = SANDBOX.find(({ directive }) => directive.test(`${name}=${value}`));
+    if (rule === undefined || /^(?:no|false|off|0)$/i.test(value)) return [];
+    const { paths, doubt } = rule;
+    if (paths && !files.some((path) => paths.test(path))) return [];
+    return { ...unseen(start, t`${name}= changes what the service can access. The doctor tested without it.`), doubt };
+  });
+}
+
+/** systemd expands variables only in commands, and those without braces only as a whole word. */
+export function checkUnitVariables({ source, section, rules }: ConnectionSettings): Note[] {
+  const command = findCommand(source, section);
+  const { variables } = readCommands(source);
+  const { urls, hosts, ca, certificate, key } = rules.settings;
+  const values = [urls, hosts, ca, certificate, key].flatMap((keys) => findField(section, keys)?.values ?? []);
+  return values.flatMap((value) => {
+    const written = slice(source, value);
+    const names = listReferences(written);
+    const isAssigned = variables.some((each) => contains(each, value.start));
+    // Within "sh -c", the shell expands what systemd has left.
+    if (names.length === 0 || (command?.nesting && !isAssigned)) return [];
+    const assigned = isAssigned
+      ? value
+      : variables.find((each) => names.includes(each.key) && slice(source, each).includes('$'));
+    if (assigned !== undefined) {
+      const note = lost(assigned.start, t`systemd does not expand variables in the value of another variable.`);
+      return { ...note, words: t`Write out the whole value.` };
+    }
+    const isWholeWord = /^["']?\$\w+["']?$/.test(written) && source.text[value.start - 1] !== '=';
+    const braced = written.replace(/\$(\w+)/g, (_, name) => `\${${name}}`);
+    if (isWholeWord || braced === written) return [];
+    return lost(
+      value.start,
+      t`Within a word, systemd expands a variable only if its name is in braces.`,
+      replace(value, braced),
+    );
+  });
+}
