@@ -29,6 +29,8 @@ it('reports only the faults that no unfollowed construct can explain', async () 
   const simple = await diagnose(`main() {\nif ! ${get}; then exit 1; fi\n}\nmain "$@"`);
   expect(simple).toMatchObject({ code: 5, findings: [{ id: 'client-without-ca', certainty: 'proved' }] });
 
+  expect(await diagnose(`true;\n--hex ${get}`)).toMatchObject({ code: 5, findings: [{ id: 'request-wrong' }] });
+
   const named = await diagnose(`${get} --cacert $ca.old $(cat more)`);
   expect(named).toMatchObject({ code: 5, findings: [{ id: 'file-missing', certainty: 'likely' }] });
   expect(named.findings[0].fix.edits).toBeUndefined();

@@ -102,7 +102,8 @@ function checkStart(source: Source, { defined }: Outline, { start }: Section, co
     .filter((text) => !ASSIGNMENT.test(text) && !KEYWORD.test(text));
   const [first] = before;
   const isSchedule = /^[\d*@]/.test(first ?? '');
-  if (first === undefined || isSchedule || command.container) return [];
+  // A line that starts with a flag is reported as a fault.
+  if (first === undefined || first.startsWith('-') || isSchedule || command.container) return [];
   const isKnown = WRAPPERS.includes(first.replace(/.*\//, '')) && !/\benv -|(?:^| )(?:\$|ssh )/.test(before.join(' '));
   return isKnown && !before.some((text) => defined.has(text)) ? [] : [notFollowed(start)];
 }
