@@ -81,7 +81,8 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
       ['gRPC', etcdctl],
       ['the JSON gateway', patroni],
     ])('passes settings that work, with a real request over %s', async (_api, write) => {
-      const { code, findings, client } = await run(write());
+      const { code, findings, client, stdout } = await run(write());
+      expect(JSON.parse(stdout).next).toEqual([`etcd-wizard doctor --ssh ${flags[1] ?? '127.0.0.1'} --watch`]);
       expect({ code, findings }).toEqual({ code: 0, findings: [] });
       expect(client?.checks.filter(({ state }) => state !== 'passed')).toEqual([]);
     });
