@@ -4,7 +4,7 @@ import { t } from '../../../base/language.ts';
 import { quote, quoteUnitWord } from '../../../base/quote.ts';
 import { CONTAINER_TOOL, listContainers } from './containers.ts';
 import { readCommands } from './manifests.ts';
-import { unseen } from './notes.ts';
+import { unclear } from './notes.ts';
 import { ETCD_SERVER } from './passed.ts';
 import type { ShellCommand } from './shell.ts';
 import { readAssignments, readFlags, type Word } from './shell-syntax.ts';
@@ -43,11 +43,16 @@ interface Program {
   refine?(section: Section, words: Word[], source: Source): Section | undefined;
 }
 
+/** Commands that name a program without running it. */
+const MENTION = /^(?:echo|printf|which|type|hash|test|command -v|\[\[?) /;
+
 function toSection(source: Source, command: ShellCommand, program: Program): Section | undefined {
   const index = command.words.findLastIndex(({ text }) => program.word.test(text));
   const anchor = command.words[index];
   if (anchor === undefined) return undefined;
   const isFlag = anchor.text.startsWith('-');
+  const isMentioned = command.nesting !== 'substitution' && MENTION.test(command.statement?.words.join(' ') ?? '');
+  if (source.isFile && !isFlag && isMentioned) return undefined;
   const [before, words] = [command.words.slice(0, index), command.words.slice(isFlag ? 0 : index + 1)];
   const isInContainer = before.some(({ text }) => CONTAINER_TOOL.test(text));
   const isSudo =
@@ -85,8 +90,11 @@ function toSection(source: Source, command: ShellCommand, program: Program): Sec
       ...readFlags(source, words, program.switches ?? /^$/),
     ],
     container: command.container,
+    launch: command,
     words,
-    notes: unknown ? [unseen(unknown.start, t`${unknown.text} has a value that is only known at run time.`)] : [],
+    notes: unknown
+      ? [unclear(unknown.start, t`${unknown.text} has a value that is only known at run time.`, 'additions')]
+      : [],
     add: (settings) => {
       // curl does not accept `=`.
       const join = isFlag || program.prefix !== undefined ? '=' : ' ';
@@ -113,7 +121,9 @@ export const commandLines =
     );
     const sections = commands.slice(0, MAX_CONNECTIONS).flatMap((command) => toSection(source, command, program) ?? []);
     // Flags in a variable are found where it is set, and again where it is used.
-    return [...new Map(sections.map((section) => [section.start, section])).values()];
+    const containers = listContainers(source).map(({ container }) => container);
+    const identify = ({ start, container }: Section) => `${start} ${containers.indexOf(container)}`;
+    return [...new Map(sections.map((section) => [identify(section), section])).values()];
   };
 
 /** New variables go beside an existing one, in its style. */
@@ -154,7 +164,7 @@ export const variables =
       if (last === undefined) return [];
       const add: Section['add'] =
         ('node' in each && each.addVariables) || ((settings) => addVariables(source, last, settings));
-      return refine({ start: last.start, style: 'variable', fields, add }, [], source) ?? [];
+      return refine({ start: last.start, style: 'variable', fields, add, launch: each }, [], source) ?? [];
     });
     if (contained.length > 0) return contained;
     const words = commands.flatMap((command) => command.words);
@@ -232,7 +242,7 @@ export function readCurl(section: Section, words: Word[], source: Source): Secti
 }
 
 const V3_COMMAND =
-  /^(?:get|put|del|txn|watch|lease|member|endpoint|alarm|auth|user|role|snapshot|defrag|compaction|move-leader|lock|elect|check)$/;
+  /^(?:get|put|del|txn|watch|lease|member|endpoint|alarm|auth|user|role|snapshot|defrag|compact(?:ion)?|move-leader|lock|elect|check)$/;
 const V2_COMMAND = /^(?:cluster-health|ls|mk|mkdir|rm|rmdir|set|setdir)$/;
 
 /** etcdctl has other flags for the v2 API. The word "etcdctl" in a sentence is no command. */
