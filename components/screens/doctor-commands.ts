@@ -14,13 +14,14 @@ import type { Role } from '../theme.ts';
 export function splitCommand(command: string, cells: number): string[] {
   if (width(command) <= cells) return [command];
   const lines: string[] = [];
+  const indent = /^ */.exec(command)?.[0] ?? '';
   let row = '';
   for (const word of splitWords(command)) {
-    const joined = row === '' ? word : `${row} ${word}`;
+    const joined = row === '' ? `${indent}${word.trimStart()}` : `${row} ${word}`;
     // Leave space for " \".
     if (width(joined) > cells - 2 && row !== '') {
       lines.push(`${row} \\`);
-      row = `  ${word}`;
+      row = `${indent}  ${word}`;
     } else row = joined;
   }
   return [...lines, row];

@@ -300,7 +300,7 @@ function answerNothingFound(input: ReportInput): ReportSection[] {
       checks: [],
       assumptions: client === undefined ? [] : reportAssumptions(client),
       note: [],
-      gap: countGaps(input),
+      gap: client === undefined ? countGaps(input) : reportGaps(input),
       blank: [],
       next: step === undefined ? [] : [text(explainNextStep(step, 'clear')), command(step)],
       clients: [],

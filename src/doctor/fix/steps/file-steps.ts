@@ -7,7 +7,7 @@ import { CLIENT, findMember } from '../../queries.ts';
 import { getServiceUser } from './access.ts';
 import { isValid, listCas, listKeyCopies, nameCertificate, type StoredCertificate } from './certificates.ts';
 import { type Cluster, type Installation, type Issuance, type MemberChange, NoStepsError } from './change.ts';
-import { asRoot, backUp, type HostStep, inFolder, locateFolder, toWord } from './shell.ts';
+import { asRoot, backUp, type HostStep, inFolder, locateFolder, toFileName, toWord } from './shell.ts';
 
 const PHASES = ['prepare', 'renew', 'sign', 'install'] as const;
 type Phase = (typeof PHASES)[number];
@@ -136,11 +136,15 @@ class StepWriter {
       source.position === 1
         ? `openssl x509 -in ${path}`
         : `awk "/BEGIN CERTIFICATE/ { n++ } n == ${source.position}" ${path} | openssl x509`;
-    const number = evidence.members.findIndex(({ name }) => name === source.host) + 1;
     const id = fingerprint.replaceAll(':', '').slice(-8).toLowerCase();
     step.sentences.push(t`Copy the certificate "${nameCertificate(source)}".`);
     // The position may differ once the file has been replaced.
-    return this.#write(step, this.#asRoot(step, extract), `${number}-${id}.pem`, source.position > 1);
+    return this.#write(
+      step,
+      this.#asRoot(step, extract),
+      `${toFileName(this.#cluster, source.host)}-${id}.pem`,
+      source.position > 1,
+    );
   }
 
   #issue({ name, keyPath, isNewKey, subject, names, days, signer }: Issuance, { member }: MemberChange): string {

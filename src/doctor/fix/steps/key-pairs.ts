@@ -22,6 +22,7 @@ import {
 } from './change.ts';
 import { chooseSigner, describeIdentity } from './identity.ts';
 import { type Context, completeChain, listDefects, listRequirements } from './requirements.ts';
+import { toFileName } from './shell.ts';
 
 export function planKeyPairs(change: MemberChange, context: Context): void {
   const { files } = change;
@@ -124,7 +125,7 @@ function reissue(
 
   const { signer, chain } = chooseSigner(leaf, requirements, context);
   const { added, ...identity } = describeIdentity(isForeign ? undefined : leaf, requirements, member, ports);
-  const name = `${context.changes.indexOf(change) + 1}-${kind}`;
+  const name = `${toFileName(context, member.name)}-${kind}`;
   const issuance = { ...identity, name, keyPath: key.path, isNewKey, signer };
   const path = install(change, { ports, issuance, certificates: chain }, context);
   for (const each of ports) change.presents[each] = [signer, ...chain];

@@ -37,6 +37,12 @@ export const backUp = (path: string, copy = path): string => `cp -p ${toWord(pat
 const nameFolder = ({ stamp }: Cluster): string => `etcd-fix-${stamp}`;
 export const locateFolder = (cluster: Cluster): string => `~/${nameFolder(cluster)}`;
 
+/** Member names come from the hosts, and may be anything. */
+export function toFileName({ evidence }: Cluster, host: string): string {
+  if (/^[a-z\d][a-z\d.-]{0,62}$/.test(host)) return host;
+  return `host_${evidence.members.findIndex(({ name }) => name === host) + 1}`;
+}
+
 function findLogin({ evidence }: Cluster, host: string): HostLogin | undefined {
   const { login, facts } = findMember(evidence, host) ?? {};
   return facts?.isThisComputer ? undefined : login;
