@@ -1,11 +1,10 @@
 /** Every released command and flag still exists. Additions are fine, removals and renames break scripts. */
 import { describe, expect, it } from 'vitest';
 import { Home } from '../support/home.ts';
-import { Recording } from './recording.ts';
+import { LATER_RELEASES, Recording } from './recording.ts';
 
 /** By command with its arguments. */
 const first = new Recording<string[]>('flags.ndjson');
-const version1 = new Recording<string[]>('output-cf997bfa/flags.ndjson');
 const home = new Home();
 
 /** `--out <>` takes a value, `--yes` takes none; the value's name is only a hint for the reader. */
@@ -30,10 +29,14 @@ describe('released command-line interface', () => {
     expect(stdout).toMatch(new RegExp(`^Examples:\n {2}${words}`));
     expectKept(first, command, stdout);
   });
+});
 
-  it.each(version1.commands)('keeps what 1.0.0 had in %s', async (command) => {
+describe.each(LATER_RELEASES)('the interface of %s', (commit) => {
+  const recorded = new Recording<string[]>(`output-${commit}/flags.ndjson`);
+
+  it.each(recorded.commands)('is kept in %s', async (command) => {
     const [words = ''] = command.split(/ [<[]/);
     const { stdout } = await home.run([...words.split(' ').slice(1), '--help']);
-    expectKept(version1, command, stdout);
+    expectKept(recorded, command, stdout);
   });
 });

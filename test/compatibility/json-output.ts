@@ -1,6 +1,6 @@
 /** What `--json` prints, as a list of fields: so that additions, another order and other texts make no difference. */
 import { expect } from 'vitest';
-import { Recording } from './recording.ts';
+import { LATER_RELEASES, Recording } from './recording.ts';
 
 /** A state or an id, for example. */
 const FIXED_VALUE = /^[a-z]+([-:][a-z]+)*$/i;
@@ -27,12 +27,12 @@ interface Answer {
 
 export class JsonOutput {
   readonly #first: Recording<Answer>;
-  readonly #version1: Recording<Answer>;
+  readonly #later: Recording<Answer>[];
 
   /** @param name file of the recording */
   constructor(name: string) {
     this.#first = new Recording(name);
-    this.#version1 = new Recording(`output-cf997bfa/${name}`);
+    this.#later = LATER_RELEASES.map((commit) => new Recording(`output-${commit}/${name}`));
   }
 
   /**
@@ -44,9 +44,12 @@ export class JsonOutput {
     const fields = [...new Set(lines.flatMap((line) => fieldsOf(JSON.parse(line))))];
     const present = { code, fields: fields.filter((field) => !VARYING.test(field)) };
     const first = this.#first.expected(command, present);
-    const version1 = this.#version1.expected(command, present);
-    expect([code, code], stdout).toEqual([first.code, version1.code]);
-    const released = [...first.fields.filter((field) => !corrected.includes(field)), ...version1.fields];
+    const later = this.#later.map((each) => each.expected(command, present));
+    for (const answer of [first, ...later]) expect(code, stdout).toBe(answer.code);
+    const released = [
+      ...first.fields.filter((field) => !corrected.includes(field)),
+      ...later.flatMap((each) => each.fields),
+    ];
     expect(released.filter((field) => !fields.includes(field))).toEqual([]);
   }
 }

@@ -2,6 +2,7 @@
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { Home } from '../support/home.ts';
 
 const before = join(import.meta.dirname, 'state-616d8f1/state/etcd-wizard');
@@ -68,4 +69,19 @@ it('a pack of 1.0.0 keeps its keys and its unfinished change of CAs', async () =
   for (const path of ['ca.pem', 'ca-key.pem', 'peer-ca-key.pem', 'next-ca-key.pem', 'clients/root.pem'])
     expect(read(state, 'homelab', path), path).toBe(read(release, 'rotate-ca', path));
   expect(JSON.parse(read(state, 'homelab/rotation.json'))).toMatchObject({ phase: 'trust' });
+});
+
+it('a pack of 1.1.0 keeps its hosts, its keys and its unfinished change of members', async () => {
+  const release = join(import.meta.dirname, 'state-6eda1390');
+  home.clear();
+  writeFileSync(join(home.path, 'secret'), 'correct horse\n', { mode: 0o600 });
+  const pack = join(release, 'homelab.etcd-wizard');
+  const { code, stderr } = await home.run(['profile', 'import', pack, '--yes', '--passphrase-file', 'secret']);
+  expect(code, stderr).toBe(0);
+  for (const path of ['ca.pem', 'ca-key.pem', 'peer-ca-key.pem', 'clients/root.pem'])
+    expect(read(state, 'homelab', path), path).toBe(read(release, 'member-add', path));
+  expect(parse(read(home.path, '.config/etcd-wizard/profiles/homelab.yaml'))).toEqual(
+    parse(read(release, 'homelab.yaml')),
+  );
+  expect(JSON.parse(read(state, 'homelab/operations.json'))).toMatchObject([{ kind: 'members', members: ['pi4'] }]);
 });

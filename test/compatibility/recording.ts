@@ -7,6 +7,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
 
+/** 1.0.0 and 1.1.0, in `output-COMMIT/`. */
+export const LATER_RELEASES = ['cf997bfa', '6eda1390'];
+
 export class Recording<Answer extends object> {
   readonly #answers: Map<string, Answer>;
   readonly #isOn = process.env.RECORD !== undefined;

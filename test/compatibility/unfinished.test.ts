@@ -49,3 +49,9 @@ it('a change of CAs that 1.0.0 left in its first phase still signs with the old 
   expect(await cas.rotation()).toMatchObject({ phase: 'trust' });
   expect(await cas.key('client')).toBe(readFileSync(join(version1, 'rotate-ca/ca-key.pem'), 'utf8'));
 });
+
+it('a member that 1.1.0 did not finish adding keeps its command', async () => {
+  const state = await new ClusterState(join(import.meta.dirname, 'state-6eda1390'), 'member-add').read();
+  const command = 'etcd-wizard member add homelab pi4 --address pi@10.77.0.14';
+  expect(listUnfinished(state, 'homelab')).toMatchObject([{ command }]);
+});
