@@ -82,7 +82,7 @@ export async function runCommandLine({ argv, environment, ...streams }: Invocati
     interactive: stdin.isTTY === true && stdout.isTTY === true,
     who: getLockOwner(),
     features: FEATURE_HOOKS,
-    runCommand: async (args) => (await import('./commands/program.ts')).runProgram(args, () => makeIo(flags)),
+    runCommand: async (args, io) => (await import('./commands/program.ts')).runProgram(args, () => io ?? makeIo(flags)),
     version: VERSION,
     program: isSea() ? [process.execPath] : process.argv.slice(0, 2),
   });

@@ -113,6 +113,8 @@ export interface Diagnosis {
   past?: string[];
   /** Changes since a saved cluster was last healthy, if known. */
   sinceHealthy?: SinceHealthy;
+  /** The first unfinished operation of a saved cluster. `isBlocking`: it may cause the findings, and has to come before any fix. */
+  unfinished?: { what: string; command: string; isBlocking: boolean };
   /** Set if a client was tested with its own settings. */
   client?: ClientSummary;
 }

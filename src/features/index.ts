@@ -11,6 +11,7 @@ import { members } from './members/index.ts';
 import { profile } from './profile/index.ts';
 import { replay } from './replay/index.ts';
 import { restart } from './restart/index.ts';
+import { resume } from './resume/index.ts';
 import { shell } from './shell/index.ts';
 import { snapshots } from './snapshots/index.ts';
 import { uninstall } from './uninstall/index.ts';
@@ -32,6 +33,7 @@ export const MAINTENANCE_FEATURES: readonly Feature[] = [
   restart,
   upgrade,
   uninstall,
+  resume,
 ];
 
 export const FEATURES = [...CORE_FEATURES, ...MAINTENANCE_FEATURES];

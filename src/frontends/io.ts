@@ -8,10 +8,12 @@ import type { FeatureCheck } from '../health/types.ts';
 import type { ConnectOptions } from '../hosts/connect.ts';
 import type { AcceptedSecrets } from '../hosts/prompter.ts';
 import type { Transport } from '../hosts/transport.ts';
+import type { RunContext } from '../plan/interaction.ts';
 import type { JournalKinds } from '../plan/journal-kinds.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ControllerPaths } from '../state/paths.ts';
+import type { RunEnd } from './run-types.ts';
 
 export interface GlobalFlags {
   plain: boolean;
@@ -81,7 +83,9 @@ export interface CommandIo {
   /** Aborted by the first Ctrl-C, SIGTERM or SIGHUP. */
   signal: AbortSignal;
   /** Runs another command of this program with the same global flags. @returns its exit code */
-  runCommand?(args: readonly string[]): Promise<number>;
+  runCommand?(args: readonly string[], io?: CommandIo): Promise<number>;
+  /** Set for a command that runs inside the app, whose run screen shows its events and prompts. */
+  appRun?: RunContext & { onEnd(end: RunEnd): void };
   /** Identifies the owner of a lock on a host to other users. */
   who: { user: string; pid: number };
   features?: FeatureHooks;

@@ -21,6 +21,12 @@ export async function canUseInk(io: CommandIo): Promise<boolean> {
  * @throws the run's error, after the front end has closed
  */
 export async function runWithFrontend(io: CommandIo, title: string, start: StartRun): Promise<RunEnd> {
+  if (io.appRun !== undefined) {
+    const { onEnd, ...run } = io.appRun;
+    const end = await start(run);
+    onEnd(end);
+    return end;
+  }
   // Loaded on demand, because it imports the rendering of plans.
   const log = io.flags.logFile === undefined ? undefined : (await import('./log-file.ts')).openLogFile(io);
   /** Logs every event, and ends with the outcome. */
@@ -84,8 +90,9 @@ export function shortenPreflightError(io: Pick<CommandIo, 'flags' | 'stdout'>, t
 
 /** Prompts outside Ink: plain text, or answers from flags. */
 export async function createInteraction(
-  io: Parameters<typeof createPlainInteraction>[0] & Pick<CommandIo, 'flags' | 'secrets' | 'remembered'>,
+  io: Parameters<typeof createPlainInteraction>[0] & Pick<CommandIo, 'flags' | 'secrets' | 'remembered' | 'appRun'>,
 ): Promise<Interaction> {
+  if (io.appRun !== undefined) return io.appRun.interaction;
   if (io.interactive && !io.flags.json) {
     const { createPlainInteraction } = await import('./plain/interaction.ts');
     const interaction = answerFromFlags(io, createPlainInteraction(io));

@@ -50,6 +50,12 @@ export function listUnfinished(records: Records, profileArg: string, kinds?: Jou
   ];
 }
 
+/** Half of such an operation looks like a broken member, and no replay repairs it. */
+export const isBlockingReplay = ({ operations = [], restore, uninstall }: Records, kinds?: JournalKinds): boolean =>
+  uninstall !== undefined ||
+  restore?.exchanges === true ||
+  operations.some((each) => getJournalKind(each, kinds).findingId === MEMBERS_UNFINISHED);
+
 export const formatUnfinished = ({ what, command }: Unfinished): string =>
   t`${what} To continue: ${nameProgram(command)}`;
 

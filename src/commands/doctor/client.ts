@@ -1,6 +1,5 @@
 /** `doctor --client`: reads a client's own settings, and tests its connection to etcd with them. */
 
-import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { decodeText } from '../../base/decode-text.ts';
@@ -32,6 +31,7 @@ import { openProfile } from '../../profile/store.ts';
 import { buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { isMemberServing } from '../../runner/saved-target.ts';
 import { ClusterState } from '../../state/cluster.ts';
+import { expandHome } from '../../state/paths.ts';
 import { findClusterByCa, findSavedCluster } from './client-cluster.ts';
 import type { Inspection } from './diagnosis.ts';
 import { readInput } from './explain.ts';
@@ -71,7 +71,7 @@ export async function inspectClient(
   if (ssh === undefined) {
     const transport = createLocalTransport(THIS_COMPUTER);
     const host = createLocalHost(io.environment, new HostScripts(transport, signal));
-    const file = target.file === undefined ? undefined : resolve(target.file.replace(/^~(?=\/)/, homedir()));
+    const file = target.file === undefined ? undefined : resolve(expandHome(target.file));
     const inspection = await inspectOn(
       io,
       host,

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import { type GatherRequest, type GatherTarget, gatherEvidence } from '../../doctor/gather/index.ts';
 import type { EmitCheck } from '../../doctor/progress.ts';
@@ -21,6 +22,7 @@ import { stripBrackets } from '../../pki/hostname.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import { isSetUpElsewhere } from '../../plan/other-computer.ts';
 import { listFactQuestions } from '../../plan/questions.ts';
+import { isBlockingReplay, listUnfinished } from '../../plan/unfinished.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { findRunningMembers, type RunningMember } from '../../sandbox/running.ts';
@@ -131,6 +133,9 @@ export async function inspectProfile(
   const findings = hasProof
     ? [...diagnosis.findings, ...programs.findings]
     : [...programs.findings, ...diagnosis.findings];
+  const kinds = io.features?.journalKinds;
+  const [first] = listUnfinished(known, quote(profile.name), kinds);
+  if (first !== undefined) diagnosis.unfinished = { ...first, isBlocking: isBlockingReplay(known, kinds) };
   return { ...inspection, diagnosis: { ...diagnosis, findings, gaps: [...diagnosis.gaps, ...programs.gaps] } };
 }
 

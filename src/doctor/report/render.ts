@@ -17,6 +17,7 @@ import { reportClientDetails, reportSource } from './render-client.ts';
 import { reportFix } from './render-fix.ts';
 import { reportNothingFound } from './render-nothing.ts';
 import { buildShortAnswer } from './render-short.ts';
+import { withUnfinished } from './render-unfinished.ts';
 import {
   command,
   head,
@@ -29,7 +30,8 @@ import {
 } from './sections.ts';
 
 export function buildReportSections(input: ReportInput): ReportSection[] {
-  return (input.full ? buildFullReport(input) : buildShortAnswer(input)).map((section) => {
+  const report = input.full ? buildFullReport(input) : buildShortAnswer(input);
+  return withUnfinished(report, input).map((section) => {
     if (section.kind === 'blank' || section.kind === 'more' || section.kind === 'code') return translateLabel(section);
     const isQuoted = section.kind === 'text' && (section.isQuoted || QUOTED.has(section.label ?? ''));
     const named = isQuoted ? section : { ...section, text: nameProgram(section.text, input.environment) };

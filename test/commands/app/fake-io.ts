@@ -1,5 +1,6 @@
 /** What a command gets from the command line, for tests that call the app's services themselves. */
 
+import { runProgram } from '../../../src/commands/program.ts';
 import { FEATURE_HOOKS } from '../../../src/features/index.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
 import type { Interaction } from '../../../src/plan/interaction.ts';
@@ -18,6 +19,7 @@ export function fakeIo(home: string, variables: Record<string, string> = {}, mor
     who: { user: 'pi', pid: 7 },
     version: '1.2.3',
     program: ['etcd-wizard'],
+    runCommand: (args: string[], io: CommandIo) => runProgram(args, () => io),
     out: () => {},
     err: () => {},
     ...more,

@@ -1,0 +1,29 @@
+/** Runs the command that the journal has recorded, so every kind of operation resumes in the same way, also from earlier releases. */
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { splitShellWords } from '../../base/shell-words.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { RunEnd } from '../../frontends/run-types.ts';
+import type { RunContext } from '../../plan/interaction.ts';
+import { listUnfinished } from '../../plan/unfinished.ts';
+import { openProfile } from '../../profile/store.ts';
+import { ClusterState } from '../../state/cluster.ts';
+
+/** @throws WizardError as that command does */
+export async function resumeOperation(io: CommandIo, name: string, run: RunContext): Promise<RunEnd> {
+  const { profile } = await openProfile(io, name);
+  const state = await new ClusterState(io.paths.state, profile.name).read();
+  const [unfinished] = listUnfinished(state, quote(name), io.features?.journalKinds);
+  if (unfinished === undefined) return { outcome: 'nothing-to-do', summary: [t`The operation has already finished.`] };
+
+  const [, ...args] = splitShellWords(unfinished.command, () => undefined);
+  const ends: RunEnd[] = [];
+  const note = (text: string) => run.emit({ type: 'note', text });
+  const appRun = { ...run, onEnd: (end: RunEnd) => void ends.push(end) };
+  await io.runCommand?.(args, { ...io, out: note, err: note, signal: run.signal, appRun });
+  const end = ends.at(-1);
+  if (end === undefined)
+    throw new WizardError('state', unfinished.what, { next: [t`To continue:`, unfinished.command] });
+  return end;
+}
