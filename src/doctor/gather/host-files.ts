@@ -96,6 +96,7 @@ export const buildPublicFile = (found: FileReport, path: string): FileEvidence =
 const UNREAD_CONTENT: Readonly<Record<string, Partial<FileEvidence>>> = {
   empty: { form: 'empty' },
   none: { form: 'none' },
+  oversized: { form: 'oversized' },
   binary: { form: 'binary' },
   pkcs12: { form: 'pkcs12', damage: t`it is a PKCS#12 container (.p12, .pfx); etcd reads PEM` },
   der: { form: 'der', damage: t`it is in binary form (DER); etcd reads PEM` },

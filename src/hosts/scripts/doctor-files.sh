@@ -30,6 +30,7 @@ look() {
   elif [ -d "$place" ]; then say kind "$path" folder
   elif [ ! -f "$place" ]; then say kind "$path" other
   elif [ ! -s "$place" ]; then say kind "$path" empty
+  elif [ "$size" -ge @FILE@ ] 2>/dev/null; then say kind "$path" oversized
   else return 0; fi
   return 1
 }
@@ -114,7 +115,7 @@ nearby_files() {
     case $path in *"$NL"* | *"$TAB"*) continue ;; esac
     case $questions in *"$TAB$path$TAB"*) continue ;; esac
     [ -f "$path" ] || continue
-    if grep -qs 'PRIVATE KEY' "$path"; then say nearby "$path" key; key_file; else say nearby "$path" public; public_file; fi
+    if head -c @FILE@ "$path" 2>/dev/null | grep -q 'PRIVATE KEY'; then say nearby "$path" key; key_file; else say nearby "$path" public; public_file; fi
   done
 }
 . ./is-read-only.sh
@@ -125,6 +126,7 @@ data_folder() {
   up=$place
   while [ ! -d "$up" ] && [ -n "$up" ]; do up=${up%/*}; done
   while IFS=' ' read -r source point type rest; do
+    while [ "$point" != "${point#*\\040}" ]; do point="${point%%\\040*} ${point#*\\040}"; done
     case $place/ in "${point%/}"/*) found=$type device=$source ;; esac
   done </proc/mounts
   disks=$disks${up:-/}$TAB${device-}$NL

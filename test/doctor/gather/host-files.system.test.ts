@@ -1,10 +1,10 @@
 /** The doctor's file script in real shells; no private key may leave the host. */
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { buildKeyFile, buildPublicFile, FileReport } from '../../../src/doctor/gather/host-files.ts';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { buildDataDir, buildKeyFile, buildPublicFile, FileReport } from '../../../src/doctor/gather/host-files.ts';
 import { parseFactReport } from '../../../src/hosts/facts-lines.ts';
 import { createLocalTransport } from '../../../src/hosts/local.ts';
 import BOOT from '../../../src/hosts/scripts/boot.sh';
@@ -99,6 +99,27 @@ describe.each(shells())('the doctor’s file script under $name', ({ use }) => {
     expect(complete).toBe(true);
     return { found: new FileReport(records), output };
   }
+
+  it('does not read a database that is configured as the key', async () => {
+    const path = join(folder, 'db');
+    writeFileSync(path, '');
+    truncateSync(path, 8 * 2 ** 30);
+    expect(buildKeyFile((await examine([`key\t${path}`])).found, path)).toMatchObject({ form: 'oversized' });
+  });
+
+  it('sends no part of a private key from the files nearby', async () => {
+    const { found, output } = await examine([`nearby\t${folder}`]);
+    expect(buildKeyFile(found, join(folder, 'key.pem')).key?.publicKey).toBeDefined();
+    expect(secretsOf(output)).toEqual([]);
+  });
+
+  it.skipIf(process.getuid?.() !== 0)('finds the file system of a mount point with a space', async () => {
+    const path = join(folder, 'my usb disk');
+    mkdirSync(path, { recursive: true });
+    execFileSync('mount', ['-t', 'ramfs', 'none', path]);
+    onTestFinished(() => void execFileSync('umount', [path]));
+    expect(buildDataDir((await examine([`data\t${path}`])).found, path).fsType).toBe('ramfs');
+  });
 
   it('describes certificate files, and sends no part of a private key', async () => {
     const expected: [string, object][] = [
