@@ -5,7 +5,7 @@ import { cataloguesForVite } from './scripts/languages.mjs';
 import { scriptsForVite } from './scripts/shell-scripts.mjs';
 
 /** Files that run whole clusters one after the other: begun last they would keep one processor waiting. */
-const LONG = /\/faults-(\d|default)|peer-tls|commands\/try|doctor\/endpoints|prometheus|pane\.system/;
+const LONG = /test\/install\.|\/faults-(\d|default)|peer-tls|commands\/try|doctor\/endpoints|prometheus|pane\.system/;
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
