@@ -1,4 +1,4 @@
-// Lets TypeScript import the scripts that run on hosts, as text. CONTRIBUTING.md describes the format.
+// Lets TypeScript import the scripts that run on hosts, as text. docs/recipes.md describes the format.
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 

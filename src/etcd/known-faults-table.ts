@@ -1,5 +1,5 @@
 /**
- * Known faults of etcd's releases, read in its change logs, advisories and source (CONTRIBUTING.md tells how to add one).
+ * Known faults of etcd's releases, read in its change logs, advisories and source (docs/recipes.md tells how to add one).
  * Left out is what hardly harms: not every change log's line is a reason to upgrade.
  */
 import { t } from '../base/language.ts';

@@ -1,4 +1,4 @@
-/** The runtimes: what starts etcd on a host. CONTRIBUTING.md describes how to add one. */
+/** The runtimes: what starts etcd on a host. docs/recipes.md describes how to add one. */
 
 import { posix } from 'node:path';
 import type { InitSystem } from '../base/facts.ts';

@@ -1,4 +1,4 @@
-/** The tests must run the releases that users get. CONTRIBUTING.md says how to update them. */
+/** The tests must run the releases that users get. docs/testing.md says how to update them. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { NEW_CLUSTER_RELEASE } from '../../src/etcd/new-cluster-release.ts';

@@ -1,4 +1,4 @@
-/** What a cause consists of, and the helpers for writing one. CONTRIBUTING.md explains how to add a cause. */
+/** What a cause consists of, and the helpers for writing one. docs/recipes.md explains how to add a cause. */
 
 import type { UserEvent } from '../context/types.ts';
 import type { Evidence, LogLine, ManagerKind, Program } from '../evidence.ts';
