@@ -33,7 +33,7 @@ export function describeKeyPrompt(keys: readonly ChangedHostKey[]) {
   return {
     title:
       keys.length === 1 ? t`The host key for ${keys[0]?.host} has changed` : t`${keys.length} host keys have changed`,
-    why: t`This is normal after a reinstall. Otherwise, another computer may be impersonating the host. No password has been sent.`,
+    why: t`This is normal after a reinstall. Otherwise, another device may have its address, or be impersonating it. No password has been sent.`,
     labels: [t`old`, t`new`] as const,
     steps: [
       { text: t`To check a new key, run this on the host’s own console:`, commands: listFingerprintCommands(keys) },
@@ -56,7 +56,7 @@ export function describeChangedKeys(keys: readonly ChangedHostKey[]): { what: st
   if (first !== undefined && keys.length === 1)
     return {
       what: t`The host key for ${first.host} (${first.address}) has changed.`,
-      why: t`The host presents ${first.fingerprint}, but ${first.old.place} has ${first.old.fingerprint}. Either the host was reinstalled or another machine is intercepting the connection. Nothing was sent to the host.`,
+      why: t`The host presents ${first.fingerprint}, but ${first.old.place} has ${first.old.fingerprint}. The host was reinstalled, another device has its address, or the connection is being intercepted. Nothing was sent to the host.`,
       next,
     };
   return {

@@ -19,6 +19,7 @@ export function listCertificateChanges(due: readonly DueLeaf[]): string[] {
   const removed = isRequested ? [] : unique(compared.flatMap(({ extra }) => extra));
   const rekeyed = replaced.filter(({ leaf, found }) => leaf.keyAlgorithm !== found.publicKeyAlgorithm);
   return [
+    ...(due.some(({ isForeign }) => isForeign) ? [t`switch to the cluster’s CA`] : []),
     ...(added.length > 0 ? [t`add ${added.join(', ')}`] : []),
     ...(removed.length > 0 ? [t`remove ${removed.join(', ')}`] : []),
     ...unique(rekeyed.map(({ leaf }) => t`switch to ${leaf.keyAlgorithm} keys`)),

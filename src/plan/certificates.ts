@@ -24,6 +24,8 @@ export interface DueLeaf {
   /** Why it has to be issued; empty if the present one is right. */
   reasons: string[];
   found?: CertificateInfo;
+  /** None of the cluster's CAs signed it. */
+  isForeign?: true;
   /** Its open request to an external CA, if its pending key is usable. */
   request?: RequestRecord;
 }
@@ -117,7 +119,10 @@ function checkLeaf(
     ...findReasons(cluster, leaf, chain),
     ...checkKey(found),
   ];
-  return { leaf, found, reasons: reasons.length > 0 ? reasons : findNewerRequest(cluster.input, leaf, found) };
+  if (reasons.length === 0) return { leaf, found, reasons: findNewerRequest(cluster.input, leaf, found) };
+  const cas = cluster.cas[leaf.anchor] ?? [];
+  const isForeign = cas.length > 0 && findNearestCa(found, cas, chain.slice(1)) === undefined;
+  return { leaf, found, reasons, ...(isForeign && { isForeign }) };
 }
 
 /** Why an existing certificate is issued again. The array has it and the certificates after it in its file. */

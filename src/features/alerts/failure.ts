@@ -10,7 +10,7 @@ const GRACE_MS = 2 * 60 * 60 * 1000;
 /** @param result content of the timer's result file @returns why it would not, a sentence */
 export function findAlertFailure(result: string | undefined, now: number): string | undefined {
   const last = readLastResult(result);
-  if (last === undefined) return t`Not set up yet; a replay will set it up.`;
+  if (last === undefined) return t`Not set up yet; apply the settings (replay).`;
   if (last.state !== 'ok') return last.text;
   return now > last.at + GRACE_MS ? t`Its timer has not run since ${formatMoment(new Date(last.at))}.` : undefined;
 }

@@ -60,7 +60,7 @@ export async function saveToFile(
 export async function saveInto(
   io: CommandIo,
   reference: string,
-  options: SaveOptions,
+  options: SaveOptions & PackOptions,
   run: RunContext,
 ): Promise<RunEnd & { file: string }> {
   const { profile, path } = await openProfile(io, reference);
@@ -79,12 +79,13 @@ export async function saveInto(
     const from = { profile, profileName: reference, state, emit, signal };
     return takeSnapshot(from, new Map(reached), { folder, folderOption: '--to' });
   });
-  const summary = [t`Snapshot saved.`, ...describeSaved(saved, { profile: path, state: state.folder })];
+  const unsaved = options.withState ? undefined : { profile: path, state: state.folder };
+  const summary = [t`Snapshot saved.`, ...describeSaved(saved, unsaved)];
   return { outcome: 'saved', file: saved.file, summary };
 }
 
 /** @param places what else a restore may need @returns lines, with commands and paths indented by two blanks */
-export function describeSaved(saved: SavedSnapshot, places: { profile: string; state: string }): string[] {
+export function describeSaved(saved: SavedSnapshot, places?: { profile: string; state: string }): string[] {
   const { file, bytes, revision, at, member, hasQuorum, check } = saved;
   return [
     t`Snapshot of ${member} at revision ${revision}, ${formatMoment(at)}, ${formatBytes(bytes)}:`,
@@ -98,8 +99,12 @@ export function describeSaved(saved: SavedSnapshot, places: { profile: string; s
         ? [t`Verified: ${check.place} restored it into a temporary member, and the data matches the cluster’s.`]
         : [t`${check.place} restored it into a temporary member. The data could not be compared with the cluster’s.`]),
     t`The file contains all cluster data, including any passwords and tokens stored by Kubernetes. Keep it where only you can read it.`,
-    t`It does not include the certificates, private keys or profile. Back those up too:`,
-    `  ${places.profile}`,
-    `  ${places.state}`,
+    ...(places === undefined
+      ? []
+      : [
+          t`It does not include the certificates, private keys or profile. Back those up too:`,
+          `  ${places.profile}`,
+          `  ${places.state}`,
+        ]),
   ];
 }

@@ -48,7 +48,7 @@ export function findCopyFailure(
 ): string | undefined {
   const to = settings.copies?.to ?? '';
   const all = [...results.values()];
-  if (all.length === 0) return t`Not set up yet; a replay will set it up.`;
+  if (all.length === 0) return t`Not set up yet; apply the settings (replay).`;
   if (all.every(({ state }) => state === 'absent'))
     return all.length < hosts ? undefined : t`No host has a separate disk mounted at ${to}.`;
   const newest = findNewestCopy(all);

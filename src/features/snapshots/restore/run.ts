@@ -208,7 +208,7 @@ function listNextSteps({ actions, findings }: Plan): string[] {
   const restarts = findings.find(({ id }) => id === 'revision-repeats')?.remedy ?? [];
   if (!actions.some(({ kind }) => kind === 'move-aside')) return restarts;
   return [
-    t`On each host, the previous data is next to the new data, in a directory with ".before-" in its name. Delete it when you no longer need it.`,
+    t`Any data that a host had is next to the new data, in a directory with ".before-" in its name. Delete it when you no longer need it.`,
     ...restarts,
   ];
 }

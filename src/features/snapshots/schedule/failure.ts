@@ -26,7 +26,7 @@ export function findSnapshotFailure(
   now: number,
 ): string | undefined {
   const last = readLastResult(result);
-  if (last === undefined) return t`Not set up yet; a replay will set it up.`;
+  if (last === undefined) return t`Not set up yet; apply the settings (replay).`;
   if (last.state !== 'ok') return last.text;
   const { at } = readHostSnapshot(result) ?? last;
   return now > at + (2 * getSnapshotInterval(settings) + GRACE.snapshot) * 1000

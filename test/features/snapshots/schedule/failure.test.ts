@@ -16,8 +16,8 @@ it.each<[string, string | undefined, RegExp | undefined]>([
   ['a failure after a good one', `failed ${ago(1)} The disk is full\n${saved(5)}`, /^The disk is full\.$/],
   ['none yet, because the cluster is new', `ok ${ago(2)} The first snapshot follows.\n`, undefined],
   ['none, and the setup was days ago', `ok ${ago(50)} The first snapshot follows.\n`, /has not run since/],
-  ['an interrupted setup', '', /a replay will set it up/],
-  ['no timer', undefined, /a replay will set it up/],
+  ['an interrupted setup', '', /Not set up yet; apply the settings/],
+  ['no timer', undefined, /Not set up yet; apply the settings/],
 ])('judges %s', (_, result, expected) => {
   const found = findSnapshotFailure(result, { every: '1d' }, NOW);
   if (expected === undefined) expect(found).toBeUndefined();
