@@ -38,16 +38,18 @@ const MEMBER_ENTRIES = [
 ];
 
 export function listLoggedPeers(logs: FileReport['logs']): { id: string; peerUrls: string[] }[] {
-  const peers = new Map<string, string[]>();
+  const peers = new Map<string, { id: string; peerUrls: string[] }>();
   for (const { data } of logs) {
     // The newest file comes first. Older ones may be of an earlier cluster.
     if (peers.size > 0) break;
     for (const row of (decompress(data) ?? '').split('\n')) {
       const [, id, urls = ''] = MEMBER_ENTRIES.map((pattern) => pattern.exec(row)).find(Boolean) ?? [];
-      if (id !== undefined) peers.set(id, urls.match(/https?:\/\/[^\s",]+/g) ?? []);
+      const peerUrls = urls.match(/https?:\/\/[^\s",]+/g) ?? [];
+      // By address: a journal also has the members that were there before.
+      if (id !== undefined) peers.set(urls.replace(/https?:/g, ''), { id, peerUrls });
     }
   }
-  return [...peers].map(([id, peerUrls]) => ({ id, peerUrls }));
+  return [...peers.values()];
 }
 
 function decompress(data: Buffer): string | undefined {

@@ -1,6 +1,6 @@
 import { gzipSync as gzip } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { parseLogs, selectLastStarts } from '../../../src/doctor/gather/host-logs.ts';
+import { listLoggedPeers, parseLogs, selectLastStarts } from '../../../src/doctor/gather/host-logs.ts';
 
 describe('the log of a host', () => {
   const at = (seconds: number, tag: string, text: string) =>
@@ -74,4 +74,13 @@ describe('the last starts', () => {
     const { lines, broken } = parseLogs(logs, 'pi1', isRunning);
     expect([lines.flatMap(({ level, message }) => (level === 'error' ? message : [])), broken]).toEqual([expected, []]);
   });
+});
+
+it('takes the last member that a log names for an address, not that of an earlier cluster', () => {
+  const rows = [
+    'etcd[1]: added member aa [https://10.0.0.1:2380] to cluster 1',
+    '{"msg":"added member","added-peer-id":"bb","added-peer-peer-urls":["http://10.0.0.1:2380"]}',
+  ];
+  const logs = [{ name: 'etcd', kind: 'journal', data: gzip(rows.join('\n')) }];
+  expect(listLoggedPeers(logs)).toEqual([{ id: 'bb', peerUrls: ['http://10.0.0.1:2380'] }]);
 });

@@ -39,7 +39,7 @@ const hasMixedSchemes = ({ findings, evidence }: Cluster): boolean =>
   findings.some(({ id }) => id === 'peer-http-https-mix') ||
   evidence.members.some((member) => member.process === undefined || listensWith(member, 'peer', 'http'));
 
-/** Without a quorum or a client certificate, the members' logs still tell which URLs they dial. */
+/** Without a quorum or a client certificate, the peer ports or the logs still tell which URLs the members dial. */
 function findRegistration(member: MemberEvidence, cluster: Cluster): Registration | undefined {
   const { evidence } = cluster;
   const listed = findListed(getMemberList(evidence), member);
@@ -47,11 +47,11 @@ function findRegistration(member: MemberEvidence, cluster: Cluster): Registratio
   if (!hasMixedSchemes(cluster)) return undefined;
   const own = parseUrl(member.peerUrl ?? '');
   const isOwn = (url: string): boolean => parseUrl(url)?.host === own?.host && parseUrl(url)?.port === own?.port;
-  const logged = evidence.members
-    .flatMap(({ resources }) => resources?.peers ?? [])
-    .filter(({ peerUrls }) => peerUrls.some(isOwn));
+  const answered = evidence.dials.flatMap(({ etcd }) => etcd?.members ?? []);
+  const known = answered.length > 0 ? answered : evidence.members.flatMap(({ resources }) => resources?.peers ?? []);
+  const entries = known.filter(({ id, peerUrls }) => /^[\da-f]{1,16}$/.test(id) && peerUrls.some(isOwn));
   // A member that was down may have missed a change.
-  return unique(logged.map(({ id, peerUrls }) => `${id} ${peerUrls}`)).length === 1 ? logged[0] : undefined;
+  return unique(entries.map(({ id, peerUrls }) => `${id} ${peerUrls}`)).length === 1 ? entries[0] : undefined;
 }
 
 export function withScheme(member: MemberEvidence, flag: string, scheme: string): string {
