@@ -3,6 +3,7 @@
 import { asWizardError } from '../src/base/errors.ts';
 import { t } from '../src/base/language.ts';
 import { head } from '../src/doctor/report/sections.ts';
+import { KEYS } from './common-keys.ts';
 import { type DoctorMemory, listLoginHosts, switchUser } from './doctor-memory.ts';
 import { keepUnchecked } from './doctor-recheck.ts';
 import type { ClientSource, DoctorJob, DoctorReport, DoctorServices, FoundClients } from './doctor-services.ts';
@@ -178,7 +179,7 @@ function testClient(
 ): GuideStep {
   let latest = before;
   const checkAgain = (left?: Pending): GuideAction => ({
-    key: 'r',
+    key: KEYS.checkAgain,
     label: t`Check again`,
     detail: t`after making the change`,
     replaces: true,
@@ -307,7 +308,13 @@ function watch(
     const test = () => testRejected(services, context, login);
     const actions: GuideAction[] = [
       { key: 'enter', label: t`Test its settings`, detail: t`finds the exact cause`, next: test },
-      { key: 'r', label: t`Watch again`, detail: t`and rerun the client`, replaces: true, next: () => step },
+      {
+        key: KEYS.checkAgain,
+        label: t`Watch again`,
+        detail: t`and rerun the client`,
+        replaces: true,
+        next: () => step,
+      },
     ];
     if (askOther) actions.push({ key: 'o', label: t`Another cluster`, detail: t`enter its hosts`, next: askOther });
     return { kind: 'report', report: { ...report, pasted }, actions };

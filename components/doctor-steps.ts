@@ -1,4 +1,6 @@
 /** The kinds of steps in the doctor's guide, and what one step passes to the next. */
+
+import type { KEYS } from './common-keys.ts';
 import type { DoctorMemory } from './doctor-memory.ts';
 import type { ClientSource, DoctorJob, DoctorReport, FoundClients } from './doctor-services.ts';
 
@@ -9,7 +11,7 @@ export interface GuideChoice {
 }
 
 export interface GuideAction extends GuideChoice {
-  key: 'enter' | 'f' | 'o' | 'r';
+  key: 'enter' | 'f' | 'o' | typeof KEYS.checkAgain;
   /** Its result takes the place of this report, so going back skips it. */
   replaces?: true;
 }

@@ -2,6 +2,7 @@
 import { asWizardError, type Shortcut, type WizardError } from '../src/base/errors.ts';
 import { t } from '../src/base/language.ts';
 import { renderKey, useCommandKeys } from './command-keys.ts';
+import { KEYS } from './common-keys.ts';
 import { type Binding, useBindings } from './keys.tsx';
 import { type Rows, renderError } from './lines.ts';
 
@@ -32,7 +33,7 @@ export function useFailure(
     return binding ? renderKey(binding) : step;
   });
   const unlisted = archive !== undefined && !error.next.includes(archive) && own.archive;
-  const output = error.evidence.length > 0 && renderKey({ keys: ['l'], help: t`show the raw output` });
+  const output = error.evidence.length > 0 && renderKey({ keys: [KEYS.commands], help: t`show the raw output` });
   return {
     rows: renderError(
       error,

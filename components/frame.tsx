@@ -8,6 +8,7 @@ import { t } from '../src/base/language.ts';
 import { flatten } from '../src/base/nested.ts';
 import { useCursor, useTerminal, useTicker, useWindowSize } from '../src/terminal/ink.ts';
 import { wrap } from '../src/terminal/width.ts';
+import { KEYS } from './common-keys.ts';
 import { LEVEL, spellKey, useBindings, useKeyMap } from './keys.tsx';
 import { BLANK, dim, type Line, line, paragraph, type Rows, spinner, toText, width } from './lines.ts';
 import { Lines } from './screen-lines.tsx';
@@ -103,7 +104,7 @@ export function Frame(props: FrameProps): ReactNode {
   useBindings(
     [
       {
-        keys: ['?'],
+        keys: [KEYS.help],
         hint: t`help`,
         help: t`this list`,
         run: () => {

@@ -60,7 +60,7 @@ interface Layer {
 }
 
 /** vi keys, unless a binding or a text field uses the letter. */
-const ALIASES: Record<string, KeyName> = { k: 'up', j: 'down', h: 'left', l: 'right', g: 'home', G: 'end' };
+const ALIASES: Record<string, KeyName> = { k: 'up', j: 'down', g: 'home', G: 'end' };
 
 export class KeyMap {
   #layers: Layer[] = [];

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { KEYS } from '../components/common-keys.ts';
 import { importsOf, root, type Source, sources } from './sources.ts';
 
 /** `room/` stands for everything below it, anything else for exactly that file or package (and its parts). */
@@ -292,4 +293,12 @@ describe('how files are written', () => {
       complain(sources, ({ text }) => text.match(/@ts-(ignore|nocheck|expect-error)|\bTODO\b|\bFIXME\b/g) ?? []),
     ).toEqual([]);
   });
+});
+
+it('screens and menu entries take the keys of common actions from their table', () => {
+  const spelledOut = sources
+    .filter(({ path }) => /^components\/|^src\/features\/\w+\/index/.test(path))
+    .flatMap(({ path }) => readFileSync(join(root, path), 'utf8').match(/\bkeys?: .*/g) ?? [])
+    .filter((line) => Object.values(KEYS).some((key) => line.includes(`'${key}'`)));
+  expect(spelledOut).toEqual([]);
 });

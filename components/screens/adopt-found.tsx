@@ -5,6 +5,7 @@ import { asWizardError } from '../../src/base/errors.ts';
 import { formatCount } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
 import { BLANK, bold, dim, line, notice, paragraph } from '../lines.ts';
@@ -39,8 +40,8 @@ export function AdoptFound({ cluster, onSave, onBack }: AdoptFoundProps): ReactN
           hint: t`save it`,
           run: () => void onSave(cluster, name.trim()).catch(setError),
         },
-      { keys: ['ctrl-u'], hint: t`clear`, run: () => change('') },
-      { keys: ['escape'], hint: t`back`, run: onBack },
+      { keys: [KEYS.clear], hint: t`clear`, run: () => change('') },
+      { keys: [KEYS.back], hint: t`back`, run: onBack },
     ],
     { level: LEVEL.widget },
   );

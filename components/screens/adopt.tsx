@@ -3,6 +3,7 @@
 import { type ReactNode, useCallback, useEffect, useRef, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { useBindings } from '../keys.tsx';
 import { BLANK, bold, dim, line, paragraph, renderError, spinner } from '../lines.ts';
@@ -121,7 +122,7 @@ function AdoptForm({ login, error, onChange, onRead, onBack }: AdoptFormProps): 
       onEnd: read,
     },
   );
-  useBindings([{ keys: ['escape'], hint: t`back`, run: onBack }]);
+  useBindings([{ keys: [KEYS.back], hint: t`back`, run: onBack }]);
   return (
     <Frame
       title={TITLE}
@@ -149,7 +150,7 @@ interface AdoptReadingProps extends Pick<AdoptProps, 'prompts'> {
 
 function AdoptReading({ prompts, hosts, onStop }: AdoptReadingProps): ReactNode {
   const question = usePrompt(prompts);
-  useBindings({ keys: ['escape', 'q'], hint: t`stop`, run: onStop }, { active: question === undefined });
+  useBindings({ keys: [KEYS.back, 'q'], hint: t`stop`, run: onStop }, { active: question === undefined });
   if (question !== undefined) return <PromptScreen prompt={question} />;
   return (
     <Frame

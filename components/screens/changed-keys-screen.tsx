@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { type ChangedHostKey, describeKeyPrompt, TRUST_WORD } from '../../src/base/changed-host-keys.ts';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
 import { BLANK, bold, dim, fitWidth, line, paragraph, type Rows, width } from '../lines.ts';
@@ -22,7 +23,7 @@ export function ChangedKeysScreen({ question }: { question: Extract<Prompt, { ki
         hint: t`trust and connect`,
         run: () => answer(true),
       },
-      { keys: ['escape'], hint: t`no, do not connect`, run: () => answer(false) },
+      { keys: [KEYS.back], hint: t`no, do not connect`, run: () => answer(false) },
     ],
     { level: LEVEL.question, modal: true },
   );

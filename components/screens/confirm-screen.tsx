@@ -3,6 +3,7 @@
 import type { ReactNode } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
 import { accent, BLANK, bold, type Line, line, paragraph } from '../lines.ts';
@@ -26,7 +27,7 @@ export function ConfirmScreen(props: ConfirmScreenProps): ReactNode {
   useBindings(
     [
       readable && { keys: ['y'], hint: yes, run: () => onAnswer(true) },
-      { keys: ['n', 'escape', 'q'], hint: no, run: () => onAnswer(false) },
+      { keys: ['n', KEYS.back, 'q'], hint: no, run: () => onAnswer(false) },
     ],
     { level: LEVEL.question, modal: true },
   );

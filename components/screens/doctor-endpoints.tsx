@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import type { EndpointsTarget } from '../../src/doctor/report/suggest-commands.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { KEYS } from '../common-keys.ts';
 import { GUIDED_FIELDS } from '../doctor-services.ts';
 import { Frame } from '../frame.tsx';
 import { useBindings } from '../keys.tsx';
@@ -50,7 +51,7 @@ export function DoctorEndpoints({ initial, known, onDiagnose, onBack }: DoctorEn
       help: t`diagnose now`,
       run: diagnose,
     },
-    { keys: ['escape'], hint: t`back`, run: onBack },
+    { keys: [KEYS.back], hint: t`back`, run: onBack },
   ]);
   const { id = 'endpoints', why = '' } = GUIDED_FIELDS[form.index] ?? {};
   const isKnown = values[id] !== '' && values[id] === known[id];

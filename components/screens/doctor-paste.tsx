@@ -4,8 +4,9 @@ import { formatCount } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
 import { take } from '../../src/terminal/width.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
-import { useBindings } from '../keys.tsx';
+import { LEVEL, useBindings } from '../keys.tsx';
 import { accent, BLANK, bold, dim, line, paragraph } from '../lines.ts';
 import { useTextInput } from '../widgets/text-input.ts';
 
@@ -89,22 +90,26 @@ export function DoctorPaste({
   });
   useEffect(() => () => clearTimeout(waiting.current), []);
   const isEmpty = joinText(pasted, typed).trim() === '';
-  useBindings([
-    {
-      keys: ['enter'],
-      hint: isEmpty && !mayBeEmpty ? undefined : verb,
-      help: verb,
-      run: () => {
-        clearTimeout(waiting.current);
-        waiting.current = setTimeout(() => {
-          waiting.current = undefined;
-          if (mayBeEmpty || whole().trim() !== '') onSubmit(whole());
-        }, PASTE_PAUSE_MS);
+  // Takes precedence over the field, which would clear only its own line.
+  useBindings(
+    [
+      {
+        keys: ['enter'],
+        hint: isEmpty && !mayBeEmpty ? undefined : verb,
+        help: verb,
+        run: () => {
+          clearTimeout(waiting.current);
+          waiting.current = setTimeout(() => {
+            waiting.current = undefined;
+            if (mayBeEmpty || whole().trim() !== '') onSubmit(whole());
+          }, PASTE_PAUSE_MS);
+        },
       },
-    },
-    !isEmpty && { keys: ['ctrl-x'], hint: t`clear`, run: () => keep({ pasted: '', typed: '' }) },
-    { keys: ['escape'], hint: t`back`, run: onBack },
-  ]);
+      !isEmpty && { keys: [KEYS.clear], hint: t`clear`, run: () => keep({ pasted: '', typed: '' }) },
+      { keys: [KEYS.back], hint: t`back`, run: onBack },
+    ],
+    { level: LEVEL.widget },
+  );
   const lines = pasted === '' ? [] : pasted.replace(/\n+$/, '').split('\n');
   const shown = lines.slice(-SHOWN_LINES);
   const length = joinText(pasted, typed).length.toLocaleString('en').replaceAll(',', ' ');

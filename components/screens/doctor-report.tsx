@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { describeUsualRepair } from '../../src/doctor/report/sections.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { KEYS } from '../common-keys.ts';
 import { listMissingLogins } from '../doctor-recheck.ts';
 import type { DoctorReport } from '../doctor-services.ts';
 import type { GuideAction } from '../doctor-steps.ts';
@@ -53,7 +54,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
   const isNext = report.isAboutClient === true || (report.findings.length === 0 && onInspect === undefined);
   useBindings(
     commands
-      ? { keys: ['escape', 'c', 'enter', 'q'], hint: t`back to the findings`, run: () => setCommands(false) }
+      ? { keys: [KEYS.back, KEYS.commands, 'enter', 'q'], hint: t`back to the findings`, run: () => setCommands(false) }
       : [
           actions?.map(({ key, label, detail, run }) => ({ keys: [key], hint: toHint(label), help: detail, run })),
           onFix && { keys: ['f'], hint: t`fix it`, help: t`applies the fix; shows the plan first`, run: onFix },
@@ -88,13 +89,18 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
             run: () => setAll(!all),
           },
           report.commands.length > 0 && {
-            keys: ['c'],
+            keys: [KEYS.commands],
             hint: t`commands`,
             help: t`only the commands, for easy copying`,
             run: () => setCommands(true),
           },
-          onRetry && { keys: ['r'], hint: t`check again`, help: t`reruns the full diagnosis`, run: onRetry },
-          { keys: ['escape', 'q'], hint: t`back`, run: onBack },
+          onRetry && {
+            keys: [KEYS.checkAgain],
+            hint: t`check again`,
+            help: t`reruns the full diagnosis`,
+            run: onRetry,
+          },
+          { keys: [KEYS.back, 'q'], hint: t`back`, run: onBack },
         ],
   );
   if (commands)
@@ -120,7 +126,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
     ...(onInspect && isOpen ? [{ key: isNext ? 'd' : 'enter', ...inspect }] : []),
     ...(onTestClient && (isOpen || isNext) ? [{ key: isNext ? 'enter' : 't', ...test }] : []),
   ]
-    .filter(({ key }) => key !== 'r' || actions?.length === 1)
+    .filter(({ key }) => key !== KEYS.checkAgain || actions?.length === 1)
     .map(({ key, label, detail }) =>
       paragraph(`${label}: ${detail}`, columns - 2, { indent: 3, mark: key === 'enter' ? '⏎' : key, role: 'accent' }),
     );

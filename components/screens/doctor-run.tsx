@@ -6,6 +6,7 @@ import { type Checks, recordCheck } from '../../src/doctor/progress.ts';
 import { asReadOnly } from '../../src/plan/interaction.ts';
 import { useTicker, useWindowSize } from '../../src/terminal/ink.ts';
 import { formatClock } from '../../src/terminal/units.ts';
+import { KEYS } from '../common-keys.ts';
 import type { DoctorJob } from '../doctor-services.ts';
 import { Frame } from '../frame.tsx';
 import { useBindings } from '../keys.tsx';
@@ -49,7 +50,7 @@ export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
   useBindings(
     [
       canFinish && notes.length > 0 && { keys: ['enter'], hint: t`I ran it`, run: finish },
-      { keys: ['escape', 'q'], hint: t`stop`, run: onBack },
+      { keys: [KEYS.back, 'q'], hint: t`stop`, run: onBack },
     ],
     { active: question === undefined && confirmation === undefined },
   );

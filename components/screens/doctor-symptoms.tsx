@@ -4,6 +4,7 @@ import type { ReactNode } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
 import { wrap } from '../../src/terminal/width.ts';
+import { KEYS } from '../common-keys.ts';
 import type { SymptomChoice } from '../doctor-services.ts';
 import { Frame } from '../frame.tsx';
 import { useBindings } from '../keys.tsx';
@@ -23,7 +24,7 @@ export function DoctorSymptoms({ title, choices, initial, onChoose, onPaste, onB
   const { columns } = useWindowSize();
   const [index] = useSelect({ count: choices.length, initial, onChoose });
   usePastedError(onPaste);
-  useBindings({ keys: ['escape', 'q'], hint: t`back`, run: onBack });
+  useBindings({ keys: [KEYS.back, 'q'], hint: t`back`, run: onBack });
   const body = choices.map(({ label, detail }, row) => {
     const isChosen = row === index;
     const [first = '', ...more] = wrap(toShownText(label), columns - 6);

@@ -6,6 +6,7 @@ import type { Nested } from '../../src/base/nested.ts';
 import type { ClusterHealth, HealthSource } from '../../src/health/types.ts';
 import { useIsScreenReaderEnabled, useWindowSize } from '../../src/terminal/ink.ts';
 import { type ClusterAction, MAIN_ACTIONS, UPGRADE_KEY } from '../actions.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, useBindings } from '../keys.tsx';
 import type { Rows } from '../lines.ts';
@@ -76,11 +77,11 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
         keys: ['left', 'shift-tab'],
         label: '←→',
         hint: t`other member`,
-        help: t`previous or next member (or Tab, h and l)`,
+        help: t`previous or next member (or Tab)`,
         run: () => turn(-1),
       },
       { keys: ['right', 'tab'], run: () => turn(1) },
-      { keys: ['escape', 'enter'], hint: t`overview`, run: () => setOpen(false) },
+      { keys: [KEYS.back, 'enter'], hint: t`overview`, run: () => setOpen(false) },
     ],
     onDiagnose !== undefined && {
       keys: ['d'],
@@ -95,13 +96,13 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     buildPollingBindings(polling, onAction === undefined && props.keys === undefined),
     onHome !== undefined &&
       !isOpen && {
-        keys: ['escape'],
+        keys: [KEYS.back],
         hint: t`home`,
         help: t`the home screen, with your saved clusters`,
         run: onHome,
       },
     {
-      keys: isOpen ? ['q'] : isLast ? ['q', 'escape'] : ['escape', 'q'],
+      keys: isOpen ? ['q'] : isLast ? ['q', KEYS.back] : [KEYS.back, 'q'],
       hint: isLast ? t`quit` : t`back`,
       run: () => leave(onQuit),
     },
@@ -176,7 +177,7 @@ function buildPollingBindings(polling: ReturnType<typeof useHealth>, hasHints: b
       run: () => setPaused(!paused),
     },
     {
-      keys: ['r'],
+      keys: [KEYS.checkAgain],
       hint: hasHints ? t`refresh` : undefined,
       help: t`update now, even while paused`,
       run: refresh,

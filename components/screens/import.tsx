@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import type { ProfileStatus } from '../../src/health/status.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { useBindings } from '../keys.tsx';
 import { BLANK, bold, dim, type Line, line, paragraph, spinner } from '../lines.ts';
@@ -86,7 +87,7 @@ function Review({ pending: { name, access, consent }, onSave, onBack }: ReviewPr
         (open === undefined
           ? { keys: ['y'], hint: t`import`, run: save }
           : { keys: ['y'], hint: t`allow`, run: () => setOpen(undefined) }),
-      { keys: ['escape', 'n', 'q'], hint: t`back`, run: onBack },
+      { keys: [KEYS.back, 'n', 'q'], hint: t`back`, run: onBack },
     ],
   );
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;

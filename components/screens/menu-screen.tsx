@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { useBindings } from '../keys.tsx';
 import { accent, bold, dim, fitWidth, type Line, line, type Rows, renderPointer, width } from '../lines.ts';
@@ -35,7 +36,7 @@ export function MenuScreen(props: MenuScreenProps): ReactNode {
     entries.map(
       ({ key, title, detail, run }) => key !== undefined && { keys: [key], help: `${title}: ${detail}`, run },
     ),
-    { keys: ['escape', 'q', 'left'], hint: t`back`, run: onBack },
+    { keys: [KEYS.back, 'q', 'left'], hint: t`back`, run: onBack },
   ]);
   return <Frame {...frame} body={renderEntries(entries, index, columns)} />;
 }

@@ -2,6 +2,7 @@ import { type ReactNode, useState } from 'react';
 import { asWizardError } from '../../src/base/errors.ts';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { KEYS } from '../common-keys.ts';
 import { useFailure } from '../failure.ts';
 import { Frame } from '../frame.tsx';
 import { useBindings } from '../keys.tsx';
@@ -17,7 +18,7 @@ export function LoadingScreen({
   /** Absent: the work cannot be left. */
   onBack?(): void;
 }): ReactNode {
-  useBindings(onBack && { keys: ['escape', 'q'], hint: t`back`, run: onBack });
+  useBindings(onBack && { keys: [KEYS.back, 'q'], hint: t`back`, run: onBack });
   return <Frame title={line(bold(name))} body={line(' ', dim(`${spinner} ${what}`))} />;
 }
 
@@ -27,15 +28,15 @@ export function ErrorScreen({ error: thrown, onBack }: { error: unknown; onBack(
   const { rows, bindings } = useFailure(error, columns);
   const [isOutputShown, showOutput] = useState(false);
   useBindings([
-    isOutputShown && { keys: ['escape'], help: t`close the log`, run: () => showOutput(false) },
+    isOutputShown && { keys: [KEYS.back], help: t`close the log`, run: () => showOutput(false) },
     bindings,
     error.evidence.length > 0 && {
-      keys: ['l'],
+      keys: [KEYS.commands],
       hint: isOutputShown ? t`error` : t`log`,
       help: t`show the raw output`,
       run: () => showOutput(!isOutputShown),
     },
-    { keys: ['enter', 'escape', 'q'], hint: t`back`, run: onBack },
+    { keys: [KEYS.back, 'enter', 'q'], hint: t`back`, run: onBack },
   ]);
   const output = error.evidence.map((each) => paragraph(each, columns - 2, { indent: 1 }));
   return <Frame title={line(bold(t`Something went wrong`))} body={isOutputShown ? output : rows} />;

@@ -3,6 +3,7 @@
 import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
 import { BLANK, bold, dim, line, notice, paragraph } from '../lines.ts';
@@ -26,7 +27,7 @@ export function NameScreen({ question }: { question: Extract<Prompt, { kind: 'na
         hint: t`continue to the plan`,
         run: () => (typed.trim() === cluster ? answer(true) : setWrong(true)),
       },
-      { keys: ['escape'], hint: t`no, change nothing`, run: () => answer(false) },
+      { keys: [KEYS.back], hint: t`no, change nothing`, run: () => answer(false) },
     ],
     { level: LEVEL.question, modal: true },
   );

@@ -3,6 +3,7 @@
 import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
 import { BLANK, dim, type Line, line, paragraph, renderError, spinner, width } from '../lines.ts';
@@ -33,7 +34,7 @@ export function PassphraseScreen({ title, description, label, onEnter, onBack }:
   useBindings(
     !isBusy && [
       value !== '' && { keys: ['enter'], hint: t`continue`, run: submit },
-      { keys: ['escape'], hint: t`back`, run: onBack },
+      { keys: [KEYS.back], hint: t`back`, run: onBack },
     ],
     { level: LEVEL.widget },
   );

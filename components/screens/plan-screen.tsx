@@ -7,6 +7,7 @@ import { unique } from '../../src/base/unique.ts';
 import type { Plan } from '../../src/plan/types.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame, getBodyRows } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
 import { accent, BLANK, bold, dim, type Line, line, type Rows, renderPointer, warn } from '../lines.ts';
@@ -49,7 +50,7 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
     decline();
   };
   const toSettings = onChange !== undefined && {
-    keys: ['c'],
+    keys: [KEYS.edit],
     hint: t`settings`,
     help: t`change the name, DNS names, etcd version and more`,
     run: () => change('review'),
@@ -65,11 +66,11 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
               run: () => answer(true),
             },
           entries.length > 0 && { keys: ['d'], help: t`show the details of the selected line`, run: open },
-          onChange === undefined && { keys: ['escape', 'n', 'q'], hint: t`cancel`, run: decline },
+          onChange === undefined && { keys: [KEYS.back, 'n', 'q'], hint: t`cancel`, run: decline },
           onChange !== undefined && [
             toSettings,
             {
-              keys: ['escape'],
+              keys: [KEYS.back],
               hint: t`back`,
               help: t`back to the questions; answers are kept`,
               run: () => change('caSource'),
@@ -83,7 +84,7 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
           ],
         ]
       : [
-          { keys: ['escape', 'd', 'enter', 'q'], hint: t`back to the plan`, run: close },
+          { keys: [KEYS.back, 'd', 'enter', 'q'], hint: t`back to the plan`, run: close },
           // Many warnings are resolved by changing a setting.
           toSettings,
           entries.length > 1 && [

@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
 import { BLANK, bold, fitWidth, line, ok, paragraph, warn, width } from '../lines.ts';
@@ -137,7 +138,7 @@ function SecretScreen({ question, offered, onUser }: SecretScreenProps): ReactNo
           help: t`log in to the hosts as another user`,
           run: () => setAsksUser(true),
         },
-      { keys: ['escape'], hint: t`skip`, run: () => answer(undefined) },
+      { keys: [KEYS.back], hint: t`skip`, run: () => answer(undefined) },
     ],
     { level: LEVEL.question, modal: true, active },
   );

@@ -3,6 +3,7 @@
 import { type ReactNode, useRef, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
 import { BLANK, bold, dim, type Line, line, notice, paragraph, renderError, renderPointer } from '../lines.ts';
@@ -77,8 +78,8 @@ export function ProposalScreen(props: ProposalScreenProps): ReactNode {
         },
         { keys: ['down'], run: () => move(1) },
       ],
-      { keys: ['ctrl-u'], hint: t`clear`, run: () => change('') },
-      { keys: ['escape'], hint: t`back`, run: onBack },
+      { keys: [KEYS.clear], hint: t`clear`, run: () => change('') },
+      { keys: [KEYS.back], hint: t`back`, run: onBack },
     ],
     { level: LEVEL.widget },
   );

@@ -7,6 +7,7 @@ import type { Nested } from '../../src/base/nested.ts';
 import { nameProgram } from '../../src/base/program-name.ts';
 import { formatPlace } from '../../src/plan/groups.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
+import { KEYS } from '../common-keys.ts';
 import { useFailure } from '../failure.ts';
 import { foldSshCommand } from '../fold-ssh.ts';
 import type { Binding } from '../keys.tsx';
@@ -71,7 +72,7 @@ export function useRunFailure(
 ): RunFailure {
   const [asksArchive, askArchive] = useState(false);
   const retry = onRetry !== undefined && {
-    keys: ['enter', 'r'],
+    keys: ['enter', KEYS.checkAgain],
     hint: isUnchanged ? t`check again` : t`resume`,
     help: isUnchanged ? t`check again` : t`resume the run`,
     run: onRetry,
@@ -93,14 +94,14 @@ export function useRunFailure(
       bindings,
       canChange &&
         isUnchanged && {
-          keys: ['c', 'e'],
+          keys: [KEYS.edit],
           hint: t`settings`,
           help: t`change the name, DNS names, etcd version and more`,
           run: () => onDone(result, 'review'),
         },
       {
         // Enter never leaves an unfinished run.
-        keys: retry ? ['escape', 'q'] : ['enter', 'q', 'escape'],
+        keys: retry ? [KEYS.back, 'q'] : ['enter', 'q', KEYS.back],
         hint: t`exit`,
         run: () => onDone(result),
       },

@@ -6,6 +6,7 @@ import type { Nested } from '../../src/base/nested.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import { useTicker, useWindowSize } from '../../src/terminal/ink.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, LEVEL, useBindings } from '../keys.tsx';
 import { BLANK, bold, dim, line, paragraph, type Rows } from '../lines.ts';
@@ -63,20 +64,20 @@ export function RunScreen(props: RunScreenProps): ReactNode {
   }, [result]);
   useBindings(
     [
-      isLogShown && { keys: ['escape'], help: t`close the log`, run: () => showLog(false) },
+      isLogShown && { keys: [KEYS.back], help: t`close the log`, run: () => showLog(false) },
       result === undefined &&
         !isStopping && [
           {
-            keys: ['c'],
+            keys: ['x'],
             hint: t`stop cleanly`,
             help: t`stop cleanly; progress is kept, and the next run resumes from there`,
             run: () => stop.abort(),
           },
-          { keys: ['q', 'escape'], help: t`asks before stopping`, run: () => setWantsToLeave(true) },
+          { keys: ['q', KEYS.back], help: t`asks before stopping`, run: () => setWantsToLeave(true) },
         ],
       result !== undefined && (failure.bindings ?? buildResultBindings(props, result)),
       {
-        keys: ['l'],
+        keys: [KEYS.commands],
         hint: isLogShown ? t`hosts` : t`log`,
         help: t`the exact commands and their output`,
         run: () => showLog(!isLogShown),
@@ -87,8 +88,8 @@ export function RunScreen(props: RunScreenProps): ReactNode {
   const asksToStop = wantsToLeave && result === undefined && !isStopping;
   useBindings(
     [
-      { keys: ['y', 'c'], hint: t`stop cleanly`, run: () => stop.abort() },
-      { keys: ['n', 'escape', 'enter', 'q'], hint: t`no, continue`, run: () => setWantsToLeave(false) },
+      { keys: ['y', 'x'], hint: t`stop cleanly`, run: () => stop.abort() },
+      { keys: ['n', KEYS.back, 'enter', 'q'], hint: t`no, continue`, run: () => setWantsToLeave(false) },
     ],
     { level: LEVEL.question, modal: true, active: asksToStop && question === undefined },
   );
@@ -156,7 +157,7 @@ function buildResultBindings(props: RunScreenProps, result: RunResult): Nested<B
     result.outcome === 'healthy' &&
       next.map(({ key, title: help, run }) => ({ keys: [key], help, run: () => run(result) })),
     {
-      keys: ['enter', 'q', 'escape'],
+      keys: ['enter', 'q', KEYS.back],
       hint: next.length > 0 ? t`open cluster` : t`continue`,
       run: () => onDone(result),
     },

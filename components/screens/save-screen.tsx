@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { nameProgram } from '../../src/base/program-name.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
 import { BLANK, bold, dim, line, notice, ok, paragraph, renderError } from '../lines.ts';
@@ -53,8 +54,8 @@ export function SaveScreen(props: SaveScreenProps): ReactNode {
   useBindings(
     [
       !isEmpty && { keys: ['enter'], hint: t`save file`, run: () => write(false) },
-      { keys: ['ctrl-u'], hint: t`clear`, run: () => change('') },
-      { keys: ['escape'], hint: t`cancel`, run: onDone },
+      { keys: [KEYS.clear], hint: t`clear`, run: () => change('') },
+      { keys: [KEYS.back], hint: t`cancel`, run: onDone },
     ],
     { level: LEVEL.widget, active: isAsking },
   );
@@ -99,7 +100,7 @@ export function SaveScreen(props: SaveScreenProps): ReactNode {
         ),
         saved.testCommand !== undefined && [BLANK, line(' ', t`Try it:`), { text: saved.testCommand }],
       ]}
-      keys={{ keys: ['enter', 'escape', 'q'], hint: t`back`, run: onDone }}
+      keys={{ keys: [KEYS.back, 'enter', 'q'], hint: t`back`, run: onDone }}
       about={t`What was saved, and where.`}
     />
   );

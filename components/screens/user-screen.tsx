@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
 import { validateSsh } from '../../src/wizard/hosts.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
 import { BLANK, bold, line, notice } from '../lines.ts';
@@ -35,7 +36,7 @@ export function UserScreen({ onDone, onCancel }: UserScreenProps): ReactNode {
   useBindings(
     [
       { keys: ['enter'], hint: t`continue`, run: submit },
-      { keys: ['escape'], hint: t`back`, run: onCancel },
+      { keys: [KEYS.back], hint: t`back`, run: onCancel },
     ],
     { level: LEVEL.question, modal: true },
   );

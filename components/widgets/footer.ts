@@ -1,6 +1,7 @@
 /** Renders footer and help from the active bindings. */
 
 import { t } from '../../src/base/language.ts';
+import { KEYS } from '../common-keys.ts';
 import { type Binding, formatKey, isMovementKey, type spellKey } from '../keys.tsx';
 import { accent, bold, dim, fitWidth, type Line, line, paragraph, toText, width } from '../lines.ts';
 
@@ -8,7 +9,7 @@ import { accent, bold, dim, fitWidth, type Line, line, paragraph, toText, width 
 export function renderFooter(bindings: readonly Binding[], columns: number, most: number): Line[] {
   const shown = bindings.filter(({ hint }) => hint !== undefined);
   const rows = packRows(shown, columns, '   ');
-  const isHelpAlone = shown.at(-1)?.keys[0] === '?' && rows.length > 1 && rows.at(-1)?.length === 1;
+  const isHelpAlone = shown.at(-1)?.keys[0] === KEYS.help && rows.length > 1 && rows.at(-1)?.length === 1;
   if (rows.length <= most && !isHelpAlone) return rows.map((row) => joinHints(row, '   '));
   if (shown.length < 3) return [joinHints(shown.slice(0, 1), '')];
   if (rows.length > most + 1 || !isHelpAlone) return renderFooter(shown.toSpliced(-2, 1), columns, most);
@@ -50,7 +51,7 @@ export function renderHelp(
   });
   entries.push({ name: '^C', text: t`stop; press again to quit immediately (^C is Ctrl-C)` });
   const label = Math.max(0, ...entries.map(({ name }) => width(name)));
-  const movement = t`Tab, Home, End and the vi keys (h j k l g G) also move around, unless they are listed above.`;
+  const movement = t`Tab, Home, End and the vi keys (j k g G) also move around, unless they are listed above.`;
   return [
     line(' ', bold(t`Keyboard shortcuts`)),
     ...entries.flatMap(({ name, text }) =>

@@ -2,6 +2,7 @@ import { cleanLine, isHostile } from '../../src/base/clean.ts';
 import { t } from '../../src/base/language.ts';
 import { findPathMatches } from '../../src/terminal/complete-path.ts';
 import type { Key } from '../../src/terminal/ink.ts';
+import { KEYS } from '../common-keys.ts';
 
 export interface TextState {
   text: string;
@@ -47,7 +48,7 @@ export function editText(state: TextState, key: Key): TextState | undefined {
     case 'end':
     case 'ctrl-e':
       return { text: state.text, at: before.length + after.length };
-    case 'ctrl-u':
+    case KEYS.clear:
       return result([], after);
     case 'ctrl-k':
       return result(before, []);

@@ -126,7 +126,7 @@ describe('the practice cluster', () => {
     );
     if (start === undefined) await shows('Try it here').then(() => press(KEY.down, KEY.enter));
     await shows('stop cleanly');
-    if (stop === 'key') await press('c');
+    if (stop === 'key') await press('x');
     if (stop === 'signal') interruption.abort();
     if (hasStarted) calls[0]?.resolve(source);
     else calls[0]?.reject(ERROR);

@@ -85,7 +85,7 @@ describe('replay in a terminal', () => {
     await screen.press('y');
     await screen.shows(RESTARTING);
     await screen.resize(60, 20);
-    await screen.shows(/c stop cleanly/);
+    await screen.shows(/x stop cleanly/);
     await screen.resize(80, 24);
     await expectPrompt(screen, 0);
     expect(await screen.text()).toContain('homelab is healthy: 3 of 3 up');

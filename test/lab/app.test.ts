@@ -47,7 +47,7 @@ describe('wizard', () => {
     await screen.press('1', '0', '.');
     await screen.shows(/pi1 +pi@10.77.0.11 +✗ connection lost[\s\S]*❯ \+ 10\./, 20_000);
     await cable(lab.host(0), 'up');
-    await screen.press('C-u', 'Up', 't');
+    await screen.press('C-u', 'Up', 'r');
     await screen.shows(/❯ pi1 +pi@10.77.0.11 +● Debian 12/);
     await screen.press('C-c');
     await expectPrompt(screen, 130);
@@ -77,7 +77,7 @@ describe('wizard', () => {
     expect(await listLockedHosts(lab)).toEqual([]);
     expect((await lab.host(0).exec('test -e /etc/etcd/ssl')).code).not.toBe(0);
     await screen.press('y');
-    await screen.shows(/\d %[\s\S]*c stop cleanly/);
+    await screen.shows(/\d %[\s\S]*x stop cleanly/);
     await screen.press('q');
     await screen.shows(/Stop cleanly\?/);
     await screen.press('y');

@@ -176,9 +176,9 @@ describe('certificates of a running cluster', () => {
       await screen.press('t');
       // Somebody has put others there, which only a look at the host shows.
       await screen.shows(/as installed from this computer[\s\S]*❯ pi1 +server +✓ \d{4} days/);
-      await screen.press('l');
-      await screen.shows(/as found on the hosts[\s\S]*❯ pi1 +server +▲ 28 days, due[\s\S]*3 due: press r to renew/);
       await screen.press('r');
+      await screen.shows(/as found on the hosts[\s\S]*❯ pi1 +server +▲ 28 days, due[\s\S]*3 due: press w to renew/);
+      await screen.press('w');
       await screen.shows(/Plan for homelab[\s\S]*y apply/);
       expect(await fingerprints()).toEqual(before);
       await screen.press('y');

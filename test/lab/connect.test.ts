@@ -146,7 +146,7 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     const before = await readCertificate();
     await press('Enter', /⏎ continue/);
     await press('t', /● healthy/);
-    await press('R', /R renew all/);
+    await press('W', /W renew all/);
     await press('y', /y apply/);
     await press('Enter', /✓ Certificates renewed/);
     expect(await readCertificate()).not.toBe(before);

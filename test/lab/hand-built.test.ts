@@ -40,10 +40,10 @@ it('leads from a pasted error to "resolved" in the app, and asks for logins and 
   await screen.type(lab.hosts.map(({ address }) => `pat@${address}`).join(' '));
   await screen.shows(/password for pat/i);
   await screen.type(USERS.pat.password);
-  await screen.shows(/✗ pi3.*c commands/s, 60_000);
+  await screen.shows(/✗ pi3.*l commands/s, 60_000);
 
   await screen.resize(60, 200);
-  await screen.press('c');
+  await screen.press('l');
   await screen.shows(/Wait until/);
   const steps = (await screen.visible()).match(/^# \d+\. .*\n(?:.+\n)+/gm) ?? [];
   expect(steps).toHaveLength(3);

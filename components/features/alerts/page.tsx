@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import type { NotifyDestination } from '../../../src/profile/notify-services.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { KEYS } from '../../common-keys.ts';
 import type { OperationPageProps } from '../../feature.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
@@ -106,7 +107,7 @@ function WayForm({ name, way, onDone, onBack }: WayFormProps): ReactNode {
       onEnd: submit,
     },
   );
-  useBindings([{ keys: ['escape'], hint: t`back`, run: onBack }]);
+  useBindings([{ keys: [KEYS.back], hint: t`back`, run: onBack }]);
   return (
     <Frame
       title={line(bold(name), dim(`   ${way.title}`))}

@@ -112,7 +112,7 @@ export function renderSource({ inspectedAt, rows, failed }: CertificateFacts): L
     ' ',
     dim(
       inspectedAt === undefined
-        ? t`${put}; press l to check the hosts`
+        ? t`${put}; press r to check the hosts`
         : failed.length === hosts.size
           ? t`${put}; no host could be checked`
           : t`as found on the hosts ${formatRelativeTime(inspectedAt, Date.now())}`,
@@ -140,7 +140,7 @@ export function renderWarnings(
         t`${failed.map(({ host }) => host).join(', ')} could not be checked, so the table shows what was last installed. ${failed[0].what}`,
       ),
     old !== '' &&
-      say(expired > 0 ? 'bad' : 'warn', t`${old}: press r to renew, one member at a time. The cluster stays up.`),
+      say(expired > 0 ? 'bad' : 'warn', t`${old}: press w to renew, one member at a time. The cluster stays up.`),
     isNew &&
       say(
         'warn',
@@ -167,7 +167,7 @@ export function renderWarnings(
 
 export function renderCertificateDetail(row: ExpiryRow, cells: number, now: number): Rows {
   const why = isUnknown(row)
-    ? t`This computer has no record of it: it was installed from another computer or not at all. Press l to check the hosts.`
+    ? t`This computer has no record of it: it was installed from another computer or not at all. Press r to check the hosts.`
     : row.state === 'missing'
       ? t`The file does not exist. To create it, choose Apply settings in the cluster’s menu.`
       : t`The file is not a readable certificate. To replace it, choose Apply settings in the cluster’s menu.`;

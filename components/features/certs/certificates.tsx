@@ -6,6 +6,7 @@ import { t } from '../../../src/base/language.ts';
 import { flatten } from '../../../src/base/nested.ts';
 import type { ExpiryRow } from '../../../src/plan/expiry-table.ts';
 import { useTicker, useWindowSize } from '../../../src/terminal/ink.ts';
+import { KEYS } from '../../common-keys.ts';
 import { useInlineError } from '../../failure.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
@@ -153,13 +154,13 @@ function List({
   const client = getClientName(rows[index]?.certificate ?? '');
   useBindings([
     {
-      keys: ['r'],
+      keys: ['w'],
       hint: t`renew due`,
       help: t`renew certificates that are due; shows the plan first`,
       run: () => onRenew('due'),
     },
     {
-      keys: ['R'],
+      keys: ['W'],
       hint: t`renew all`,
       help: t`renew all certificates, due or not; shows the plan first`,
       run: () => onRenew('all'),
@@ -200,12 +201,12 @@ function List({
       run: () => onView({ at: 'automatic', row: rows[index] }),
     },
     !isInspecting && {
-      keys: ['l'],
+      keys: [KEYS.checkAgain],
       hint: t`check hosts`,
       help: t`read them from the hosts over SSH; may ask for a password`,
       run: inspect,
     },
-    { keys: ['escape', 'q'], hint: t`back`, run: onBack },
+    { keys: [KEYS.back, 'q'], hint: t`back`, run: onBack },
   ]);
   const head = isInspecting
     ? line(' ', dim(t`${spinner} checking the hosts over SSH…`))
@@ -245,7 +246,7 @@ function Detail({ name, row, onExport, onBack }: DetailProps): ReactNode {
       help: t`export this client’s files to a folder`,
       run: onExport,
     },
-    { keys: ['escape', 'q', 'enter'], label: 'esc', hint: t`back`, run: onBack },
+    { keys: [KEYS.back, 'q', 'enter'], label: 'esc', hint: t`back`, run: onBack },
   ]);
   return (
     <Frame

@@ -13,6 +13,7 @@ import {
 } from '../../../src/profile/consumers.ts';
 import type { Profile } from '../../../src/profile/schema.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { KEYS } from '../../common-keys.ts';
 import { useInlineError } from '../../failure.ts';
 import type { OperationPageProps } from '../../feature.ts';
 import { Frame } from '../../frame.tsx';
@@ -91,7 +92,7 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
         help: t`show the settings without installing anything`,
         run: onShowSettings,
       },
-      { keys: ['escape', 'q'], hint: t`back`, run: onBack },
+      { keys: [KEYS.back, 'q'], hint: t`back`, run: onBack },
     ],
     { active: field === undefined },
   );
@@ -194,7 +195,7 @@ function AddressField({
   useBindings(
     [
       text.trim() !== '' && { keys: ['enter'], hint: verb, run: () => void onAccept(text.trim()).catch(setError) },
-      { keys: ['escape'], hint: t`cancel`, run: onCancel },
+      { keys: [KEYS.back], hint: t`cancel`, run: onCancel },
     ],
     { level: LEVEL.widget },
   );

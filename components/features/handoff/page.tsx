@@ -9,6 +9,7 @@ import type { HandoffKind } from '../../../src/profile/handoffs.ts';
 import type { Profile } from '../../../src/profile/schema.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { UPGRADE_KEY } from '../../actions.ts';
+import { KEYS } from '../../common-keys.ts';
 import { useInlineError } from '../../failure.ts';
 import type { PageProps } from '../../feature.ts';
 import { accent, BLANK, bold, dim, type Line, line, notice, paragraph, spinner, width } from '../../lines.ts';
@@ -157,7 +158,7 @@ function HandoffText({ name, services, consumer, onAction, onBack }: HandoffText
             help: t`save to a file; asks for the path`,
             run: () => setSaving(true),
           },
-        { keys: ['escape', 'q'], hint: t`back`, run: onBack },
+        { keys: [KEYS.back, 'q'], hint: t`back`, run: onBack },
       ]}
       about={t`The text is not indented or wrapped, so you can copy it as is. Its prerequisites are listed below it; run those commands in another terminal.`}
     />

@@ -5,6 +5,7 @@ import { t } from '../../../src/base/language.ts';
 import type { Profile } from '../../../src/profile/schema.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { parseHosts } from '../../../src/wizard/host-lines.ts';
+import { KEYS } from '../../common-keys.ts';
 import { Frame } from '../../frame.tsx';
 import { LEVEL, useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, line, notice, paragraph } from '../../lines.ts';
@@ -82,8 +83,8 @@ export function AddressForm({ profile, member, known = {}, onDone, onCancel }: A
       { keys: ['enter'], hint: isLast ? t`show plan` : t`next host`, run: isLast ? submit : () => move(1) },
       { keys: ['tab', 'down'], hint: t`other host`, run: () => move(1) },
       { keys: ['up'], run: () => move(-1) },
-      { keys: ['ctrl-u'], hint: t`clear`, run: () => change('') },
-      { keys: ['escape'], hint: t`cancel`, run: onCancel },
+      { keys: [KEYS.clear], hint: t`clear`, run: () => change('') },
+      { keys: [KEYS.back], hint: t`cancel`, run: onCancel },
     ],
     { level: LEVEL.widget },
   );

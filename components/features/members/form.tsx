@@ -6,6 +6,7 @@ import type { Profile } from '../../../src/profile/schema.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { describeFailures, parseHosts } from '../../../src/wizard/host-lines.ts';
 import { formatHost, formatLogin } from '../../../src/wizard/hosts.ts';
+import { KEYS } from '../../common-keys.ts';
 import { Frame } from '../../frame.tsx';
 import { LEVEL, useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, line, notice, paragraph } from '../../lines.ts';
@@ -65,8 +66,8 @@ export function MemberForm({ profile, member, onDone, onCancel }: MemberFormProp
   useBindings(
     [
       text.trim() !== '' && { keys: ['enter'], hint: t`show plan`, run: submit },
-      { keys: ['ctrl-u'], hint: t`clear`, run: () => change('') },
-      { keys: ['escape'], hint: t`cancel`, run: onCancel },
+      { keys: [KEYS.clear], hint: t`clear`, run: () => change('') },
+      { keys: [KEYS.back], hint: t`cancel`, run: onCancel },
     ],
     { level: LEVEL.widget },
   );

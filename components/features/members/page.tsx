@@ -3,6 +3,7 @@ import { asWizardError } from '../../../src/base/errors.ts';
 import { t } from '../../../src/base/language.ts';
 import type { Profile } from '../../../src/profile/schema.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { KEYS } from '../../common-keys.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, line, notice, paragraph, spinner } from '../../lines.ts';
@@ -69,14 +70,14 @@ function Members({
   useBindings([
     { keys: ['a'], hint: t`add`, help: t`add a host; the other members keep running`, run: () => setForm({}) },
     chosen !== undefined && {
-      keys: ['r'],
+      keys: ['n'],
       hint: t`replace`,
       help: t`replace the selected member’s host or disk; shows the plan first`,
       run: () => setForm({ member: chosen }),
     },
     chosen !== undefined && {
-      keys: ['c'],
-      hint: t`address`,
+      keys: [KEYS.edit],
+      hint: t`edit address`,
       help: t`update the address of its host; shows the plan first`,
       run: () => setForm({ member: chosen, hasMoved: true }),
     },
@@ -87,7 +88,7 @@ function Members({
         help: t`remove the selected member from the cluster; shows the plan first`,
         run: () => onEdit({ verb: 'remove', name: chosen }),
       },
-    { keys: ['escape', 'q'], hint: t`back`, run: onBack },
+    { keys: [KEYS.back, 'q'], hint: t`back`, run: onBack },
   ]);
   if (form?.hasMoved)
     return <AddressForm profile={profile} member={form.member} onDone={onEdit} onCancel={() => setForm(undefined)} />;

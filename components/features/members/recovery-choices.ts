@@ -3,6 +3,7 @@
 import { t } from '../../../src/base/language.ts';
 import type { Recovery } from '../../../src/plan/recovery.ts';
 import { describeNewAddresses } from '../../../src/plan/recovery.ts';
+import { KEYS } from '../../common-keys.ts';
 
 export type RecoveryChoice = { key: string; title: string; detail: string } & (
   | { id: 'retry' | 'snapshot' | 'restore' | 'start-empty' }
@@ -12,7 +13,7 @@ export type RecoveryChoice = { key: string; title: string; detail: string } & (
   | { id: 'update'; addresses: Record<string, string>; asked: string[] }
 );
 
-const RETRY: RecoveryChoice = { id: 'retry', key: 'r', title: t`Check again`, detail: t`changes nothing` };
+const RETRY: RecoveryChoice = { id: 'retry', key: KEYS.checkAgain, title: t`Check again`, detail: t`changes nothing` };
 const SNAPSHOT: RecoveryChoice = {
   id: 'snapshot',
   key: 's',
@@ -46,7 +47,12 @@ export function offerRecovery(cluster: string, recovery: Recovery): { text: stri
     detail: t`you can add it again later`,
   };
   const replace = { member, key: 'm', title: t`Replace ${member}` };
-  const update = { id: 'update' as const, key: 'c', addresses, asked: hosts.filter((host) => !(host in addresses)) };
+  const update = {
+    id: 'update' as const,
+    key: KEYS.edit,
+    addresses,
+    asked: hosts.filter((host) => !(host in addresses)),
+  };
   if (problem === 'moved')
     return {
       text: describeNewAddresses(addresses),

@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { nameProgram } from '../../../src/base/program-name.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { KEYS } from '../../common-keys.ts';
 import { BLANK, bold, dim, line, paragraph } from '../../lines.ts';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import { TextPage, toCommandLine, toPageText } from '../../screens/text-page.tsx';
@@ -39,14 +40,14 @@ export function ProfilePage({ name, services, onEdit, onBack }: ProfilePageProps
         toCommandLine(nameProgram(`  etcd-wizard profile show ${name}`), columns),
       ]}
       keys={[
-        { keys: ['c'], hint: t`edit`, help: t`open it in your editor ($EDITOR)`, run: onEdit },
+        { keys: [KEYS.edit], hint: t`edit`, help: t`open it in your editor ($EDITOR)`, run: onEdit },
         {
           keys: ['s'],
           hint: t`export`,
           help: t`save it to a file, with or without its state`,
           run: () => setSaving(true),
         },
-        { keys: ['escape', 'q'], hint: t`back`, run: onBack },
+        { keys: [KEYS.back, 'q'], hint: t`back`, run: onBack },
       ]}
       about={t`Your saved answers for this cluster. After you edit the file, choose Apply settings to review and apply the changes. It never contains passwords or keys.`}
     />

@@ -4,6 +4,7 @@ import { t } from '../../../src/base/language.ts';
 import { formatKey } from '../../../src/etcd/key-text.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { ClusterMenu, type ClusterStep } from '../../command-keys.ts';
+import { KEYS } from '../../common-keys.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, type Line, line, notice, ok, paragraph, renderPointer } from '../../lines.ts';
@@ -79,7 +80,7 @@ function KeysList({
       help: t`shows the plan for the selected keys`,
       run: () => restore(marked),
     },
-    { keys: ['escape', 'left'], hint: t`back`, run: () => (path.length > 1 ? setPath(path.slice(0, -1)) : onBack()) },
+    { keys: [KEYS.back, 'left'], hint: t`back`, run: () => (path.length > 1 ? setPath(path.slice(0, -1)) : onBack()) },
   ]);
   return (
     <Frame

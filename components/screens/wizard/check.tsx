@@ -3,6 +3,7 @@
 import { type ReactNode, useLayoutEffect } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { KEYS } from '../../common-keys.ts';
 import { useBindings } from '../../keys.tsx';
 import { BLANK, dim, line, spinner } from '../../lines.ts';
 import type { CaCheck } from './check-state.ts';
@@ -27,7 +28,7 @@ export function CheckQuestion(props: QuestionProps & { check: CaCheck }): ReactN
       help: t`continue regardless of the result`,
       run: leave(() => dispatch({ type: 'next', text: '' })),
     },
-    { keys: ['r'], hint: t`check again`, help: t`after fixing a problem`, run: check.restart },
+    { keys: [KEYS.checkAgain], hint: t`check again`, help: t`after fixing a problem`, run: check.restart },
   ]);
   return (
     <QuestionFrame

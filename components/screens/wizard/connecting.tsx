@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { askAboutFailed } from '../../../src/wizard/failed-hosts.ts';
+import { KEYS } from '../../common-keys.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
 import { BLANK, bold, type Line, line, paragraph, renderPointer } from '../../lines.ts';
@@ -15,7 +16,7 @@ import { QuestionFrame, type QuestionProps } from './question-frame.tsx';
 /** Has no text field, so that a password that is typed too early is not shown. */
 export function ConnectingScreen({ title, logins }: { title: Line; logins: Logins }): ReactNode {
   const size = useWindowSize();
-  useBindings({ keys: ['escape'], hint: t`back`, run: logins.cancel });
+  useBindings({ keys: [KEYS.back], hint: t`back`, run: logins.cancel });
   return (
     <Frame
       title={title}

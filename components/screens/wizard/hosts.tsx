@@ -7,6 +7,7 @@ import { findUnresolvedNames, THIS_COMPUTER } from '../../../src/wizard/host-lin
 import { lookUpHosts, needsLookup } from '../../../src/wizard/host-lookups.ts';
 import { type ImportableHosts, suggestHosts } from '../../../src/wizard/import.ts';
 import type { HostAnswer, HostField, ResolvedNames } from '../../../src/wizard/types.ts';
+import { KEYS } from '../../common-keys.ts';
 import { useBindings } from '../../keys.tsx';
 import { accent, BLANK, dim, line, notice, paragraph, renderPointer } from '../../lines.ts';
 import type { AppServices } from '../../services.ts';
@@ -125,17 +126,17 @@ function HostList(props: HostListProps): ReactNode {
             },
           },
     ],
-    row === NAMES_ROW && { keys: ['enter', 'e'], hint: t`edit`, run: props.onNames },
+    row === NAMES_ROW && { keys: ['enter', KEYS.edit], hint: t`edit`, run: props.onNames },
     host !== undefined && [
       { keys: ['i'], ...toImport },
       {
-        keys: ['e', 'enter'],
+        keys: [KEYS.edit, 'enter'],
         hint: t`edit`,
         help: t`edit its name, address, login and DNS names`,
         run: () => onEdit(row),
       },
       { keys: ['x', 'delete'], hint: t`remove`, run: () => dispatch({ type: 'removeHost', index: row }) },
-      { keys: ['t'], hint: t`retest`, run: () => probes.restart(host) },
+      { keys: [KEYS.checkAgain], hint: t`check again`, run: () => probes.restart(host) },
       { keys: ['z'], hint: t`zone`, help: t`set its zone`, run: () => onEdit(row, 'zone') },
     ],
     host !== undefined &&

@@ -6,6 +6,7 @@ import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { formatLogin } from '../../../src/wizard/hosts.ts';
 import { type ImportableHost, type ImportableHosts, listOfferedHosts } from '../../../src/wizard/import.ts';
 import type { HostAnswer } from '../../../src/wizard/types.ts';
+import { KEYS } from '../../common-keys.ts';
 import { Frame } from '../../frame.tsx';
 import { LEVEL, useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, type Line, line, ok, paragraph, renderPointer, spinner } from '../../lines.ts';
@@ -45,7 +46,7 @@ export function ImportList({ found, hosts, title, onDone }: ImportListProps): Re
     },
     { level: LEVEL.widget },
   );
-  useBindings({ keys: ['escape', 'shift-tab'], hint: t`back to the hosts`, run: () => onDone([]) });
+  useBindings({ keys: [KEYS.back, 'shift-tab'], hint: t`back to the hosts`, run: () => onDone([]) });
 
   const columnsOf = ({ host, from, model, through }: ImportableHost): Cell[] => [
     host.name === '' ? dim(t`(new)`) : host.name,

@@ -9,6 +9,7 @@ import { getShownAddress } from '../../../src/wizard/host-lists/propose.ts';
 import { chooseAddress, formatAddress, toChosenList } from '../../../src/wizard/host-lists/selection.ts';
 import type { Candidate, HostProposal } from '../../../src/wizard/host-lists/types.ts';
 import { type HostLookups, resolveList } from '../../../src/wizard/host-lookups.ts';
+import { KEYS } from '../../common-keys.ts';
 import { Frame } from '../../frame.tsx';
 import { type Binding, useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, line, notice, ok, paragraph, renderPointer, spinner, warn } from '../../lines.ts';
@@ -50,7 +51,7 @@ export function ListProposal({ proposal, state, dispatch, services, title }: Lis
         run: () => setCandidates(candidates.map((each) => ({ ...each, isSelected: !isAllSelected && !each.problem }))),
       },
       {
-        keys: ['escape'],
+        keys: [KEYS.back],
         hint: t`cancel`,
         help: t`add none of these hosts`,
         run: () => dispatch({ type: 'dropProposal' }),

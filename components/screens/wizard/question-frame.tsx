@@ -9,6 +9,7 @@ import { flatten } from '../../../src/base/nested.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { wrap } from '../../../src/terminal/width.ts';
 import type { Question, WizardAction, WizardState } from '../../../src/wizard/types.ts';
+import { KEYS } from '../../common-keys.ts';
 import { Frame, type FrameProps, getBodyRows } from '../../frame.tsx';
 import { LEVEL, useBindings } from '../../keys.tsx';
 import { BLANK, bold, type Line, line, paragraph, type Rows } from '../../lines.ts';
@@ -57,7 +58,7 @@ export function QuestionFrame(props: QuestionFrameProps): ReactNode {
   const selectExtra = (left: number) => extras.find((each) => each.length <= left) ?? [];
   useBindings(
     {
-      keys: ['c'],
+      keys: [KEYS.edit],
       hint: t`settings`,
       help: t`all other settings, such as the name, DNS names and etcd version`,
       run: () => dispatch({ type: 'edit', id: 'review' }),
@@ -66,8 +67,8 @@ export function QuestionFrame(props: QuestionFrameProps): ReactNode {
     { active: !state.editing && ['choice', 'many', 'check'].includes(question.kind) },
   );
   useBindings([
-    shown && { keys: ['escape'], hint: t`hide why`, run: () => showWhy(false) },
-    { keys: ['escape', 'shift-tab'], hint: t`back`, help: t`the previous question; answers are kept`, run: onBack },
+    shown && { keys: [KEYS.back], hint: t`hide why`, run: () => showWhy(false) },
+    { keys: [KEYS.back, 'shift-tab'], hint: t`back`, help: t`the previous question; answers are kept`, run: onBack },
   ]);
   // Listed after the question's own keys in the footer.
   useBindings(

@@ -1,5 +1,6 @@
 /** Shows, edits, imports, exports and deletes saved profiles. */
 
+import { KEYS } from '../../../components/common-keys.ts';
 import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
 import { defineProfileCommands } from './command.ts';
@@ -40,7 +41,7 @@ export const profile: Feature = {
     {
       id: 'settings',
       position: 15,
-      key: 'c',
+      key: KEYS.edit,
       title: t`Settings`,
       detail: t`change any answer; shows the plan first`,
       plain: ({ io }, name) => ({ run: async () => (await import('./edit.ts')).editProfile(io, name) }),

@@ -48,7 +48,7 @@ describe('the members page', () => {
     await screen.shows('10.0.21.1 is already used by pi2.');
     await screen.press(KEY.clear, 'pi@10.0.41.1', KEY.enter);
     await screen.shows('Nothing was changed.');
-    await screen.press(KEY.down, 'r');
+    await screen.press(KEY.down, 'n');
     await screen.matchesSnapshot('Which host will replace it?');
     await screen.press(KEY.enter);
     await screen.shows('Nothing was changed.');

@@ -1,0 +1,12 @@
+/** The actions that many screens have. No screen may use one of these keys for anything else. */
+export const KEYS = {
+  back: 'escape',
+  checkAgain: 'r',
+  /** Settings, a host, an address or the profile. */
+  edit: 'c',
+  /** A text field. */
+  clear: 'ctrl-u',
+  /** Those that the doctor suggests, or the log of those that have run. */
+  commands: 'l',
+  help: '?',
+} as const;
