@@ -23,7 +23,7 @@ export const HOME_ACTIONS: readonly Action<HomeAction>[] = [
 export interface ClusterAction extends Action {
   /** Starts at once. Without it, the entry opens the page that has its id. */
   operation?: AppOperation;
-  /** The app lists it on a page of its feature instead. Its key still works everywhere. */
+  /** The app's menu leaves it out, because a page has it. Its key still works everywhere. */
   isOnPage?: true;
   /**
    * Printed commands that become keys, by their words before the cluster's name, such as `snapshot restore`. Each gets
@@ -58,13 +58,22 @@ export const MAIN_ACTIONS: readonly (readonly [id: string, hint: string])[] = [
   ['upgrade', t`upgrade`],
 ];
 
-const FIRST = ['health', 'diagnose', ...MAIN_ACTIONS.map(([id]) => id)];
+/** The first level of a cluster's menu, in this order. */
+const COMMON = ['diagnose', 'shell', 'handoffs', 'backups', 'members', 'certificates', 'settings', 'replay'];
+const ADVANCED: ClusterAction = {
+  id: 'advanced',
+  title: t`Advanced`,
+  detail: t`upgrade, alerts, profile, uninstall and more`,
+};
 /** Rarely needed, or destructive. */
 const LAST = ['profile', 'clone', 'delete', 'uninstall'];
 
-/** The app's menu has daily work first. */
-export function listMenuActions(actions: readonly ClusterAction[]): ClusterAction[] {
-  const rank = ({ id }: ClusterAction) =>
-    FIRST.includes(id) ? FIRST.indexOf(id) - FIRST.length : LAST.indexOf(id) + 1;
-  return actions.filter(({ isOnPage }) => !isOnPage).sort((one, other) => rank(one) - rank(other));
-}
+export const listMenuActions = (actions: readonly ClusterAction[]): ClusterAction[] => [
+  ...COMMON.flatMap((id) => actions.filter((each) => each.id === id)),
+  ADVANCED,
+];
+
+export const listAdvancedActions = (actions: readonly ClusterAction[]): ClusterAction[] =>
+  actions
+    .filter(({ id, isOnPage }) => !isOnPage && !COMMON.includes(id))
+    .sort((one, other) => LAST.indexOf(one.id) - LAST.indexOf(other.id));

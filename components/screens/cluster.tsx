@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
-import { listMenuActions, UPGRADE_KEY } from '../actions.ts';
+import { listAdvancedActions, listMenuActions, UPGRADE_KEY } from '../actions.ts';
 import type { PageProps } from '../feature.ts';
 import { PAGES } from '../features/index.ts';
 import { useBindings } from '../keys.tsx';
@@ -18,24 +18,27 @@ export interface ClusterScreensProps extends PageProps {
 }
 
 export function ClusterScreens(props: ClusterScreensProps): ReactNode {
-  const Page = (props.page === undefined ? undefined : PAGES[props.page]) ?? Overview;
-  return <Page {...props} />;
+  const Page = PAGES[props.page ?? ''];
+  return Page ? <Page {...props} /> : <Overview key={props.page} {...props} />;
 }
 
-function Overview({ name, services, memory, message, onAction, onBack }: ClusterScreensProps): ReactNode {
+function Overview({ name, page, services, memory, message, onAction, onBack }: ClusterScreensProps): ReactNode {
   const { columns } = useWindowSize();
   // A member may have joined or left since the home screen was open.
   memory.profiles = useLoaded(services.listProfiles).value ?? memory.profiles;
   usePolledStatuses([name], services, memory);
   const saved = memory.profiles?.find((each) => each.name === name) ?? { name, hosts: 0, topology: '' };
   const cluster: SavedCluster = { ...saved, status: memory.statuses.get(name) };
-  // A cluster that was never set up has no health to show.
-  const first = cluster.status?.state === 'new' ? 'replay' : 'health';
-  const menu = listMenuActions(services.clusterActions);
+  const isAdvanced = page === 'advanced';
+  const menu = (isAdvanced ? listAdvancedActions : listMenuActions)(services.clusterActions);
+  const selected = memory.entry.get(name) ?? (cluster.status?.state === 'new' ? 'replay' : 'diagnose');
+  const index = menu.findIndex(({ id }) => id === selected);
+  // The last entry leads to those that the first level does not have.
+  const fallback = isAdvanced ? 0 : menu.length - 1;
   // A letter means the same here, also if its entry is on another page.
   useBindings(
     services.clusterActions
-      .filter(({ isOnPage }) => isOnPage)
+      .filter((action) => !menu.includes(action))
       .map(
         ({ id, key, title, detail }) =>
           key !== undefined && { keys: [key], help: `${title}: ${detail}`, run: () => onAction(id) },
@@ -49,7 +52,7 @@ function Overview({ name, services, memory, message, onAction, onBack }: Cluster
           : line(bold(name), '   ', renderState(cluster.status), dim(`   ${cluster.status.text}`))
       }
       entries={menu.map((action) => ({ ...action, run: () => onAction(action.id) }))}
-      initial={memory.entry.get(name) ?? menu.findIndex(({ id }) => id === first)}
+      initial={index === -1 ? fallback : index}
       tail={[
         BLANK,
         renderSelectedCluster(cluster, columns),
@@ -58,8 +61,8 @@ function Overview({ name, services, memory, message, onAction, onBack }: Cluster
       ]}
       message={message}
       about={t`All actions for this cluster. Nothing changes on any host until you confirm the plan.`}
-      onSelect={(index) => memory.entry.set(name, index)}
-      onBack={onBack}
+      onSelect={(at) => memory.entry.set(name, menu[at]?.id)}
+      onBack={isAdvanced ? () => onAction('more') : onBack}
     />
   );
 }

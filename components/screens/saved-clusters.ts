@@ -17,8 +17,8 @@ export class HomeMemory {
   readonly unopened = new Set<string>();
   /** Selected cluster, or an action after a slash. */
   chosen: string | undefined;
-  /** Selected entry on each cluster's page. */
-  readonly entry = new Map<string, number>();
+  /** Id of the selected entry in each cluster's menu. */
+  readonly entry = new Map<string, string | undefined>();
   readonly #histories = new Map<string, HealthHistory>();
 
   constructor(chosen?: string) {

@@ -10,17 +10,18 @@ import { WizardError } from '../../src/base/errors.ts';
 import { CLUSTER_MENU } from '../../src/commands/app/cluster-menu.ts';
 import { fakeHealth, fakeMember, livingSource } from '../terminal/fixtures/health.ts';
 import { fakeServices } from '../terminal/fixtures/services.ts';
-import { HOMELAB, MENU_ACTIONS, openCluster, toEntry } from './cluster-page.ts';
-import { draw, drawApp, KEY, waitFor } from './draw.tsx';
+import { MENU_ACTIONS, openCluster, toEntry } from './cluster-page.ts';
+import { draw, KEY, waitFor } from './draw.tsx';
 
 describe('the menu of a cluster', () => {
-  test('lists daily work first and destructive actions last', async () => {
-    const entry = (id: string, key?: string) => ({ id, key, title: id, detail: `about ${id}` });
-    const clusterActions = [entry('uninstall'), entry('other'), entry('members', 'm'), entry('health', 'h')];
-    const screen = drawApp({ ...fakeServices({ pace: 1, profiles: [HOMELAB] }), clusterActions });
-    await screen.shows('● healthy');
-    await screen.press('o');
-    await screen.matchesSnapshot('❯ health');
+  test('has at most nine entries, with rare and destructive ones a level down', async () => {
+    expect(MENU_ACTIONS.length).toBeLessThanOrEqual(9);
+    const screen = await openCluster();
+    await screen.matchesSnapshot('❯ Troubleshoot');
+    await screen.press(KEY.end, KEY.enter, KEY.end);
+    await screen.shows('❯ Uninstall');
+    await screen.press(KEY.escape);
+    await screen.shows('❯ Advanced');
   });
 
   test('keeps the selected entry visible in small windows', async () => {
@@ -51,8 +52,8 @@ describe('the menu of a cluster', () => {
     expect(onAction.mock.calls.flat()).toEqual(others.map(({ id }) => id));
   });
 
-  test('preselects health for a running cluster and its settings’ plan for a new one', async () => {
-    expect((await openCluster()).text()).toContain('❯ Health');
+  test('preselects the doctor for a running cluster and its settings’ plan for a new one', async () => {
+    expect((await openCluster()).text()).toContain('❯ Troubleshoot');
     const statuses = { homelab: { state: 'new', text: 'not set up yet' } as const };
     expect((await openCluster({ statuses })).text()).toContain('❯ Apply settings');
   });

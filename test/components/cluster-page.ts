@@ -1,7 +1,7 @@
 /** Opens the pages of a saved cluster in the app. */
 
 import { expect, vi } from 'vitest';
-import { listMenuActions } from '../../components/actions.ts';
+import { listAdvancedActions, listMenuActions } from '../../components/actions.ts';
 import type { AppServices } from '../../components/services.ts';
 import { WizardError } from '../../src/base/errors.ts';
 import { CLUSTER_MENU } from '../../src/commands/app/cluster-menu.ts';
@@ -13,10 +13,11 @@ export const MENU_ACTIONS = listMenuActions(CLUSTER_MENU);
 export const HOMELAB = { name: 'homelab', hosts: 3, topology: 'external' };
 
 /** From the first entry of a cluster's menu into another one. */
-export const toEntry = (id: string): string[] => [
-  ...Array.from({ length: MENU_ACTIONS.findIndex((each) => each.id === id) }, () => KEY.down),
-  KEY.enter,
-];
+export function toEntry(id: string, menu = MENU_ACTIONS): string[] {
+  const index = menu.findIndex((each) => each.id === id);
+  if (index === -1) return [KEY.end, KEY.enter, ...toEntry(id, listAdvancedActions(CLUSTER_MENU))];
+  return [...Array.from({ length: index }, () => KEY.down), KEY.enter];
+}
 
 interface Options extends Partial<FakeOptions> {
   columns?: number;

@@ -172,7 +172,7 @@ describe('certificates of a running cluster', () => {
       await screen.type('$EW; echo status $?');
       await screen.shows(/homelab +● healthy/);
       await screen.press('o');
-      await screen.shows(/❯ Health/);
+      await screen.shows(/❯ Troubleshoot/);
       await screen.press('t');
       // Somebody has put others there, which only a look at the host shows.
       await screen.shows(/as installed from this computer[\s\S]*❯ pi1 +server +✓ \d{4} days/);

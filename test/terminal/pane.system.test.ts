@@ -185,7 +185,14 @@ test.each([
     ['homelab', 'Enter'],
   ],
   ['upgrades etcd', ['u'], '❯ 3.5.33', [], 'show plan', ['Enter']],
-  ['takes the cluster down', ['o', 'End', 'Enter'], 'homelab works.', [], 'To continue', ['homelab', 'Enter']],
+  [
+    'takes the cluster down',
+    ['o', 'End', 'Enter'],
+    '❯ Upgrade',
+    ['End', 'Enter'],
+    /homelab works\..*To continue/s,
+    ['homelab', 'Enter'],
+  ],
 ] as const)('the app %s after its plan was shown', async (_name, keys, first, next, then, last) => {
   await start(80, 24, 'app.mjs', { PROFILES: '1', PACE: '20' });
   await shows('❯ homelab  ● healthy');

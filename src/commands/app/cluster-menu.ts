@@ -4,7 +4,7 @@ import { FEATURES } from '../../features/index.ts';
 
 /** These lead to the app's own parts: the health pane, the doctor and the wizard. */
 const APP_ITEMS = [
-  { id: 'health', position: 1, key: 'h', title: t`Health`, detail: t`live member status` },
+  { id: 'health', position: 1, key: 'h', title: t`Health`, detail: t`live member status`, isOnPage: true },
   {
     id: 'diagnose',
     position: 3,
