@@ -5,7 +5,7 @@ import { MEMBER_ROLES } from '../../src/health/status.ts';
 import type { ClusterHealth, MemberHealth } from '../../src/health/types.ts';
 import { formatReleaseWarning } from '../../src/health/warnings.ts';
 import { isExpiryNear } from '../../src/pki/expiry.ts';
-import { formatBytes, formatMillis, groupDigits } from '../../src/terminal/units.ts';
+import { formatBytes, formatMillis } from '../../src/terminal/units.ts';
 import {
   BLANK,
   bad,
@@ -47,16 +47,15 @@ export interface HealthView {
   cells: number;
 }
 
-/** Always one line. The term, the time and the leader are dropped in this order; the table also shows the leader. */
+/** Always one line. The time and the leader are dropped in this order; the table also shows the leader. */
 export function renderHealthTitle({ title, health, cells, paused, time }: HealthView): Line {
   if (health === undefined) return cut(line(bold(title), '  ', dim(t`checking every endpoint…`)), cells - 2);
   const quorum = { ...span(health.quorum), short: health.quorum.replace(/\s?[,;:，；：].*/, '') };
   const status = line('  ', { ...renderState(health), bold: true }, '   ', quorum);
   const left = line(cut(line(bold(title)), Math.max(Math.floor(cells / 3), cells - 1 - width(status))), status);
   const leader = line(health.leader === undefined ? warn(t`no leader`) : t`leader ${health.leader}`);
-  const term = line(health.term !== undefined && t`   term ${health.term}`);
   const when = line(paused ? warn(t`paused`) : dim(time));
-  const choices = [line(leader, term, '   ', when), line(leader, '   ', when), ...(paused ? [when] : [leader])];
+  const choices = [line(leader, '   ', when), ...(paused ? [when] : [leader])];
   const right = choices.find((each) => width(left) + 2 + width(each) <= cells - 2);
   if (right !== undefined) return justify(left, right, cells - 2);
   return paused ? justify(cut(left, cells - 4 - width(when)), when, cells - 2) : cut(left, cells - 1);
@@ -75,7 +74,6 @@ const getColumns = (cells: number): Column[] => [
   { title: t`member`, drop: 0, max: 20, min: 6 },
   { title: t`role`, drop: 0, min: ROLE_CELLS },
   { title: t`latency`, drop: 0, min: 9 + getSparklineCells(cells) },
-  { title: 'raft', drop: 4, align: 'end', min: 6 },
   { title: t`db`, drop: 3, align: 'end', min: cells < NARROW ? 6 : 7 },
   { title: cells < NARROW ? t`certs` : t`certificates`, drop: 2 },
   { title: t`version`, drop: 5, min: 7 },
@@ -122,7 +120,6 @@ function renderMemberCells(member: MemberHealth, view: HealthView): Cell[] {
     member.name,
     renderRole(member),
     line(renderLatency(member), ' ', renderMemberSparkline(member, view)),
-    sample.raftIndex === undefined ? dim('–') : line(groupDigits(sample.raftIndex), renderLag(member)),
     sample.dbBytes === undefined ? dim('–') : formatBytes(sample.dbBytes),
     renderExpiry(member, view.cells),
     sample.version ?? dim('–'),
@@ -148,10 +145,6 @@ function renderLatency({ sample, up }: MemberHealth): Span {
 const renderMemberSparkline = (member: MemberHealth, { history, cells }: HealthView): Span =>
   dim(renderSparkline(history.latencies.get(member.name) ?? [], getSparklineCells(cells), FULL_MS));
 
-function renderLag({ lag }: MemberHealth): Span | undefined {
-  return lag === undefined || lag <= 0 ? undefined : warn(` -${lag}`);
-}
-
 function renderExpiry({ daysLeft, isShortLived }: MemberHealth, cells: number): Span {
   if (daysLeft === undefined) return dim('–');
   if (daysLeft < 0) return bad(`✗ ${cells < NARROW ? t`expired` : formatDaysLeft(daysLeft)}`);
@@ -168,10 +161,10 @@ function renderFirstWarning(member: MemberHealth): Line {
 }
 
 function renderStackedMember(member: MemberHealth, view: HealthView, isChosen: boolean): Rows {
-  const [, role, latency, raft, db, certificate] = renderMemberCells(member, view);
+  const [, role, latency, db, certificate] = renderMemberCells(member, view);
   return [
     line(' ', renderPointer(isChosen), bold(member.name), '  ', role),
-    member.up && [line('   ', dim(t`latency `), latency), line('   ', dim('raft '), raft, dim(t`  db `), db)],
+    member.up && [line('   ', dim(t`latency `), latency), line('   ', dim(`${t`db`} `), db)],
     line('   ', dim(t`certificates `), certificate),
   ];
 }

@@ -47,6 +47,8 @@ export interface HealthPaneProps {
   /** Lines above the members, and more keys: those of the embedded cluster. */
   head?: Rows;
   keys?: Nested<Binding>;
+  /** Replaces the explanation in the help. */
+  about?: string;
 }
 
 export function HealthPane(props: HealthPaneProps): ReactNode {
@@ -144,7 +146,10 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
       body={isLarge && !isFinal ? (height) => renderDashboard(dashboard, height) : renderHealthBody(view)}
       message={isFinal ? undefined : props.message}
       isFinal={isFinal}
-      about={t`Each row is an etcd member as of the last update. Latency is the time one status request takes; raft is the index of the member’s last log entry; certificates shows the earliest expiry.`}
+      about={
+        props.about ??
+        t`Each row is an etcd member as of the last update. Latency is the time one status request takes; certificates shows the earliest expiry.`
+      }
     />
   );
 }

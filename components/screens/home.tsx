@@ -170,7 +170,7 @@ function renderDetails(cluster: SavedCluster | undefined, cells: number): Line[]
 }
 
 /** Shown in the footer. All other keys of the cluster's page work here, too. */
-const HINTS: Partial<Record<string, string>> = { diagnose: t`diagnose`, shell: t`shell`, delete: t`forget` };
+const HINTS: Partial<Record<string, string>> = { diagnose: t`diagnose`, shell: t`shell` };
 
 /** A damaged profile can only be edited or forgotten. */
 const ON_DAMAGED = ['settings', 'delete'];

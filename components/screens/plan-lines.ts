@@ -184,7 +184,10 @@ function renderChanges(plan: Plan, cells: number): PlanEntry[] {
     };
   });
   const hostCells = Math.min(MAX_HOST_CELLS, Math.max(8, ...groups.map(({ label }) => width(label))));
-  return groups.flatMap((group) => renderGroup(group, hostCells, cells));
+  const entries = groups.map((group) => renderGroup(group, hostCells, cells));
+  // As with a new cluster, the files are routine here. The details of each step list them.
+  const changesMembers = plan.actions.some(({ kind }) => kind === 'member-add' || kind === 'member-remove');
+  return entries.flatMap((each) => (changesMembers ? each.slice(0, 1) : each));
 }
 
 const listDetails =

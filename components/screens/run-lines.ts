@@ -157,7 +157,7 @@ function renderActivity({ host, activity = { text: '', since: 0 } }: HostRow, na
   );
 }
 
-const renderNotes = ({ progress, cells }: RunView): Rows =>
+export const renderNotes = ({ progress, cells }: RunView): Rows =>
   progress.notes
     .slice(-4)
     .map((note) =>

@@ -130,6 +130,9 @@ export class RunProgress {
   }
 
   #applyPlan(plan: Plan): void {
+    // The archive is downloaded before the plan is made, so the notes about that are out of date.
+    if (this.plan === undefined && plan.actions.some(({ kind }) => kind === 'send-archive'))
+      for (const line of this.notes.splice(0)) this.#addToLog({ host: 'controller', stream: 'stdout', line });
     this.plan = plan;
     // A changed plan replaces the first one.
     for (const row of this.hosts) {

@@ -1,9 +1,9 @@
-/** A run that succeeded: what it achieved comes first, the table of its steps last. */
+/** A run that succeeded: what it achieved, and what to do next. */
 
 import { accent, BLANK, bold, line, paragraph, type Rows, toText } from '../lines.ts';
 import type { RunResult } from '../services.ts';
 import { renderSummary } from './run-failure.tsx';
-import { type RunView, renderProof, renderRunBody } from './run-lines.ts';
+import { type RunView, renderNotes, renderProof, renderRunBody } from './run-lines.ts';
 
 export interface NextStep {
   key: string;
@@ -21,7 +21,7 @@ export function renderSuccess(view: RunView, { summary }: RunResult, next: reado
     next.length > 0
       ? [BLANK, next.map(({ key, title }) => line('   ', accent(key), '  ', title))]
       : renderSummary(details, view.cells),
-    view.progress.hosts.length > 0 && BLANK,
-    renderRunBody(view, next.length > 0 && renderProof(view)),
+    next.length > 0 && renderProof(view),
+    view.progress.notes.length > 0 && [BLANK, renderNotes(view)],
   ];
 }

@@ -26,11 +26,8 @@ export function SandboxPane(props: SandboxPaneProps): ReactNode {
   return (
     <HealthPane
       {...pane}
-      head={[
-        describeAccess(sandbox).map((each) => paragraph(each, columns - 1, { indent: 1, role: 'dim' })),
-        fault !== undefined && paragraph(practice, columns - 2, { indent: 1, role: 'accent' }),
-        BLANK,
-      ]}
+      head={fault !== undefined && [paragraph(practice, columns - 2, { indent: 1, role: 'accent' }), BLANK]}
+      about={describeAccess(sandbox).join('. ')}
       keys={[
         fault !== undefined &&
           !isFaultRevealed && { keys: ['t'], hint: t`reveal`, help: t`show the injected fault`, run: onReveal },

@@ -116,7 +116,7 @@ test('pages, plans and the menu return to the health pane, and Esc leads home fr
   await screen.shows('Nothing was changed.');
   for (const [key, shows] of [
     ['m', 'az2'],
-    ['p', 'Hosts file'],
+    ['p', 'What will use the cluster?'],
     ['o', 'Connect a client'],
   ] as const) {
     await screen.shows('leader pi2');

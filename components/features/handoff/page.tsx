@@ -12,6 +12,7 @@ import { UPGRADE_KEY } from '../../actions.ts';
 import { KEYS } from '../../common-keys.ts';
 import { useInlineError } from '../../failure.ts';
 import type { PageProps } from '../../feature.ts';
+import { useBindings } from '../../keys.tsx';
 import { accent, BLANK, bold, dim, type Line, line, notice, paragraph, spinner, width } from '../../lines.ts';
 import { MenuScreen } from '../../screens/menu-screen.tsx';
 import { SaveScreen } from '../../screens/save-screen.tsx';
@@ -32,6 +33,12 @@ export function Handoffs({ name, services, last, message, onOperate, onAction, o
   const [view, setView] = useState<'list' | 'hosts' | 'text'>(before ? 'hosts' : 'list');
   const profile = useLoaded(() => services.loadProfile(name)).value?.profile;
   const consumer = HANDOFF_TARGETS[chosen];
+  const clients = HANDOFF_TARGETS.filter(({ kind }) => kind !== 'dns');
+  const open = (index: number) => {
+    setChosen(index);
+    setView('hosts');
+  };
+  useBindings(view === 'list' && { keys: ['n'], hint: t`DNS records`, run: () => open(clients.length) });
   if (view === 'hosts' && consumer !== undefined && consumer.kind !== 'dns')
     return (
       <ClientHosts
@@ -53,13 +60,10 @@ export function Handoffs({ name, services, last, message, onOperate, onAction, o
     <MenuScreen
       title={line(bold(name), dim(t`   connect a client`))}
       head={[line(' ', dim(t`What will use the cluster?`)), BLANK]}
-      entries={HANDOFF_TARGETS.map((target, index) => ({
+      entries={clients.map((target, index) => ({
         ...target,
         detail: (profile && describeConnection(profile, target.kind)) ?? target.detail,
-        run: () => {
-          setChosen(index);
-          setView('hosts');
-        },
+        run: () => open(index),
       }))}
       initial={chosen}
       about={t`Installs a client’s certificate and settings on its hosts, and keeps them up to date. Nothing changes until you review the plan.`}

@@ -11,8 +11,6 @@ export interface HandoffTarget {
   installs: readonly { description: string; options: string }[];
 }
 
-const [HOSTS_FILE, ...DNS_FORMATS] = FORMATS.dns;
-
 export const HANDOFF_TARGETS: readonly HandoffTarget[] = [
   {
     title: 'etcdctl',
@@ -43,25 +41,19 @@ export const HANDOFF_TARGETS: readonly HandoffTarget[] = [
     installs: [],
   },
   {
-    title: t`DNS server`,
-    detail: t`member records for your DNS server`,
-    kind: 'dns',
-    formats: DNS_FORMATS,
-    installs: [],
-  },
-  {
-    title: t`Hosts file`,
-    detail: t`member names without a DNS server`,
-    kind: 'dns',
-    formats: [HOSTS_FILE],
-    installs: [{ description: t`To maintain it in /etc/hosts on the members:`, options: '--install-hosts' }],
-  },
-  {
     title: 'Patroni',
     detail: t`PostgreSQL, using this etcd for leader election`,
     kind: 'patroni',
     formats: FORMATS.patroni,
     installs: [],
+  },
+  // Last, because the app does not list it among the clients.
+  {
+    title: 'DNS',
+    detail: t`member records for your DNS server`,
+    kind: 'dns',
+    formats: FORMATS.dns,
+    installs: [{ description: t`To maintain the names in /etc/hosts on the members:`, options: '--install-hosts' }],
   },
 ];
 

@@ -137,17 +137,11 @@ function HostList(props: HostListProps): ReactNode {
       },
       { keys: ['x', 'delete'], hint: t`remove`, run: () => dispatch({ type: 'removeHost', index: row }) },
       { keys: [KEYS.checkAgain], hint: t`check again`, run: () => probes.restart(host) },
-      { keys: ['z'], hint: t`zone`, help: t`set its zone`, run: () => onEdit(row, 'zone') },
+      { keys: ['z'], help: t`set its zone`, run: () => onEdit(row, 'zone') },
     ],
     host !== undefined &&
       hosts.length > 1 && [
-        {
-          keys: ['K'],
-          label: 'K/J',
-          hint: t`reorder`,
-          help: t`move it up in the list`,
-          run: () => reorder(-1),
-        },
+        { keys: ['K'], help: t`move it up in the list`, run: () => reorder(-1) },
         { keys: ['J'], help: t`move it down in the list`, run: () => reorder(1) },
       ],
     hosts.length > 0 && {
