@@ -4,6 +4,7 @@ import type { ReactNode } from 'react';
 import { t } from '../src/base/language.ts';
 import type { ClusterStep } from './command-keys.ts';
 import { DoctorMemory } from './doctor-memory.ts';
+import { ExitMessages } from './exit-messages.ts';
 import { type Destination, followAction, UNCHANGED } from './navigate.ts';
 import { type OpenPage, type Place, revealFault } from './places.ts';
 import { PromptQueue } from './prompt-queue.ts';
@@ -21,6 +22,8 @@ export interface AppOptions {
   start?: StartAt;
   /** Polling interval of the health pane in milliseconds. */
   interval?: number;
+  /** Those from before a shell or an editor had the terminal. */
+  messages?: ExitMessages | undefined;
 }
 
 export class Router {
@@ -28,8 +31,7 @@ export class Router {
   readonly prompts = new PromptQueue();
   readonly doctorMemory = new DoctorMemory();
   readonly memory: HomeMemory;
-  /** Printed when the app exits. */
-  readonly messages: ExitReport['messages'] = [];
+  readonly messages: ExitMessages;
   /** Not React state, because a service may answer before the next render. */
   place: Place | undefined;
   /** The cluster page that opened the current screen; going back returns there. */
@@ -45,6 +47,7 @@ export class Router {
   ) {
     const { services, start } = options;
     this.services = services;
+    this.messages = options.messages ?? new ExitMessages();
     this.memory = new HomeMemory(start !== undefined && 'name' in start ? start.name : undefined);
   }
 
@@ -76,7 +79,7 @@ export class Router {
   }
 
   showError = (error: unknown): void => {
-    this.messages.push({ error });
+    this.messages.setError(error);
     this.show({ screen: <ErrorScreen error={error} onBack={() => this.goBack()} /> });
   };
 
@@ -87,9 +90,9 @@ export class Router {
     });
   }
 
-  exit(more: Omit<ExitReport, 'messages'> = {}): void {
+  exit({ messages = [], ...more }: Partial<ExitReport> = {}): void {
     const revealed = more.aside === undefined ? revealFault(this.place) : [];
-    this.options.onExit({ messages: [...this.messages, ...revealed], ...more });
+    this.options.onExit({ messages: [...this.messages.list(), ...messages, ...revealed], ...more });
   }
 
   /** Stops a run, which exits when it has ended. Exits at once from any other screen. */
@@ -100,7 +103,6 @@ export class Router {
       return;
     }
     this.place?.pane?.source.close();
-    if (this.hasDraft) this.messages.push(t`Your answers are saved. Run etcd-wizard new to resume.`);
-    this.exit();
+    this.exit({ messages: this.hasDraft ? [t`Your answers are saved. Run etcd-wizard new to resume.`] : [] });
   };
 }

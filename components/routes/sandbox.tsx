@@ -30,8 +30,7 @@ export function startEmbedded(app: Router, { members, leaveAfter, fault }: Extra
   const onFailed = (error: unknown) => {
     if (!stop.signal.aborted) return leaveAfter ? app.exit({ failed: { error } }) : app.showError(error);
     if (!signal.aborted && !leaveAfter) return app.goBack(STOPPED);
-    app.messages.push(STOPPED);
-    app.exit();
+    app.exit({ messages: [STOPPED] });
   };
   app.show({ screen: <EmbeddedStart {...{ services, prompts, stop, members, fault, onReady, onFailed }} />, stop });
 }

@@ -56,8 +56,8 @@ export function openRun(app: Router, name: string, given: RunOptions = {}): void
   const { draft, operation, pane } = options;
   const appliesProfile = operation === undefined || operation.kind === 'settings' || 'writesNames' in operation;
   const isFirst = draft !== undefined || (appliesProfile && memory.statuses.get(name)?.state === 'new');
-  const openNextStep = (action: string, { summary }: RunResult) => {
-    app.messages.push(...summary);
+  const openNextStep = (action: string, result: RunResult) => {
+    app.messages.addResult(name, operation, result);
     memory.statuses.delete(name);
     app.openAction(action, name);
   };
@@ -92,10 +92,10 @@ export function openRun(app: Router, name: string, given: RunOptions = {}): void
 }
 
 function leaveRun(app: Router, name: string, options: RunOptions, result: RunResult): void {
-  const { outcome, summary } = result;
+  const { outcome } = result;
   // A stale status "new" would keep the cluster's health pane closed.
   if (outcome === 'healthy' || outcome === 'removed') app.memory.statuses.delete(name);
-  if (options.pane === undefined) app.messages.push(...summary);
+  if (options.pane === undefined) app.messages.addResult(name, options.operation, result);
   if (app.options.signal.aborted) {
     options.pane?.source.close();
     app.exit();

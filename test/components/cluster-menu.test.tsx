@@ -129,3 +129,28 @@ test('pages, plans and the menu return to the health pane, and Esc leads home fr
   await screen.shows('New cluster');
   expect(screen.text()).toContain('❯ homelab');
 });
+
+test('the app prints neither old errors nor completed advice on exit', async () => {
+  const shell = '  etcd-wizard shell homelab   open a shell';
+  const operate = vi
+    .fn()
+    .mockResolvedValueOnce({
+      outcome: 'healthy',
+      summary: [shell, '  etcd-wizard snapshot schedule homelab   back up'],
+    })
+    .mockResolvedValueOnce({ outcome: 'failed', summary: ['pi2 is off.'] })
+    .mockResolvedValueOnce({ outcome: 'healthy', summary: ['Backups are on.'] });
+  const screen = await openCluster({ services: { operate } });
+  for (const [keys, result] of [
+    [['a'], 'open a shell'],
+    [['a'], 'pi2 is off.'],
+    [['b', KEY.enter], 'Backups are on.'],
+  ] as const) {
+    await screen.press(...keys);
+    await screen.shows(result);
+    await screen.press(KEY.escape);
+    await screen.shows('leader pi2');
+  }
+  await screen.press(KEY.escape, 'q');
+  expect(screen.onExit.mock.calls[0]?.[0].messages).toEqual([shell, 'Backups are on.']);
+});

@@ -1,3 +1,4 @@
+import { ExitMessages } from '../../../components/exit-messages.ts';
 import type { ExitReport, StartAt } from '../../../components/services.ts';
 import { asWizardError, EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -11,22 +12,20 @@ import { createAppServices } from './services.ts';
  */
 export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> {
   const services = createAppServices(io);
-  const messages: ExitReport['messages'] = [];
-  let left = await openApp(services, io, start);
+  const messages = new ExitMessages();
+  let left = await openApp(services, io, start, messages);
   while (left.aside !== undefined && !io.signal.aborted) {
-    messages.push(...left.messages);
     // The app unreferenced stdin on exit.
     if (io.stdin.isTTY) io.stdin.ref();
-    left = await openApp(services, io, await runAside(io, left.aside, messages));
+    left = await openApp(services, io, await runAside(io, left.aside, messages), messages);
   }
   if (left.aside?.run === 'sandbox') left.aside.pane.source.close();
-  messages.push(...left.messages);
   const { failed } = left;
   const stopping = services.isStopping();
   if (stopping) io.err(t`Stopping the members on this computer…`);
   await services.waitForCleanup();
   if (stopping) io.err(t`Stopped and cleaned up.`);
-  for (const each of messages) {
+  for (const each of left.messages) {
     if (typeof each === 'string') io.out(each);
     else
       for (const line of (await import('../../frontends/text.ts')).formatError(asWizardError(each.error))) io.out(line);
@@ -39,7 +38,7 @@ export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> 
 async function runAside(
   io: CommandIo,
   aside: NonNullable<ExitReport['aside']>,
-  messages: ExitReport['messages'],
+  messages: ExitMessages,
 ): Promise<StartAt> {
   const said: string[] = [];
   const err = (text: string) => {
@@ -48,7 +47,7 @@ async function runAside(
   };
   const fail = (error: unknown) => {
     said.push(asWizardError(error).message);
-    messages.push({ error });
+    messages.setError(error);
   };
   if (aside.run === 'sandbox') {
     let message: string | undefined;

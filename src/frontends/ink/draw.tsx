@@ -2,6 +2,7 @@
 
 import type { ReactNode } from 'react';
 import { App } from '../../../components/app.tsx';
+import type { ExitMessages } from '../../../components/exit-messages.ts';
 import { Keys } from '../../../components/keys.tsx';
 import { PromptQueue } from '../../../components/prompt-queue.ts';
 import { HealthPane } from '../../../components/screens/health-pane.tsx';
@@ -23,12 +24,14 @@ export function renderAppScreen(
   io: InkIo,
   capabilities: Capabilities,
   start: StartAt,
+  messages?: ExitMessages,
 ): Promise<ExitReport> {
   return renderUntilExit<ExitReport>(io, capabilities, false, (leave) => (
     <App
       services={services}
       signal={io.signal}
       start={start}
+      messages={messages}
       onInterrupt={() => raiseInterrupt(() => leave({ messages: [] }))}
       onExit={leave}
       interval={Math.max(capabilities.isSerial ? 5000 : 2000, capabilities.refreshMs)}

@@ -1,5 +1,6 @@
 /** Opens the Ink front ends. Ink is loaded on the first call, after the terminal was prepared. */
 import { setFlagsFromString } from 'node:v8';
+import type { ExitMessages } from '../../../components/exit-messages.ts';
 import type { AppServices, ExitReport, StartAt } from '../../../components/services.ts';
 import { assertWasmFits } from '../../base/memory.ts';
 import type { HealthSource } from '../../health/types.ts';
@@ -21,9 +22,14 @@ async function loadInk({ stdin, stdout, flags }: InkIo) {
  * first.
  * @returns the messages to print afterwards
  */
-export async function openApp(services: AppServices, io: InkIo, start: StartAt): Promise<ExitReport> {
+export async function openApp(
+  services: AppServices,
+  io: InkIo,
+  start: StartAt,
+  messages?: ExitMessages,
+): Promise<ExitReport> {
   const { capabilities, renderAppScreen } = await loadInk(io);
-  return renderAppScreen(services, io, capabilities, start);
+  return renderAppScreen(services, io, capabilities, start, messages);
 }
 
 /**

@@ -1,0 +1,43 @@
+/** What the app prints on exit. A message is dropped once a later run has made it obsolete. */
+import type { AppOperation } from './operations.ts';
+import { isSuccess } from './screens/run-progress.ts';
+import type { ExitReport, RunResult } from './services.ts';
+
+interface Result {
+  cluster: string;
+  hasSucceeded: boolean;
+  lines: readonly string[];
+}
+
+export class ExitMessages {
+  #results: Result[] = [];
+  #errors: ExitReport['messages'] = [];
+
+  setError(error: unknown): void {
+    this.#errors = [{ error }];
+  }
+
+  addResult(cluster: string, operation: AppOperation | undefined, { outcome, summary }: RunResult): void {
+    if (outcome === 'declined') return;
+    const hasSucceeded = isSuccess(outcome);
+    const command = getCommand(operation);
+    const isFollowed = (line: string) => hasSucceeded && line.startsWith(`  etcd-wizard ${command} ${cluster} `);
+    const isObsolete = (earlier: Result) =>
+      earlier.cluster === cluster && (outcome === 'removed' || !earlier.hasSucceeded);
+    this.#errors = [];
+    this.#results = this.#results
+      .filter((earlier) => !isObsolete(earlier))
+      .map((earlier) => ({ ...earlier, lines: earlier.lines.filter((line) => !isFollowed(line)) }));
+    this.#results.push({ cluster, hasSucceeded, lines: summary });
+  }
+
+  list(): ExitReport['messages'] {
+    return [...this.#results.flatMap(({ lines }) => lines), ...this.#errors];
+  }
+}
+
+/** The command that a summary suggests for this operation. */
+function getCommand(operation: AppOperation | undefined): string | undefined {
+  if (operation?.kind === 'connect') return `handoff ${operation.program}`;
+  return operation?.kind === 'save-daily' ? 'snapshot schedule' : operation?.kind;
+}
