@@ -32,13 +32,13 @@ export function changeHosts(
       const later =
         action.resolved === undefined ? '' : getTypedSince(state.typed.hosts ?? '', action.typed ?? action.text);
       const proposal = findProposal(typeof list === 'string' ? readList(list) : list);
-      if (proposal !== undefined && !action.isUnattended)
+      if (proposal !== undefined && !state.context.isPiped)
         return {
           ...clearError(state),
           typed: { ...state.typed, hosts: later },
           proposal: prepareReview(proposal, hosts),
         };
-      const { hosts: all, failed, note } = parseHosts(list, hosts, action.resolved, !action.isUnattended);
+      const { hosts: all, failed, note } = parseHosts(list, hosts, action.resolved, !state.context.isPiped);
       const lines = [...failed.map((each) => each.line), later].filter((each) => each !== '');
       const others = failed.filter(({ line }) => line !== '').length - 1;
       const more = others > 0 ? t` Left to fix after that: ${formatCount(others, 'host')}.` : '';

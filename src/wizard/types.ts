@@ -263,7 +263,7 @@ export type WizardAction =
   | { type: 'edit'; id: QuestionId }
   /**
    * Adds hosts; rejected lines stay in the field, and an imported list becomes a `proposal`. typed: what the field showed
-   * during the lookup, if not the text. isUnattended: the preselection is used, and an ambiguous list is rejected.
+   * during the lookup, if not the text.
    */
   | {
       type: 'addHosts';
@@ -271,7 +271,6 @@ export type WizardAction =
       list?: ListResult;
       resolved?: ResolvedNames;
       typed?: string;
-      isUnattended?: boolean;
     }
   | { type: 'dropProposal' }
   | { type: 'importHosts'; hosts: HostAnswer[] }

@@ -201,7 +201,10 @@ it('proposes the hosts of an imported list, and accepts numbers, names and addre
 });
 
 it('rejects an ambiguous list from a pipe with its candidates, and asks nothing', async () => {
-  const { profile, text } = await walkWizard({ hosts: ['./list.csv', '10.0.0.2'] }, { ...LEASES, isUnattended: true });
+  const { profile, text } = await walkWizard(
+    { hosts: ['./list.csv', '10.0.0.2'] },
+    { ...LEASES, context: { takenNames: [], isPiped: true } },
+  );
   expect(profile.hosts).toHaveLength(1);
   expect(text).toContain('[ ] nas');
 });

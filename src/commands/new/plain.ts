@@ -9,8 +9,10 @@ import { t } from '../../base/language.ts';
 import { RememberedSecrets } from '../../ca/remembered-secrets.ts';
 import { replayWithPrompts } from '../../features/replay/plain.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import { adaptToPipe } from '../../frontends/plain/piped.ts';
 import { createPrompter, type Prompter } from '../../frontends/plain/prompter.ts';
 import { askWizardQuestions } from '../../frontends/plain/wizard.ts';
+import type { PlainWizardOptions } from '../../frontends/plain/wizard-options.ts';
 import { createInteraction } from '../../frontends/run.ts';
 import { formatError } from '../../frontends/text.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
@@ -40,35 +42,26 @@ export async function runPlainWizard(
   const interaction = await createInteraction(io);
   const context = await services.loadWizardContext();
   const probes = new Map<string, HostProbe>();
-  const answers = await askWizardQuestions(prompter, {
+  const options: PlainWizardOptions = {
     ...services,
-    context: { ...context, takenNames: context.takenNames.filter((name) => name !== before), isPiped: !io.interactive },
+    context: { ...context, takenNames: context.takenNames.filter((name) => name !== before) },
     ...(preset === undefined ? { draft: await services.loadDraft() } : { preset }),
-    // Scripts that pipe their answers are asked nothing more.
-    isUnattended: !io.interactive,
-    listFailed: (hosts) => (io.interactive ? listFailedHosts(hosts, (host) => probes.get(getProbeKey(host))) : []),
+    listFailed: (hosts) => listFailedHosts(hosts, (host) => probes.get(getProbeKey(host))),
     probeHost: async (host) => {
       const probe = await services.probeHost(toProfileHost(host), interaction, io.signal);
       const lines = wrapLines(formatProbe(host.name, probe), prompter.cells);
       probes.set(getProbeKey(host), probe);
-      if (probe.state === 'failed') return { lines, refusesLogin: io.interactive && probe.refusesLogin };
-      const { ca, arch, addresses, etcd, hostname, hasKubelet, hasDataDisk } = probe;
-      return {
-        lines,
-        ...(ca && { ca }),
-        ...(arch !== undefined && { arch }),
-        ...(addresses && { addresses }),
-        // Scripts that pipe their answers get the package, as from the first release on: they may have no internet.
-        // They also keep the generated member names.
-        ...(io.interactive && { etcd, hostname, hasKubelet, hasDataDisk }),
-      };
+      if (probe.state === 'failed') return { lines, refusesLogin: probe.refusesLogin };
+      const { state: _state, summary: _summary, warnings: _warnings, ...facts } = probe;
+      return { lines, ...facts };
     },
     checkCa: async (present) => {
       prompter.print(`  ${t`checking…`}`);
       const { lines } = await services.probeAuthority(buildProfile(present), interaction, io.signal);
       return toTexts(renderCheck(lines, prompter.cells, Number.POSITIVE_INFINITY));
     },
-  });
+  };
+  const answers = await askWizardQuestions(prompter, io.interactive ? options : adaptToPipe(options));
   if (answers === undefined) return EXIT.ok;
   const profile = buildProfile(answers);
   prompter.print(

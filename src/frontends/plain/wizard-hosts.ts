@@ -64,8 +64,7 @@ export async function askHosts(
   if (typed === '') return finishHosts(prompter, state, options);
   const text = isListStart(typed) ? [typed, ...prompter.takePasted()].join('\n') : typed;
   const found = needsLookup(text, hosts) ? await lookUpHosts(text, hosts, options) : undefined;
-  const { isUnattended } = options;
-  const added = printError(prompter, reduce(state, { type: 'addHosts', text, typed, ...found, isUnattended }));
+  const added = printError(prompter, reduce(state, { type: 'addHosts', text, typed, ...found }));
   const refused = added.error !== undefined && found !== undefined ? findProposal(found.list) : undefined;
   if (refused?.doubt !== undefined)
     prompter.print(

@@ -9,8 +9,6 @@ export interface PlainWizardOptions
     'saveDraft' | 'findImportableHosts' | 'readHostFile' | 'resolveNames' | 'inspectCa' | 'checkDownload'
   > {
   context: WizardContext;
-  /** Answers come from a pipe, so imported lists are not confirmed. */
-  isUnattended?: boolean;
   /** An unfinished wizard that the user may continue. */
   draft?: WizardDraft;
   /** Answers from flags or a file; the wizard continues from there. */
