@@ -9,8 +9,8 @@ import { flatten } from '../src/base/nested.ts';
 import { useCursor, useTerminal, useTicker, useWindowSize } from '../src/terminal/ink.ts';
 import { wrap } from '../src/terminal/width.ts';
 import { KEYS } from './common-keys.ts';
-import { LEVEL, spellKey, useBindings, useKeyMap } from './keys.tsx';
-import { BLANK, dim, type Line, line, paragraph, type Rows, spinner, toText, width } from './lines.ts';
+import { type Binding, LEVEL, spellKey, useBindings, useKeyMap } from './keys.tsx';
+import { BLANK, type Line, line, paragraph, type Rows, spinner, toText, width } from './lines.ts';
 import { Lines } from './screen-lines.tsx';
 import { renderFooter, renderHelp } from './widgets/footer.ts';
 import { selectVisible } from './widgets/scroll.ts';
@@ -87,13 +87,11 @@ export function Frame(props: FrameProps): ReactNode {
   const active = keys.help ?? keys.bindings();
   const spell: typeof spellKey = terminal.hasUnicode ? (binding) => binding : spellKey;
   const bindings = active.map(spell);
-  const { body, head, tail, message, followsEnd, isFinal }: Omit<FrameProps, 'title'> = keys.help
-    ? { body: renderHelp(active, columns, spell, props.about) }
-    : props;
+  const { head, tail, message, isFinal }: Partial<FrameProps> = keys.help ? {} : props;
 
   const budget = terminal.isFullScreen ? rows : Math.max(1, rows - 1);
   const footer = keys.help
-    ? [line(' ', dim(t`press any key to go back`))]
+    ? renderFooter([{ keys: [KEYS.back], hint: t`back`, run() {} }], columns, 1)
     : renderFooter(isFinal ? [] : bindings, columns, getFooterRows(rows));
   const title = flatten(props.title).flatMap((each) => wrapTitle(each, columns - 1));
   const above = flatten([title, getGapRows(rows) > 0 && BLANK, head]);
@@ -117,12 +115,14 @@ export function Frame(props: FrameProps): ReactNode {
     { level: LEVEL.help },
   );
   const height = Math.max(1, budget - above.length - below.length - 1 - footer.length);
-  const visible = useScroll(
-    flatten(typeof body === 'function' ? body(height) : body),
-    height,
-    followsEnd,
-    props.startsAtTop,
-  );
+  const content = flatten(typeof props.body === 'function' ? props.body(height) : props.body);
+  // Each has its own position, so that closing the help returns to the same lines.
+  const screen = useScroll(content, height, props.followsEnd, props.startsAtTop);
+  const help = useScroll(keys.help ? renderHelp(active, columns, spell, props.about) : [], height);
+  // Registered behind the screen's own keys. They also work while a prompt is open below the text.
+  useBindings(screen.bindings, { level: LEVEL.app });
+  keys.helpScrolling = help.bindings;
+  const visible = (keys.help ? help : screen).lines;
 
   const used = above.length + visible.length + below.length + 1 + footer.length;
   const spare = terminal.isFullScreen ? Math.max(0, budget - used) : 0;
@@ -140,13 +140,12 @@ export function Frame(props: FrameProps): ReactNode {
  * Selects the visible part of the body. It follows the selected entry or the end until the user scrolls, and again once
  * the selection moves.
  */
-function useScroll(body: readonly Line[], height: number, followsEnd = false, startsAtTop = false): readonly Line[] {
+function useScroll(body: readonly Line[], height: number, followsEnd = false, startsAtTop = false) {
   const focus = findFocus(body);
   const offset = useRef(0);
   /** The selected line when the user scrolled. */
   const manual = useRef<{ line: number | undefined } | undefined>(startsAtTop ? { line: focus?.first } : undefined);
   const [, redraw] = useState(0);
-  // The help, shown in between, has no entries.
   if (focus !== undefined && manual.current?.line !== focus.first) manual.current = undefined;
   const isManual = manual.current !== undefined;
   const most = Math.max(0, body.length - height);
@@ -163,9 +162,7 @@ function useScroll(body: readonly Line[], height: number, followsEnd = false, st
     redraw((count) => count + 1);
   };
   const page = Math.max(1, height - 2);
-  // Registered behind the screen's own keys. They also work while a prompt is open below the text. Registering an
-  // empty list keeps the footer's order stable.
-  useBindings(
+  const bindings = flatten<Binding>(
     most > 0 && [
       // Otherwise the arrow keys move the selection.
       focus === undefined && [
@@ -186,9 +183,8 @@ function useScroll(body: readonly Line[], height: number, followsEnd = false, st
         run: () => move(page),
       },
     ],
-    { level: LEVEL.app },
   );
-  return visible.lines;
+  return { lines: visible.lines, bindings };
 }
 
 /** The selected entry up to the next one or a blank line, or the field with the cursor. */

@@ -66,8 +66,10 @@ export class KeyMap {
   #layers: Layer[] = [];
   readonly #listeners = new Set<() => void>();
   #version = 0;
-  /** The keys that the help lists: those of the screen that it covers. The next key closes it. */
+  /** The keys that the help lists: those of the screen that it covers. */
   help: readonly Binding[] | undefined;
+  /** The keys that scroll the help. Any other key closes it. */
+  helpScrolling: readonly Binding[] = [];
 
   add(layer: Layer): () => void {
     this.#layers = [layer, ...this.#layers];
@@ -125,8 +127,8 @@ export class KeyMap {
   dispatch(key: Key): void {
     const active = this.#active();
     if (this.help !== undefined) {
-      const isScroll = /^page-/.test(key.name);
-      const scroll = isScroll && active.flatMap(({ bindings }) => bindings).find(({ keys }) => keys.includes(key.name));
+      const name = key.name === 'text' ? (ALIASES[key.text] ?? key.text) : key.name;
+      const scroll = this.helpScrolling.find(({ keys }) => keys.includes(name));
       if (scroll) scroll.run();
       else {
         this.help = undefined;

@@ -154,3 +154,10 @@ test('the app prints neither old errors nor completed advice on exit', async () 
   await screen.press(KEY.escape, 'q');
   expect(screen.onExit.mock.calls[0]?.[0].messages).toEqual([shell, 'Backups are on.']);
 });
+
+test('the arrow keys scroll the help instead of the screen behind it', async () => {
+  const screen = await openCluster({}, '?', KEY.down);
+  await screen.shows('↑ 2 more');
+  await screen.press(KEY.escape);
+  await screen.shows('❯ Troubleshoot');
+});
