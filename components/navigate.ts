@@ -99,7 +99,7 @@ export function followRun(name: string, options: RunOptions, { outcome }: RunRes
     return {
       to: 'doctor',
       start: outcome === 'declined' ? { at: 'report', target, report: fixes } : { at: 'look', target, before: fixes },
-      pane: pane && { ...pane, isFaultRevealed: pane.isFaultRevealed || outcome === 'healthy' },
+      pane: pane && { ...pane, isFaultFixed: pane.isFaultFixed || outcome === 'healthy' },
     };
   }
   // The pages of certificates and members show the result themselves.

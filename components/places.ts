@@ -17,7 +17,7 @@ export interface Place {
 /** @returns the practice fault of the embedded cluster, if the user leaves without having revealed it */
 export function revealFault(place: Place | undefined): string[] {
   const { fault, announced } = place?.pane?.source.tried ?? {};
-  return fault === undefined || announced ? [] : [t`The injected fault was: ${fault}`];
+  return fault === undefined || announced || place?.pane?.isFaultFixed ? [] : [t`The injected fault was: ${fault}`];
 }
 
 /** A page of a saved cluster. With only a name, it is the cluster's menu. */
@@ -38,6 +38,7 @@ export interface Pane {
   leaveAfter: boolean;
   /** The practice fault of the embedded cluster is shown. */
   isFaultRevealed?: boolean;
+  isFaultFixed?: boolean;
   /** Index of the member whose details are open at first. */
   member?: number | undefined;
   /** The result of the user's last action. */

@@ -36,12 +36,12 @@ export function startEmbedded(app: Router, { members, leaveAfter, fault }: Extra
 }
 
 export function showSandbox(app: Router, { message, ...pane }: Pane): void {
-  const { source, leaveAfter, isFaultRevealed = false } = pane;
+  const { source, leaveAfter, isFaultRevealed = false, isFaultFixed = false } = pane;
   const sandbox = source.tried;
   if (sandbox === undefined) throw new Error(t`the sandbox is no longer running`);
   const screen = (
     <SandboxPane
-      {...{ source, sandbox, message, isFaultRevealed }}
+      {...{ source, sandbox, message, isFaultRevealed, isFaultFixed }}
       interval={app.options.interval ?? 1000}
       isLast={leaveAfter}
       onReveal={() => showSandbox(app, { ...pane, isFaultRevealed: true })}
@@ -79,7 +79,7 @@ function inject(app: Router, pane: Pane, sandbox: Sandbox, id: string | undefine
     if (stop.signal.aborted) app.interrupt();
   };
   sandbox.inject(id, stop.signal).then(
-    () => finish({ isFaultRevealed: id !== undefined }),
+    () => finish({ isFaultRevealed: id !== undefined, isFaultFixed: false }),
     (error: unknown) => finish({ message: asWizardError(error).message }),
   );
 }

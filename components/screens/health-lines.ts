@@ -45,6 +45,8 @@ export interface HealthView {
   /** Local time of the last sample. */
   time: string;
   cells: number;
+  /** A practice fault is in place, which the health checks may not notice. */
+  hasFault?: boolean | undefined;
 }
 
 /** Always one line. The time and the leader are dropped in this order; the table also shows the leader. */
@@ -109,7 +111,7 @@ export function renderMembers(view: HealthView): Rows {
   const { release } = health;
   return [
     members,
-    renderWarnings(health, cells),
+    renderWarnings(health, view),
     release && notice('warn', formatReleaseWarning(release, view.upgradeKey), cells - 1, cells < NARROW ? 1 : 3),
   ];
 }
@@ -169,7 +171,7 @@ function renderStackedMember(member: MemberHealth, view: HealthView, isChosen: b
   ];
 }
 
-function renderWarnings({ members, remarks, state, release }: ClusterHealth, cells: number): Rows {
+function renderWarnings({ members, remarks, state, release }: ClusterHealth, { cells, hasFault }: HealthView): Rows {
   const say = (severity: 'bad' | 'warn', text: string) => notice(severity, text, cells - 1, cells < NARROW ? 1 : 3);
   const lines = flatten([
     members.map((member) =>
@@ -181,6 +183,7 @@ function renderWarnings({ members, remarks, state, release }: ClusterHealth, cel
   ]);
   const isFine =
     release === undefined && remarks.length === 0 && members.every((member) => listWarnings(member).length === 0);
+  if (isFine && hasFault) return [BLANK, say('warn', t`Health checks do not show this fault. Press d to find it.`)];
   return isFine ? [BLANK, line('   ', ok(t`✓ no problems`))] : (lines.length > 0 || release) && [BLANK, lines];
 }
 

@@ -49,6 +49,7 @@ export interface HealthPaneProps {
   keys?: Nested<Binding>;
   /** Replaces the explanation in the help. */
   about?: string;
+  hasFault?: HealthView['hasFault'];
 }
 
 export function HealthPane(props: HealthPaneProps): ReactNode {
@@ -119,6 +120,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     upgradeKey: onAction && UPGRADE_KEY,
     time: at === undefined ? '' : formatTimeOfDay(at),
     cells: columns,
+    hasFault: props.hasFault,
   };
   const actions = (onAction && props.actions) ?? [];
   const dashboard = { ...view, source, actions, hasRenewalTimer, now: Date.now() };

@@ -11,25 +11,29 @@ import { HealthPane, type HealthPaneProps } from './health-pane.tsx';
 export interface SandboxPaneProps extends HealthPaneProps {
   sandbox: Sandbox;
   isFaultRevealed: boolean;
+  isFaultFixed: boolean;
   onReveal(): void;
   onShell(): void;
   onPractice(): void;
 }
 
 export function SandboxPane(props: SandboxPaneProps): ReactNode {
-  const { sandbox, isFaultRevealed, onReveal, onShell, onPractice, ...pane } = props;
+  const { sandbox, isFaultRevealed, isFaultFixed, onReveal, onShell, onPractice, ...pane } = props;
   const { fault, faults } = sandbox;
   const { columns } = useWindowSize();
   const practice = isFaultRevealed
     ? t`Injected fault: ${fault}`
     : t`Practice: one fault was injected. Press d to diagnose it, t to reveal it.`;
+  const status = isFaultFixed ? t`Fixed. The fault was: ${fault}` : practice;
+  const hasFault = fault !== undefined && !isFaultFixed;
   return (
     <HealthPane
       {...pane}
-      head={fault !== undefined && [paragraph(practice, columns - 2, { indent: 1, role: 'accent' }), BLANK]}
+      hasFault={hasFault}
+      head={fault !== undefined && [paragraph(status, columns - 2, { indent: 1, role: 'accent' }), BLANK]}
       about={describeAccess(sandbox).join('. ')}
       keys={[
-        fault !== undefined &&
+        hasFault &&
           !isFaultRevealed && { keys: ['t'], hint: t`reveal`, help: t`show the injected fault`, run: onReveal },
         { keys: ['e'], hint: t`shell`, help: t`open a shell with etcdctl ready to use`, run: onShell },
         faults.length > 0 && {

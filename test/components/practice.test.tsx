@@ -48,7 +48,7 @@ describe('the practice cluster', () => {
     await screen.matchesSnapshot(HIDDEN_FAULT);
     await screen.press('t');
     await screen.shows(FAULT);
-    expect(screen.text()).not.toContain('t reveal');
+    expect(screen.text()).not.toMatch(/t reveal|no problems/);
   });
 
   test('shows the fault from the start if requested and does not repeat it on exit', async () => {
@@ -163,7 +163,8 @@ describe('the doctor in practice mode', () => {
     await screen.shows('✓ resolved');
     expect(diagnose.mock.calls[1]?.[4]).toBe(first);
     await screen.press(KEY.escape);
-    await screen.shows(`Injected fault: ${FAULT}`);
+    await screen.shows(`Fixed. The fault was: ${FAULT}`);
+    await screen.shows('✓ no problems');
   });
 
   test('returns to the findings after a declined plan and keeps the fault hidden', async () => {
