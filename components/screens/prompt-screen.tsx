@@ -142,7 +142,12 @@ function SecretScreen({ question, offered, onUser }: SecretScreenProps): ReactNo
     ],
     { level: LEVEL.question, modal: true, active },
   );
-  if (asksUser && onUser !== undefined) return <UserScreen onDone={onUser} onCancel={() => setAsksUser(false)} />;
+  const switchUser = (user: string) => {
+    // This prompt stays open if the user is the same.
+    setAsksUser(false);
+    onUser?.(user);
+  };
+  if (asksUser) return <UserScreen onDone={switchUser} onCancel={() => setAsksUser(false)} />;
   return (
     <Frame
       title={line(bold(SECRET_TITLES[secret.kind]))}

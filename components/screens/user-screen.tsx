@@ -15,13 +15,15 @@ export interface UserScreenProps {
   onCancel(): void;
 }
 
+const SUGGESTED = 'pi';
+
 export function UserScreen({ onDone, onCancel }: UserScreenProps): ReactNode {
   const { columns } = useWindowSize();
   const [user, setUser] = useState('');
   const [problem, setProblem] = useState<string>();
   const input = useTextInput({
     value: user,
-    placeholder: t`e.g. ${'pi'}`,
+    placeholder: SUGGESTED,
     onChange: (text) => {
       setProblem(undefined);
       setUser(text);
@@ -29,8 +31,9 @@ export function UserScreen({ onDone, onCancel }: UserScreenProps): ReactNode {
     level: LEVEL.question,
   });
   const submit = () => {
-    const reason = validateSsh({ user: user.trim() });
-    if (reason === undefined) onDone(user.trim());
+    const name = user.trim() || SUGGESTED;
+    const reason = validateSsh({ user: name });
+    if (reason === undefined) onDone(name);
     else setProblem(reason);
   };
   useBindings(

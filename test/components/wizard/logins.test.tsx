@@ -117,6 +117,15 @@ describe('logging in', () => {
     expect(tried).toEqual(['none', 'hunter22', '', '']);
   });
 
+  test('takes the suggested user on Enter', async () => {
+    const hosts = HOSTS.map((each) => ({ ...each, ssh: {} }));
+    const screen = drawWithHosts('hosts', hosts, withPasswords().options);
+    await screen.shows('needs a password: press Enter');
+    await screen.press(KEY.enter, '\x0e', KEY.enter);
+    await screen.shows('Login password required');
+    expect(screen.state().answers.hosts?.[0]?.ssh.user).toBe('pi');
+  });
+
   test('logs in to all hosts as the user who is named beside the password', async () => {
     const { tried, options } = withPasswords();
     const hosts = HOSTS.map((each) => ({ ...each, ssh: {} }));
