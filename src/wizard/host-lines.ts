@@ -103,7 +103,7 @@ function addEntries(
       if (hasUnusableName) renamed.push(`${outcome.value.name}=${outcome.value.address}`);
       continue;
     }
-    const place = hasLines && line !== undefined ? t`Line ${line}` : t`Host ${index + 1}`;
+    const place = hasLines && line !== undefined ? t`Line ${line}` : t`Host ${existing.length + index + 1}`;
     failed.push({
       line: text,
       message: outcome.message,

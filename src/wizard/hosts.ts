@@ -34,6 +34,7 @@ export function validateAddress(address: string): string | undefined {
   if (address.includes('%')) return t`This address has a zone index; etcd needs an address that every host can reach.`;
   if (isIP(address) === 0) {
     if (/^[\d.]+$/.test(address)) return t`Invalid IPv4 address: expected four numbers from 0 to 255.`;
+    if (/^[\d.,]+$/.test(address)) return t`This address has a comma instead of a dot.`;
     if (isDnsName(address)) return t`etcd needs an IP address, such as 10.0.11.1, not a name.`;
     return t`Expected an IP address, such as 10.0.11.1 or fd00::11.`;
   }

@@ -173,6 +173,17 @@ describe('the host field', () => {
     );
   });
 
+  it.each([
+    ['pi@10.0.0,3', 'This address has a comma instead of a dot.'],
+    ['10.0.0.333, 10.0.0.4', 'Host 3: invalid IPv4 address: expected four numbers from 0 to 255.'],
+  ])('names the mistake in the third host, %s', (text, message) => {
+    const state = hostsNow([
+      { type: 'addHosts', text: '10.0.0.1, 10.0.0.2' },
+      { type: 'addHosts', text },
+    ]);
+    expect(getMessage(state)).toBe(message);
+  });
+
   it('reports overlong input and control characters briefly and keeps the text', () => {
     const long = hostsNow([{ type: 'type', text: 'x'.repeat(10_000) }]);
     expect(getMessage(long)).toMatch(/too long for a host/);

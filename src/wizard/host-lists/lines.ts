@@ -30,6 +30,9 @@ type Parsed = ListEntry['host'];
 /** A host with its name, login and names in a profile has 400. */
 const MAX_LENGTH = 512;
 
+/** `pi@10.0.11,3` is one host. */
+const HAS_MISTYPED_DOT = /^([\w.-]+[=@]){0,2}\d{1,3}([.,]\d{1,3}){3}\s*$/;
+
 export function readLines(text: string): ListResult {
   const entries: ListEntry[] = [];
   const own: ListEntry[] = [];
@@ -44,7 +47,7 @@ export function readLines(text: string): ListResult {
       .replace(/(^|\s)(?:#|\/\/).*$/, '')
       // A note after an address: `(SSD, 8 GB)`.
       .replace(/(?<=\d\s+)\((?![^()]*\d\.\d)[^()]*\)/g, '')
-      .split(/[,;]+/)
+      .split(HAS_MISTYPED_DOT.test(raw) ? ';' : /[,;]+/)
       .flatMap(splitSentence)
       .map((each) => each.replace(/^\s*(?:[-*•·–—$%>]|\d{1,3}[.)])\s+/, '').trim())
       .filter((each) => each !== '');
