@@ -6,11 +6,14 @@ import type { Profile } from '../../../src/profile/schema.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { describeFailures, parseHosts } from '../../../src/wizard/host-lines.ts';
 import { formatHost, formatLogin } from '../../../src/wizard/hosts.ts';
+import { applyHostnames } from '../../../src/wizard/member-names.ts';
+import type { HostAnswer } from '../../../src/wizard/types.ts';
 import { KEYS } from '../../common-keys.ts';
 import { Frame } from '../../frame.tsx';
 import { LEVEL, useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, line, notice, paragraph } from '../../lines.ts';
 import { useTextInput } from '../../widgets/text-input.ts';
+import { HostnameLookup, type HostnameLookupProps } from './hostname-lookup.tsx';
 
 /** A change of a cluster's members, as `member` takes it. */
 export interface MemberEdit {
@@ -25,7 +28,7 @@ export interface MemberEdit {
   newName?: string;
 }
 
-export interface MemberFormProps {
+export interface MemberFormProps extends Pick<HostnameLookupProps, 'services' | 'prompts'> {
   profile: Profile;
   /** The member that is replaced; absent: one more joins. */
   member?: string;
@@ -33,7 +36,7 @@ export interface MemberFormProps {
   onCancel(): void;
 }
 
-export function MemberForm({ profile, member, onDone, onCancel }: MemberFormProps): ReactNode {
+export function MemberForm({ profile, member, services, prompts, onDone, onCancel }: MemberFormProps): ReactNode {
   const { columns } = useWindowSize();
   const former = profile.hosts.find(({ name }) => name === member);
   const others = profile.hosts.filter((host) => host !== former);
@@ -42,15 +45,20 @@ export function MemberForm({ profile, member, onDone, onCancel }: MemberFormProp
     return formatHost({ ...former, zone: undefined });
   });
   const [problem, setProblem] = useState<string>();
+  const [unnamed, setUnnamed] = useState<HostAnswer>();
   const change = (next: string) => {
     setProblem(undefined);
     setText(next);
   };
   const submit = () => {
-    const { hosts, failed } = parseHosts(text, others);
+    const { hosts, failed } = parseHosts(text, others, {}, true);
     const [host, ...more] = hosts.slice(others.length);
     if (host === undefined || more.length > 0 || failed.length > 0)
       return setProblem(describeFailures(failed) ?? t`Type one host, such as pi@10.0.11.4.`);
+    if (host.isUnnamed) setUnnamed(host);
+    else finish(host);
+  };
+  const finish = (host: HostAnswer) => {
     const address = formatLogin(host);
     // Names that stay are not given: only one could be.
     const keepsNames = host.name === former?.name && host.dnsNames.join() === former.dnsNames.join();
@@ -62,15 +70,35 @@ export function MemberForm({ profile, member, onDone, onCancel }: MemberFormProp
     );
   };
   const title = former === undefined ? t`   add a member` : t`   replace ${former.name}`;
-  const { field, warning } = useTextInput({ value: text, placeholder: 'pi@10.0.11.4', onChange: change });
+  const { field, warning } = useTextInput({
+    value: text,
+    placeholder: 'pi@10.0.11.4',
+    onChange: change,
+    active: !unnamed,
+  });
   useBindings(
     [
       text.trim() !== '' && { keys: ['enter'], hint: t`show plan`, run: submit },
       { keys: [KEYS.clear], hint: t`clear`, run: () => change('') },
       { keys: [KEYS.back], hint: t`cancel`, run: onCancel },
     ],
-    { level: LEVEL.widget },
+    { level: LEVEL.widget, active: !unnamed },
   );
+  if (unnamed !== undefined) {
+    // As in the run, the host gets the key and the bastion of its predecessor.
+    const { host: _host, port: _port, ...login } = (former ?? others.at(-1))?.ssh ?? {};
+    return (
+      <HostnameLookup
+        {...{ services, prompts }}
+        host={{ ...unnamed, name: 'new-member', ssh: { ...login, ...unnamed.ssh } }}
+        onFound={(hostname) => finish(applyHostnames([...others, { ...unnamed, hostname }]).at(-1) ?? unnamed)}
+        onBack={(reason) => {
+          setUnnamed(undefined);
+          setProblem(reason);
+        }}
+      />
+    );
+  }
   return (
     <Frame
       title={line(bold(profile.name), dim(title))}
@@ -86,7 +114,7 @@ export function MemberForm({ profile, member, onDone, onCancel }: MemberFormProp
         line(' ', dim(t`Host: `), field(columns - 8)),
         (problem ?? warning) !== undefined && [BLANK, notice('warn', problem ?? warning ?? '', columns - 2)],
       ]}
-      about={t`An address, with a user name if needed: pi@10.0.11.4. To name the member, add a prefix: pi4=pi@10.0.11.4. Nothing changes until you review the plan.`}
+      about={t`An address, with a user name if needed: pi@10.0.11.4. The member is named after its host, unless you add a name: pi4=pi@10.0.11.4. Nothing changes until you review the plan.`}
     />
   );
 }

@@ -7,6 +7,7 @@ import { KEYS } from '../../common-keys.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, line, notice, paragraph, spinner } from '../../lines.ts';
+import type { PromptQueue } from '../../prompt-queue.ts';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import type { ClusterPageProps } from '../../services.ts';
 import { useLoaded } from '../../use-loaded.ts';
@@ -17,6 +18,7 @@ import { MemberForm } from './form.tsx';
 import { renderMemberTable, sampleHealth } from './table.ts';
 
 export interface MembersPageProps extends ClusterPageProps {
+  prompts: PromptQueue;
   /** Selected first; absent: the first one. */
   member?: string;
   /** Starts with the form that replaces `member`. */
@@ -46,6 +48,7 @@ function Members({
   isReplacing,
   profile,
   services,
+  prompts,
   message,
   onHealth,
   onEdit,
@@ -67,33 +70,43 @@ function Members({
     onChoose: onHealth,
   });
   const chosen = hosts[index]?.name;
-  useBindings([
-    { keys: ['a'], hint: t`add`, help: t`add a host; the other members keep running`, run: () => setForm({}) },
-    chosen !== undefined && {
-      keys: ['n'],
-      hint: t`replace`,
-      help: t`replace the selected member’s host or disk; shows the plan first`,
-      run: () => setForm({ member: chosen }),
-    },
-    chosen !== undefined && {
-      keys: [KEYS.edit],
-      hint: t`edit address`,
-      help: t`update the address of its host; shows the plan first`,
-      run: () => setForm({ member: chosen, hasMoved: true }),
-    },
-    chosen !== undefined &&
-      hosts.length > 1 && {
-        keys: ['x'],
-        hint: t`remove`,
-        help: t`remove the selected member from the cluster; shows the plan first`,
-        run: () => onEdit({ verb: 'remove', name: chosen }),
+  useBindings(
+    [
+      { keys: ['a'], hint: t`add`, help: t`add a host; the other members keep running`, run: () => setForm({}) },
+      chosen !== undefined && {
+        keys: ['n'],
+        hint: t`replace`,
+        help: t`replace the selected member’s host or disk; shows the plan first`,
+        run: () => setForm({ member: chosen }),
       },
-    { keys: [KEYS.back, 'q'], hint: t`back`, run: onBack },
-  ]);
+      chosen !== undefined && {
+        keys: [KEYS.edit],
+        hint: t`edit address`,
+        help: t`update the address of its host; shows the plan first`,
+        run: () => setForm({ member: chosen, hasMoved: true }),
+      },
+      chosen !== undefined &&
+        hosts.length > 1 && {
+          keys: ['x'],
+          hint: t`remove`,
+          help: t`remove the selected member from the cluster; shows the plan first`,
+          run: () => onEdit({ verb: 'remove', name: chosen }),
+        },
+      { keys: [KEYS.back, 'q'], hint: t`back`, run: onBack },
+    ],
+    { active: form === undefined },
+  );
   if (form?.hasMoved)
     return <AddressForm profile={profile} member={form.member} onDone={onEdit} onCancel={() => setForm(undefined)} />;
   if (form !== undefined)
-    return <MemberForm profile={profile} member={form.member} onDone={onEdit} onCancel={() => setForm(undefined)} />;
+    return (
+      <MemberForm
+        {...{ profile, services, prompts }}
+        member={form.member}
+        onDone={onEdit}
+        onCancel={() => setForm(undefined)}
+      />
+    );
   return (
     <Frame
       title={line(bold(name), dim(t`   members`))}

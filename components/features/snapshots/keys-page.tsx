@@ -12,9 +12,9 @@ import type { AppOperation, OpenedSnapshot } from '../../operations.ts';
 import type { PromptQueue } from '../../prompt-queue.ts';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import type { ClusterPageProps } from '../../services.ts';
+import { useFromHosts } from '../../use-from-hosts.tsx';
 import { useSelect } from '../../widgets/select.ts';
 import { type KeysRow, listRows } from './keys-rows.ts';
-import { useFromHosts } from './use-from-hosts.tsx';
 
 export interface KeysPageProps extends ClusterPageProps {
   file: string;

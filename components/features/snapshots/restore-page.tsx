@@ -6,8 +6,8 @@ import type { PageProps } from '../../feature.ts';
 import { bold, dim, line } from '../../lines.ts';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import { ProposalScreen, type ProposalScreenProps } from '../../screens/proposal-screen.tsx';
+import { useFromHosts } from '../../use-from-hosts.tsx';
 import { KeysPage } from './keys-page.tsx';
-import { useFromHosts } from './use-from-hosts.tsx';
 
 export function RestorePage({
   name,

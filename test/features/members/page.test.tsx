@@ -3,12 +3,14 @@
 import { describe, expect, test, vi } from 'vitest';
 import { AddressForm } from '../../../components/features/members/addresses.tsx';
 import { MemberForm, type MemberFormProps } from '../../../components/features/members/form.tsx';
+import { PromptQueue } from '../../../components/prompt-queue.ts';
 import type { AppServices } from '../../../components/services.ts';
 import { WizardError } from '../../../src/base/errors.ts';
 import { expectLoadError, openCluster, refuse } from '../../components/cluster-page.ts';
-import { draw, KEY } from '../../components/draw.tsx';
+import { draw, KEY, settle } from '../../components/draw.tsx';
 import { CLUSTER, toLoadedProfile } from '../../terminal/fixtures/cluster.ts';
 import { fakeHealth, fakeMember } from '../../terminal/fixtures/health.ts';
+import { fakeServices } from '../../terminal/fixtures/services.ts';
 
 describe('the members page', () => {
   test('shows each member with its role and warnings, and the form to add one', async () => {
@@ -98,11 +100,23 @@ describe('the members page', () => {
 
 const { profile } = toLoadedProfile(CLUSTER);
 
+const HOSTNAMES: Record<string, string> = { '10.0.41.1': 'raspberrypi', '10.0.42.1': 'shed', '10.0.43.1': 'pi1' };
+const services: AppServices = {
+  ...fakeServices({ pace: 1 }),
+  probeHost: async ({ address }) =>
+    address in HOSTNAMES
+      ? { state: 'ok', summary: '', warnings: [], hostname: HOSTNAMES[address] }
+      : { state: 'failed', what: 'cannot connect', next: [] },
+};
+
 /** @returns the edit, or else what the form says below its field */
 async function type(text: string | undefined, member: Partial<MemberFormProps>): Promise<unknown> {
   const onDone = vi.fn();
-  const form = draw(<MemberForm {...{ profile, onDone, onCancel() {}, ...member }} />);
+  const form = draw(
+    <MemberForm {...{ services, prompts: new PromptQueue(), profile, onDone, onCancel() {}, ...member }} />,
+  );
   await form.press(...(text === undefined ? [] : [KEY.clear, text]), KEY.enter);
+  await settle();
   return onDone.mock.calls[0]?.[0] ?? /▲.*|⏎.*/.exec(form.text())?.[0].trim() ?? 'no key for the plan';
 }
 
@@ -112,6 +126,9 @@ test.each<[string, Partial<MemberFormProps>, Record<string, unknown>]>([
     {},
     {
       'pi@10.0.41.1': { verb: 'add', name: 'pi4', address: 'pi@10.0.41.1' },
+      '10.0.42.1': { verb: 'add', name: 'shed', address: '10.0.42.1' },
+      '10.0.43.1': { verb: 'add', name: 'pi4', address: '10.0.43.1' },
+      '10.0.44.1': '▲ 10.0.44.1: cannot connect.',
       'attic=10.0.41.1': { verb: 'add', name: 'attic', address: '10.0.41.1' },
       '10.0.41.1 10.0.51.1': '▲ Type one host, such as pi@10.0.11.4.',
       '10.0.11.1': '▲ 10.0.11.1 is already used by pi1.',

@@ -1,8 +1,8 @@
 import { type ReactNode, useEffect, useState } from 'react';
-import type { HostAccess } from '../../operations.ts';
-import { type PromptQueue, usePrompt } from '../../prompt-queue.ts';
-import { PromptScreen } from '../../screens/prompt-screen.tsx';
-import { type Loaded, useLoaded } from '../../use-loaded.ts';
+import type { HostAccess } from './operations.ts';
+import { type PromptQueue, usePrompt } from './prompt-queue.ts';
+import { PromptScreen } from './screens/prompt-screen.tsx';
+import { type Loaded, useLoaded } from './use-loaded.ts';
 
 /**
  * Loads a value over SSH, and stops when the page closes.
