@@ -1,12 +1,14 @@
 /** Asks for the passphrase of an exported cluster. */
 
 import { type ReactNode, useState } from 'react';
+import { WizardError } from '../../src/base/errors.ts';
 import { t } from '../../src/base/language.ts';
+import { checkNewPassphrase } from '../../src/base/secrets/new-passphrase.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
 import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
-import { BLANK, dim, type Line, line, paragraph, renderError, spinner, width } from '../lines.ts';
+import { BLANK, bold, dim, type Line, line, paragraph, renderError, spinner, width } from '../lines.ts';
 import { useTextInput } from '../widgets/text-input.ts';
 
 export interface PassphraseScreenProps {
@@ -47,6 +49,31 @@ export function PassphraseScreen({ title, description, label, onEnter, onBack }:
         line(' ', dim(`${label}: `), isBusy ? dim(spinner) : field(columns - width(label) - 4)),
         error !== undefined && [BLANK, renderError(error, columns)],
       ]}
+    />
+  );
+}
+
+/** Asks twice for the passphrase of a new pack. */
+export function NewPassphraseScreen(props: {
+  title: string;
+  onDone(passphrase: string): void;
+  onBack(): void;
+}): ReactNode {
+  const { title, onDone, onBack } = props;
+  const [passphrase, setPassphrase] = useState<string>();
+  const enter = async (typed: string) => {
+    if (passphrase === undefined) return setPassphrase(checkNewPassphrase(typed));
+    if (typed === passphrase) return onDone(typed);
+    setPassphrase(undefined);
+    throw new WizardError('bad-input', t`The passphrases do not match. Nothing was written.`);
+  };
+  return (
+    <PassphraseScreen
+      title={line(bold(title))}
+      description={t`Choose a passphrase for the file. You need it to import the cluster, and it cannot be recovered. Anyone with both gets full access to the cluster.`}
+      label={passphrase === undefined ? t`New passphrase` : t`Confirm passphrase`}
+      onEnter={enter}
+      onBack={onBack}
     />
   );
 }

@@ -1,14 +1,12 @@
 /** Exports a cluster: with its state for another computer, or only its profile. */
 
 import { type ReactNode, useState } from 'react';
-import { WizardError } from '../../../src/base/errors.ts';
 import { t } from '../../../src/base/language.ts';
-import { checkNewPassphrase } from '../../../src/base/secrets/new-passphrase.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { BLANK, bold, dim, line, paragraph } from '../../lines.ts';
 import { MenuScreen } from '../../screens/menu-screen.tsx';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
-import { PassphraseScreen } from '../../screens/passphrase-screen.tsx';
+import { NewPassphraseScreen } from '../../screens/passphrase-screen.tsx';
 import { SaveScreen } from '../../screens/save-screen.tsx';
 import type { ClusterPageProps } from '../../services.ts';
 import { useLoaded } from '../../use-loaded.ts';
@@ -48,11 +46,11 @@ export function Export({ text, ...props }: ClusterPageProps & { text: string }):
 
 function ExportWithState({ name, services, onBack }: ClusterPageProps): ReactNode {
   const { value: write, error } = useLoaded(() => services.prepareExport(name));
-  const [{ passphrase, isConfirmed }, setTyped] = useState<{ passphrase?: string; isConfirmed?: true }>({});
+  const [passphrase, setPassphrase] = useState<string>();
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
   if (write === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
   const title = t`Export ${name} with state`;
-  if (passphrase !== undefined && isConfirmed)
+  if (passphrase !== undefined)
     return (
       <SaveScreen
         title={title}
@@ -64,18 +62,5 @@ function ExportWithState({ name, services, onBack }: ClusterPageProps): ReactNod
         onDone={onBack}
       />
     );
-  const enter = async (typed: string) => {
-    if (passphrase === undefined) return setTyped({ passphrase: checkNewPassphrase(typed) });
-    setTyped(typed === passphrase ? { passphrase, isConfirmed: true } : {});
-    if (typed !== passphrase) throw new WizardError('bad-input', t`The passphrases do not match. Nothing was written.`);
-  };
-  return (
-    <PassphraseScreen
-      title={line(bold(title))}
-      description={t`Choose a passphrase for the file. You need it to import the cluster, and it cannot be recovered. Anyone with both gets full access to the cluster.`}
-      label={passphrase === undefined ? t`New passphrase` : t`Confirm passphrase`}
-      onEnter={enter}
-      onBack={onBack}
-    />
-  );
+  return <NewPassphraseScreen title={title} onDone={setPassphrase} onBack={onBack} />;
 }

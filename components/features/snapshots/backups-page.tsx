@@ -1,17 +1,20 @@
-import type { ReactNode } from 'react';
+import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import type { PageProps } from '../../feature.ts';
 import { BLANK, bold, dim, line, notice, renderError, spinner } from '../../lines.ts';
-import { MenuScreen } from '../../screens/menu-screen.tsx';
+import { type MenuEntry, MenuScreen } from '../../screens/menu-screen.tsx';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import { useLoaded } from '../../use-loaded.ts';
 import { type BackupAction, describeSchedule, listBackupActions } from './actions.ts';
+import { KitPage } from './kit-page.tsx';
 
 export function BackupsPage({ name, services, message, onAction, onOperate, onBack }: PageProps): ReactNode {
   const { columns } = useWindowSize();
   const { value: saved, error } = useLoaded(() => services.loadProfile(name));
   const last = useLoaded(() => services.readLastBackup(name));
+  const [isKitOpen, setKitOpen] = useState(false);
+  if (isKitOpen) return <KitPage {...{ name, services, onOperate }} onBack={() => setKitOpen(false)} />;
   if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
   if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
   const settings = saved.profile.snapshots;
@@ -19,6 +22,17 @@ export function BackupsPage({ name, services, message, onAction, onOperate, onBa
     id === 'save-daily' || id === 'stop-daily' ? onOperate({ kind: id }) : onAction(id);
   const isChecking = settings !== undefined && last.value === undefined && last.error === undefined;
   const facts = [describeSchedule(settings), ...(last.value ?? [])];
+  const entries: MenuEntry[] = listBackupActions(settings).map((action) => ({
+    ...action,
+    run: () => choose(action.id),
+  }));
+  const kit = {
+    title: t`Recovery kit`,
+    detail: t`data and CA, in case this computer is lost`,
+    run: () => setKitOpen(true),
+  };
+  // "Turn off" stays last.
+  entries.splice(settings ? -1 : entries.length, 0, kit);
   return (
     <MenuScreen
       title={line(bold(name), dim(t`   backups`))}
@@ -28,7 +42,7 @@ export function BackupsPage({ name, services, message, onAction, onOperate, onBa
         last.error !== undefined && renderError(last.error, columns),
         BLANK,
       ]}
-      entries={listBackupActions(settings).map((action) => ({ ...action, run: () => choose(action.id) }))}
+      entries={entries}
       initial={settings ? 1 : 0}
       message={message}
       about={t`A snapshot is a file that contains all of the cluster’s data. Nothing changes on any host until you confirm the plan.`}

@@ -8,6 +8,7 @@ declare module '../../operations.ts' {
   interface Operations {
     /** Into the current folder. */
     'save-snapshot': NoOptions;
+    'recovery-kit': { to: string; passphrase: string };
     'save-daily': NoOptions;
     'stop-daily': NoOptions;
     /** Where the hosts copy their snapshots; `none` turns copies off. */

@@ -47,7 +47,10 @@ export const snapshots: Feature = {
       }),
     },
   ],
-  operations,
+  operations: {
+    ...operations,
+    'recovery-kit': { start: async (...args) => (await import('./kit.ts')).saveKit(...args) },
+  },
   journal: { keys: { describe: () => t`Restoring keys from a snapshot has not finished.` } },
   loadJob: async () => (await import('./schedule/job.ts')).snapshotJob,
   createHealthCheck: async ({ profile, connections }) =>

@@ -200,3 +200,11 @@ describe('copies of snapshots', () => {
     expect(screen.operations()).toEqual([{ kind: 'copies', to: 'none' }]);
   });
 });
+
+test('the backups page offers the recovery kit', async () => {
+  const passphrase = 'correct horse battery';
+  const screen = await openCluster({}, 'b', KEY.end, KEY.enter);
+  await screen.matchesSnapshot('Folder: ~/homelab-kit');
+  await screen.press(KEY.enter, passphrase, KEY.enter, passphrase, KEY.enter);
+  expect(screen.operations()).toEqual([{ kind: 'recovery-kit', to: '~/homelab-kit', passphrase }]);
+});

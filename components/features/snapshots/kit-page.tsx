@@ -1,0 +1,31 @@
+import { type ReactNode, useState } from 'react';
+import { t } from '../../../src/base/language.ts';
+import type { OperationPageProps } from '../../feature.ts';
+import { bold, line } from '../../lines.ts';
+import { NewPassphraseScreen } from '../../screens/passphrase-screen.tsx';
+import { ProposalScreen } from '../../screens/proposal-screen.tsx';
+
+export function KitPage({ name, services, onOperate, onBack }: OperationPageProps): ReactNode {
+  const [to, setTo] = useState<string>();
+  const title = t`Recovery kit for ${name}`;
+  if (to !== undefined) {
+    const onDone = (passphrase: string) => onOperate({ kind: 'recovery-kit', to, passphrase });
+    return <NewPassphraseScreen {...{ title, onDone, onBack }} />;
+  }
+  return (
+    <ProposalScreen
+      title={line(bold(title))}
+      description={t`Saves what you need to rebuild the cluster without this computer: a snapshot (not encrypted), and an encrypted file with the profile and CA.`}
+      label={t`Folder`}
+      placeholder={t`type a path`}
+      initial={`~/${name}-kit`}
+      isPath
+      proposals={[]}
+      about={t`A path on this computer; ~/ is your home folder. Missing folders are created. Nothing is overwritten without asking.`}
+      verb={t`continue`}
+      check={async () => void (await services.prepareExport(name))}
+      onDone={setTo}
+      onBack={onBack}
+    />
+  );
+}
