@@ -37,7 +37,7 @@ export function RestorePage({
     warning: list.warning,
     hint: [
       list.proposals.length > 0
-        ? t`A backup on a host or off-site is downloaded to this folder first.`
+        ? t`A backup on a host or off-site is downloaded, and that copy is deleted on exit.`
         : `${t`No backups found.`} ${t`To take one, go back and choose Back up now; one running member is enough.`}`,
       ...(list.reasons ?? []),
     ].join(' '),

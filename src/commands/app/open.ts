@@ -4,6 +4,7 @@ import { asWizardError, EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { openApp } from '../../frontends/ink/open.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import { withDownloadCleanup } from './downloads.ts';
 import { createAppServices } from './services.ts';
 
 /**
@@ -11,7 +12,7 @@ import { createAppServices } from './services.ts';
  * @returns 0, or 130 when a signal ended it. @throws the error that kept `try` from starting
  */
 export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> {
-  const services = createAppServices(io);
+  const services = withDownloadCleanup(createAppServices(io));
   const messages = new ExitMessages();
   let left = await openApp(services, io, start, messages);
   while (left.aside !== undefined && !io.signal.aborted) {

@@ -1,7 +1,11 @@
 /** Backups in the app and in the plain menu. */
-import { readdir, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { WizardError } from '../../../src/base/errors.ts';
+import { withDownloadCleanup } from '../../../src/commands/app/downloads.ts';
+import { createAppServices } from '../../../src/commands/app/services.ts';
+import { CAUTIOUS, fakeIo } from '../../commands/app/fake-io.ts';
 import { expectMenu, expectMenuShowsCommand, operateInApp } from '../../support/app.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 
@@ -83,4 +87,23 @@ it('the app saves a snapshot and a pack as the recovery kit', async () => {
   const { summary } = await operateInApp(cluster, { kind: 'recovery-kit', to, passphrase: 'correct horse battery' });
   expect(summary).toMatch(/^Recovery kit saved.*only you can read it\.\nProfile and CA:/s);
   expect((await readdir(to)).map((name) => name.split('.').at(-1))).toEqual(['db', 'etcd-wizard']);
+});
+
+it.each([
+  ['deletes a backup that it downloaded', FILE, undefined, false],
+  ['keeps the download of an unfinished restore', FILE, new WizardError('interrupted', 'Stopped.'), true],
+  ['keeps the user’s own snapshot', `./${FILE}`, undefined, true],
+])('on exit, the app %s', async (_name, file, error, isKept) => {
+  const folder = process.cwd();
+  process.chdir(await mkdtemp(join(cluster.path, 'work-')));
+  onTestFinished(() => process.chdir(folder));
+  if (file !== FILE) await writeFile(file, '');
+  const io = fakeIo(cluster.path);
+  const services = withDownloadCleanup({
+    ...createAppServices(io),
+    operate: () => writeFile(file, '').then(() => ({ outcome: error ? 'interrupted' : 'healthy', summary: [], error })),
+  });
+  await services.operate('lab', { kind: 'restore', file }, { interaction: CAUTIOUS, emit() {}, signal: io.signal });
+  await services.waitForCleanup();
+  expect(await readdir('.')).toEqual(isKept ? [FILE] : []);
 });
