@@ -1,4 +1,6 @@
 /** What the app prints on exit. A message is dropped once a later run has made it obsolete. */
+
+import { nameProgram } from '../src/base/program-name.ts';
 import type { AppOperation } from './operations.ts';
 import { isSuccess } from './screens/run-progress.ts';
 import type { ExitReport, RunResult } from './services.ts';
@@ -21,7 +23,8 @@ export class ExitMessages {
     if (outcome === 'declined') return;
     const hasSucceeded = isSuccess(outcome);
     const command = getCommand(operation);
-    const isFollowed = (line: string) => hasSucceeded && line.startsWith(`  etcd-wizard ${command} ${cluster} `);
+    const isFollowed = (line: string) =>
+      hasSucceeded && command !== undefined && line.startsWith(nameProgram(`  etcd-wizard ${command} ${cluster} `));
     const isObsolete = (earlier: Result) =>
       earlier.cluster === cluster && (outcome === 'removed' || !earlier.hasSucceeded);
     this.#errors = [];
@@ -39,5 +42,6 @@ export class ExitMessages {
 /** The command that a summary suggests for this operation. */
 function getCommand(operation: AppOperation | undefined): string | undefined {
   if (operation?.kind === 'connect') return `handoff ${operation.program}`;
-  return operation?.kind === 'save-daily' ? 'snapshot schedule' : operation?.kind;
+  if (operation?.kind === 'recovery-kit') return 'profile export';
+  return operation?.kind === 'save-daily' ? 'snapshot schedule' : undefined;
 }
