@@ -36,6 +36,8 @@ export interface DoctorReportProps {
   message?: string | undefined;
 }
 
+const TEST_STEP = { label: t`Test a client`, detail: t`finds out why a client cannot connect` };
+
 export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
   const { report, before, onFix, onMembers, onRestore, onRetry, onInspect, onTestClient, actions, onBack, message } =
     props;
@@ -43,7 +45,6 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
   const [all, setAll] = useState(false);
   const [commands, setCommands] = useState(false);
   const isOpen = report.findings.every(({ certainty }) => certainty === 'possible');
-  const test = { label: t`Test a client`, detail: t`finds out why a client cannot connect` };
   const inspect = {
     label:
       report.inspectable && 'profile' in report.inspectable
@@ -54,7 +55,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
   const isNext = report.isAboutClient === true || (report.findings.length === 0 && onInspect === undefined);
   useBindings(
     commands
-      ? { keys: [KEYS.back, KEYS.commands, 'enter', 'q'], hint: t`back to the findings`, run: () => setCommands(false) }
+      ? { keys: [KEYS.back, KEYS.commands, 'enter', 'q'], hint: t`back`, run: () => setCommands(false) }
       : [
           actions?.map(({ key, label, detail, run }) => ({ keys: [key], hint: toHint(label), help: detail, run })),
           onFix && { keys: ['f'], hint: t`fix it`, help: t`applies the fix; shows the plan first`, run: onFix },
@@ -72,7 +73,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
           },
           onTestClient && {
             keys: isNext ? ['enter', 't'] : ['t'],
-            hint: toHint(test.label),
+            hint: toHint(TEST_STEP.label),
             help: t`connects to etcd from a client’s host, using its settings`,
             run: onTestClient,
           },
@@ -94,12 +95,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
             help: t`only the commands, for easy copying`,
             run: () => setCommands(true),
           },
-          onRetry && {
-            keys: [KEYS.checkAgain],
-            hint: t`check again`,
-            help: t`reruns the full diagnosis`,
-            run: onRetry,
-          },
+          onRetry && { keys: [KEYS.checkAgain], hint: t`check again`, run: onRetry },
           { keys: [KEYS.back, 'q'], hint: t`back`, run: onBack },
         ],
   );
@@ -124,7 +120,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
   const steps = [
     ...(actions ?? []),
     ...(onInspect && isOpen ? [{ key: isNext ? 'd' : 'enter', ...inspect }] : []),
-    ...(onTestClient && (isOpen || isNext) ? [{ key: isNext ? 'enter' : 't', ...test }] : []),
+    ...(onTestClient && (isOpen || isNext) ? [{ key: isNext ? 'enter' : 't', ...TEST_STEP }] : []),
   ]
     .filter(({ key }) => key !== KEYS.checkAgain || actions?.length === 1)
     .map(({ key, label, detail }) =>

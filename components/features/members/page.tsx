@@ -81,7 +81,7 @@ function Members({
       },
       chosen !== undefined && {
         keys: [KEYS.edit],
-        hint: t`edit address`,
+        hint: t`edit`,
         help: t`update the address of its host; shows the plan first`,
         run: () => setForm({ member: chosen, hasMoved: true }),
       },
