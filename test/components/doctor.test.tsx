@@ -124,12 +124,12 @@ describe('the doctor’s paste field', () => {
     expect(explain.mock.calls).toEqual([['first line of it\nsecond line of it\nthird line of it']]);
   });
 
-  test('appends a second paste, clears the text on ^X and ignores Enter while empty', async () => {
+  test('appends a second paste, clears the text on ^U and ignores Enter while empty', async () => {
     const explain = explaining();
     const screen = await opened(explain);
     await screen.press(KEY.enter, paste('one\ntwo\n'), paste('three\nfour'));
     await screen.shows('4 lines');
-    await screen.press('\x18');
+    await screen.press(KEY.clear);
     await screen.shows('paste or type here');
     await screen.press('x', KEY.enter);
     await screen.shows('What was pasted');
@@ -248,9 +248,9 @@ describe('the doctor’s report', () => {
     expect(screen.text()).not.toContain('f fix it');
   });
 
-  test('shows complete commands from the first column on c', async () => {
+  test('shows complete commands from the first column on l', async () => {
     const screen = await report();
-    await screen.press('c');
+    await screen.press('l');
     await screen.shows('Commands');
     const rows = screen.lines();
     expect(rows).toContain('etcd-wizard replay homelab');
@@ -354,7 +354,7 @@ describe('the doctor in the app', () => {
     await screen.shows('m members');
     await screen.press('m');
     await screen.shows('❯ pi3');
-    await screen.shows('r replace');
+    await screen.shows('n replace');
   });
 
   test('leads to the snapshots on b when most members are lost', async () => {

@@ -230,16 +230,7 @@ describe('the table of members', () => {
 
   test.each([45, 66, 150])('keeps roles, measurements and problems in %i columns', (cells) => {
     const text = expectWithin(render(CLUSTERS['each kind of member'], cells), cells);
-    for (const part of [
-      'degraded',
-      'follower',
-      '1.2 ms',
-      '13 295',
-      '4.5 MB',
-      '312 days',
-      '▲ 12 days',
-      'connection refused',
-    ])
+    for (const part of ['degraded', 'follower', '1.2 ms', '4.5 MB', '312 days', '▲ 12 days', 'connection refused'])
       expect(text).toContain(part);
   });
 

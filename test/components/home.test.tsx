@@ -72,7 +72,7 @@ describe('the home screen', () => {
     const footer = findFooter();
     await screen.press('j');
     await screen.shows('❯ New cluster');
-    expect(screen.text()).not.toContain('x forget');
+    expect(screen.text()).not.toContain('e shell');
     expect(findFooter()).toBe(footer);
   });
 
@@ -172,7 +172,7 @@ describe('the home screen', () => {
   test('offers only to edit or forget an invalid profile, and opens the editor on c', async () => {
     const screen = home({ profiles: [{ ...profile('bad'), problem: 'hosts: at least one host' }] });
     await screen.shows('are invalid');
-    await screen.shows('x forget');
+    await screen.shows('x Forget');
     for (const key of ['⏎', 'diagnose', 'shell', 'more']) expect(screen.text()).not.toContain(key);
     await screen.press('a', 'e', 'c');
     expect(screen.onExit.mock.calls).toEqual([[{ messages: [], aside: { run: 'edit', name: 'bad' } }]]);
@@ -223,7 +223,7 @@ describe('the home screen', () => {
     const memory = new HomeMemory('homelab');
     memory.open('homelab');
     memory.statuses.set('homelab', HOMELAB);
-    memory.entry.set('homelab', 3);
+    memory.entry.set('homelab', 'backups');
     memory.profiles = [profile('homelab'), profile('garage')];
     memory.forget('homelab');
     expect(memory).toEqual(Object.assign(new HomeMemory('homelab'), { profiles: [profile('garage')] }));

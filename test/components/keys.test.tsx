@@ -53,13 +53,14 @@ describe('a key', () => {
   function press(key: Key, { isTyping = false, isHelpOpen = false } = {}): string[] {
     const ran: string[] = [];
     const map = new KeyMap();
-    const bindings = ['q', 'l', 'up', 'right', 'enter', 'page-down', 'paste'].map((name) => ({
+    const bindings = ['q', 'j', 'up', 'down', 'enter', 'page-down', 'paste'].map((name) => ({
       keys: [name],
       hint: name,
       run: (pasted?: string) => void ran.push(pasted === undefined ? name : `${name} ${pasted}`),
     }));
     map.add({ level: LEVEL.screen, modal: false, bindings, ...(isTyping && { text: () => false }) });
     if (isHelpOpen) map.help = [];
+    map.helpScrolling = bindings.filter(({ hint }) => hint === 'page-down');
     map.dispatch(key);
     return map.help === undefined ? ran : [...ran, 'help stays'];
   }
@@ -68,7 +69,7 @@ describe('a key', () => {
   test.each<[string, Key, Parameters<typeof press>[1], string[]]>([
     ['runs its binding', text('q'), {}, ['q']],
     ['of vi is an arrow', text('k'), {}, ['up']],
-    ['of vi runs its own binding if it has one', text('l'), {}, ['l']],
+    ['of vi runs its own binding if it has one', text('j'), {}, ['j']],
     ['of vi is no arrow beside a field', text('k'), { isTyping: true }, []],
     ['with a letter runs nothing beside a field', text('q'), { isTyping: true }, []],
     ['with a name runs its binding beside a field', { name: 'enter' }, { isTyping: true }, ['enter']],

@@ -5,7 +5,7 @@ import { renderPlan } from '../../components/screens/plan-lines.ts';
 import { PromptScreen } from '../../components/screens/prompt-screen.tsx';
 import { note, stop, warn } from '../../src/plan/finding.ts';
 import { formatActionDiff } from '../../src/plan/render.ts';
-import type { Plan } from '../../src/plan/types.ts';
+import type { Action, Plan } from '../../src/plan/types.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
 import { SITUATIONS } from '../plan/situations.ts';
 import { fakePlan } from '../terminal/fixtures/services.ts';
@@ -224,3 +224,11 @@ test.each(Object.entries(SITUATIONS))(
     }
   },
 );
+
+test('a change of members lists its files only in the details', async () => {
+  const { actions } = fakePlan();
+  const join = { id: 'join', kind: 'member-add', host: 'pi3', title: 'add pi3 as a learner' } as Action;
+  const screen = plan(undefined, undefined, { state: 'running', actions: [...actions, join] });
+  await screen.shows(join.title);
+  expect(screen.text()).not.toContain('/etc/');
+});

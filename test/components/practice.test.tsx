@@ -6,7 +6,7 @@ import type { StartAt } from '../../components/services.ts';
 import { WizardError } from '../../src/base/errors.ts';
 import type { HealthSource } from '../../src/health/types.ts';
 import { fakeDoctor, fakeReport } from '../terminal/fixtures/doctor.ts';
-import { livingSource } from '../terminal/fixtures/health.ts';
+import { fakeHealth, fakeMember, livingSource } from '../terminal/fixtures/health.ts';
 import { fakeSandbox } from '../terminal/fixtures/sandbox.ts';
 import { fakeServices } from '../terminal/fixtures/services.ts';
 import { drawApp, holdCalls, KEY, settle, waitFor } from './draw.tsx';
@@ -48,7 +48,7 @@ describe('the practice cluster', () => {
     await screen.matchesSnapshot(HIDDEN_FAULT);
     await screen.press('t');
     await screen.shows(FAULT);
-    expect(screen.text()).not.toMatch(/t reveal|no problems/);
+    expect(screen.text()).not.toContain('t reveal');
   });
 
   test('shows the fault from the start if requested and does not repeat it on exit', async () => {
@@ -56,6 +56,16 @@ describe('the practice cluster', () => {
     expect(screen.text()).toContain(FAULT);
     await stopCluster(screen);
     expect(onExit.mock.calls[0]?.[0].messages).toEqual([]);
+  });
+
+  test.each([
+    [false, 'Health checks do not show this fault.'],
+    [true, '✓ no problems'],
+  ])('reports no problems only if the fault is fixed: %s', async (isFaultFixed, text) => {
+    const sample = async () => fakeHealth([fakeMember('m1')]);
+    const source = { title: TITLE, sample, close() {}, tried: fakeSandbox({ fault: FAULT }) };
+    const pane = { source, leaveAfter: true, isFaultFixed };
+    await drawApp(fakeServices({ pace: 1 }), { start: 'sandbox', pane }).shows(text);
   });
 
   test('prints an unrevealed fault on exit', async () => {
@@ -164,7 +174,6 @@ describe('the doctor in practice mode', () => {
     expect(diagnose.mock.calls[1]?.[4]).toBe(first);
     await screen.press(KEY.escape);
     await screen.shows(`Fixed. The fault was: ${FAULT}`);
-    await screen.shows('✓ no problems');
   });
 
   test('returns to the findings after a declined plan and keeps the fault hidden', async () => {

@@ -187,3 +187,11 @@ describe('the log of a run', () => {
     expect([progress.log.length, progress.log.at(-1)?.line]).toEqual([2000, 'line 2999']);
   });
 });
+
+test('the note about a download moves to the log once the plan is made', () => {
+  const progress = new RunProgress();
+  const actions = [{ id: 'send', kind: 'send-archive', host: 'pi1' } as Action];
+  progress.apply({ type: 'note', text: 'Downloading etcd.' }, 0);
+  progress.apply({ type: 'plan', plan: { ...fakePlan(), actions } }, 1);
+  expect(progress).toMatchObject({ notes: [], log: [{ line: 'Downloading etcd.' }] });
+});

@@ -33,12 +33,12 @@ async function startRun(size?: WindowSize, more: Partial<RunScreenProps> = {}) {
 const printed = (host: string, line: string): RunEvent => ({ type: 'log', host, stream: 'stdout', line });
 
 describe('the run screen', () => {
-  test('stops the run on c without asking and explains what happens', async () => {
+  test('stops the run on x without asking and explains what happens', async () => {
     const run = await startRun();
-    await run.press('c');
+    await run.press('x');
     expect(run.stop.signal.aborted).toBe(true);
     await run.shows('Stopping: letting current steps finish safely');
-    expect(run.text()).not.toContain('c stop');
+    expect(run.text()).not.toContain('x stop');
   });
 
   test.each([
@@ -54,7 +54,7 @@ describe('the run screen', () => {
     expect(run.stop.signal.aborted).toBe(false);
     await run.press(answer);
     expect(run.stop.signal.aborted).toBe(stops);
-    await run.shows(stops ? 'Stopping:' : 'c stop cleanly');
+    await run.shows(stops ? 'Stopping:' : 'x stop cleanly');
   });
 
   test('closes the stop prompt if the run ends first', async () => {
@@ -124,11 +124,11 @@ describe('a finished run', () => {
     expect(run.onDone).toHaveBeenCalledWith({ outcome, summary: ['That was it.'] });
   });
 
-  test('leads with what it achieved, above the table', async () => {
+  test('shows what it achieved instead of the table', async () => {
     const run = await startRun();
     run.end('healthy', ['Daily backups are on.', 'homelab is healthy.']);
     await run.fits('✓ Daily backups are on.');
-    expect(run.words()).toMatch(/✓ Daily backups are on\. homelab is healthy\. .*pi1/);
+    expect(run.words()).toMatch(/✓ Daily backups are on\. homelab is healthy\. ⏎ continue/);
   });
 
   test('keeps the step bar of a new cluster, with every step done', async () => {

@@ -82,7 +82,7 @@ describe('the list of hosts', () => {
     const { press, shows, services, state, matchesSnapshot } = drawWithHosts('hosts', HOSTS.slice(0, 1));
     await shows('● Raspberry Pi OS');
     const probe = vi.spyOn(services, 'probeHost');
-    await press(KEY.up, 'e', KEY.clear, 'P', 'i', ' ', '2');
+    await press(KEY.up, 'c', KEY.clear, 'P', 'i', ' ', '2');
     await matchesSnapshot('Invalid member name');
     expect(state().answers.hosts?.[0]?.name).toBe('pi1');
     await press(KEY.down, KEY.down, KEY.clear, 'pat@', '10.', '0.11', '.1');

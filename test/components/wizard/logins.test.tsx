@@ -172,9 +172,9 @@ describe('a connection test', () => {
     return { ...screen, calls };
   }
 
-  test('is replaced on t, and the late result of the first one is ignored', async () => {
+  test('is replaced on r, and the late result of the first one is ignored', async () => {
     const { calls, press, shows, text } = await connect();
-    await press(KEY.up, 't');
+    await press(KEY.up, 'r');
     calls[2]?.resolve(FAILED);
     calls[3]?.resolve(OK);
     await shows(/pi3.*● Debian/);

@@ -72,7 +72,7 @@ describe('the certificate table', () => {
     toTexts(renderWarnings('homelab', { rows: ROWS, failed: [], ...facts }, 80)).join('\n');
 
   test('suggests to renew, to replay or to import signed certificates', () => {
-    expect(warnings({})).toContain('✗ 1 expired, 1 due: press r to renew');
+    expect(warnings({})).toContain('✗ 1 expired, 1 due: press w to renew');
     expect(warnings({ rows: [row('pi1', 'server', 800)] })).toBe('');
     expect(warnings({ rows: [row('controller', 'CA', 20)] })).toContain('A CA expires soon');
     expect(warnings({ rows: [row('controller', 'CA', -1)] })).toContain('A CA has expired');
@@ -124,12 +124,12 @@ describe('the certificate page', () => {
     await screen.matchesSnapshot('File: ./homelab.ics');
   });
 
-  test('contacts hosts only after the user presses l', async () => {
+  test('contacts hosts only after the user presses r', async () => {
     const listCertificates = vi.fn(fakeCluster().listCertificates);
     const screen = await openCluster({ cluster: { listCertificates } }, 't');
-    await screen.shows('as installed from this computer; press l to check the hosts');
+    await screen.shows('as installed from this computer; press r to check the hosts');
     expect(listCertificates.mock.calls).toEqual([['homelab']]);
-    await screen.press('l');
+    await screen.press('r');
     await screen.shows(/as found on the hosts (in )?\d+ minutes/);
     expect(listCertificates.mock.calls[1]?.[1]).toHaveProperty('interaction');
   });
@@ -143,7 +143,7 @@ describe('the certificate page', () => {
       expect(await look.interaction.acceptHostKey(key)).toBe(true);
       return new Promise(() => {});
     };
-    const screen = await openCluster({ cluster: { listCertificates } }, 't', 'l');
+    const screen = await openCluster({ cluster: { listCertificates } }, 't', 'r');
     await screen.shows('SHA256:abc');
     await screen.shows('y it matches');
     await screen.press('y');
@@ -159,15 +159,15 @@ describe('the certificate page', () => {
       if (look === undefined) return { rows: ROWS, failed: [] };
       throw new WizardError('connect', 'No way to any host.', { next: ['ssh pi@10.0.11.1'] });
     };
-    const screen = await openCluster({ cluster: { listCertificates }, rows: 40 }, 't', 'l');
+    const screen = await openCluster({ cluster: { listCertificates }, rows: 40 }, 't', 'r');
     await screen.shows('✗ No way to any host.');
     expect(screen.text()).toContain('ssh pi@10.0.11.1');
     expect(screen.text()).toContain('✗ expired 3 days ago');
   });
 
   test.each([
-    ['r', 'due'],
-    ['R', 'all'],
+    ['w', 'due'],
+    ['W', 'all'],
   ] as const)('shows the plan on %s, renews certificates (%s) and reloads the list', async (key, renew) => {
     const listCertificates = vi.fn(fakeCluster().listCertificates);
     const operate = vi.fn(fakeServices({ pace: 1 }).operate);
@@ -226,7 +226,7 @@ describe('the certificate page', () => {
       secret = check?.interaction.secret({ id: 'pi1', kind: 'ssh-password', prompt: 'Password', retry: false });
       return hang();
     };
-    const screen = await openCluster({ cluster: { listCertificates } }, 't', 'l');
+    const screen = await openCluster({ cluster: { listCertificates } }, 't', 'r');
     await screen.shows('Login password required');
     screen.close();
     expect(await secret).toBeUndefined();

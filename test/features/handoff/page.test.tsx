@@ -21,18 +21,19 @@ describe('the hand-off page', () => {
       'kubeadm v1beta4',
       'k3s config',
       'prometheus scrape',
-      'dns routeros',
-      'dns hosts',
       'patroni etcd3',
+      'dns hosts',
     ]) {
       const hasHosts = !form.startsWith('dns');
-      await screen.press(KEY.enter, ...(hasHosts ? ['v'] : []));
+      await screen.press(...(hasHosts ? [KEY.enter, 'v'] : ['n']));
       await screen.shows(form);
       await screen.shows(`etcd-wizard handoff ${form.replace(' ', ' homelab --format ')}`);
       await screen.press(...(hasHosts ? [KEY.escape] : []), KEY.escape, KEY.down);
     }
     expect([...seen].sort()).toEqual([...HANDOFFS].sort());
-    await screen.press(KEY.up, KEY.up, KEY.up, KEY.enter, KEY.tab);
+    await screen.press('n', KEY.tab);
+    await screen.shows('dns routeros');
+    await screen.press(KEY.tab);
     await screen.shows('dns dnsmasq');
   });
 
@@ -49,9 +50,9 @@ describe('the hand-off page', () => {
     const screen = await openCluster({ columns: 60, rows: 20 }, 'p', KEY.enter, 'v');
     await screen.shows('Checked from this computer: 3 of 3');
     expect(screen.lines().some((line) => line.startsWith('export ETCDCTL_ENDPOINTS=https://etcd.az1'))).toBe(true);
-    await screen.press(KEY.right, 'l');
+    await screen.press(KEY.right, KEY.right);
     await screen.shows('1.home:2379,https://etcd.az2.home:2379');
-    await screen.press('l');
+    await screen.press(KEY.right);
     await screen.shows('https://etcd.az3.home:2379');
     expect(screen.text()).toContain('  eval "$(etcd-wizard handoff etcdctl homelab)"');
     await screen.press(KEY.tab);
@@ -81,13 +82,13 @@ describe('the hand-off page', () => {
     await screen.shows('✗ The bundle cannot be read.');
     expect(screen.text()).not.toContain('s save');
     await screen.press(KEY.escape, KEY.escape);
-    await screen.shows('Hosts file');
+    await screen.shows('n DNS records');
   });
 });
 
 test('the list of programs and the text for etcdctl fit every window', async () => {
   const screen = await openCluster({}, 'p');
-  await screen.matchesSnapshot('Hosts file');
+  await screen.matchesSnapshot('n DNS records');
   await screen.press(KEY.enter, 'v');
   await screen.shows('Checked from this computer');
   await screen.matchesSnapshot('export ETCDCTL_ENDPOINTS=');

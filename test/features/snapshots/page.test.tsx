@@ -176,7 +176,7 @@ describe('single keys of a snapshot', () => {
 });
 
 describe('copies of snapshots', () => {
-  const toCopies = ['b', KEY.up, KEY.enter];
+  const toCopies = ['b', KEY.up, KEY.up, KEY.enter];
 
   test('go to a place that is typed', async () => {
     const screen = await openCluster({}, ...toCopies);
@@ -191,7 +191,7 @@ describe('copies of snapshots', () => {
       if (operation.kind === 'copies' && operation.to === '/mnt/usb') throw new WizardError('usage', 'No such place.');
     };
     const screen = await openCluster({ services: { loadProfile: withBackups, checkOperation } }, 'b');
-    await screen.press(KEY.end, KEY.up, KEY.enter);
+    await screen.press(KEY.end, KEY.up, KEY.up, KEY.enter);
     await screen.shows('none   turns this off');
     await screen.press(KEY.enter);
     await screen.shows('No such place.');
