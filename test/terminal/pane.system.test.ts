@@ -14,6 +14,9 @@ const screen = () => tmux('capture-pane', '-p').trimEnd();
 const history = () => tmux('capture-pane', '-p', '-S', '-').trimEnd();
 const type = (...keys: string[]) => tmux('send-keys', ...keys);
 
+/** Each sample adds a bar. */
+const THREE_SAMPLES = /pi1 .*▁{3}/;
+
 beforeAll(async () => void (await buildFixtures(folder, 'pane', 'app')));
 
 afterEach(() => {
@@ -71,10 +74,10 @@ test.each([
 ])('the health pane at %i x %i refreshes in place and restores the terminal on q', async (columns, rows) => {
   await start(columns, rows, 'pane.mjs');
   await shows('3 of 3 up, tolerates 1 failure');
-  await shows(/13 29[7-9]|13 30\d/);
+  await shows(/pi1 .*▁/);
   expect(screen()).toMatch(/pi1 +follower/);
   expect(history()).toContain('what was there before');
-  await shows(/13 30\d/);
+  await shows(THREE_SAMPLES);
   expect(screen().match(/3 of 3 up/g)).toHaveLength(1);
   type('q');
   await shows('the pane was left');
@@ -89,7 +92,7 @@ test.each([
 test('the health pane keeps the scroll-back history when 50 members do not fit into 24 rows', async () => {
   await start(80, 24, 'pane.mjs', { MEMBERS: '50' });
   await shows('50 of 50 up');
-  await shows(/13 30\d/);
+  await shows(THREE_SAMPLES);
   type('q');
   await shows('the pane was left');
   expect(history()).toContain('what was there before');
