@@ -177,9 +177,10 @@ function renderChanges(plan: Plan, cells: number): PlanEntry[] {
     const names = hosts.map(formatPlace).join(' ');
     // A plan may leave members out, so names are better wherever they fit.
     const isForAll = width(names) > MAX_HOST_CELLS && hosts.length > 1 && hosts.length === countMembers(plan);
+    const isSetup = plan.actions.some(({ kind }) => kind === 'member-add') && actions.every(issuesCertificates);
     return {
       label: isForAll ? t`all hosts` : names,
-      title: actions[0]?.title ?? '',
+      title: (isSetup ? SETUP_TITLES.files : actions[0]?.title) ?? '',
       actions,
     };
   });
