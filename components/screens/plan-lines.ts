@@ -177,14 +177,18 @@ function renderChanges(plan: Plan, cells: number): PlanEntry[] {
     const names = hosts.map(formatPlace).join(' ');
     // A plan may leave members out, so names are better wherever they fit.
     const isForAll = width(names) > MAX_HOST_CELLS && hosts.length > 1 && hosts.length === countMembers(plan);
+    const isSetup = plan.actions.some(({ kind }) => kind === 'member-add') && actions.every(issuesCertificates);
     return {
       label: isForAll ? t`all hosts` : names,
-      title: actions[0]?.title ?? '',
+      title: (isSetup ? SETUP_TITLES.files : actions[0]?.title) ?? '',
       actions,
     };
   });
   const hostCells = Math.min(MAX_HOST_CELLS, Math.max(8, ...groups.map(({ label }) => width(label))));
-  return groups.flatMap((group) => renderGroup(group, hostCells, cells));
+  const entries = groups.map((group) => renderGroup(group, hostCells, cells));
+  // As with a new cluster, the files are routine here. The details of each step list them.
+  const changesMembers = plan.actions.some(({ kind }) => kind === 'member-add' || kind === 'member-remove');
+  return entries.flatMap((each) => (changesMembers ? each.slice(0, 1) : each));
 }
 
 const listDetails =

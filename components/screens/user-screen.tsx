@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
 import { validateSsh } from '../../src/wizard/hosts.ts';
+import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
 import { BLANK, bold, line, notice } from '../lines.ts';
@@ -14,13 +15,15 @@ export interface UserScreenProps {
   onCancel(): void;
 }
 
+const SUGGESTED = 'pi';
+
 export function UserScreen({ onDone, onCancel }: UserScreenProps): ReactNode {
   const { columns } = useWindowSize();
   const [user, setUser] = useState('');
   const [problem, setProblem] = useState<string>();
   const input = useTextInput({
     value: user,
-    placeholder: t`e.g. ${'pi'}`,
+    placeholder: SUGGESTED,
     onChange: (text) => {
       setProblem(undefined);
       setUser(text);
@@ -28,14 +31,15 @@ export function UserScreen({ onDone, onCancel }: UserScreenProps): ReactNode {
     level: LEVEL.question,
   });
   const submit = () => {
-    const reason = validateSsh({ user: user.trim() });
-    if (reason === undefined) onDone(user.trim());
+    const name = user.trim() || SUGGESTED;
+    const reason = validateSsh({ user: name });
+    if (reason === undefined) onDone(name);
     else setProblem(reason);
   };
   useBindings(
     [
       { keys: ['enter'], hint: t`continue`, run: submit },
-      { keys: ['escape'], hint: t`back`, run: onCancel },
+      { keys: [KEYS.back], hint: t`back`, run: onCancel },
     ],
     { level: LEVEL.question, modal: true },
   );

@@ -6,7 +6,7 @@ import type { StartAt } from '../../components/services.ts';
 import { WizardError } from '../../src/base/errors.ts';
 import type { HealthSource } from '../../src/health/types.ts';
 import { fakeDoctor, fakeReport } from '../terminal/fixtures/doctor.ts';
-import { livingSource } from '../terminal/fixtures/health.ts';
+import { fakeHealth, fakeMember, livingSource } from '../terminal/fixtures/health.ts';
 import { fakeSandbox } from '../terminal/fixtures/sandbox.ts';
 import { fakeServices } from '../terminal/fixtures/services.ts';
 import { drawApp, holdCalls, KEY, settle, waitFor } from './draw.tsx';
@@ -56,6 +56,16 @@ describe('the practice cluster', () => {
     expect(screen.text()).toContain(FAULT);
     await stopCluster(screen);
     expect(onExit.mock.calls[0]?.[0].messages).toEqual([]);
+  });
+
+  test.each([
+    [false, 'Health checks do not show this fault.'],
+    [true, '✓ no problems'],
+  ])('reports no problems only if the fault is fixed: %s', async (isFaultFixed, text) => {
+    const sample = async () => fakeHealth([fakeMember('m1')]);
+    const source = { title: TITLE, sample, close() {}, tried: fakeSandbox({ fault: FAULT }) };
+    const pane = { source, leaveAfter: true, isFaultFixed };
+    await drawApp(fakeServices({ pace: 1 }), { start: 'sandbox', pane }).shows(text);
   });
 
   test('prints an unrevealed fault on exit', async () => {
@@ -126,7 +136,7 @@ describe('the practice cluster', () => {
     );
     if (start === undefined) await shows('Try it here').then(() => press(KEY.down, KEY.enter));
     await shows('stop cleanly');
-    if (stop === 'key') await press('c');
+    if (stop === 'key') await press('x');
     if (stop === 'signal') interruption.abort();
     if (hasStarted) calls[0]?.resolve(source);
     else calls[0]?.reject(ERROR);
@@ -163,7 +173,7 @@ describe('the doctor in practice mode', () => {
     await screen.shows('✓ resolved');
     expect(diagnose.mock.calls[1]?.[4]).toBe(first);
     await screen.press(KEY.escape);
-    await screen.shows(`Injected fault: ${FAULT}`);
+    await screen.shows(`Fixed. The fault was: ${FAULT}`);
   });
 
   test('returns to the findings after a declined plan and keeps the fault hidden', async () => {
