@@ -1,5 +1,6 @@
 /** What can be done on the home screen and with a saved cluster. */
 import { t } from '../src/base/language.ts';
+import { KEYS } from './common-keys.ts';
 import type { AppOperation } from './operations.ts';
 
 export interface Action<Id extends string = string> {
@@ -45,6 +46,12 @@ export interface AppStep {
   /** Selected first on that page. */
   member?: string;
 }
+
+export const RESUME_BINDING = {
+  keys: [KEYS.resume],
+  hint: t`finish`,
+  help: t`finishes the operation; shows the plan first`,
+};
 
 export const UPGRADE_KEY = 'u';
 

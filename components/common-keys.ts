@@ -8,5 +8,7 @@ export const KEYS = {
   clear: 'ctrl-u',
   /** Those that the doctor suggests, or the log of those that have run. */
   commands: 'l',
+  /** An unfinished operation. */
+  resume: 'g',
   help: '?',
 } as const;

@@ -67,6 +67,8 @@ export function followAction(
   switch (action) {
     case 'replay':
       return { to: 'run', name };
+    case 'resume':
+      return { to: 'run', name, options: { operation: { kind: 'resume' } } };
     case 'health':
       return { to: 'health', name };
     case 'diagnose':

@@ -19,6 +19,8 @@ export interface Operations {
     preparesVault?: boolean;
     writesNames?: true;
   };
+  /** Whichever operation the journal lists first. */
+  resume: NoOptions;
   /** Applied to the profile once the plan is accepted. */
   settings: { apply(file: ProfileFile): ProfileFile; writesNames?: true };
 }

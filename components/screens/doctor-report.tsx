@@ -2,8 +2,9 @@
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
-import { describeUsualRepair } from '../../src/doctor/report/sections.ts';
+import { describeUsualRepair, type ReportSection } from '../../src/doctor/report/sections.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { RESUME_BINDING } from '../actions.ts';
 import { KEYS } from '../common-keys.ts';
 import { listMissingLogins } from '../doctor-recheck.ts';
 import type { DoctorReport } from '../doctor-services.ts';
@@ -20,6 +21,8 @@ export interface DoctorReportProps {
   before?: DoctorReport;
   /** Applies a fix after the user has confirmed its plan; absent if there is no automatic one. */
   onFix?: () => void;
+  /** Absent if no operation is unfinished. */
+  onResume?: (() => void) | undefined;
   /** Opens the cluster's members; absent if none has to be replaced, removed or added. */
   onMembers?: () => void;
   /** Opens the cluster's snapshots; absent if none has to be restored. */
@@ -39,8 +42,7 @@ export interface DoctorReportProps {
 const TEST_STEP = { label: t`Test a client`, detail: t`finds out why a client cannot connect` };
 
 export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
-  const { report, before, onFix, onMembers, onRestore, onRetry, onInspect, onTestClient, actions, onBack, message } =
-    props;
+  const { report, before, onFix, onRetry, onInspect, onTestClient, actions, onBack, message } = props;
   const { columns } = useWindowSize();
   const [all, setAll] = useState(false);
   const [commands, setCommands] = useState(false);
@@ -58,19 +60,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
       ? { keys: [KEYS.back, KEYS.commands, 'enter', 'q'], hint: t`back`, run: () => setCommands(false) }
       : [
           actions?.map(({ key, label, detail, run }) => ({ keys: [key], hint: toHint(label), help: detail, run })),
-          onFix && { keys: ['f'], hint: t`fix it`, help: t`applies the fix; shows the plan first`, run: onFix },
-          onMembers && {
-            keys: ['m'],
-            hint: t`members`,
-            help: t`replace, remove or add a member; shows the plan first`,
-            run: onMembers,
-          },
-          onRestore && {
-            keys: ['b'],
-            hint: t`restore`,
-            help: t`restore from a snapshot; shows the plan first`,
-            run: onRestore,
-          },
+          listRepairBindings(props),
           onTestClient && {
             keys: isNext ? ['enter', 't'] : ['t'],
             hint: toHint(TEST_STEP.label),
@@ -108,7 +98,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
       />
     );
   const matrices = all && before === undefined ? renderMatrices(report.matrices, columns) : [];
-  const sections = all ? report.details : report.summary;
+  const sections = offerResume(all ? report.details : report.summary, props);
   const repair = sections.findIndex(({ kind }) => kind === 'repair');
   // The key for the fix is part of a short answer, but would be out of sight below the full report.
   const fixAt = all ? 0 : repair === -1 ? sections.length : repair;
@@ -143,6 +133,30 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
       about={t`Proved: there is no other explanation. Likely: the usual cause of this evidence. Possible: one of several causes, with steps to confirm it. Consequences are listed below their cause.`}
     />
   );
+}
+
+const listRepairBindings = ({ onResume, onFix, onMembers, onRestore }: DoctorReportProps) => [
+  onResume && { ...RESUME_BINDING, run: onResume },
+  onFix && { keys: ['f'], hint: t`fix it`, help: t`applies the fix; shows the plan first`, run: onFix },
+  onMembers && {
+    keys: ['m'],
+    hint: t`members`,
+    help: t`replace, remove or add a member; shows the plan first`,
+    run: onMembers,
+  },
+  onRestore && {
+    keys: ['b'],
+    hint: t`restore`,
+    help: t`restore from a snapshot; shows the plan first`,
+    run: onRestore,
+  },
+];
+
+/** An unfinished operation comes first in a report. Its key takes the place of its command. */
+function offerResume(sections: ReportSection[], { onResume }: DoctorReportProps): ReportSection[] {
+  const index = sections.findIndex(({ kind }) => kind === 'command');
+  if (onResume === undefined || index < 0) return sections;
+  return sections.with(index, { kind: 'text', text: t`Press ${KEYS.resume} to finish it.`, emphasis: 'fix' });
 }
 
 function renderFixKey({ summary, fix }: DoctorReport, cells: number): Rows {

@@ -255,7 +255,7 @@ class DoctorScreens {
   }
 
   #showFindings(report: DoctorReport, back: Back, shown: ShownReport): void {
-    const { services, onFix, onPage } = this.#props;
+    const { services, onFix, onPage, onRecover } = this.#props;
     const { target, pasted, before, message } = shown;
     const { fix, inspectable } = report;
     const again = () => this.#showReport(report, back, shown);
@@ -268,6 +268,10 @@ class DoctorScreens {
       const found = report.opens?.find((each) => each.page === page);
       return profile !== undefined && found ? () => onPage(profile, page, found.member) : undefined;
     };
+    const resume =
+      profile === undefined
+        ? undefined
+        : () => onRecover?.({ to: 'run', name: profile, options: { operation: { kind: 'resume' } } });
     const testClient = () =>
       this.#guide(
         startGuide(services, { profile: profile ?? getProfile(inspectable), pasted, memory: this.#memory }),
@@ -277,6 +281,7 @@ class DoctorScreens {
       <DoctorReportScreen
         {...{ report, before, message }}
         onFix={fix && (() => onFix(fix, report))}
+        onResume={report.inspection?.diagnosis.unfinished && resume}
         onMembers={open('members')}
         onRestore={open('restore')}
         onRetry={target && (() => this.#checkAgain(target, report, shown))}

@@ -5,7 +5,9 @@ import { MEMBER_ROLES } from '../../src/health/status.ts';
 import type { ClusterHealth, MemberHealth } from '../../src/health/types.ts';
 import { formatReleaseWarning } from '../../src/health/warnings.ts';
 import { isExpiryNear } from '../../src/pki/expiry.ts';
+import { formatUnfinished } from '../../src/plan/unfinished.ts';
 import { formatBytes, formatMillis } from '../../src/terminal/units.ts';
+import { KEYS } from '../common-keys.ts';
 import {
   BLANK,
   bad,
@@ -42,6 +44,8 @@ export interface HealthView {
   chosen: number;
   /** Opens the page that upgrades etcd. */
   upgradeKey?: string | undefined;
+  /** A key finishes the first unfinished operation. */
+  canResume?: boolean;
   /** Local time of the last sample. */
   time: string;
   cells: number;
@@ -111,9 +115,16 @@ export function renderMembers(view: HealthView): Rows {
   const { release } = health;
   return [
     members,
-    renderWarnings(health, view),
+    renderWarnings(view.canResume ? offerResume(health) : health, view),
     release && notice('warn', formatReleaseWarning(release, view.upgradeKey), cells - 1, cells < NARROW ? 1 : 3),
   ];
+}
+
+function offerResume(health: ClusterHealth): ClusterHealth {
+  const [first] = health.unfinished ?? [];
+  if (first === undefined) return health;
+  const others = health.remarks.filter((each) => each !== formatUnfinished(first));
+  return { ...health, remarks: [`${first.what} ${t`Press ${KEYS.resume} to finish it.`}`, ...others] };
 }
 
 function renderMemberCells(member: MemberHealth, view: HealthView): Cell[] {

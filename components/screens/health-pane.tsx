@@ -5,7 +5,7 @@ import { t } from '../../src/base/language.ts';
 import type { Nested } from '../../src/base/nested.ts';
 import type { ClusterHealth, HealthSource } from '../../src/health/types.ts';
 import { useIsScreenReaderEnabled, useWindowSize } from '../../src/terminal/ink.ts';
-import { type ClusterAction, MAIN_ACTIONS, UPGRADE_KEY } from '../actions.ts';
+import { type ClusterAction, MAIN_ACTIONS, RESUME_BINDING, UPGRADE_KEY } from '../actions.ts';
 import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, useBindings } from '../keys.tsx';
@@ -86,6 +86,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
       { keys: ['right', 'tab'], run: () => turn(1) },
       { keys: [KEYS.back, 'enter'], hint: t`overview`, run: () => setOpen(false) },
     ],
+    onAction && health?.unfinished?.[0] && { ...RESUME_BINDING, run: () => onAction('resume') },
     onDiagnose !== undefined && {
       keys: ['d'],
       hint: t`diagnose`,
@@ -110,7 +111,6 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
       run: () => leave(onQuit),
     },
   ]);
-  const at = member?.sample.at;
   const view: HealthView = {
     title: source.title,
     health,
@@ -118,7 +118,8 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     paused,
     chosen: isFinal ? -1 : chosen,
     upgradeKey: onAction && UPGRADE_KEY,
-    time: at === undefined ? '' : formatTimeOfDay(at),
+    canResume: onAction !== undefined,
+    time: member === undefined ? '' : formatTimeOfDay(member.sample.at),
     cells: columns,
     hasFault: props.hasFault,
   };

@@ -111,6 +111,7 @@ function renderPhases(hosts: readonly HostRow[], view: RunView): Line[] {
   const getCountCells = (phase: Phase) => (hosts.some((row) => (row.cells.get(phase)?.total ?? 0) > 1) ? 5 : 1);
   const fits = (min: (phase: Phase) => number) =>
     phases.reduce((sum, phase) => sum + 2 + Math.max(min(phase), width(PHASE_NAMES[phase])), 3 + name) < view.cells;
+  const isFinished = (phase: Phase) => hosts.every((row) => (row.cells.get(phase)?.state ?? 'done') === 'done');
   const isTimed = view.cells >= TIMED_FROM && fits(() => TIMED_CELLS);
   // In a narrow window, the last word of a title moves to a second line.
   const titles = phases.map((phase) =>
@@ -122,7 +123,8 @@ function renderPhases(hosts: readonly HostRow[], view: RunView): Line[] {
       { title: '', drop: 0, max: 20 },
       ...phases.map((phase, index) => ({
         title: titles[index]?.[0] ?? '',
-        drop: phase === 'connect' ? 1 : 0,
+        // A restore has more steps than fit. Finished ones give way, the first one first.
+        drop: phase === 'connect' || isFinished(phase) ? phases.length - index : 0,
         min: isTimed ? TIMED_CELLS : getCountCells(phase),
       })),
     ],

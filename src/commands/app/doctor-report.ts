@@ -1,4 +1,5 @@
 /** Formats a diagnosis for the app. */
+
 import type { DoctorReport } from '../../../components/doctor-services.ts';
 import { CATALOGUE } from '../../doctor/catalogue.ts';
 import { requireHosts } from '../../doctor/fix/choose.ts';

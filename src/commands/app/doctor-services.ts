@@ -63,6 +63,14 @@ export function createDoctorServices(
           import('../doctor/report.ts'),
         ]);
         const looked = await inspectProfile(io, await openProfile(io, target.profile), options);
+        if (looked.diagnosis.unfinished?.isBlocking) {
+          const diagnosis = fillProfileName(looked.diagnosis, target.profile);
+          return {
+            ...(await buildReport(io, target.profile, { ...looked, diagnosis }, [])),
+            commands: [],
+            inspection: looked,
+          };
+        }
         const report = await buildFixableReport(io, looked, { name: target.profile, isSaved: true }, (diagnosis) =>
           fillProfileName(diagnosis, target.profile),
         );

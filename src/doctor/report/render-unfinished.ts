@@ -6,15 +6,13 @@ import { BLANK, command, head, more, type ReportInput, type ReportSection, text 
 
 export function withUnfinished(
   report: ReportSection[],
-  { diagnosis, full, offersResume }: ReportInput,
+  { diagnosis, full }: ReportInput,
 ): ReportSection[] {
   const { unfinished, findings } = diagnosis;
   if (unfinished === undefined) return report;
   const sections = [
     head('warn', cleanLine(unfinished.what)),
-    offersResume
-      ? text(t`Press ${offersResume} to finish it.`)
-      : { ...command(cleanLine(unfinished.command)), item: t`To continue:` },
+    { ...command(cleanLine(unfinished.command)), item: t`To continue:` },
     BLANK,
   ];
   const [first] = findings;

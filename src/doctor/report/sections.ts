@@ -17,8 +17,6 @@ export interface ReportInput {
   fixCommand?: string | undefined;
   /** The front end offers that fix itself, by a key or a menu entry. */
   offersFix?: boolean;
-  /** The key with which the front end finishes an unfinished operation. */
-  offersResume?: string;
   /** Tells how this program's commands are typed here. */
   environment: NodeJS.ProcessEnv;
 }

@@ -1,4 +1,4 @@
-/** Lets etcd's user read all of its files, and no other user more than before. */
+/** Lets etcd's user read all of its files. */
 
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
