@@ -13,24 +13,22 @@ import type { CertificateAuthority } from '../pki/types.ts';
 import { canServeWithoutTls, listAdoptedUrls } from '../plan/adopted.ts';
 import { planRecord } from '../plan/applied/index.ts';
 import { isSamePlan } from '../plan/compare-plans.ts';
-import type { RevokedCertificate } from '../plan/controller-state.ts';
 import { listUnmet } from '../plan/finding.ts';
 import type { PlanInput } from '../plan/input.ts';
 import type { PlanChange } from '../plan/interaction.ts';
 import type { Plan, Waiting } from '../plan/types.ts';
-import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
 import { recordApplied, recordUnchanged } from './applied-record.ts';
 import { addProgress, assertNoStop, createUnfinishedError } from './failures.ts';
 import { pickMembers } from './gather.ts';
 import { toUnreachableHosts } from './host-errors.ts';
-import { beginOperation, endOperations, listOwnRequests } from './journal.ts';
+import { endOperations } from './journal.ts';
 import { withLocks } from './locks.ts';
 import { type ApplyContext, type ConvergeOptions, REPLAY } from './options.ts';
 import { performAction } from './perform.ts';
 import { createPlanner, type PlanNow } from './planner.ts';
 import { readChangedHosts, recordHealthy } from './record-healthy.ts';
+import { conclude, recordDecisions } from './record-run.ts';
 import { toSummary } from './summary.ts';
-import { canCompletePhase } from './verify/rotation.ts';
 import { requireMemberAccess, verifyRun } from './verify/run.ts';
 
 export interface ConvergeResult {
@@ -298,53 +296,4 @@ async function adviseClients(
   const { listClientAdvice } = await import('./client-settings.ts');
   const { credentials } = await requireMemberAccess(profile, state);
   return listClientAdvice(members, formerUrls, listMembers(profile), credentials.caPem === '');
-}
-
-/**
- * Records decisions before the first host is changed, so that a resumed run reuses them. A restore records its new token later,
- * because the user can still abandon it until the members stop.
- */
-async function recordDecisions(options: ConvergeOptions, plan: Plan): Promise<void> {
-  const { resolved, waiting, unfinished, removal } = plan;
-  if (removal) return;
-  const { state, record, operation } = options;
-  await state.cas.writeTrusted();
-  for (const job of options.jobs ?? []) await job.record?.(options);
-  if (operation.allowed.newToken !== undefined) return;
-  // A revocation takes effect in the second plan, which the user may still decline.
-  const isDecided = (each: RevokedCertificate) => !(unfinished && state.revocation?.certificates.includes(each));
-  await state.saveResolved({ ...resolved, revoked: resolved.revoked?.filter(isDecided) });
-  // The order matters if the run is killed. A journal entry implies that the revocations are saved, and it must exist
-  // before the profile drops a removed host.
-  if (!waiting && plan.actions.length > 0 && !(unfinished && state.revocation)) await beginOperation(options);
-  await record({ token: resolved.token, archives: resolved.archives, ...(waiting && { waits: true }) });
-}
-
-/** Records the end of the operation, the cluster's CA, and that the cluster has data. Requests left open by a killed run are closed. */
-async function conclude(options: ConvergeOptions, plan: Plan, stamp: string): Promise<string[]> {
-  const { profile, profileName, state, record, now, operation } = options;
-  const summary = (await operation.conclude?.(options, plan)) ?? [];
-  if (plan.removal) return summary;
-  const { inspectCertificate } = await import('../pki/certificate.ts');
-  // Adopted members keep their own configuration during a membership change and in phase 1 of a CA rotation.
-  const isFirstPhase = (await state.cas.rotation())?.phase === 'trust';
-  await state.markBootstrapped(now(), {
-    keepsAdopted: operation.allowed.postpones || isFirstPhase,
-    caPlace: hasOwnAuthority(profile) ? undefined : formatCaPlace(profile),
-    isWhole: operation.allowed.off === undefined,
-  });
-  const { requests = {}, ca } = await state.read();
-  await state.requests.archive(listOwnRequests(operation, requests), { stamp, profileArg: quote(profileName) });
-  const pem = ca.client?.certificatePem;
-  await record({
-    token: plan.resolved.token,
-    archives: plan.resolved.archives,
-    caFingerprint: pem && inspectCertificate(pem).fingerprint,
-    verified: true,
-  });
-  await state.saveRestore(undefined);
-  await endOperations(options);
-  // This comes last: once the rotation ends, a profile that still has the old CA's fingerprint is rejected.
-  if (canCompletePhase(operation)) await state.concludePhase();
-  return summary;
 }

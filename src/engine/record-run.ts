@@ -1,0 +1,58 @@
+/** What this computer records at the beginning and at the end of a run. */
+
+import { quote } from '../base/quote.ts';
+import type { RevokedCertificate } from '../plan/controller-state.ts';
+import type { Plan } from '../plan/types.ts';
+import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
+import { beginOperation, endOperations, listOwnRequests } from './journal.ts';
+import type { ConvergeOptions } from './options.ts';
+import { canCompletePhase } from './verify/rotation.ts';
+
+/**
+ * Records decisions before the first host is changed, so that a resumed run reuses them. A restore records its new token later,
+ * because the user can still abandon it until the members stop.
+ */
+export async function recordDecisions(options: ConvergeOptions, plan: Plan): Promise<void> {
+  const { resolved, waiting, unfinished, removal } = plan;
+  if (removal) return;
+  const { state, record, operation } = options;
+  await state.cas.writeTrusted();
+  for (const job of options.jobs ?? []) await job.record?.(options);
+  if (operation.allowed.newToken !== undefined) return;
+  // A revocation takes effect in the second plan, which the user may still decline.
+  const isDecided = (each: RevokedCertificate) => !(unfinished && state.revocation?.certificates.includes(each));
+  await state.saveResolved({ ...resolved, revoked: resolved.revoked?.filter(isDecided) });
+  // The order matters if the run is killed. A journal entry implies that the revocations are saved, and it must exist
+  // before the profile drops a removed host.
+  if (!waiting && plan.actions.length > 0 && !(unfinished && state.revocation)) await beginOperation(options);
+  await record({ token: resolved.token, archives: resolved.archives, ...(waiting && { waits: true }) });
+}
+
+/** Records the end of the operation, the cluster's CA, and that the cluster has data. Requests left open by a killed run are closed. */
+export async function conclude(options: ConvergeOptions, plan: Plan, stamp: string): Promise<string[]> {
+  const { profile, profileName, state, record, now, operation } = options;
+  const summary = (await operation.conclude?.(options, plan)) ?? [];
+  if (plan.removal) return summary;
+  const { inspectCertificate } = await import('../pki/certificate.ts');
+  // Adopted members keep their own configuration during a membership change and in phase 1 of a CA rotation.
+  const isFirstPhase = (await state.cas.rotation())?.phase === 'trust';
+  await state.markBootstrapped(now(), {
+    keepsAdopted: operation.allowed.postpones || isFirstPhase,
+    caPlace: hasOwnAuthority(profile) ? undefined : formatCaPlace(profile),
+    isWhole: operation.allowed.off === undefined,
+  });
+  const { requests = {}, ca } = await state.read();
+  await state.requests.archive(listOwnRequests(operation, requests), { stamp, profileArg: quote(profileName) });
+  const pem = ca.client?.certificatePem;
+  await record({
+    token: plan.resolved.token,
+    archives: plan.resolved.archives,
+    caFingerprint: pem && inspectCertificate(pem).fingerprint,
+    verified: true,
+  });
+  await state.saveRestore(undefined);
+  await endOperations(options);
+  // This comes last: once the rotation ends, a profile that still has the old CA's fingerprint is rejected.
+  if (canCompletePhase(operation)) await state.concludePhase();
+  return summary;
+}
