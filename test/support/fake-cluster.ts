@@ -7,18 +7,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { groupBy } from '../../src/base/group.ts';
-import { SWITCH_SCRIPT } from '../../src/engine/apply/archive.ts';
-import SEND_SCRIPT from '../../src/engine/apply/archive-send.sh';
 import { parseEnvironmentFile } from '../../src/etcd/environment-file.ts';
-import {
-  CURRENT,
-  getChecksumFile,
-  getLinkTarget,
-  getProgramLink,
-  PROGRAM_FOLDER,
-  PROGRAMS,
-} from '../../src/etcd/release.ts';
-import DISK_SCRIPT from '../../src/hosts/scripts/disk.sh';
 import { RECORD_FILE } from '../../src/plan/applied/record.ts';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
@@ -26,15 +15,13 @@ import { makeAuthority } from '../health/cluster.ts';
 import type { EtcdTls } from '../health/servers.ts';
 import { leafSpec } from '../pki/certificates.ts';
 import { listFacts } from './fake-facts.ts';
+import { type FakeScript, listScripts, NAMES, type Name, VERSION } from './fake-scripts.ts';
 import { Home } from './home.ts';
 import { MemoryEtcd } from './memory-etcd.ts';
 import { type Answer, MemoryHost, type Request } from './memory-host.ts';
 
-const NAMES = ['pi1', 'pi2', 'pi3', 'pi4'] as const;
-export type Name = (typeof NAMES)[number];
+export type { Name };
 
-/** Nowhere installed: a snapshot is tried out on this machine if it has the same etcd. */
-const VERSION = '3.9.1';
 const CONF = '/etc/etcd/etcd.conf';
 /** Other workers run tests at the same time: each has addresses of its own, all on loopback. Transcripts show 10.0.11.N. */
 const NETWORK = `127.${randomInt(1, 255)}.${randomInt(255)}`;
@@ -98,6 +85,10 @@ export class FakeCluster extends Home {
   readonly #order: { name: string; text: string; calls: number }[] = [];
   readonly #members: readonly Name[];
   readonly #profile: string;
+  readonly #scripts: readonly FakeScript[] = listScripts(this, {
+    start: (name) => this.#start(name),
+    note: (name, text) => this.#note(name, text),
+  });
   /** The certificate of `serving` members, whose hosts have no files. */
   #pair: EtcdTls | undefined;
   #interruption: { name: Name; part: string; controller: AbortController } | undefined;
@@ -272,91 +263,6 @@ export class FakeCluster extends Home {
     );
   }
 
-  /** What scripts do, by a part of each. */
-  readonly #scripts: readonly (readonly [part: string, run: (name: Name, args: string[]) => unknown])[] = [
-    [
-      'exec systemctl "$1" -- "$2"',
-      async (name, [verb]) => {
-        // New members start together, in any order.
-        if (verb === 'start') this.hosts[name].changes.push('start');
-        else this.#note(name, verb);
-        await this.#start(name);
-      },
-    ],
-    ['exec systemctl stop', (name) => this.#halt(name, 'stop')],
-    ['systemctl --no-reload disable --now', (name) => this.#halt(name, 'stop for good')],
-    [
-      ' is there already',
-      (name, [from = '', to = '']) => {
-        const { files, changes } = this.hosts[name];
-        changes.push(`move ${from} to ${to}`);
-        for (const path of [...files.keys()]) if (path === from || path.startsWith(`${from}/`)) files.delete(path);
-        if (from.startsWith('/var/lib/etcd')) this.data.delete(name);
-      },
-    ],
-    [
-      'DEBIAN_FRONTEND',
-      (name, packages) => {
-        this.hosts[name].changes.push(`install ${packages.join(' ')}`);
-        this.installed.set(name, this.candidate);
-      },
-    ],
-    [
-      'etcd made no data from it',
-      (name, [folder = '', token = '', , , , ...flags]) => {
-        this.hosts[name].changes.push(`restore into ${folder}: ${flags.join(' ')}`);
-        this.hosts[name].files.set(`${folder}/ready`, { text: token });
-      },
-    ],
-    [
-      'the new data is not there',
-      (name, [folder = '', dataDir = '']) => {
-        this.hosts[name].changes.push(`put ${folder} into ${dataDir}`);
-        this.hosts[name].files.delete(`${folder}/ready`);
-        this.data.add(name);
-        // Restored data has a cluster of its own.
-        this.etcd.members = [];
-      },
-    ],
-    [
-      SEND_SCRIPT,
-      (name, [root = '', release = '', sum = '', , , top = '']) => {
-        this.hosts[name].changes.push(`send ${top}`);
-        this.hosts[name].files.set(`${root}/${release}/archive.sha256`, { text: `${sum}  ${top}.tar.gz\n` });
-      },
-    ],
-    [SWITCH_SCRIPT, (name, [, release = '']) => this.#switch(name, release)],
-    [
-      'echo @stopped',
-      async (name) => {
-        this.#note(name, 'pause');
-        await this.etcd.halt(name);
-        await this.#start(name);
-        return '@stopped\n@started\n';
-      },
-    ],
-    [DISK_SCRIPT, () => 'copied, 0.002 s\n'.repeat(9)],
-    ['"missing $missing"', () => `version ${VERSION}\nfolder /var/tmp\n`],
-    [
-      'etcd could not restore it',
-      (name) => {
-        this.hosts[name].changes.push('try the snapshot out');
-        return 'hash 9 [{"HashKV":{"header":{"revision":9},"hash":77}}]\n';
-      },
-    ],
-    ['systemctl show', () => 'ActiveState=failed\nSubState=failed\nResult=exit-code\nNRestarts=5\n'],
-    [
-      'cat -- "$1"',
-      (name, [path = '']) => {
-        const file = this.hosts[name].files.get(path);
-        return file ? { stdout: file.bytes ?? file.text } : { code: 1 };
-      },
-    ],
-    ['grep -l QGET', () => undefined],
-    ['starts_at_boot', () => undefined],
-    ['journalctl', () => undefined],
-  ];
-
   /** What the next run finds on the hosts. */
   refresh(): void {
     for (const name of NAMES) this.#report(name);
@@ -391,20 +297,6 @@ export class FakeCluster extends Home {
     const result = (await run?.(name, args)) ?? {};
     this.#report(name);
     return typeof result === 'string' ? { stdout: result } : result;
-  }
-
-  #switch(name: Name, release: string): void {
-    const { changes, files } = this.hosts[name];
-    changes.push(`switch to ${release}`);
-    this.installed.set(name, release.replace('etcd-v', ''));
-    files.set(CURRENT, { text: '', target: release });
-    files.set(getChecksumFile(CURRENT), files.get(`${PROGRAM_FOLDER}/${release}/archive.sha256`) ?? { text: '' });
-    for (const program of PROGRAMS) files.set(getProgramLink(program), { text: '', target: getLinkTarget(program) });
-  }
-
-  async #halt(name: Name, verb: string): Promise<void> {
-    this.hosts[name].changes.push(verb);
-    await this.etcd.halt(name);
   }
 
   async #start(name: Name): Promise<void> {

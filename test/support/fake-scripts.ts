@@ -1,0 +1,136 @@
+/** What scripts do on the hosts of the fake cluster. */
+
+import { SWITCH_SCRIPT } from '../../src/engine/apply/archive.ts';
+import SEND_SCRIPT from '../../src/engine/apply/archive-send.sh';
+import {
+  CURRENT,
+  getChecksumFile,
+  getLinkTarget,
+  getProgramLink,
+  PROGRAM_FOLDER,
+  PROGRAMS,
+} from '../../src/etcd/release.ts';
+import DISK_SCRIPT from '../../src/hosts/scripts/disk.sh';
+import type { MemoryEtcd } from './memory-etcd.ts';
+import type { MemoryHost } from './memory-host.ts';
+
+export const NAMES = ['pi1', 'pi2', 'pi3', 'pi4'] as const;
+export type Name = (typeof NAMES)[number];
+
+/** Nowhere installed: a snapshot is tried out on this machine if it has the same etcd. */
+export const VERSION = '3.9.1';
+
+/** A script is recognized by a part of its text. */
+export type FakeScript = readonly [part: string, run: (name: Name, args: string[]) => unknown];
+
+interface Cluster {
+  hosts: Record<Name, MemoryHost>;
+  etcd: MemoryEtcd;
+  installed: Map<Name, string>;
+  candidate: string;
+  data: Set<Name>;
+}
+
+interface Members {
+  start(name: Name): Promise<void>;
+  /** Records an event whose order among the members matters. */
+  note(name: Name, text?: string): void;
+}
+
+export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScript[] => [
+  [
+    'exec systemctl "$1" -- "$2"',
+    async (name, [verb]) => {
+      // New members start together, in any order.
+      if (verb === 'start') cluster.hosts[name].changes.push('start');
+      else note(name, verb);
+      await start(name);
+    },
+  ],
+  ['exec systemctl stop', (name) => halt(cluster, name, 'stop')],
+  ['systemctl --no-reload disable --now', (name) => halt(cluster, name, 'stop for good')],
+  [
+    ' is there already',
+    (name, [from = '', to = '']) => {
+      const { files, changes } = cluster.hosts[name];
+      changes.push(`move ${from} to ${to}`);
+      for (const path of [...files.keys()]) if (path === from || path.startsWith(`${from}/`)) files.delete(path);
+      if (from.startsWith('/var/lib/etcd')) cluster.data.delete(name);
+    },
+  ],
+  [
+    'DEBIAN_FRONTEND',
+    (name, packages) => {
+      cluster.hosts[name].changes.push(`install ${packages.join(' ')}`);
+      cluster.installed.set(name, cluster.candidate);
+    },
+  ],
+  [
+    'etcd made no data from it',
+    (name, [folder = '', token = '', , , , ...flags]) => {
+      cluster.hosts[name].changes.push(`restore into ${folder}: ${flags.join(' ')}`);
+      cluster.hosts[name].files.set(`${folder}/ready`, { text: token });
+    },
+  ],
+  [
+    'the new data is not there',
+    (name, [folder = '', dataDir = '']) => {
+      cluster.hosts[name].changes.push(`put ${folder} into ${dataDir}`);
+      cluster.hosts[name].files.delete(`${folder}/ready`);
+      cluster.data.add(name);
+      // Restored data has a cluster of its own.
+      cluster.etcd.members = [];
+    },
+  ],
+  [
+    SEND_SCRIPT,
+    (name, [root = '', release = '', sum = '', , , top = '']) => {
+      cluster.hosts[name].changes.push(`send ${top}`);
+      cluster.hosts[name].files.set(`${root}/${release}/archive.sha256`, { text: `${sum}  ${top}.tar.gz\n` });
+    },
+  ],
+  [SWITCH_SCRIPT, (name, [, release = '']) => switchRelease(cluster, name, release)],
+  [
+    'echo @stopped',
+    async (name) => {
+      note(name, 'pause');
+      await cluster.etcd.halt(name);
+      await start(name);
+      return '@stopped\n@started\n';
+    },
+  ],
+  [DISK_SCRIPT, () => 'copied, 0.002 s\n'.repeat(9)],
+  ['"missing $missing"', () => `version ${VERSION}\nfolder /var/tmp\n`],
+  [
+    'etcd could not restore it',
+    (name) => {
+      cluster.hosts[name].changes.push('try the snapshot out');
+      return 'hash 9 [{"HashKV":{"header":{"revision":9},"hash":77}}]\n';
+    },
+  ],
+  ['systemctl show', () => 'ActiveState=failed\nSubState=failed\nResult=exit-code\nNRestarts=5\n'],
+  [
+    'cat -- "$1"',
+    (name, [path = '']) => {
+      const file = cluster.hosts[name].files.get(path);
+      return file ? { stdout: file.bytes ?? file.text } : { code: 1 };
+    },
+  ],
+  ['grep -l QGET', () => undefined],
+  ['starts_at_boot', () => undefined],
+  ['journalctl', () => undefined],
+];
+
+function switchRelease(cluster: Cluster, name: Name, release: string): void {
+  const { changes, files } = cluster.hosts[name];
+  changes.push(`switch to ${release}`);
+  cluster.installed.set(name, release.replace('etcd-v', ''));
+  files.set(CURRENT, { text: '', target: release });
+  files.set(getChecksumFile(CURRENT), files.get(`${PROGRAM_FOLDER}/${release}/archive.sha256`) ?? { text: '' });
+  for (const program of PROGRAMS) files.set(getProgramLink(program), { text: '', target: getLinkTarget(program) });
+}
+
+async function halt(cluster: Cluster, name: Name, verb: string): Promise<void> {
+  cluster.hosts[name].changes.push(verb);
+  await cluster.etcd.halt(name);
+}
