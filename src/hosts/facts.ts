@@ -39,6 +39,9 @@ export interface HostReport {
   records: FactRecord[];
 }
 
+export const announceFacts = (transport: Transport): void =>
+  transport.announce?.([{ script: BOOT, loads: FACTS_SCRIPT }]);
+
 export const gatherFacts = async (...parameters: Parameters<typeof inspectHost>): Promise<HostFacts> =>
   (await inspectHost(...parameters)).facts;
 
@@ -100,6 +103,8 @@ export async function inspectHost(
     return { facts, records };
   };
   if (privilege !== 'sudo-password' || !canAsk) return describe(report.records, clock.epochMs);
+  // Usually the first privileged script, which can share the call that checks the password.
+  announceFacts(transport);
   const second = await transport.exec(BOOT, {
     ...options,
     privileged: true,

@@ -131,6 +131,7 @@ const guardTransport = (transport: Transport, lock: readonly string[], refresh: 
     if (result.code === LOCK_LOST) await refresh();
     return result;
   },
+  announce: (scripts) => transport.announce?.(scripts.map((each) => ({ ...each, script: KEEP_LOCK + each.script }))),
   dial: (...wanted) => transport.dial(...wanted),
   close: () => transport.close(),
 });

@@ -15,6 +15,10 @@ export class Slots {
     return this.#taken;
   }
 
+  get isFull(): boolean {
+    return this.#taken >= this.#limit;
+  }
+
   /** Lowers the limit, but not below one. */
   narrow(limit: number): void {
     this.#limit = Math.max(1, Math.min(this.#limit, limit));
@@ -23,8 +27,7 @@ export class Slots {
   /** Waits for a free slot; {@link leave} releases it. @throws the signal's reason if aborted while waiting */
   async enter(signal?: AbortSignal): Promise<void> {
     signal?.throwIfAborted();
-    while (this.#taken >= this.#limit)
-      await unlessAborted(new Promise<void>((resolve) => this.#waiting.push(resolve)), signal);
+    while (this.isFull) await unlessAborted(new Promise<void>((resolve) => this.#waiting.push(resolve)), signal);
     this.#taken++;
   }
 

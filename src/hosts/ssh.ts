@@ -6,8 +6,9 @@ import { createInterruptedError, WizardError } from '../base/errors.ts';
 import type { Privilege } from '../base/facts.ts';
 import { t } from '../base/language.ts';
 import { formatPasswordId } from './auth.ts';
+import { Batch, isCommandOf } from './batch.ts';
 import { ChannelRefused, type SshConnection } from './channel.ts';
-import { runCommand } from './command.ts';
+import { type RunningCommand, runCommand } from './command.ts';
 import {
   type Account,
   buildCommandLine,
@@ -25,7 +26,14 @@ import type { PromptQueue } from './prompter.ts';
 import { Slots } from './slots.ts';
 import { createLostError } from './ssh-errors.ts';
 import { formatEndpoint, formatSshCommand, type SshTarget } from './ssh-target.ts';
-import { DialError, type ExecInput, type ExecOptions, type ExecResult, type Transport } from './transport.ts';
+import {
+  type AnnouncedScript,
+  DialError,
+  type ExecInput,
+  type ExecOptions,
+  type ExecResult,
+  type Transport,
+} from './transport.ts';
 
 /** sshd's default MaxSessions is 10. Two are left free. */
 const MAX_SESSIONS = 8;
@@ -57,6 +65,9 @@ export class SshTransport implements Transport {
   readonly #dials = new Slots(MAX_DIALS);
   #probing: Promise<Privilege> | undefined;
   #sudoPassword: Promise<string> | undefined;
+  /** Scripts for the next batch. */
+  #announced: AnnouncedScript[] = [];
+  #batch: Batch | undefined;
   #lostBecause: string | undefined;
   #closed = false;
   readonly #account: Account;
@@ -88,15 +99,19 @@ export class SshTransport implements Transport {
     if (privilege === 'sudo-password') {
       const password = await this.#checkedPassword(options);
       // The check may have shown that sudo needs no password.
-      if (this.privilege === 'sudo-password') {
-        const input = prependPassword(password, options.input);
-        return this.#assertNotRefused(
-          await this.#run(buildCommandLine(script, args, privilege), { ...options, input }),
-        );
-      }
+      if (this.privilege === 'sudo-password')
+        return this.#assertNotRefused(await this.#runWithPassword(password, script, options));
     }
     const result = await this.#run(buildCommandLine(script, args, this.privilege ?? privilege), options);
     return privilege === 'root' ? result : this.#assertNotRefused(result);
+  }
+
+  announce(scripts: readonly AnnouncedScript[]): void {
+    if (this.privilege !== 'sudo-password') return;
+    const known = [...this.#announced, ...(this.#batch?.remaining ?? [])];
+    for (const each of scripts)
+      if (!known.some(({ script, loads }) => script === each.script && loads === each.loads))
+        this.#announced.push(each);
   }
 
   async dial(
@@ -116,6 +131,8 @@ export class SshTransport implements Transport {
   }
 
   async close(): Promise<void> {
+    // A lost peer would never end it, and its timeout would keep this process alive.
+    void this.#batch?.stop();
     if (this.#closed) return;
     await new Promise<void>((resolve) => {
       const done = () => {
@@ -133,18 +150,46 @@ export class SshTransport implements Transport {
     await this.#options.onClose();
   }
 
+  async #runWithPassword(password: string, script: string, options: ExecOptions): Promise<ExecResult> {
+    if (this.#announced.some((each) => isCommandOf(each, script, options))) {
+      const scripts = this.#announced.splice(0);
+      if (scripts.length > 1) this.#openBatch(password, scripts);
+    }
+    const result = await this.#batch?.exec(script, options);
+    if (result) return result;
+    const input = prependPassword(password, options.input);
+    return this.#run(buildCommandLine(script, options.args, 'sudo-password'), { ...options, input });
+  }
+
+  #openBatch(password: string, scripts: readonly AnnouncedScript[]): Batch {
+    this.#batch?.end();
+    this.#batch = new Batch(this.host, scripts, (script, options, onStart) => {
+      // Not a copy: the batch updates the label for each script.
+      options.input = prependPassword(password, options.input);
+      return this.#run(buildCommandLine(script, [], 'sudo-password'), options, onStart);
+    });
+    return this.#batch;
+  }
+
   /** Waits for a free channel. If the host refuses one, fewer are used at once from then on. */
-  async #run(command: string, options: ExecOptions): Promise<ExecResult> {
+  async #run(command: string, options: ExecOptions, onStart?: (running: RunningCommand) => void): Promise<ExecResult> {
     const lost = () => createLostError(this.#target, options.label, this.#lostBecause);
     const interrupted = () => createInterruptedError({ host: this.host, step: options.label });
+    const start = async () => {
+      const running = await this.#connection.start(command, lost);
+      onStart?.(running);
+      return running;
+    };
     for (let refusals = 0; ; ) {
       if (options.signal?.aborted) throw interrupted();
+      // A waiting batch may hold the only session.
+      if (this.#sessions.isFull) this.#batch?.end();
       await this.#sessions.enter(options.signal).catch(() => {
         throw interrupted();
       });
       try {
         if (this.#closed) throw lost();
-        return await runCommand(this.host, options, () => this.#connection.start(command, lost));
+        return await runCommand(this.host, options, start);
       } catch (thrown) {
         if (!(thrown instanceof ChannelRefused)) throw thrown;
         const others = this.#sessions.taken - 1;
@@ -208,12 +253,7 @@ export class SshTransport implements Transport {
         throw wrong === undefined
           ? createPasswordError(this.#account)
           : createSudoError(this.#account, t`incorrect password`);
-      const check = buildCommandLine(CHECK_PASSWORD_SCRIPT, [], 'sudo-password');
-      const { code, stderr } = await this.#run(check, {
-        input: prependPassword(password),
-        label: t`check the sudo password`,
-        signal: options.signal,
-      });
+      const { code, stderr } = await this.#tryPassword(password, options);
       if (code === PASSWORD_NOT_WANTED) this.privilege = 'sudo';
       if (code === PASSWORD_RIGHT) prompter.rememberAccepted(question.id, user, this.host, password);
       if (code === PASSWORD_NOT_WANTED || code === PASSWORD_RIGHT) return password;
@@ -223,6 +263,14 @@ export class SshTransport implements Transport {
       wrong = login === undefined ? password : undefined;
       login = undefined;
     }
+  }
+
+  #tryPassword(password: string, { signal }: ExecOptions): Promise<ExecResult> {
+    const options = { label: t`check the sudo password`, signal };
+    const scripts = this.#announced.splice(0);
+    if (scripts.length > 0) return this.#openBatch(password, scripts).checkPassword(options);
+    const check = buildCommandLine(CHECK_PASSWORD_SCRIPT, [], 'sudo-password');
+    return this.#run(check, { ...options, input: prependPassword(password) });
   }
 
   #assertNotRefused(result: ExecResult): ExecResult {

@@ -37,6 +37,13 @@ export interface ExecResult {
   elapsedMs: number;
 }
 
+export interface AnnouncedScript {
+  /** As `exec` gets it. */
+  script: string;
+  /** If that is boot.sh: the script at the beginning of its input. */
+  loads?: string;
+}
+
 export interface Transport {
   /** Member name. */
   readonly host: string;
@@ -56,6 +63,8 @@ export interface Transport {
    * @throws WizardError `timeout`, `connect`, `privilege` (sudo refused), `interrupted`; a non-zero exit is a result, not an error.
    */
   exec(script: string, options?: ExecOptions): Promise<ExecResult>;
+  /** Names privileged scripts that are about to run, so that they can share one check of the sudo password. Runs nothing. */
+  announce?(scripts: readonly AnnouncedScript[]): void;
   /**
    * Opens a TCP connection *from that host* (direct-tcpip; a plain connection for the local transport).
    * @throws DialError

@@ -1,5 +1,6 @@
 /** A script as boot.sh takes it, without the last line break. */
-const frameScript = (script: string): string => `${Buffer.byteLength(script) + '\n#end\n'.length}\n${script}\n#end`;
+export const frameScript = (script: string): string =>
+  `${Buffer.byteLength(script) + '\n#end\n'.length}\n${script}\n#end`;
 
 /** The standard input for boot.sh: a script, then the script's own input. */
 export function scriptThenInput(script: string, input: Buffer = Buffer.alloc(0)): Buffer {

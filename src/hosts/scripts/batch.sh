@@ -1,0 +1,36 @@
+## Runs the scripts that are filled in below, each at most once, and ends with its input. A request is a line `INDEX COUNT SIZE`, then
+## COUNT arguments, a line each, then SIZE bytes of input. After a script, both output streams get the mark and its exit status. The next
+## request comes only after that, so `head` cannot read too far.
+
+## run SCRIPT FRAME: FRAME is what boot.sh loads, or empty.
+run() {
+  script=$1 frame=$2
+  set --
+  while [ $# -lt "$count" ]; do
+    IFS= read -r value || exit 71
+    set -- "$@" "$value"
+  done
+  {
+    [ -z "$frame" ] || printf '%s\n' "$frame"
+    [ "$size" -eq 0 ] || head -c "$size"
+  } | {
+    sh -c "$script" sh "$@"
+    code=$?
+    ## Unread input must not pass for a request.
+    cat >/dev/null
+    exit "$code"
+  }
+  code=$?
+  printf '@MARK@ %s\n' "$code"
+  printf '@MARK@ %s\n' "$code" >&2
+}
+
+used=
+while read -r index count size; do
+  case "$used " in *" $index "*) exit 71 ;; esac
+  used="$used $index"
+  case $index in
+@SCRIPT_CASES@
+    *) exit 71 ;;
+  esac
+done
