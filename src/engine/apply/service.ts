@@ -28,8 +28,8 @@ export function createServiceControl(
   findManager: (transport: Transport) => ServiceManager,
   onState: (host: string, state: string) => void,
 ): ServiceControl {
-  const read = async (transport: Transport, { script, args, label }: Command): Promise<string[]> =>
-    splitLines((await transport.exec(script, { args, privileged: true, timeoutMs: 15_000, label })).stdout);
+  const read = async (transport: Transport, { script, args, label }: Command, privileged = true): Promise<string[]> =>
+    splitLines((await transport.exec(script, { args, privileged, timeoutMs: 15_000, label })).stdout);
   const run = (
     transport: Transport,
     { script, args, label, graceMs = 0 }: Command,
@@ -52,12 +52,22 @@ export function createServiceControl(
   };
   const toSeconds = (ms: number) => String(Math.floor(ms / 1000));
 
+  /** Avoids a password check for every poll. systemd answers any account, unless the host has no D-Bus. */
+  async function pollState(transport: Transport): Promise<string> {
+    const { show, formatState } = findManager(transport);
+    if (transport.privilege === 'sudo-password' && formatState) {
+      const lines = await read(transport, show, false);
+      if (lines.length > 0) return formatState(lines);
+    }
+    return control.state(transport);
+  }
+
   /** Reports the state while a start blocks. */
   async function watch(transport: Transport, name: string, signal: AbortSignal): Promise<void> {
     try {
       for (;;) {
         await pause(2000, signal);
-        onState(transport.host, `${name}: ${await control.state(transport)}`);
+        onState(transport.host, `${name}: ${await pollState(transport)}`);
       }
     } catch {
       // Ends with the start itself. An unreadable state must not fail it.

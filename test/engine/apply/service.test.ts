@@ -87,6 +87,25 @@ describe('a member under systemd', () => {
     expect(states).toEqual(Array(2).fill('pi1: systemd: activating (start)'));
   });
 
+  it.each([
+    ['without the sudo password', true, [false]],
+    ['as root on a host without D-Bus', false, [false, true]],
+  ])('that starts slowly is polled %s', async (_, hasBus, expected) => {
+    vi.useFakeTimers();
+    const { control, states } = world(systemd, {});
+    const polls: unknown[] = [];
+    const transport = fakeTransport('pi1', (_, { label, privileged }) => {
+      if (label === START) return new Promise((resolve) => setTimeout(resolve, 3_000, {}));
+      polls.push(privileged);
+      return privileged || hasBus ? { stdout: show() } : { code: 1 };
+    });
+    transport.privilege = 'sudo-password';
+    const started = control.start(transport, { restart: false, timeoutMs: 60_000 });
+    await vi.advanceTimersByTimeAsync(3_000);
+    await started;
+    expect([polls, states]).toEqual([expected, ['pi1: systemd: active (running)']]);
+  });
+
   it('that does not stop is reported with its errors', async () => {
     const { control, transport } = world(systemd, {
       'systemctl stop etcd.service': { code: 1, stderr: 'Job cancelled.\n' },
