@@ -52,6 +52,7 @@ async function putRecord(
     label: t`record the settings`,
   };
   const writing = [...members].map(async ([name, transport]) => {
+    transport.announce?.([{ script: WRITE_RECORD }]);
     const result = await transport.exec(WRITE_RECORD, options).catch(() => undefined);
     return result?.code === 0 ? [] : [name];
   });

@@ -26,7 +26,7 @@ import { withLocks } from './locks.ts';
 import { type ApplyContext, type ConvergeOptions, REPLAY } from './options.ts';
 import { performAction } from './perform.ts';
 import { createPlanner, type PlanNow } from './planner.ts';
-import { readChangedHosts, recordHealthy } from './record-healthy.ts';
+import { announceReading, readChangedHosts, recordHealthy } from './record-healthy.ts';
 import { conclude, recordDecisions } from './record-run.ts';
 import { toSummary } from './summary.ts';
 import { requireMemberAccess, verifyRun } from './verify/run.ts';
@@ -213,6 +213,7 @@ async function apply(
   if (actions.some(({ kind }) => kind === 'rotate-ca')) await recordApplied(options, members, plan);
   await applyPlan({ ...context, plan: { ...plan, actions } });
   await options.clients?.apply(options, plan, stamp, touched);
+  if (!plan.waiting && !plan.removal) await announceReading(run.members);
   const record = async () => void (await recordApplied(options, members, plan));
   const recording = plan.actions.find(({ kind }) => kind === 'record-settings');
   if (!plan.waiting) await (recording ? performAction(recording, options, record) : record());
@@ -241,10 +242,8 @@ async function verify({ options, members, stamp }: Run, applied: Applied): Promi
   if (!waiting) await options.operation.beforeVerification?.(options, plan);
   // Rerunning such an operation would repeat every step. Close it now, so that a failed verification needs only a replay.
   if (!waiting && options.operation.beginsAnew) await endOperations(options);
-  const [summary, changed] = await Promise.all([
-    verifyRun(options, members, false, peerCredentials),
-    readChangedHosts(options, members),
-  ]);
+  const reading = readChangedHosts(options, members);
+  const [summary, changed] = await Promise.all([verifyRun(options, members, false, peerCredentials, reading), reading]);
   await recordHealthy(options, changed);
   if (waiting) {
     options.emit({ type: 'note', text: summary.join('\n') });

@@ -6,6 +6,12 @@ import type { Transport } from '../hosts/transport.ts';
 import { listFactQuestions } from '../plan/questions.ts';
 import type { ConvergeOptions } from './options.ts';
 
+/** Lets {@link readChangedHosts} share a sudo call with the step before it. */
+export async function announceReading(transports: ReadonlyMap<string, Transport>): Promise<void> {
+  const { announceFacts } = await import('../hosts/facts.ts');
+  for (const transport of transports.values()) announceFacts(transport);
+}
+
 /** Gathers facts again after a run has changed the hosts. Leaves out hosts that fail. */
 export async function readChangedHosts(
   { profile, state, embedded, jobs, signal }: ConvergeOptions,

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { HostFacts } from '../../src/base/facts.ts';
 import { verifyBoot } from '../../src/engine/verify/boot.ts';
 import { SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import type { Transport } from '../../src/hosts/transport.ts';
@@ -23,10 +24,15 @@ interface Host {
   prints?: string;
   /** Its service before it was adopted. */
   former?: string;
+  /** What the facts after the run say about etcd's service. */
+  enabled?: boolean;
 }
 
 /** @returns what was asked, and the error */
-async function verify({ init, privilege = 'sudo', prints = '', former }: Host, profile: Record<string, unknown> = {}) {
+async function verify(
+  { init, privilege = 'sudo', prints = '', former, enabled }: Host,
+  profile: Record<string, unknown> = {},
+) {
   const state = new ClusterState(folder, 'homelab');
   if (former) await state.saveAdopted({ pi2: { service: former, settings: {} } }, 0);
   const asked: string[] = [];
@@ -36,7 +42,8 @@ async function verify({ init, privilege = 'sudo', prints = '', former }: Host, p
   });
   const options = { profile: profileOf(profile), state, jobs, signal: new AbortController().signal };
   const transports = new Map([['pi2', Object.assign(host, { init, privilege })]]);
-  const error = await verifyBoot(options, transports).then(
+  const facts = { host: 'pi2', services: { etcd: { enabled } } } as unknown as HostFacts;
+  const error = await verifyBoot(options, transports, enabled === undefined ? [] : [facts]).then(
     () => undefined,
     (thrown: unknown) => thrown,
   );
@@ -52,6 +59,9 @@ it.each<[string, Host, object, string[]]>([
   ['no timers under OpenRC, where cron starts them', { init: 'openrc' }, TIMERS, ['etcd']],
   ['an adopted member whose service has our name', { former: 'etcd' }, {}, ['etcd']],
   ['nothing of one whose service has another name', { former: 'etcd3', prints: 'etcd\n' }, {}, []],
+  ['nothing that the facts have just confirmed', { enabled: true }, {}, []],
+  ['a service that is disabled in the facts', { enabled: false }, {}, ['etcd']],
+  ['timers that the facts do not confirm', { enabled: true }, TIMERS, ['etcd', SAVE, OTHER]],
 ])('asks for %s', async (_, host, profile, expected) => {
   expect(await verify(host, { ...profile })).toEqual({ asked: expected, error: undefined });
 });

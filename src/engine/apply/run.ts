@@ -8,6 +8,7 @@ import { getRound, isStart, listRounds, listTurns, type Turn } from '../../plan/
 import type { Action } from '../../plan/types.ts';
 import type { ApplyContext, Preparation, Steps } from '../options.ts';
 import { storeRevocations } from '../verify/revocation.ts';
+import { announceSteps } from './announce.ts';
 import { sendArchive, switchPrograms } from './archive.ts';
 import { adoptAuthority, issueClient, mintAuthorities } from './authority.ts';
 import { needsCa, putFiles } from './files.ts';
@@ -57,6 +58,7 @@ async function applyRound(context: ApplyContext, all: readonly Action[]): Promis
   const actions = all.filter((action) => !takeOvers.some(({ id }) => id === action.id));
   const turns = listTurns(actions);
   const prepareHost = async (turn: Turn) => {
+    announceSteps(context, turn);
     const steps = turn.steps.filter(({ kind }) => kind !== 'send-archive');
     // Writing a few small files does not disturb the measurement, unlike an installation.
     const isLast = ({ kind }: Action) => kind === 'files' || kind === 'measure-disk';

@@ -1,6 +1,7 @@
 /** Verifies that each host starts its member at the next boot: a cluster that works now may be gone after a power cut. */
 
 import { WizardError } from '../../base/errors.ts';
+import type { HostFacts } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
 import { forEachHost } from '../../base/parallel.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
@@ -15,6 +16,7 @@ import SCRIPT from './check-boot.sh';
 export async function verifyBoot(
   { profile, state, signal, jobs = [] }: Pick<ConvergeOptions, 'profile' | 'jobs' | 'state' | 'signal'>,
   transports: ReadonlyMap<string, Transport>,
+  factsAfterRun: readonly HostFacts[] = [],
 ): Promise<void> {
   const { adopted } = await state.read();
   await forEachHost([...transports], async ([host, transport]) => {
@@ -23,6 +25,9 @@ export async function verifyBoot(
     const former = adopted?.[host]?.service;
     if (former !== undefined && former !== layout.serviceName) return;
     const args = listBootServices(profile, layout, jobs);
+    // The facts script makes the same check.
+    const services = factsAfterRun.find((facts) => facts.host === host)?.services;
+    if (services && args.every((name) => services[name]?.enabled)) return;
     const { stdout } = await transport.exec(SCRIPT, { args, privileged: true, signal, label: t`next boot` });
     const missing = stdout
       .toString()

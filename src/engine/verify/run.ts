@@ -1,6 +1,7 @@
 /** The final verification of a run. */
 
 import { asWizardError, WizardError } from '../../base/errors.ts';
+import type { HostFacts } from '../../base/facts.ts';
 import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
@@ -25,6 +26,7 @@ export async function verifyRun(
   transports: ReadonlyMap<string, Transport>,
   readOnly: boolean,
   peers?: ReadonlyMap<string, TlsCredentials>,
+  factsAfterRun?: Promise<readonly HostFacts[]>,
 ): Promise<string[]> {
   const { profile, state, emit, signal } = options;
   const { renews, isMidMove, off = [], outsiders = [] } = options.operation.allowed;
@@ -92,7 +94,7 @@ export async function verifyRun(
   // An empty plan has just checked this, and a renewal changes only certificates.
   if (!readOnly && renews === undefined && options.embedded === undefined) {
     const { verifyBoot } = await import('./boot.ts');
-    await verifyBoot(options, transports);
+    await verifyBoot(options, transports, await factsAfterRun);
   }
   // Details of the verification would bury the result of an operation that is not about certificates.
   const isBrief = options.operation.headline !== undefined && renews === undefined;

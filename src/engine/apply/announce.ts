@@ -1,0 +1,23 @@
+/** Lets the short steps of a host share one sudo call. */
+
+import BOOT from '../../hosts/scripts/boot.sh';
+import DISK_SCRIPT from '../../hosts/scripts/disk.sh';
+import { PUT_SCRIPT } from '../../hosts/scripts/put.ts';
+import type { AnnouncedScript } from '../../hosts/transport.ts';
+import type { Turn } from '../../plan/rounds.ts';
+import type { Action } from '../../plan/types.ts';
+import type { ApplyContext } from '../options.ts';
+import { SWITCH_SCRIPT } from './archive.ts';
+import ENSURE_USER from './ensure-user.sh';
+
+/** Any other script gets its own call. */
+const SCRIPTS: Partial<Record<Action['kind'], AnnouncedScript>> = {
+  'ensure-user': { script: ENSURE_USER },
+  'switch-etcd': { script: SWITCH_SCRIPT },
+  'measure-disk': { script: BOOT, loads: DISK_SCRIPT },
+  files: { script: BOOT, loads: PUT_SCRIPT },
+};
+
+export function announceSteps({ transports }: ApplyContext, { host, steps }: Turn): void {
+  transports.get(host)?.announce?.(steps.flatMap(({ kind }) => SCRIPTS[kind] ?? []));
+}
