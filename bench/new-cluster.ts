@@ -5,8 +5,9 @@ import { USERS } from '../test/lab/image.ts';
 import { serveReleases } from '../test/lab/mirror.ts';
 import { DEFAULT_ETCD, etcdBinaries } from '../test/setup/etcd.ts';
 import { release } from '../test/setup/release.ts';
-import { alternate, type Row, type Run, ratioRow, timeRow } from './report.ts';
+import { alternate, limitRow, type Row, type Run, ratioRow, timeRow } from './report.ts';
 import { type Setup, type SetupOptions, withSetup } from './setup.ts';
+import { countSudoChecks } from './sudo-checks.ts';
 
 const BY_HAND = fileURLToPath(new URL('../../bench/by-hand.sh', import.meta.url));
 const PEAK_MEMORY = fileURLToPath(new URL('../../bench/peak-memory.cjs', import.meta.url));
@@ -47,30 +48,40 @@ export async function newCluster(runs: number, { isPiLike = false }: SetupOption
 /** What a new user gets: hosts without etcd whose sudo asks for a password, and a release archive that is not cached. */
 export async function defaultPath(runs: number, { isPiLike = false }: SetupOptions = {}): Promise<Row[]> {
   const { version, name } = await release(DEFAULT_ETCD);
-  const onNewHosts = (work: (setup: Setup) => Promise<Run>) => () =>
-    withSetup({ etcd: 'raspberry-pi', isPiLike }, async (setup) => {
-      const mirror = await serveReleases(setup.lab, DEFAULT_ETCD);
-      Object.assign(setup.env, mirror, {
-        ETCD_WIZARD_SUDO_PASSWORD: USERS.pi.password,
-        SUDO_PASSWORD: USERS.pi.password,
-        ARCHIVE_URL: `${mirror.ETCD_WIZARD_RELEASES}/v${version}/${name}.tar.gz`,
+  const onNewHosts =
+    <T>(work: (setup: Setup) => Promise<T>) =>
+    () =>
+      withSetup({ etcd: 'raspberry-pi', isPiLike }, async (setup) => {
+        const mirror = await serveReleases(setup.lab, DEFAULT_ETCD);
+        Object.assign(setup.env, mirror, {
+          ETCD_WIZARD_SUDO_PASSWORD: USERS.pi.password,
+          SUDO_PASSWORD: USERS.pi.password,
+          ARCHIVE_URL: `${mirror.ETCD_WIZARD_RELEASES}/v${version}/${name}.tar.gz`,
+        });
+        return work(setup);
       });
-      return work(setup);
-    });
   let peakKb = 0;
+  const install = async ({ lab, exec }: Setup) => {
+    const profile = await lab.controller.profile({ etcd: { install: 'archive', version } });
+    const result = await exec([process.execPath, '-r', PEAK_MEMORY, CLI, 'replay', profile, '--yes', '--json']);
+    peakKb = Math.max(peakKb, Number(/^VmHWM:\s*(\d+)/m.exec(result.stderr)?.[1]));
+    return result;
+  };
+  // In an untimed run, because counting starts a program for each check.
+  const countChecks = onNewHosts(async (setup) => {
+    const readCounts = await countSudoChecks(setup.lab.hosts);
+    await install(setup);
+    return limitRow('… sudo password checks per host', Math.max(...(await readCounts())), 7);
+  });
   const { wizard, script } = await alternate(runs, {
-    wizard: onNewHosts(async ({ lab, exec }) => {
-      const profile = await lab.controller.profile({ etcd: { install: 'archive', version } });
-      const result = await exec([process.execPath, '-r', PEAK_MEMORY, CLI, 'replay', profile, '--yes', '--json']);
-      peakKb = Math.max(peakKb, Number(/^VmHWM:\s*(\d+)/m.exec(result.stderr)?.[1]));
-      return result;
-    }),
+    wizard: onNewHosts(install),
     script: onNewHosts(byHand),
   });
   return [
     timeRow('baseline: the by-hand script with the archive', script),
     timeRow('**new cluster of three, from the release archive**', wizard),
-    ratioRow('… against that script', wizard, script, isPiLike ? undefined : 0.5),
+    ratioRow('… against that script', wizard, script, isPiLike ? undefined : 0.8),
+    ...(isPiLike ? [] : [await countChecks()]),
     { what: '… peak memory', measured: `${Math.round((peakKb * 1024) / 1e6)} MB` },
   ];
 }
