@@ -110,7 +110,7 @@ export async function listClientAdvice(
   const found = await findOldEndpoints(transports, before, urls);
   return [
     '',
-    t`Clients need the new list of endpoints:`,
+    t`Clients that you configured yourself need the new endpoints:`,
     ...urls.map((url) => `  ${url}`),
     ...[...groupBy(found, ({ file }) => PROGRAMS.find(({ path }) => path.test(file)))].flatMap(([program, files]) =>
       program === undefined
