@@ -9,6 +9,6 @@ export const KEYS = {
   /** Those that the doctor suggests, or the log of those that have run. */
   commands: 'l',
   /** An unfinished operation. */
-  resume: 'g',
+  resume: 'F',
   help: '?',
 } as const;

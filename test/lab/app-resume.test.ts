@@ -26,13 +26,13 @@ it.each([
   await screen.type('$EW');
   await screen.shows(/❯ .*homelab/);
   await screen.press('Enter');
-  await screen.shows(/Press\s+g\s+to\s+finish/);
+  await screen.shows(/Press\s+F\s+to\s+finish/);
   if (from === 'doctor') {
     await screen.press('d');
-    await screen.shows(/g finish.*check again/s, 60_000);
+    await screen.shows(/F finish.*check again/s, 60_000);
     expect(await screen.visible()).not.toContain('fix it');
   }
-  await screen.press('g');
+  await screen.press('F');
   await screen.shows(/y apply/, 60_000);
   // A plan ignores keys that arrive before it could have been read.
   await sleep(1000);

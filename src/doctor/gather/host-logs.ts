@@ -46,7 +46,7 @@ export function listLoggedPeers(logs: FileReport['logs']): { id: string; peerUrl
       const [, id, urls = ''] = MEMBER_ENTRIES.map((pattern) => pattern.exec(row)).find(Boolean) ?? [];
       const peerUrls = urls.match(/https?:\/\/[^\s",]+/g) ?? [];
       // By address: a journal also has the members that were there before.
-      if (id !== undefined) peers.set(urls.replace(/https?:/g, ''), { id, peerUrls });
+      if (id !== undefined) peers.set(peerUrls.join().replace(/https?:/g, ''), { id, peerUrls });
     }
   }
   return [...peers.values()];

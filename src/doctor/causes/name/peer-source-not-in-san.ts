@@ -100,7 +100,7 @@ export const peerSourceNotInSan: Cause = {
   ruledOutBy: [certificateHasName],
   suggestedBy: { 'address-changed': 4 },
   instructions: [
-    t`If {name} is that member’s own address, reissue its peer certificate with it in the SANs.`,
+    t`If the rejected address is that member’s own, reissue its peer certificate with it in the SANs.`,
     t`If the certificate has only DNS names, the receiving member must be able to resolve them through DNS or /etc/hosts; wildcards also need a reverse lookup (etcd-wizard handoff dns PROFILE --ptr).`,
     t`Otherwise, make it connect from its own address: check its routes ("ip route get") and remove any NAT between members. In etcd 3.6 and later, you can also set feature-gates: SetMemberLocalAddr=true if members advertise addresses.`,
   ],
