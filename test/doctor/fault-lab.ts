@@ -114,7 +114,9 @@ export async function openFaultLab(version: EtcdVersion, members = 3): Promise<F
       const read = async () =>
         (await Promise.all(log.map(({ path }) => readFile(path, 'utf8')))).join('\n').split('\n');
       // What was said of the fault before is no part of this one, and the prober says it once more some seconds later.
-      if ((await read()).some((line) => probed(line) !== undefined)) await sleep(PROBER_ECHO_MS);
+      // After a quick repair, it may not have said it yet.
+      const mayEcho = (line: string) => probed(line) !== undefined || /on peer endpoint.*bad certificate/.test(line);
+      if ((await read()).some(mayEcho)) await sleep(PROBER_ECHO_MS);
       const stale = new Set((await read()).map(probed));
       await Promise.all(log.map(({ path }) => truncate(path)));
       await injectFault(bench, fault);

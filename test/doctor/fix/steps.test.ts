@@ -96,3 +96,29 @@ describe('the steps for a cluster without a profile', () => {
     expect(findings[0]?.fix.words.at(-1)).toContain('No exact steps');
   });
 });
+
+it.each([
+  ['https', true],
+  ['http', false],
+])('a member without a peer CA that dials %s now is proved to need one: %s', async (scheme, expected) => {
+  const evidence = await broken(({ evidence, pi2 }) => {
+    pi2.settings = pi2.settings.filter(({ flag }) => !/^peer-(?:trusted|client)/.test(flag));
+    delete pi2.files['peer-ca'];
+    evidence.dials = evidence.dials.filter(({ from }) => from === 'controller');
+    for (const entry of pi2.memberList ?? [])
+      entry.peerUrls = entry.peerUrls.map((url) => url.replace('https', scheme));
+    const error = 'x509: certificate signed by unknown authority';
+    evidence.lines.push({
+      host: 'pi2',
+      program: 'etcd',
+      port: 'peer',
+      message: '',
+      error,
+      raw: error,
+      fields: {},
+      count: 9,
+    });
+  });
+  const { findings } = diagnoseEvidence(evidence).diagnosis;
+  expect(findings.some(({ id, certainty }) => id === 'wrong-ca' && certainty === 'proved')).toBe(expected);
+});

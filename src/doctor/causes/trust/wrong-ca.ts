@@ -20,6 +20,7 @@ import {
   findMemberAt,
   findSetting,
   formatSetting,
+  getPeerUrls,
   getSettingValue,
   hasKnownSettings,
   isFlagOn,
@@ -83,6 +84,8 @@ const detectMissingTrustedCa = forEachMember((member, { members }) =>
 const detectMissingPeerCa = forEachMember((member, evidence) => {
   if (evidence.source === 'lines' || !hasKnownSettings(member) || hasAutoTls(member, 'peer')) return [];
   if (getSettingValue(member, 'peer-trusted-ca-file') !== '' || isFlagOn(member, 'peer-client-cert-auth')) return [];
+  const dialed = evidence.members.flatMap((other) => (other === member ? [] : getPeerUrls(member, other)));
+  if (dialed.length > 0 && dialed.every(({ scheme }) => scheme === 'http')) return [];
   const rejection = evidence.lines.find(({ host, remote = '', port, error }) => {
     if (port !== 'peer') return false;
     if (host === member.name) return UNKNOWN_AUTHORITY.test(error);
