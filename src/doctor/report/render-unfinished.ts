@@ -4,10 +4,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { BLANK, command, head, more, type ReportInput, type ReportSection, text } from './sections.ts';
 
-export function withUnfinished(
-  report: ReportSection[],
-  { diagnosis, full }: ReportInput,
-): ReportSection[] {
+export function withUnfinished(report: ReportSection[], { diagnosis, full }: ReportInput): ReportSection[] {
   const { unfinished, findings } = diagnosis;
   if (unfinished === undefined) return report;
   const sections = [

@@ -57,7 +57,7 @@ const readSteps = (report: string): string[] =>
   [...report.matchAll(/^ +(?:change +)?\d+\. .*\n((?: {8,}(?!\d+\. )\S.*\n)+)/gm)].map(([, command = '']) => command);
 
 /** @param report may ask for the path of a CA's key */
-export async function runStep({ lab, layout }: HandBuiltCluster, command: string, report: string) {
+async function runStep({ lab, layout }: HandBuiltCluster, command: string, report: string) {
   const { etcdctl } = await etcdBinaries(layout.version);
   const env: Record<string, string> = { PATH: `${lab.controller.home}/bin:${dirname(etcdctl)}:${process.env.PATH}` };
   for (const [, ca, variable = ''] of report.matchAll(/CA "(\S+)" was not found.*?(CA_KEY\w*)=/g))

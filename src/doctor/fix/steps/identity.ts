@@ -22,7 +22,7 @@ const DAY_MS = 86_400_000;
 const PLAIN_SAN = /^(?:DNS:[\w*.-]+|IP:[\da-f.:]+|(?:URI|email):[\w@:/.+-]+)$/i;
 
 /** The previous lifetime, between one year and ten. */
-export function chooseDays(old: StoredCertificate | undefined): number {
+function chooseDays(old: StoredCertificate | undefined): number {
   const days = old === undefined ? 0 : Math.round((old.info.notAfter - old.info.notBefore) / DAY_MS);
   return Math.min(Math.max(days, 365), 3650);
 }
