@@ -77,6 +77,17 @@ describe('the steps for a cluster without a profile', () => {
     expect(script).toMatch(/10\.0\.20\.13:2379\/health.*systemctl restart/s);
   });
 
+  it.each([
+    ['client-ca', true],
+    ['peer-ca', false],
+  ] as const)('warn that replacing the %s locks out clients: %s', async (role, expected) => {
+    const { findings, steps } = await findFix(async ({ pi2 }) => {
+      pi2.files[role] = fileOf('/etc/ssl/etcd/other.pem', (await makeCa('other')).pem);
+    });
+    expect(steps).not.toEqual([]);
+    expect(/locks out.*"other"/.test(findings.flatMap(({ fix }) => fix.words).join())).toBe(expected);
+  });
+
   it('leave the members alone if only the client has the wrong CA', async () => {
     const { steps } = await findFix(async ({ evidence }) => {
       Object.assign(evidence.client ?? {}, { ca: fileOf('/home/me/ca.pem', (await makeCa('other')).pem) });

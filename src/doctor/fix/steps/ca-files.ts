@@ -43,10 +43,19 @@ export function planCaFiles(change: MemberChange, authorities: Authorities, clus
     assignFile(change, role, provideCa(change, port, { ca, sharing }, cluster));
     change.faults.add('trust').add('file');
     if (change.trusts[port]?.some((each) => !isValid(each, cluster.now))) change.faults.add('dates');
+    if (port === 'client') warnOfLockout(change, ca, cluster);
     change.trusts[port] = [ca];
     change.hasNewCa = true;
     if (port === 'peer') markCutOff(change, file);
   }
+}
+
+/** The doctor cannot know which clients use the CAs that the member trusts now. */
+function warnOfLockout({ trusts, summary }: MemberChange, kept: StoredCertificate, { now }: Cluster): void {
+  const dropped = trusts.client?.filter((each) => isValid(each, now) && !isSameCa(each, kept)) ?? [];
+  if (dropped.length === 0) return;
+  const names = dropped.map((each) => `"${nameCertificate(each)}"`).join(', ');
+  summary.push(t`This locks out any client with a certificate from the previous CA ${names}.`);
 }
 
 /** etcd refuses a CA file with any other block. */
