@@ -16,6 +16,7 @@ const REPORTS: Record<LayoutName, [cause: string, Case][]> = {
   yaml: [
     ['wrong-ca', { faults: [['no peer CA', 'peer']] }],
     ['file-unreadable', { faults: [['closed folder', 'peer']] }],
+    ['file-unreadable', { faults: [['key in a home folder', 'server', 1]] }],
   ],
   variables: [
     ['peer-http-https-mix', { faults: [['https without member update', 'peer']], hasNoClient: true }],

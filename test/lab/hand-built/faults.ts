@@ -101,6 +101,13 @@ export const FAULTS = {
     needsUser: true,
     inject: ({ cluster, host, kind }) => host.sh(`chown root:root ${cluster.key(kind)}`),
   },
+  'key in a home folder': {
+    needsUser: true,
+    async inject({ cluster, host, kind, prefix }) {
+      await host.sh(`chmod 700 /root; cp ${cluster.key(kind)} /root/${kind}.key`);
+      cluster.settings(host)[`${prefix}key-file`] = `/root/${kind}.key`;
+    },
+  },
   'key deleted': { inject: ({ cluster, host, kind }) => host.sh(`rm ${cluster.key(kind)}`) },
   'closed folder': {
     needsUser: true,
