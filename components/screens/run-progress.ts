@@ -56,6 +56,7 @@ export class RunProgress {
   outcome: Extract<RunEvent, { type: 'finished' }>['outcome'] | undefined;
   /** Progress as reported by a run that has no plan. */
   #share: number | undefined;
+  readonly #transientNotes: string[] = [];
 
   /** @param now milliseconds of any clock */
   apply(event: RunEvent, now: number): void {
@@ -83,8 +84,10 @@ export class RunProgress {
         break;
       case 'note':
         this.notes.push(event.text);
+        if (event.transient) this.#transientNotes.push(event.text);
         break;
       case 'finished':
+        this.#logTransientNotes();
         this.#finish(event.outcome);
     }
   }
@@ -129,10 +132,15 @@ export class RunProgress {
     if (state === 'failed') row.failed = detail ?? t`could not be reached`;
   }
 
+  #logTransientNotes(): void {
+    for (const line of this.#transientNotes.splice(0)) {
+      this.notes.splice(this.notes.indexOf(line), 1);
+      this.#addToLog({ host: 'controller', stream: 'stdout', line });
+    }
+  }
+
   #applyPlan(plan: Plan): void {
-    // The archive is downloaded before the plan is made, so the notes about that are out of date.
-    if (this.plan === undefined && plan.actions.some(({ kind }) => kind === 'send-archive'))
-      for (const line of this.notes.splice(0)) this.#addToLog({ host: 'controller', stream: 'stdout', line });
+    this.#logTransientNotes();
     this.plan = plan;
     // A changed plan replaces the first one.
     for (const row of this.hosts) {

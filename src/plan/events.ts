@@ -39,7 +39,12 @@ export type RunEvent =
       outcome: 'ok' | 'failed' | 'unchecked';
       detail?: string;
     }
-  | { type: 'note'; text: string }
+  | {
+      type: 'note';
+      text: string;
+      /** Reports a download, and is out of date once the run has a plan or a result. */
+      transient?: true;
+    }
   | {
       type: 'finished';
       outcome: 'healthy' | 'saved' | 'removed' | 'nothing-to-do' | 'declined' | 'waiting' | 'failed' | 'interrupted';

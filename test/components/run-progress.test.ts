@@ -188,10 +188,11 @@ describe('the log of a run', () => {
   });
 });
 
-test('the note about a download moves to the log once the plan is made', () => {
+test('only the note about a download moves to the log once the plan is made', () => {
   const progress = new RunProgress();
-  const actions = [{ id: 'send', kind: 'send-archive', host: 'pi1' } as Action];
-  progress.apply({ type: 'note', text: 'Downloading etcd.' }, 0);
-  progress.apply({ type: 'plan', plan: { ...fakePlan(), actions } }, 1);
-  expect(progress).toMatchObject({ notes: [], log: [{ line: 'Downloading etcd.' }] });
+  progress.apply({ type: 'note', text: 'Downloading etcd.', transient: true }, 0);
+  progress.apply({ type: 'note', text: 'A key was installed.' }, 0);
+  expect(progress.notes).toHaveLength(2);
+  progress.apply({ type: 'plan', plan: fakePlan() }, 1);
+  expect(progress).toMatchObject({ notes: ['A key was installed.'], log: [{ line: 'Downloading etcd.' }] });
 });

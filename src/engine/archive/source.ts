@@ -209,7 +209,7 @@ async function fetchArchive(
   const cached = await readFile(kept).catch(() => undefined);
   if (cached !== undefined && sha256(cached) === sum) return cached;
   const name = getFileName(url);
-  emit({ type: 'note', text: t`Downloading ${name} to this computer.` });
+  emit({ type: 'note', text: t`Downloading ${name} to this computer.`, transient: true });
   const report = (reason: string) => emit({ type: 'waiting', host: 'controller', reason });
   let reportedAt = Date.now();
   let hasReported = false;

@@ -43,7 +43,7 @@ export const operations: Feature['operations'] = {
 async function fetchFile(io: CommandIo, name: string, file: string, run: RunContext): Promise<string> {
   const { fetchBackup } = await import('./backups/fetch.ts');
   const { profile } = await (await import('../../profile/store.ts')).openProfile(io, name);
-  const report = (text: string) => run.emit({ type: 'note', text });
+  const report = (text: string) => run.emit({ type: 'note', text, transient: true });
   const request = { profile, reference: name, options: {}, questions: run.interaction, report };
   return fetchBackup({ ...io, signal: run.signal }, file, request);
 }

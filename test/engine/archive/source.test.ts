@@ -87,7 +87,7 @@ describe('an archive by URL', () => {
     expect(await source.bytes('amd64')).toEqual(good);
     expect(await readdir(join(cacheDir, 'archives'))).toEqual([`${sum}.tar.gz`]);
     expect((await stat(join(cacheDir, 'archives', `${sum}.tar.gz`))).mode & 0o777).toBe(0o600);
-    expect(events).toEqual([{ type: 'note', text: `Downloading ${NAME} to this computer.` }]);
+    expect(events).toEqual([{ type: 'note', text: `Downloading ${NAME} to this computer.`, transient: true }]);
     await source.examine(needed, undefined);
     // Another run has the sum from what was recorded, and needs no server at all.
     const recorded = { amd64: { source: `${base}/v/${NAME}`, sha256: sum, version: '3.5.33' } };
