@@ -40,6 +40,18 @@ interface Run extends Style {
   column: number;
 }
 
+/** tmux carries a style over from one line to the next. Each of these lines begins with the style that it inherits. */
+export function splitLines(frame: string): string[] {
+  let inherited = '';
+  return frame.split('\n').map((text) => {
+    const line = inherited + text;
+    const sequences = line.match(/\x1b\[[\d;]*m/g) ?? [];
+    const lastReset = sequences.findLastIndex((each) => /\[0?[;m]/.test(each));
+    inherited = sequences.slice(Math.max(lastReset, 0)).join('');
+    return line;
+  });
+}
+
 /** One line of `capture-pane -e` as runs of equal style. */
 function runsOf(line: string): Run[] {
   const runs: Run[] = [];
@@ -69,7 +81,7 @@ function runsOf(line: string): Run[] {
 
 /** @param frame as tmux captures it with `-e`: text and SGR sequences alone */
 export function svg(frame: string, title: string, columns = 80): string {
-  const lines = frame.replace(/\n+$/, '').split('\n');
+  const lines = splitLines(frame.replace(/\n+$/, ''));
   return drawWindow(lines.flatMap(drawLine), title, { rows: lines.length, columns });
 }
 
