@@ -70,7 +70,7 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
   });
 
   it('connect K3s', async () => {
-    await fakeK3sInstaller(lab.host(0), kubernetes ?? '');
+    for (const host of members()) await fakeK3sInstaller(host, kubernetes ?? '');
     const printed = await run(read('k3s', 'Connect and install')[0]);
     const [install = ''] = /ssh -t .*/.exec(printed) ?? [];
     // The wizard keeps host keys in its own file, so OpenSSH has yet to see this one.
@@ -78,7 +78,8 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     expect(await pasteCommands(lab, install)).toBe(1);
     const hasStarted = async () => (await etcdctl('get /registry/namespaces/default --keys-only')) !== '';
     await waitFor('the API server has started', hasStarted, 120_000, 1000);
-    await lab.host(0).sh('systemctl stop k3s; rm /usr/local/bin/curl');
+    await lab.host(0).sh('systemctl stop k3s');
+    for (const host of members()) await host.sh('rm /usr/local/bin/curl');
 
     const [list, check] = read('k3s', 'Check it');
     await screen.type('etcd-wizard shell homelab');

@@ -94,6 +94,6 @@ describe.skipIf(nft === undefined)('member behind address translation', () => {
     expect(replay.stderr).toMatch(
       /does not cover its source address.*pi2: .*valid for 10\.77\.0\.11, not 10\.77\.0\.200/,
     );
-    expect(replay.stderr).toContain('Address translation (NAT) between members is not allowed');
+    expect(replay.stderr).toContain('remove any NAT between members');
   });
 });
