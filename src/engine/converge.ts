@@ -7,7 +7,7 @@ import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import type { CaSource } from '../ca/types.ts';
 import { listMembers } from '../etcd/members.ts';
-import type { HeldLock } from '../hosts/lock.ts';
+import { announceRelease, type HeldLock } from '../hosts/lock.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { CertificateAuthority } from '../pki/types.ts';
 import { canServeWithoutTls, listAdoptedUrls } from '../plan/adopted.ts';
@@ -213,7 +213,10 @@ async function apply(
   if (actions.some(({ kind }) => kind === 'rotate-ca')) await recordApplied(options, members, plan);
   await applyPlan({ ...context, plan: { ...plan, actions } });
   await options.clients?.apply(options, plan, stamp, touched);
-  if (!plan.waiting && !plan.removal) await announceReading(run.members);
+  if (!plan.waiting && !plan.removal) {
+    await announceReading(run.members);
+    for (const transport of run.members.values()) announceRelease(transport);
+  }
   const record = async () => void (await recordApplied(options, members, plan));
   const recording = plan.actions.find(({ kind }) => kind === 'record-settings');
   if (!plan.waiting) await (recording ? performAction(recording, options, record) : record());

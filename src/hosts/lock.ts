@@ -111,6 +111,10 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
   };
 }
 
+/** Lets {@link HeldLock.release} share a sudo call with the scripts before it. */
+export const announceRelease = (transport: Transport): void =>
+  transport.announce?.([{ script: BOOT, loads: LOCK_SCRIPT }]);
+
 /** A controller that was suspended does not know yet that another run has taken the lock. */
 const guardTransport = (transport: Transport, lock: readonly string[], refresh: () => Promise<void>): Transport => ({
   host: transport.host,

@@ -18,6 +18,9 @@ const SCRIPTS: Partial<Record<Action['kind'], AnnouncedScript>> = {
   files: { script: BOOT, loads: PUT_SCRIPT },
 };
 
-export function announceSteps({ transports }: ApplyContext, { host, steps }: Turn): void {
-  transports.get(host)?.announce?.(steps.flatMap(({ kind }) => SCRIPTS[kind] ?? []));
+export function announceSteps({ transports, service }: ApplyContext, { host, steps, start }: Turn): void {
+  const transport = transports.get(host);
+  if (transport?.announce === undefined) return;
+  transport.announce(steps.flatMap(({ kind }) => SCRIPTS[kind] ?? []));
+  if (start) service.announceStart?.(transport);
 }

@@ -14,6 +14,8 @@ export interface ServiceControl {
    * @throws WizardError `start` with the last log lines as evidence, `timeout`, `interrupted`
    */
   start(transport: Transport, options: { restart: boolean; timeoutMs: number; signal?: AbortSignal }): Promise<void>;
+  /** Lets the next start or restart share a sudo call with the scripts before it. */
+  announceStart?(transport: Transport): void;
   stop(transport: Transport, options: { timeoutMs: number; signal?: AbortSignal }): Promise<void>;
   state(transport: Transport): Promise<string>;
   /** The last log lines of the member, oldest first, raw. */
@@ -97,6 +99,11 @@ export function createServiceControl(
         done.abort();
         await watching;
       }
+    },
+    announceStart(transport) {
+      // The verb and the timeout change only the arguments.
+      const { script } = findManager(transport).start('start', '0');
+      transport.announce?.([{ script }]);
     },
     async stop(transport, options) {
       const { stop, progress, reasons } = findManager(transport);
