@@ -115,16 +115,9 @@ export function renderMembers(view: HealthView): Rows {
   const { release } = health;
   return [
     members,
-    renderWarnings(view.canResume ? offerResume(health) : health, view),
+    renderWarnings(health, view),
     release && notice('warn', formatReleaseWarning(release, view.upgradeKey), cells - 1, cells < NARROW ? 1 : 3),
   ];
-}
-
-function offerResume(health: ClusterHealth): ClusterHealth {
-  const [first] = health.unfinished ?? [];
-  if (first === undefined) return health;
-  const others = health.remarks.filter((each) => each !== formatUnfinished(first));
-  return { ...health, remarks: [`${first.what} ${t`Press ${KEYS.resume} to finish it.`}`, ...others] };
 }
 
 function renderMemberCells(member: MemberHealth, view: HealthView): Cell[] {
@@ -182,15 +175,20 @@ function renderStackedMember(member: MemberHealth, view: HealthView, isChosen: b
   ];
 }
 
-function renderWarnings({ members, remarks, state, release }: ClusterHealth, { cells, hasFault }: HealthView): Rows {
+function renderWarnings(health: ClusterHealth, { cells, hasFault, canResume }: HealthView): Rows {
+  const { members, remarks, state, release } = health;
+  const resumable = canResume ? health.unfinished?.[0] : undefined;
+  const others = resumable ? remarks.filter((each) => each !== formatUnfinished(resumable)) : remarks;
   const say = (severity: 'bad' | 'warn', text: string) => notice(severity, text, cells - 1, cells < NARROW ? 1 : 3);
   const lines = flatten([
+    // First, because it may be the cause of the other warnings.
+    resumable && say('warn', `${resumable.what} ${t`Press ${KEYS.resume} to finish it.`}`),
     members.map((member) =>
       listWarnings(member)
         .slice(cells >= BESIDE ? 1 : 0)
         .map((text) => say(member.up ? 'warn' : 'bad', `${member.name}: ${text}`)),
     ),
-    remarks.map((text) => say(state === 'no-quorum' ? 'bad' : 'warn', text)),
+    others.map((text) => say(state === 'no-quorum' ? 'bad' : 'warn', text)),
   ]);
   const isFine =
     release === undefined && remarks.length === 0 && members.every((member) => listWarnings(member).length === 0);

@@ -9,6 +9,7 @@ import { renderMember } from '../../components/screens/member-lines.ts';
 import { CLUSTER_MENU } from '../../src/commands/app/cluster-menu.ts';
 import type { ClusterHealth, HealthSource, MemberHealth } from '../../src/health/types.ts';
 import type { CertificateInfo } from '../../src/pki/types.ts';
+import { formatUnfinished } from '../../src/plan/unfinished.ts';
 import { fakeHealth, fakeMember, livingSource } from '../terminal/fixtures/health.ts';
 import { draw, hang, KEY, settle } from './draw.tsx';
 import { expectWithin, joinRows, listColours } from './rows.ts';
@@ -124,6 +125,19 @@ describe('the health pane', () => {
     expect(pane.words()).toContain('e shell p clients b backups m members c settings u upgrade o more');
     await pane.press('o');
     expect(onAction).toHaveBeenCalledWith('more');
+  });
+
+  test('offers to finish an interrupted operation before the warnings that it causes', async () => {
+    const unfinished = [{ what: 'The membership change has not finished.', command: 'etcd-wizard member add' }];
+    const joining = fakeMember('pi2', DOWN, { reachable: false, error: 'connection refused' });
+    const health = fakeHealth([fakeMember('pi1'), joining], { unfinished, remarks: unfinished.map(formatUnfinished) });
+    const onAction = vi.fn();
+    const pane = openPane({ source: sourceOf(() => health), onAction, actions: CLUSTER_MENU });
+    await pane.fits('Press F');
+    expect(pane.words()).toMatch(/Press F.*connection refused/);
+    expect(pane.words()).not.toContain('member add');
+    await pane.press('F');
+    expect(onAction).toHaveBeenCalledWith('resume');
   });
 
   test('keeps the selected one of fifty members visible', async () => {
