@@ -2,6 +2,7 @@
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
+import { MEMBER_NAME } from '../../../src/profile/names.ts';
 import type { Profile } from '../../../src/profile/schema.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { describeFailures, parseHosts } from '../../../src/wizard/host-lines.ts';
@@ -87,10 +88,12 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
   if (unnamed !== undefined) {
     // As in the run, the host gets the key and the bastion of its predecessor.
     const { host: _host, port: _port, ...login } = (former ?? others.at(-1))?.ssh ?? {};
+    // Prompts and errors show this name. An IPv6 address is not a valid one.
+    const name = MEMBER_NAME.test(unnamed.address) ? unnamed.address : 'new-member';
     return (
       <HostnameLookup
         {...{ services, prompts }}
-        host={{ ...unnamed, name: 'new-member', ssh: { ...login, ...unnamed.ssh } }}
+        host={{ ...unnamed, name, ssh: { ...login, ...unnamed.ssh } }}
         onFound={(hostname) => finish(applyHostnames([...others, { ...unnamed, hostname }]).at(-1) ?? unnamed)}
         onBack={(reason) => {
           setUnnamed(undefined);

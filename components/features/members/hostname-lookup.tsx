@@ -20,7 +20,9 @@ export function HostnameLookup({ host, services, prompts, onFound, onBack }: Hos
   // biome-ignore lint/correctness/useExhaustiveDependencies: runs once, when the probe has ended
   useEffect(() => {
     if (probe?.state === 'ok') onFound(probe.hostname);
-    if (probe?.state === 'failed') onBack(`${host.address}: ${probe.what.replace(/\.$/, '')}. ${probe.why ?? ''}`);
+    if (probe?.state !== 'failed') return;
+    const what = probe.what.includes(host.address) ? probe.what : `${host.address}: ${probe.what}`;
+    onBack(`${what.replace(/\.$/, '')}. ${probe.why ?? ''}`);
   }, [probe]);
   return question ?? <LoadingScreen name={host.address} what={t`connecting`} onBack={() => onBack()} />;
 }

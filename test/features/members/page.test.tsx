@@ -103,10 +103,10 @@ const { profile } = toLoadedProfile(CLUSTER);
 const HOSTNAMES: Record<string, string> = { '10.0.41.1': 'raspberrypi', '10.0.42.1': 'shed', '10.0.43.1': 'pi1' };
 const services: AppServices = {
   ...fakeServices({ pace: 1 }),
-  probeHost: async ({ address }) =>
+  probeHost: async ({ name, address }) =>
     address in HOSTNAMES
       ? { state: 'ok', summary: '', warnings: [], hostname: HOSTNAMES[address] }
-      : { state: 'failed', what: 'cannot connect', next: [] },
+      : { state: 'failed', what: address === '10.0.45.1' ? `${name} denied the login` : 'cannot connect', next: [] },
 };
 
 /** @returns the edit, or else what the form says below its field */
@@ -129,6 +129,7 @@ test.each<[string, Partial<MemberFormProps>, Record<string, unknown>]>([
       '10.0.42.1': { verb: 'add', name: 'shed', address: '10.0.42.1' },
       '10.0.43.1': { verb: 'add', name: 'pi4', address: '10.0.43.1' },
       '10.0.44.1': '▲ 10.0.44.1: cannot connect.',
+      '10.0.45.1': '▲ 10.0.45.1 denied the login.',
       'attic=10.0.41.1': { verb: 'add', name: 'attic', address: '10.0.41.1' },
       '10.0.41.1 10.0.51.1': '▲ Type one host, such as pi@10.0.11.4.',
       '10.0.11.1': '▲ 10.0.11.1 is already used by pi1.',
