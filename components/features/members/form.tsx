@@ -2,7 +2,6 @@
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
-import { MEMBER_NAME } from '../../../src/profile/names.ts';
 import type { Profile } from '../../../src/profile/schema.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { describeFailures, parseHosts } from '../../../src/wizard/host-lines.ts';
@@ -89,7 +88,7 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
     // As in the run, the host gets the key and the bastion of its predecessor.
     const { host: _host, port: _port, ...login } = (former ?? others.at(-1))?.ssh ?? {};
     // Prompts and errors show this name. An IPv6 address is not a valid one.
-    const name = MEMBER_NAME.test(unnamed.address) ? unnamed.address : 'new-member';
+    const name = unnamed.address.includes(':') ? 'new-member' : unnamed.address;
     return (
       <HostnameLookup
         {...{ services, prompts }}
