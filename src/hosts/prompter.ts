@@ -4,6 +4,7 @@ import type { ChangedHostKey } from '../base/changed-host-keys.ts';
 import { createInterruptedError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { createQueue, type Queue } from '../base/parallel.ts';
+import { pauseHostTimeouts } from './prompt-clock.ts';
 import type { ConnectQuestions } from './transport.ts';
 
 type SecretQuestion = Omit<Parameters<ConnectQuestions['secret']>[0], 'retry'>;
@@ -64,7 +65,7 @@ export class PromptQueue {
         prompt: t`${question.prompt} (Enter: same as ${offer.host})`,
         mayBeEmpty: true,
       };
-      const typed = await this.#questions.secret({ ...question, retry, ...offered });
+      const typed = await pauseHostTimeouts(() => this.#questions.secret({ ...question, retry, ...offered }));
       const given = typed === '' ? offer?.secret : typed;
       const answer = given === wrong && !mayBeRight ? undefined : given;
       this.#secrets.set(id, answer ?? null);

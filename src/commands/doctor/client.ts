@@ -25,6 +25,7 @@ import type { CommandIo } from '../../frontends/io.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import { createLocalTransport } from '../../hosts/local.ts';
 import { listOwnAddresses } from '../../hosts/own-addresses.ts';
+import { createHostTimeout } from '../../hosts/prompt-clock.ts';
 import { MAX_CONFIG_BYTES } from '../../hosts/scripts/client.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { openProfile } from '../../profile/store.ts';
@@ -131,7 +132,7 @@ async function inspectOn(
     });
   const cluster = await findSavedCluster(io, configs, profile);
   const check = { host: host.name ?? THIS_COMPUTER, check: t`client files and connections` };
-  const limit = AbortSignal.timeout(options.timeout * 1000);
+  const limit = createHostTimeout(options.timeout * 1000);
   const signal = AbortSignal.any([options.signal, limit]);
   if (configs.length > 0) options.emit({ ...check, state: 'running' });
   const explainFailure = (thrown: unknown): never => {

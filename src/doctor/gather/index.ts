@@ -11,6 +11,7 @@ import { findListed, normalizeUrl } from '../../etcd/members.ts';
 import { formatDetour } from '../../health/warnings.ts';
 import { parsePort } from '../../hosts/discovery/instances.ts';
 import { gatherFacts } from '../../hosts/facts.ts';
+import { createHostTimeout, getPromptMs } from '../../hosts/prompt-clock.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { DialEvidence, Evidence, LogLine, MemberEvidence } from '../evidence.ts';
 import { type EmitCheck, THIS_COMPUTER } from '../progress.ts';
@@ -60,9 +61,9 @@ export interface GatherRequest {
 
 /** @throws WizardError `interrupted` */
 export async function gatherEvidence(request: GatherRequest): Promise<Evidence> {
-  const limit = AbortSignal.timeout(request.limitMs);
+  const limit = createHostTimeout(request.limitMs);
   const signal = AbortSignal.any([request.signal, limit]);
-  const at = request.now();
+  const began = { at: request.now(), promptMs: getPromptMs() };
   const gaps: Evidence['gaps'] = [];
   const runCheck = createCheckRunner(request, signal, gaps);
   const transports = new Map<string, Transport>();
@@ -114,7 +115,8 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
     own.evidence.caKey = await findCaKey(own.evidence.ca);
   return renameMembers({
     source: request.source,
-    at,
+    // Most evidence is from after the prompts, and would otherwise look like a clock that is ahead.
+    at: began.at + Math.round(getPromptMs() - began.promptMs),
     client: route.skipsClient ? undefined : own?.evidence,
     members: asked.map((member) => ({ ...member, ...moved.find(({ name }) => name === member.name) })),
     dials,
@@ -162,7 +164,7 @@ const createCheckRunner =
   (request: GatherRequest, whole: AbortSignal, gaps: Evidence['gaps']): RunCheck =>
   async (host, check, work, share = TIME_SHARE) => {
     const limitMs = Math.ceil(request.limitMs * share);
-    const late = AbortSignal.timeout(limitMs);
+    const late = createHostTimeout(limitMs);
     const until = AbortSignal.any([whole, late]);
     request.emit({ host, check, state: 'running' });
     try {

@@ -3,8 +3,10 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
+import { pause } from '../../../src/base/parallel.ts';
 import { type GatherRequest, gatherEvidence } from '../../../src/doctor/gather/index.ts';
 import type { CheckEvent } from '../../../src/doctor/progress.ts';
+import { PromptQueue } from '../../../src/hosts/prompter.ts';
 import { DialError, type Transport } from '../../../src/hosts/transport.ts';
 
 /** Takes connections and never says a word. */
@@ -78,6 +80,29 @@ describe('gatherEvidence', () => {
       ['running', undefined],
       ['failed', 'no response within 1 s'],
     ]);
+  });
+
+  it('does not count the time that the user takes to type a password', async () => {
+    const prompts = new PromptQueue({
+      acceptHostKey: async () => false,
+      secret: () => pause(1800).then(() => 'typed'),
+    });
+    const asks = hostThat(async () => {
+      await prompts.secret({ id: 'sudo', kind: 'sudo-password', prompt: 'Password' });
+      throw new WizardError('privilege', 'The password was tried.');
+    });
+    const began = Date.now();
+    const { evidence } = look({
+      hosts: new Map([
+        ['pi1', asks],
+        ['pi2', hangs],
+      ]),
+      limitMs: 1500,
+    });
+    const { gaps, at } = await evidence;
+    expect(gaps).toContainEqual({ host: 'pi1', what: 'The password was tried.' });
+    expect(gaps).toContainEqual({ host: 'pi2', what: expect.stringContaining('did not respond') });
+    expect(at).toBeGreaterThan(began + 1500);
   });
 
   it('stops immediately when the user interrupts it', async () => {
