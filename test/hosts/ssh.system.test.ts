@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { openTransport, openTransports } from '../../src/hosts/connect.ts';
 import type { Transport } from '../../src/hosts/transport.ts';
 import { freePort, MISSING, ROOT, type Sshd, startSshd } from './sshd.ts';
@@ -102,12 +102,15 @@ describe.skipIf(MISSING !== undefined)('an SSH transport', () => {
   });
 
   test('ends running and queued commands on an interruption', async () => {
+    // sshd does not signal root's commands. They keep their sessions, which later tests would lack on a shared connection.
+    const busy = await openTransport(world.host(sshd), world.options());
+    onTestFinished(() => busy.close());
     const stop = new AbortController();
-    const runs = Array.from({ length: 12 }, () => pi.exec('sleep 60', { signal: stop.signal }));
+    const runs = Array.from({ length: 12 }, () => busy.exec('sleep 60', { signal: stop.signal }));
     setTimeout(() => stop.abort(), 200);
     for (const run of await Promise.allSettled(runs))
       expect(run).toMatchObject({ status: 'rejected', reason: { code: 'interrupted' } });
-    expect((await pi.exec('echo still there')).stdout.toString()).toBe('still there\n');
+    expect((await busy.exec('echo still there')).stdout.toString()).toBe('still there\n');
   });
 
   test('does not finish a canceled upload to a command that ignores the signal, as under sudo', async () => {
