@@ -31,7 +31,7 @@ export function createHostTimeout(limitMs: number): AbortSignal {
   const check = () => {
     const leftMs = deadline - readClock();
     if (leftMs > 0) setTimeout(check, openPrompts > 0 ? Math.max(leftMs, MIN_POLL_MS) : leftMs).unref();
-    else controller.abort(new DOMException('The operation timed out.', 'TimeoutError'));
+    else controller.abort(new DOMException('timeout', 'TimeoutError'));
   };
   setTimeout(check, limitMs).unref();
   return controller.signal;
