@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Diagnosis } from '../../src/doctor/types.ts';
 import { waitFor } from '../setup/process.ts';
 import { HandBuiltCluster } from './hand-built/cluster.ts';
+import { FAULTS } from './hand-built/faults.ts';
 import { fix, runFix } from './hand-built/fix.ts';
 import { ALPINE, LAYOUTS } from './hand-built/layouts.ts';
 import {
@@ -70,6 +71,22 @@ describe('members with an environment file', { timeout: 400_000 }, () => {
     await cluster.writeOwn({ 'ca.pem': expired });
     expect(await fix(cluster, given)).not.toContain('--ca-key');
   });
+
+  it.each(['key of root', 'other key'] as const)(
+    'are started if a repair of "%s" ended before that, and systemd has given up',
+    async (fault) => {
+      const cluster = await buildBroken(lab, layout, NONE);
+      const host = lab.host(1);
+      const dropIn = '/etc/systemd/system/etcd.service.d/once.conf';
+      await host.write(dropIn, '[Service]\nRestart=no\n');
+      await host.sh('systemctl daemon-reload; cp -a /etc/etcd/ssl /root/right');
+      await FAULTS[fault].inject({ cluster, host, kind: 'peer', prefix: 'peer-' });
+      await host.sh('! systemctl restart etcd');
+      await host.sh(`cp -r --preserve=mode,ownership /root/right/. /etc/etcd/ssl; rm -r /root/right`);
+      await host.sh(`rm ${dropIn}; systemctl daemon-reload`);
+      expect(await fix(cluster, NONE)).toContain('"outcome":"repaired"');
+    },
+  );
 
   it('stay up if the steps for https are pasted a second time', async () => {
     const given: Case = { faults: [['https without member update', 'peer']] };

@@ -31,7 +31,7 @@ export function describePlan({ words, steps, changes, cluster }: Repair, newCa: 
     ...words,
     ...(steps.some(({ restarts }) => restarts) ? [] : [t`No member is restarted.`]),
     isOnHosts
-      ? t`No data changes. Each host keeps the replaced files in ${locateBackups(cluster)}.`
+      ? t`No data changes. Each host saves the previous state in ${locateBackups(cluster)}.`
       : t`The replaced files are kept as *.bak.`,
   ];
 }

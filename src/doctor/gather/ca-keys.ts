@@ -1,10 +1,11 @@
 /** Finds a CA's key on this computer, and reads the one that the user names. Only its public half becomes evidence. */
 
 import { readdir, realpath } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { unique } from '../../base/unique.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { FileEvidence, GivenCaKey } from '../evidence.ts';
+import { getStem } from '../fix/steps/certificates.ts';
 import { readLocalFile } from './client.ts';
 import { inspectFiles } from './host.ts';
 import { buildKeyFile, buildPublicFile, listNearbyFiles } from './host-files.ts';
@@ -14,8 +15,6 @@ type KeyFiles = Omit<GivenCaKey, 'host'>;
 /** A folder with more is not a CA's. */
 const MAX_SUBFOLDERS = 32;
 const MAX_KEYS = 32;
-
-const getStem = (path: string): string => basename(path).replace(/(?:[-_.]?(?:key|cert|crt|cer|pem))+$/i, '');
 
 const readFiles = async (paths: readonly string[]): Promise<FileEvidence[]> =>
   (await Promise.all(unique(paths).map(readLocalFile))).map(({ evidence }) => evidence);

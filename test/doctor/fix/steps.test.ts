@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { diagnoseEvidence } from '../../../src/commands/doctor/diagnosis.ts';
 import { type Break, broken, down, set } from '../clusters/break.ts';
-import { all, makeCa, presents, SANS } from '../clusters/changes.ts';
+import { all, crashed, logs, makeCa, presents, SANS } from '../clusters/changes.ts';
 import { DAY, fileOf, NOW, SHAPES } from '../clusters/healthy.ts';
 import { withoutProfile } from './without-profile.ts';
 
@@ -73,6 +73,16 @@ describe('the steps for a cluster without a profile', () => {
 
   it('start a stopped member without stopping it, since it may have come up by itself', async () => {
     const { script } = await findFix(all(expires, ({ evidence, pi2 }) => down(evidence, pi2, 1)));
+    expect(script.match(/systemctl (?:re)?start/g)).toEqual(['systemctl start']);
+  });
+
+  it.each([
+    'open /etc/ssl/etcd/server-key.pem: permission denied',
+    'tls: private key does not match public key',
+    'tls: failed to find any PEM data in certificate input',
+  ])('start a member whose files an interrupted repair has put right, after "%s"', async (error) => {
+    const line = JSON.stringify({ level: 'fatal', ts: new Date(NOW - 5000), msg: 'discovery failed', error });
+    const { script } = await findFix(all(crashed, logs(line)));
     expect(script.match(/systemctl (?:re)?start/g)).toEqual(['systemctl start']);
   });
 

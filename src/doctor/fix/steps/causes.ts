@@ -36,12 +36,12 @@ export const REPAIRED: Record<Fault, readonly CauseId[]> = {
   scheme: ['tls-off-despite-files', 'peer-http-https-mix', 'tls-to-http-port'],
   'outdated-ca': ['settings-not-in-force'],
   address: ['peer-url-not-registered'],
+  stopped: ['member-down', 'service-restarts'],
 };
 
+/** A stopped member is no TLS cause, so it needs no reason if it has no steps. */
 export const isRepairable = (id: string): boolean =>
-  Object.values(REPAIRED)
-    .flat()
-    .some((each) => each === id);
+  Object.entries(REPAIRED).some(([fault, ids]) => fault !== 'stopped' && ids.some((each) => each === id));
 
 const IN_CLIENT = t`The fault is in the client’s settings, not in a file that the doctor can replace.`;
 const BY_CHOICE = t`This setting may be deliberate, so the doctor does not change it.`;

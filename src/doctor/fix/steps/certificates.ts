@@ -75,7 +75,8 @@ export const listCas = memoize((evidence): StoredCertificate[] =>
 );
 
 /** "ca" for ca.pem, ca-key.pem, ca.key.pem and cacert.pem. */
-const getStem = (path: string): string =>
+/** The name that a certificate's file and its key's file share. */
+export const getStem = (path: string): string =>
   posix.basename(path.replaceAll('\\', '/').toLowerCase()).replace(/(?:[-_.]?(?:key|cert|crt|cer|pem))+$/, '');
 
 export function listKeyCopies(evidence: Evidence, ca: StoredCertificate): CaKeyFile[] {

@@ -10,7 +10,7 @@ import type { Diagnosis, Finding, FixStep } from '../../types.ts';
 import { isRepairable, NOT_REPAIRED, REPAIRED } from './causes.ts';
 import { type MemberChange, NoStepsError } from './change.ts';
 import { listExpiredClients } from './clients.ts';
-import { planRepair, type Repair } from './repair.ts';
+import { hasCrashed, planRepair, type Repair } from './repair.ts';
 import { formatSteps } from './shell.ts';
 
 const isSure = ({ certainty }: Finding): boolean => certainty !== 'possible';
@@ -20,7 +20,9 @@ export function addFixSteps(diagnosis: Diagnosis, evidence: Evidence): Diagnosis
   if (evidence.members.every(({ resources }) => resources === undefined)) return diagnosis;
   let { findings } = diagnosis;
   let reason: string | undefined;
-  if (findings.some((each) => isSure(each) && isRepairable(each.id))) {
+  const isCrash = ({ id, under }: Finding) =>
+    id === 'member-down' && under === undefined && evidence.members.some(hasCrashed);
+  if (findings.some((each) => isSure(each) && (isRepairable(each.id) || isCrash(each)))) {
     try {
       findings = attachRepair(findings, planRepair(evidence, findings));
     } catch (error) {

@@ -66,6 +66,12 @@ export function planRepair(evidence: Evidence, given: readonly Finding[], { keep
   return { cluster, words, steps, changes, isClientSound, missingKeys };
 }
 
+/** The faults at which etcd exits. */
+const STOPPING = ['file', 'access', 'stopped'] as const;
+
+export const hasCrashed = ({ process, notRunning }: MemberEvidence): boolean =>
+  process === undefined && Boolean(notRunning?.exitCode);
+
 const isInspected = (member: MemberEvidence): boolean =>
   member.resources !== undefined &&
   hasKnownSettings(member) &&
@@ -101,6 +107,7 @@ function planChanges(cluster: Cluster, authorities: Authorities) {
     planAccess(change, cluster);
     planSchemes(change, cluster);
     if (!preferKubeadm(change, cluster)) planHostClients(change, context);
+    planStart(change, cluster);
   }
   markRefusingMembers(members, cluster);
   const { change: own, isSound: isClientSound } = planOwnClient(context);
@@ -109,6 +116,17 @@ function planChanges(cluster: Cluster, authorities: Authorities) {
     (ca) => listKeyCopies(evidence, ca).length === 0,
   );
   return { members, own, isClientSound, missingKeys };
+}
+
+/** An interrupted repair leaves a member whose files are right, and whose log still has the fault that stopped it. */
+function planStart(change: MemberChange, { findings }: Cluster): void {
+  const { member, faults } = change;
+  if (faults.size > 0 || !hasCrashed(member) || !canRestart(member)) return;
+  const roots = findings.filter(({ hosts, under }) => under === undefined && hosts.includes(member.name));
+  const kinds = roots.map(({ id }) => STOPPING.find((kind) => REPAIRED[kind].some((each) => each === id)));
+  if (kinds.length === 0 || kinds.includes(undefined)) return;
+  for (const kind of kinds) if (kind !== undefined) faults.add(kind);
+  change.summary.push(t`Its TLS files look correct, so starting it may be enough.`);
 }
 
 /**

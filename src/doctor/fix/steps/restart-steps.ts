@@ -212,12 +212,17 @@ class Rollout {
       ...(update ? [update.task] : []),
       ...(hasServed ? withFallback(start, [...putBack, report]) : start),
     ];
-    const sentences = [...edits.sentences, wait ? t`Restart etcd, and wait until it is healthy.` : t`Restart etcd.`];
+    const sentences = [...edits.sentences, describeStart(change, wait !== undefined)];
     this.steps.push({ host, text: sentences.join(' '), tasks, undo: [{ ...undo, tasks: putBack }], restarts: true });
     this.#unconfirmed.add(change);
     if (wait) this.#unconfirmed.delete(change);
     else if (canStart) this.confirm((each) => each === change);
   }
+}
+
+function describeStart({ member }: MemberChange, isAwaited: boolean): string {
+  if (member.process === undefined) return isAwaited ? t`Start etcd, and wait until it is healthy.` : t`Start etcd.`;
+  return isAwaited ? t`Restart etcd, and wait until it is healthy.` : t`Restart etcd.`;
 }
 
 interface RestartOptions {

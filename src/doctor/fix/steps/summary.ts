@@ -23,7 +23,11 @@ export function summarize(
 
   const shared = listSharedFiles(members);
   if (shared.length > 0) words.push(t`Other programs may also use ${formatList(shared)}.`);
-  const restarted = unique(steps.flatMap(({ host, restarts }) => (restarts ? host : [])));
+  const affected = unique(steps.flatMap(({ host, restarts }) => (restarts ? host : [])));
+  const isStopped = (host: string) => members.some(({ member }) => member.name === host && !member.process);
+  const started = affected.filter(isStopped);
+  const restarted = affected.filter((host) => !isStopped(host));
+  if (started.length > 0) words.push(t`Start etcd on ${formatList(started)}.`);
   if (restarted.length > 0) words.push(t`Restart etcd on ${formatList(restarted)}.`);
   if (members.some(({ settings }) => settings.has('listen-client-urls')))
     words.push(t`Clients that use http will have to switch to https.`);
