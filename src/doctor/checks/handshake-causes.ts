@@ -236,7 +236,8 @@ export function detectCopiedCertificate(evidence: Evidence): Verdict[] {
 function describeNameMismatch(handshake: Handshake, evidence: Evidence): string {
   const { presented, name, verifier } = handshake;
   const [leaf] = presented.certificates;
-  const names = [...(leaf?.dnsNames ?? []), ...(leaf?.ipAddresses ?? [])];
+  // An unset variable in a guide's script leaves an empty name.
+  const names = [...(leaf?.dnsNames ?? []), ...(leaf?.ipAddresses ?? [])].map((each) => each || '""');
   const has =
     names.length > 0
       ? t`is valid for ${names.join(', ')}`
