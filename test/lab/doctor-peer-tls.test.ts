@@ -26,6 +26,11 @@ describe('cluster whose peer URLs use http', () => {
       .sort((a, b) => (a.name ?? '').localeCompare(b.name ?? ''));
   const clusterId = async () =>
     /"cluster_id":(\d+)/.exec(await ctl('endpoint status -w json', `https://${lab.host(0).address}:2379`))?.[1];
+  /** What a peer port answers to plain HTTP. The hosts have no curl. */
+  const askPlainly = (address: string) =>
+    lab
+      .host(0)
+      .sh(`bash -c 'exec 3<>/dev/tcp/${address}/2380; printf "GET /version HTTP/1.0\\n\\n" >&3; cat <&3 || true'`);
   const urls = (scheme: string) => lab.hosts.map(({ address }) => `${scheme}://${address}:2380`);
 
   /** As somebody has it who set the cluster up without TLS between members: neither certificates nor settings for them. */
@@ -77,6 +82,7 @@ describe('cluster whose peer URLs use http', () => {
       nohup sh -c 'n=0; while [ -e /run/writing ]; do n=$((n+1)); etcdctl put written/$n yes >/dev/null 2>&1 && echo written/$n >>/run/confirmed; sleep 0.1; done; touch /run/written' >/dev/null 2>&1 &`);
 
     // Every member was brought to its files, and the first one’s URL was changed: nobody finds it until it listens with TLS.
+    expect(await askPlainly(lab.host(1).address)).toContain('etcdserver');
     const fix = ['doctor', profile, '--fix', '--yes', '--json'];
     const killed = await runUntil(lab.controller, fix, 14, 'SIGKILL');
     expect(actionsOf(killed).at(-1), killed.stdout).toMatchObject({ kind: 'member-update', state: 'done' });
@@ -96,8 +102,7 @@ describe('cluster whose peer URLs use http', () => {
     for (const { address } of lab.hosts) {
       const keys = new Set((await ctl('get "" --from-key --keys-only', `https://${address}:2379`)).split('\n'));
       expect([...confirmed, 'kept', 'in-the-middle'].filter((key) => !keys.has(key))).toEqual([]);
-      const plain = await lab.host(0).exec('curl -s -m 3 "$1"', { args: [`http://${address}:2380/version`] });
-      expect(plain.stdout).not.toContain('etcdserver');
+      expect(await askPlainly(address)).not.toContain('etcdserver');
     }
   });
 
