@@ -157,6 +157,24 @@ function explainLockedGateway({ config, cluster }: ClientTest): Failure {
   };
 }
 
+/** The test sends neither the client's password nor its body, so their absence may be the only reason. */
+function explainRefusedRequest(
+  { config }: ClientTest,
+  probe: Probe,
+  status: number,
+  text: string,
+): Failure | 'skipped' {
+  if (config.hasLogin && DENIED_STATUSES.includes(status)) return 'skipped';
+  return {
+    id: 'request-wrong',
+    certainty: 'possible',
+    title: t`${formatProbeAddress(probe)} refuses a GET request for ${config.path ?? '/version'}`,
+    fact: t`It responds with ${status}: ${text}`,
+    setting: probe.endpoint.setting,
+    fix: { words: t`Check the URL and the credentials, and any proxy in front of etcd.` },
+  };
+}
+
 export const checkRequest: ClientCheck = (test, probe) => {
   const { program, api, path = '', hasLogin } = test.config;
   const { answer, port } = probe;
@@ -222,6 +240,7 @@ export const checkRequest: ClientCheck = (test, probe) => {
       setting: probe.endpoint.setting,
       fix: { words: t`Correct the path: etcd serves /health, /metrics, /version and /v3.` },
     };
+  if (api === 'http' && status >= 400 && status < 500) return explainRefusedRequest(test, probe, status, text);
   return {
     ...ofServer(
       'majority-lost',

@@ -23,6 +23,7 @@ export type Client = Pick<ClientTest, 'config' | 'files' | 'account'>;
 
 /** The key that `etcdctl endpoint health` reads. It need not exist. */
 const KEY = 'health';
+const V2_KEY_NOT_FOUND = 100;
 /** A gateway that cannot connect to its own member keeps trying, so waiting longer shows nothing more. */
 const BROKEN_GATEWAY_MS = 400;
 /** Over SSH, a request first waits for sudo and openssl to start, several at once on what may be a Raspberry Pi. */
@@ -149,7 +150,7 @@ async function sendClientRequest(
       : requestOnce(channel.socket, { ...address, path: encodeURI(path) }, timeoutMs));
     const { message, error, reason, errorCode } = parseFields(body);
     // A GET where the client would POST, or a missing key of the v2 API, still shows that the path is served.
-    const isServed = status < 400 || (api === 'http' && ((status < 500 && status !== 404) || errorCode !== undefined));
+    const isServed = status < 400 || (api === 'http' && (status === 405 || errorCode === V2_KEY_NOT_FOUND));
     const text = cleanLine(
       String(message ?? error ?? reason ?? body)
         .trim()
