@@ -51,7 +51,17 @@ function readNotify(hosts: readonly HostView[], { notify }: Profile): Profile['n
   return found && { ...found, language: notify?.language ?? 'en' };
 }
 
-/** A flag that all members have. If the record disagrees, a fix takes it for drift, because it may be the fault. */
+/** A member runs well with these, and still rejects clients or peers. */
+const HANDSHAKE_FLAGS = /^(?:cipher-suites|tls-.+|enable-grpc-gateway)$/;
+
+/** Whether a value that all members have cannot be the fault that a fix is about. */
+function isHarmless(hosts: readonly HostView[], flag: string, value: string | undefined): boolean {
+  if (HANDSHAKE_FLAGS.test(flag)) return false;
+  const running = hosts.flatMap(({ facts, foreign }) => facts.etcdProcesses.filter((each) => !foreign.includes(each)));
+  return running.some(({ environment }) => environment[toVariableName(flag)] === value);
+}
+
+/** A flag that all members have. If the record disagrees and the flag may be the fault, a fix takes it for drift. */
 function readExtraArgs(
   cluster: ClusterView,
   hosts: readonly HostView[],
@@ -66,8 +76,9 @@ function readExtraArgs(
   const unknown = present.map((name) => name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'));
   for (const flag of unique([...Object.keys({ ...flags, ...recorded?.etcd.extraArgs }), ...unknown])) {
     const values = hosts.map(({ current }) => current?.[toVariableName(flag)]);
-    const isShared = hosts.length > 1 && cluster.serves && values.every((value) => value === values[0]);
-    const hostsDecide = isShared && !cluster.input.allowed.repairs;
+    const isShared = hosts.length > 1 && values.every((value) => value === values[0]);
+    const works = cluster.input.allowed.repairs ? isHarmless(hosts, flag, values[0]) : cluster.serves;
+    const hostsDecide = isShared && works;
     if (hostsDecide && values[0] === rendered[toVariableName(flag)]) continue;
     const before = recorded && !hostsDecide ? recorded.etcd.extraArgs[flag]?.toString() : values[0];
     const agreeing = values.filter((value) => value === before).length;

@@ -18,7 +18,7 @@ import { withoutAbsentHosts } from '../skipped-hosts.ts';
 import type { Action, Plan } from '../types.ts';
 import { buildClusterView, type ClusterView, tryInspect } from '../view.ts';
 import { describeChanges, type LossContext } from './changes.ts';
-import { planKeepingSettings } from './keep-settings.ts';
+import { planKeepingSettings, planMemberChange } from './keep-settings.ts';
 import { checkAuthorities, listUnseen, readSettings, stopForProfile } from './outdated.ts';
 import type { FoundRecord, SeenRecord } from './record.ts';
 
@@ -56,7 +56,13 @@ export interface History {
 }
 
 /** The only settings that a member change, or a renewal, puts into effect. */
-const MEMBER_FIELDS: FieldPath[] = [['hosts'], ['consumers'], ['addressing']];
+const MEMBER_FIELDS: FieldPath[] = [
+  ['hosts'],
+  ['consumers'],
+  ['addressing'],
+  ['notify'],
+  ['certificates', 'keyAlgorithm'],
+];
 const RENEWAL_FIELDS: FieldPath[] = ['extraSans', 'keyAlgorithm', 'validityDays'].map((key) => ['certificates', key]);
 
 const isStopped = ({ findings }: Plan): boolean => findings.some(({ severity }) => severity === 'stop');
@@ -92,9 +98,10 @@ function planHosts(input: PlanInput, operation: OperationPlan | undefined, histo
   else if (renews) keeps = isBehind || differences.some(removesName);
   else if (revokes) keeps = unasked.length > 0;
   const next = `etcd-wizard ${isBehind ? 'profile pull' : 'replay'} ${cluster.profileArg}`;
-  const plan = keeps
-    ? planKeepingSettings(cluster, operation, { baseline, differences: unasked, next })
-    : planCluster(input, operation);
+  let plan: Plan;
+  if (keeps) plan = planKeepingSettings(cluster, operation, { baseline, differences: unasked, next });
+  else if (postpones) plan = planMemberChange(input, operation, { baseline, differences: unasked, next });
+  else plan = planCluster(input, operation);
   const context = createLossContext(cluster, history, record);
 
   // Other findings would only be consequences, with advice that undoes more.

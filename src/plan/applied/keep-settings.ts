@@ -1,9 +1,12 @@
-/** Plans a fix, a revocation or a renewal without applying the settings in which the profile differs. */
+/** Plans a fix, a revocation, a renewal or a member change without applying the settings in which the profile differs. */
 import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { SNAPSHOTS } from '../../etcd/host-timers.ts';
 import type { Difference } from '../../profile/differences.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { note, stop } from '../finding.ts';
+import type { JobPlan } from '../host-jobs.ts';
+import type { PlanInput } from '../input.ts';
 import type { OperationPlan } from '../operation.ts';
 import { planCluster } from '../plan.ts';
 import type { Action, ActionOf, Plan } from '../types.ts';
@@ -37,11 +40,51 @@ function withPresentSettings(cluster: ClusterView, baseline: Profile): Profile {
 const isStart = (action: Action): action is ActionOf<'start' | 'restart'> =>
   action.kind === 'start' || (action.kind === 'restart' && !action.wasRunning);
 
-/** @param next the command that deals with the differences */
+interface Pending {
+  baseline: Profile;
+  differences: readonly Difference[];
+  /** The command that deals with the differences. */
+  next: string;
+}
+
+const describePending = (fields: readonly string[], next: string) => ({
+  what: t`The profile also differs in ${formatSome(fields)}.`,
+  remedy: [next],
+});
+
+/** A member change rewrites every member's configuration, jobs and outdated certificates, which would apply other edits, too. */
+export function planMemberChange(
+  input: PlanInput,
+  operation: OperationPlan | undefined,
+  { baseline, differences, next }: Pending,
+): Plan {
+  const fields = differences
+    .map(({ path }) => path.join('.'))
+    .filter((field) => /^(?:certificates\.extraSans|etcd\.extraArgs|snapshots)/.test(field));
+  if (fields.length === 0) return planCluster(input, operation);
+  const profile = {
+    ...input.profile,
+    etcd: { ...input.profile.etcd, extraArgs: baseline.etcd.extraArgs },
+    certificates: { ...input.profile.certificates, extraSans: baseline.certificates.extraSans },
+  };
+  const keepsBackups = fields.some((field) => field.startsWith('snapshots'));
+  const jobs = input.jobs?.map((job): JobPlan => {
+    if (job.timer !== SNAPSHOTS || !keepsBackups) return job;
+    // A new member has no backups to lose, and should not go without any.
+    return { ...job, plan: (cluster, view) => (view.name === input.allowed.joining ? job.plan(cluster, view) : []) };
+  });
+  const plan = planCluster({ ...input, profile, jobs }, operation);
+  const left = note('settings-differ', [], {
+    ...describePending(fields, next),
+    why: t`This run leaves that as it is.`,
+  });
+  return { ...plan, findings: [...plan.findings, left] };
+}
+
 export function planKeepingSettings(
   cluster: ClusterView,
   operation: OperationPlan | undefined,
-  { baseline, differences, next }: { baseline: Profile; differences: readonly Difference[]; next: string },
+  { baseline, differences, next }: Pending,
 ): Plan {
   const { input } = cluster;
   const fields = differences.map(({ path }) => path.join('.'));
@@ -58,7 +101,7 @@ export function planKeepingSettings(
     return !fields.includes(field) && !differs(`${field}.anonymous`);
   });
   let findings = plan.findings.filter(({ id }) => id !== 'users-on');
-  const text = { what: t`The profile also differs in ${formatSome(fields)}.`, remedy: [next] };
+  const text = describePending(fields, next);
   if (
     input.allowed.renews === undefined &&
     actions.length > 0 &&

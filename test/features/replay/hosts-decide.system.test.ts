@@ -54,6 +54,25 @@ it('neither stops an upgraded computer nor pulls what the hosts contradict', asy
   expect(readFile(getSaved(b))).toEqual(readHost('pi1'));
 });
 
+it('keeps a flag in a fix that a release without a record has set', async () => {
+  edit(getSaved(b), 'flag', 1);
+  await expectRun(old, 'replay lab');
+  await cluster.etcd.halt('pi2');
+  await expectRun(a, 'doctor lab --fix');
+  expect(readHost('pi1')).toMatchObject({ flag: '5001', members: 'pi1,pi2' });
+});
+
+it('gives a new member the names and flags in effect, and leaves the other members’ settings alone', async () => {
+  edit(getSaved(b), 'names', 1);
+  await expectRun(old, 'replay lab');
+  edit(getSaved(a), 'flag', 1);
+  edit(getSaved(a), 'keep', 1);
+  edit(getSaved(a), 'members', 0);
+  await expectRun(a, 'member add lab pi3', 0, '"settings-differ"');
+  for (const name of ['pi1', 'pi3'] as const) expect(readHost(name)).toMatchObject({ names: 'n1.home', flag: '' });
+  expect(readHost('pi1').keep).toBe('10');
+});
+
 it('stops an uninstall that would leave a member behind', async () => {
   edit(getSaved(a), 'members', 0);
   await expectRun(a, 'member add lab pi3');
