@@ -88,6 +88,23 @@ describe('members with an environment file', { timeout: 400_000 }, () => {
     },
   );
 
+  it('accept a member from a new CA although their leader has not loaded it yet', async () => {
+    const cluster = await buildBroken(lab, layout, NONE);
+    const [first, second, leader] = [lab.host(0), lab.host(1), lab.host(2)];
+    const signer = await cluster.issue({ name: 'new-ca' });
+    for (const host of lab.hosts)
+      await host.write(cluster.certificate('ca'), cluster.root.certificate + signer.certificate);
+    await cluster.restart([first]);
+    await waitFor('the first member', async () => (await cluster.countHealthy()) === 3, 30_000);
+    const members = (await cluster.etcdctl(first, 'member list')).stdout.split('\n');
+    const [id] = members.find((each) => each.includes(leader.address))?.split(',') ?? [];
+    for (const host of lab.hosts) await cluster.etcdctl(host, `move-leader ${id}`);
+    await cluster.reissue(second, 'peer', { signer });
+    await cluster.restart([second]);
+    await waitFor('the refusal', async () => (await leader.journal('etcd')).includes('unknown authority'), 30_000);
+    expect(await fix(cluster, NONE)).toContain('Restart etcd on pi3.');
+  });
+
   it('stay up if the steps for https are pasted a second time', async () => {
     const given: Case = { faults: [['https without member update', 'peer']] };
     const cluster = await buildBroken(lab, layout, given);

@@ -40,8 +40,18 @@ export function countMembers({ evidence }: Cluster): number {
 }
 
 /** A restarted member then finds no quorum that accepts it, so the first restarts cannot be awaited. */
-export const isSplit = (changes: readonly MemberChange[]): boolean =>
+const isSplit = (changes: readonly MemberChange[]): boolean =>
   changes.length > 2 && changes.filter(({ refusesPeers }) => refusesPeers).length >= changes.length / 2;
+
+/** The restart of a member that refuses an unhealthy peer cannot wait for that peer. */
+export const mayRestartEarly = (changes: readonly MemberChange[]): boolean =>
+  isSplit(changes) ||
+  changes.some(
+    (one) =>
+      one.refusesPeers &&
+      one.member.sample?.healthy === true &&
+      changes.some(({ member }) => member.sample?.healthy === false),
+  );
 
 /** Whether there may be a quorum to lose. */
 export const mayHaveQuorum = (changes: readonly MemberChange[], { evidence }: Cluster): boolean =>
@@ -89,7 +99,7 @@ class Rollout {
       const { member, settings } = change;
       // It may be part of a quorum, which the others then have to keep.
       const mayServe = member.process !== undefined && this.#canForm();
-      if (mayServe) this.confirm(() => true);
+      if (mayServe) this.confirm((each) => !this.#mayBeRefused(each));
       this.#pending.delete(change);
       this.#restart(change, editSettings(member, settings), {
         checks: mayServe ? this.#checkOthers(change) : [],
@@ -153,14 +163,25 @@ class Rollout {
     return pending.filter(isOut).length < length / 2;
   }
 
+  /**
+   * A member that the leader refuses cannot serve, even if most members accept it. Any member may be the leader by then.
+   * @param restarting it is no longer pending
+   */
+  #mayBeRefused(change: MemberChange, restarting?: MemberChange): boolean {
+    return [...this.#pending, restarting].some((other) => other !== change && other?.refusesPeers);
+  }
+
   /** The refusal is not certain. If the member does return, the next restart then costs no quorum. */
   #allowTime(change: MemberChange): Task[] {
     if (!isSplit(this.#changes) || !mayHaveQuorum(this.#changes, this.#cluster)) return [];
-    const wait = waitUntilHealthy(change, CHECK_WAIT, this.#cluster);
     // The old process may still answer at first.
-    const commands =
-      wait?.host === change.member.name ? ['sleep 3', `{ ${wait.commands} || true; }`] : [`sleep ${CHECK_WAIT}`];
-    return [{ host: change.member.name, commands }];
+    return [{ host: change.member.name, commands: ['sleep 3', this.#tryWaiting(change)] }];
+  }
+
+  /** A command for the member's host that does not fail. */
+  #tryWaiting(change: MemberChange): string {
+    const wait = waitUntilHealthy(change, CHECK_WAIT, this.#cluster);
+    return wait?.host === change.member.name ? `{ ${wait.commands} || true; }` : `sleep ${CHECK_WAIT}`;
   }
 
   #getRecord(change: MemberChange): HostRecord {
@@ -174,20 +195,24 @@ class Rollout {
     return this.#changes.flatMap((change): Task | [] => {
       const { member } = change;
       if (change === restarting) return [];
-      if (!this.#pending.has(change)) return waitUntilHealthy(change, CHECK_WAIT, this.#cluster) ?? [];
+      const message = toWord(t`etcd on ${member.name} has stopped since the diagnosis. Run the doctor again.`);
+      const demand = (check: string) => `{ ${asRoot(member, check)} || { echo ${message}; false; }; }`;
+      if (!this.#pending.has(change)) {
+        if (!this.#unconfirmed.has(change) || !this.#mayBeRefused(change, restarting))
+          return waitUntilHealthy(change, CHECK_WAIT, this.#cluster) ?? [];
+        return { host: member.name, commands: [this.#tryWaiting(change), demand('pidof etcd >/dev/null')] };
+      }
       // Its new files and settings are not in effect yet, so a request would prove nothing.
       if (member.process === undefined || rankHealth(change) < 2) return [];
       if (member.process.restarts && member.sample?.healthy !== true) return [];
-      const message = toWord(t`etcd on ${member.name} has stopped since the diagnosis. Run the doctor again.`);
-      const check = asRoot(member, `test -d /proc/${member.process.pid}`);
-      return { host: member.name, commands: [`{ ${check} || { echo ${message}; false; }; }`] };
+      return { host: member.name, commands: [demand(`test -d /proc/${member.process.pid}`)] };
     });
   }
 
   #restart(change: MemberChange, edits: SettingEdits, { checks, hasServed, update }: RestartOptions): void {
     const { member } = change;
     const host = member.name;
-    const canStart = this.#canForm();
+    const canStart = this.#canForm() && !(isOut(change) && this.#mayBeRefused(change));
     const record = this.#getRecord(change);
     const { before, after, undo } = record.guard({ replaced: edits.paths });
     record.markRestarted();

@@ -7,7 +7,7 @@ import { unique } from '../../../base/unique.ts';
 import { isSameCa, nameCertificate } from './certificates.ts';
 import type { Cluster, MemberChange } from './change.ts';
 import { editSettings } from './edit-settings.ts';
-import { isSplit, mayHaveQuorum } from './restart-steps.ts';
+import { mayHaveQuorum, mayRestartEarly } from './restart-steps.ts';
 import type { Step } from './task.ts';
 
 export function summarize(
@@ -33,7 +33,7 @@ export function summarize(
     words.push(t`Clients that use http will have to switch to https.`);
   if (restarted.length > 0 && members.length < 3)
     words.push(t`With fewer than three members, a restart interrupts the cluster.`);
-  else if (isSplit(members) && mayHaveQuorum(members, cluster))
+  else if (mayRestartEarly(members) && mayHaveQuorum(members, cluster))
     words.push(t`The cluster may lose its quorum for a few seconds, until most members have loaded the CA.`);
   return [...words, ...describeMove(members, cluster)];
 }
