@@ -29,7 +29,7 @@ fi
 status=$?
 
 printf '@etcd-wizard-facts\noutput\t\n'
-tail -c 4000 "$work/output" | base64
+tail -n 20 "$work/output" | cut -c 1-500 | head -c 12000 | base64
 for name in $results; do
   printf 'file\t%s\n' "$name"
   head -c 1048576 "$name" 2>/dev/null | base64
