@@ -86,6 +86,14 @@ describe('the steps for a cluster without a profile', () => {
     expect(script.match(/systemctl (?:re)?start/g)).toEqual(['systemctl start']);
   });
 
+  it('end the kubelet’s delay for a static pod whose files are right', async () => {
+    const { script } = await findFix(({ evidence, pi2 }) => {
+      down(evidence, pi2);
+      pi2.manager = { kind: 'static-pod', name: 'etcd' };
+    });
+    expect(script).toContain('systemctl restart kubelet');
+  });
+
   it('wait for a member that is down for another reason before they restart a running one', async () => {
     const { script } = await findFix(async ({ evidence, pi2, pi3 }) => {
       pi2.files['client-ca'] = fileOf('/etc/ssl/etcd/ca.pem', (await makeCa('other')).pem);

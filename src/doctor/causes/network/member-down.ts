@@ -50,7 +50,7 @@ const detectStoppedMember = forEachMember((member, evidence) => {
     // Another program uses its port.
     const isReplaced = dials.some((dial) => dial.port === 'client' && hasReachedTls(dial));
     const code = exitCode === undefined || isReplaced ? '' : t` (exit code ${exitCode})`;
-    return found(!hasFailed && !isReplaced, t`${manager} on ${name}: ${said}${code}.`);
+    return found(!hasFailed && !isReplaced, t`${manager} on ${name}: ${said || t`it is not running`}${code}.`);
   }
   const refused = dials.filter(isRefused);
   if (refused.length === 0 || dials.some(hasReachedTls)) return [];

@@ -69,8 +69,11 @@ export function planRepair(evidence: Evidence, given: readonly Finding[], { keep
 /** The faults at which etcd exits. */
 const STOPPING = ['file', 'access', 'stopped'] as const;
 
-export const hasCrashed = ({ process, notRunning }: MemberEvidence): boolean =>
-  process === undefined && Boolean(notRunning?.exitCode);
+/** Only systemd has an exit code. A static pod should always run, and the kubelet waits up to five minutes between starts. */
+export function hasCrashed({ process, notRunning, manager }: MemberEvidence): boolean {
+  if (process !== undefined || notRunning === undefined) return false;
+  return Boolean(notRunning.exitCode) || manager?.kind === 'static-pod' || /crashed/.test(notRunning.said);
+}
 
 const isInspected = (member: MemberEvidence): boolean =>
   member.resources !== undefined &&
@@ -123,9 +126,10 @@ function planStart(change: MemberChange, { findings }: Cluster): void {
   const { member, faults } = change;
   if (faults.size > 0 || !hasCrashed(member) || !canRestart(member)) return;
   const roots = findings.filter(({ hosts, under }) => under === undefined && hosts.includes(member.name));
-  const kinds = roots.map(({ id }) => STOPPING.find((kind) => REPAIRED[kind].some((each) => each === id)));
-  if (kinds.length === 0 || kinds.includes(undefined)) return;
-  for (const kind of kinds) if (kind !== undefined) faults.add(kind);
+  // If another cause keeps it down, these findings are below that one.
+  const kinds = STOPPING.filter((kind) => roots.some(({ id }) => REPAIRED[kind].some((each) => each === id)));
+  if (kinds.length === 0) return;
+  for (const kind of kinds) faults.add(kind);
   change.summary.push(t`Its TLS files look correct, so starting it may be enough.`);
 }
 
