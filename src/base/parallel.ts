@@ -3,7 +3,7 @@
 import { createInterruptedError, WizardError } from './errors.ts';
 
 /**
- * Runs `work` forevery item, at most `limit` at once. A failure does not stop the others.
+ * Runs `work` for every item, at most `limit` at once. A failure does not stop the others.
  * @throws the error of the first item (in order) that failed, which also names the other failures
  */
 export async function forEachHost<T>(items: readonly T[], work: (item: T) => Promise<void>, limit = 50): Promise<void> {

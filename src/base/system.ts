@@ -13,7 +13,7 @@ export const isPowerShell = (environment: NodeJS.ProcessEnv = process.env): bool
 export const quoteForPowerShell = (word: string): string => `'${word.replace(/['‘’‚‛]/g, '$&$&')}'`;
 
 /**
- * Whether other users may read or write a file with that mode. Windows has no mode bits (Node reports 666 forevery
+ * Whether other users may read or write a file with that mode. Windows has no mode bits (Node reports 666 for every
  * file) and relies on the permissions of the user's folder.
  */
 export const isOpenToOthers = (mode: number): boolean => !isWindows() && (mode & 0o077) !== 0;

@@ -1,4 +1,4 @@
-/** One HTTP/2 connection to one endpoint, kept open, for single gRPC calls; with limits forevery stage and for the answer. */
+/** One HTTP/2 connection to one endpoint, kept open, for single gRPC calls; with limits for every stage and for the answer. */
 
 import type { SecureContext } from 'node:tls';
 import { getErrorCode } from '../base/errors.ts';

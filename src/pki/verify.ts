@@ -71,7 +71,7 @@ export function verifyLikeGo({
   return { ok: false, problems: uniqueBy(problems, ({ code, message }) => `${code} ${message}`) };
 }
 
-/** Verifies a certificate forevery side that its role takes in a handshake: etcd's servers are clients too. */
+/** Verifies a certificate for every side that its role takes in a handshake: etcd's servers are clients too. */
 export function verifyForRole(role: LeafRole, input: Omit<VerifyInput, 'purpose'>): VerifyResult {
   const served = role === 'client' ? undefined : verifyLikeGo({ ...input, purpose: 'server' });
   return served?.ok === false ? served : verifyLikeGo({ ...input, purpose: 'client' });

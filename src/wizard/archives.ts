@@ -45,7 +45,7 @@ function parseArchive(word: string): NamedArchive {
 
 const isVersion = (text: string): boolean => /^v?\d+\.\d+\.\d+$/.test(text);
 
-/** etcd's own release forevery processor, as a version alone names it. */
+/** etcd's own release for every processor, as a version alone names it. */
 export function isWholeRelease(archives: readonly ArchiveAnswer[]): boolean {
   const version = findArchiveVersion(archives);
   const urls = version === undefined ? [] : listReleaseArchives(version).map(({ url }) => url);

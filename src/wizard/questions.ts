@@ -1,4 +1,4 @@
-/** All questions in the order of asking, forevery front end and the documentation. */
+/** All questions in the order of asking, for every front end and the documentation. */
 import { t } from '../base/language.ts';
 import { ALLOWED } from './questions/allowed.ts';
 import { AUTHORITY } from './questions/authority.ts';

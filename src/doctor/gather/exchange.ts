@@ -78,7 +78,7 @@ export async function requestOnce(socket: Duplex, target: RequestOptions, timeou
   }
 }
 
-/** Uses the open connection forevery request; does not reconnect after the server closes. */
+/** Uses the open connection for every request; does not reconnect after the server closes. */
 function createAgent(socket: Duplex): Agent {
   // Node expects socket methods, which an SSH channel lacks.
   const nothing = () => socket;
