@@ -189,6 +189,7 @@ describe('who may import whom', () => {
       'src/terminal/',
       ...PURE,
       'src/base/errors.ts',
+      'src/base/objects.ts',
       'src/base/secrets/',
       'src/frontends/interaction.ts',
     ];

@@ -16,6 +16,7 @@ import { fitsDashboard, renderDashboard } from './health-dashboard.ts';
 import { HealthHistory } from './health-history.ts';
 import { type HealthView, renderHealthBody, renderHealthTitle, renderMemberTitle } from './health-lines.ts';
 import { renderMember } from './member-lines.ts';
+import { MemberLog } from './member-log.tsx';
 
 /** Polling intervals for + and −, in milliseconds. */
 const INTERVALS = [1000, 2000, 5000, 10_000, 30_000, 60_000];
@@ -72,18 +73,9 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
   const member = members[chosen];
   const isOpen = open && member !== undefined;
   const turn = (by: 1 | -1) => choose((chosen + by + members.length) % Math.max(1, members.length));
+  const log = useMemberLog(source, member?.name);
   useBindings([
-    isOpen && [
-      {
-        keys: ['left', 'shift-tab'],
-        label: '←→',
-        hint: t`other member`,
-        help: t`previous or next member (or Tab)`,
-        run: () => turn(-1),
-      },
-      { keys: ['right', 'tab'], run: () => turn(1) },
-      { keys: [KEYS.back, 'enter'], hint: t`overview`, run: () => setOpen(false) },
-    ],
+    isOpen && buildDetailBindings(turn, () => setOpen(false)),
     onAction && health?.unfinished?.[0] && { ...RESUME_BINDING, run: () => onAction('resume') },
     onDiagnose !== undefined && {
       keys: ['d'],
@@ -91,6 +83,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
       help: t`find the cause of a problem, with evidence`,
       run: () => leave(onDiagnose),
     },
+    log.binding,
     onAction !== undefined &&
       buildActionBindings(props.actions ?? [], onAction, columns < NARROW ? 4 : MAIN_ACTIONS.length),
     props.keys,
@@ -109,6 +102,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
       run: () => leave(onQuit),
     },
   ]);
+  if (log.page !== undefined) return log.page;
   const view: HealthView = {
     title: source.title,
     health,
@@ -155,6 +149,28 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
   );
 }
 
+const buildDetailBindings = (turn: (by: 1 | -1) => void, close: () => void): Binding[] => [
+  {
+    keys: ['left', 'shift-tab'],
+    label: '←→',
+    hint: t`other member`,
+    help: t`previous or next member (or Tab)`,
+    run: () => turn(-1),
+  },
+  { keys: ['right', 'tab'], run: () => turn(1) },
+  { keys: [KEYS.back, 'enter'], hint: t`overview`, run: close },
+];
+
+/** The pane keeps polling behind the log, so that its events have no gap. */
+function useMemberLog({ followLog }: HealthSource, selected: string | undefined) {
+  const [name, setName] = useState<string>();
+  if (followLog === undefined) return {};
+  if (name !== undefined)
+    return { page: <MemberLog name={name} follow={followLog} onBack={() => setName(undefined)} /> };
+  const help = t`the selected member’s log, live`;
+  return { binding: { keys: [KEYS.commands], hint: t`log`, help, run: () => setName(selected) } };
+}
+
 /**
  * The main actions come first in the footer. Health is this page, and the doctor has a key of its own.
  * @param hinted how many get a hint; the footer needs room for "more" and "back"
@@ -174,7 +190,7 @@ function buildActionBindings(actions: readonly ClusterAction[], run: (id: string
 }
 
 function buildPollingBindings(polling: ReturnType<typeof useHealth>, hasHints: boolean): Binding[] {
-  const { every, setEvery, paused, setPaused, refresh } = polling;
+  const { every, setEvery, paused, setPaused, retry } = polling;
   return [
     {
       keys: [' '],
@@ -185,8 +201,8 @@ function buildPollingBindings(polling: ReturnType<typeof useHealth>, hasHints: b
     {
       keys: [KEYS.checkAgain],
       hint: hasHints ? t`refresh` : undefined,
-      help: t`update now, even while paused`,
-      run: refresh,
+      help: t`update now, even while paused, and retry refused logins`,
+      run: retry,
     },
     {
       keys: ['+', '='],
@@ -234,7 +250,11 @@ function useHealth(source: HealthSource, interval: number, history: HealthHistor
     const timer = setInterval(refresh, every);
     return () => clearInterval(timer);
   }, [refresh, every, paused]);
-  return { health, refresh, every, setEvery, paused, setPaused };
+  const retry = () => {
+    source.retry?.();
+    refresh();
+  };
+  return { health, retry, every, setEvery, paused, setPaused };
 }
 
 const formatTimeOfDay = (at: number): string => new Date(at).toTimeString().slice(0, 8);

@@ -18,6 +18,8 @@ export interface LinkOptions {
   plain?: boolean | undefined;
   /** Also checks that a leader applies writes, which takes a second connection. */
   checksWrites?: boolean | undefined;
+  /** While the fallback is in use, the direct route is tried in the background. */
+  returnsToDirect?: boolean | undefined;
   timeouts?: Partial<Timeouts>;
 }
 
@@ -53,6 +55,8 @@ export class Link {
   /** The routes have both schemes. */
   readonly #isMixed: boolean;
   readonly #checkWrites: ReturnType<typeof watchIgnoredWrites> | undefined;
+  readonly #returnsToDirect: boolean;
+  #isTryingDirect = false;
   #active: Route;
   #pending: Promise<Sample> | undefined;
   last: Sample | undefined;
@@ -61,6 +65,7 @@ export class Link {
   constructor(endpoint: Endpoint, credentials: TlsCredentials, options: LinkOptions = {}) {
     this.endpoint = endpoint;
     this.#checkWrites = options.checksWrites ? watchIgnoredWrites() : undefined;
+    this.#returnsToDirect = options.returnsToDirect === true;
     const { dial, fallback, plain, timeouts } = options;
     const createRoutes = (url: string): Route[] => [
       {
@@ -112,11 +117,13 @@ export class Link {
 
   /** If no route leads to the member, the failure of the first one counts. */
   async #sampleRoutes(): Promise<Sample> {
-    const first = await this.#sample(this.#active);
+    const active = this.#active;
+    if (active.viaSsh && this.#returnsToDirect) void this.#tryDirect(active);
+    const first = await this.#sample(active);
     if (this.#leadsToMember(first)) return first;
     let failure = first;
     for (const route of this.#routes) {
-      if (route === this.#active) continue;
+      if (route === active) continue;
       const sample = await this.#sample(route);
       if (this.#leadsToMember(sample)) {
         this.#active = route;
@@ -125,6 +132,16 @@ export class Link {
       if (route === this.#routes[0]) failure = sample;
     }
     return failure;
+  }
+
+  /** Not awaited: a route that drops packets takes seconds to fail. */
+  async #tryDirect(detour: Route): Promise<void> {
+    const direct = this.#routes[this.#routes.indexOf(detour) - 1];
+    if (direct === undefined || this.#isTryingDirect) return;
+    this.#isTryingDirect = true;
+    const { error } = await sampleEndpoint(direct.client, this.endpoint);
+    this.#isTryingDirect = false;
+    if (error === undefined && this.#active === detour) this.#active = direct;
   }
 
   /** While there is another scheme to try, a protocol mismatch does not count as reaching the member. */

@@ -4,6 +4,7 @@ import type { EtcdMember, MemberIdentity } from '../etcd/members.ts';
 import type { StatusFields } from '../etcd-client/endpoint.ts';
 import type { FailureKind, FailureStage, TlsState } from '../etcd-client/failure.ts';
 import type { CertificateInfo } from '../pki/types.ts';
+import type { Interaction } from '../plan/interaction.ts';
 import type { Unfinished } from '../plan/unfinished.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { SizeRecord } from './database-size.ts';
@@ -129,15 +130,31 @@ export interface RecordedCertificate {
   certificate: CertificateInfo;
 }
 
+export interface LogRequest {
+  /** Of the member. */
+  name: string;
+  /** Asks for host keys and passwords. */
+  interaction: Interaction;
+  signal: AbortSignal;
+  /** The log is readable. */
+  onReady(): void;
+  /** Untrusted; the latest lines come first, then each new one. */
+  onText(line: string): void;
+}
+
 export interface HealthSource {
   /** Title of the pane: profile name or first endpoint. */
   title: string;
   /** With a profile: the certificates installed on the hosts, besides those that the members present. */
-  recorded?: readonly RecordedCertificate[];
+  recorded?: readonly RecordedCertificate[] | undefined;
   /** Absent if the cluster is not a saved one. */
-  profile?: Profile;
+  profile?: Profile | undefined;
   /** Samples every endpoint over kept connections. Never rejects: failures are part of the result. */
   sample(): Promise<ClusterHealth>;
+  /** The user asks for a refresh, so the next sample also repeats refused logins. */
+  retry?(): void;
+  /** Ends when the signal aborts or the connection is lost. Absent without SSH logins. @throws WizardError */
+  followLog?: ((request: LogRequest) => Promise<void>) | undefined;
   close(): void;
   /** Set for the embedded cluster, which the doctor reads by its own files. */
   tried?: Sandbox;

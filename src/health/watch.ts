@@ -21,7 +21,6 @@ export interface HealthSourceOptions extends ReportOptions {
   /** The same for peer ports. */
   peerDialers?: ReadonlyMap<string, Dial>;
   timeouts?: Partial<Timeouts>;
-  onClose?: () => void;
 }
 
 /** Extra time for endpoints that failed last time. Milliseconds. */
@@ -37,6 +36,7 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
         fallback: options.dialers?.get(endpoint.name),
         plain: options.plain,
         checksWrites: true,
+        returnsToDirect: true,
         timeouts: options.timeouts,
       }),
   );
@@ -72,7 +72,6 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
     },
     close: () => {
       for (const link of links) link.close();
-      options.onClose?.();
     },
   };
 }

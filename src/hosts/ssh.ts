@@ -94,6 +94,10 @@ export class SshTransport implements Transport {
     });
   }
 
+  get isClosed(): boolean {
+    return this.#closed;
+  }
+
   async exec(script: string, options: ExecOptions = {}): Promise<ExecResult> {
     const { args } = options;
     allowManyListeners(options.signal);

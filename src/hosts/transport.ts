@@ -56,6 +56,8 @@ export interface Transport {
   privilege: Privilege | undefined;
   /** Commands run without SSH. */
   readonly isThisComputer?: true | undefined;
+  /** The connection has ended, and is not opened again. */
+  readonly isClosed?: boolean;
   /** What starts the host's services; set by the facts script. */
   init?: InitSystem;
   /**

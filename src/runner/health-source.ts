@@ -2,26 +2,50 @@
 
 import { asWizardError, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
-import { listMembers, type Member } from '../etcd/members.ts';
-import type { Dial } from '../etcd-client/connect.ts';
+import { quote } from '../base/quote.ts';
+import { listMembers } from '../etcd/members.ts';
 import type { CommandIo } from '../frontends/io.ts';
-import type { HealthSource } from '../health/types.ts';
-import type { Transport } from '../hosts/transport.ts';
+import { followFiles, listFolder } from '../health/follow.ts';
+import type { ClusterHealth, HealthSource } from '../health/types.ts';
 import { adviseOnImport, isSetUpElsewhere } from '../plan/other-computer.ts';
 import { hasOwnAuthority } from '../profile/authority.ts';
 import type { Profile } from '../profile/schema.ts';
+import { openProfile } from '../profile/store.ts';
 import { ClusterState, readMemberAccess } from '../state/cluster.ts';
-import { buildConnectOptions } from './connect-options.ts';
 import { loadHealthContext } from './health-context.ts';
+import { SshTunnels } from './ssh-tunnels.ts';
+
+/** Sampling writes these itself. */
+const OWN_FILES = /(?:last-healthy|database-sizes)[^/\\]*$/;
 
 /**
- * @param profileArg the profile as typed by the user, quoted, for commands in messages
- * @throws WizardError `not-looked` without a usable client certificate on this machine
+ * Follows changes to the profile and to the cluster's state on this computer.
+ * @param reference a saved name or a path
+ * @throws WizardError `not-looked` without a usable client certificate on this machine, and those of `openProfile`
  */
-export async function openProfileHealth(
+export async function openProfileHealth(io: CommandIo, reference: string): Promise<HealthSource> {
+  let loaded = await openProfile(io, reference);
+  let isFirst = true;
+  const tunnels = new SshTunnels(io, loaded.profile);
+  return followFiles({
+    async open() {
+      if (!isFirst) loaded = await openProfile(io, reference);
+      isFirst = false;
+      return openOnce(io, loaded.profile, quote(reference), tunnels);
+    },
+    async listFiles() {
+      const { folder } = new ClusterState(io.paths.state, loaded.profile.name);
+      return [loaded.path, ...(await listFolder(folder)).filter((path) => !OWN_FILES.test(path))];
+    },
+    onClose: () => void tunnels.close(),
+  });
+}
+
+async function openOnce(
   io: CommandIo,
   profile: Profile,
-  profileArg = profile.name,
+  profileArg: string,
+  tunnels: SshTunnels,
 ): Promise<HealthSource> {
   const state = new ClusterState(io.paths.state, profile.name);
   const access = await readClientState(() => readMemberAccess(profile, state));
@@ -36,7 +60,7 @@ export async function openProfileHealth(
     });
   }
   const { createHealthSource } = await import('../health/watch.ts');
-  const tunnels = new SshTunnels(io, profile);
+  tunnels.update(profile);
   const context = await readClientState(() =>
     loadHealthContext(io, { profile, profileArg, state, connections: tunnels }),
   );
@@ -47,17 +71,31 @@ export async function openProfileHealth(
     ...context,
     dialers: new Map(listMembers(profile).map((member) => [member.name, tunnels.dialer(member)])),
     peerDialers: new Map(listMembers(profile).map((member) => [member.name, tunnels.dialer(member, member.peerPort)])),
-    onClose: () => void tunnels.close(),
   });
   return {
     ...source,
     profile,
+    retry: () => tunnels.forgetRefusals(),
+    async followLog(request) {
+      const { followMemberLog } = await import('./member-log.ts');
+      await followMemberLog(io, profile, request);
+    },
     async sample() {
       const health = await source.sample();
       if (health.state === 'healthy') await state.lastHealthy.touch(Date.now());
-      return health;
+      return { ...health, remarks: [...health.remarks, ...describeRefusals(health, tunnels)] };
     },
   };
+}
+
+/** A member that this computer cannot reach may be up, if only SSH could have shown it. */
+function describeRefusals({ members }: ClusterHealth, tunnels: SshTunnels): string[] {
+  return members.flatMap(({ name, sample }) => {
+    const refusal = sample.reachable ? undefined : tunnels.getRefusal(name);
+    return refusal
+      ? t`${name} was not checked over SSH, and is not tried again until you refresh. ${refusal.message}`
+      : [];
+  });
 }
 
 /** Unreadable local state says nothing about the cluster, so `health` must not report a lost quorum. */
@@ -68,46 +106,5 @@ async function readClientState<T>(read: () => Promise<T>): Promise<T> {
     const { code, message, why, next } = asWizardError(thrown);
     if (code !== 'state') throw thrown;
     throw new WizardError('not-looked', message, { why, next: [...next], cause: thrown });
-  }
-}
-
-/** SSH connections, opened without prompts when an endpoint cannot be dialled directly. */
-export class SshTunnels {
-  readonly #open = new Map<string, Promise<Transport>>();
-  readonly #io: CommandIo;
-  readonly #profile: Profile;
-
-  constructor(io: CommandIo, profile: Profile) {
-    this.#io = io;
-    this.#profile = profile;
-  }
-
-  /** Dials a port of the member from its host. */
-  dialer({ name, address, clientPort }: Member, port = clientPort): Dial {
-    return async () => (await this.open(name)).dial(address, port);
-  }
-
-  /** One connection for each host, until `close`. @param name of the member */
-  open(name: string): Promise<Transport> {
-    let transport = this.#open.get(name);
-    if (transport === undefined) {
-      transport = this.#connect(name);
-      // Removes a failed connection, so that the next sample retries.
-      transport.catch(() => this.#open.delete(name));
-      this.#open.set(name, transport);
-    }
-    return transport;
-  }
-
-  async close(): Promise<void> {
-    for (const transport of this.#open.values()) await transport.then((each) => each.close()).catch(() => undefined);
-  }
-
-  async #connect(name: string): Promise<Transport> {
-    const host = this.#profile.hosts.find((each) => each.name === name);
-    if (host === undefined) throw new RangeError(`no host ${name}`);
-    const { openTransport } = await import('../hosts/connect.ts');
-    const questions = { acceptHostKey: async () => false, secret: async () => undefined };
-    return openTransport(host, buildConnectOptions(this.#io, questions, this.#io.signal));
   }
 }

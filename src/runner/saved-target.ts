@@ -6,7 +6,7 @@ import { getQuota } from '../health/database-size.ts';
 import { askWithQuorum, type ClusterTarget } from '../health/wait.ts';
 import type { Profile } from '../profile/schema.ts';
 import { ClusterState } from '../state/cluster.ts';
-import { SshTunnels } from './health-source.ts';
+import { SshTunnels } from './ssh-tunnels.ts';
 
 export interface NamedTarget extends ClusterTarget {
   cluster: string;

@@ -1,10 +1,32 @@
 /** The routes to one member: direct and through its host, each a fake that may be closed. */
 import type { Duplex } from 'node:stream';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Link } from '../../src/health/link.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
 import { DialError } from '../../src/hosts/transport.ts';
 import { etcdServer } from './servers.ts';
+
+it('returns from the detour to the direct route once that works', async () => {
+  const server = await etcdServer();
+  let isBlocked = true;
+  const dial = () => dialDirectly('127.0.0.1', server.port, { timeoutMs: 5000 });
+  const link = new Link(
+    { name: 'a', url: `http://127.0.0.1:${server.port}` },
+    { caPem: '' },
+    {
+      dial: () => (isBlocked ? Promise.reject(new DialError('timeout', 'timeout')) : dial()),
+      fallback: dial,
+      returnsToDirect: true,
+    },
+  );
+  onTestFinished(() => {
+    link.close();
+    return server.close();
+  });
+  expect(await link.sample()).toMatchObject({ viaSsh: true });
+  isBlocked = false;
+  await vi.waitFor(async () => expect(await link.sample()).not.toHaveProperty('viaSsh'), 10_000);
+});
 
 it('keeps to the route that worked last, and reports the direct one if none does', async () => {
   const server = await etcdServer();

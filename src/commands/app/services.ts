@@ -71,7 +71,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
     },
     openHealth: async (name) => {
       const { openProfileHealth } = await import('../../runner/health-source.ts');
-      return openProfileHealth(io, (await (await store()).load(name)).profile);
+      return openProfileHealth(io, name);
     },
     async checkStatus(name, signal) {
       try {

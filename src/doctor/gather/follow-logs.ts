@@ -9,29 +9,49 @@ import type { LogLine } from '../evidence.ts';
 import { parseLine } from '../log/read.ts';
 import { encodeQuestions, type HostQuestion } from './host-questions.ts';
 
-export interface FollowRequest {
-  /** The member's name, which its lines carry. */
-  name: string;
+interface FollowOptions {
   logs: readonly HostQuestion[];
   /** The script ends by itself after this time, in case the connection is lost without notice. */
   seconds: number;
   signal: AbortSignal;
   /** Called once everything that etcd logs will be seen. Never called if no log is readable. */
   onReady(): void;
+}
+
+export interface FollowRequest extends FollowOptions {
+  /** The member's name, which its lines carry. */
+  name: string;
   onLine(line: LogLine): void;
+}
+
+interface TextRequest extends FollowOptions {
+  /** Every line, starting with the latest ones. Default: only new lines about rejected connections. */
+  isWhole?: boolean;
+  onText(text: string): void;
 }
 
 /** Limit for one line; the script never prints a longer one. */
 const MAX_ROW = 65_536;
 
 /** Reports rejected connections until the signal aborts. @throws WizardError `interrupted` then, and errors of `exec` */
-export async function followLogs(transport: Transport, request: FollowRequest): Promise<void> {
-  const { name, logs, seconds, signal, onReady, onLine } = request;
+export function followLogs(transport: Transport, { name, onLine, ...options }: FollowRequest): Promise<void> {
+  return followLogText(transport, {
+    ...options,
+    onText(text) {
+      const line = parseLine(text, { host: name, program: 'etcd' });
+      if (line?.side === 'acceptor') onLine(line);
+    },
+  });
+}
+
+/** @throws as {@link followLogs} */
+export async function followLogText(transport: Transport, request: TextRequest): Promise<void> {
+  const { logs, seconds, signal, isWhole, onReady, onText } = request;
   const decoder = new StringDecoder();
   let rest = '';
   await transport.exec(BOOT, {
     input: scriptThenInput(FOLLOW_LOGS_SCRIPT, encodeQuestions(logs)),
-    args: [String(seconds)],
+    args: [String(seconds), ...(isWhole ? ['whole'] : [])],
     privileged: transport.privilege !== 'none',
     timeoutMs: Math.min(seconds * 2000, 2 ** 31 - 1),
     signal,
@@ -41,8 +61,7 @@ export async function followLogs(transport: Transport, request: FollowRequest): 
       rest = (rows.pop() ?? '').slice(0, MAX_ROW);
       for (const row of rows) {
         if (/^ready\t[1-9]/.test(row)) onReady();
-        const line = row.startsWith('line\t') ? parseLine(row.slice(5), { host: name, program: 'etcd' }) : undefined;
-        if (line?.side === 'acceptor') onLine(line);
+        if (/^line\t./.test(row)) onText(row.slice('line\t'.length));
       }
     },
   });

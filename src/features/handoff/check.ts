@@ -21,7 +21,7 @@ import { listClientsByRights } from '../../profile/client-access.ts';
 import { type ClientFiles, type HandoffKind, OWN_CLIENT } from '../../profile/handoffs.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
-import { SshTunnels } from '../../runner/health-source.ts';
+import { SshTunnels } from '../../runner/ssh-tunnels.ts';
 import { ClusterState } from '../../state/cluster.ts';
 
 /** Each kind uses a subset. */

@@ -1,15 +1,14 @@
 /** `health`: the live pane, or one sample with an exit code for scripts. */
 
 import { EXIT, WizardError } from '../../base/errors.ts';
-import { quote } from '../../base/quote.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { canUseInk } from '../../frontends/run.ts';
 import { formatHealth } from '../../frontends/text.ts';
 import { isLeaderless, pollPastElection } from '../../health/election.ts';
+import { followFiles } from '../../health/follow.ts';
 import type { TargetFlags } from '../../health/target.ts';
 import { type ClusterHealth, DEFAULT_ENDPOINT, type HealthSource } from '../../health/types.ts';
-import { openProfile } from '../../profile/store.ts';
 import { chooseProfile } from '../../runner/choose-profile.ts';
 import { openProfileHealth } from '../../runner/health-source.ts';
 import { watchHealth } from '../../runner/watch-health.ts';
@@ -85,9 +84,16 @@ async function openHealthSource(
   name: string | undefined,
   options: HealthOptions,
 ): Promise<HealthSource> {
-  if (name !== undefined) return openProfileHealth(io, (await openProfile(io, name)).profile, quote(name));
+  if (name !== undefined) return openProfileHealth(io, name);
   const { readTarget } = await import('../../health/target.ts');
-  const { endpoints, credentials } = await readTarget(options, io.environment);
   const { createHealthSource } = await import('../../health/watch.ts');
-  return createHealthSource({ title: endpoints[0]?.name ?? 'etcd', endpoints, credentials });
+  const { ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY } = io.environment;
+  const { cacert = ETCDCTL_CACERT, cert = ETCDCTL_CERT, key = ETCDCTL_KEY } = options;
+  return followFiles({
+    async open() {
+      const { endpoints, credentials } = await readTarget(options, io.environment);
+      return createHealthSource({ title: endpoints[0]?.name ?? 'etcd', endpoints, credentials });
+    },
+    listFiles: async () => [cacert, cert, key].filter((path) => path !== undefined),
+  });
 }

@@ -1,5 +1,6 @@
-## Prints the rejected connections that etcd logs from now on, for `$1` seconds. Input: the `journal`, `log` and `container` lines of
-## doctor-files.ts. Output: `ready<tab>COUNT` with the number of readable logs, then `line<tab>TEXT`.
+## Prints the rejected connections that etcd logs from now on, for `$1` seconds. If `$2` is `whole`, it prints every line, starting with
+## the last 200. Input: the `journal`, `log` and `container` lines of doctor-files.ts.
+## Output: `ready<tab>COUNT` with the number of readable logs, then `line<tab>TEXT`.
 ##
 ## It polls instead of running `journalctl -f` or `tail -F`: under sudo no signal from the SSH session would reach those. This loop
 ## writes every second, so it ends as soon as its output is closed.
@@ -8,14 +9,18 @@
 
 set -f
 left=$1
-rejections() { grep -a -E 'rejected connection|TLS handshake error|^-- cursor: ' | tail -n 100 | cut -c 1-4000; }
+earlier=1 most=100 wanted='rejected connection|TLS handshake error|^-- cursor: '
+whole=${2-}
+[ -z "$whole" ] || earlier=200 most=1000 wanted=.
+filter() { grep -a -E "$wanted" | tail -n "$most" | cut -c 1-4000; }
+is_reported() { [ "$at" != new ] || [ -n "$whole" ]; }
 report() { sed -e '/^-- cursor: /d' -e "s/^/line$TAB/" >&4; }
 # Each poll_* reports what was logged after the position $at ("new" in the first round), and moves it. It fails for an unreadable log.
 poll_journal() {
   has journalctl || return 1
-  case $at in new) since=--lines=1 ;; empty) since=--lines=100 ;; *) since=--after-cursor=$at ;; esac
-  found=$(journalctl --no-pager -q -o cat --show-cursor -u "$name" "$since" 2>/dev/null | rejections)
-  [ "$at" = new ] || printf '%s\n' "$found" | report
+  case $at in new) since=--lines=$earlier ;; empty) since=--lines=$most ;; *) since=--after-cursor=$at ;; esac
+  found=$(journalctl --no-pager -q -o cat --show-cursor -u "$name" "$since" 2>/dev/null | filter)
+  ! is_reported || printf '%s\n' "$found" | report
   case $found in
     *'-- cursor: '*) at=${found##*-- cursor: } ;;
     *) [ "$at" != new ] || { at=empty; [ "$(id -u)" = 0 ]; } ;;
@@ -28,15 +33,18 @@ poll_file() {
   if [ "$at" != new ]; then
     from=${at#*:}
     [ "${at%:*}" = "${now%:*}" ] && [ "$from" -le "${now#*:}" ] || from=0
-    tail -c "+$((from + 1))" "$file" | head -c "$((${now#*:} - from))" | rejections | report
+    tail -c "+$((from + 1))" "$file" | head -c "$((${now#*:} - from))" | filter | report
+  elif is_reported; then
+    tail -n "$earlier" "$file" | filter | report
   fi
   at=$now
 }
 poll_container() {
   case $name in docker | podman) ;; *) return 1 ;; esac
   now=$(date +%s)
-  if [ "$at" = new ]; then as_owner "$owner" "$name" logs --tail 1 "$container" >/dev/null 2>&1 || return 1
-  else as_owner "$owner" "$name" logs --since "$at" "$container" 2>&1 | rejections | report; fi
+  if [ "$at" = new ]; then found=$(as_owner "$owner" "$name" logs --tail "$earlier" "$container" 2>&1) || return 1
+  else found=$(as_owner "$owner" "$name" logs --since "$at" "$container" 2>&1); fi
+  ! is_reported || printf '%s\n' "$found" | filter | report
   at=$now
 }
 poll() {

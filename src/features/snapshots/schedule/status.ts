@@ -4,7 +4,7 @@ import { capitalize, formatRelativeTime } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { openProfile } from '../../../profile/store.ts';
-import { SshTunnels } from '../../../runner/health-source.ts';
+import { SshTunnels } from '../../../runner/ssh-tunnels.ts';
 import { createSnapshotCheck } from './health.ts';
 
 /** Asks the hosts over SSH, without prompts. @returns nothing if backups are off */

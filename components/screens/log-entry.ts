@@ -1,0 +1,49 @@
+/** One line of etcd's log, with the time, the message and the error before the other fields of its JSON. */
+
+import { isObject, parseJson } from '../../src/base/objects.ts';
+import { cut, type Line, line, paragraph } from '../lines.ts';
+import type { Role } from '../theme.ts';
+
+/** etcd logs all of its settings in one line at each start. */
+const MAX_ROWS = 4;
+const ROLES: Readonly<Record<string, Role>> = { warn: 'warn', error: 'bad', fatal: 'bad', panic: 'bad' };
+
+export class LogEntry {
+  readonly #time: string | undefined;
+  readonly #text: string;
+  readonly #role: Role | undefined;
+  #rendered: { cells: number; rows: Line[] } | undefined;
+
+  constructor(raw: string) {
+    const fields = raw.startsWith('{') ? parseJson(raw) : undefined;
+    if (!isObject(fields) || typeof fields.msg !== 'string') {
+      this.#text = raw;
+      return;
+    }
+    const { level, ts, msg, error, caller: _, ...rest } = fields;
+    const details = Object.entries(rest).map(([key, value]) => `${key}=${format(value)}`);
+    this.#time = formatTime(new Date(format(ts)));
+    this.#text = [`${format(level)} ${error ? `${msg}: ${format(error)}` : msg}`, ...details].join(' ');
+    this.#role = Object.hasOwn(ROLES, format(level)) ? ROLES[format(level)] : undefined;
+  }
+
+  render(cells: number): Line[] {
+    if (this.#rendered?.cells === cells) return this.#rendered.rows;
+    const all = paragraph(this.#text, cells - 2, { indent: 1, role: this.#role, mark: this.#time });
+    const rows = all.slice(0, MAX_ROWS);
+    if (all.length > MAX_ROWS) rows.push(cut(line(rows.pop(), ' …'), cells));
+    this.#rendered = { cells, rows };
+    return rows;
+  }
+}
+
+const format = (value: unknown): string => (typeof value === 'string' ? value : (JSON.stringify(value) ?? ''));
+
+/** In this computer's time zone, with the day unless it is today. */
+function formatTime(date: Date): string | undefined {
+  if (Number.isNaN(date.getTime())) return undefined;
+  const time = date.toTimeString().slice(0, 8);
+  if (date.toDateString() === new Date().toDateString()) return time;
+  const day = [date.getMonth() + 1, date.getDate()].map((each) => `${each}`.padStart(2, '0')).join('-');
+  return `${day} ${time}`;
+}

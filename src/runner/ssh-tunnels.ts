@@ -1,0 +1,91 @@
+/** SSH connections, opened without prompts when an endpoint cannot be dialled directly. */
+
+import { asWizardError, type ErrorCode, type WizardError } from '../base/errors.ts';
+import type { Member } from '../etcd/members.ts';
+import type { Dial } from '../etcd-client/connect.ts';
+import type { CommandIo } from '../frontends/io.ts';
+import type { Transport } from '../hosts/transport.ts';
+import type { Profile } from '../profile/schema.ts';
+import { buildConnectOptions } from './connect-options.ts';
+
+/** Any other failure reached sshd, which penalizes an address for each one until it blocks the user's own logins. */
+const RETRIED: readonly ErrorCode[] = ['connect', 'timeout', 'interrupted'];
+
+interface Tunnel {
+  /** The host's entry in the profile, as JSON. */
+  host: string;
+  transport: Promise<Transport>;
+  refusal?: WizardError;
+}
+
+export class SshTunnels {
+  readonly #tunnels = new Map<string, Tunnel>();
+  readonly #io: CommandIo;
+  #profile: Profile;
+
+  constructor(io: CommandIo, profile: Profile) {
+    this.#io = io;
+    this.#profile = profile;
+  }
+
+  /** Dials a port of the member from its host. */
+  dialer({ name, address, clientPort }: Member, port = clientPort): Dial {
+    return async () => (await this.open(name)).dial(address, port);
+  }
+
+  /** One connection for each host, until `close`. A refused login is not repeated. @param name of the member */
+  async open(name: string): Promise<Transport> {
+    const known = this.#tunnels.get(name) ?? this.#connect(name);
+    const transport = await known.transport;
+    if (!transport.isClosed) return transport;
+    // The host has rebooted.
+    if (this.#tunnels.get(name) === known) this.#tunnels.delete(name);
+    return (this.#tunnels.get(name) ?? this.#connect(name)).transport;
+  }
+
+  getRefusal(name: string): WizardError | undefined {
+    return this.#tunnels.get(name)?.refusal;
+  }
+
+  forgetRefusals(): void {
+    for (const [name, { refusal }] of this.#tunnels) if (refusal) this.#tunnels.delete(name);
+  }
+
+  /** Keeps the connections to the hosts that have not changed. */
+  update(profile: Profile): void {
+    this.#profile = profile;
+    for (const [name, tunnel] of this.#tunnels) {
+      if (tunnel.host === JSON.stringify(this.#findHost(name))) continue;
+      this.#tunnels.delete(name);
+      void closeTunnel(tunnel);
+    }
+  }
+
+  async close(): Promise<void> {
+    for (const tunnel of this.#tunnels.values()) await closeTunnel(tunnel);
+  }
+
+  #findHost(name: string) {
+    return this.#profile.hosts.find((each) => each.name === name);
+  }
+
+  #connect(name: string): Tunnel {
+    const host = this.#findHost(name);
+    if (host === undefined) throw new RangeError(`no host ${name}`);
+    const questions = { acceptHostKey: async () => false, secret: async () => undefined };
+    const transport = import('../hosts/connect.ts').then(({ openTransport }) =>
+      openTransport(host, buildConnectOptions(this.#io, questions, this.#io.signal)),
+    );
+    const tunnel: Tunnel = { host: JSON.stringify(host), transport };
+    transport.catch((thrown: unknown) => {
+      const error = asWizardError(thrown);
+      if (!RETRIED.includes(error.code)) tunnel.refusal = error;
+      else if (this.#tunnels.get(name) === tunnel) this.#tunnels.delete(name);
+    });
+    this.#tunnels.set(name, tunnel);
+    return tunnel;
+  }
+}
+
+const closeTunnel = ({ transport }: Tunnel): Promise<void> =>
+  transport.then((each) => each.close()).catch(() => undefined);
