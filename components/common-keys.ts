@@ -6,8 +6,10 @@ export const KEYS = {
   edit: 'c',
   /** A text field. */
   clear: 'ctrl-u',
-  /** Those that the doctor suggests, or the log of those that have run. */
+  /** Those that the doctor suggests, the log of those that have run, or a member's log. */
   commands: 'l',
+  /** A command on the screen. */
+  copy: 'C',
   /** An unfinished operation. */
   resume: 'F',
   help: '?',

@@ -12,6 +12,7 @@ import { KEYS } from './common-keys.ts';
 import { type Binding, LEVEL, spellKey, useBindings, useKeyMap } from './keys.tsx';
 import { BLANK, type Line, line, paragraph, type Rows, spinner, toText, width } from './lines.ts';
 import { Lines } from './screen-lines.tsx';
+import { useCopyKey } from './widgets/copy-key.ts';
 import { renderFooter, renderHelp } from './widgets/footer.ts';
 import { selectVisible } from './widgets/scroll.ts';
 
@@ -87,7 +88,9 @@ export function Frame(props: FrameProps): ReactNode {
   const active = keys.help ?? keys.bindings();
   const spell: typeof spellKey = terminal.hasUnicode ? (binding) => binding : spellKey;
   const bindings = active.map(spell);
-  const { head, tail, message, isFinal }: Partial<FrameProps> = keys.help ? {} : props;
+  const { head, tail, message: given, isFinal }: Partial<FrameProps> = keys.help ? {} : props;
+  const copying = useCopyKey();
+  const message = keys.help ? undefined : (copying.message ?? given);
 
   const budget = terminal.isFullScreen ? rows : Math.max(1, rows - 1);
   const footer = keys.help
@@ -120,7 +123,7 @@ export function Frame(props: FrameProps): ReactNode {
   const screen = useScroll(content, height, props.followsEnd, props.startsAtTop);
   const help = useScroll(keys.help ? renderHelp(active, columns, spell, props.about) : [], height);
   // Registered behind the screen's own keys. They also work while a prompt is open below the text.
-  useBindings(screen.bindings, { level: LEVEL.app });
+  useBindings([screen.bindings, copying.bind([above, content, tail], screen.lines)], { level: LEVEL.app });
   keys.helpScrolling = help.bindings;
   const visible = (keys.help ? help : screen).lines;
 

@@ -7,11 +7,11 @@ import { cleanLine } from '../src/base/clean.ts';
 import { asWizardError } from '../src/base/errors.ts';
 import { t } from '../src/base/language.ts';
 import { flatten, type Nested } from '../src/base/nested.ts';
-import { nameProgram } from '../src/base/program-name.ts';
+import { findOwnCommand, nameProgram } from '../src/base/program-name.ts';
 import { hideSecrets } from '../src/base/secrets/hide.ts';
-import { isCommand } from '../src/terminal/plain-lines.ts';
+import { isCommand, isShellCommand } from '../src/terminal/plain-lines.ts';
 import { displayWidth, take, wrap } from '../src/terminal/width.ts';
-import { foldSshCommand } from './fold-ssh.ts';
+import { foldCommand } from './fold-command.ts';
 import type { Role } from './theme.ts';
 
 export interface Span {
@@ -39,6 +39,8 @@ export interface Line {
   readonly aria?: Aria;
   /** Column of the cursor. */
   readonly cursor?: number;
+  /** The whole command that begins in this line, for the copy key. */
+  readonly command?: string;
 }
 
 /** The parts of a screen, from top to bottom. */
@@ -60,16 +62,18 @@ export function line(...parts: Part[]): Line {
   const spans: Span[] = [];
   let cursor: number | undefined;
   let aria: Aria | undefined;
+  let command: string | undefined;
   for (const part of parts) {
     if (part === undefined || part === false) continue;
     if (typeof part === 'string') spans.push(span(part));
     else if ('spans' in part) {
       if (part.cursor !== undefined) cursor = width({ spans }) + part.cursor;
       aria = part.aria ?? aria;
+      command = part.command ?? command;
       spans.push(...part.spans);
     } else spans.push(part);
   }
-  return { spans, cursor, ...(aria && { aria }) };
+  return { spans, cursor, ...(aria && { aria }), ...(command && { command }) };
 }
 
 export const withAria = (of: Line, aria: Aria): Line => ({ ...of, aria });
@@ -118,12 +122,28 @@ export function fitWidth(of: Line | Span | string, cells: number, side: 'end' | 
   return side === 'end' ? line(whole, gap) : line(gap, whole);
 }
 
-/** @param options `mark` precedes the first line; further lines align with its text */
-export function paragraph(
-  text: string,
-  cells: number,
-  { role, indent = 0, mark }: { role?: Role; indent?: number; mark?: string } = {},
-): Line[] {
+interface ParagraphOptions {
+  role?: Role;
+  indent?: number;
+  /** Precedes the first line; further lines align with its text. */
+  mark?: string;
+}
+
+/** A command of this program at the end gets lines of its own instead of being wrapped like the sentence. */
+export function paragraph(given: string, cells: number, options: ParagraphOptions = {}): Line[] {
+  const text = nameProgram(given);
+  const rows = wrapText(text, cells, options);
+  const command = findOwnCommand(text);
+  if (command === undefined || !isCommand(command)) return rows;
+  if (rows.length === 1) return withCommand(rows, toShownText(command));
+  const { role, indent = 0, mark } = options;
+  const sentence = text.slice(0, -command.length).trimEnd();
+  if (sentence === '') return renderCommand(command, cells + 1, indent, role);
+  const hang = mark === undefined ? 2 : width(mark) + 1;
+  return [...wrapText(sentence, cells, options), ...renderCommand(command, cells + 1, indent + hang, role)];
+}
+
+function wrapText(text: string, cells: number, { role, indent = 0, mark }: ParagraphOptions): Line[] {
   const hang = mark === undefined ? 0 : width(mark) + 1;
   return wrap(toShownText(text), Math.max(1, cells - indent - hang)).map((each, row) =>
     mark !== undefined && row === 0
@@ -132,17 +152,31 @@ export function paragraph(
   );
 }
 
+const withCommand = ([first = BLANK, ...rest]: readonly Line[], command: string): Line[] => [
+  { ...first, command },
+  ...rest,
+];
+
+/** Lines that work when they are pasted into a shell as shown. */
+export function renderCommand(command: string, cells: number, indent = 0, role?: Role): Line[] {
+  const shown = command.split('\n').map(toShownText).join('\n');
+  const rows = foldCommand(shown, cells - 1, indent).map((row) => {
+    const text = row.trimStart();
+    return line(row.slice(0, row.length - text.length), span(text, role));
+  });
+  return withCommand(rows, shown.trim());
+}
+
 export const MARKS = { ok: '✓', note: '·', warn: '▲', bad: '✗' };
 
 /** A paragraph with the symbol of its severity before it. */
 export const notice = (severity: keyof typeof MARKS, text: string, cells: number, indent = 1): Line[] =>
   paragraph(text, cells, { indent, role: severity === 'note' ? undefined : severity, mark: MARKS[severity] });
 
-/** Renders a step to take, with this program's commands as the user can type them. A command stays whole if it fits. */
+/** Renders a step to take, with this program's commands as the user can type them. */
 export function renderStep(step: string, cells: number, indent: number): Line[] {
-  const folded = foldSshCommand(step, cells - indent - 2);
-  if (folded) return folded.map((each) => line(' '.repeat(indent), span(each, 'accent')));
   const text = nameProgram(step);
+  if (isShellCommand(text)) return renderCommand(text, cells, indent, 'accent');
   const role = isCommand(text) ? 'accent' : undefined;
   return width(text) + indent + 1 <= cells
     ? [line(' '.repeat(indent), span(text, role))]

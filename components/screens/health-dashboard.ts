@@ -191,7 +191,11 @@ function renderLastWorked({ health, now }: View, field: string, otherwise: strin
   return at === undefined ? dim(otherwise) : formatRelativeTime(at, now);
 }
 
-const renderCommand = (command: string, cells: number): Line[] => paragraph(nameProgram(command), cells, { indent: 2 });
+/** A command that wraps cannot be pasted from between the borders of a panel, so then only the copy key has it. */
+function renderOffer(fact: string, offer: string, command: string, cells: number): Line[] {
+  const rows = paragraph(command, cells, { indent: 2 });
+  return rows.length === 1 ? [line(offer), ...rows] : [{ ...line(fact), command: nameProgram(command) }];
+}
 
 function buildBackups(view: View, { name, snapshots }: Profile, cells: number): Panel {
   const key = findKey(view, 'backups');
@@ -201,10 +205,12 @@ function buildBackups(view: View, { name, snapshots }: Profile, cells: number): 
       ...panel,
       body:
         key === undefined
-          ? [
-              line(t`No scheduled backups. To set them up:`),
-              renderCommand(`etcd-wizard snapshot schedule ${name}`, cells),
-            ]
+          ? renderOffer(
+              t`No scheduled backups.`,
+              t`No scheduled backups. To set them up:`,
+              `etcd-wizard snapshot schedule ${name}`,
+              cells,
+            )
           : [line(t`No scheduled backups.`), paragraph(t`Press ${key} to schedule daily backups.`, cells)],
     };
   const { every, keep, copies } = snapshots;
@@ -228,7 +234,12 @@ function buildAlerts(view: View, { name, notify }: Profile, cells: number): Pane
       ...panel,
       body:
         key === undefined
-          ? [line(t`Alerts are off. To set them up:`), renderCommand(`etcd-wizard notify ${name} --help`, cells)]
+          ? renderOffer(
+              t`Alerts are off.`,
+              t`Alerts are off. To set them up:`,
+              `etcd-wizard notify ${name} --help`,
+              cells,
+            )
           : [line(t`Alerts are off.`), paragraph(t`Press ${key} to get notified of problems.`, cells)],
     };
   return {

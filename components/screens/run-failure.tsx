@@ -4,14 +4,15 @@ import { type ReactNode, useState } from 'react';
 import type { WizardError } from '../../src/base/errors.ts';
 import { t } from '../../src/base/language.ts';
 import type { Nested } from '../../src/base/nested.ts';
-import { nameProgram } from '../../src/base/program-name.ts';
+import { findOwnCommand, nameProgram } from '../../src/base/program-name.ts';
 import { formatPlace } from '../../src/plan/groups.ts';
+import { isShellCommand } from '../../src/terminal/plain-lines.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
+import { renderKey } from '../command-keys.ts';
 import { KEYS } from '../common-keys.ts';
 import { useFailure } from '../failure.ts';
-import { foldSshCommand } from '../fold-ssh.ts';
 import type { Binding } from '../keys.tsx';
-import { BLANK, type Line, line, notice, paragraph, type Rows, width } from '../lines.ts';
+import { BLANK, type Line, line, notice, paragraph, type Rows, renderCommand, width } from '../lines.ts';
 import type { RunResult } from '../services.ts';
 import { ArchiveScreen, type ArchiveScreenProps } from './archive-screen.tsx';
 import type { HostRow, LogEntry } from './run-progress.ts';
@@ -33,14 +34,20 @@ export function addEvidence(log: readonly LogEntry[], error: WizardError | undef
   return [...log, ...missing.map((text): LogEntry => ({ host: error?.host ?? '', stream: 'stderr', line: text }))];
 }
 
-/** Keeps lines that fit, so that commands can be copied. Longer ones wrap with their own indent. */
-export function renderSummary(summary: readonly string[], columns: number): Line[] {
+/** Long lines wrap with their own indent. @param keys take the place of the commands that they run */
+export function renderSummary(
+  summary: readonly string[],
+  columns: number,
+  keys?: ReadonlyMap<string, Binding>,
+): Line[] {
   return summary.flatMap((given) => {
     const text = nameProgram(given);
     const indent = 3 + (text.length - text.trimStart().length);
-    if (width(text) + 3 <= columns) return [line('   ', text)];
-    const folded = foldSshCommand(text.trim(), columns - indent - 1);
-    return folded?.map((each) => line(' '.repeat(indent), each)) ?? paragraph(text.trim(), columns - 1, { indent });
+    const key = keys?.get(given);
+    if (key !== undefined) return line(' '.repeat(indent), renderKey(key));
+    if (indent > 3 && isShellCommand(text)) return renderCommand(text.trim(), columns, indent);
+    if (width(text) + 3 <= columns && findOwnCommand(text) === undefined) return line('   ', text);
+    return paragraph(text.trim(), columns - 1, { indent });
   });
 }
 

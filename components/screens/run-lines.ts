@@ -2,9 +2,11 @@
 
 import { formatCount } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
+import { nameProgram } from '../../src/base/program-name.ts';
 import { formatPlace } from '../../src/plan/groups.ts';
 import { PHASE_NAMES, PHASES } from '../../src/plan/phases.ts';
 import type { Phase } from '../../src/plan/types.ts';
+import { isShellCommand } from '../../src/terminal/plain-lines.ts';
 import { formatClock, formatDuration } from '../../src/terminal/units.ts';
 import { wrap } from '../../src/terminal/width.ts';
 import {
@@ -21,6 +23,7 @@ import {
   ok,
   paragraph,
   type Rows,
+  renderCommand,
   type Span,
   span,
   spinner,
@@ -160,15 +163,13 @@ function renderActivity({ host, activity = { text: '', since: 0 } }: HostRow, na
 }
 
 export const renderNotes = ({ progress, cells }: RunView): Rows =>
-  progress.notes
-    .slice(-4)
-    .map((note) =>
-      note
-        .split('\n')
-        .map((text, row) =>
-          paragraph(text, cells - 4, row === 0 ? { role: 'dim', indent: 3, mark: '·' } : { role: 'dim', indent: 5 }),
-        ),
-    );
+  progress.notes.slice(-4).map((note) =>
+    note.split('\n').map((text, row) => {
+      if (row === 0) return paragraph(text, cells - 4, { role: 'dim', indent: 3, mark: '·' });
+      if (/^ /.test(text) && isShellCommand(text)) return renderCommand(nameProgram(text.trim()), cells, 7, 'dim');
+      return paragraph(text, cells - 4, { role: 'dim', indent: 5 });
+    }),
+  );
 
 function renderCell(cell: Cell | undefined, { progress }: RunView, isTimed: boolean): Span {
   if (cell === undefined) return span('');

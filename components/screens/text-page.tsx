@@ -6,10 +6,11 @@ import { t } from '../../src/base/language.ts';
 import { flatten, type Nested } from '../../src/base/nested.ts';
 import { hideSecrets } from '../../src/base/secrets/hide.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import { isShellCommand } from '../../src/terminal/plain-lines.ts';
 import { take } from '../../src/terminal/width.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, useBindings } from '../keys.tsx';
-import { BLANK, dim, type Line, line, type Rows, toShownText, width } from '../lines.ts';
+import { BLANK, dim, type Line, line, type Rows, renderCommand, toShownText, width } from '../lines.ts';
 
 export interface TextPageProps {
   title: Line;
@@ -64,9 +65,11 @@ export const toPageText = (text: string): ScrollingText[] =>
     .split('\n')
     .map((each) => ({ text: each }));
 
-/** A command scrolls only if it is wider than the window. */
-export const toCommandLine = (text: string, cells: number): Line | ScrollingText =>
-  width(text) <= cells ? line(text) : { text };
+/** A command continues on the next line. A path or a setting scrolls if it is wider than the window. */
+export function toCommandLine(text: string, cells: number): Line[] | Line | ScrollingText {
+  if (isShellCommand(text)) return renderCommand(text, cells);
+  return width(text) <= cells ? line(text) : { text };
+}
 
 function shiftText(text: string, by: number): Line {
   const whole = toShownText(text);

@@ -35,4 +35,10 @@ export const nameProgram = (text: string, environment: NodeJS.ProcessEnv = proce
     () => `${getProgramName(environment)} `,
   );
 
+/** The command of this program that a text is, or ends with after a colon. @param text from {@link nameProgram} */
+export function findOwnCommand(text: string): string | undefined {
+  const at = text.lastIndexOf(`${getProgramName(process.env)} `);
+  return at >= 0 && /(?:^|[:：]) *$/.test(text.slice(0, at)) ? text.slice(at) : undefined;
+}
+
 const EVALUATION = /eval "\$\((etcd-wizard [^"]+)\)"/g;

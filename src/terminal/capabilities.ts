@@ -28,6 +28,8 @@ export interface Capabilities {
   canSynchronise: boolean;
   /** The previous screen content comes back when the app exits. */
   hasAlternateScreen: boolean;
+  /** Supports OSC 52 or ignores it. */
+  mayHaveClipboard: boolean;
 }
 
 export interface System {
@@ -72,6 +74,7 @@ export function detectCapabilities(
       choice.refresh === undefined ? (isSerial ? SERIAL_REFRESH_MS : 0) : choice.refresh * 1000,
     ),
     canSynchronise: !isSerial && term !== 'linux',
+    mayHaveClipboard: !isSerial && term !== 'linux',
     // GNU screen has it only if configured; tmux may also set TERM=screen.
     hasAlternateScreen:
       !isSerial && !isDumb && term !== 'linux' && (!term.startsWith('screen') || env.TMUX !== undefined),

@@ -41,6 +41,8 @@ export interface Terminal {
   setCursor(position: CursorPosition | undefined): void;
   /** Redraws everything (Ctrl-L). */
   repaint(): void;
+  /** Asks the terminal to put the text on the clipboard. It does not answer. Absent where it has no clipboard. */
+  copy?: ((text: string) => void) | undefined;
 }
 
 /** For tests and for rendering without a window. */

@@ -15,6 +15,13 @@ const isCopied = (line: string): boolean =>
 /** Among the next steps of an error: a command, a flag or a line of a profile, as opposed to a sentence. */
 export const isCommand = (step: string): boolean => isCopied(step) || /^ *(?:--\w|[a-z][\w.]*: [{[])/.test(step);
 
+/** A program with arguments, as opposed to a path, a line of a file, or a phrase in lower case. */
+export function isShellCommand(text: string): boolean {
+  if (/^ *(?:ssh -t |(?:sudo|doas) .*[^.:]$)/.test(text)) return true;
+  if (!isCopied(text) || !/^ *[^\s#[]\S*[^\s:] +\S/.test(text)) return false;
+  return /^ *(?:[./~]|(?:etcd-wizard|\w+ctl) )| (?:--?\w|[./~$"'|&<>])/.test(text);
+}
+
 /** Breaks at words, with a hanging indent. Words that are longer than a line stay whole, too. */
 export const wrapLines = (lines: readonly string[], cells: number): string[] =>
   lines.flatMap((line) => {

@@ -46,6 +46,8 @@ export interface RunningApp {
 const ANSWER_MS = 250;
 const PASTE_ON = '\x1b[?2004h';
 const PASTE_OFF = '\x1b[?2004l';
+/** OSC 52, which also works over SSH. */
+const formatCopy = (text: string): string => `\x1b]52;c;${Buffer.from(text).toString('base64')}\x07`;
 
 export function renderApp(tree: ReactNode, options: AppOptions): RunningApp {
   const { stdin = process.stdin, stdout = process.stdout, capabilities } = options;
@@ -74,6 +76,7 @@ export function renderApp(tree: ReactNode, options: AppOptions): RunningApp {
       screen.repaint();
       frames.flush();
     },
+    copy: capabilities.mayHaveClipboard ? (text) => void stdout.write(formatCopy(text)) : undefined,
   };
   const onResize = () => {
     frames.noteInput();

@@ -64,6 +64,8 @@ export async function waitFor(check: () => void): Promise<void> {
 class FakeWindow extends EventEmitter {
   readonly isTTY = true;
   frame = '';
+  /** Absent: the terminal has no clipboard. */
+  clipboard: string[] | undefined;
   constructor(
     public size: WindowSize,
     public hasUnicode = true,
@@ -89,6 +91,9 @@ const createTerminal = (window: FakeWindow): Terminal => ({
   ...fixedTerminal(window.size),
   get hasUnicode() {
     return window.hasUnicode;
+  },
+  get copy() {
+    return window.clipboard && ((text: string) => void window.clipboard?.push(text));
   },
   size: () => window.size,
   onResize: (listener) => {
@@ -172,7 +177,14 @@ export function draw(tree: ReactNode, size: WindowSize = { columns: 80, rows: 24
     await fits(essential);
   }
 
-  return { text, lines, words, press, shows, resize, fits, matchesSnapshot, close };
+  /** @returns what the screen copies from now on */
+  async function addClipboard(): Promise<string[]> {
+    window.clipboard = [];
+    await resize(window.size);
+    return window.clipboard;
+  }
+
+  return { addClipboard, text, lines, words, press, shows, resize, fits, matchesSnapshot, close };
 }
 
 /** The whole app. `interruption` stands for the signals of the process. */

@@ -1,11 +1,12 @@
 /** A failure leads with its cause, and its next steps are keys. */
 
 import { expect, test, vi } from 'vitest';
+import { ErrorScreen } from '../../components/screens/message-screens.tsx';
 import type { AppServices } from '../../components/services.ts';
 import { type ErrorDetails, WizardError } from '../../src/base/errors.ts';
 import { CLUSTER } from '../terminal/fixtures/cluster.ts';
 import { openCluster } from './cluster-page.ts';
-import { KEY } from './draw.tsx';
+import { draw, KEY } from './draw.tsx';
 
 const REPLAY = 'etcd-wizard replay homelab';
 
@@ -60,4 +61,13 @@ test.each([
     install: 'archive',
     ...etcd,
   });
+});
+
+test('copies each command whole, one after another', async () => {
+  const next = [`sudo systemctl restart ${'a-long-name-'.repeat(8)}etcd`, 'journalctl -u etcd'];
+  const screen = draw(<ErrorScreen error={new WizardError('start', 'It failed.', { next })} onBack={() => {}} />);
+  const clipboard = await screen.addClipboard();
+  await screen.press('C', 'C', 'C');
+  expect(clipboard).toEqual([...next, next[0]]);
+  await screen.fits('Copied command 1 of 2');
 });

@@ -20,15 +20,17 @@ import {
   ok,
   paragraph,
   type Rows,
+  renderCommand,
   type Span,
   span,
   spinner,
+  toShownText,
   warn,
   width,
 } from '../../lines.ts';
 import type { Role } from '../../theme.ts';
 import { type Cell, renderTable } from '../../widgets/table.ts';
-import { foldCode, foldLongWord, splitCommand } from './commands.ts';
+import { foldCode } from './commands.ts';
 import { listMissingLogins, listUnchecked } from './recheck.ts';
 import type { DoctorReport } from './services.ts';
 
@@ -80,16 +82,12 @@ function renderBody(
   const copied = (text: string): Line => line(' '.repeat(indent + 2), span(text, getRole(passage) ?? 'accent'));
   if (passage.kind === 'command' && passage.item !== undefined) {
     const joined = line(' '.repeat(indent), `${passage.item} `, span(passage.text, 'accent'));
-    if (width(joined) < commandCells) return [joined];
+    if (width(joined) < commandCells) return [{ ...joined, command: toShownText(passage.text) }];
     const { item, ...bare } = passage;
     return [...paragraph(item, cells - 2, { indent }), ...renderBody(bare, { indent, cells, commandCells })];
   }
   if (passage.kind === 'command')
-    return passage.text
-      .split('\n')
-      .flatMap((each) => splitCommand(each, commandCells - indent - 4))
-      .flatMap((each) => foldLongWord(`${' '.repeat(indent + 2)}${each}`, commandCells - 1))
-      .map((each) => line(span(each, getRole(passage) ?? 'accent')));
+    return renderCommand(passage.text, commandCells, indent + 2, getRole(passage) ?? 'accent');
   if (passage.kind === 'code')
     return passage.text
       .split('\n')

@@ -1,8 +1,9 @@
 /** The parts of the doctor's report: commands that can be copied, matrices, checks, and what a fix has changed. */
 
 import { describe, expect, test } from 'vitest';
-import { renderCommands, splitCommand } from '../../../../components/features/doctor/commands.ts';
+import { renderCommands } from '../../../../components/features/doctor/commands.ts';
 import { renderChange, renderChecks, renderMatrices } from '../../../../components/features/doctor/lines.ts';
+import { splitCommand } from '../../../../components/fold-command.ts';
 import { toText, toTexts } from '../../../../components/lines.ts';
 import type { Matrix } from '../../../../src/doctor/report/matrix.ts';
 import { displayWidth } from '../../../../src/terminal/width.ts';
