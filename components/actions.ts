@@ -33,6 +33,8 @@ export interface ClusterAction extends Action {
   steps?: Readonly<Record<string, (args: readonly string[]) => AppStep | undefined>>;
 }
 
+export type RunEnding = 'failure' | 'success';
+
 /** What the app does instead of a printed command. */
 export interface AppStep {
   /** Shown beside the key: "write the names to /etc/hosts". */
@@ -45,6 +47,8 @@ export interface AppStep {
   page?: string;
   /** Selected first on that page. */
   member?: string;
+  /** When it becomes a key. Default: after a failure, because most commands in a result are for later or elsewhere. */
+  after?: readonly RunEnding[];
 }
 
 export const RESUME_BINDING = {

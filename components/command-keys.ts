@@ -2,7 +2,7 @@
 import { createContext, useContext } from 'react';
 import { nameProgram } from '../src/base/program-name.ts';
 import { splitShellWords } from '../src/base/shell-words.ts';
-import type { AppStep, ClusterAction } from './actions.ts';
+import type { AppStep, ClusterAction, RunEnding } from './actions.ts';
 import { type Binding, formatKey } from './keys.tsx';
 import { bold, type Line, line } from './lines.ts';
 
@@ -60,13 +60,16 @@ function findStep(actions: readonly ClusterAction[], text: string): ClusterStep 
 }
 
 /** @returns the key of each line that is a command which the app can run, and those keys for the screen to register */
-export function useCommandKeys(lines: readonly string[]): { keys: Map<string, Binding>; bindings: Binding[] } {
+export function useCommandKeys(
+  lines: readonly string[],
+  ending: RunEnding = 'failure',
+): { keys: Map<string, Binding>; bindings: Binding[] } {
   const menu = useContext(ClusterMenu);
   const keys = new Map<string, Binding>();
   const byStep = new Map<string, Binding>();
   for (const text of lines) {
     const step = menu && findStep(menu.actions, nameProgram(text.trim()));
-    if (menu === undefined || step === undefined) continue;
+    if (menu === undefined || step === undefined || !(step.after ?? ['failure']).includes(ending)) continue;
     const id = JSON.stringify(step);
     const taken = [...byStep.values()].flatMap((binding) => binding.keys);
     const key = [step.key, ...'123456789'].find((each) => each !== undefined && !taken.includes(each));

@@ -10,6 +10,7 @@ import { formatPlace, groupByPhase, groupSimilarActions, selectFindings } from '
 import type { PlanChange } from '../../src/plan/interaction.ts';
 import { issuesCertificates, isVerified, PHASE_NAMES, VERIFICATION } from '../../src/plan/phases.ts';
 import type { formatActionDiff } from '../../src/plan/render.ts';
+import { describePhase } from '../../src/plan/rotation-title.ts';
 import type { Action, FileChange, Plan } from '../../src/plan/types.ts';
 import { wrap } from '../../src/terminal/width.ts';
 import {
@@ -248,9 +249,12 @@ const renderDetails = (texts: readonly string[], cells: number): Line[] =>
 
 const STATES = { new: t`new cluster`, running: t`running cluster`, stopped: t`stopped cluster` } as const;
 
-function describePurpose({ removal, actions, state }: Plan): string {
+function describePurpose(plan: Plan): string {
+  const { removal, actions, state } = plan;
   if (removal) return t`cluster removal`;
-  return actions.some(({ kind }) => kind === 'snapshot-place') ? t`snapshot restore` : STATES[state];
+  return actions.some(({ kind }) => kind === 'snapshot-place')
+    ? t`snapshot restore`
+    : (describePhase(plan) ?? STATES[state]);
 }
 
 /** Warns if the hosts have changed since the plan was first shown. */

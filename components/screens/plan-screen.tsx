@@ -16,6 +16,7 @@ import { renderSteps } from '../steps.ts';
 import { useReadingDelay } from '../widgets/reading-delay.ts';
 import { useSelect } from '../widgets/select.ts';
 import { type FormatDetails, type PlanEntry, renderPlan, renderPlanState } from './plan-lines.ts';
+import { renderSummary } from './run-failure.tsx';
 
 /** The title names at most this many hosts. */
 const MAX_NAMED = 5;
@@ -24,9 +25,11 @@ export interface PlanScreenProps {
   prompt: Extract<Prompt, { kind: 'plan' }>;
   /** Returns to a question of the wizard. Present only for the plan of a new cluster. */
   onChange?: ((to: QuestionId) => void) | undefined;
+  /** What led to this plan, such as the result of the previous one. */
+  note?: string | undefined;
 }
 
-export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
+export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNode {
   const { plan, answer } = prompt;
   const { columns, rows } = useWindowSize();
   const readable = useReadingDelay();
@@ -108,6 +111,7 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
       key="plan"
       title={title}
       body={[
+        note !== undefined && [renderSummary(note.split('\n'), columns), BLANK],
         stops,
         plan.actions.length === 0 && line('   ', dim(t`nothing to do`)),
         entries.map(({ lines }, index) => [

@@ -24,10 +24,12 @@ export interface PromptScreenProps {
   consent?: PasswordConsent;
   /** Logs in as another user; absent if that is not possible from here. */
   onUser?: (user: string) => void;
+  /** What the user should know before a plan. */
+  note?: string | undefined;
 }
 
-export function PromptScreen({ prompt, onChange, consent, onUser }: PromptScreenProps): ReactNode {
-  if (prompt.kind === 'plan') return <PlanScreen key={String(prompt.changed)} prompt={prompt} onChange={onChange} />;
+export function PromptScreen({ prompt, onChange, consent, onUser, note }: PromptScreenProps): ReactNode {
+  if (prompt.kind === 'plan') return <PlanScreen key={String(prompt.changed)} {...{ prompt, onChange, note }} />;
   if (prompt.kind === 'name') return <NameScreen question={prompt} />;
   if (prompt.kind === 'host-key')
     return <HostKeyScreen key={prompt.keys.map(({ fingerprint }) => fingerprint).join()} question={prompt} />;

@@ -53,6 +53,8 @@ export class RunProgress {
   /** The latest result of each check: the verification is repeated after an election. */
   readonly proofs = new Map<string, Proof>();
   plan: Plan | undefined;
+  /** The last note since a step ran. The next plan covers the notes, so it shows this one itself. */
+  preface: string | undefined;
   outcome: Extract<RunEvent, { type: 'finished' }>['outcome'] | undefined;
   /** Progress as reported by a run that has no plan. */
   #share: number | undefined;
@@ -68,6 +70,7 @@ export class RunProgress {
         this.#applyPlan(event.plan);
         break;
       case 'action':
+        this.preface = undefined;
         this.#applyAction(event, now);
         break;
       case 'waiting': {
@@ -85,6 +88,7 @@ export class RunProgress {
       case 'note':
         this.notes.push(event.text);
         if (event.transient) this.#transientNotes.push(event.text);
+        else this.preface = event.text;
         break;
       case 'finished':
         this.#logTransientNotes();

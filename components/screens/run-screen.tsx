@@ -6,6 +6,7 @@ import type { Nested } from '../../src/base/nested.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import { useTicker, useWindowSize } from '../../src/terminal/ink.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
+import { useCommandKeys } from '../command-keys.ts';
 import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, LEVEL, useBindings } from '../keys.tsx';
@@ -16,7 +17,7 @@ import { renderSteps, type StepName } from '../steps.ts';
 import { useAbort } from '../use-abort.ts';
 import { PromptScreen } from './prompt-screen.tsx';
 import { addEvidence, type FailureActions, useRunFailure } from './run-failure.tsx';
-import { type RunView, renderLog, renderRunBody, renderRunStatus, renderRunTitle } from './run-lines.ts';
+import { type RunView, renderLog, renderNotes, renderRunBody, renderRunStatus, renderRunTitle } from './run-lines.ts';
 import { isSuccess, type LogEntry, RunProgress } from './run-progress.ts';
 import { listOffered, type NextStep, renderSuccess } from './run-success.ts';
 
@@ -45,6 +46,10 @@ export function RunScreen(props: RunScreenProps): ReactNode {
   const question = usePrompt(prompts);
   const { progress, result, elapsedMs, now } = useRun(start, stop, question !== undefined);
   const failure = useRunFailure(props, result, progress.isUnchanged, columns);
+  const commands = useCommandKeys(
+    result && isSuccess(result.outcome) && next.length === 0 ? result.summary : [],
+    'success',
+  );
   const [isLogShown, showLog] = useState(false);
   const [wantsToLeave, setWantsToLeave] = useState(false);
   const [isStopping, setStopping] = useState(stop.signal.aborted);
@@ -75,7 +80,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
           },
           { keys: ['q', KEYS.back], help: t`asks before stopping`, run: () => setWantsToLeave(true) },
         ],
-      result !== undefined && (failure.bindings ?? buildResultBindings(props, result)),
+      result !== undefined && (failure.bindings ?? [commands.bindings, buildResultBindings(props, result)]),
       {
         keys: [KEYS.commands],
         hint: isLogShown ? t`hosts` : t`log`,
@@ -98,7 +103,8 @@ export function RunScreen(props: RunScreenProps): ReactNode {
     const changeTo = (to: QuestionId) => {
       change.current = to;
     };
-    return <PromptScreen prompt={question} onChange={canChange ? changeTo : undefined} consent={{ isForAll: true }} />;
+    const onChange = canChange ? changeTo : undefined;
+    return <PromptScreen prompt={question} onChange={onChange} consent={{ isForAll: true }} note={progress.preface} />;
   }
   if (failure.page !== undefined) return failure.page;
   const view: RunView = {
@@ -122,9 +128,9 @@ export function RunScreen(props: RunScreenProps): ReactNode {
         result === undefined
           ? renderRunBody(view)
           : isSuccess(result.outcome)
-            ? renderSuccess(view, result, listOffered(next, result))
+            ? renderSuccess(view, result, listOffered(next, result), commands.keys)
             : result.outcome === 'failed'
-              ? [failure.rows, status, progress.hosts.length > 0 && renderRunBody(view)]
+              ? [failure.rows, status, renderNotes(view)]
               : [renderRunBody(view, status), BLANK, failure.rows]
       }
       tail={result === undefined && [status, stopPrompt]}

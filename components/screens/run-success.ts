@@ -1,5 +1,6 @@
 /** A run that succeeded: what it achieved, and what to do next. */
 
+import type { Binding } from '../keys.tsx';
 import { accent, BLANK, bold, line, notice, paragraph, type Rows, toText } from '../lines.ts';
 import type { RunResult } from '../services.ts';
 import { renderSummary } from './run-failure.tsx';
@@ -17,7 +18,12 @@ export const listOffered = (steps: readonly NextStep[], { outcome, timerProblem 
   outcome === 'healthy' ? steps.filter((step) => !step.needsTimerProblem || timerProblem !== undefined) : [];
 
 /** @param next replaces the details of the summary, which are printed in the terminal later */
-export function renderSuccess(view: RunView, { summary, timerProblem }: RunResult, next: readonly NextStep[]): Rows {
+export function renderSuccess(
+  view: RunView,
+  { summary, timerProblem }: RunResult,
+  next: readonly NextStep[],
+  keys?: ReadonlyMap<string, Binding>,
+): Rows {
   const [headline, ...details] = summary;
   // A command prints its summary after the screen has closed.
   if (headline === undefined) return renderRunBody(view);
@@ -26,7 +32,7 @@ export function renderSuccess(view: RunView, { summary, timerProblem }: RunResul
     next.length > 0 && timerProblem !== undefined && notice('warn', timerProblem, view.cells - 2),
     next.length > 0
       ? [BLANK, next.map(({ key, title }) => line('   ', accent(key), '  ', title))]
-      : renderSummary(details, view.cells),
+      : renderSummary(details, view.cells, keys),
     next.length > 0 && renderProof(view),
     view.progress.notes.length > 0 && [BLANK, renderNotes(view)],
   ];

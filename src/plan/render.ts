@@ -12,6 +12,7 @@ import type { PreflightFinding } from './finding.ts';
 import { listUnmet } from './finding.ts';
 import { formatPlace, groupByPhase, groupSimilarActions, selectFindings } from './groups.ts';
 import { isVerified, PHASE_NAMES, VERIFICATION } from './phases.ts';
+import { describePhase } from './rotation-title.ts';
 import type { Action, FileChange, Plan } from './types.ts';
 
 const SEVERITY: Record<PreflightFinding['severity'], string> = { stop: t`STOP`, warn: t`WARNING`, note: t`note` };
@@ -49,8 +50,9 @@ export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}
             ? t`nothing of it is installed on any host.`
             : t`nothing to do, the hosts match the profile.`,
     );
+  const phase = describePhase(plan);
   return [
-    t`Plan for ${plan.cluster}: not applied yet`,
+    t`Plan for ${phase === undefined ? plan.cluster : `${plan.cluster} (${phase})`}: not applied yet`,
     ...changes,
     ...formatSteps(plan).map(cleanLine),
     ...(findings.length > 0 ? ['', ...findings] : []),

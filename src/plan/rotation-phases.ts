@@ -14,6 +14,7 @@ import { note, stop, warn } from './finding.ts';
 import { estimateOutage } from './outage.ts';
 import type { Check } from './preflight/check.ts';
 import { canSign } from './rotation.ts';
+import { formatPhase } from './rotation-title.ts';
 import type { Action } from './types.ts';
 
 type Phase = Rotation['phase'];
@@ -47,9 +48,6 @@ export const planPhase = ({ beginsPhase, rotation }: ControllerState): Action[] 
     why: rotation?.atOnce ? t`It can no longer be trusted or used.` : why,
   });
 };
-
-const formatPhase = (phase: Phase): string =>
-  t`phase ${ROTATION_PHASES.indexOf(phase) + 1} of ${ROTATION_PHASES.length}`;
 
 type Clients = Pick<Profile, 'certificates' | 'consumers'>;
 

@@ -40,7 +40,7 @@ async function readRecords(io: CommandIo, { state, profile, profileArg }: Cluste
   const outdated = await describeOutdatedPack(state, profile, profileArg);
   return {
     unfinished: listUnfinished(await state.read(), profileArg, io.features?.journalKinds),
-    warnings: outdated ? [outdated] : [],
+    warnings: outdated ? [outdated.join(' ')] : [],
   };
 }
 

@@ -37,7 +37,9 @@ export async function startRequest(
   };
   const end = await (request.around?.(converge, run) ?? converge(request, run));
   const advice = end.outcome === 'healthy' ? await adviseNewPack(io, request) : undefined;
-  return advice === undefined ? end : { ...end, summary: [...end.summary, '', advice] };
+  if (advice === undefined) return end;
+  const [text, command] = advice;
+  return { ...end, summary: [...end.summary, '', text, `  ${command}`] };
 }
 
 /** "Certificates renewed" alone would suggest their whole lifetime. */
@@ -47,7 +49,10 @@ function withCaEnd(result: ConvergeResult): ConvergeResult {
   return { ...result, summary: [...result.summary, '', finding.what, ...finding.remedy] };
 }
 
-async function adviseNewPack(io: CommandIo, { profile, profileName, operation }: OperationRequest) {
+async function adviseNewPack(
+  io: CommandIo,
+  { profile, profileName, operation }: OperationRequest,
+): Promise<[text: string, command: string] | undefined> {
   const state = new ClusterState(io.paths.state, profile.profile.name);
   const profileArg = quote(profileName);
   // The run may have changed the stored profile.
@@ -55,7 +60,7 @@ async function adviseNewPack(io: CommandIo, { profile, profileName, operation }:
     return describeOutdatedPack(state, (await openProfile(io, profileName)).profile, profileArg);
   // Earlier versions kept no record of their packs.
   return operation?.journal?.kind === 'revocation'
-    ? t`If you keep an export of this cluster, create a new one: ${formatExportCommand(profileArg)}`
+    ? [t`If you keep an export of this cluster, create a new one:`, formatExportCommand(profileArg)]
     : undefined;
 }
 

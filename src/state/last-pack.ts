@@ -48,13 +48,13 @@ export async function recordPack(state: ClusterState, profile: Profile, how: Pic
 export const formatExportCommand = (profileArg: string): string =>
   nameProgram(`etcd-wizard profile export ${profileArg} --with-state`);
 
-/** @returns undefined if the newest pack is up to date, or none is known */
+/** @returns a sentence and its command; undefined if the newest pack is up to date, or none is known */
 export async function describeOutdatedPack(
   state: ClusterState,
   profile: Profile,
   profileArg: string,
-): Promise<string | undefined> {
+): Promise<[text: string, command: string] | undefined> {
   const pack = await readLastPack(state);
   if (pack === undefined || pack.digest === (await computeDigest(state, profile))) return undefined;
-  return t`The export from ${formatMoment(pack.at)} is out of date: settings, certificates or secrets have changed. Export a new one: ${formatExportCommand(profileArg)}`;
+  return [t`The export from ${formatMoment(pack.at)} is out of date. Make a new one:`, formatExportCommand(profileArg)];
 }

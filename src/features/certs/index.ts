@@ -18,7 +18,7 @@ export const certs: Feature = {
         'certs rotate-ca': (args) => {
           if (args.some((each) => each !== '--lost')) return undefined;
           const operation = { kind: 'rotate-ca', isLost: args.length > 0 } as const;
-          return { title: t`replace the CA; shows the plan first`, key: 'n', operation };
+          return { title: t`replace the CA; shows the plan first`, key: 'n', operation, after: ['failure', 'success'] };
         },
       },
       plain: (tools, name) => ({

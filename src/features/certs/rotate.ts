@@ -2,7 +2,7 @@
 import type { OperationOf } from '../../../components/operations.ts';
 import { quote } from '../../base/quote.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { createInteraction } from '../../frontends/run.ts';
+import { canUseInk, createInteraction } from '../../frontends/run.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
 import type { RunContext } from '../../plan/interaction.ts';
 import { openProfile } from '../../profile/store.ts';
@@ -40,8 +40,8 @@ export async function rotateCa(given: CommandIo, name: string, options: RotateOp
     const access = { interaction: await createInteraction(io), signal: io.signal, access: options };
     return planRequest(io, await preparePhase(io, name, { ...wanted, allPhases: options.allPhases }, access), options);
   }
-  // In a terminal the plan of each phase asks whether to continue.
-  const goesOn = options.allPhases === true || canAsk(io);
+  // Plain text keeps a phase's result above the next plan, which asks whether to continue.
+  const goesOn = options.allPhases === true || (canAsk(io) && !(await canUseInk(io)));
   return runRequest(io, await buildRequest(io, loaded, name, { ...options, ...wanted, goesOn }), options);
 }
 
@@ -56,5 +56,5 @@ export async function rotateInApp(
     const { askNewCa } = await import('./new-ca.ts');
     wanted.ca = await askNewCa(io, (await openProfile(io, name)).file, { caSource: 'self-signed' });
   }
-  return rotateCaOperation.start(io, name, wanted, run);
+  return rotateCaOperation.start(io, name, { ...wanted, goesOn: false }, run);
 }

@@ -22,6 +22,10 @@ export const profile: Feature = {
           key: 't',
           operation: { kind: 'pull' },
         }),
+        'profile export': (args) =>
+          args.join() === '--with-state'
+            ? { title: t`save a new recovery kit`, page: 'recovery-kit', after: ['success'] }
+            : undefined,
       },
       plain: (tools, name) => ({
         menu: {

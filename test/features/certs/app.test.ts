@@ -26,6 +26,15 @@ it.each([
   expectMenuShowsCommand(cluster, ['certificates', entry], line),
 );
 
+it('the app stops at the result of a rotation’s first phase, with what clients need before the second', async () => {
+  const { outcome, steps, summary } = await operateInApp(cluster, { kind: 'rotate-ca' }, { accepts: true });
+  expect({ outcome, summary }).toMatchObject({
+    outcome: 'healthy',
+    summary: expect.stringContaining('Before phase 2'),
+  });
+  expect(steps).not.toContain('controller: start signing with the new CA');
+});
+
 it('the menu asks whose files are meant, and goes back from that choice', async () => {
   await cluster.configure('certificates: { clients: [{ commonName: backup }, { commonName: root }] }');
   const lines = ['certificates', 'export', '<', 'revoke', '<', 'export', 'root', 'out', '<'];

@@ -1,0 +1,15 @@
+/** Names the phases of a CA rotation. Apart from their planning, which the screens must not load. */
+
+import { t } from '../base/language.ts';
+import { ROTATION_PHASES, type Rotation } from './controller-state.ts';
+import type { Plan } from './types.ts';
+
+export const formatPhase = (phase: Rotation['phase']): string =>
+  t`phase ${ROTATION_PHASES.indexOf(phase) + 1} of ${ROTATION_PHASES.length}`;
+
+/** For the title of a plan. Undefined unless it begins one of the three phases. */
+export function describePhase({ actions, findings }: Pick<Plan, 'actions' | 'findings'>): string | undefined {
+  const action = actions.find((each) => each.kind === 'rotate-ca');
+  if (action === undefined || findings.some(({ id }) => id === 'rotation-at-once')) return undefined;
+  return t`CA rotation, ${formatPhase(action.phase)}`;
+}
