@@ -23,5 +23,8 @@ const createPassphrasePrompt =
   ): AskPassphrase =>
   async ({ retry, prompt }) => {
     if (caPassphrase !== undefined && !retry) return caPassphrase;
-    return interaction.secret({ id: `${which}:${profile.name}`, kind: 'ca-passphrase', prompt, retry });
+    // The wizard checks an existing CA before the cluster has its final name.
+    const existing = which === 'existing-ca' ? profile.ca.existing : undefined;
+    const owner = existing ? `${existing.host ?? ''}:${existing.keyFile ?? existing.certFile}` : profile.name;
+    return interaction.secret({ id: `${which}:${owner}`, kind: 'ca-passphrase', prompt, retry });
   };

@@ -86,14 +86,13 @@ describe('wizard with an existing CA', () => {
   it('offers the CA that kubeadm left on a host and signs with it in plain-text mode', async () => {
     screen = await Screen.shell(lab.controller);
     await screen.type(`$EW new --plain${CLEAN}`);
-    await screen.until(/\[homelab-2\]/);
     const offered = /4\. the CA on pi4[\s\S]*"etcd-ca", SHA256:[\s\S]*Number \[1\]:$/;
-    await answerLines(screen, { name: 'kube', hosts: 'pi4=pi@10.77.0.14' }, offered);
+    await answerLines(screen, { hosts: 'pi4=pi@10.77.0.14' }, offered);
     await screen.type('4');
     await screen.until(/Passphrase for .*ca\.key/);
     await screen.type(PASSPHRASE);
     await screen.until(/✓ .*etcd-ca[\s\S]*No problems found[\s\S]*Enter to continue, r to check again/);
-    await answerLines(screen, {}, /q to quit>$/);
+    await answerLines(screen, { name: 'kube' }, /Name +kube[\s\S]*q to quit>$/);
     expect(await screen.text()).toMatch(/CA +the CA on pi4/);
     await screen.type('');
     await screen.until(/Plan for kube/);

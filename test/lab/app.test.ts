@@ -105,13 +105,9 @@ describe('wizard', () => {
   it('builds a cluster in plain-text mode and suggests another name when the default is taken', async () => {
     screen = await Screen.shell(lab.controller);
     await screen.type(`$EW new --plain${REPORT_END}`);
-    await screen.until(/\[homelab-2\]/);
-    await answerLines(
-      screen,
-      { name: 'single', topology: '?', consumers: '1 2', hosts: 'pi4=pi@10.77.0.14' },
-      /Plan for single[\s\S]*\[y\/N\]$/,
-    );
-    expect(await screen.text()).toMatch(/│ API server │[\s\S]*costs an API server and a member[\s\S]*pi4: Debian 12/);
+    await answerLines(screen, { topology: '?', hosts: 'pi4=pi@10.77.0.14' }, /Name +homelab-2[\s\S]*q to quit>$/);
+    await answerLines(screen, { name: 'single', consumers: '1 2' }, /Plan for single[\s\S]*\[y\/N\]$/);
+    expect(await screen.text()).toMatch(/pi4: Debian 12[\s\S]*│ API server │[\s\S]*etcd and the API server are\s+down/);
     await screen.type('d');
     await screen.until(/\+ETCD_NAME="?pi4[\s\S]*\[y\/N\]/);
     await screen.type('n');
@@ -131,12 +127,9 @@ describe('wizard', () => {
   it('runs in plain-text mode on a terminal without cursor control and keeps the answers on Ctrl-C', async () => {
     screen = await Screen.shell(lab.controller, { env: { TERM: 'dumb' } });
     await screen.type(`$EW new${REPORT_END}`);
-    await screen.until(/\[homelab-2\]/);
-    await answerLines(
-      screen,
-      { name: 'third', topology: 'stacked', consumers: '2', hosts: ['pi@10.77.0.14', '<consumers'] },
-      /: Debian 12[\s\S]*0 for none \[2\]:$/,
-    );
+    await answerLines(screen, { hosts: 'pi@10.77.0.14' }, /: Debian 12[\s\S]*Number \[1\]:$/);
+    await screen.type('<');
+    await screen.until(/Number \[1\]: <[\s\S]*host 2>\s*$/);
     await screen.press('C-c');
     await expectPrompt(screen, 130);
     expect(await screen.text()).toContain('Your answers are saved');

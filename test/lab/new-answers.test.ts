@@ -56,7 +56,7 @@ it('TERM=dumb runs the app as numbered menus from the first question to a health
     await screen.type('$EW; echo status $?');
     await screen.until(/1\. New cluster[\s\S]*Number \[1\]: $/m);
     await screen.type('');
-    await screen.until(/\[homelab-2\]> $/m);
+    await screen.until(/host 1> $/m);
     await answerLines(screen, { name: 'attic', hosts: 'pi@10.77.0.14' }, /\[y\/N\]$/);
     await screen.type('y');
     await screen.until(

@@ -61,7 +61,8 @@ export async function runPlainWizard(
       return toTexts(renderCheck(lines, prompter.cells, Number.POSITIVE_INFINITY));
     },
   };
-  const answers = await askWizardQuestions(prompter, io.interactive ? options : adaptToPipe(options));
+  const guided: PlainWizardOptions = { ...options, context: { ...options.context, isGuided: true } };
+  const answers = await askWizardQuestions(prompter, io.interactive ? guided : adaptToPipe(options));
   if (answers === undefined) return EXIT.ok;
   const profile = buildProfile(answers);
   prompter.print(

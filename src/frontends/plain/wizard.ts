@@ -22,7 +22,7 @@ import {
   toDraft,
 } from '../../wizard/reducer.ts';
 import { listHints } from '../../wizard/review.ts';
-import { listSteps } from '../../wizard/sequence.ts';
+import { acceptDefaults, listSteps } from '../../wizard/sequence.ts';
 import type { Answers, WizardDraft, WizardState } from '../../wizard/types.ts';
 import { isInputEnded } from './lines.ts';
 import type { Prompter } from './prompter.ts';
@@ -51,7 +51,8 @@ export async function askWizardQuestions(
     const steps = listSteps(state);
     const now = steps.findIndex((step) => step.state === 'now');
     const step = steps[now];
-    if (step !== undefined && step.id !== shownStep)
+    // Three questions need no steps.
+    if (step !== undefined && step.id !== shownStep && !state.context.isGuided)
       prompter.print('', t`Step ${now + 1} of ${steps.length}: ${step.title}`);
     shownStep = step?.id ?? '';
     // After a declined plan the wizard goes on at the review.
@@ -63,7 +64,7 @@ export async function askWizardQuestions(
     const again: boolean = state !== before && state.current === before?.current;
     before = state;
     try {
-      state = await askQuestion(prompter, state, options, again);
+      state = endWithReview(state, await askQuestion(prompter, state, options, again));
     } catch (error) {
       if (!(error instanceof WizardError)) throw error;
       const hasEnded = isInputEnded(error);
@@ -78,6 +79,12 @@ export async function askWizardQuestions(
   if (state.status === 'done') return state.answers;
   if (toDraft(state) !== undefined) prompter.print(KEPT);
   return undefined;
+}
+
+/** Plain text has no key that opens the settings, so the guided questions end with their list. */
+function endWithReview(before: WizardState, after: WizardState): WizardState {
+  if (after.status !== 'done' || before.current === 'review') return after;
+  return { ...after, status: 'asking', current: 'review', editing: false };
 }
 
 async function startOrResume(prompter: Prompter, { context, draft, preset }: PlainWizardOptions): Promise<WizardState> {
@@ -165,7 +172,7 @@ async function inspectNamedCa(
 /** Continues whatever the result is. */
 async function askCheck(prompter: Prompter, state: WizardState, { checkCa }: PlainWizardOptions): Promise<WizardState> {
   for (let typed = 'r'; ; ) {
-    if (typed.toLowerCase() === 'r') prompter.print(...(await checkCa(state.answers)));
+    if (typed.toLowerCase() === 'r') prompter.print(...(await checkCa(acceptDefaults(state).answers)));
     else if (handleShortcut(prompter, state, typed) === undefined) prompter.print(t`Press Enter, or type r, < or ?.`);
     typed = await prompter.text(t`Enter to continue, r to check again>  `);
     if (typed === '<') return goBack(state);
@@ -226,7 +233,9 @@ function printReview(prompter: Prompter, state: WizardState, editable: ReturnTyp
       ...more.map((line) => `${' '.repeat(21)}${line}`),
     );
   }
-  prompter.print(...toTexts(renderSanSection(state.answers, prompter.cells)));
-  for (const { severity, text } of listHints(state.answers))
+  // A draft from the app may end here before its defaults were accepted.
+  const { answers } = acceptDefaults(state);
+  prompter.print(...toTexts(renderSanSection(answers, prompter.cells)));
+  for (const { severity, text } of listHints(answers))
     prompter.printText(`${severity === 'warn' ? '▲' : '·'} ${cleanLine(text)}`);
 }

@@ -159,9 +159,9 @@ it('the profile’s fingerprint selects a renewed CA’s old certificate, but no
   expect(await select({ certFile: write('leaf.pem', web.pem + home.pem) }, web)).toBe(home.pem);
 });
 
-it('a passphrase is remembered for this cluster’s existing CA only', async () => {
+it('a passphrase is remembered for that existing CA’s file only', async () => {
   const { asked } = await examined({ existing: { certFile: P12 }, answers: [PASSWORD] });
-  expect(asked.map(({ id }) => id)).toEqual(['existing-ca:homelab']);
+  expect(asked.map(({ id }) => id)).toEqual([`existing-ca::${P12}`]);
 });
 
 it('trial certificates show what the CA or its root would have refused', async () => {

@@ -3,6 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { QUESTIONS } from '../../../src/wizard/questions.ts';
 import { ADDRESSES, FakeCluster } from '../../support/fake-cluster.ts';
 import { listFacts } from '../../support/fake-facts.ts';
 import { FakeVault } from '../../support/fake-vault.ts';
@@ -35,7 +36,7 @@ const create = (options: string, lines: string[], code: number, ...parts: string
 
 it('lets the user leave, repeat a run that failed, and change an answer', async () => {
   await answer({});
-  await create('', ['q'], 0, 'Step 7 of 7: Review', 'Your answers are saved. Run etcd-wizard new to resume.');
+  await create('', ['q'], 0, 'Is this right?', 'Your answers are saved. Run etcd-wizard new to resume.');
   await create(
     '',
     ['', 'r', 'e', '1', 'attic', '', ''],
@@ -45,6 +46,36 @@ it('lets the user leave, repeat a run that failed, and change an answer', async 
     'attic is saved.',
   );
   await home.expectRun('profile list', 0, 'attic 1 host, external garage 1 host, external');
+});
+
+it('asks three questions at a terminal, and then lists the settings', async () => {
+  // A typed host would be tested, and this one does not exist.
+  const hosts = [{ name: 'pi1', address: '10.0.21.1', dnsNames: [], ssh: {} }];
+  const draft = { version: 1, answered: [], typed: {}, current: 'hosts', answers: { hosts } };
+  await writeFile(join(home.path, '.local/state/etcd-wizard/wizard-draft.json'), JSON.stringify(draft));
+  const shown = await home.expectRun('new --plain', 0, '1. Name homelab', typing('y', '', '', '', 'q'));
+  const asked = QUESTIONS.filter(({ title }) => shown.includes(`\n${title}`)).map(({ id }) => id);
+  expect(asked.sort()).toEqual(['caSource', 'hosts', 'review', 'topology']);
+});
+
+it('checks another CA at a terminal, although the cluster has no name yet', async () => {
+  const hosts = [{ name: 'pi1', address: '10.0.21.1', dnsNames: [], ssh: {} }];
+  const answers = {
+    hosts,
+    caSource: 'vault',
+    vaultAddress: vault.address,
+    vaultPlainHttp: 'agreed',
+    vaultReady: 'ready',
+    vaultAuth: 'token',
+    vaultMount: 'pki',
+  };
+  const draft = { version: 1, answered: Object.keys(answers), typed: {}, current: 'caCheck', answers };
+  await writeFile(join(home.path, '.local/state/etcd-wizard/wizard-draft.json'), JSON.stringify(draft));
+  const shown = await home.show('new --plain', {
+    ...typing('y'),
+    env: { VAULT_ADDR: vault.address, VAULT_TOKEN: 'root' },
+  });
+  expect(shown).toContain('etcd-wizard vault prepare homelab');
 });
 
 it('sets Vault up before the first run, or says how to do it later', async () => {
