@@ -121,6 +121,7 @@ export async function inspectProfile(
     markMovedHosts,
     recordHealthy,
     addNetworkRemedies,
+    adviseOnNewerCa,
   } = await loadDiagnosis();
   const changedAt = await state.lastDoneAt();
   // An embedded cluster is broken on purpose: what was changed is the riddle.
@@ -136,9 +137,8 @@ export async function inspectProfile(
   const diagnosis = addNetworkRemedies(inspection.diagnosis, inspection.evidence, profile);
   // A measured client explains the members' complaints about it better than a guess from their logs.
   const hasProof = diagnosis.findings[0]?.certainty === 'proved';
-  const findings = hasProof
-    ? [...diagnosis.findings, ...programs.findings]
-    : [...programs.findings, ...diagnosis.findings];
+  const ofCluster = adviseOnNewerCa(diagnosis.findings, evidence, known, profile.name);
+  const findings = hasProof ? [...ofCluster, ...programs.findings] : [...programs.findings, ...ofCluster];
   const kinds = io.features?.journalKinds;
   const [first] = listUnfinished(known, quote(profile.name), kinds);
   if (first !== undefined) diagnosis.unfinished = { ...first, isBlocking: isBlockingReplay(known, kinds) };

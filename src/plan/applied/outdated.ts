@@ -118,15 +118,24 @@ export function checkAuthorities(cluster: ClusterView, record: FoundRecord): Pre
     !identify(rotation.cas.client?.from.certificatePem).includes(next) &&
     ROTATION_PHASES.indexOf(record.rotation ?? 'removal') > ROTATION_PHASES.indexOf(rotation.phase);
   if (!hasNewCa && !isAhead) return undefined;
-  const { name } = input.profile;
+  const { what, commands } = describeNewerCa(input.profile.name);
+  const [exporting, importing] = commands;
   return stop('ca-outdated', [], {
-    what: t`The CA of ${name} was changed from another computer.`,
+    what,
     why: describeOrigin(record),
     remedy: [
       t`On that computer, export the cluster with its state:`,
-      `etcd-wizard profile export ${name} --with-state`,
+      exporting,
       t`Copy the file to this computer and import it:`,
-      `etcd-wizard profile import ${name}.etcd-wizard`,
+      importing,
     ],
   });
+}
+
+export function describeNewerCa(name: string): { what: string; advice: string; commands: [string, string] } {
+  return {
+    what: t`The CA of ${name} was changed from another computer.`,
+    advice: t`Export the cluster with its state there, then import that file here.`,
+    commands: [`etcd-wizard profile export ${name} --with-state`, `etcd-wizard profile import ${name}.etcd-wizard`],
+  };
 }

@@ -65,6 +65,12 @@ it('never takes a CA rotation back, and accepts a newer pack but not an older on
   await second(`profile import one ${PASSPHRASE}`, 65);
 });
 
+it('is told by the doctor to import a pack after a CA rotation, instead of being offered a fix', async () => {
+  await first('certs rotate-ca lab --lost');
+  const output = await second('doctor lab --json', 5, 'profile import lab.etcd-wizard');
+  expect(output).not.toContain('"by":"replay"');
+});
+
 it.each([undefined, '', '{"format":1', '{"format":1,"serial":9,"profile":{"name":"lab"}}'])(
   'takes the record %j for no drift',
   async (text) => {
