@@ -2,6 +2,7 @@ import { formatCount, formatDaysLeft, formatTolerance } from '../../src/base/for
 import { t } from '../../src/base/language.ts';
 import type { ProfileStatus } from '../../src/health/status.ts';
 import { isExpiryNear } from '../../src/pki/expiry.ts';
+import { KEYS } from '../common-keys.ts';
 import {
   bad,
   bold,
@@ -116,12 +117,16 @@ export function renderSelectedCluster(cluster: SavedCluster, cells: number, hasR
     ];
   const isInRow = hasRow && cells >= NARROW && status !== undefined && renderProblem(status) === undefined;
   const shown = isInRow ? { ...cluster, status: { ...status, expiry: undefined } } : cluster;
+  const remark = status && formatRemark(status);
   const said = [...describeCluster(shown), ...describeNextKey(status)].join('; ');
   return [
     ...paragraph(said, cells - 2, { indent: 3, role: 'dim' }),
-    ...(status?.remark === undefined ? [] : notice('warn', status.remark, cells - 2, 3)),
+    ...(remark === undefined ? [] : notice('warn', remark, cells - 2, 3)),
   ];
 }
+
+export const formatRemark = ({ unfinished, remark }: ProfileStatus): string | undefined =>
+  unfinished === undefined ? remark : `${unfinished} ${t`Press ${KEYS.resume} to finish it.`}`;
 
 /** Rows reserved for these details, so that the footer does not move with the selection. */
 export const getDetailRows = (cells: number): number => (cells >= WIDE ? 2 : 3);

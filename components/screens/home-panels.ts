@@ -20,13 +20,20 @@ import {
 } from '../lines.ts';
 import { STEPS, type StepName } from '../steps.ts';
 import { renderTable } from '../widgets/table.ts';
-import { describeCluster, explainMissingState, renderSelectedCluster, type SavedCluster } from './home-lines.ts';
+import {
+  describeCluster,
+  explainMissingState,
+  formatRemark,
+  renderSelectedCluster,
+  type SavedCluster,
+} from './home-lines.ts';
 
 export function renderClusterDetails(cluster: SavedCluster, cells: number): Rows {
   const { name, status } = cluster;
   if (status?.state === 'elsewhere') return paragraph(explainMissingState(name), cells - 1, { indent: 3 });
   if (status?.rows === undefined) return renderSelectedCluster(cluster, cells);
-  const { rows, remark, release } = status;
+  const { rows, release } = status;
+  const remark = formatRemark(status);
   const isInRow = rows.some(({ name, problem }) => remark === `${name}: ${problem}`);
   return [
     renderMembers(rows, cells),

@@ -3,7 +3,7 @@ import { t } from '../../src/base/language.ts';
 import type { Nested } from '../../src/base/nested.ts';
 import type { ProfileStatus } from '../../src/health/status.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
-import { type Action, type ClusterAction, HOME_ACTIONS, type HomeAction } from '../actions.ts';
+import { type Action, type ClusterAction, HOME_ACTIONS, type HomeAction, RESUME_BINDING } from '../actions.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, useBindings } from '../keys.tsx';
 import { BLANK, dim, justify, type Line, line, notice, paragraph, type Rows, renderTitle, toText } from '../lines.ts';
@@ -184,6 +184,7 @@ function buildClusterBindings(
 ): Nested<Binding> {
   const works = problem !== undefined ? ON_DAMAGED : getOpenAction(status) === 'health' ? undefined : ON_NEW;
   return [
+    status?.unfinished !== undefined && { ...RESUME_BINDING, run: () => run('resume') },
     actions
       .filter(({ id }) => works?.includes(id) ?? true)
       .flatMap(({ id, key, title, detail }) =>

@@ -22,6 +22,8 @@ export interface ProfileStatus {
   expiry?: Expiry;
   /** The worst warning with its member: "pi3: connection refused". */
   remark?: string;
+  /** The operation that has not finished, if the remark is about one. */
+  unfinished?: string;
   /** Warning about the running etcd release: "etcd 3.5.16: …". */
   release?: string;
 }

@@ -19,7 +19,7 @@ import { renderHosts, renderNamesRow, renderSuggestions } from './host-rows.ts';
 import { ImportList } from './import-list.tsx';
 import { ListProposal } from './list-proposal.tsx';
 import { HostNames } from './names.tsx';
-import type { Probes } from './probes.ts';
+import type { ProbeState, Probes } from './probes.ts';
 import { QuestionFrame, type QuestionProps } from './question-frame.tsx';
 
 export interface HostsProps extends QuestionProps {
@@ -90,6 +90,8 @@ interface HostListProps extends HostsProps {
   onNames(): void;
 }
 
+const isAsking = (probe: ProbeState | undefined): boolean => probe?.state === 'running' && probe.asks !== undefined;
+
 function HostList(props: HostListProps): ReactNode {
   const { state, dispatch, probes, hosts, known, selected, setRow, onEdit, onImport } = props;
   const size = useWindowSize();
@@ -128,6 +130,8 @@ function HostList(props: HostListProps): ReactNode {
     ],
     row === NAMES_ROW && { keys: ['enter', KEYS.edit], hint: t`edit`, run: props.onNames },
     host !== undefined && [
+      // Its row says to press Enter.
+      isAsking(probes.get(host)) && { keys: ['enter'], hint: t`next`, run: props.onDone },
       { keys: ['i'], ...toImport },
       {
         keys: [KEYS.edit, 'enter'],

@@ -57,7 +57,7 @@ export async function readProfileStatus(
     const status = summarizeStatus(health, findFirstExpiry(rows, health, profile.ca.vault?.renewOnHosts), everUp);
     if (status.state === 'new') return isTakenDown ? { ...status, text: t`taken down` } : status;
     const [unfinished] = listUnfinished(state, quote(profile.name), io.features?.journalKinds);
-    return unfinished ? { ...status, remark: formatUnfinished(unfinished) } : status;
+    return unfinished ? { ...status, remark: formatUnfinished(unfinished), unfinished: unfinished.what } : status;
   } catch (thrown) {
     const { message } = asWizardError(thrown);
     return {

@@ -20,10 +20,7 @@ export function listReach({ profile, path: source }: Pick<LoadedProfile, 'profil
     t`${source} would access:`,
     ...hosts.map(formatHost),
     ...consumers.flatMap((consumer) => (typeof consumer === 'string' ? [] : formatConsumer(consumer))),
-    ...etcd.archives.map(
-      ({ url = '', path = '', sha256 }) =>
-        t`  etcd from  ${url + path}${sha256 === undefined ? t`  (no SHA-256 given)` : ''}`,
-    ),
+    ...listArchives(etcd),
     ...listAuthority(ca),
     ...(names.length === 0 ? [] : [t`  names      ${names.join(', ')}`]),
     // Root changes their owners and modes.
@@ -37,6 +34,18 @@ export function listReach({ profile, path: source }: Pick<LoadedProfile, 'profil
     ...[...metrics].map((url) => t`  metrics    ${url}`),
     ...Object.entries(etcd.extraArgs).map(([flag, value]) => t`  etcd flag  --${flag}=${String(value)}`),
   ].map(cleanLine);
+}
+
+/** A release has an archive for each architecture, and its folder says where they all come from. */
+function listArchives({ archives }: Profile['etcd']): string[] {
+  const getFolder = (url: string) => /^https?:\/\/[^/]+\/(?:[^?#]*\/)?/.exec(url)?.[0] ?? url;
+  const sources = archives.map(({ url, path = '', sha256 }) => {
+    const isOneOfMany =
+      url !== undefined && archives.filter((each) => getFolder(each.url ?? '') === getFolder(url)).length > 1;
+    const source = (isOneOfMany ? `${getFolder(url)}…` : (url ?? '')) + path;
+    return t`  etcd from  ${source}${sha256 === undefined ? t`  (no SHA-256 given)` : ''}`;
+  });
+  return unique(sources);
 }
 
 /** Where the hosts' jobs send data. */

@@ -129,7 +129,7 @@ export const checkOpenMetrics: Check = ({ input: { profile }, hosts }) => {
   );
 };
 
-export const checkMemberCount: Check = ({ input: { profile } }) => {
+export const checkMemberCount: Check = ({ input: { profile, allowed, observed }, state }) => {
   const count = profile.hosts.length;
   const spare = Math.floor((count - 1) / 2);
   if (count === 1)
@@ -137,7 +137,9 @@ export const checkMemberCount: Check = ({ input: { profile } }) => {
       what: t`One member: there is no failover if it goes down.`,
       why: t`Three members tolerate one failure.`,
     });
-  if (count % 2 === 0)
+  const changesMembers = allowed.joining !== undefined || allowed.leaving !== undefined;
+  const setsCount = state === 'new' || changesMembers || (observed?.members.length || count) !== count;
+  if (count % 2 === 0 && setsCount)
     return note('even-members', [], {
       what: t`${count} members are no safer than ${count - 1} (${formatTolerance(spare)}).`,
       why: t`Quorum for ${count} members is ${getQuorum(count)}; the ${count === 2 ? t`second` : t`last`} member adds load and a point of failure, but no fault tolerance. An odd number is better.`,
