@@ -12,7 +12,7 @@ export { listChanges, recordHealthy } from '../../doctor/changes/list.ts';
 export { addNetworkRemedies } from '../../doctor/fix/network.ts';
 export { hasAnyMember, markBlankHosts } from '../../doctor/gather/blank-hosts.ts';
 export { markMovedHosts } from '../../doctor/gather/moved-hosts.ts';
-export { adviseOnNewerCa } from './outdated-ca.ts';
+export { adviseOnNewerCa, hasNewerCa } from './outdated-ca.ts';
 
 export interface Inspection {
   evidence: Evidence;

@@ -108,10 +108,11 @@ export async function inspectProfile(
   };
   const located = locateProfile(profile, here?.folders);
   located.hosts = withLastSeen(located.hosts, known);
-  const [evidence, programs] = await withHosts(io, located, options, async (opened) => {
+  const [evidence, programs, isBehind] = await withHosts(io, located, options, async (opened) => {
     const sources = here ? SANDBOX : readWarningSources(io, loaded, state, opened);
     const gathered = await addWarnings(gather(io, what, located, opened, options), sources);
-    return [gathered, await inspectPrograms(io, { profile, state }, opened, options)] as const;
+    const isBehind = !here && (await (await loadDiagnosis()).hasNewerCa(gathered, known, opened, options.signal));
+    return [gathered, await inspectPrograms(io, { profile, state }, opened, options), isBehind] as const;
   });
   const {
     diagnoseEvidence,
@@ -137,7 +138,7 @@ export async function inspectProfile(
   const diagnosis = addNetworkRemedies(inspection.diagnosis, inspection.evidence, profile);
   // A measured client explains the members' complaints about it better than a guess from their logs.
   const hasProof = diagnosis.findings[0]?.certainty === 'proved';
-  const ofCluster = adviseOnNewerCa(diagnosis.findings, evidence, known, profile.name);
+  const ofCluster = isBehind ? adviseOnNewerCa(diagnosis.findings, profile.name) : diagnosis.findings;
   const findings = hasProof ? [...ofCluster, ...programs.findings] : [...programs.findings, ...ofCluster];
   const kinds = io.features?.journalKinds;
   const [first] = listUnfinished(known, quote(profile.name), kinds);
