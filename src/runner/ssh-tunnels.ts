@@ -22,6 +22,7 @@ export class SshTunnels {
   readonly #tunnels = new Map<string, Tunnel>();
   readonly #io: CommandIo;
   #profile: Profile;
+  #isClosed = false;
 
   constructor(io: CommandIo, profile: Profile) {
     this.#io = io;
@@ -37,7 +38,7 @@ export class SshTunnels {
   async open(name: string): Promise<Transport> {
     const known = this.#tunnels.get(name) ?? this.#connect(name);
     const transport = await known.transport;
-    if (!transport.isClosed) return transport;
+    if (!transport.isClosed || this.#isClosed) return transport;
     // The host has rebooted.
     if (this.#tunnels.get(name) === known) this.#tunnels.delete(name);
     return (this.#tunnels.get(name) ?? this.#connect(name)).transport;
@@ -62,6 +63,7 @@ export class SshTunnels {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     for (const tunnel of this.#tunnels.values()) await closeTunnel(tunnel);
   }
 

@@ -32,6 +32,11 @@ it('a tunnel accepts no new host key, tries again when asked, and is kept until 
 
   const transport = await tunnels.open('pi1');
   expect(await tunnels.open('pi1')).toBe(transport);
+  // As after a reboot of the host.
+  await transport.close();
+  const reopened = await tunnels.open('pi1');
+  expect(reopened).not.toBe(transport);
   await tunnels.close();
-  await expect(transport.exec('true')).rejects.toMatchObject({ code: 'connect' });
+  expect(await tunnels.open('pi1')).toBe(reopened);
+  await expect(reopened.exec('true')).rejects.toMatchObject({ code: 'connect' });
 });

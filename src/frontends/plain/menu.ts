@@ -132,8 +132,10 @@ export async function runHealthPrompt(
       } else if (typed === 'd' && diagnose !== undefined) {
         if ((await openEntry(prompter, diagnose)) === 'ended') return;
         health = undefined;
-      } else if (typed === '') health = undefined;
-      else prompter.print(t`No member named ${cleanLine(typed)}.`);
+      } else if (typed === '') {
+        source.retry?.();
+        health = undefined;
+      } else prompter.print(t`No member named ${cleanLine(typed)}.`);
     }
   } finally {
     source.close();
