@@ -86,16 +86,19 @@ function splitWords(command: string): string[] {
 function foldLongRow(row: string, cells: number, scanner: QuoteScanner): string[] {
   const rows = [''];
   let left = displayWidth(row);
+  let used = 0;
   for (const character of row) {
     const current = rows.at(-1) ?? '';
-    const used = displayWidth(current);
-    const isFull = used + left > cells && used + displayWidth(character) > cells - MARK_CELLS;
+    const needed = displayWidth(character);
+    const isFull = used + left > cells && used + needed > cells - MARK_CELLS;
     if (isFull && scanner.canBreak && current.trim().length > 1) {
       const mark = scanner.isSingleQuoted ? "'" : '';
       rows.splice(-1, 1, `${current}${mark}\\`, mark);
+      used = mark.length;
     }
     rows[rows.length - 1] += character;
-    left -= displayWidth(character);
+    used += needed;
+    left -= needed;
     scanner.read(character);
   }
   scanner.read('\n');
