@@ -41,7 +41,8 @@ export async function rotateCa(given: CommandIo, name: string, options: RotateOp
     return planRequest(io, await preparePhase(io, name, { ...wanted, allPhases: options.allPhases }, access), options);
   }
   // Plain text keeps a phase's result above the next plan, which asks whether to continue.
-  const goesOn = options.allPhases === true || (canAsk(io) && !(await canUseInk(io)));
+  const isPlain = io.appRun === undefined && !(await canUseInk(io));
+  const goesOn = options.allPhases === true || (canAsk(io) && isPlain);
   return runRequest(io, await buildRequest(io, loaded, name, { ...options, ...wanted, goesOn }), options);
 }
 

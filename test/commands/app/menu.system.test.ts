@@ -23,14 +23,14 @@ describe.skipIf(!hasTerminal)('etcd-wizard in a terminal with TERM=dumb', () => 
     const { log, code } = await play(
       '',
       [/Number \[1\]: /, ['Enter']],
-      [/Resume it/, ['n', 'Enter']],
-      [/\[homelab\]> /, ['attic', 'Enter']],
-      [/Number \[1\]: /, ['C-c']],
+      [/Resume it/, ['y', 'Enter']],
+      [/inside Kubernetes[\s\S]*Number \[1\]: /, ['2', 'Enter']],
+      [/Which CA[\s\S]*Number \[1\]: /, ['C-c']],
     );
     expect(code).toBe('130');
     expect(log).toContain('Your answers are saved');
     expect(log).not.toContain('\x1b');
-    expect(JSON.parse(await draft()).answers).toMatchObject({ name: 'attic' });
+    expect(JSON.parse(await draft()).answers).toMatchObject({ name: 'garage', topology: 'stacked' });
   });
 
   it('reports a third wrong CA passphrase without showing it, and returns to the review', async () => {
