@@ -170,7 +170,9 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     await press('Enter', /⏎ continue/);
     await press('n', /n continue new CA/);
     await press('y', /start signing with the new CA.*y apply/s);
-    await press('y', /stop trusting the old CA.*y apply/s);
+    await screen.shows(/✓ CA rotation phase 2 of 3/, 180_000);
+    await screen.press('n');
+    await press('y', /phase 3 of 3.*stop trusting the old CA.*y apply/s);
     await screen.shows(/✓ The CA has been rotated/, 180_000);
     await expectObject();
     await expectLeader();
