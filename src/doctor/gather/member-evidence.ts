@@ -58,7 +58,7 @@ const describeStopped = ({
   exitCode,
   restarts,
   enabled: isEnabled,
-  user: kind === 'systemd' && user ? user : undefined,
+  user: (kind === 'systemd' || kind === 'openrc') && user ? user : undefined,
 });
 
 export const describeOther = (etcd: EtcdInstance): NonNullable<MemberEvidence['others']>[number] => ({

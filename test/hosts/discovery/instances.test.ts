@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildMemberEvidence } from '../../../src/doctor/gather/member-evidence.ts';
 import { chooseEtcd } from '../../../src/hosts/discovery/instances.ts';
-import { discover, process, type Records, text, unit } from './report.ts';
+import { discover, process, type Records, record, text, unit } from './report.ts';
 
 const service = (command: string) => `[Service]\nExecStart=/usr/bin/etcd ${command}\n`;
 
@@ -124,6 +124,14 @@ describe('the evidence of a member', () => {
       setting: (flag: string) => member.effective.settings.find((each) => each.flag === flag),
     };
   };
+
+  it('has the user of a stopped OpenRC service, to whom a repair gives the keys', () => {
+    const { member } = only(
+      record('rc', ['etcd', 'crashed']),
+      text('/etc/init.d/etcd', 'command=/usr/bin/etcd\ncommand_args="--name a"\ncommand_user=etcd:etcd\n'),
+    );
+    expect(member.notRunning).toMatchObject({ user: 'etcd' });
+  });
 
   it('takes variables from the unit if those of the process are unreadable', () => {
     const { setting, etcd } = only(
