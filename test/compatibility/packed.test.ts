@@ -59,29 +59,35 @@ it('requests for an external CA stay open, with the command that goes on', async
   expect(read(state, 'corporate/requests/README.txt')).toContain(`    ${command}\n`);
 });
 
-it('a pack of 1.0.0 keeps its keys and its unfinished change of CAs', async () => {
-  const release = join(import.meta.dirname, 'state-cf997bfa');
+/** Imports the pack of a later release, and compares `paths` with the state folder that it was made from. */
+async function expectImported(commit: string, folder: string, paths: readonly string[]): Promise<void> {
+  const release = join(import.meta.dirname, `state-${commit}`);
   home.clear();
   writeFileSync(join(home.path, 'secret'), 'correct horse\n', { mode: 0o600 });
   const pack = join(release, 'homelab.etcd-wizard');
   const { code, stderr } = await home.run(['profile', 'import', pack, '--yes', '--passphrase-file', 'secret']);
   expect(code, stderr).toBe(0);
-  for (const path of ['ca.pem', 'ca-key.pem', 'peer-ca-key.pem', 'next-ca-key.pem', 'clients/root.pem'])
-    expect(read(state, 'homelab', path), path).toBe(read(release, 'rotate-ca', path));
+  for (const path of ['ca.pem', 'ca-key.pem', 'peer-ca-key.pem', 'clients/root.pem', ...paths])
+    expect(read(state, 'homelab', path), path).toBe(read(release, folder, path));
+}
+
+const readImportedProfile = () => parse(read(home.path, '.config/etcd-wizard/profiles/homelab.yaml'));
+
+it('a pack of 1.0.0 keeps its keys and its unfinished change of CAs', async () => {
+  await expectImported('cf997bfa', 'rotate-ca', ['next-ca-key.pem']);
   expect(JSON.parse(read(state, 'homelab/rotation.json'))).toMatchObject({ phase: 'trust' });
 });
 
 it('a pack of 1.1.0 keeps its hosts, its keys and its unfinished change of members', async () => {
-  const release = join(import.meta.dirname, 'state-6eda1390');
-  home.clear();
-  writeFileSync(join(home.path, 'secret'), 'correct horse\n', { mode: 0o600 });
-  const pack = join(release, 'homelab.etcd-wizard');
-  const { code, stderr } = await home.run(['profile', 'import', pack, '--yes', '--passphrase-file', 'secret']);
-  expect(code, stderr).toBe(0);
-  for (const path of ['ca.pem', 'ca-key.pem', 'peer-ca-key.pem', 'clients/root.pem'])
-    expect(read(state, 'homelab', path), path).toBe(read(release, 'member-add', path));
-  expect(parse(read(home.path, '.config/etcd-wizard/profiles/homelab.yaml'))).toEqual(
-    parse(read(release, 'homelab.yaml')),
-  );
+  await expectImported('6eda1390', 'member-add', []);
+  expect(readImportedProfile()).toEqual(parse(read(import.meta.dirname, 'state-6eda1390/homelab.yaml')));
   expect(JSON.parse(read(state, 'homelab/operations.json'))).toMatchObject([{ kind: 'members', members: ['pi4'] }]);
+});
+
+it('a pack of 1.2.0 keeps its settings, its unfinished change of CAs and the record that it saw last', async () => {
+  await expectImported('9c78cbe7', 'rotate-ca', ['next-ca-key.pem', 'next-peer-ca-key.pem']);
+  const release = join(import.meta.dirname, 'state-9c78cbe7');
+  expect(readImportedProfile()).toEqual(parse(read(release, 'homelab.yaml')));
+  for (const path of ['rotation.json', 'last-applied.json'])
+    expect(JSON.parse(read(state, 'homelab', path)), path).toMatchObject(JSON.parse(read(release, 'rotate-ca', path)));
 });

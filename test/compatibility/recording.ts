@@ -7,8 +7,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
 
-/** 1.0.0 and 1.1.0, in `output-COMMIT/`. */
-export const LATER_RELEASES = ['cf997bfa', '6eda1390'];
+/** 1.0.0, 1.1.0 and 1.2.0, in `output-COMMIT/`. */
+export const LATER_RELEASES = ['cf997bfa', '6eda1390', '9c78cbe7'];
 
 export class Recording<Answer extends object> {
   readonly #answers: Map<string, Answer>;

@@ -1,4 +1,4 @@
-/** Each kind of change, killed in a released version. `released-changes-older.test.ts` repeats some with older releases. */
+/** Each kind of change, killed in a released version. `released-changes-others.test.ts` repeats some with other releases. */
 import { RESTORE, ROTATE_CA, testChanges, UNINSTALL } from './released-changes.ts';
 
 await testChanges({
@@ -14,5 +14,5 @@ await testChanges({
   ],
   // stranded.test.ts has its member changes.
   cf997bfa: [RESTORE, ROTATE_CA, UNINSTALL],
-  '6eda1390': [ROTATE_CA],
+  '9c78cbe7': [ROTATE_CA],
 });
