@@ -3,6 +3,7 @@ import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CLI } from '../test/lab/cli.ts';
 import { run, sleep, start } from '../test/setup/process.ts';
+import { findPrevious, previousRow } from './previous.ts';
 import { alternate, limitRow, type Row, ratioRow, timeRow } from './report.ts';
 
 const SIZE = 50_000_000;
@@ -42,21 +43,26 @@ export async function explain(runs: number, folder: string): Promise<Row[]> {
   const path = join(folder, 'etcd.log');
   await write(path);
   let peakKb = 0;
-  const { parse, doctor } = await alternate(runs, {
+  const diagnose = (cli: string) => async () => {
+    const running = start(process.execPath, [cli, 'doctor', '--explain', path]);
+    const ended = running.done.then(() => true);
+    let residentKb = 0;
+    do residentKb = Math.max(residentKb, await peak(running.child.pid ?? 0));
+    while (!(await Promise.race([ended, sleep(25).then(() => false)])));
+    if (cli === CLI) peakKb = Math.max(peakKb, residentKb);
+    const { code, stdout, stderr, elapsedMs } = await running.done;
+    if (code !== 5 || !stdout.includes('expired')) throw new Error(`not explained: ${code} ${stderr.slice(0, 400)}`);
+    return { elapsedMs };
+  };
+  const { parse, doctor, previous } = await alternate(runs, {
     parse: () => run(process.execPath, ['-e', PARSE_LINES, path]),
-    async doctor() {
-      const running = start(process.execPath, [CLI, 'doctor', '--explain', path]);
-      const ended = running.done.then(() => true);
-      do peakKb = Math.max(peakKb, await peak(running.child.pid ?? 0));
-      while (!(await Promise.race([ended, sleep(25).then(() => false)])));
-      const { code, stdout, stderr, elapsedMs } = await running.done;
-      if (code !== 5 || !stdout.includes('expired')) throw new Error(`not explained: ${code} ${stderr.slice(0, 400)}`);
-      return { elapsedMs };
-    },
+    doctor: diagnose(CLI),
+    previous: diagnose(await findPrevious()),
   });
   return [
     timeRow('**`doctor --explain` of a 50 MB log**', doctor),
     ratioRow('… against parsing its JSON lines in Node', doctor, parse),
+    previousRow(doctor, previous),
     limitRow('… peak memory', (peakKb * 1024) / 1e6, 200, 'MB'),
   ];
 }

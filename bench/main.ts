@@ -10,6 +10,7 @@ import { clients } from './clients.ts';
 import { explain } from './explain.ts';
 import { firstEvening } from './first-evening.ts';
 import { homeScreen } from './home-screen.ts';
+import { longPane } from './long-pane.ts';
 import { manyHosts } from './many-hosts.ts';
 import { defaultPath, newCluster } from './new-cluster.ts';
 import { writeSection } from './page.ts';
@@ -20,9 +21,11 @@ import { runningCluster } from './running-cluster.ts';
 import { slips } from './slips.ts';
 
 interface Part {
-  /** The section of docs/benchmarks.md that gets its rows. Without one, the part writes its own. */
+  /** The section of docs/benchmarks.md that gets its rows. Without one, the part writes its own or none. */
   section?: 'speed' | 'pi';
   needsLab?: boolean;
+  /** Too long for a run of all parts. */
+  isOnRequest?: boolean;
   measure(folder: string): Promise<Row[]>;
 }
 
@@ -48,6 +51,7 @@ const PARTS: Record<string, Part> = {
   },
   clients: { measure: clients },
   slips: { measure: slips },
+  hour: { needsLab: true, isOnRequest: true, measure: longPane },
 };
 
 async function measurePart({ needsLab, measure }: Part): Promise<Row[]> {
@@ -85,7 +89,7 @@ if (unknown.length > 0) {
 const sections: Record<'speed' | 'pi', Row[]> = { speed: [], pi: [] };
 let hasFailed = false;
 for (const [name, part] of Object.entries(PARTS)) {
-  if (asked.length > 0 && !asked.includes(name)) continue;
+  if (asked.length > 0 ? !asked.includes(name) : part.isOnRequest) continue;
   console.log(`\n${name}\n`);
   try {
     const rows = await measurePart(part);

@@ -1,6 +1,7 @@
 /** `plan` over 50 hosts against 3, where every host takes half a second to answer a command. */
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
+import { findPrevious, previousRow } from './previous.ts';
 import { alternate, factorRow, getRatio, type Row, ratioRow, timeRow } from './report.ts';
 import { type Setup, withSetup } from './setup.ts';
 
@@ -31,14 +32,15 @@ export async function manyHosts(runs: number): Promise<Row[]> {
 
 async function measure(runs: number, { lab, wizard, onHosts }: Setup): Promise<Row[]> {
   await Promise.all(lab.hosts.map((host) => host.sh(`sed -i '1i sleep ${DELAY_S}' /home/pi/.bashrc`)));
-  const plan = (count: number) => async () => {
+  const plan = (count: number, cli?: string) => async () => {
     const hosts = lab.hosts.slice(0, count).map(({ name, address }) => ({ name, address, ssh: { user: 'pi' } }));
     const profile = await lab.controller.profile({ name: `hosts${count}`, hosts }, { file: `hosts${count}.yaml` });
-    return wizard(['plan', profile, '--json'], 2);
+    return wizard(['plan', profile, '--json'], 2, cli);
   };
-  const { few, many, fewLogins, manyLogins } = await alternate(runs, {
+  const { few, many, previous, fewLogins, manyLogins } = await alternate(runs, {
     few: plan(FEW),
     many: plan(MANY),
+    previous: plan(MANY, await findPrevious()),
     fewLogins: () => onHosts('true', FEW),
     manyLogins: () => onHosts('true', MANY),
   });
@@ -48,5 +50,6 @@ async function measure(runs: number, { lab, wizard, onHosts }: Setup): Promise<R
     ratioRow(`… against ${FEW}`, many, few),
     ratioRow(`… for comparison, ${MANY} parallel ssh logins against ${FEW}`, manyLogins, fewLogins),
     factorRow('… its growth against theirs', getRatio(many, few) / getRatio(manyLogins, fewLogins), 1.2),
+    previousRow(many, previous),
   ];
 }

@@ -5,6 +5,7 @@ import { USERS } from '../test/lab/image.ts';
 import { serveReleases } from '../test/lab/mirror.ts';
 import { DEFAULT_ETCD, etcdBinaries } from '../test/setup/etcd.ts';
 import { release } from '../test/setup/release.ts';
+import { findPrevious, previousRow } from './previous.ts';
 import { alternate, limitRow, type Row, type Run, ratioRow, timeRow } from './report.ts';
 import { type Setup, type SetupOptions, withSetup } from './setup.ts';
 import { countSudoChecks } from './sudo-checks.ts';
@@ -12,8 +13,8 @@ import { countSudoChecks } from './sudo-checks.ts';
 const BY_HAND = fileURLToPath(new URL('../../bench/by-hand.sh', import.meta.url));
 const PEAK_MEMORY = fileURLToPath(new URL('../../bench/peak-memory.cjs', import.meta.url));
 
-async function replay({ lab, wizard }: Setup): Promise<Run> {
-  return wizard(['replay', await lab.controller.profile(), '--yes', '--json']);
+async function replay({ lab, wizard }: Setup, cli?: string): Promise<Run> {
+  return wizard(['replay', await lab.controller.profile(), '--yes', '--json'], 0, cli);
 }
 
 async function byHand({ lab, sshConfig, exec }: Setup, until: 'prepared' | 'healthy' = 'healthy'): Promise<Run> {
@@ -31,8 +32,10 @@ async function startOnly(setup: Setup): Promise<Run> {
 export async function newCluster(runs: number, { isPiLike = false }: SetupOptions = {}): Promise<Row[]> {
   const onNewHosts = (work: (setup: Setup) => Promise<Run>) => () =>
     withSetup({ etcd: 'package-default', isPiLike }, work);
-  const { wizard, script, bare } = await alternate(runs, {
+  const released = await findPrevious();
+  const { wizard, previous, script, bare } = await alternate(runs, {
     wizard: onNewHosts(replay),
+    previous: onNewHosts((setup) => replay(setup, released)),
     script: onNewHosts(byHand),
     bare: onNewHosts(startOnly),
   });
@@ -42,6 +45,7 @@ export async function newCluster(runs: number, { isPiLike = false }: SetupOption
     timeRow('**new cluster of three, etcd already installed**', wizard),
     ratioRow('… against the by-hand script', wizard, script),
     ratioRow('… against the bare start', wizard, bare, isPiLike ? undefined : 2),
+    previousRow(wizard, previous),
   ];
 }
 
@@ -61,10 +65,10 @@ export async function defaultPath(runs: number, { isPiLike = false }: SetupOptio
         return work(setup);
       });
   let peakKb = 0;
-  const install = async ({ lab, exec }: Setup) => {
+  const install = async ({ lab, exec }: Setup, cli = CLI) => {
     const profile = await lab.controller.profile({ etcd: { install: 'archive', version } });
-    const result = await exec([process.execPath, '-r', PEAK_MEMORY, CLI, 'replay', profile, '--yes', '--json']);
-    peakKb = Math.max(peakKb, Number(/^VmHWM:\s*(\d+)/m.exec(result.stderr)?.[1]));
+    const result = await exec([process.execPath, '-r', PEAK_MEMORY, cli, 'replay', profile, '--yes', '--json']);
+    if (cli === CLI) peakKb = Math.max(peakKb, Number(/^VmHWM:\s*(\d+)/m.exec(result.stderr)?.[1]));
     return result;
   };
   // In an untimed run, because counting starts a program for each check.
@@ -73,14 +77,17 @@ export async function defaultPath(runs: number, { isPiLike = false }: SetupOptio
     await install(setup);
     return limitRow('… sudo password checks per host', Math.max(...(await readCounts())), 7);
   });
-  const { wizard, script } = await alternate(runs, {
+  const released = await findPrevious();
+  const { wizard, previous, script } = await alternate(runs, {
     wizard: onNewHosts(install),
+    previous: onNewHosts((setup) => install(setup, released)),
     script: onNewHosts(byHand),
   });
   return [
     timeRow('baseline: the by-hand script with the archive', script),
     timeRow('**new cluster of three, from the release archive**', wizard),
     ratioRow('… against that script', wizard, script, isPiLike ? undefined : 0.8),
+    previousRow(wizard, previous),
     ...(isPiLike ? [] : [await countChecks()]),
     { what: '… peak memory', measured: `${Math.round((peakKb * 1024) / 1e6)} MB` },
   ];

@@ -9,6 +9,7 @@ import { CLI } from '../test/lab/cli.ts';
 import { etcdBinaries } from '../test/setup/etcd.ts';
 import { start } from '../test/setup/process.ts';
 import { readChildrenCpu, readProcessCpu } from './cpu.ts';
+import { findPrevious, previousRow } from './previous.ts';
 import { type Row, type Run, ratioRow, timeRow } from './report.ts';
 
 const SMALL = 100_000;
@@ -16,18 +17,19 @@ const PREFIX = 'bench/';
 const HOUR_MS = 3_600_000;
 
 export async function restoreKeys(folder: string): Promise<Row[]> {
-  const small = await measure(SMALL, folder);
-  const large = await measure(10 * SMALL, folder);
+  const small = await measure(SMALL, join(folder, 'small'));
+  const large = await measure(10 * SMALL, join(folder, 'large'));
+  const previous = await measure(10 * SMALL, join(folder, 'previous'), await findPrevious());
   return [
     timeRow('baseline: `snapshot restore-keys` of 100,000 keys', [small]),
     timeRow('**`snapshot restore-keys` of 1,000,000 keys**', [large]),
     ratioRow('… against 100,000', [large], [small], 12),
+    previousRow([large], [previous]),
   ];
 }
 
 /** Times the whole command, from the start of Node to its exit, on a new cluster. */
-async function measure(count: number, folder: string): Promise<Run> {
-  const home = join(folder, String(count));
+async function measure(count: number, home: string, cli = CLI): Promise<Run> {
   const cluster = await TestCluster.create((await etcdBinaries('3.5')).etcd);
   const timeouts = { request: HOUR_MS };
   const client = new EndpointClient(cluster.member('m1').clientUrl, cluster.credentials, { timeouts });
@@ -48,7 +50,7 @@ async function measure(count: number, folder: string): Promise<Run> {
 
     const before = { own: readChildrenCpu(), members: readMembersCpu(cluster) };
     const began = performance.now();
-    const args = [CLI, 'snapshot', 'restore-keys', './bench.yaml', './keys.db', '--prefix', PREFIX, '--yes'];
+    const args = [cli, 'snapshot', 'restore-keys', './bench.yaml', './keys.db', '--prefix', PREFIX, '--yes'];
     const env = { HOME: home, PATH: process.env.PATH ?? '' };
     const { code, stderr } = await start(process.execPath, args, { cwd: home, env, timeoutMs: HOUR_MS }).done;
     const elapsedMs = performance.now() - began;

@@ -1,6 +1,8 @@
 /** Commands that only read a running cluster of three, against logging in to its hosts. */
 import { join } from 'node:path';
+import { CLI } from '../test/lab/cli.ts';
 import { ageHost } from '../test/lab/expire.ts';
+import { findPrevious, previousRow } from './previous.ts';
 import { listPrograms } from './programs.ts';
 import { alternate, limitRow, type Row, ratioRow, timeRow } from './report.ts';
 import { type SetupOptions, withSetup } from './setup.ts';
@@ -9,35 +11,44 @@ export const runningCluster = (runs: number, { isPiLike = false }: SetupOptions 
   withSetup({ isPiLike }, async ({ lab, wizard, onHosts }) => {
     const profile = await lab.controller.profile();
     await wizard(['replay', profile, '--yes']);
-    const replay = async () => {
-      const { stdout, ...run } = await wizard(['replay', profile, '--yes', '--json']);
+    const released = await findPrevious();
+    const replay = (cli?: string) => async () => {
+      const { stdout, ...run } = await wizard(['replay', profile, '--yes', '--json'], 0, cli);
       if (!stdout.includes('"nothing-to-do"')) throw new Error(`the replay had work to do:\n${stdout.slice(-2000)}`);
       return run;
     };
-    const diagnose = (expected?: string) => async () => {
-      const { stdout, ...run } = await wizard(['doctor', profile, '--json'], expected === undefined ? 0 : 5);
+    const diagnose = (cli?: string, expected?: string) => async () => {
+      const { stdout, ...run } = await wizard(['doctor', profile, '--json'], expected === undefined ? 0 : 5, cli);
       const { findings } = JSON.parse(stdout) as { findings: { id: string }[] };
       if (findings[0]?.id !== expected) throw new Error(`wrong diagnosis: ${stdout.slice(0, 2000)}`);
       return run;
     };
     const logins = () => onHosts('true');
-    const healthy = await alternate(runs, { logins, replay, doctor: diagnose() });
+    const healthy = await alternate(runs, {
+      logins,
+      replay: replay(),
+      previousReplay: replay(released),
+      doctor: diagnose(),
+      previousDoctor: diagnose(released),
+    });
     const rows = [
       timeRow('baseline: three parallel ssh logins', healthy.logins),
       timeRow('**replay with nothing to do**', healthy.replay),
       ratioRow('… against the logins', healthy.replay, healthy.logins, isPiLike ? undefined : 1.5),
+      previousRow(healthy.replay, healthy.previousReplay),
       timeRow('**`doctor` on three healthy members**', healthy.doctor),
       ratioRow('… against the logins', healthy.doctor, healthy.logins, isPiLike ? undefined : 2.5),
+      previousRow(healthy.doctor, healthy.previousDoctor),
     ];
     if (isPiLike) return rows;
     const count = async (work: () => Promise<unknown>) => (await listPrograms(lab.hosts, work)).length;
     const programs = [
       { what: 'baseline: programs that an ssh login starts on a host', measured: String(await count(logins)) },
-      limitRow('**programs on a host: replay with nothing to do**', await count(replay), 30),
+      limitRow('**programs on a host: replay with nothing to do**', await count(replay()), 30),
       limitRow('**programs on a host: `doctor`**', await count(diagnose()), 80),
     ];
     await ageHost(lab.host(2), join(lab.controller.home, '.local/state/etcd-wizard/homelab'), { days: 5, past: 6 });
-    const expired = await alternate(runs, { logins, doctor: diagnose('certificate-expired') });
+    const expired = await alternate(runs, { logins, doctor: diagnose(CLI, 'certificate-expired') });
     return [
       ...rows,
       ratioRow('… with an expired certificate on one member', expired.doctor, expired.logins),

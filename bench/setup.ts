@@ -30,7 +30,8 @@ export interface Setup {
   env: Record<string, string>;
   /** @throws Error if the command exits with another code */
   exec(command: readonly string[], code?: number): Promise<Result & Run>;
-  wizard(args: readonly string[], code?: number): Promise<Result & Run>;
+  /** @param cli default: the present build */
+  wizard(args: readonly string[], code?: number, cli?: string): Promise<Result & Run>;
   /** Logs in to the first `count` hosts in parallel and runs a command. */
   onHosts(command: string, count?: number): Promise<Run>;
 }
@@ -79,7 +80,7 @@ export async function withSetup<T>({ isPiLike, ...options }: SetupOptions, work:
       sshConfig,
       env,
       exec,
-      wizard: (args, code) => exec([process.execPath, CLI, ...args], code),
+      wizard: (args, code, cli = CLI) => exec([process.execPath, cli, ...args], code),
       onHosts(command, count) {
         const addresses = lab.hosts.slice(0, count).map(({ address }) => address);
         return exec(['sh', '-c', IN_PARALLEL, 'sh', sshConfig, command, ...addresses]);

@@ -93,9 +93,13 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     await lab.host(2).sh(`cd /etc/etcd/ssl
 openssl req -x509 -key server-key.pem -subj /CN=other -addext subjectAltName=IP:${lab.host(2).address} -out server.pem
 systemctl restart etcd`);
-    const [fix, inspect] = read('fix-tls', 'Check the cluster');
+    const [fix] = read('fix-tls', 'Check the cluster');
+    const [repair] = read('fix-tls', 'Repair a cluster that you built yourself');
     await run('etcd-wizard certs export homelab --client root --out .');
-    expect(await run(inspect, 5)).toMatch(/✗ .*self-signed/);
+    // The wizard built this cluster, so the doctor leaves the repair to its profile.
+    const answer = await run(repair, 5);
+    expect(answer).toMatch(/✗ .*self-signed/);
+    expect(answer).toMatch(/^ +etcd-wizard doctor homelab$/m);
     await run(fix);
     await expectGreeting(lab.host(2));
   });
