@@ -4,6 +4,7 @@ import { paragraph, renderCommand, renderStep, toText, width } from '../../compo
 import { quote } from '../../src/base/quote.ts';
 import { formatOnHost } from '../../src/hosts/service-commands.ts';
 import { createRandom } from '../doctor/measures/random.ts';
+import { pretendPlatform } from '../setup/platform.ts';
 
 /** Fakes: ssh skips its options and joins the other arguments, and sudo prints its own. */
 const PROGRAMS = `ssh() { shift 4; eval "$*"; }; sudo() { printf '[%s]' "$@"; }`;
@@ -55,4 +56,19 @@ it('gives the command at the end of a sentence its own lines, as it is typed aft
   expect(runShell(['npm() { echo "$@"; }', ...command.map(toText)].join('\n'))).toBe(
     'start --silent -- profile export lab --with-state\n',
   );
+});
+
+it('wraps this computer’s commands for PowerShell on Windows, and a host’s for its shell', () => {
+  pretendPlatform('win32');
+  vi.stubEnv('SHELL', undefined).stubEnv('MSYSTEM', undefined);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const fold = (command: string) => renderCommand(command, 40).map(toText);
+  expect(
+    fold(String.raw`etcd-wizard snapshot restore lab 'C:\Users\pi\My Backups\etcd\2026\lab.db' --over lab`),
+  ).toEqual([
+    'etcd-wizard snapshot restore lab `',
+    String.raw`  ('C:\Users\pi\My Backups\etcd\2' +`,
+    String.raw`  '026\lab.db') --over lab`,
+  ]);
+  expect(fold('sudo systemctl restart etcd.service k3s.service')[0]).toMatch(/ \\$/);
 });

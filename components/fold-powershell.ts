@@ -1,0 +1,49 @@
+/** Wraps commands for PowerShell, where a backtick continues a line and a backslash is an ordinary character. */
+
+import { findOwnCommand } from '../src/base/program-name.ts';
+import { isPowerShell } from '../src/base/system.ts';
+import { displayWidth, take } from '../src/terminal/width.ts';
+
+const WORD = /(?:'[^']*'|"[^"]*"|[^\s'"])+/g;
+/** A word in which PowerShell expands nothing. */
+const LITERAL = /^(?:'(?<quoted>[^'‘’‚‛]*)'|(?<bare>[\w%+=:./\\-]+))$/;
+const CONTINUATION = ' `';
+const HANG = '  ';
+/** The parenthesis and quotes around a piece of a long word, and what follows it. */
+const PIECE_MARK_CELLS = 6;
+
+/** Other commands are for a shell on a host. */
+export const runsInPowerShell = (command: string): boolean =>
+  isPowerShell() && !/\n| #/.test(command) && (command.startsWith('ssh ') || findOwnCommand(command) === command);
+
+export function foldForPowerShell(command: string, cells: number): string[] {
+  if (displayWidth(command) <= cells) return [command];
+  const room = cells - CONTINUATION.length;
+  const [program = command, ...words] = command.match(WORD) ?? [];
+  const rows: string[] = [];
+  let row = program;
+  for (const word of words) {
+    if (displayWidth(`${row} ${word}`) <= room) {
+      row += ` ${word}`;
+      continue;
+    }
+    const pieces = splitLongWord(word, room - HANG.length).map((piece) => HANG + piece);
+    rows.push(row + CONTINUATION, ...pieces.slice(0, -1));
+    row = pieces.at(-1) ?? '';
+  }
+  return [...rows, row];
+}
+
+/** PowerShell cannot continue a line within a word, so the word becomes a sum of strings. */
+function splitLongWord(word: string, cells: number): string[] {
+  const { quoted, bare } = LITERAL.exec(word)?.groups ?? {};
+  let rest = quoted ?? bare;
+  if (rest === undefined || displayWidth(word) <= cells) return [word];
+  const pieces: string[] = [];
+  while (rest !== '') {
+    const piece: string = take(rest, Math.max(2, cells - PIECE_MARK_CELLS));
+    pieces.push(`'${piece}'`);
+    rest = rest.slice(piece.length);
+  }
+  return `(${pieces.join(' +\n')})`.split('\n');
+}
