@@ -93,7 +93,7 @@ function describeRefusals({ members }: ClusterHealth, tunnels: SshTunnels): stri
   return members.flatMap(({ name, sample }) => {
     const refusal = sample.reachable ? undefined : tunnels.getRefusal(name);
     return refusal
-      ? t`${name} was not checked over SSH, and is not tried again until you refresh. ${refusal.message}`
+      ? t`${name} was not checked over SSH, and is not tried again until you refresh or rerun the command. ${refusal.message}`
       : [];
   });
 }
