@@ -70,7 +70,7 @@ it.each([
   expect(stdout).toContain('pi2 exited with');
 });
 
-it('leads with a host that is off, until it can log in again', async () => {
+it('leads with a host that is off, unless a repair would restore the quorum', async () => {
   const host = lab.host(2);
   await host.sh('systemctl disable etcd');
   await host.kill();
@@ -78,7 +78,9 @@ it('leads with a host that is off, until it can log in again', async () => {
   expect((await listIds(profile))[0]).toBe('peer-unreachable');
   await lab.dns({ [host.dnsName]: host.address });
   await crash('chmod 0 /etc/etcd/ssl/ca.pem');
-  expect((await listIds(profile))[0]).toBe('peer-unreachable');
+  const withTwoFaults = await listIds(profile);
+  expect(withTwoFaults[0]).toBe('file-unreadable');
+  expect(withTwoFaults).toContain('peer-unreachable');
   await lab.host(1).sh('chmod 644 /etc/etcd/ssl/ca.pem; systemctl start --no-block etcd');
   // The address of a killed lab host still refuses connections. Without a link, the peers log timeouts.
   await must('ip', ['-n', host.ns, 'link', 'set', 'eth0', 'down']);

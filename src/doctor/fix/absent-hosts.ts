@@ -18,8 +18,16 @@ export function putRepairsFirst(given: Finding[], evidence: Evidence): Finding[]
   const absent = evidence.members.filter(isSkipped).map(({ name }) => name);
   if (absent.length === 0 || evidence.isNotSetUp) return given;
   const findings = separateStopped(given, evidence, absent);
-  const start = requireHosts({ findings }, evidence).findIndex(({ under, fix }) => !under && fix.by !== undefined);
+  const start = requireHosts({ findings }, evidence).findIndex(
+    (each) => !each.under && each.fix.by !== undefined && !isNameOfAbsent(each, evidence, absent),
+  );
   return putFirst(findings, start);
+}
+
+/** A home router forgets the name of a host that is off. Restoring the name would not bring the host back. */
+function isNameOfAbsent({ id }: Finding, { dials }: Evidence, absent: readonly string[]): boolean {
+  const unresolved = dials.filter(({ stage }) => stage === 'dns');
+  return id === 'name-unknown' && unresolved.length > 0 && unresolved.every(({ to }) => absent.includes(to));
 }
 
 /** A missing host does not stop the service on another one. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EMPTY_EVIDENCE } from '../../../src/doctor/diagnose-symptom.ts';
 import type { Evidence } from '../../../src/doctor/evidence.ts';
+import { putRepairsFirst } from '../../../src/doctor/fix/absent-hosts.ts';
 import { chooseFix, type FixRun, requireHosts } from '../../../src/doctor/fix/choose.ts';
 import type { Finding } from '../../../src/doctor/types.ts';
 
@@ -51,6 +52,23 @@ it('names are written on the hosts of a saved cluster, never on this computer', 
     return chooseFix({ findings }, new Set(), true, isSaved)?.run;
   };
   expect([choose('pi1', true), choose('', true), choose('pi1', false)]).toEqual(['replay', undefined, undefined]);
+});
+
+it.each([
+  ['pi3', 'peer-unreachable'],
+  ['pi2', 'name-unknown'],
+])('with pi3 off and the name of %s unknown, %s comes first', (to, expected) => {
+  const evidence = {
+    ...EMPTY_EVIDENCE,
+    members: [
+      { name: 'pi1', facts: {} },
+      { name: 'pi2', facts: {} },
+      { name: 'pi3', sshError: 'connect' },
+    ],
+    dials: [{ from: 'pi1', to, stage: 'dns' }],
+  } as unknown as Evidence;
+  const findings = [finding('peer-unreachable', undefined, { hosts: ['pi3'] }), finding('name-unknown', 'names')];
+  expect(putRepairsFirst(findings, evidence)[0]?.id).toBe(expected);
 });
 
 describe('chooseFix', () => {
