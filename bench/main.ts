@@ -1,4 +1,4 @@
-/** `npm run bench [-- PART…]`: prints the results. A run of all parts also updates docs/benchmarks.md and the README. */
+/** `npm run bench [-- PART…]`: prints the results. A run of all timed parts also updates docs/benchmarks.md and the README. */
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { cpus, tmpdir, totalmem } from 'node:os';
@@ -80,10 +80,11 @@ function summarize({ speed, pi }: Record<'speed' | 'pi', Row[]>): string {
   return formatTable(['', 'from a server', 'from a Pi-like controller'], rows);
 }
 
-const asked = process.argv.slice(2);
+const TIMED = Object.keys(PARTS).filter((name) => PARTS[name]?.section !== undefined);
+const asked = process.argv.slice(2).flatMap((name) => (name === 'timed' ? TIMED : name));
 const unknown = asked.filter((name) => !(name in PARTS));
 if (unknown.length > 0) {
-  console.error(`Unknown part: ${unknown.join(', ')}. The parts are ${Object.keys(PARTS).join(', ')}.`);
+  console.error(`Unknown part: ${unknown.join(', ')}. The parts are ${Object.keys(PARTS).join(', ')}, and timed.`);
   process.exit(64);
 }
 const sections: Record<'speed' | 'pi', Row[]> = { speed: [], pi: [] };
@@ -100,7 +101,8 @@ for (const [name, part] of Object.entries(PARTS)) {
     hasFailed = true;
   }
 }
-if (asked.length === 0 && !hasFailed) {
+const hasAllTimes = asked.length === 0 || TIMED.every((name) => asked.includes(name));
+if (hasAllTimes && !hasFailed) {
   await writeSection('speed', `${await describeRun()}\n\n${table(sections.speed)}`);
   await writeSection('pi', table(sections.pi));
   await writeSection('figures', summarize(sections), 'README.md');
