@@ -70,6 +70,22 @@ it('notices that the new member stops, and that it leaves', async () => {
   expect(await expectSameAsNew()).toContain('3 of 3 up');
 });
 
+it('keeps the home screen current, too', async () => {
+  const home = await Screen.shell(lab.controller);
+  try {
+    await home.type('$EW');
+    await home.shows(/3 of 3/);
+    await runWizard(lab, 'certs rotate-ca homelab --all-phases --yes');
+    await lab.host(2).sh('systemctl stop etcd');
+    // With the old CA, it would see no member at all.
+    await home.shows(/2 of 3/);
+    await lab.host(2).sh('systemctl start etcd');
+    await home.shows(/3 of 3/);
+  } finally {
+    await home.close();
+  }
+});
+
 it('follows the selected member’s log after one sudo password', async () => {
   await open.press('Down', 'l');
   await open.shows(/password for pat/i);
