@@ -113,7 +113,8 @@ it('returns to the direct route, and repeats a refused login only when asked', a
   await host.sh('echo >/home/pat/.ssh/authorized_keys; pkill -u pat || true');
   await block('add');
   await open.shows(/pi3 was not checked over SSH/, 40_000);
-  const countLogins = async () => (await host.journal('ssh')).match(/\[preauth]/g)?.length ?? 0;
+  // journald may not learn the unit of a process that exits right after logging.
+  const countLogins = async () => (await host.journal()).match(/\[preauth]/g)?.length ?? 0;
   await waitFor('the refusal in the log', async () => (await countLogins()) > 0, 5000);
   const before = await countLogins();
   await sleep(12_000);
