@@ -15,6 +15,7 @@ import { isWindows } from './base/system.ts';
 import { VERSION } from './base/version.ts';
 import { VAULT_VARIABLE } from './ca/vault/secrets.ts';
 import type { CommandIo, GlobalFlags, Secrets } from './frontends/io.ts';
+import { writeBetweenPrompts } from './frontends/plain/held-output.ts';
 import { AcceptedSecrets } from './hosts/prompter.ts';
 import { controllerPaths, expandHome } from './state/paths.ts';
 import { toAscii } from './terminal/ascii.ts';
@@ -101,7 +102,7 @@ const print =
     const cells = json || wrapping === 'as-is' ? Number.POSITIVE_INFINITY : getLineWidth(stream);
     // JSON was checked string by string.
     const safe = json && text.startsWith('{') ? text : clean(hideSecrets(text));
-    stream.write(`${wrapLines(safe.split('\n'), cells).join('\n')}\n`);
+    writeBetweenPrompts(stream, `${wrapLines(safe.split('\n'), cells).join('\n')}\n`);
   };
 
 const NO_FLAGS: GlobalFlags = { plain: false, json: false, yes: false, color: true, verbose: false };

@@ -99,3 +99,14 @@ describe('a secret', () => {
     await expect(last).rejects.toMatchObject({ code: 'no-terminal' });
   });
 });
+
+it('holds back progress lines until the password is entered', async () => {
+  const { stdin, stderr, prompter } = open(true);
+  const answer = prompter.secret('sudo password:');
+  prompter.print('✓ pi2');
+  expect(readWritten(stderr)).not.toContain('pi2');
+  stdin.push('secret\r');
+  await answer;
+  prompter.close();
+  expect(readWritten(stderr)).toMatch(/^✓ pi2$/m);
+});

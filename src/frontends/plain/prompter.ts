@@ -14,6 +14,7 @@ import { detectCapabilities } from '../../terminal/capabilities.ts';
 import { prepareTerminal } from '../../terminal/prepare.ts';
 import { wrap } from '../../terminal/width.ts';
 import type { CommandIo } from '../io.ts';
+import { holdOutput, writeBetweenPrompts } from './held-output.ts';
 import { createPromptInterruptedError, getLineSource, type LineStreams } from './lines.ts';
 
 export interface PromptChoice {
@@ -72,7 +73,7 @@ function openPrompter(streams: LineStreams): Prompter {
   const cells = Math.min(output.columns || 80, 100) - 1;
   // Prompts may quote hosts or certificates, so escape control characters.
   const print = (...texts: string[]) =>
-    void output.write(texts.map((text) => `${clean(hideSecrets(nameProgram(text)))}\n`).join(''));
+    writeBetweenPrompts(output, texts.map((text) => `${clean(hideSecrets(nameProgram(text)))}\n`).join(''));
   const text = async (prompt: string, rejected?: string): Promise<string> =>
     (await lines.ask(clean(prompt), rejected && cleanLine(rejected))).trim();
   // Buffered lines answer the next prompt, whatever its kind.
@@ -92,16 +93,16 @@ function openPrompter(streams: LineStreams): Prompter {
     takePasted: () => lines.takePasted(),
     async secret(prompt) {
       const typed = prompts()
-        ? await runPrompt(({ password }) =>
+        ? await runPrompt(output, ({ password }) =>
             password({ message: cleanLine(prompt), mask: false }, toPromptContext(streams)),
           )
-        : await lines.secret(`${cleanLine(prompt)} `);
+        : await holdOutput(output, () => lines.secret(`${cleanLine(prompt)} `));
       registerSecret(typed);
       return typed;
     },
     async confirm(question, byDefault) {
       if (prompts())
-        return runPrompt(({ confirm }) =>
+        return runPrompt(output, ({ confirm }) =>
           confirm({ message: clean(question), default: byDefault }, toPromptContext(streams)),
         );
       for (;;) {
@@ -137,9 +138,9 @@ const toPromptContext = ({ input, output, signal }: LineStreams) =>
   ({ input, output, signal }) as Parameters<Prompts['confirm']>[1];
 
 /** Loads @inquirer/prompts on demand and converts its Ctrl-C errors. */
-async function runPrompt<T>(question: (prompts: Prompts) => Promise<T>): Promise<T> {
+async function runPrompt<T>(output: LineStreams['output'], question: (prompts: Prompts) => Promise<T>): Promise<T> {
   try {
-    return await question(await import('@inquirer/prompts'));
+    return await holdOutput(output, async () => question(await import('@inquirer/prompts')));
   } catch (thrown) {
     const name = thrown instanceof Error ? thrown.name : '';
     throw name === 'ExitPromptError' || name === 'AbortPromptError' ? createPromptInterruptedError() : thrown;
