@@ -1,8 +1,9 @@
 /** Wraps commands so that a shell still reads them correctly after copying. */
 
+import { runsInPowerShell } from '../src/base/program-name.ts';
 import { quote } from '../src/base/quote.ts';
 import { displayWidth, wrap } from '../src/terminal/width.ts';
-import { foldForPowerShell, runsInPowerShell } from './fold-powershell.ts';
+import { foldForPowerShell } from './fold-powershell.ts';
 
 /** As written, with its quotes. */
 const SHELL_WORD = /(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^\s'"\\])+/g;

@@ -1,7 +1,5 @@
 /** Wraps commands for PowerShell, where a backtick continues a line and a backslash is an ordinary character. */
 
-import { findOwnCommand } from '../src/base/program-name.ts';
-import { isPowerShell } from '../src/base/system.ts';
 import { displayWidth, take } from '../src/terminal/width.ts';
 
 const WORD = /(?:'[^']*'|"[^"]*"|[^\s'"])+/g;
@@ -11,10 +9,6 @@ const CONTINUATION = ' `';
 const HANG = '  ';
 /** The parenthesis and quotes around a piece of a long word, and what follows it. */
 const PIECE_MARK_CELLS = 6;
-
-/** Other commands are for a shell on a host. */
-export const runsInPowerShell = (command: string): boolean =>
-  isPowerShell() && !/\n| #/.test(command) && (command.startsWith('ssh ') || findOwnCommand(command) === command);
 
 export function foldForPowerShell(command: string, cells: number): string[] {
   if (displayWidth(command) <= cells) return [command];

@@ -41,4 +41,10 @@ export function findOwnCommand(text: string): string | undefined {
   return at >= 0 && /(?:^|[:：]) *$/.test(text.slice(0, at)) ? text.slice(at) : undefined;
 }
 
+/** On Windows, this program and ssh run in PowerShell. Other commands, and scripts with comments, are for a host's shell. */
+export function runsInPowerShell(text: string): boolean {
+  if (!isPowerShell() || /\n| #/.test(text)) return false;
+  return text.startsWith('ssh ') || findOwnCommand(text) === text;
+}
+
 const EVALUATION = /eval "\$\((etcd-wizard [^"]+)\)"/g;
