@@ -11,7 +11,8 @@ const SHELL_WORD = /(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^\s'"\\])+/g;
 /** @returns rows of at most `cells`, with their indent. A word that is too long continues in the first column. */
 export function foldCommand(command: string, cells: number, indent = 0): string[] {
   const room = cells - indent;
-  if (runsInPowerShell(command)) return foldForPowerShell(command, room).map((row) => ' '.repeat(indent) + row);
+  const forPowerShell = runsInPowerShell(command) ? foldForPowerShell(command, room) : undefined;
+  if (forPowerShell !== undefined) return forPowerShell.map((row) => ' '.repeat(indent) + row);
   const rows = foldSshCommand(command, room) ?? command.split('\n').flatMap((each) => splitCommand(each, room));
   const scanner = new QuoteScanner();
   return rows.flatMap((row) => foldLongRow(`${' '.repeat(indent)}${row}`, cells, scanner));

@@ -10,10 +10,12 @@ const HANG = '  ';
 /** The parenthesis and quotes around a piece of a long word, and what follows it. */
 const PIECE_MARK_CELLS = 6;
 
-export function foldForPowerShell(command: string, cells: number): string[] {
+/** @returns undefined if its quoting is not PowerShell's */
+export function foldForPowerShell(command: string, cells: number): string[] | undefined {
   if (displayWidth(command) <= cells) return [command];
   const room = cells - CONTINUATION.length;
   const [program = command, ...words] = command.match(WORD) ?? [];
+  if ([program, ...words].join(' ') !== command) return undefined;
   const rows: string[] = [];
   let row = program;
   for (const word of words) {

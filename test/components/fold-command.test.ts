@@ -70,5 +70,6 @@ it('wraps this computer’s commands for PowerShell on Windows, and a host’s f
     String.raw`  ('C:\Users\pi\My Backups\etcd\2' +`,
     String.raw`  '026\lab.db') --over lab`,
   ]);
+  expect(fold(`ssh pi@10.0.11.1 ${quote("echo it's for a POSIX shell")}`).join('')).toContain("shell'");
   expect(fold('sudo systemctl restart etcd.service k3s.service')[0]).toMatch(/ \\$/);
 });
