@@ -38,7 +38,7 @@ const PARTS: Record<string, Part> = {
   frame: { section: 'speed', measure: (folder) => homeScreen(21, folder) },
   pane: { section: 'speed', needsLab: true, measure: () => healthPane(20) },
   evening: { section: 'speed', needsLab: true, measure: firstEvening },
-  explain: { section: 'speed', measure: (folder) => explain(3, folder) },
+  explain: { section: 'speed', measure: (folder) => explain(11, folder) },
   'restore-keys': { section: 'speed', measure: restoreKeys },
   pi: {
     section: 'pi',
