@@ -4,7 +4,7 @@ import { startLongestFirst } from './scripts/test/sequencer.mjs';
 
 /** The files of CI that take more than a minute. */
 const LONG = `life-cycle released-changes connect neglect openrc notify adopt stacked members install doctor snapshot
-  rotate-ca hostile certs archive interrupt app doctor-peer-tls hand-built patroni-restore first-evening`
+  hostile certs archive interrupt app hand-built patroni-restore first-evening`
   .split(/\s+/)
   .map((name) => `/${name}.test.ts`);
 

@@ -1,9 +1,16 @@
-/** The changes that `released-changes.test.ts` kills, killed in the other releases. */
+/** The combinations of release and killed change that `released-changes.test.ts` leaves out. */
 import { RESTORE, ROTATE_CA, testChanges, UNINSTALL } from './released-changes.ts';
 
 await testChanges({
-  '34db9607': [RESTORE, ROTATE_CA, UNINSTALL],
+  '34db9607': [
+    { command: 'member replace homelab pi3 --address pi@10.77.0.14', killedAt: 10, named: 'member add homelab pi3' },
+    RESTORE,
+    ROTATE_CA,
+    UNINSTALL,
+  ],
   '40685530': [ROTATE_CA],
+  // stranded.test.ts has its member changes.
+  cf997bfa: [ROTATE_CA, UNINSTALL],
   '6eda1390': [ROTATE_CA],
   '9c78cbe7': [RESTORE, UNINSTALL],
 });

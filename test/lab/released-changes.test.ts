@@ -1,5 +1,5 @@
-/** Each kind of change, killed in a released version. `released-changes-others.test.ts` repeats some with other releases. */
-import { RESTORE, ROTATE_CA, testChanges, UNINSTALL } from './released-changes.ts';
+/** Changes that are killed in a released version. `released-changes-others.test.ts` has the other combinations. */
+import { RESTORE, ROTATE_CA, testChanges } from './released-changes.ts';
 
 await testChanges({
   '616d8f1': [{ command: 'certs renew homelab --all', killedAt: 4, named: 'replay homelab' }],
@@ -10,9 +10,7 @@ await testChanges({
       named: 'member add homelab pi4',
       members: ['pi1', 'pi2', 'pi3', 'pi4'],
     },
-    { command: 'member replace homelab pi3 --address pi@10.77.0.14', killedAt: 10, named: 'member add homelab pi3' },
   ],
-  // stranded.test.ts has its member changes.
-  cf997bfa: [RESTORE, ROTATE_CA, UNINSTALL],
+  cf997bfa: [RESTORE],
   '9c78cbe7': [ROTATE_CA],
 });
