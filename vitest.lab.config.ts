@@ -3,8 +3,8 @@ import { scriptsForVite } from './scripts/shell-scripts.mjs';
 import { startLongestFirst } from './scripts/test/sequencer.mjs';
 
 /** The files of CI that take more than a minute. */
-const LONG = `life-cycle released-changes connect neglect openrc notify adopt stacked members install doctor snapshot
-  hostile certs archive interrupt app hand-built patroni-restore first-evening`
+const LONG = `life-cycle connect adopt openrc members stacked install doctor hand-built archive hostile certs interrupt
+  released-changes neglect ca-existing snapshot doctor-fix app patroni-restore first-evening access ca-vault doctor-hosts`
   .split(/\s+/)
   .map((name) => `/${name}.test.ts`);
 
