@@ -19,6 +19,7 @@ export const hasNodePackage = (...targets: string[]): boolean => fetchNode(targe
 /** @returns the folder with `node`; undefined where it cannot be had */
 export const findNewestNode = (): string | undefined => fetchNode([]).stdout.trim() || undefined;
 
+/** `.ci/run` selects one installation for each by its major version. */
 export const NPM_VERSIONS = ['10.9.11', '11.19.1', '12.2.3'];
 
 /** @returns the folder with `npm` */
