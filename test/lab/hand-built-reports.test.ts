@@ -50,7 +50,8 @@ for (const [name, layout] of Object.entries(LAYOUTS)) {
       const cluster = await buildBroken(lab, layout, given);
       const { findings }: Diagnosis = JSON.parse((await runDoctor(lab, given, '--json')).stdout);
       const unexplained = findings.filter(({ under, fix }) => under === undefined && fix.partOf === undefined);
-      expect.soft(unexplained.map((each) => each.id)).toEqual([id]);
+      const ids = unexplained.map((each) => each.id);
+      expect.soft(ids, JSON.stringify(unexplained, null, 1)).toEqual([id]);
       expect(await repair(cluster, given)).toBe(1);
     });
   });
