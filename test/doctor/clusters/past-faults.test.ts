@@ -4,6 +4,7 @@ import type { HostFacts } from '../../../src/base/facts.ts';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { diagnose } from '../../../src/doctor/diagnose.ts';
 import type { Evidence, LogLine } from '../../../src/doctor/evidence.ts';
+import { explainText } from '../../../src/doctor/explain-text.ts';
 import { chooseFix } from '../../../src/doctor/fix/choose.ts';
 import { parseLine } from '../../../src/doctor/log/read.ts';
 import { peer, rejected } from '../log-samples.ts';
@@ -117,4 +118,27 @@ it('what only this computer cannot reach is never proved, and no replay is offer
   const diagnosis = diagnose(evidence, CATALOGUE);
   expect(diagnosis.findings.map(({ id, certainty }) => [id, certainty])).toEqual([['peer-unreachable', 'likely']]);
   expect(chooseFix(diagnosis, new Set(), true)).toBeUndefined();
+});
+
+describe('a member that timed out while publishing itself', () => {
+  const role = (second: number, name: string): string =>
+    `2026-03-01 10:00:${second}.000000 I | raft: e6cef4d0936c9e91 became ${name} at term 2`;
+  const timeout = (second: number): string =>
+    `2026-03-01 10:00:${second}.000000 E | etcdserver: publish error: etcdserver: request timed out`;
+  const blamesDisk = (rows: string[]): boolean =>
+    diagnose(explainText(rows.join('\n')).evidence, CATALOGUE).findings.some(
+      ({ id, certainty }) => id === 'slow-disk' && certainty !== 'possible',
+    );
+
+  it('has a slow disk if it was the leader for a whole attempt', () => {
+    expect(blamesDisk([role(11, 'leader'), timeout(17), timeout(24)])).toBe(true);
+  });
+
+  it.each([
+    ['was elected afterwards', [timeout(17), timeout(24), role(26, 'leader')]],
+    ['was elected during the attempt', [role(12, 'leader'), timeout(17)]],
+    ['had stopped being the leader', [role(10, 'leader'), role(20, 'follower'), timeout(27)]],
+  ])('has no slow disk if it %s', (_name, rows) => {
+    expect(blamesDisk(rows)).toBe(false);
+  });
 });

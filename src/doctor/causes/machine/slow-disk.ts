@@ -1,3 +1,4 @@
+import { parseDuration } from '../../../base/duration.ts';
 import { t } from '../../../base/language.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
@@ -6,9 +7,27 @@ import { memoizeByLog } from '../../log/whole-text.ts';
 import type { Cause, Check, Observation, Remedy } from '../types.ts';
 import { findLogged, PAUSE, STALLS } from './shared.ts';
 
-const listLeaders = memoizeByLog(
-  (lines) => new Set(lines.filter(({ message }) => /became leader at term/.test(message)).map(({ host }) => host)),
-);
+const ROLE_CHANGE = /became (?:leader|follower|candidate|pre-candidate) at term/;
+/** With etcd's default election timeout. Newer releases log the value. */
+const PUBLISH_TIMEOUT_SECONDS = 7;
+
+/** Each host's last change of its raft role. */
+const getLastRoles = memoizeByLog((lines) => {
+  const changes = lines.filter(({ message }) => ROLE_CHANGE.test(message));
+  changes.sort((a, b) => (a.at ?? 0) - (b.at ?? 0));
+  return new Map(changes.map((line) => [line.host, line]));
+});
+
+/** Publishing also times out while there is no leader, as on the first member to start. Only a leader waits for its disk. */
+function wasLeaderThroughout({ host, at, lastAt, count, fields }: LogLine, lines: readonly LogLine[]): boolean {
+  const role = getLastRoles(lines).get(host);
+  if (!role?.message.includes('became leader')) return false;
+  if (at === undefined || role.at === undefined) return true;
+  const timeoutMs = (parseDuration(fields['publish-timeout'] ?? '', 1) ?? PUBLISH_TIMEOUT_SECONDS) * 1000;
+  // Pasted logs keep only the first time of a repeated line, but the attempts follow each other without a pause.
+  const lastEnd = lastAt ?? at + (count - 1) * timeoutMs;
+  return role.at <= lastEnd - timeoutMs;
+}
 
 /** Jobs with heavy disk I/O. */
 const JOB =
@@ -183,7 +202,7 @@ export const slowDisk: Cause = {
       match: /publish error: |failed to publish local member/,
       on: 'text',
       summary: t`HOST is the leader, yet its own request timed out: its disk is not completing writes.`,
-      when: ({ host }, _match, lines) => listLeaders(lines).has(host),
+      when: (line, _match, lines) => wasLeaderThroughout(line, lines),
     },
     { match: /FAIL: (?:Throughput too low|Slowest request took too long)/ },
     // The kernel waits for the disk, too.
