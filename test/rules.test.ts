@@ -140,7 +140,7 @@ const IMPURE_MODULES = [
 ];
 
 /** Files in a pure module that read hosts or files for it. */
-const GATHERERS = ['src/doctor/repair/', 'src/doctor/gather/', 'src/wizard/drafts.ts'];
+const GATHERERS = ['src/doctor/repair/run/', 'src/doctor/gather/', 'src/wizard/drafts.ts'];
 
 const of = (rooms: readonly string[]): Source[] =>
   sources.filter(({ path }) => matches(path, rooms) && !matches(path, GATHERERS));

@@ -4,7 +4,7 @@ import { explainByChanges } from '../../doctor/changes/explain.ts';
 import { diagnose } from '../../doctor/diagnose.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import { fillCommands } from '../../doctor/fix/commands.ts';
-import { addFixSteps, warnOfExpiredClients } from '../../doctor/fix/steps/index.ts';
+import { addFixSteps, warnOfExpiredClients } from '../../doctor/repair/plan/index.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
 import { listUncheckedMembers } from '../../doctor/unchecked-members.ts';
 

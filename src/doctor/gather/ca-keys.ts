@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { unique } from '../../base/unique.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { FileEvidence, GivenCaKey } from '../evidence.ts';
-import { getStem } from '../fix/steps/certificates.ts';
+import { getStem } from '../repair/plan/certificates.ts';
 import { readLocalFile } from './client.ts';
 import { inspectFiles } from './host.ts';
 import { buildKeyFile, buildPublicFile, listNearbyFiles } from './host-files.ts';

@@ -3,7 +3,7 @@
 import { t } from '../../../base/language.ts';
 import { uniqueBy } from '../../../base/unique.ts';
 import type { MemberEvidence } from '../../evidence.ts';
-import { describeService } from '../service.ts';
+import { describeService } from '../../fix/service.ts';
 import { type MemberChange, NoStepsError } from './change.ts';
 import { asRoot, toWord } from './shell.ts';
 

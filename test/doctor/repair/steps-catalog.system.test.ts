@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { diagnoseEvidence } from '../../../src/commands/doctor/diagnosis.ts';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import type { Manager } from '../../../src/doctor/evidence.ts';
-import { isRepairable, NOT_REPAIRED } from '../../../src/doctor/fix/steps/causes.ts';
+import { isRepairable, NOT_REPAIRED } from '../../../src/doctor/repair/plan/causes.ts';
 import { FAMILIES } from '../cases/families.ts';
 import { broken, down } from '../clusters/break.ts';
 import { all } from '../clusters/changes.ts';

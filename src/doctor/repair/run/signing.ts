@@ -1,19 +1,19 @@
 /** Does in this process what the printed steps do with openssl on this computer. */
 
 import { createPublicKey, type KeyObject } from 'node:crypto';
-import { DAY_MS } from '../../base/time.ts';
-import { signCertificate } from '../../pki/ca.ts';
-import { buildCertificate, buildRequest } from '../../pki/certificate-builder.ts';
-import { expectTag, readOctets, readOid, readSequence, TAG } from '../../pki/der-reader.ts';
-import { sequence, taggedBytes, toDer } from '../../pki/der-writer.ts';
-import { basicConstraints, type Extension, extendedKeyUsage, keyUsage } from '../../pki/extension-builder.ts';
-import { parseIp } from '../../pki/ip.ts';
-import { exportPublicKey } from '../../pki/keys.ts';
-import { OID } from '../../pki/oids.ts';
-import { readPem, toPem } from '../../pki/pem.ts';
-import type { StoredCertificate } from '../fix/steps/certificates.ts';
-import type { Issuance } from '../fix/steps/change.ts';
-import { CA_DAYS } from '../fix/steps/work-files.ts';
+import { DAY_MS } from '../../../base/time.ts';
+import { signCertificate } from '../../../pki/ca.ts';
+import { buildCertificate, buildRequest } from '../../../pki/certificate-builder.ts';
+import { expectTag, readOctets, readOid, readSequence, TAG } from '../../../pki/der-reader.ts';
+import { sequence, taggedBytes, toDer } from '../../../pki/der-writer.ts';
+import { basicConstraints, type Extension, extendedKeyUsage, keyUsage } from '../../../pki/extension-builder.ts';
+import { parseIp } from '../../../pki/ip.ts';
+import { exportPublicKey } from '../../../pki/keys.ts';
+import { OID } from '../../../pki/oids.ts';
+import { readPem, toPem } from '../../../pki/pem.ts';
+import type { StoredCertificate } from '../plan/certificates.ts';
+import type { Issuance } from '../plan/change.ts';
+import { CA_DAYS } from '../plan/work-files.ts';
 
 /** Of GeneralName (RFC 5280, 4.2.1.6), by openssl's prefixes. */
 const NAME_TAGS: Readonly<Record<string, number>> = { email: 1, dns: 2, uri: 6, ip: 7 };

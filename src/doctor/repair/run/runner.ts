@@ -1,18 +1,18 @@
 /** Carries out the steps of a repair over the open connections. */
 
 import { readFile } from 'node:fs/promises';
-import { cleanLine } from '../../base/clean.ts';
-import { asWizardError, createInterruptedError, WizardError } from '../../base/errors.ts';
-import { t } from '../../base/language.ts';
-import { uniqueBy } from '../../base/unique.ts';
-import type { Transport } from '../../hosts/transport.ts';
-import { decodePemBlocks } from '../../pki/go-pem.ts';
-import { decryptKey, readPrivateKey, readPublicKey } from '../../pki/private-key.ts';
-import { type CaKeyFile, nameCertificate } from '../fix/steps/certificates.ts';
-import type { Repair } from '../fix/steps/repair.ts';
-import { nameFolder, toWord } from '../fix/steps/shell.ts';
-import type { Step, Task } from '../fix/steps/task.ts';
-import { CLIENT } from '../queries.ts';
+import { cleanLine } from '../../../base/clean.ts';
+import { asWizardError, createInterruptedError, WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { uniqueBy } from '../../../base/unique.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import { decodePemBlocks } from '../../../pki/go-pem.ts';
+import { decryptKey, readPrivateKey, readPublicKey } from '../../../pki/private-key.ts';
+import { CLIENT } from '../../queries.ts';
+import { type CaKeyFile, nameCertificate } from '../plan/certificates.ts';
+import type { Repair } from '../plan/repair.ts';
+import { nameFolder, toWord } from '../plan/shell.ts';
+import type { Step, Task } from '../plan/task.ts';
 import { runHostTask, type TaskResult } from './host-task.ts';
 import { runLocalTask } from './local-task.ts';
 

@@ -3,17 +3,17 @@
 import type { KeyObject } from 'node:crypto';
 import { constants } from 'node:fs';
 import { copyFile, readFile, realpath, stat } from 'node:fs/promises';
-import { t } from '../../base/language.ts';
-import { pause } from '../../base/parallel.ts';
-import type { Link } from '../../health/link.ts';
-import { withLinks } from '../../health/wait.ts';
-import type { Transport } from '../../hosts/transport.ts';
-import { readPrivateKey } from '../../pki/private-key.ts';
-import { writeAtomic } from '../../state/files.ts';
-import type { ClientEvidence } from '../evidence.ts';
-import type { CaKeyFile } from '../fix/steps/certificates.ts';
-import { type Operation, OUTDATED, type Task } from '../fix/steps/task.ts';
-import { readLocalClientFiles } from '../gather/client.ts';
+import { t } from '../../../base/language.ts';
+import { pause } from '../../../base/parallel.ts';
+import type { Link } from '../../../health/link.ts';
+import { withLinks } from '../../../health/wait.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import { readPrivateKey } from '../../../pki/private-key.ts';
+import { writeAtomic } from '../../../state/files.ts';
+import type { ClientEvidence } from '../../evidence.ts';
+import { readLocalClientFiles } from '../../gather/client.ts';
+import type { CaKeyFile } from '../plan/certificates.ts';
+import { type Operation, OUTDATED, type Task } from '../plan/task.ts';
 import type { TaskResult } from './host-task.ts';
 import { createRequest, renewCa, signRequest } from './signing.ts';
 

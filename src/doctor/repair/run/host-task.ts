@@ -1,16 +1,16 @@
 /** Runs a task's commands on its host, over the open connection. */
 
-import { cleanLine } from '../../base/clean.ts';
-import { WizardError } from '../../base/errors.ts';
-import { fillScript } from '../../base/fill-script.ts';
-import { t } from '../../base/language.ts';
-import { unlessAborted } from '../../base/parallel.ts';
-import { unique } from '../../base/unique.ts';
-import { parseFactReport } from '../../hosts/facts-lines.ts';
-import BOOT from '../../hosts/scripts/boot.sh';
-import { scriptThenInput } from '../../hosts/scripts/boot.ts';
-import type { Transport } from '../../hosts/transport.ts';
-import type { Task } from '../fix/steps/task.ts';
+import { cleanLine } from '../../../base/clean.ts';
+import { WizardError } from '../../../base/errors.ts';
+import { fillScript } from '../../../base/fill-script.ts';
+import { t } from '../../../base/language.ts';
+import { unlessAborted } from '../../../base/parallel.ts';
+import { unique } from '../../../base/unique.ts';
+import { parseFactReport } from '../../../hosts/facts-lines.ts';
+import BOOT from '../../../hosts/scripts/boot.sh';
+import { scriptThenInput } from '../../../hosts/scripts/boot.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import type { Task } from '../plan/task.ts';
 import FIND_USERS from './find-users.sh';
 import TASK from './task.sh';
 
