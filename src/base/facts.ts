@@ -106,6 +106,38 @@ export interface DataDirFact {
   group?: string;
   /** It could not be read without more rights: `hasWal` and `empty` are then unknown and false. */
   unreadable?: boolean;
+  /** Process IDs of etcd instances that have another database open than the one in this directory. */
+  notUsedBy?: number[];
+}
+
+/** What the next start of a service would use, besides the files that were asked for. */
+export interface LaunchFacts {
+  /** The unit and its drop-ins in systemd's order, including those that it has not loaded yet. */
+  unitFiles: string[];
+  /** Other manifests with an etcd in the kubelet's folder. */
+  manifests: string[];
+  texts: LaunchText[];
+  /** Files that the service names, and that do not exist. */
+  missing: string[];
+  programs: ProgramFact[];
+}
+
+export interface LaunchText {
+  path: string;
+  text: string;
+  /** Epoch milliseconds. */
+  modifiedAt?: number;
+  /** Lines are left out, because they may hold a secret or the file is too large. */
+  isIncomplete?: true;
+}
+
+/** An etcd program that a service starts. */
+export interface ProgramFact {
+  path: string;
+  exists: boolean;
+  version?: string;
+  /** With links resolved. */
+  target?: string;
 }
 
 export interface ServiceFact {
@@ -202,6 +234,8 @@ export interface HostFacts {
   files: Record<string, FileFact>;
   dataDirs: Record<string, DataDirFact>;
   services: Record<string, ServiceFact>;
+  /** If asked for. */
+  launch?: LaunchFacts;
   etcdUser: boolean;
   cores: number;
   memoryBytes: number;
@@ -247,6 +281,10 @@ export interface FactQuestions {
   /** Addresses whose names are looked up. */
   reverse?: string[];
   services: string[];
+  /** Those of `services` whose next start is reported. */
+  launch?: string[];
+  /** Folders to search for manifests with an etcd. */
+  manifests?: string[];
   /** Reports etcdctl's version: on a Pi that program takes a tenth of a second to start. */
   etcdctl?: true;
   /** etcd’s package may have to be installed: reports the available version, which takes the package manager a while. */

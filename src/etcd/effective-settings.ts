@@ -46,6 +46,8 @@ export interface EffectiveSettings {
   unknown: { name: string; from: string }[];
   /** Set if a configuration file is named. `broken`: why etcd cannot read it. */
   configFile?: SourcedValue & { broken?: string; modifiedAt?: number };
+  /** The first argument that is no flag. etcd refuses it. */
+  strayArgument?: SourcedValue;
 }
 
 type SettingValue = Pick<EffectiveSetting, 'value' | 'from' | 'kind'>;
@@ -92,6 +94,7 @@ export function resolveSettings(start: LaunchInput): EffectiveSettings {
       broken: file === undefined ? t`it is missing or unreadable` : read?.broken,
       modifiedAt: file?.modifiedAt,
     },
+    ...(flags.stray && { strayArgument: flags.stray }),
   };
 }
 
@@ -106,12 +109,15 @@ const addValue = ({ values }: SettingsLayer, flag: string, value: SettingValue):
   void values.set(flag, [...(values.get(flag) ?? []), value]);
 
 /** Parses like Go's flag package: the first argument that is not a flag ends the flags. */
-function parseFlags(args: readonly SourcedValue[], version: string | undefined): SettingsLayer {
+function parseFlags(
+  args: readonly SourcedValue[],
+  version: string | undefined,
+): SettingsLayer & { stray?: SourcedValue } {
   const found = createLayer();
   for (let at = 0; at < args.length; at++) {
     const word = args[at];
     const [, name, equals, inline = ''] = /^--?([^-=][^=]*)(=)?([\s\S]*)$/.exec(word?.value ?? '') ?? [];
-    if (word === undefined || name === undefined) break;
+    if (word === undefined || name === undefined) return { ...found, stray: word };
     if (!isKnownFlag(name, version)) found.unknown.push({ name: `--${name}`, from: word.from });
     const alone = equals === undefined && isBooleanFlag(name);
     const next = equals === undefined && !alone ? args[++at] : undefined;

@@ -11,6 +11,8 @@ export interface LaunchConfig {
   /** OpenRC: ETCD_ variables that are not exported, so that etcd does not see them. */
   unexported?: (SourcedValue & { name: string })[];
   user?: string;
+  /** File and line that set the user. */
+  userFrom?: string;
   /** systemd allocates a user for each start. */
   dynamicUser?: boolean;
   /** AmbientCapabilities of the unit; they may allow reading other users' files. */
@@ -22,6 +24,10 @@ export interface LaunchConfig {
   image?: string;
   /** Container that a `docker run` or `docker start` command names. */
   container?: { tool: string; name: string };
+  /** A shell, or a file that could not be read, may add settings. */
+  isIncomplete?: true;
+  /** Why the service manager would refuse to start it. */
+  refusal?: SourcedValue;
 }
 
 export interface Mount {

@@ -114,8 +114,10 @@ export const observeCluster = (
       const [storageVersion, ...others] = new Set(samples.map((sample) => sample.storageVersion));
       const leader = samples.find(({ memberId, leaderId }) => memberId !== undefined && memberId === leaderId);
       const viaSsh = samples.filter((sample) => sample.viaSsh && sample.reachable).map(({ endpoint }) => endpoint.name);
+      const versions = samples.flatMap(({ endpoint, version }) => (version ? [[endpoint.name, version]] : []));
       return {
         ...list,
+        ...(versions.length > 0 && { versions: Object.fromEntries(versions) }),
         serving: samples.filter(({ quorumRead }) => quorumRead).map(({ endpoint }) => endpoint.name),
         ...(viaSsh.length > 0 && { viaSsh }),
         ...(leader && { leader: leader.endpoint.name }),

@@ -3,6 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { DataDirFact, FactQuestions, FileFact, HostFacts, Privilege, ServiceFact } from '../base/facts.ts';
 import { isInitName } from '../base/facts.ts';
+import { parseLaunch } from './facts-launch.ts';
 import type { FactRecord } from './facts-lines.ts';
 import {
   listLines,
@@ -93,6 +94,8 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     files: parseFiles(records, context.questions),
     dataDirs: parseDataDirs(records, context.questions),
     services: parseServices(records, context.questions),
+    // The doctor's evidence leaves this computer in support bundles, so it gets no whole files.
+    ...(context.questions.launch && !context.questions.discover && { launch: parseLaunch(records, etcd?.version) }),
     etcdUser: field('etcduser') === 'yes',
     cores: Number(field('cores') ?? 0),
     memoryBytes: Number(field('memory') ?? 0) * 1024,
@@ -209,7 +212,9 @@ const parseDataDirs = (records: readonly FactRecord[], { dataDirs }: FactQuestio
       const [, empty, wal] = findRecord(records, 'datadir', path)?.fields ?? [];
       const unreadable = findRecord(records, 'denied', path) ? true : undefined;
       const about = { exists: mode !== undefined, hasWal: wal === 'yes', empty: empty === 'yes', unreadable };
-      return [path, { path, ...about, mode, owner, group }];
+      const others = records.filter(({ key, fields }) => key === 'otherdatabase' && fields[0] === path);
+      const notUsedBy = others.map(({ fields }) => Number(fields[1]));
+      return [path, { path, ...about, mode, owner, group, ...(notUsedBy.length > 0 && { notUsedBy }) }];
     }),
   );
 

@@ -1,6 +1,6 @@
 /** Parses the output of system tools: addresses, listeners, mounts, processes, packages. */
 import { posix } from 'node:path';
-import type { EtcdProcess, HostFacts, Listener, Mount } from '../base/facts.ts';
+import type { EtcdProcess, HostFacts, LaunchText, Listener, Mount } from '../base/facts.ts';
 import type { FactRecord } from './facts-lines.ts';
 
 export const listLines = (records: readonly FactRecord[], key: string): string[] =>
@@ -101,23 +101,21 @@ export function parseMounts(records: readonly FactRecord[]): Mount[] {
     });
 }
 
-export interface SettingsFile {
-  path: string;
-  text: string;
+export interface SettingsFile extends LaunchText {
   /** Process or container that the path belongs to; '' for the host. */
   inside: string;
-  modifiedAt?: number;
 }
 
 /** Settings files of etcd and of what starts it. */
 export const parseTexts = (records: readonly FactRecord[]): SettingsFile[] =>
   records
     .filter(({ key }) => key === 'text')
-    .map(({ fields: [path = '', inside = '', modified], data }) => ({
+    .map(({ fields: [path = '', inside = '', modified, size], data }) => ({
       path: posix.normalize(path),
       text: data.toString(),
       inside,
       modifiedAt: Number(modified) * 1000 || undefined,
+      ...(data.length < Number(size) && { isIncomplete: true as const }),
     }));
 
 /** @param hostNow the host's clock during the report, epoch milliseconds */

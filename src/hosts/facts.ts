@@ -117,7 +117,7 @@ export async function inspectHost(
   return describe(root.records, hostNow);
 }
 
-const PATH_QUESTIONS = ['files', 'secrets', 'paths', 'programs', 'replaced', 'dataDirs', 'mounts'];
+const PATH_QUESTIONS = ['files', 'secrets', 'paths', 'programs', 'replaced', 'dataDirs', 'mounts', 'manifests'];
 
 /** One question a line. @throws WizardError `bad-input` for values that do not fit into a line */
 function encodeQuestions(questions: FactQuestions): Buffer {

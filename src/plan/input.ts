@@ -115,6 +115,8 @@ export interface ObservedCluster {
   serving: string[];
   /** Members that this computer reached only through SSH. */
   viaSsh?: string[];
+  /** The etcd that each member runs, by name. */
+  versions?: Record<string, string>;
   /** Member name of the leader, which is restarted last. */
   leader?: string;
   /** Minor version whose format the data of all members has; absent before etcd 3.6. After `etcdctl downgrade enable` it is an older one. */

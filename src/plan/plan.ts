@@ -28,6 +28,7 @@ import { planRaftSnapshot } from './raft-snapshot.ts';
 import { canNeedRequests } from './requests.ts';
 import { listRevoked, noteRevocation } from './revocation.ts';
 import { planPhase } from './rotation-phases.ts';
+import { checkNextStarts } from './safety/next-start.ts';
 import { refuseIfUnsafe } from './safety/refuse.ts';
 import { summarizeSkipped } from './skipped-hosts.ts';
 import type { Action, Plan } from './types.ts';
@@ -41,11 +42,12 @@ import { buildClusterView, type ClusterView, type HostView, isRunning } from './
 export function planCluster(input: PlanInput, operation: OperationPlan = {}): Plan {
   const cluster = buildClusterView(input);
   const plan = buildPlan(input, cluster, operation);
-  return refuseIfUnsafe(cluster, {
+  const safe = refuseIfUnsafe(cluster, {
     ...plan,
     ...summarizeSkipped(cluster, plan.actions),
     findings: [...plan.findings, ...(input.skipped ?? [])],
   });
+  return checkNextStarts(cluster, safe, { followsProfile: !operation.replace && input.allowed.renews === undefined });
 }
 
 function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationPlan): Plan {

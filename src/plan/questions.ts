@@ -109,6 +109,8 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
     // For the source addresses that its peers will see.
     ...(onHost && { routes: unique(profile.hosts.map(({ address }) => address)) }),
     services: each((layout) => listBootServices(profile, layout, jobs)),
+    ...(onHost && { launch: each((layout) => (getRuntime(layout).hasAgent ? [] : [layout.serviceName])) }),
+    manifests: each((layout) => (getRuntime(layout).hasAgent ? [posix.dirname(layout.confFile)] : [])),
     ...(needsProgram && (profile.etcd.install ?? 'package') === 'package' && { installs: true as const }),
   };
 }

@@ -15,6 +15,8 @@ export interface Plan {
   findings: PreflightFinding[];
   /** Empty: nothing to do. The final verification belongs to every run and is not listed. */
   actions: Action[];
+  /** What a repair takes away. It is shown before the actions, and again beside the confirmation. */
+  losses?: PreflightFinding[];
   /** The settings that change, losses first. In a plan that is blocked as outdated, those that would be undone. */
   changes?: SettingChange[];
   /** The profile differs in settings that this run leaves as they are. */
@@ -69,6 +71,10 @@ interface ActionBase {
   commands: string[];
   /** Actions of a round begin when those of lower rounds are done and the cluster is healthy. Default: 1, the only round of most plans. */
   round?: number;
+  /** Lines that stand below its title. */
+  details?: string[];
+  /** Members that it starts or restarts, although it is of another kind. */
+  starts?: string[];
   /** Its column on the run screen, where its kind does not decide that. Not part of the JSON. */
   column?: Phase;
 }

@@ -11,6 +11,7 @@ import type { Runtime } from './types.ts';
 
 export const EMBEDDED: Runtime = {
   ...SYSTEMD,
+  listLaunches: () => [],
   listPostWriteCommands: () => [],
   buildPostWriteScript: () => undefined,
 

@@ -1,5 +1,6 @@
 /** What a runtime has to provide. Everything here is pure: scripts are returned as text, and the engine runs them. */
-import type { EtcdProcess, HostFacts, ServiceFact } from '../base/facts.ts';
+import type { EtcdProcess, HostFacts, LaunchText, ServiceFact } from '../base/facts.ts';
+import type { LaunchConfig } from '../etcd/launch-config.ts';
 import type { EnvironmentVariable, Setting } from '../etcd/setting.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { Init } from './init-types.ts';
@@ -40,6 +41,8 @@ export interface Runtime {
   isShared(host: RuntimeHost): boolean;
   /** Files of others that change how the service starts etcd. */
   listOverrides(host: RuntimeHost): string[];
+  /** How the next start would run etcd, given these files. Several if the agent may pick any of them. */
+  listLaunches(host: RuntimeHost, texts: HostTexts): Launch[];
   /** What `uninstall` does besides stopping the member: steps first, then files to move aside. */
   planRemoval(host: RuntimeHost): { steps: HostStep[]; files: (string | undefined)[] };
 
@@ -77,6 +80,18 @@ export interface RuntimeHost {
   image?: string;
   /** Mount points of the disks that its data is on, besides the system's own. */
   disks: string[];
+}
+
+export interface HostTexts {
+  read(path: string): LaunchText | undefined;
+  /** The file is known not to exist. */
+  isMissing(path: string): boolean;
+}
+
+export interface Launch {
+  /** Absent if the files define no command. */
+  launch: LaunchConfig | undefined;
+  files: string[];
 }
 
 export interface MemberConfiguration {

@@ -106,6 +106,7 @@ function planPause({ hosts, input: { observed } }: ClusterView, { name }: HostVi
           : t`stop etcd for ${seconds} s while a client is writing`,
     why: t`This measures how long clients wait and verifies that the member recovers. The host restarts it automatically, even if this computer goes offline.`,
     seconds,
+    starts: [name],
   });
 }
 

@@ -128,6 +128,8 @@ export function assignToUnits(units: readonly EtcdService[], containers: readonl
       ...container,
       label,
       unit: unit.name,
+      files: unit.files,
+      ...(words(unit) !== undefined && { unitLaunch: unit.launch }),
       isIdle: isIdle && container.isIdle,
       isEnabled,
       needsReload,

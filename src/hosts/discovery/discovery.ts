@@ -4,8 +4,9 @@ import { posix } from 'node:path';
 import type { EtcdProcess } from '../../base/facts.ts';
 import { getEtcdArguments, isProxy } from '../../etcd/launch-config.ts';
 import type { HostReport } from '../facts.ts';
+import { listUnitFiles, parsePrograms } from '../facts-launch.ts';
 import { parseUnitProperties } from '../facts-parse.ts';
-import { parseTexts, readFlag } from '../facts-system.ts';
+import { listLines, parseTexts, readFlag } from '../facts-system.ts';
 import { assignToUnits, parseContainer } from './container.ts';
 import { selectDirectives } from './directives.ts';
 import { parseServiceScript } from './openrc.ts';
@@ -34,10 +35,11 @@ export function parseDiscovery({ records, facts }: HostReport): Discovery {
       ...all('rc').flatMap(({ fields }) => parseOpenrcService(fields, findText)),
       ...all('manifest').flatMap(({ fields: [path = ''] }) => parseStaticPod(path, findText, all('pod'))),
       ...assignToUnits(
-        units.flatMap((unit) => parseSystemdService(unit, facts.hostname, findText)),
+        units.flatMap((unit) => parseSystemdService(unit, { records, facts }, findText)),
         all('container').flatMap(({ fields, data }) => parseContainer(fields, data.toString())),
       ),
     ],
+    programs: parsePrograms(records, facts.etcd?.version),
     kubelet: all('runs').length > 0,
     findText,
     denied: all('unread').map(({ fields: [path = ''] }) => path),
@@ -75,14 +77,17 @@ const parseProxy = ({ pid, argv }: EtcdProcess): Discovery['proxies'][number] =>
 
 function parseSystemdService(
   about: Record<string, string>,
-  hostname: string,
+  { records, facts: { hostname } }: HostReport,
   text: Discovery['findText'],
 ): EtcdService[] {
   const { Id: id = '', LoadState, ActiveState = '', SubState = '', Result = 'success', InvocationID = '' } = about;
   if (id === '' || LoadState === 'not-found') return [];
-  const paths = [about.FragmentPath ?? '', ...(about.DropInPaths ?? '').split(' ')].filter(Boolean);
+  const loaded = [about.FragmentPath ?? '', ...(about.DropInPaths ?? '').split(' ')].filter(Boolean);
+  const onDisk = listUnitFiles(records, id);
+  const paths = onDisk.length > 0 ? onDisk : loaded;
   const texts = paths.flatMap((path) => text(path) ?? []);
-  const launch = parseUnit({ name: id, hostname, texts, file: (path) => text(path)?.text });
+  const isMissing = (path: string): boolean => listLines(records, 'missing').includes(path);
+  const launch = parseUnit({ name: id, hostname, texts, file: (path) => text(path)?.text, isMissing });
   if (launch === undefined || !(launch.container ?? getEtcdArguments(launch.command))) return [];
   const isActive = ActiveState === 'active' || ActiveState === 'reloading';
   const isEnabled = about.UnitFileState === 'enabled';
@@ -93,6 +98,7 @@ function parseSystemdService(
       label: `systemd: ${id}`,
       name: id.replace(/\.service$/, ''),
       launch,
+      files: paths,
       state: `${LoadState === 'masked' ? 'masked, ' : ''}${ActiveState} (${SubState}${result})`,
       isIdle: ActiveState === 'inactive' && !isEnabled,
       isActive,
@@ -121,6 +127,7 @@ function parseOpenrcService(
       label: `OpenRC: ${name}`,
       name,
       launch,
+      files: paths,
       state,
       isIdle: state === 'stopped',
       isActive: state === 'started',

@@ -5,6 +5,7 @@ import type { EtcdProcess } from '../../base/facts.ts';
 import type { EffectiveSetting } from '../../etcd/effective-settings.ts';
 import { type EffectiveSettings, type LaunchInput, resolveSettings } from '../../etcd/effective-settings.ts';
 import { getEtcdArguments, type LaunchConfig, type Mount, toHostPath } from '../../etcd/launch-config.ts';
+import { guessImageVersion } from '../../etcd/next-start/describe.ts';
 import type { Discovery, EtcdService } from './types.ts';
 
 const STARTS_CONTAINER: Record<EtcdService['kind'], boolean> = {
@@ -125,7 +126,7 @@ function listInstances(found: Discovery): EtcdInstance[] {
 /** @returns none if the service manager does not start a member */
 function createInstance(found: Discovery, manager?: EtcdService, running?: EtcdProcess): EtcdInstance[] {
   const { launch, container } = manager ?? {};
-  const version = running?.version ?? parseImageVersion(manager);
+  const version = running?.version ?? guessImageVersion(launch?.image);
   const process = running && { ...running, version };
   const configFile = createConfigReader(found, manager, process);
   const args = launch && getEtcdArguments(launch.command);
@@ -182,9 +183,6 @@ function hasSameArguments(command: LaunchConfig['command'], argv: readonly strin
   const words = command.map(({ value }) => value);
   return words.slice(1).sort().join('\0') === argv.slice(1).sort().join('\0');
 }
-
-const parseImageVersion = (manager: EtcdService | undefined): string | undefined =>
-  /[:-]v?(\d+\.\d+\.\d+)(?:-\d+)?(?:@|$)/.exec(manager?.launch.image ?? '')?.[1];
 
 /** Reads configuration files and reports them by their host path. */
 const createConfigReader =

@@ -51,7 +51,9 @@ export function parseServiceScript({ name, texts }: ScriptTexts): LaunchConfig |
     command: [{ value: command.value, from: command.from }, ...args],
     environment: [...all.filter((each) => exported.has(each.name)), ...handed],
     unexported: all.filter((each) => !exported.has(each.name) && !new RegExp(`\\$\\{?${each.name}\\b`).test(used)),
+    isIncomplete: true,
     user: value('command_user')?.split(':')[0] || undefined,
+    userFrom: place('command_user')?.from,
     workingDirectory: value('directory'),
     logFiles: ['output_log', 'error_log', 'supervise_daemon_log', 'logfile'].flatMap((key) => {
       const path = value(key);

@@ -29,6 +29,7 @@ export function parseStaticPod(
       label: `static pod: ${path}`,
       name: launch.podName,
       launch,
+      files: [path],
       state: [state.toLowerCase(), reason.replace('<no value>', '')].filter(Boolean).join(', '),
       isIdle: false,
       isActive: state === 'RUNNING',

@@ -3,6 +3,7 @@
  * systemd.syntax).
  */
 
+import { t } from '../../base/language.ts';
 import { type LaunchConfig, parseVariables } from '../../etcd/launch-config.ts';
 import { parseContainerCommand } from './run-command.ts';
 import type { Directive } from './types.ts';
@@ -14,10 +15,12 @@ export interface UnitTexts {
   texts: readonly { path: string; text: string }[];
   /** Returns the content of an environment file, undefined if missing. */
   file(path: string): string | undefined;
+  /** The file is known not to exist. */
+  isMissing?(path: string): boolean;
 }
 
 /** @returns undefined without an ExecStart */
-export function parseUnit({ name, hostname, texts, file }: UnitTexts): LaunchConfig | undefined {
+export function parseUnit({ name, hostname, texts, file, isMissing }: UnitTexts): LaunchConfig | undefined {
   const bare = name.replace(/\.[a-z]+$/, '');
   const [prefix = ''] = bare.split('@');
   const instance = bare.slice(prefix.length + 1);
@@ -60,11 +63,20 @@ export function parseUnit({ name, hostname, texts, file }: UnitTexts): LaunchCon
     literal ? [word] : expandVariables(word, variable),
   );
   const placed = args.map((value) => ({ value, from: command.from }));
+  const environmentFiles = list('EnvironmentFile');
+  const isUnread = (path: string): boolean => file(path) === undefined && !isMissing?.(path);
+  const missing = environmentFiles.find(({ value }) => value.startsWith('/') && isMissing?.(value));
+  let refusal = missing && { value: t`${missing.value} does not exist`, from: missing.from };
+  if (list('ExecStart').length > 1 && last('Type') !== 'oneshot')
+    refusal = { value: t`a second ExecStart= needs an empty one before it`, from: command.from };
   return (
     parseContainerCommand(placed, environment) ?? {
       command: placed,
       environment,
+      ...(refusal && { refusal }),
+      ...(environmentFiles.some(({ value }) => isUnread(value.replace(/^-/, ''))) && { isIncomplete: true }),
       user: last('User'),
+      userFrom: all.findLast(({ key }) => key === 'User')?.from,
       dynamicUser: /^(1|yes|true|on)$/i.test(last('DynamicUser') ?? ''),
       capabilities: last('AmbientCapabilities'),
       workingDirectory: last('WorkingDirectory')?.replace(/^-/, ''),

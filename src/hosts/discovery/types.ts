@@ -1,5 +1,5 @@
 /** Types of the etcd instances that the discovery script found on a host. */
-import type { EtcdProcess } from '../../base/facts.ts';
+import type { EtcdProcess, ProgramFact } from '../../base/facts.ts';
 import type { LaunchConfig } from '../../etcd/launch-config.ts';
 import type { RuntimeName } from '../../profile/schema.ts';
 import type { SettingsFile } from '../facts-system.ts';
@@ -19,6 +19,8 @@ export interface EtcdService {
   label: string;
   name: string;
   launch: LaunchConfig;
+  /** The unit and its drop-ins, the service script and its settings, or the manifest. */
+  files?: string[];
   /** State as the service manager reports it, '' if unknown. */
   state: string;
   /** Stopped, and not started at boot. */
@@ -47,6 +49,8 @@ export interface EtcdService {
   };
   /** systemd unit that runs the container. */
   unit?: string;
+  /** Its `docker run` command, which creates the container anew at each start. */
+  unitLaunch?: LaunchConfig;
   /** Newest container of a static pod. */
   containerId?: string;
 }
@@ -62,6 +66,7 @@ export interface Discovery {
   /** Running etcd proxies, by command: "etcd grpc-proxy". */
   proxies: (RunningProxy & { listen: string })[];
   managers: EtcdService[];
+  programs: ProgramFact[];
   kubelet: boolean;
   /** @param inside process or container that the path belongs to */
   findText(path: string, inside?: number | string): SettingsFile | undefined;

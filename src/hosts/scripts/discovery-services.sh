@@ -1,7 +1,31 @@
 ## Those asked for first and in their order, then units and scripts that start etcd.
 
+. ./discovery-launch.sh
+# read_unit PROPERTIES: collects what a unit starts.
+read_unit() {
+  id= unit_paths= environment_files=
+  for line in $1; do
+    case ${line%%=*} in
+      Id) id=${line#Id=} ;;
+      FragmentPath | DropInPaths)
+        IFS=' '
+        for path in ${line#*=}; do unit_paths=$unit_paths$NL$path; done
+        IFS=$NL ;;
+      EnvironmentFile | EnvironmentFiles)
+        IFS=' '
+        for path in ${line#*=}; do case $path in /*) environment_files=$environment_files$NL$path ;; esac; done
+        IFS=$NL ;;
+    esac
+  done
+  ! starts_at_boot "$id" || say atboot "$id"
+  case $id in *.service) ;; *) return 0 ;; esac
+  [ -n "$asked_discover" ] || has_line "$asked_launch" "${id%.service}" || return 0
+  list_unit_files "$id" $unit_paths
+  all_files=$all_files$unit_files$environment_files
+}
+
 # --- services
-IFS=$NL
+IFS=$NL all_files=
 if [ -d /run/systemd/system ]; then
   found=
   if [ -n "$asked_discover" ]; then
@@ -27,21 +51,13 @@ if [ -d /run/systemd/system ]; then
   # An empty line separates the units.
   rest=$shown$NL$NL
   while [ -n "$rest" ]; do
-    lines unit "${rest%%"$NL$NL"*}"
+    properties=${rest%%"$NL$NL"*}
+    lines unit "$properties"
+    read_unit "$properties"
     rest=${rest#*"$NL$NL"}
     [ -z "$rest" ] || say unit ''
   done
-  set --
-  for line in $shown; do
-    case ${line%%=*} in
-      Id) ! starts_at_boot "${line#Id=}" || say atboot "${line#Id=}" ;;
-      FragmentPath | DropInPaths | EnvironmentFile | EnvironmentFiles)
-        IFS=' '
-        for path in ${line#*=}; do case $path in /*) set -- "$@" "$path" ;; esac; done
-        IFS=$NL ;;
-    esac
-  done
-  [ -z "$asked_discover" ] || settings "$@"
+  [ -z "$asked_discover" ] || settings $all_files
 elif [ -d /run/openrc ]; then
   [ -z "$asked_discover" ] || asked_services=$asked_services${NL}etcd$NL$(set +f; grep -lsE '^[[:space:]]*command=@WORD@' /etc/init.d/* | sed 's,.*/,,')
   for service in $(printf '%s\n' "$asked_services" | sort -u); do
@@ -57,5 +73,21 @@ elif [ -d /run/openrc ]; then
     [ "$state" = started ] && [ -n "$pid" ] && [ ! -d "/proc/$pid" ] && state=crashed
     say rc "$service" "$state" "$enabled" "$pid"
     [ -z "$asked_discover" ] || settings /etc/rc.conf "/etc/conf.d/$service" "/etc/init.d/$service"
+    if [ -n "$asked_discover" ] || has_line "$asked_launch" "$service"; then all_files=$all_files$NL/etc/init.d/$service; fi
   done
 fi
+for launch_file in $all_files; do
+  case $launch_file in *[*?[]*) ;; *) scan_file "$launch_file" ;; esac
+done
+
+# A copy beside the manifest defines the same pod, and the kubelet may start it instead.
+set --
+for folder in $asked_manifests; do
+  set +f
+  for path in "$folder"/*; do [ ! -f "$path" ] || has_line "$asked_files" "$path" || set -- "$@" "$path"; done
+  set -f
+done
+[ $# -eq 0 ] || [ -n "$asked_discover" ] || for path in $(grep -lsE 'image"?:.*etcd' -- "$@"); do
+  say manifest "$path"
+  text "$path"
+done

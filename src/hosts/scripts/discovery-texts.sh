@@ -14,7 +14,7 @@ count=0
   # A settings file has no private key.
   if grep -qs 'PRIVATE KEY' "$place"; then continue; fi
   about=$(stat -L -c '%Y %s' "$place" 2>/dev/null)
-  say text "$path" "$inside" "${about% *}"
+  say text "$path" "$inside" "${about% *}" "${about#* }"
   if [ -s "$place" ] && [ "${about#* }" -le @TEXT@ ]; then without_secrets <"$place"
   else head -c @TEXT@ "$place" | without_secrets; fi | base64
 done

@@ -48,3 +48,14 @@ given_key() {
   search_folder "${around%/*}"
   search_folder "${around%/*}/certs"
 }
+# Reports the processes and the files below /etc that name one of the files reported so far.
+find_users() {
+  [ -n "$reported" ] || return 0
+  set +f; set -- /proc/[0-9]*/cmdline /proc/[0-9]*/environ; set -f
+  grep -aoHsF -e "${reported#"$NL"}" -- "$@" | sort -u | head -n 500 | while IFS=: read -r where used; do
+    { read -r name <"${where%/*}/comm"; } 2>/dev/null && say user "$used" process "$name"
+  done
+  timeout 10 grep -roHsF -e "${reported#"$NL"}" /etc | sort -u | head -n 500 | while IFS=: read -r where used; do
+    say user "$used" file "$where"
+  done
+}

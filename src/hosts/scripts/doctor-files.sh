@@ -8,10 +8,11 @@
 printf '@etcd-wizard-facts\n'
 set -f
 if read_uids /proc/self; then me=$effective_uid; else me=$(id -u); fi
-roots= mounts= blind= user= uid= gid= groups= walked= mounted= disks=
+roots= mounts= blind= user= uid= gid= groups= walked= mounted= disks= process= reported=
 # look KIND: reports the file $path; returns 1 if it has no content to read.
 look() {
   place=$path
+  [ "$1" != file ] || reported=$reported$NL$path
   [ -z "$inside" ] || placed "$inside"
   if [ ! -e "$place" ]; then
     [ -z "$inside" ] || outside "$inside"
@@ -109,9 +110,11 @@ key_file() {
 . ./doctor-files-nearby.sh
 . ./is-read-only.sh
 . ./block-devices.sh
+. ./open-database.sh
 data_folder() {
   look folder
   there=$?
+  [ -z "$process" ] || ! uses_other_database "$process" "$place" || say otherdatabase "$path"
   up=$place
   while [ ! -d "$up" ] && [ -n "$up" ]; do up=${up%/*}; done
   while IFS=' ' read -r source point type rest; do
@@ -196,6 +199,7 @@ for question in $questions; do
       # The process's own view takes precedence over the list of mounts.
       case $path in /proc/*) if [ -d "$path/." ]; then mounts=; else blind=yes; continue; fi ;; esac
       roots=$roots$NL$path ;;
+    process) process=$path ;;
     ids) uid=${path%% *} gid=${path#* } groups=$inside ;;
     user)
       user=$path
@@ -205,6 +209,7 @@ for question in $questions; do
     nearby) nearby_files "$path" ;;
     linked) linked_files "$path" ;;
     cakey) given_key ;;
+    users) find_users ;;
     tool) say tool "$path" "$(command -v "$path" || command -v "$inside/$path")" ;;
     data) data_folder ;;
     journal) unit_log "$path" "$inside" ;;

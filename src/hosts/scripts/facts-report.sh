@@ -55,9 +55,10 @@ else say init other; fi
 . ./facts-hardware-sources.sh
 
 . ./discovery-processes.sh
+. ./open-database.sh
 # --- processes: etcd, and what keeps the clock right
 IFS=' ' read -r uptime rest </proc/uptime && say uptime "$uptime"
-timekeeper= timepid= firewall= kubelets= k3s=
+timekeeper= timepid= firewall= kubelets= k3s= etcd_pids=
 set +f
 for dir in /proc/[0-9]*; do
   { read -r comm <"$dir/comm"; } 2>/dev/null || continue
@@ -69,7 +70,7 @@ for dir in /proc/[0-9]*; do
     kubelet) kubelets=$kubelets$NL${dir#/proc/} ;;
     k3s-server) k3s=${dir#/proc/} ;;
     etcdctl* | etcdutl* | etcd-wizard*) ;;
-    etcd | etcd-* | etcd.*) etcd_process ;;
+    etcd | etcd-* | etcd.*) etcd_process; etcd_pids=$etcd_pids$NL$pid ;;
   esac
 done
 set -f
@@ -186,6 +187,9 @@ for path in $asked_dataDirs; do
   for entry in "$path"/member/wal/*.wal "$path"/*.wal; do [ -e "$entry" ] && { wal=yes; break; }; done
   set -f
   say datadir "$path" "$empty" "$wal"
+  [ "$wal" = no ] || for pid in $etcd_pids; do
+    ! uses_other_database "$pid" "$path" || say otherdatabase "$path" "$pid"
+  done
 done
 
 . ./discovery-services.sh
@@ -207,6 +211,16 @@ for path in $asked_programs; do
 done
 IFS=' '
 . ./name-lookups.sh
+# report_program PATH: the version of a program that a service starts. A script could do anything, so it is not asked.
+report_program() {
+  if [ "$1" -ef "$etcd" ]; then say program "$1" usual
+  elif [ "$1" -ef "$known_exe" ]; then say program "$1" other "$known_version" "$known_exe"
+  elif [ ! -e "$1" ]; then hidden "$1" || say program "$1" missing
+  elif [ -f "$1" ] && [ -x "$1" ] && [ "$(head -c 2 "$1" 2>/dev/null)" != '#!' ]; then
+    read_version "$1"
+    say program "$1" other "$version" "$(readlink -f "$1")"
+  fi
+}
 answers=$(
   if [ -n "$named" ]; then { read_version "$etcd"; lines etcdversion "${version:+etcd Version: $version}"; } &
   elif [ -n "$etcd" ] && [ "$etcd" = "$known_exe" ]; then printf 'etcdversion\tetcd Version: %s\n' "$known_version"
@@ -214,6 +228,8 @@ answers=$(
   [ -z "$etcdctl" ] || { export ETCDCTL_API=3; ask_program "$etcdctl" version; lines etcdctlversion "$answer"; } &
 . ./package-of-etcd.sh
 
+  IFS=$NL
+  for path in $launch_programs; do report_program "$path"; done
   IFS=$NL
   for name in $asked_names; do IFS=' '; resolve "$name" & done
   IFS=$NL

@@ -9,8 +9,9 @@ import type { JobPlan } from '../host-jobs.ts';
 import type { PlanInput } from '../input.ts';
 import type { OperationPlan } from '../operation.ts';
 import { planCluster } from '../plan.ts';
+import { checkNextStarts } from '../safety/next-start.ts';
 import type { Action, ActionOf, Plan } from '../types.ts';
-import type { ClusterView } from '../view.ts';
+import { buildClusterView, type ClusterView } from '../view.ts';
 import { listSignedNames } from './baseline.ts';
 
 /** Settings that are in no member's files, or that `withPresentSettings` keeps. */
@@ -91,7 +92,8 @@ export function planKeepingSettings(
   const differs = (start: string) => fields.some((field) => `${field}.`.startsWith(`${start}.`));
   // Backups and alerts are never what the doctor repairs.
   const jobs = input.jobs?.filter(({ changesMember }) => changesMember && !differs('ca') && !differs('certificates'));
-  const plan = planCluster({ ...input, jobs, profile: withPresentSettings(cluster, baseline) }, operation);
+  const kept = { ...input, jobs, profile: withPresentSettings(cluster, baseline) };
+  const plan = planCluster(kept, operation);
   if (fields.length === 0) return plan;
 
   let actions = plan.actions.filter((action) => {
@@ -119,5 +121,7 @@ export function planKeepingSettings(
     if (actions.length === 0) return { ...plan, actions, findings: [stop('settings-differ', [], { ...text, why })] };
   }
   const left = note('settings-differ', [], { ...text, why: t`This run leaves that as it is.` });
-  return { ...plan, actions, findings: [...findings, left], keepsSettings: true };
+  const reduced = { ...plan, actions, findings: [...findings, left], keepsSettings: true as const };
+  // The members may now start from files that this run does not write.
+  return checkNextStarts(buildClusterView(kept), reduced, { followsProfile: !input.allowed.renews });
 }

@@ -7,6 +7,7 @@ import { withDisks } from '../with-disks.ts';
 import { checkKeyAccess, checkYamlFlags } from './checks.ts';
 import { computeStartChecksum, renderServiceScript, renderServiceSettings, START_CHECKSUM_VARIABLE } from './files.ts';
 import { OPENRC_INIT } from './init.ts';
+import { readLaunch } from './launch.ts';
 import { buildOpenrcLayout } from './layout.ts';
 import { createOpenrcManager } from './service.ts';
 
@@ -16,6 +17,7 @@ export const OPENRC: HostRuntime = {
   checks: { layout: checkKeyAccess, settings: checkYamlFlags },
   listInspectedFiles: ({ unitFile, openrc }) => [unitFile, openrc?.settingsFile],
   listOverrides: () => [],
+  listLaunches: (host, texts) => [readLaunch(host, texts)],
   planRemoval: ({ layout }) => ({ steps: [], files: [layout.unitFile, layout.openrc?.settingsFile] }),
   listPostWriteCommands: ({ serviceName = '' }, { enable }) => (enable ? [OPENRC_INIT.enable(serviceName)] : []),
   buildPostWriteScript: ({ serviceName }, { enable }) =>

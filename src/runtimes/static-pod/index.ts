@@ -4,6 +4,7 @@ import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
 import { getDiskFile, readDisks } from '../../etcd/data-disk.ts';
 import { parseFlagVariables, type Setting } from '../../etcd/setting.ts';
+import { parseManifest } from '../../hosts/discovery/static-pod.ts';
 import type { Layout } from '../layout.ts';
 import { SYSTEMD_INIT } from '../systemd/init.ts';
 import { buildUnitScript, listUnitCommands } from '../systemd/post-write.ts';
@@ -52,6 +53,14 @@ export const STATIC_POD: HostRuntime = {
       renderStaticPod({ ...member, settings, layout, image, disks }),
     );
     return [{ path: layout.confFile, text, owned: layout.conf }, ...renderKubeletFiles(member.cluster, host)];
+  },
+
+  listLaunches({ facts, layout: { confFile, waitingFile = '' } }, { read }) {
+    const parse = (path: string) => ({ launch: parseManifest(path, read(path)?.text ?? ''), files: [path] });
+    // A restart uses the waiting manifest, if there is one.
+    const own = parse(read(waitingFile) ? waitingFile : confFile);
+    const others = facts.launch?.manifests.map(parse) ?? [];
+    return [own, ...others.filter(({ launch }) => launch !== undefined && launch.podName === own.launch?.podName)];
   },
 
   // A pod's environment may name services of the cluster that it is in; only what its manifest sets is etcd's.

@@ -2,8 +2,9 @@
 import { t } from '../../base/language.ts';
 import { parseEnvironmentFile } from '../../etcd/environment-file.ts';
 import { renderEnvironmentFile } from '../../etcd/render.ts';
+import { parseUnit } from '../../hosts/discovery/systemd.ts';
 import { describeOwnService } from '../own-service.ts';
-import type { HostRuntime } from '../types.ts';
+import type { HostRuntime, RuntimeHost } from '../types.ts';
 import { SYSTEMD_INIT } from './init.ts';
 import { buildSystemdLayout } from './layout.ts';
 import { buildUnitScript, listUnitCommands } from './post-write.ts';
@@ -13,16 +14,31 @@ import { renderUnit } from './unit.ts';
 /** Foreign drop-ins beside our unit; those of the distribution are elsewhere. Only plain names, since they go into commands. */
 const DROP_IN = /^\/(?:etc|run)\/systemd\/system(?:\.control)?\/[\w@.-]+\.service\.d\/[\w@.+-]+\.conf$/;
 
+/** Includes drop-ins that systemd has not loaded yet, since it does so before the next start. */
+const listUnitFiles = ({ facts, service }: RuntimeHost): string[] =>
+  facts.launch?.unitFiles.length ? facts.launch.unitFiles : (service?.fragment?.split(' ') ?? []);
+
 export const SYSTEMD: HostRuntime = {
   ...describeOwnService(SYSTEMD_INIT),
   isActiveOnlyWithEtcd: true,
   checks: {},
   listInspectedFiles: ({ unitFile }) => [unitFile],
   readConfiguration: (text) => ({ variables: parseEnvironmentFile(text) }),
-  listOverrides: ({ service }) => (service?.fragment ?? '').split(' ').filter((path) => DROP_IN.test(path)),
+  listOverrides: (host) => listUnitFiles(host).filter((path) => DROP_IN.test(path)),
   planRemoval: ({ layout }) => ({ steps: [], files: [layout.unitFile] }),
   buildLayout: buildSystemdLayout,
   getServiceManager: ({ serviceName }) => createSystemdManager(`${serviceName}.service`),
+
+  listLaunches(host, { read, isMissing }) {
+    const { layout, facts } = host;
+    const paths = listUnitFiles(host);
+    // Our unit takes the place of the package's.
+    const unit = [layout.unitFile ?? '', ...paths.filter((path) => !path.endsWith('.conf'))].find((path) => read(path));
+    const texts = [unit ?? '', ...paths.filter((path) => path.endsWith('.conf'))].flatMap((path) => read(path) ?? []);
+    const name = `${layout.serviceName}.service`;
+    const launch = parseUnit({ name, hostname: facts.hostname, texts, file: (path) => read(path)?.text, isMissing });
+    return [{ launch, files: texts.map(({ path }) => path) }];
+  },
 
   renderFiles({ cluster, settings, environment }, { layout, binary, disks }) {
     const { confFile, conf, unitFile, unit } = layout;

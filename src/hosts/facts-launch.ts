@@ -1,0 +1,37 @@
+/** Parses what the next start of a service would use. */
+
+import { posix } from 'node:path';
+import type { LaunchFacts, ProgramFact } from '../base/facts.ts';
+import type { FactRecord } from './facts-lines.ts';
+import { listLines, parseTexts } from './facts-system.ts';
+
+/** @param usualVersion of the host's etcd */
+export const parseLaunch = (records: readonly FactRecord[], usualVersion: string | undefined): LaunchFacts => ({
+  unitFiles: listUnitFiles(records),
+  manifests: listLines(records, 'manifest'),
+  texts: parseTexts(records).filter(({ inside }) => inside === ''),
+  missing: listLines(records, 'missing'),
+  programs: parsePrograms(records, usualVersion),
+});
+
+/** systemd applies drop-ins in the order of their names, whichever folder they are in. */
+export function listUnitFiles(records: readonly FactRecord[], unit?: string): string[] {
+  const paths = records.flatMap(({ key, fields: [id, path] }) =>
+    key === 'unitfile' && path && id === (unit ?? id) ? path : [],
+  );
+  const dropIns = paths.filter((path) => path.endsWith('.conf'));
+  return [
+    ...paths.filter((path) => !dropIns.includes(path)).slice(0, 1),
+    ...dropIns.toSorted((a, b) => (posix.basename(a) < posix.basename(b) ? -1 : 1)),
+  ];
+}
+
+export const parsePrograms = (records: readonly FactRecord[], usualVersion: string | undefined): ProgramFact[] =>
+  records
+    .filter(({ key }) => key === 'program')
+    .map(({ fields: [path = '', kind, version, target] }) => ({
+      path,
+      exists: kind !== 'missing',
+      version: kind === 'usual' ? usualVersion : version || undefined,
+      target: target || undefined,
+    }));

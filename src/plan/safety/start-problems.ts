@@ -1,0 +1,114 @@
+/** Applies the check of the next start to a member of a saved cluster. Pure. */
+
+import type { ProgramFact } from '../../base/facts.ts';
+import { t } from '../../base/language.ts';
+import { findListed } from '../../etcd/members.ts';
+import {
+  describeUnknownStart,
+  type Expectations,
+  findStartProblems,
+  refuseStart,
+  type StartProblem,
+} from '../../etcd/next-start/compare.ts';
+import {
+  describeNextStart,
+  describeRunning,
+  type ExpectedStart,
+  isChangedSince,
+  type NextStart,
+} from '../../etcd/next-start/describe.ts';
+import type { HostTexts } from '../../runtimes/types.ts';
+import { getPresentVersion } from '../archive-actions.ts';
+import { renderMemberFiles } from '../member-files.ts';
+import type { Action } from '../types.ts';
+import type { ClusterView, HostView } from '../view.ts';
+import { listWrittenTexts, readHostTexts, toHostTexts } from './host-files.ts';
+import { checkTlsFiles } from './tls-files.ts';
+
+export interface PlannedStart {
+  /** The host's actions before it. */
+  after: readonly Action[];
+  /** The plan has checked the change to the host's installed etcd, and names it. */
+  isUpgradePlanned: boolean;
+  /** The plan gives the member peers. */
+  addsMembers: boolean;
+}
+
+export function listStartProblems(cluster: ClusterView, view: HostView, start: PlannedStart): StartProblem[] {
+  const texts = readHostTexts(view, start.after);
+  const programs = listPrograms(view, start.after);
+  const expectations = listExpectations(cluster, view, start);
+  return view.runtime.listLaunches(view, texts).flatMap(({ launch, files }) => {
+    const [file = view.layout.confFile] = files;
+    // An adopted member may run as a service of another name until its first replay.
+    if (launch === undefined && view.former) return [];
+    if (launch === undefined) return refuseStart(t`nothing defines etcd’s command`, file);
+    const next = describeNextStart({ launch, files, programs, readText: texts.read });
+    if (next !== undefined)
+      return [...findStartProblems(next, expectations), ...checkTlsFiles(cluster, view, next, start.after)];
+    // A wrapper that has started the running member will do so again.
+    const isProved = files.every((path) => !isChangedSince(texts.read(path), view.process));
+    return isProved ? [] : describeUnknownStart(launch.command[0]?.from ?? file);
+  });
+}
+
+const INSTALLS: readonly Action['kind'][] = ['install-package', 'switch-etcd'];
+
+function listPrograms(view: HostView, actions: readonly Action[]): ProgramFact[] {
+  const { facts, binary, version, returnsToPackage } = view;
+  const planned = { path: binary, exists: true, version };
+  const present = [...(facts.launch?.programs ?? []), ...(facts.etcd ? [{ ...facts.etcd, exists: true }] : [])];
+  const isInstalled = returnsToPackage || actions.some(({ kind }) => INSTALLS.includes(kind));
+  return isInstalled ? [planned, ...present] : present;
+}
+
+function listExpectations(cluster: ClusterView, view: HostView, start: PlannedStart): Expectations {
+  const { profile, observed } = cluster.input;
+  const { process, layout, facts, hasStarted, former } = view;
+  const present = readHostTexts(view, []);
+  const rendered = renderMemberFiles(cluster, view).files;
+  const written = listWrittenTexts(start.after);
+  const intended = [written.length > 0 ? [...rendered, ...written] : [], rendered].flatMap(
+    (files) => describeOwn(view, toHostTexts(files)) ?? [],
+  );
+  const running = process && describeRunning(process, { readText: present.read });
+  const runningVersion = observed?.versions?.[view.name] ?? getPresentVersion(view);
+  const planned: ExpectedStart[] = [...intended];
+  if (former) planned.push({ settings: former.settings });
+  if (start.isUpgradePlanned) planned.push({ version: view.version });
+  if (process === undefined) {
+    const versions = Object.values(observed?.versions ?? { own: runningVersion });
+    planned.push(describeAddresses(view, present), ...versions.map((version) => ({ version })));
+  }
+  const isListed = (findListed(observed?.members ?? [], view.member)?.clientUrls.length ?? 0) > 0;
+  const isReplaced = process !== undefined && facts.dataDirs[layout.dataDir]?.notUsedBy?.includes(process.pid);
+  let data: Expectations['data'];
+  if (isReplaced) data = { state: 'replaced', path: layout.dataDir };
+  else if (isListed && !hasStarted) data = { state: 'lost', path: layout.walDir ?? layout.dataDir };
+  return {
+    running: running && { ...running, version: runningVersion },
+    planned,
+    data: view.newcomer || view.takeOver ? undefined : data,
+    isFirstStart: !hasStarted && process === undefined,
+    isAlone: !start.addsMembers && profile.hosts.length === 1 && (observed?.members.length ?? 1) === 1,
+  };
+}
+
+/** The settings that these files give the member. */
+function describeOwn(view: HostView, texts: HostTexts): ExpectedStart | undefined {
+  const [{ launch, files } = {}] = view.runtime.listLaunches(view, texts);
+  const next = launch && files && describeNextStart({ launch, files, programs: [], readText: texts.read });
+  return next && { settings: toRecord(next), user: next.user && [next.user.value] };
+}
+
+/** During a move, a stopped member first starts at the addresses that it had. */
+function describeAddresses(view: HostView, present: HostTexts): ExpectedStart {
+  const { confFile, unitFile = '', waitingFile = '' } = view.layout;
+  const own = [confFile, unitFile, waitingFile].flatMap((path) => present.read(path) ?? []);
+  const { settings = {} } = describeOwn(view, toHostTexts(own)) ?? {};
+  const urls = Object.entries(settings).filter(([flag]) => flag.endsWith('-urls'));
+  return { settings: Object.fromEntries(urls), isPartial: true };
+}
+
+const toRecord = ({ settings }: NextStart): Record<string, string> =>
+  Object.fromEntries(settings.map(({ flag, value }) => [flag, value]));

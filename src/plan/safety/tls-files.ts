@@ -1,0 +1,56 @@
+/** A running member outlasts damage to its TLS files, but a start does not. Pure. */
+
+import { t } from '../../base/language.ts';
+import { refuseStart, type StartProblem } from '../../etcd/next-start/compare.ts';
+import { isChangedSince, type NextStart } from '../../etcd/next-start/describe.ts';
+import type { Action } from '../types.ts';
+import { type ClusterView, type HostView, hasFormerCa, hasTrustedCa, inspectFile } from '../view.ts';
+import { listWrites } from './host-files.ts';
+
+/** Checks the cluster's own files, as far as the next start uses them and the plan does not replace them. */
+export function checkTlsFiles(
+  cluster: ClusterView,
+  view: HostView,
+  next: NextStart,
+  actions: readonly Action[],
+): StartProblem[] {
+  const { facts, layout, former, process } = view;
+  if (former) return [];
+  const written = listWrites(actions).map(({ path }) => path);
+  const isKept = (path: string) => !written.includes(path) && next.settings.some(({ value }) => value === path);
+  const { server, peer } = layout.certificates;
+  const paths = [
+    server.cert,
+    server.key,
+    peer.cert,
+    peer.key,
+    layout.trust.client,
+    layout.trust.peer,
+    layout.revocations,
+  ];
+  const missing = paths.find((path) => isKept(path) && facts.files[path] === undefined);
+  if (missing !== undefined) return [refuseStart(t`the file does not exist`, missing)];
+
+  const problems: StartProblem[] = [];
+  for (const { cert, key } of [server, peer].filter((pair) => isKept(pair.cert) && isKept(pair.key))) {
+    const found = inspectFile(cluster.input, facts.files[cert]);
+    if (found === undefined) problems.push(refuseStart(t`the file contains no certificate`, cert));
+    else if ((facts.files[key]?.publicKey ?? found.publicKey) !== found.publicKey)
+      problems.push(refuseStart(t`the private key does not match the certificate`, key));
+    else if (cert === peer.cert && found.notAfter < cluster.input.now && cluster.hosts.length > 1)
+      problems.push(refuseStart(t`the other members reject the expired certificate`, cert));
+  }
+  for (const anchor of cluster.anchors.filter((each) => isKept(layout.trust[each]))) {
+    const path = layout.trust[anchor];
+    const isOwn = hasTrustedCa(cluster, view, anchor) !== false || hasFormerCa(cluster, view, anchor);
+    // During a rotation, members have the trust files of different phases.
+    if (isOwn || cluster.input.state.rotation) continue;
+    if (isChangedSince({ modifiedAt: facts.files[path]?.changedAt }, process))
+      problems.push({
+        kind: 'tls',
+        from: path,
+        text: t`The next start would trust other CAs than the cluster’s (${path}).`,
+      });
+  }
+  return problems;
+}
