@@ -6,7 +6,7 @@ import { flatten } from '../../src/base/nested.ts';
 import { unique } from '../../src/base/unique.ts';
 import { formatChange } from '../../src/plan/applied/changes.ts';
 import type { PreflightFinding } from '../../src/plan/finding.ts';
-import { formatPlace, groupByPhase, groupSimilarActions, selectFindings } from '../../src/plan/groups.ts';
+import { formatPlace, groupByPhase, groupSimilarActions, listDetails, selectFindings } from '../../src/plan/groups.ts';
 import type { PlanChange } from '../../src/plan/interaction.ts';
 import { issuesCertificates, isVerified, PHASE_NAMES, VERIFICATION } from '../../src/plan/phases.ts';
 import type { formatActionDiff } from '../../src/plan/render.ts';
@@ -73,7 +73,7 @@ export function renderPlan(plan: Plan, cells: number, rows: number): PlanRows {
   const steps = plan.state === 'new' && !plan.removal ? renderSetup(plan, cells, rows) : renderChanges(plan, cells);
   return {
     stops: stops.length > 0 && [stops.map((finding) => renderFinding(finding, cells)), BLANK],
-    steps: [...changes, ...steps],
+    steps: [...(plan.losses ?? []).map((loss) => foldFinding(loss, cells)), ...changes, ...steps],
     warnings: of('warn').map((finding) => foldFinding(finding, cells)),
     notes: of('note').map((finding) => foldFinding(finding, cells)),
   };
@@ -131,7 +131,7 @@ function renderSetup(plan: Plan, cells: number, rows: number): PlanEntry[] {
         const lines = Array.from({ length: height }, (_, row) =>
           line(fitWidth(bold(label.shift() ?? ''), labelCells), '  ', texts[row]),
         );
-        return { lines, details: actions.length > 0 ? listDetails(actions) : explainVerification };
+        return { lines, details: actions.length > 0 ? showDetails(actions) : explainVerification };
       });
     });
   const whole = render(false);
@@ -192,7 +192,7 @@ function renderChanges(plan: Plan, cells: number): PlanEntry[] {
   return entries.flatMap((each) => (changesMembers ? each.slice(0, 1) : each));
 }
 
-const listDetails =
+const showDetails =
   (actions: readonly Action[]): PlanEntry['details'] =>
   (cells, format) =>
     renderDetails(
@@ -210,9 +210,10 @@ function renderGroup({ label, title: words, actions }: Group, hostCells: number,
   const titles = paragraph(words, room);
   const end = line(titles.at(-1), '   ', count);
   if (count !== undefined) titles.splice(-1, 1, ...(width(end) <= room ? [end] : [line(titles.at(-1)), line(count)]));
+  titles.push(...listDetails(actions).flatMap((each) => paragraph(each, room - 2, { indent: 2, role: 'dim' })));
   const head: PlanEntry = {
     lines: titles.map((title, row) => line(fitWidth(span(row === 0 ? label : ''), hostCells), '  ', title)),
-    details: listDetails(actions),
+    details: showDetails(actions),
   };
   // Only files with public content can be opened.
   const shown = files.filter(({ file }) => file.content.kind === 'text');

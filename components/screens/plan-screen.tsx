@@ -10,7 +10,7 @@ import type { QuestionId } from '../../src/wizard/types.ts';
 import { KEYS } from '../common-keys.ts';
 import { Frame, getBodyRows } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
-import { accent, BLANK, bold, dim, type Line, line, type Rows, renderPointer, warn } from '../lines.ts';
+import { accent, BLANK, bold, dim, type Line, line, notice, type Rows, renderPointer, warn } from '../lines.ts';
 import type { Prompt } from '../prompt-queue.ts';
 import { renderSteps } from '../steps.ts';
 import { useReadingDelay } from '../widgets/reading-delay.ts';
@@ -123,6 +123,7 @@ export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNo
       tail={[
         BLANK,
         chosen < steps.length && renderHiddenWarnings(steps, warnings, room),
+        renderLosses(plan, columns, rows),
         isBlocked ? line(' ', warn(t`Fix this first.`)) : readable ? renderConfirmation(plan) : line(),
       ]}
       about={t`These steps, and only these, will run in this order. Nothing has been applied yet. Press Enter to see the exact commands, a file’s diff or what to do about a warning.`}
@@ -139,6 +140,16 @@ function renderHiddenWarnings(steps: readonly PlanEntry[], warnings: readonly Pl
     warnings.length > 1 &&
       line(' ', warn(t`▲ ${formatCount(warnings.length, 'warning')} in all, listed below the steps`)),
   ];
+}
+
+/** The list scrolls, so what the plan takes away also stays beside the confirmation. A low window has room for the worst one. */
+function renderLosses({ losses = [] }: Plan, cells: number, rows: number): Rows {
+  const shown = losses.slice(0, rows < 24 ? 1 : 2);
+  const rest = losses.length - shown.length;
+  return shown.map(({ what }, index) => {
+    const more = rest > 0 && index === shown.length - 1 ? ` ${t`(and ${rest} more at the top)`}` : '';
+    return notice('warn', `${what}${more}`, cells - 2);
+  });
 }
 
 /** `details` is defined while an entry is open. Its formatter is loaded on first use, to keep startup fast. */

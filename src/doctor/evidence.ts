@@ -3,6 +3,7 @@
 import type { ErrorCode } from '../base/errors.ts';
 import type { HostFacts } from '../base/facts.ts';
 import type { EffectiveSetting } from '../etcd/effective-settings.ts';
+import type { NextStartEvidence } from '../etcd/next-start/describe.ts';
 import type { Sample } from '../health/types.ts';
 import type { Directive, EtcdService, RunningProxy } from '../hosts/discovery/types.ts';
 import type { HostLogin } from '../hosts/service-commands.ts';
@@ -10,12 +11,12 @@ import type { CertificateInfo } from '../pki/types.ts';
 import type { Change } from './changes/compare.ts';
 import type { UserStatement } from './context/types.ts';
 import type { DialAnswers } from './dial-answers.ts';
-import type { FileEvidence, FileRole } from './files/types.ts';
+import type { FileEvidence, FileRole, FileUser } from './files/types.ts';
 import type { SettingPlace } from './gather/setting-places.ts';
 import type { PastedClient } from './log/client-settings.ts';
 import type { Printed } from './printed/types.ts';
 
-export type { FileEvidence, FileRole };
+export type { FileEvidence, FileRole, FileUser };
 
 /** profile: full settings and SSH. endpoints: a cluster without a profile. lines: only a pasted log. */
 export type EvidenceSource = 'profile' | 'endpoints' | 'lines';
@@ -49,6 +50,8 @@ export interface Evidence extends PastedClient {
   client?: ClientEvidence;
   /** The keys that the user has named with --ca-key. */
   caKeys?: GivenCaKey[];
+  /** The files that the user lets a repair replace, with --replace or by an answer. */
+  replaceable?: readonly string[];
   /** Every member, including those that could not be inspected. */
   members: MemberEvidence[];
   dials: DialEvidence[];
@@ -177,6 +180,8 @@ export interface MemberEvidence {
   directives?: Directive[];
   /** The unit files changed since systemd last read them. */
   needsReload?: boolean;
+  /** How its service would start it now. Absent if no service does. */
+  nextStart?: NextStartEvidence | undefined;
   /** File that --config-file names. `broken`: why etcd cannot read it. */
   configFile?: { path: string; from: string; broken?: string; modifiedAt?: number };
   settings: EffectiveSetting[];
@@ -191,6 +196,8 @@ export interface MemberEvidence {
     nearby: FileEvidence[];
     /** The user whose access to the files was tested. `ids`: numeric user and group. */
     reader?: { name: string; ids?: string; groups?: string } | undefined;
+    /** The other programs that name one of these files, or of `files`. */
+    users?: FileUser[];
     /** Paths of etcdctl, curl and kubeadm, if installed. */
     tools: Record<string, string>;
     /** The members as its log last names them. Ids are hexadecimal. */
@@ -209,6 +216,8 @@ export interface MemberEvidence {
     freeFiles?: number;
     fsType?: string;
     readOnly?: boolean;
+    /** The running etcd has another database open than the one in this directory. */
+    isNotInUse?: true | undefined;
     /** Size of the database file. */
     dbBytes?: number;
     /** Path that the service user cannot access or write, with mode and owner. */

@@ -62,6 +62,10 @@ export interface SelectedFix extends Instructions {
   trial?: FixTrial;
   /** The whole fix in order. `words` sums it up, and `commands` lists its commands. */
   steps?: FixStep[];
+  /** Files that `--fix` could repair, but only if the user agrees: they may not be this cluster's alone. */
+  replaces?: string[];
+  /** The client's files come from another CA than the one that the members agree on. */
+  isOfOtherCluster?: true;
   /** Why a TLS fault of a cluster without a profile has no `steps`. */
   noSteps?: string;
   /** Id of the finding whose `steps` also fix this one. */

@@ -97,7 +97,7 @@ function createSerial(): Buffer {
 }
 
 async function signDer(key: KeyObject, weak: 'sha1' | undefined, build: (algorithm: Asn1) => Asn1): Promise<Buffer> {
-  const { id, hash } = weak === 'sha1' ? { id: OID.sha1WithRsa, hash: 'sha1' } : signatureAlgorithm(key);
+  const { id, hash } = weak === 'sha1' ? { id: OID.sha1WithRsa, hash: 'sha1' } : getSignatureAlgorithm(key);
   // RSA needs NULL parameters, ECDSA and Ed25519 none (RFC 4055, 5758, 8410); Go refuses anything else.
   const algorithm = sequence(objectId(id), ...(key.asymmetricKeyType === 'rsa' ? [nullValue()] : []));
   const body = build(algorithm);
@@ -106,7 +106,7 @@ async function signDer(key: KeyObject, weak: 'sha1' | undefined, build: (algorit
 }
 
 /** The hash matches the curve's strength. @throws WizardError `pki` */
-function signatureAlgorithm(key: KeyObject): { id: string; hash: string | null } {
+export function getSignatureAlgorithm(key: KeyObject): { id: string; hash: string | null } {
   const { namedCurve } = key.asymmetricKeyDetails ?? {};
   if (key.asymmetricKeyType === 'rsa') return { id: OID.sha256WithRsa, hash: 'sha256' };
   if (key.asymmetricKeyType === 'ed25519') return { id: OID.ed25519, hash: null };

@@ -22,6 +22,8 @@ export interface Crl {
   thisUpdate: number;
   nextUpdate?: number;
   serials: string[];
+  /** It has more than these. */
+  isCut?: true;
 }
 
 /** @returns undefined if the bytes are not a CertificateList (RFC 5280, 5.1) */
@@ -39,6 +41,7 @@ export function parseCrl(der: Buffer): Crl | undefined {
       thisUpdate: readTime(thisUpdate),
       ...(next && { nextUpdate: readTime(next) }),
       serials: revoked.slice(0, MAX_SERIALS).map(readSerial),
+      ...(revoked.length > MAX_SERIALS && { isCut: true }),
     };
   } catch {
     return undefined;

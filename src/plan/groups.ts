@@ -27,6 +27,12 @@ export function groupSimilarActions(actions: readonly Action[]): Action[][] {
   return sortByHost([...groups.values()], new Map(actions.map((action, index) => [action, index])));
 }
 
+/** The details of a group's actions: once if they are the same, else with each host's name. */
+export function listDetails(actions: readonly Action[]): string[] {
+  if (unique(actions.map(({ details }) => details?.join())).length === 1) return actions[0]?.details ?? [];
+  return actions.flatMap(({ host, details = [] }) => details.map((each) => `${formatPlace(host)}: ${each}`));
+}
+
 /** Moves a step that only some hosts take behind those that the same hosts take before it. */
 function sortByHost(groups: Action[][], order: ReadonlyMap<Action, number>): Action[][] {
   const isBefore = (one: Action, other: Action) =>

@@ -10,7 +10,7 @@ import type { LeafSpec } from '../pki/types.ts';
 import { formatChange } from './applied/changes.ts';
 import type { PreflightFinding } from './finding.ts';
 import { listUnmet } from './finding.ts';
-import { formatPlace, groupByPhase, groupSimilarActions, selectFindings } from './groups.ts';
+import { formatPlace, groupByPhase, groupSimilarActions, listDetails, selectFindings } from './groups.ts';
 import { isVerified, PHASE_NAMES, VERIFICATION } from './phases.ts';
 import { describePhase } from './rotation-title.ts';
 import type { Action, FileChange, Plan } from './types.ts';
@@ -51,11 +51,15 @@ export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}
             : t`nothing to do, the hosts match the profile.`,
     );
   const phase = describePhase(plan);
+  const { losses = [] } = plan;
   return [
     t`Plan for ${phase === undefined ? plan.cluster : `${plan.cluster} (${phase})`}: not applied yet`,
+    ...losses.flatMap(({ what, why }) => [`▲ ${what}`, `  ${why}`]),
+    ...(losses.length > 0 ? [''] : []),
     ...changes,
     ...formatSteps(plan).map(cleanLine),
     ...(findings.length > 0 ? ['', ...findings] : []),
+    ...losses.map(({ what }) => `${SEVERITY.warn}: ${what}`),
     ...(diff ? plan.actions.flatMap((action) => ['', ...formatActionDiff(action)]) : []),
   ];
 }
@@ -108,19 +112,22 @@ function toRows(groups: readonly Action[][]): Row[] {
       hosts: [...new Set(same.map(({ host }) => formatPlace(host)))].join(' '),
       title: same[0]?.title ?? '',
       count: files > 0 ? formatCount(files, 'file') : '',
-      reasons:
-        new Set(same.map(({ why }) => why)).size === 1
-          ? [same[0]?.why ?? '']
-          : same.map(({ host, why }) => `${formatPlace(host)}: ${why}`),
+      reasons: listReasons(same),
     };
   });
+}
+
+function listReasons(same: readonly Action[]): string[] {
+  const isShared = new Set(same.map(({ why }) => why)).size === 1;
+  const reasons = isShared ? [same[0]?.why ?? ''] : same.map(({ host, why }) => `${formatPlace(host)}: ${why}`);
+  return [...reasons.filter((each) => each !== ''), ...listDetails(same)];
 }
 
 /** Changes of an action, file by file: a unified diff of public text, a description of certificates and keys. */
 export function formatActionDiff(action: Action): string[] {
   const head = [
     `${formatPlace(action.host)}: ${action.title}`,
-    `  ${action.why}`,
+    ...[action.why, ...(action.details ?? [])].filter((each) => each !== '').map((each) => `  ${each}`),
     ...action.commands.flatMap((command) => `  $ ${command}`.split('\n')),
   ];
   if (action.kind === 'client-files') return [...head, ...action.files].map(cleanLine);

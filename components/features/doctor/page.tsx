@@ -18,7 +18,7 @@ import { addLogins, DoctorMemory, listLoginHosts, notePaste, switchUser } from '
 import { DoctorMenu } from './menu.tsx';
 import { DoctorPaste } from './paste.tsx';
 import { keepUnchecked } from './recheck.ts';
-import { DoctorRepair, type DoctorRepairProps, UNFINISHED_REPAIR } from './repair.tsx';
+import { DoctorRepair, describeUnfinished, type RepairWork } from './repair.tsx';
 import { type DoctorReportProps, DoctorReportScreen } from './report.tsx';
 import { DoctorRun } from './run.tsx';
 import type {
@@ -244,20 +244,20 @@ class DoctorScreens {
     this.#diagnose(target, { before: keepUnchecked(before, report), pasted, origin });
   }
 
-  #repair(report: DoctorReport & Pick<DoctorRepairProps, 'repair'>, back: Back, shown: ShownReport): void {
+  #repair(report: DoctorReport, work: RepairWork, back: Back, shown: ShownReport): void {
     const { prompts, onChanging } = this.#props;
-    const { title, pasted, repair } = report;
+    const { title, pasted } = report;
     const stop = (hasBegun: boolean) =>
-      this.#showReport(report, back, { ...shown, message: hasBegun ? UNFINISHED_REPAIR : UNCHANGED });
+      this.#showReport(report, back, { ...shown, message: hasBegun ? describeUnfinished(work) : UNCHANGED });
     const finish = ({ outcome, report: now }: RepairEnd) => {
       if (outcome === 'declined') return stop(false);
-      const before = keepUnchecked(shown.before, report);
+      const before = work.isUndo ? undefined : keepUnchecked(shown.before, report);
       const message = outcome === 'nothing' ? UNCHANGED : undefined;
       this.#showReport({ ...now, title, pasted }, back, { ...shown, before, message });
     };
     this.#show(
       <DoctorRepair
-        {...{ title, repair, prompts, onChanging }}
+        {...{ title, ...work, prompts, onChanging }}
         onDone={finish}
         onStopped={stop}
         onFailed={(error, hasBegun) => this.#show(<ErrorScreen error={error} onBack={() => stop(hasBegun)} />)}
@@ -287,7 +287,7 @@ class DoctorScreens {
   #showFindings(report: DoctorReport, back: Back, shown: ShownReport): void {
     const { services, onFix, onPage, onRecover } = this.#props;
     const { target, pasted, before, message, origin } = shown;
-    const { fix, repair, inspectable, otherLogins, adoption } = report;
+    const { fix, repair, undo, inspectable, otherLogins, adoption } = report;
     const again = () => this.#showReport(report, back, shown);
     const inspect = () => {
       if (inspectable !== undefined && 'profile' in inspectable) this.#diagnose(inspectable, { pasted });
@@ -317,7 +317,8 @@ class DoctorScreens {
     this.#show(
       <DoctorReportScreen
         {...{ report, before, message }}
-        onFix={fix ? () => onFix(fix, report) : repair && (() => this.#repair({ ...report, repair }, back, shown))}
+        onFix={fix ? () => onFix(fix, report) : repair && (() => this.#repair(report, { repair }, back, shown))}
+        onUndo={undo && (() => this.#repair(report, { repair: undo.run, isUndo: true }, back, shown))}
         onAdopt={adoption && onRecover && (() => onRecover({ to: 'adopt', ...adoption }))}
         onResume={report.inspection?.diagnosis.unfinished && resume}
         onOwnCluster={own && onRecover && openOwn}

@@ -1,4 +1,4 @@
-/** Repairs a cluster without a profile: the questions, the plan, and the progress of its steps. */
+/** Repairs a cluster without a profile, or undoes that: the questions, the plan, and the progress of its steps. */
 
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { cleanLine } from '../../../src/base/clean.ts';
@@ -18,6 +18,7 @@ import { CA_KEY_HELP, type DoctorReport, type RepairEnd, type RepairStep } from 
 export interface DoctorRepairProps {
   title: string;
   repair: NonNullable<DoctorReport['repair']>;
+  isUndo?: boolean;
   prompts: PromptQueue;
   /** Tells the app whether leaving it now would interrupt the steps. */
   onChanging?: ((isChanging: boolean) => void) | undefined;
@@ -27,7 +28,10 @@ export interface DoctorRepairProps {
   onFailed(error: unknown, hasBegun: boolean): void;
 }
 
-export const UNFINISHED_REPAIR = t`The repair was stopped. Press f to finish it.`;
+export type RepairWork = Pick<DoctorRepairProps, 'repair' | 'isUndo'>;
+
+export const describeUnfinished = ({ isUndo }: RepairWork): string =>
+  isUndo ? t`The undo was stopped. Press z to finish it.` : t`The repair was stopped. Press f to finish it.`;
 
 interface KeyQuestion {
   ca: string;
@@ -36,7 +40,7 @@ interface KeyQuestion {
 }
 
 export function DoctorRepair(props: DoctorRepairProps): ReactNode {
-  const { title, prompts, onChanging } = props;
+  const { title, isUndo, prompts, onChanging } = props;
   const { columns } = useWindowSize();
   const prompt = usePrompt(prompts);
   const { checks, confirmation, keyQuestion, steps, isStopping, stop } = useRepair(props);
@@ -48,12 +52,17 @@ export function DoctorRepair(props: DoctorRepairProps): ReactNode {
     return () => onChanging?.(false);
   }, [hasBegun, onChanging]);
   useBindings(
-    !isStopping && { keys: [KEYS.back, 'q'], hint: t`stop`, help: t`stops; f finishes the repair later`, run: stop },
+    !isStopping && {
+      keys: [KEYS.back, 'q'],
+      hint: t`stop`,
+      help: isUndo ? t`stops; z finishes the undo later` : t`stops; f finishes the repair later`,
+      run: stop,
+    },
     { active: (prompt ?? confirmation ?? keyQuestion) === undefined },
   );
   if (prompt !== undefined) return <PromptScreen prompt={prompt} consent={{ isForAll: true }} />;
   if (confirmation !== undefined)
-    return <PlanConfirmation key={confirmation.question} yes={t`apply`} mark="-" {...confirmation} />;
+    return <PlanConfirmation key={confirmation.question} title={t`Before the plan`} yes={t`yes`} {...confirmation} />;
   if (keyQuestion !== undefined)
     return (
       <DoctorPaste
@@ -76,10 +85,11 @@ export function DoctorRepair(props: DoctorRepairProps): ReactNode {
   const isChecking = last !== undefined && last.state !== 'running';
   const waiting = isStopping ? t`stopping…` : isChecking && t`checking…`;
   const before = checks.size === 0 ? line('   ', dim(t`${spinner} connecting…`)) : renderChecks(checks, columns);
+  const repairing = last ? t`Repairing ${title}` : t`Preparing the repair of ${title}`;
   return (
     <Frame
       title={line(
-        bold(last ? t`Repairing ${title}` : t`Preparing the repair of ${title}`),
+        bold(isUndo ? t`Undoing the repair of ${title}` : repairing),
         dim(last ? `   ${t`step ${last.index + 1} of ${last.count}`}` : t`   read-only`),
       )}
       body={[
@@ -96,6 +106,7 @@ const STEP_STYLES = {
   running: { mark: spinner, role: 'accent' },
   done: { mark: '✓', role: 'ok' },
   failed: { mark: '✗', role: 'bad' },
+  skipped: { mark: '-', role: 'dim' },
 } as const;
 
 const renderStep = ({ host, text, state }: RepairStep, cells: number): Line[] =>
@@ -112,6 +123,7 @@ function useRepair({ repair, prompts, onDone, onStopped, onFailed }: DoctorRepai
     run: (job) =>
       repair({
         ...job,
+        acceptPlan: (plan) => job.interaction.acceptPlan(plan, false),
         askCaKey: (question) =>
           new Promise<string | undefined>((answer) => {
             job.signal.addEventListener('abort', () => answer(undefined));
@@ -123,7 +135,8 @@ function useRepair({ repair, prompts, onDone, onStopped, onFailed }: DoctorRepai
           setSteps((known) => [...known.filter(({ index }) => index < step.index), step]);
         },
       }),
-    onDone: (end) => (isStopping && end.outcome !== 'repaired' ? onStopped(true) : onDone(end)),
+    onDone: (end) =>
+      isStopping && end.outcome !== 'repaired' && end.outcome !== 'undone' ? onStopped(true) : onDone(end),
     onFailed: (error) => (isStopping ? onStopped(true) : onFailed(error, hasBegun.current)),
   });
   const stop = () => {

@@ -23,6 +23,8 @@ export interface DoctorReportProps {
   before?: DoctorReport;
   /** Applies a fix after the user has confirmed its plan; absent if there is no automatic one. */
   onFix?: () => void;
+  /** Undoes the repair that led to this report. */
+  onUndo?: (() => void) | undefined;
   /** Absent if no operation is unfinished. */
   onResume?: (() => void) | undefined;
   /** Continues with the profile of a cluster that etcd-wizard built. */
@@ -48,6 +50,7 @@ export interface DoctorReportProps {
 }
 
 const ADOPT_STEP = { label: t`Adopt this cluster`, detail: t`saves a profile for renewals, backups and upgrades` };
+const UNDO_STEP = { label: t`Undo the repair`, detail: t`puts back the previous files; shows the plan first` };
 const TEST_STEP = { label: t`Test a client`, detail: t`finds out why a client cannot connect` };
 
 export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
@@ -71,6 +74,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
       actions?.map(({ key, label, detail, run }) => ({ keys: [key], hint: toHint(label), help: detail, run })),
       listRepairBindings(props),
       props.onAdopt && { keys: ['a'], hint: t`adopt`, help: ADOPT_STEP.detail, run: props.onAdopt },
+      props.onUndo && { keys: ['z'], hint: t`undo`, help: UNDO_STEP.detail, run: props.onUndo },
       onTestClient && {
         keys: isNext ? ['enter', 't'] : ['t'],
         hint: toHint(TEST_STEP.label),
@@ -114,6 +118,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
   const steps = [
     ...(actions ?? []),
     ...(props.onAdopt ? [{ key: 'a', ...ADOPT_STEP }] : []),
+    ...(props.onUndo ? [{ key: 'z', ...UNDO_STEP, detail: t`or later, with "etcd-wizard doctor --undo"` }] : []),
     ...(onInspect && isOpen ? [{ key: isNext ? 'd' : 'enter', ...inspect }] : []),
     ...(onTestClient && (isOpen || isNext) ? [{ key: isNext ? 'enter' : 't', ...TEST_STEP }] : []),
   ]
@@ -196,7 +201,12 @@ function offerOwnCluster(sections: ReportSection[], { report, onOwnCluster }: Do
   );
 }
 
-function renderFixKey({ summary, fix }: DoctorReport, cells: number): Rows {
+function renderFixKey({ summary, fix, needsConsent }: DoctorReport, cells: number): Rows {
+  if (needsConsent)
+    return paragraph(t`If nothing else uses those files, press f to replace them. It asks first.`, cells - 2, {
+      indent: 3,
+      role: 'dim',
+    });
   const usual = fix ? describeUsualRepair(fix.renew !== undefined) : t`Run the prepared steps.`;
   const repair = summary.find((section) => section.kind === 'repair')?.text ?? usual;
   const action = paragraph(t`Press f to fix it: ${repair}`, cells - 2, { indent: 3, role: 'accent' });

@@ -91,16 +91,13 @@ export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
 interface PlanProps extends Confirmation {
   /** Footer hint. */
   yes: string;
-  /** Stands before each entry. */
-  mark?: string;
+  title?: string;
 }
 
-export function PlanConfirmation({ plan, question, yes, mark, answer }: PlanProps): ReactNode {
+export function PlanConfirmation({ plan, question, yes, title = t`Plan`, answer }: PlanProps): ReactNode {
   const { columns } = useWindowSize();
-  const lines = plan.flatMap((each) =>
-    paragraph(each.trim(), columns - 5, each.startsWith(' ') ? { indent: 2 } : { mark }),
-  );
-  return <ConfirmScreen title={t`Plan`} what={[lines]} {...{ question, yes }} isLong onAnswer={answer} />;
+  const lines = plan.flatMap((each) => paragraph(each.trim(), columns - 5, each.startsWith(' ') ? { indent: 2 } : {}));
+  return <ConfirmScreen what={[lines]} {...{ title, question, yes }} isLong onAnswer={answer} />;
 }
 
 const listConnected = (checks: Checks): string[] =>

@@ -10,6 +10,7 @@ import type { Diagnosis, Finding } from '../../../src/doctor/types.ts';
 import type { ConnectHost } from '../../../src/hosts/connect.ts';
 import type { Interaction } from '../../../src/plan/interaction.ts';
 import type { Recovery } from '../../../src/plan/recovery.ts';
+import type { Plan } from '../../../src/plan/types.ts';
 
 /** What is asked to diagnose a cluster without a profile. */
 export const ENDPOINT_FIELDS: readonly {
@@ -76,6 +77,10 @@ export interface DoctorReport {
   fix?: { profile: string; renew?: 'due' | 'all' };
   /** Runs the steps for a cluster without a profile, after the user has confirmed their plan. */
   repair?: ((job: DoctorJob & RepairHooks) => Promise<RepairEnd>) | undefined;
+  /** There are no steps until the user lets the repair replace files that may belong to something else. */
+  needsConsent?: true;
+  /** After a repair. It also shows its plan first. */
+  undo?: { id: string; run(job: DoctorJob & RepairHooks): Promise<RepairEnd> } | undefined;
   /** Writes those steps to a new file. @returns its path @throws WizardError */
   saveScript?: ((path: string) => Promise<string>) | undefined;
   /** After a repair: the logins with which the cluster can be adopted, and the CA keys on this computer that it used. */
@@ -118,17 +123,18 @@ export interface RepairStep {
   /** '' is this computer. */
   host: string;
   text: string;
-  state: 'running' | 'done' | 'failed';
+  state: 'running' | 'done' | 'failed' | 'skipped';
 }
 
 export interface RepairHooks {
+  acceptPlan(plan: Plan): Promise<boolean>;
   /** @returns [HOST:]FILE, '' if the key is lost, undefined to stop */
   askCaKey(question: { ca: string; problem?: string | undefined }): Promise<string | undefined>;
   onStep(step: RepairStep): void;
 }
 
 export interface RepairEnd {
-  outcome: 'repaired' | 'declined' | 'nothing' | 'failed';
+  outcome: 'repaired' | 'declined' | 'nothing' | 'failed' | 'undone' | 'partly' | 'refused';
   /** The cluster as it is now. It begins with what is left for the user to do. */
   report: DoctorReport;
 }

@@ -2,8 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import type { DoctorJob, DoctorReport, RepairEnd, RepairHooks } from '../../../components/features/doctor/services.ts';
+import { canRepair } from '../../doctor/repair/plan/index.ts';
 import { isLoginCommand } from '../../doctor/report/render-unchecked.ts';
-import { BLANK } from '../../doctor/report/sections.ts';
+import { BLANK, type ReportSection } from '../../doctor/report/sections.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { expandHome } from '../../state/paths.ts';
 import type { EndpointsInspection, InspectOptions } from '../doctor/inspect.ts';
@@ -27,15 +28,16 @@ export function buildEndpointsReport(
     (each) => !(otherLogins && io.interactive && isLoginCommand(each)),
   );
   const shown = { ...inspection, diagnosis: dropProfileCommands(inspection.diagnosis) };
-  const { findings, ownCluster } = inspection.diagnosis;
   // Piped dialogs offer no repair.
-  const canRepair = io.interactive && ownCluster === undefined && findings.some(({ fix }) => fix.steps !== undefined);
-  const fix = canRepair ? { command: undefined } : undefined;
+  const isOffered = io.interactive && canRepair(inspection.diagnosis);
+  const hasSteps = inspection.diagnosis.findings.some(({ fix }) => fix.steps !== undefined);
+  const fix = isOffered && hasSteps ? { command: undefined } : undefined;
   const report = { ...buildReport(io, formatTitle(given), shown, next, fix), inspection, otherLogins };
-  if (!canRepair) return report;
+  if (!isOffered) return report;
+  const repairable: DoctorReport = { ...report, repair: (job) => repair(io, given, job, toOptions) };
+  if (!hasSteps) return { ...repairable, needsConsent: true };
   return {
-    ...report,
-    repair: (job) => repair(io, given, job, toOptions),
+    ...repairable,
     async saveScript(typed) {
       const path = expandPath(io, typed);
       await (await import('../doctor/script.ts')).saveScript(io, inspection, path);
@@ -55,9 +57,8 @@ async function repair(
     ...job,
     askCaKey: (question) => job.askCaKey(question).then((place) => place && expandPath(io, place)),
   });
-  const { outcome, after, notes } = result;
-  const report = buildEndpointsReport(io, result.given, after, toOptions);
-  const lead = notes.length === 0 ? [] : [...notes, BLANK];
+  const { outcome, after, notes, undoId } = result;
+  const report = withLead(buildEndpointsReport(io, result.given, after, toOptions), notes);
   const { caKey = [], newCa } = result.given;
   const keys = newCa === undefined ? caKey : [...caKey, (await import('../doctor/ca-keys.ts')).locateNewKey(newCa)];
   const isAdoptable = outcome === 'repaired' && report.repair === undefined && canAdopt(after.evidence);
@@ -65,13 +66,31 @@ async function repair(
     outcome,
     report: {
       ...report,
-      summary: [...lead, ...report.summary],
-      details: [...lead, ...report.details],
+      undo: undoId === undefined ? undefined : createUndo(io, undoId, toOptions),
       adoption: isAdoptable
         ? { login: given.ssh.join(' '), caKeys: keys.filter((path) => existsSync(path)) }
         : undefined,
     },
   };
+}
+
+const createUndo = (io: CommandIo, id: string, toOptions: ToOptions): NonNullable<DoctorReport['undo']> => ({
+  id,
+  async run(job) {
+    const [{ undoRepair }, { openRecord }] = await Promise.all([
+      import('../doctor/undo.ts'),
+      import('../doctor/repair-log.ts'),
+    ]);
+    const { outcome, after, notes, given } = await undoRepair(io, await openRecord(io, id), toOptions(job), job);
+    const report = withLead(buildEndpointsReport(io, given, after, toOptions), notes);
+    const isOver = outcome === 'undone' || outcome === 'nothing';
+    return { outcome, report: { ...report, undo: isOver ? undefined : createUndo(io, id, toOptions) } };
+  },
+});
+
+function withLead(report: DoctorReport, notes: readonly ReportSection[]): DoctorReport {
+  const lead = notes.length === 0 ? [] : [...notes, BLANK];
+  return { ...report, summary: [...lead, ...report.summary], details: [...lead, ...report.details] };
 }
 
 const expandPath = ({ environment }: CommandIo, typed: string): string =>

@@ -42,12 +42,16 @@ const NEW_CA_DAYS = 7300;
  * @throws WizardError `bad-input`, or why a key's host cannot be reached
  */
 export function withCaKeys<T>(request: KeyRequest, work: Work<T>): Promise<T> {
-  const { evidence, opened } = request;
+  return addKeys(request, mapTransports(request.evidence, request.opened), work);
+}
+
+/** The open connections by member name. */
+export function mapTransports(evidence: Evidence, opened: Opened): Map<string, Transport> {
   const all = [...opened.values()].filter((each): each is Transport => !(each instanceof WizardError));
   const transports = evidence.members.flatMap(({ name, host }) =>
     all.filter(({ label }) => label === host).map((transport) => [name, transport] as const),
   );
-  return addKeys(request, new Map(transports), work);
+  return new Map(transports);
 }
 
 async function addKeys<T>(request: KeyRequest, transports: ReadonlyMap<string, Transport>, work: Work<T>): Promise<T> {

@@ -25,6 +25,8 @@ export const addDoctorCommand = (program: CliCommand): CliCommand =>
     .option('--fix', 'fix the findings: show the plan, apply it, then check again')
     .repeatableOption('--ca-key <[host:]file>', 'with --ssh, the CA’s key if it is not found; it stays on its host')
     .option('--new-ca <folder>', 'with --ssh and --fix, move to a new CA in this folder if the CA’s key is lost')
+    .repeatableOption('--replace <file>', 'with --ssh, let the repair replace this shared, unused or foreign file')
+    .option('--undo [id]', 'undo a repair of a cluster without a profile; default: the latest')
     .option('--script <file>', 'with --ssh, save the steps that --fix would run as a shell script')
     .option('--bundle <file>', 'write the findings to a .tgz for support, without keys, passwords or tokens')
     .secondsOption('--timeout <seconds>', 'time limit for all checks', 1, 60)

@@ -1,6 +1,7 @@
 /** Diagnoses with all causes. Separate from the inspection, so that these tables load while the hosts answer. */
 import { CATALOGUE } from '../../doctor/catalogue.ts';
 import { explainByChanges } from '../../doctor/changes/explain.ts';
+import { warnOfNextStarts } from '../../doctor/checks/next-start.ts';
 import { diagnose } from '../../doctor/diagnose.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import { fillCommands } from '../../doctor/fix/commands.ts';
@@ -25,7 +26,8 @@ export function diagnoseEvidence(evidence: Evidence): Inspection {
   const diagnosis = explainByChanges(addFixSteps(general, evidence), evidence);
   const uncheckedMembers = listUncheckedMembers(evidence);
   if (uncheckedMembers.length > 0) diagnosis.uncheckedMembers = uncheckedMembers;
-  const expired = warnOfExpiredClients(evidence);
-  const warnings = expired.length > 0 ? [...(evidence.warnings ?? []), ...expired] : evidence.warnings;
+  const [ofStarts, ofClients] = [warnOfNextStarts(evidence), warnOfExpiredClients(evidence)];
+  const hasMore = ofStarts.length + ofClients.length > 0;
+  const warnings = hasMore ? [...ofStarts, ...(evidence.warnings ?? []), ...ofClients] : evidence.warnings;
   return { evidence, diagnosis: { ...diagnosis, ...(warnings && { warnings }) } };
 }

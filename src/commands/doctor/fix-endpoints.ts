@@ -1,6 +1,8 @@
-/** `doctor --ssh … --fix` on the command line. */
+/** `doctor --ssh … --fix` and `doctor --undo` on the command line. */
 
 import { cleanLine } from '../../base/clean.ts';
+import { EXIT } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
 import { quote } from '../../base/quote.ts';
@@ -9,6 +11,7 @@ import { command, type ReportSection, text } from '../../doctor/report/sections.
 import { formatDiagnosis } from '../../frontends/doctor-text.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import { formatPlan, toPlanJson } from '../../plan/render.ts';
 import { canAsk, confirmAction } from '../../runner/confirm.ts';
 import { compareFindings } from './fix.ts';
 import type { EndpointsInspection } from './inspect.ts';
@@ -17,6 +20,7 @@ import { canAdopt, suggestNext } from './next.ts';
 import type { DoctorOptions } from './options.ts';
 import { completeLogins, findOtherLogins } from './other-members.ts';
 import { type RepairJob, type RepairResult, repairEndpoints } from './repair.ts';
+import { formatUndoCommand, openRecord } from './repair-log.ts';
 import type { StepEvent } from './repair-run.ts';
 import { dropProfileCommands, getExitCode, printReport } from './report.ts';
 
@@ -31,7 +35,7 @@ export async function fixEndpoints(io: CommandIo, given: DoctorOptions): Promise
     });
   const repair = (logins: DoctorOptions, mayAddLogins: boolean) =>
     repairEndpoints(io, logins, options, {
-      ...createJob(io),
+      ...createJob(io, t`Repair the cluster?`),
       async onDiagnosis(inspection) {
         // The question about the other members comes first.
         const isPartial = mayAddLogins && canAsk(io) && findOtherLogins(inspection, logins) !== undefined;
@@ -48,19 +52,45 @@ export async function fixEndpoints(io: CommandIo, given: DoctorOptions): Promise
   return io.flags.json ? printJson(io, result) : printResult(io, result);
 }
 
-function createJob(io: CommandIo): RepairJob {
+/** @returns 0 undone, declined or nothing to undo; 1 refused; 4 partly undone */
+export async function undoOnCommandLine(io: CommandIo, given: DoctorOptions): Promise<number> {
+  const record = await openRecord(io, given.undo === true ? undefined : given.undo);
+  const { undoRepair } = await import('./undo.ts');
+  if (!io.flags.json) io.out(cleanLine(t`Undoing the repair ${record.id} on ${formatList(record.target.ssh)}.`));
+  const job = createJob(io, t`Undo the repair?`);
+  const { outcome, notes, after } = await undoRepair(io, record, await createInspectOptions(io, given), job);
+  if (io.flags.json) {
+    const diagnosis = withReleasedIds(dropProfileCommands(after.diagnosis));
+    io.out(formatJsonLine({ type: 'undo', id: record.id, outcome, notes: toTexts(notes), after: diagnosis }));
+  } else if (outcome === 'declined') io.err(t`Nothing was changed.`);
+  else printSections(io, [{ kind: 'blank' }, ...notes]);
+  if (outcome === 'refused') return EXIT.failed;
+  return outcome === 'partly' ? EXIT.partly : EXIT.ok;
+}
+
+function createJob(io: CommandIo, question: string): RepairJob {
+  const confirm = (facts: readonly string[], asked: string) => {
+    printSections(io, [{ kind: 'blank' }, ...facts.map((each) => text(each))]);
+    return confirmAction(io, asked);
+  };
   return {
-    isUnattended: io.flags.yes,
-    confirm(plan, question) {
-      if (io.flags.json) io.out(formatJsonLine({ type: 'repair', changes: plan }));
-      else
-        printSections(io, [{ kind: 'blank' }, text(t`Plan:`), ...plan.map((each) => ({ ...text(each), item: '-' }))]);
+    acceptPlan(plan, words) {
+      if (io.flags.json)
+        io.out(formatJsonLine({ type: 'repair', changes: words ?? [], losses: plan.losses, plan: toPlanJson(plan) }));
+      else for (const line of ['', ...formatPlan(plan)]) io.out(line);
       return confirmAction(io, question);
     },
     onStep: (event) => printStep(io, event),
-    ...(canAsk(io) && { askCaKey: (question) => askCaKey(io, question) }),
+    // --yes confirms the plan, which is no consent to change other programs' files.
+    ...(canAsk(io) && { confirm, askCaKey: (asked) => askCaKey(io, asked) }),
   };
 }
+
+const toTexts = (notes: readonly ReportSection[]): string[] =>
+  notes.flatMap((each) => ('text' in each ? each.text : []));
+
+const offerUndo = ({ undoId }: RepairResult): ReportSection[] =>
+  undoId === undefined ? [] : [{ ...command(formatUndoCommand(undoId)), item: t`To undo the repair:` }];
 
 function printStep(io: CommandIo, { index, count, host, text: words, state }: StepEvent): void {
   if (io.flags.json) io.out(formatJsonLine({ type: 'step', number: index + 1, count, host, text: words, state }));
@@ -85,15 +115,17 @@ function printSections(io: CommandIo, sections: readonly ReportSection[]): void 
   for (const line of formatDiagnosis(named, [], cells)) io.out(line, 'as-is');
 }
 
-function printJson(io: CommandIo, { outcome, before, after, notes }: RepairResult): number {
+function printJson(io: CommandIo, result: RepairResult): number {
+  const { outcome, before, after, notes, undoId } = result;
   const [first, last] = [before, after].map(({ diagnosis }) => withReleasedIds(dropProfileCommands(diagnosis)));
   const mended = outcome === 'repaired' || outcome === 'failed';
-  const lines = notes.flatMap((each) => ('text' in each ? each.text : []));
-  io.out(formatJsonLine({ type: 'diagnosis', mended, outcome, notes: lines, before: first, after: last }));
+  const lines = toTexts([...notes, ...offerUndo(result)]);
+  io.out(formatJsonLine({ type: 'diagnosis', mended, outcome, notes: lines, undoId, before: first, after: last }));
   return getExitCode(after.evidence, after.diagnosis);
 }
 
-async function printResult(io: CommandIo, { outcome, before, after, notes, given }: RepairResult): Promise<number> {
+async function printResult(io: CommandIo, result: RepairResult): Promise<number> {
+  const { outcome, before, after, notes, given } = result;
   const { evidence, diagnosis } = after;
   if (outcome === 'declined') io.err(t`Nothing was changed.`);
   if (outcome === 'declined' || outcome === 'nothing') {
@@ -118,6 +150,7 @@ async function printResult(io: CommandIo, { outcome, before, after, notes, given
   printSections(io, [
     { kind: 'blank' },
     ...notes,
+    ...offerUndo(result),
     ...(diagnosis.findings.length === 0 && canAdopt(evidence) ? adopt : []),
   ]);
   return code;

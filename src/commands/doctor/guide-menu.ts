@@ -15,6 +15,7 @@ import { quoteAll } from '../../base/quote.ts';
 import { explainNextStep } from '../../doctor/report/next-step.ts';
 import { formatDiagnosis } from '../../frontends/doctor-text.ts';
 import type { Menu, PlainMenuEntry } from '../../frontends/plain/menu.ts';
+import { formatPlan } from '../../plan/render.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { createInspectOptions } from './inspect-options.ts';
 import { splitSshHosts } from './options.ts';
@@ -37,6 +38,10 @@ export async function createJob({ io, prompter }: MenuTools): Promise<DoctorJob>
 }
 
 export const createRepairHooks = ({ prompter }: MenuTools): RepairHooks => ({
+  acceptPlan(plan) {
+    prompter.print(...formatPlan(plan));
+    return prompter.confirm(t`Apply this plan?`, false);
+  },
   async askCaKey({ ca, problem }) {
     if (problem !== undefined) prompter.printText(cleanLine(problem));
     prompter.print('', t`Where is the key of the CA "${cleanLine(ca)}"?`);
@@ -46,7 +51,7 @@ export const createRepairHooks = ({ prompter }: MenuTools): RepairHooks => ({
   },
   onStep({ host, text, state }) {
     const step = cleanLine(host === '' ? text : `${host}: ${text}`);
-    if (state !== 'running') prompter.printText(`${state === 'done' ? '✓' : '✗'} ${step}`);
+    if (state !== 'running') prompter.printText(`${{ done: '✓', failed: '✗', skipped: '-' }[state]} ${step}`);
   },
 });
 

@@ -35,7 +35,7 @@ import { matchEmbeddedMembers } from './embedded-members.ts';
 import { inspectPrograms } from './inspect-programs.ts';
 import type { EndpointOptions } from './options.ts';
 import { withOwnCluster } from './own-cluster.ts';
-import { gatherWithFiles, getFiles } from './own-files.ts';
+import { gatherWithFiles, getFiles, withReplaceable } from './own-files.ts';
 import { addWarnings, ONLY_SAMPLES, readWarningSources, SANDBOX } from './warnings.ts';
 
 export interface InspectOptions {
@@ -182,7 +182,7 @@ export async function gatherEndpoints(
     gather(io, { source: 'endpoints', files, withoutClient }, located, opened, options),
   );
   const clients = await listClients(located.hosts, opened, options.signal);
-  return { evidence: await addWarnings(evidence, ONLY_SAMPLES), clients };
+  return { evidence: withReplaceable(await addWarnings(evidence, ONLY_SAMPLES), given), clients };
 }
 
 export async function diagnoseGathered(

@@ -163,7 +163,7 @@ function buildEndpointsEntry(
     show(target, await diagnose(tools, { ...target, isGuided: true }), before);
   const show = (target: EndpointsTarget, found: DoctorReport, before?: DoctorReport): void => {
     const report = { ...found, pasted };
-    const { otherLogins, repair, adoption } = report;
+    const { otherLogins, repair, undo, adoption } = report;
     memory.rememberCluster(target, pasted, report);
     printContext(tools, report, before);
     printReport(tools, report);
@@ -173,20 +173,27 @@ function buildEndpointsEntry(
       detail: t`logs in to ${otherLogins.label}`,
       run: () => check(addLogins(target, otherLogins.logins)),
     };
+    const perform = (work: NonNullable<DoctorReport['repair']>, earlier?: DoctorReport) => async () => {
+      const end = await work({ ...(await createJob(tools)), ...createRepairHooks(tools) });
+      if (end.outcome === 'declined') tools.prompter.print(t`Nothing was changed.`);
+      else show(target, end.report, earlier);
+    };
     const fix = repair && {
       label: t`Fix`,
       detail: t`shows the plan first, then reruns the failed checks`,
-      async run() {
-        const end = await repair({ ...(await createJob(tools)), ...createRepairHooks(tools) });
-        if (end.outcome === 'declined') tools.prompter.print(t`Nothing was changed.`);
-        else show(target, end.report, keepUnchecked(before, report));
-      },
+      run: perform(repair, keepUnchecked(before, report)),
+    };
+    const takeBack = undo && {
+      label: t`Undo the repair`,
+      detail: t`puts back the previous files; shows the plan first`,
+      run: perform(undo.run),
     };
     entries = [
       buildEvidenceEntry(tools, report),
       ...[logIn, fix].filter((each) => each !== undefined),
       { label: t`Check again`, name: 'again', run: () => check(target, keepUnchecked(before, report)) },
       buildTestEntry(tools, { pasted }),
+      ...(takeBack ? [takeBack] : []),
     ];
   };
   return {

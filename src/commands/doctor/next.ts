@@ -71,6 +71,7 @@ export function repeatCommand(given: EndpointOptions & Partial<DoctorOptions>): 
   return [
     formatDoctorCommand(given),
     ...(given.caKey ?? []).map((each) => `--ca-key ${quote(each)}`),
+    ...(given.replace ?? []).map((each) => `--replace ${quote(each)}`),
     ...Object.entries(values).flatMap(([name, value]) => (value ? [`--${name} ${quote(value)}`] : [])),
     ...Object.entries(switches).flatMap(([name, isOn]) => (isOn ? [`--${name}`] : [])),
   ].join(' ');

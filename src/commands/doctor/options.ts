@@ -10,6 +10,8 @@ export interface EndpointOptions extends TargetFlags {
   caKey?: readonly string[];
   /** The folder for a new CA, if the cluster's key is lost. */
   newCa?: string | undefined;
+  /** Files that a repair may replace although they may not be this cluster's alone. */
+  replace?: readonly string[];
   /** Typed in the guide instead of given as flags: the files are optional, and a host may be a saved one. */
   isGuided?: boolean;
 }
@@ -28,6 +30,8 @@ export interface DoctorOptions extends AccessOptions, EndpointOptions {
   fix?: boolean;
   /** Path for the repair's steps as a shell script. */
   script?: string;
+  /** The ID of a repair to undo; true for the latest. */
+  undo?: string | true;
   /** Follows the members' logs while the user runs a client. */
   watch?: boolean;
   /** Path of the support bundle. */

@@ -1,5 +1,6 @@
 /** The CA, certificate and key with which the doctor connects to a cluster without a profile. */
 import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { t } from '../../base/language.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import type { CommandIo } from '../../frontends/io.ts';
@@ -46,4 +47,12 @@ export async function gatherWithFiles(
     if (hasEndpoint && !needsCa && !needsCertificate) return evidence;
   }
   return gather(NO_FILES, t`health and client access (needs a CA file, certificate and key)`);
+}
+
+/** A file of this computer may be named by another path than the one in its flag. */
+export function withReplaceable(evidence: Evidence, { replace = [] }: EndpointOptions): Evidence {
+  if (replace.length === 0) return evidence;
+  const own = [evidence.client?.ca, evidence.client?.certificate].flatMap((file) => file?.path ?? []);
+  const named = own.filter((path) => replace.some((each) => resolve(each) === resolve(path)));
+  return { ...evidence, replaceable: [...replace, ...named] };
 }

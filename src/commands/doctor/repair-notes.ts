@@ -1,38 +1,31 @@
-/** What the user is told before and after a repair. */
+/** What the user is told after a repair. */
 
 import { cleanLine } from '../../base/clean.ts';
-import { formatSome } from '../../base/format.ts';
+import { formatList, formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
+import type { FileUser } from '../../doctor/evidence.ts';
 import { CLIENT } from '../../doctor/queries.ts';
 import { isValid, nameCertificate } from '../../doctor/repair/plan/certificates.ts';
 import type { Installation, MemberChange } from '../../doctor/repair/plan/change.ts';
-import { locateBackups } from '../../doctor/repair/plan/host-record.ts';
+import { listUsers } from '../../doctor/repair/plan/ownership.ts';
 import type { Repair } from '../../doctor/repair/plan/repair.ts';
 import { changesServerCa } from '../../doctor/repair/plan/summary.ts';
-import { findUsers } from '../../doctor/repair/run/host-task.ts';
 import { command, head, quoted, type ReportSection, text } from '../../doctor/report/sections.ts';
-import type { Transport } from '../../hosts/transport.ts';
+import type { Diagnosis } from '../../doctor/types.ts';
 import type { EndpointsInspection } from './inspect.ts';
 import { repeatCommand } from './next.ts';
 import type { EndpointOptions } from './options.ts';
 
 const MAX_NAMED = 5;
 
-/** @param newCa the folder in which a CA is created first */
-export function describePlan({ words, steps, changes, cluster }: Repair, newCa: string | undefined): string[] {
-  const isOnHosts = changes.some(
-    ({ member }) => member.name !== CLIENT && steps.some(({ host, undo }) => host === member.name && undo),
-  );
+/** For files of this computer that only the user can say may be replaced. */
+export function explainOtherCluster({ findings }: Diagnosis, given: EndpointOptions): ReportSection[] {
+  const paths = unique(findings.flatMap(({ fix }) => fix.replaces ?? []));
+  if (paths.length === 0 || given.isGuided) return [];
   return [
-    ...(newCa === undefined
-      ? []
-      : [t`Create a new CA in ${cleanLine(newCa)}. Keep that folder safe: its key signs for this cluster.`]),
-    ...words,
-    ...(steps.some(({ restarts }) => restarts) ? [] : [t`No member is restarted.`]),
-    isOnHosts
-      ? t`No data changes. Each host saves the previous state in ${locateBackups(cluster)}.`
-      : t`The replaced files are kept as *.bak.`,
+    text(t`To replace ${formatList(paths)} anyway:`),
+    command(repeatCommand({ ...given, replace: [...(given.replace ?? []), ...paths], fix: true })),
   ];
 }
 
@@ -52,23 +45,14 @@ export function explainMissingKey({ missingKeys }: Repair, given: EndpointOption
 }
 
 /** The clients that need a restart or the new CA file. */
-export async function describeClients(
-  repair: Repair,
-  { clients = [] }: EndpointsInspection,
-  transports: ReadonlyMap<string, Transport>,
-  signal: AbortSignal,
-): Promise<ReportSection[]> {
+export function describeClients(repair: Repair, { clients = [] }: EndpointsInspection): ReportSection[] {
   const { changes, cluster } = repair;
   const isRenewal = ({ certificates }: Installation) => certificates.some((each) => !isValid(each, cluster.now));
   const hasNewCa =
     changesServerCa(changes, cluster) || changes.some(({ installations }) => installations.some(isRenewal));
   const isForClients = (each: Installation) =>
     each.isOfClient || (each.issuance === undefined && (hasNewCa || each.isShared));
-  const restarts = changes.map((change) => {
-    const paths = change.installations.filter(isForClients).map(({ target }) => target.path);
-    return describeRestart(change, paths, transports.get(change.member.name), signal);
-  });
-  const notes = (await Promise.all(restarts)).flat();
+  const notes = changes.flatMap((change) => describeRestart(change, change.installations.filter(isForClients)));
   notes.push(...changes.flatMap(describeSparedFiles));
   if (hasNewCa) {
     const known = unique(clients.map(({ login, file }) => `${login}:${file}`));
@@ -93,22 +77,20 @@ function locateCaFile(changes: readonly MemberChange[]): string {
   return own?.target.path ?? `${first?.member.name}:${file?.path}`;
 }
 
-async function describeRestart(
-  { member: { name }, installations, replaced }: MemberChange,
-  paths: readonly string[],
-  transport: Transport | undefined,
-  signal: AbortSignal,
-): Promise<string[]> {
+function describeRestart({ member, renewed }: MemberChange, installations: readonly Installation[]): string[] {
+  const { name } = member;
   // Only kubeadm replaces files by itself.
-  if (replaced.length > 0) return [t`On ${name}, restart kube-apiserver, kube-controller-manager and kube-scheduler.`];
-  if (paths.length === 0) return [];
-  const files = formatSome(paths, MAX_NAMED);
-  if (transport === undefined) return [t`On this computer, restart any running program that uses ${files}.`];
-  // The repair itself has succeeded.
-  const { processes, files: configs } = await findUsers(transport, paths, signal).catch(() => ({
-    processes: [],
-    files: [],
-  }));
+  if (renewed.length > 0) return [t`On ${name}, restart kube-apiserver, kube-controller-manager and kube-scheduler.`];
+  if (installations.length === 0) return [];
+  const files = formatSome(
+    installations.map(({ target }) => target.path),
+    MAX_NAMED,
+  );
+  if (name === CLIENT) return [t`On this computer, restart any running program that uses ${files}.`];
+  const users = installations.flatMap(({ target }) => listUsers(member, target));
+  const listNames = (kind: FileUser['kind']) =>
+    unique(users.filter((each) => each.kind === kind).map((each) => each.name));
+  const [processes, configs] = [listNames('process'), listNames('file')];
   const hasClientFile = installations.some(({ isOfClient }) => isOfClient);
   const others = configs.filter((path) => !/etcd[^/]*$/.test(path));
   return [

@@ -5,17 +5,17 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, WizardError } from '../../base/errors.ts';
-import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { nameCertificate } from '../../doctor/repair/plan/certificates.ts';
 import { NoStepsError } from '../../doctor/repair/plan/change.ts';
-import { warnOfExpiredClients } from '../../doctor/repair/plan/index.ts';
-import { planRepair, type Repair } from '../../doctor/repair/plan/repair.ts';
-import { listSharedFiles } from '../../doctor/repair/plan/summary.ts';
+import { canRepair, warnOfExpiredClients } from '../../doctor/repair/plan/index.ts';
+import { type HostConsent, listOpenConsents, planRepair, type Repair } from '../../doctor/repair/plan/repair.ts';
+import { toPlan } from '../../doctor/repair/plan/to-plan.ts';
 import { waitForEarlierTask } from '../../doctor/repair/run/host-task.ts';
 import { type ReportSection, text } from '../../doctor/report/sections.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Transport } from '../../hosts/transport.ts';
+import type { Plan } from '../../plan/types.ts';
 import { expandHome } from '../../state/paths.ts';
 import { createNewCa, locateNewKey, withCaKeys } from './ca-keys.ts';
 import {
@@ -31,12 +31,17 @@ import {
   withHosts,
 } from './inspect.ts';
 import type { EndpointOptions } from './options.ts';
-import { describePlan, explainMissingKey } from './repair-notes.ts';
+import { withReplaceable } from './own-files.ts';
+import { RepairLog } from './repair-log.ts';
+import { explainMissingKey, explainOtherCluster } from './repair-notes.ts';
+import { listQuestions } from './repair-questions.ts';
 import { runRepair, type StepEvent } from './repair-run.ts';
 
 export interface RepairJob {
-  /** Asks about the plan, and separately before a shared CA file is replaced. */
-  confirm(plan: readonly string[], question: string): Promise<boolean>;
+  /** @param words the changes, a sentence for each */
+  acceptPlan(plan: Plan, words?: readonly string[]): Promise<boolean>;
+  /** Asks before a file is replaced that may not be this cluster's alone. Absent if there is no user to ask. */
+  confirm?(facts: readonly string[], question: string): Promise<boolean>;
   /**
    * Absent if there is no user to ask. `problem`: why the last answer did not work.
    * @returns [HOST:]FILE, '' if the key is lost, or undefined to stop
@@ -45,17 +50,17 @@ export interface RepairJob {
   onStep(event: StepEvent): void;
   /** Gets the first diagnosis, before any question. */
   onDiagnosis?(inspection: EndpointsInspection): Promise<void>;
-  /** A flag confirms the plan, which is no consent to change other programs' files. */
-  isUnattended?: boolean;
 }
 
 export interface RepairResult {
   outcome: 'repaired' | 'declined' | 'nothing' | 'failed';
   before: EndpointsInspection;
   after: EndpointsInspection;
-  /** Why it failed or could not begin, the programs to restart, and how to undo it. */
+  /** Why it failed or could not begin, and the programs to restart. */
   notes: ReportSection[];
-  /** With the CA key that the user has named meanwhile. */
+  /** Absent if there is nothing to undo. */
+  undoId: string | undefined;
+  /** With the CA key and the files that the user has named meanwhile. */
   given: EndpointOptions;
 }
 
@@ -63,18 +68,28 @@ export interface RepairResult {
 const MAX_ROUNDS = 3;
 
 /** @throws WizardError `interrupted`, `no-terminal`, `bad-input`, `pki` */
-export async function repairEndpoints(
+export function repairEndpoints(
   io: CommandIo,
   given: EndpointOptions,
   options: InspectOptions,
   job: RepairJob,
 ): Promise<RepairResult> {
+  return withIdleHosts(io, given, options, (hosts) => new RepairSession(io, given, hosts, options, job).run());
+}
+
+/** Connects, and waits for the step that an interrupted run has left running. */
+export async function withIdleHosts<T>(
+  io: CommandIo,
+  given: EndpointOptions,
+  options: InspectOptions,
+  work: (hosts: { located: MemberHosts; opened: OpenedHosts }) => Promise<T>,
+): Promise<T> {
   const located = await locateEndpoints(io, given);
   return withHosts(io, located, options, async (opened) => {
     const hosts = [...opened.values()].filter((each): each is Transport => !(each instanceof WizardError));
     // The inspection reports a host that does not answer.
     await Promise.allSettled(hosts.map((each) => waitForEarlierTask(each, options.signal)));
-    return new RepairSession(io, given, { located, opened }, options, job).run();
+    return work({ located, opened });
   });
 }
 
@@ -89,6 +104,9 @@ class RepairSession {
   readonly #notes: ReportSection[] = [];
   /** A plan that comes again has not helped. */
   readonly #tried = new Set<string>();
+  /** The files that the user was asked about. */
+  readonly #asked = new Set<string>();
+  readonly #log: RepairLog;
   #given: EndpointOptions;
 
   constructor(
@@ -103,6 +121,7 @@ class RepairSession {
     this.#hosts = hosts;
     this.#options = options;
     this.#job = job;
+    this.#log = new RepairLog(io);
   }
 
   async run(): Promise<RepairResult> {
@@ -120,7 +139,8 @@ class RepairSession {
     }
     const hasRun = outcome === 'repaired' || outcome === 'failed';
     const after = hasRun ? await this.#withKeys(gathered, async (inspection) => inspection) : before;
-    return { outcome, before, after, notes: this.#notes, given: this.#given };
+    const notes = [...this.#notes, ...explainOtherCluster(after.diagnosis, this.#given)];
+    return { outcome, before, after, notes, undoId: this.#log.id, given: this.#given };
   }
 
   #gather(): Promise<GatheredEndpoints> {
@@ -143,7 +163,13 @@ class RepairSession {
     const created = folder && existsSync(locateNewKey(folder)) ? [locateNewKey(folder)] : [];
     const names = [...(this.#given.caKey ?? []), ...more, ...created];
     const { signal } = this.#options;
-    const request = { io, names, evidence: gathered.evidence, opened: this.#hosts.opened, signal };
+    const request = {
+      io,
+      names,
+      evidence: withReplaceable(gathered.evidence, this.#given),
+      opened: this.#hosts.opened,
+      signal,
+    };
     return withCaKeys({ ...request, connect: createConnector(io, this.#options) }, async (evidence, transports) =>
       work(await diagnoseGathered(io, { ...gathered, evidence }), transports),
     );
@@ -152,6 +178,7 @@ class RepairSession {
   async #runRound(gathered: GatheredEndpoints): Promise<RoundOutcome> {
     for (;;) {
       const result = await this.#withKeys(gathered, (inspection, transports) => this.#apply(inspection, transports));
+      if (result === 'asked') continue;
       if (typeof result === 'string') return result;
       if (this.#job.askCaKey === undefined || this.#given.newCa !== undefined) {
         this.#notes.push(...explainMissingKey(result, this.#given));
@@ -187,15 +214,16 @@ class RepairSession {
     }
   }
 
-  /** @returns the repair if it lacks a CA's key */
+  /** @returns the repair if it lacks a CA's key; `asked` if it has to be planned again with the user's answers */
   async #apply(
     inspection: EndpointsInspection,
     transports: ReadonlyMap<string, Transport>,
-  ): Promise<RoundOutcome | Repair> {
+  ): Promise<RoundOutcome | Repair | 'asked'> {
     const { diagnosis } = inspection;
     let { evidence } = inspection;
-    const hasSteps = diagnosis.findings.some(({ fix }) => fix.steps) || warnOfExpiredClients(evidence).length > 0;
-    if (diagnosis.ownCluster !== undefined || !hasSteps) return 'nothing';
+    const hasWork = canRepair(diagnosis) || warnOfExpiredClients(evidence).length > 0;
+    if (diagnosis.ownCluster !== undefined || !hasWork) return 'nothing';
+    if (await this.#askForConsents(listOpenConsents(evidence, diagnosis.findings))) return 'asked';
     try {
       let repair = planRepair(evidence, diagnosis.findings);
       const folder = this.#locateNewCa();
@@ -208,15 +236,12 @@ class RepairSession {
       if (repair.missingKeys.length > 0) return repair;
       if (repair.steps.length === 0 || this.#tried.has(repair.words.join())) return 'nothing';
       const { words } = repair;
-      if (!(await this.#mayChangeSharedFiles(repair)))
-        repair = planRepair(evidence, diagnosis.findings, { keepsSharedFiles: true });
       assertVerifiable(repair);
-      if (!(await this.#job.confirm(describePlan(repair, newCa && folder), t`Repair the cluster?`))) return 'declined';
+      if (!(await this.#job.acceptPlan(toPlan(repair, newCa && folder), words))) return 'declined';
       await newCa?.save();
-      const context = { io: this.#io, options: this.#options, transports, onStep: this.#job.onStep, inspection };
-      const { outcome, notes } = await runRepair(repair, context);
-      // The latest round has to be undone first.
-      this.#notes.unshift(...notes);
+      const context = { options: this.#options, transports, onStep: this.#job.onStep, inspection };
+      const { outcome, notes } = await runRepair(repair, { ...context, log: this.#log, given: this.#given });
+      this.#notes.push(...notes);
       if (outcome !== 'outdated') this.#tried.add(words.join());
       return outcome;
     } catch (error) {
@@ -226,16 +251,15 @@ class RepairSession {
     }
   }
 
-  async #mayChangeSharedFiles({ changes }: Repair): Promise<boolean> {
-    const shared = listSharedFiles(changes).map(cleanLine);
-    if (shared.length === 0) return true;
-    if (this.#job.isUnattended) return false;
-    const files = formatList(shared);
-    const facts = [
-      t`The repair replaces ${files}, which other programs may also use.`,
-      t`If you decline, etcd gets a CA file of its own instead.`,
-    ];
-    return this.#job.confirm(facts, t`Replace ${files}?`);
+  /** @returns whether the user has agreed to any */
+  async #askForConsents(consents: readonly HostConsent[]): Promise<boolean> {
+    const agreed: string[] = [];
+    for (const { facts, question, paths } of listQuestions(consents.filter(({ path }) => !this.#asked.has(path)))) {
+      for (const path of paths) this.#asked.add(path);
+      if (await this.#job.confirm?.(facts, question)) agreed.push(...paths);
+    }
+    this.#given = { ...this.#given, replace: [...(this.#given.replace ?? []), ...agreed] };
+    return agreed.length > 0;
   }
 }
 

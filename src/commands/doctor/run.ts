@@ -15,6 +15,10 @@ const ENDPOINTS_EXAMPLE =
 
 /** @returns 0 nothing found, 5 findings, 6 not fully checked with --strict */
 export async function runDoctor(io: CommandIo, profile: string | undefined, options: DoctorOptions): Promise<number> {
+  if (options.undo !== undefined) {
+    assertUndoOptionsFit(profile, options);
+    return (await import('./fix-endpoints.ts')).undoOnCommandLine(io, options);
+  }
   if (options.fix && options.bundle !== undefined)
     throw new WizardError('usage', t`Use either --fix or --bundle, not both.`, {
       why: t`A bundle records the problems, so create it before fixing them.`,
@@ -94,9 +98,35 @@ function assertOptionsFit(profile: string | undefined, options: DoctorOptions): 
 }
 
 /** @throws WizardError `usage` */
+function assertUndoOptionsFit(profile: string | undefined, options: DoctorOptions): void {
+  const { endpoints, cacert, cert, key, client, explain, explainFile, watch, fix, newCa, script, bundle, strict } =
+    options;
+  const values = [
+    profile,
+    endpoints,
+    cacert,
+    cert,
+    key,
+    client,
+    explain,
+    explainFile,
+    watch,
+    fix,
+    newCa,
+    script,
+    bundle,
+    strict,
+  ];
+  if (values.some(Boolean) || [options.ssh, options.caKey, options.replace].some((list) => list?.length))
+    throw new WizardError('usage', t`--undo needs no other options: it uses the logins and files of the repair.`, {
+      next: ['etcd-wizard doctor --undo'],
+    });
+}
+
+/** @throws WizardError `usage` */
 function assertRepairOptionsFit(profile: string | undefined, options: DoctorOptions): void {
-  const { caKey = [], newCa, script, ssh, fix, client, watch, bundle } = options;
-  const flags = { 'ca-key': caKey[0], 'new-ca': newCa, script };
+  const { caKey = [], replace = [], newCa, script, ssh, fix, client, watch, bundle } = options;
+  const flags = { 'ca-key': caKey[0], 'new-ca': newCa, replace: replace[0], script };
   const [flag] = Object.entries(flags).find(([, value]) => value !== undefined) ?? [];
   if (flag === undefined) return;
   const next = ['etcd-wizard doctor --ssh pi@10.0.11.1 --ca-key pi@10.0.11.1:/root/ca-key.pem --fix'];

@@ -59,3 +59,10 @@ export interface FileEvidence {
    */
   crl?: Crl;
 }
+
+export interface FileUser {
+  path: string;
+  /** A running process, or a configuration file below /etc. */
+  kind: 'process' | 'file';
+  name: string;
+}

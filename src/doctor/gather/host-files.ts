@@ -165,6 +165,7 @@ export function buildDataDir(found: FileReport, path: string): NonNullable<Membe
     freeFiles: files > 0 ? freeFiles : undefined,
     fsType: fsType || undefined,
     readOnly: found.has('readonly', path) || undefined,
+    isNotInUse: found.has('otherdatabase', path) || undefined,
     dbBytes: Number(database) || undefined,
     denied,
     alien: alien === undefined ? undefined : { path: alien, owner: alienOwner },

@@ -35,6 +35,7 @@ export function listQuestions(target: InspectionTarget): HostQuestion[] {
     ...(etcd?.container?.roots ?? []).map((root): HostQuestion => ['root', root]),
     ...(user?.ids === undefined ? [] : ([['ids', user.ids, user.groups ?? '']] as const)),
     ...(user === undefined ? [] : ([['user', user.name]] as const)),
+    ...(etcd?.process ? [['process', String(etcd.process.pid)] as const] : []),
     ...(etcd ? listFileQuestions(etcd) : []),
     ...(etcd && target.needsResources ? listResourceQuestions(etcd) : []),
     ...listLogQuestions(target),
@@ -92,6 +93,7 @@ function listResourceQuestions(etcd: EtcdInstance): HostQuestion[] {
   return [
     ...folders.map((folder): HostQuestion => ['nearby', folder]),
     ...onHost.map(({ place }): HostQuestion => ['linked', place.path]),
+    ['users', ''],
     ...['etcdctl', 'curl', 'kubeadm'].map((name): HostQuestion => ['tool', name, posix.resolve('/', beside)]),
   ];
 }

@@ -16,6 +16,7 @@ import { scriptThenInput } from '../../hosts/scripts/boot.ts';
 import { DOCTOR_FILES_SCRIPT } from '../../hosts/scripts/doctor-files.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../evidence.ts';
+import { listFileUsers } from './file-users.ts';
 import { buildDataDir, buildKeyFile, buildPublicFile, FileReport, listNearbyFiles } from './host-files.ts';
 import { listLoggedPeers, parseLogs } from './host-logs.ts';
 import {
@@ -29,6 +30,7 @@ import {
 } from './host-questions.ts';
 import { DEFAULT_QUESTIONS } from './lookups.ts';
 import { buildMemberEvidence, describeOther } from './member-evidence.ts';
+import { readNextStart } from './next-start.ts';
 import { findSettingPlaces } from './setting-places.ts';
 
 export interface HostTarget {
@@ -107,13 +109,16 @@ export async function gatherHost(
     const first = (flag: string) => getSetting(etcd, flag).split(',')[0] || undefined;
     member.clientUrl ??= first('advertise-client-urls');
     member.peerUrl ??= first('initial-advertise-peer-urls');
-    Object.assign(member, buildMemberEvidence(etcd, others));
+    Object.assign(member, buildMemberEvidence(etcd, others), { nextStart: readNextStart(etcd, found) });
     const seen = await inspectFiles(transport, listQuestions({ etcd, found, others, needsResources }), signal);
     Object.assign(member, buildFiles(etcd, seen, gap));
     if (needsResources)
       member.builtAs = CONFIGURATIONS.map((path) => readClusterName(found.findText(path)?.text ?? '')).find(Boolean);
     const reader = seen.testedUser === undefined ? undefined : getTestUser(etcd);
-    if (needsResources) member.resources = { ...readResources(seen), reader, places: findSettingPlaces(etcd, found) };
+    if (needsResources) {
+      const [places, users] = [findSettingPlaces(etcd, found), listFileUsers(seen, member)];
+      member.resources = { ...readResources(seen), reader, places, users };
+    }
     if (seen.missingUser !== undefined) gap(t`the etcd user "${seen.missingUser}" does not exist`);
     else if (getTestUser(etcd) !== undefined && seen.testedUser === undefined)
       gap(t`could not check whether the etcd user can read its files`);

@@ -2,6 +2,7 @@
 
 import { unique } from '../../base/unique.ts';
 import type { EffectiveSetting } from '../../etcd/effective-settings.ts';
+import { dropLineNumber } from '../../etcd/next-start/describe.ts';
 import { toFlagOfVariable, toVariableName } from '../../etcd/setting.ts';
 import type { EtcdInstance } from '../../hosts/discovery/instances.ts';
 import type { Discovery } from '../../hosts/discovery/types.ts';
@@ -28,8 +29,6 @@ const LEAD = /^\s*(?:- +|export +|Environment=)?["']?$/;
 const QUOTE = String.raw`(?:\\?["'])?`;
 const VALUE = String.raw`(?<value>[^\s"'\\#]*)(?<quote>${QUOTE})`;
 const MAX_LINE_LENGTH = 20_000;
-
-const dropLineNumber = (from: string): string => from.replace(/:\d+$/, '');
 
 export function findSettingPlaces(
   { effective, manager }: EtcdInstance,

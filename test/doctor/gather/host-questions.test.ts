@@ -63,8 +63,10 @@ it.each<[object, string[]]>([
 it('each file of a log is asked for once, with the user', () => {
   const manager = { kind: 'openrc', launch: { logFiles: ['/a.log', '/b.log'] } };
   expect(
-    ask(managed(manager, { 'log-outputs': 'stderr,/b.log,/c.log' }, { process: { ...ETCD, output: '/a.log' } })),
-  ).toEqual([...['ids|998 997|997,4', 'user|etcd', 'log|/a.log', 'log|/b.log', 'log|/c.log', 'kernel|']]);
+    ask(
+      managed(manager, { 'log-outputs': 'stderr,/b.log,/c.log' }, { process: { ...ETCD, pid: 7, output: '/a.log' } }),
+    ),
+  ).toEqual([...['ids|998 997|997,4', 'user|etcd', 'process|7', 'log|/a.log', 'log|/b.log', 'log|/c.log', 'kernel|']]);
 });
 
 it('the log of another service is asked for if it should run and may be this member', () => {

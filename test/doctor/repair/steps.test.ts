@@ -102,23 +102,31 @@ describe('the steps for a cluster without a profile', () => {
     expect(script).toMatch(/10\.0\.20\.13:2379\/health.*systemctl restart/s);
   });
 
-  it.each([
-    ['client-ca', true],
-    ['peer-ca', false],
-  ] as const)('warn that replacing the %s locks out clients: %s', async (role, expected) => {
-    const { findings, steps } = await findFix(async ({ pi2 }) => {
-      pi2.files[role] = fileOf('/etc/ssl/etcd/other.pem', (await makeCa('other')).pem);
+  it('keep a CA that a member accepts from clients when they add the cluster’s', async () => {
+    const other = await makeCa('other');
+    const { script } = await findFix(({ pi2 }) => {
+      pi2.files['client-ca'] = fileOf('/etc/ssl/etcd/other.pem', other.pem);
     });
-    expect(steps).not.toEqual([]);
-    expect(/locks out.*"other"/.test(findings.flatMap(({ fix }) => fix.words).join())).toBe(expected);
+    expect(script).toMatch(/-in \/etc\/ssl\/etcd\/other\.pem/);
   });
 
-  it('leave the members alone if only the client has the wrong CA', async () => {
-    const { script } = await findFix(async ({ evidence }) => {
+  describe('if only the client has the wrong CA', () => {
+    const hasOtherCa: Break = async ({ evidence }) => {
       Object.assign(evidence.client ?? {}, { ca: fileOf('/home/me/ca.pem', (await makeCa('other')).pem) });
+    };
+
+    it('change nothing unasked', async () => {
+      const { steps, findings } = await findFix(hasOtherCa);
+      expect(steps).toEqual([]);
+      expect(findings[0]).toMatchObject({ hosts: [''], fix: { replaces: ['/home/me/ca.pem'] } });
     });
-    expect(script).toMatch(/cp \S+ \/home\/me\/ca\.pem$/);
-    expect(script).not.toMatch(/\/var\/backups|restart/);
+
+    it('change only that file on request', async () => {
+      const allow: Break = ({ evidence }) => void Object.assign(evidence, { replaceable: ['/home/me/ca.pem'] });
+      const { script } = await findFix(all(hasOtherCa, allow));
+      expect(script).toMatch(/cp \S+ \/home\/me\/ca\.pem$/);
+      expect(script).not.toMatch(/\/var\/backups|restart/);
+    });
   });
 
   it.each<[string, Break]>([

@@ -1,6 +1,7 @@
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { toFlagOfVariable } from '../../../etcd/setting.ts';
+import { describeForm, findExpectedForm, isValidTiming } from '../../../etcd/setting-values.ts';
 import { anyOf } from '../../any-of.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { citeLine, forEachMember } from '../../checks/helpers.ts';
@@ -31,30 +32,6 @@ interface Refusal extends Pick<Observation, 'title' | 'values'> {
   step: string;
   sentence?: string;
 }
-
-const WORDS: readonly [flag: RegExp, value: RegExp, text: string][] = [
-  [/^initial-cluster-state$/, /^(?:new|existing)$/, t`new or existing`],
-  [
-    /(?:^|-)(?:client-cert-auth|auto-tls)$|^force-new-cluster$|^strict-reconfig-check$/,
-    /^(?:1|t|T|true|TRUE|True|0|f|F|false|FALSE|False)$/,
-    t`true or false`,
-  ],
-  [
-    /^(?:heartbeat-interval|election-timeout|snapshot-count|max-snapshots|max-wals)$/,
-    /^\d{1,18}$/,
-    t`a whole number (milliseconds without a unit)`,
-  ],
-  [/^quota-backend-bytes$/, /^-?\d{1,18}$/, t`a number of bytes without a unit`],
-  // 3.5 and later have only zap, and say so by themselves.
-  [/^logger$/, /^(?:zap|capnslog)$/, 'zap'],
-  [/^auto-compaction-mode$/, /^(?:periodic|revision)$/, t`periodic or revision`],
-  [/^discovery-fallback$/, /^(?:exit|proxy)$/, t`exit or proxy`],
-  [/^proxy$/, /^(?:off|readonly|on)$/, t`off, readonly or on`],
-  [/^log-level$/, /^(?:debug|info|warn|error|panic|fatal)$/i, t`debug, info, warn, error, panic or fatal`],
-];
-
-/** The form that a value must have; undefined for settings that are not in the table. */
-const describeForm = (flag: string): string | undefined => WORDS.find(([flags]) => flags.test(flag))?.[2];
 
 function explain({ raw, host }: LogLine): Refusal | undefined {
   const beat = TIMEOUTS.exec(raw)?.groups?.beat;
@@ -122,8 +99,6 @@ const detectMissingAdvertiseUrls = checkSettings((member) => {
   return [t`${formatSetting(listen)}, but --advertise-client-urls is not set`];
 });
 
-const MOST_ELECTION_MS = 50_000;
-
 /** Undefined if one of them is not a number. */
 function findTiming(member: MemberEvidence) {
   const heartbeat = findSetting(member, 'heartbeat-interval');
@@ -137,7 +112,7 @@ const detectElectionTimeout = forEachMember((member, { members }) => {
   const own = findTiming(member);
   if (own === undefined) return undefined;
   const { heartbeat, election, heartbeatMs, electionMs } = own;
-  if (5 * heartbeatMs > electionMs || electionMs > MOST_ELECTION_MS)
+  if (!isValidTiming(heartbeatMs, electionMs))
     return t`${member.name}: ${formatSetting(heartbeat)} and ${formatSetting(election)}.`;
   // Below the leader's heartbeat interval a member starts elections again and again.
   const slower = members.find((other) => (findTiming(other)?.heartbeatMs ?? 0) >= electionMs);
@@ -149,8 +124,8 @@ const detectElectionTimeout = forEachMember((member, { members }) => {
 const detectInvalidFlagValue = checkSettings(({ settings }) =>
   settings.flatMap((setting) => {
     const { flag, value } = setting;
-    const wrong = WORDS.find(([flags, values]) => flags.test(flag) && value !== '' && !values.test(value));
-    return wrong === undefined ? [] : t`${formatSetting(setting)}, but the value must be ${wrong[2]}`;
+    const form = findExpectedForm(flag, value);
+    return form === undefined ? [] : t`${formatSetting(setting)}, but the value must be ${form}`;
   }),
 );
 

@@ -1,18 +1,13 @@
-/** Lets etcd's user read all of its files. */
+/** Lets etcd's user read all of its files. It gets copies of those that belong to another program. */
 
 import { posix } from 'node:path';
+import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import type { FileEvidence, FileRole, MemberEvidence } from '../../evidence.ts';
-import { assignFile, type Cluster, type MemberChange, NoStepsError } from './change.ts';
+import { assignFile, type Cluster, chooseNewFile, type MemberChange, NoStepsError, ROLES } from './change.ts';
+import { getServiceUser, HOME, isForeignFile, isOtherAccount } from './ownership.ts';
 import { toWord } from './shell.ts';
-
-const HOME = /^\/(?:root|home\/[^/]+)$/;
-
-export function getServiceUser({ container, process, notRunning }: MemberEvidence): string {
-  if (container !== undefined) return container.user?.split(':')[0] ?? 'root';
-  return process?.user ?? notRunning?.user ?? 'root';
-}
 
 /** As a shell word. */
 function getServiceGroup(member: MemberEvidence): string {
@@ -21,38 +16,67 @@ function getServiceGroup(member: MemberEvidence): string {
   return group ? toWord(group) : `$(id -g ${toWord(getServiceUser(member))})`;
 }
 
-export function planAccess(change: MemberChange, { stamp }: Cluster): void {
-  const { member } = change;
-  const user = getServiceUser(member);
+/** Opening the file or its folder would change it for another program, too. */
+export function needsCopy(member: MemberEvidence, file: FileEvidence | undefined): boolean {
+  if (file?.blockedBy === undefined) return false;
+  const { path, group, mode } = file.blockedBy;
+  if (HOME.test(path) || (isOtherAccount(member, group) && (mode & 0o050) !== 0)) return true;
+  // A container sees only what is mounted, so its files are opened unless another account owns them.
+  return member.container === undefined ? isForeignFile(member, file) : isOtherAccount(member, file.owner);
+}
+
+export function planAccess(change: MemberChange, cluster: Cluster): void {
+  const { member, files } = change;
+  if (Object.values(member.files).some(({ blockedBy }) => blockedBy)) change.faults.add('access');
+  planCopies(change, cluster);
   const commands: string[] = [];
   const opened: string[] = [];
-  for (const [role, file] of Object.entries(change.files) as [FileRole, FileEvidence][]) {
-    const { blockedBy, path } = file;
-    if (blockedBy === undefined) continue;
-    change.faults.add('access');
-    if (HOME.test(blockedBy.path)) {
-      const copy = `/etc/etcd-tls-${stamp}/${role}.pem`;
-      commands.push(`install -D -o ${toWord(user)} -m 600 ${toWord(path)} ${copy}`);
-      assignFile(change, role, { ...file, path: copy });
-      change.summary.push(t`Copy ${path} out of the home directory.`);
-      continue;
-    }
-    for (const folder of listClosedFolders(file, blockedBy.path)) {
+  const used = Object.values(files);
+  // A new file is created beside the present ones, so their folders have to be open, too.
+  const hasNewFile = used.some(({ exists }) => !exists);
+  const siblings = hasNewFile ? Object.values(member.files).filter((file) => !isForeignFile(member, file)) : [];
+  for (const file of [...used, ...siblings]) {
+    if (file.blockedBy === undefined) continue;
+    for (const folder of listClosedFolders(file, file.blockedBy.path)) {
       commands.push(`chgrp ${getServiceGroup(member)} ${toWord(folder)}`, `chmod u+x,g+x,g-w ${toWord(folder)}`);
       opened.push(folder);
     }
-    const isOfOtherGroup = blockedBy.group !== 'root' && (blockedBy.mode & 0o050) !== 0;
-    if (isOfOtherGroup && blockedBy.group !== user)
-      throw new NoStepsError(
-        t`${blockedBy.path} is shared with the group ${blockedBy.group}; add ${user} to that group.`,
-      );
-    const ofFile = openFile(file, member);
+    const ofFile = used.includes(file) ? openFile(file, member) : [];
     commands.push(...ofFile);
-    if (ofFile.length > 0) opened.push(path);
+    if (ofFile.length > 0) opened.push(file.path);
   }
   change.commands.push(...unique(commands));
   change.opened.push(...unique(opened));
-  if (opened.length > 0) change.summary.push(t`Give the user ${user} access to ${unique(opened).join(', ')}.`);
+  if (opened.length === 0) return;
+  change.summary.push({ text: t`Give the user ${getServiceUser(member)} access to ${unique(opened).join(', ')}.` });
+}
+
+/** A certificate and its key move together: otherwise, the next renewal of the original pair would leave etcd with half of it. */
+function planCopies(change: MemberChange, cluster: Cluster): void {
+  const { member, files, ports } = change;
+  const roles = (Object.keys(files) as FileRole[]).filter((role) => needsCopy(member, files[role]));
+  for (const { certificate, key } of ports.map((port) => ROLES[port])) {
+    const original = member.files[certificate];
+    const hasMoved = files[certificate]?.exists === false && original?.exists === true;
+    if (!hasMoved && !roles.includes(certificate) && !roles.includes(key)) continue;
+    roles.push(...[certificate, key].filter((role) => files[role]?.exists));
+    if (original !== undefined && [original, member.files[key]].some((file) => file && isForeignFile(member, file)))
+      change.losses.push({
+        id: 'renewal-detached',
+        what: t`Later renewals of ${original.path} will not reach etcd.`,
+        why: t`etcd gets a certificate and key of its own. The original files stay as they are.`,
+      });
+  }
+  for (const [path, [first, ...others]] of groupBy(unique(roles), (role) => files[role]?.path ?? '')) {
+    if (first === undefined) continue;
+    const copy = chooseNewFile(member, first, cluster);
+    if (member.container?.tool !== undefined)
+      throw new NoStepsError(t`etcd on ${member.name} needs its own copy of ${path}.`);
+    for (const role of [first, ...others]) assignFile(change, role, copy);
+    change.commands.push(`install -D -o ${toWord(getServiceUser(member))} -m 600 ${toWord(path)} ${toWord(copy.path)}`);
+    change.created.push(copy.path);
+    change.summary.push({ text: t`Copy ${path} to ${copy.path}, for etcd alone.` });
+  }
 }
 
 /** The access test stops at the first closed folder, so those below it may be closed too. */

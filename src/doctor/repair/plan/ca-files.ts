@@ -8,10 +8,11 @@ import type { Authorities } from './authority.ts';
 import { isMoving } from './ca-move.ts';
 import {
   findChain,
+  isLoadable,
   isSameCa,
   isValid,
+  labelCa,
   MAX_BUNDLE,
-  nameCertificate,
   readCertificates,
   type StoredCertificate,
 } from './certificates.ts';
@@ -20,6 +21,7 @@ import {
   type Cluster,
   canOverwrite,
   chooseNewFile,
+  hasConsent,
   hasFinding,
   listHostFiles,
   type MemberChange,
@@ -28,6 +30,7 @@ import {
   type Port,
   ROLES,
 } from './change.ts';
+import { hasEtcdPath } from './ownership.ts';
 
 export function planCaFiles(change: MemberChange, authorities: Authorities, cluster: Cluster): void {
   const { member } = change;
@@ -42,11 +45,12 @@ export function planCaFiles(change: MemberChange, authorities: Authorities, clus
     const ca = getCa(port);
     if (ca === undefined) throw new NoStepsError(t`The cluster’s CA certificate was not found.`);
     const sharing = faulty.filter((each) => getCa(each) === ca);
-    const content = listContent(change.trusts[port] ?? [], ca, cluster);
+    const isForClients = file !== undefined && file.path === member.files['client-ca']?.path;
+    const keepsAll = port === 'client' || (isForClients && sharing.includes('client'));
+    const content = listContent(change.trusts[port] ?? [], { ca, keepsAll }, cluster);
     assignFile(change, role, provideCa(change, port, { ca, content, sharing }, cluster));
     change.faults.add('trust').add('file');
     if (change.trusts[port]?.some((each) => !isValid(each, cluster.now))) change.faults.add('dates');
-    if (port === 'client') warnOfLockout(change, content, cluster);
     // A member that only gains a CA still accepts its peers.
     const keepsPeers = change.trusts[port]?.some((each) => isValid(each, cluster.now) && isSameCa(each, ca));
     if (port === 'peer' && !(keepsPeers && file && isLoadable(file))) {
@@ -58,27 +62,22 @@ export function planCaFiles(change: MemberChange, authorities: Authorities, clus
   }
 }
 
-/** A file that has the cluster's CA keeps its other valid CAs. Any other file is the wrong one. */
-function listContent(held: readonly StoredCertificate[], ca: StoredCertificate, cluster: Cluster): StoredCertificate[] {
+/**
+ * A file that has the cluster's CA keeps its other valid CAs. Any other file is the wrong one for peers.
+ * @param keepsAll clients that the doctor cannot see may have certificates from any of them
+ */
+function listContent(
+  held: readonly StoredCertificate[],
+  { ca, keepsAll }: { ca: StoredCertificate; keepsAll: boolean },
+  cluster: Cluster,
+): StoredCertificate[] {
   const { move, now } = cluster;
   const isRightFile = held.some((each) => isSameCa(each, ca) || isMoving(cluster, each));
-  const kept = isRightFile ? held.filter((each) => isValid(each, now)) : [];
+  const kept = held.filter((each) => isValid(each, now) && (isRightFile || (keepsAll && each.info.isCa)));
   // A lost CA cannot be renewed.
   const wanted = move && isMoving(cluster, ca) ? [ca, move.successor].filter((each) => isValid(each, now)) : [ca];
   return uniqueBy([...kept, ...wanted], ({ info }) => `${info.publicKey} ${info.subject}`);
 }
-
-/** The doctor cannot know which clients use the CAs that the member trusts now. */
-function warnOfLockout({ trusts, summary }: MemberChange, kept: readonly StoredCertificate[], { now }: Cluster): void {
-  const dropped = trusts.client?.filter((each) => isValid(each, now) && !kept.some((ca) => isSameCa(each, ca))) ?? [];
-  if (dropped.length === 0) return;
-  const names = dropped.map((each) => `"${nameCertificate(each)}"`).join(', ');
-  summary.push(t`This locks out any client with a certificate from the previous CA ${names}.`);
-}
-
-/** etcd refuses a CA file with any other block. */
-const isLoadable = ({ blocks = [], malformed = [] }: FileEvidence): boolean =>
-  blocks.length > 0 && blocks.every((label) => label.endsWith('CERTIFICATE')) && malformed.length === 0;
 
 function needsCa(change: MemberChange, port: Port, ca: StoredCertificate | undefined, cluster: Cluster): boolean {
   const { member } = change;
@@ -106,8 +105,7 @@ function needsCa(change: MemberChange, port: Port, ca: StoredCertificate | undef
   return !chains.every(([leaf, ...rest]) => leaf && findChain(leaf, trusted, rest));
 }
 
-/** etcd's own files have its name in their path. /etc/kubernetes/ssl/ca.pem, for one, is also the API server's. */
-const isShared = ({ exists, path, target = path }: FileEvidence): boolean => exists && !/etcd/i.test(target);
+const isShared = (file: FileEvidence): boolean => file.exists && !hasEtcdPath(file);
 
 /** @returns a file of the host that has that content, or will have it */
 function provideCa(
@@ -117,7 +115,7 @@ function provideCa(
   cluster: Cluster,
 ): FileEvidence {
   const { member, installations } = change;
-  const { evidence, now, move, keepsSharedFiles } = cluster;
+  const { evidence, now, move } = cluster;
   const role = ROLES[port].ca;
   const join = (all: readonly { fingerprint: string }[]) =>
     unique(all.map((each) => each.fingerprint))
@@ -138,7 +136,9 @@ function provideCa(
   const isOwn = held.length === 0 || held.some((each) => isSameCa(each, ca) || isMoving(cluster, each));
   const roles = sharing.map((each) => ROLES[each].ca);
   const canReplace = old !== undefined && (isUsualPath || isOwn) && canOverwrite(change, old, roles);
-  const spares = canReplace && keepsSharedFiles && isShared(old) ? old.path : undefined;
+  const name = labelCa(evidence, ca);
+  const consent = { kind: 'shared-ca' as const, path: old?.path ?? '', subject: name };
+  const spares = canReplace && isShared(old) && !hasConsent(change, consent, cluster) ? old.path : undefined;
   const isReplaced = canReplace && spares === undefined;
   const planned = installations.find(
     ({ certificates }) => join(certificates.map(({ info }) => info)) === join(content.map(({ info }) => info)),
@@ -149,14 +149,9 @@ function provideCa(
     ? old
     : chooseNewFile(member, sharing.length > 1 && installations.length === 0 ? 'ca' : role, cluster);
   installations.push({ target, certificates: content, isShared: isShared(target), spares });
-  const name = nameCertificate(ca);
-  if (move && isMoving(cluster, ca))
-    change.summary.push(t`Add the CA "${nameCertificate(move.successor)}" to ${target.path}.`);
-  else if (isCurrent)
-    change.summary.push(t`Install the CA "${name}" that the rest of the cluster uses as ${target.path}.`);
-  else
-    change.summary.push(
-      t`Install the renewed CA "${name}" as ${target.path}. Every client needs it as its new CA file.`,
-    );
+  let text = t`Install the renewed CA ${name} as ${target.path}. Every client needs it as its new CA file.`;
+  if (move && isMoving(cluster, ca)) text = t`Add the CA ${labelCa(evidence, move.successor)} to ${target.path}.`;
+  else if (isCurrent) text = t`Install the CA ${name} that the rest of the cluster uses as ${target.path}.`;
+  change.summary.push({ text });
   return target;
 }

@@ -5,6 +5,7 @@ import { CLIENT } from '../../queries.ts';
 import type { Authorities } from './authority.ts';
 import {
   findChain,
+  hasCa,
   isIssuedBy,
   isSameCa,
   isValid,
@@ -18,7 +19,6 @@ import type { CaMove, Cluster, MemberChange } from './change.ts';
 const CA_ROLES = ['client-ca', 'peer-ca'] as const;
 
 const readTrusted = ({ name, files }: MemberEvidence, role: FileRole) => readCertificates(files[role], name);
-const hasCa = (all: readonly StoredCertificate[], ca: StoredCertificate) => all.some((each) => isSameCa(each, ca));
 
 /**
  * @param missingKeys the CAs that a repair without a move would have to sign with
@@ -35,36 +35,32 @@ export function planCaMove(
   const keyless = Object.values(authorities)
     .filter((root) => root !== undefined)
     .filter((root) => !cas.some((ca) => listKeyCopies(evidence, ca).length > 0 && isBelow(ca, root)));
-  const successor = findSuccessor(cluster, keyless);
+  const successor = findSuccessor(cluster);
   if (successor === undefined) return undefined;
 
   const ofClient = readCertificates(evidence.client?.ca, CLIENT);
   const lost = keyless.filter(
     (root) =>
       missingKeys.some((ca) => isBelow(ca, root)) ||
-      isTrustedWith(cluster, root, successor) ||
+      hasBegun(cluster, root, successor) ||
       (root === authorities.servers && hasCa(ofClient, successor) && !hasCa(ofClient, root)),
   );
   return lost.length === 0 ? undefined : { successor, lost };
 }
 
-/** An earlier run has begun the move. */
-const isTrustedWith = ({ evidence }: Cluster, one: StoredCertificate, other: StoredCertificate): boolean =>
-  evidence.members.some((member) =>
-    CA_ROLES.some((role) => hasCa(readTrusted(member, role), one) && hasCa(readTrusted(member, role), other)),
-  );
+/** An earlier run has given a member the successor, or a peer certificate from it. */
+const hasBegun = ({ evidence }: Cluster, lost: StoredCertificate, successor: StoredCertificate): boolean =>
+  evidence.members.some((member) => {
+    const [peer] = readTrusted(member, 'peer-cert');
+    if (peer && isIssuedBy(peer, successor) && hasCa(readTrusted(member, 'peer-ca'), lost)) return true;
+    return CA_ROLES.some((role) => [lost, successor].every((ca) => hasCa(readTrusted(member, role), ca)));
+  });
 
-/** The user's other CAs may belong to other clusters, so one has to be named, or be a regenerated copy of the lost one. */
-function findSuccessor(cluster: Cluster, keyless: readonly StoredCertificate[]): StoredCertificate | undefined {
+/** A CA that merely lies on this computer may be another cluster's, even if it has the same name. So the user has to name its key. */
+function findSuccessor(cluster: Cluster): StoredCertificate | undefined {
   const { evidence, now } = cluster;
-  const ofClient = readCertificates(evidence.client?.ca, CLIENT);
-  const isMeant = (ca: StoredCertificate): boolean => {
-    const keys = listKeyCopies(evidence, ca);
-    if (keys.some(({ isGiven }) => isGiven)) return true;
-    if (keys.length === 0 || !hasCa(ofClient, ca)) return false;
-    return keyless.some((root) => root.info.subject === ca.info.subject || isTrustedWith(cluster, root, ca));
-  };
-  return listCas(evidence).find((ca) => isValid(ca, now) && isMeant(ca) && !isOfOnePort(cluster, ca));
+  const isNamed = (ca: StoredCertificate): boolean => listKeyCopies(evidence, ca).some(({ isGiven }) => isGiven);
+  return listCas(evidence).find((ca) => isValid(ca, now) && isNamed(ca) && !isOfOnePort(cluster, ca));
 }
 
 /** With separate CAs for clients and peers, one must not replace the other: every client could then act as a member. */

@@ -49,7 +49,7 @@ const parseFile = memoizeWeakly(({ text = '', path }: FileEvidence) =>
 export const readCertificates = (file: FileEvidence | undefined, host: string): StoredCertificate[] =>
   file === undefined ? [] : parseFile(file).map((each) => ({ ...each, host }));
 
-const listFiles = ({
+export const listFiles = ({
   members,
   client,
   caKeys = [],
@@ -74,8 +74,7 @@ export const listCas = memoize((evidence): StoredCertificate[] =>
     .filter(({ info }) => info.isCa),
 );
 
-/** "ca" for ca.pem, ca-key.pem, ca.key.pem and cacert.pem. */
-/** The name that a certificate's file and its key's file share. */
+/** The name that a certificate's file and its key's file share: "ca" for ca.pem, ca-key.pem, ca.key.pem and cacert.pem. */
 export const getStem = (path: string): string =>
   posix.basename(path.replaceAll('\\', '/').toLowerCase()).replace(/(?:[-_.]?(?:key|cert|crt|cer|pem))+$/, '');
 
@@ -142,3 +141,17 @@ export function findChain(
 }
 
 export const nameCertificate = ({ info }: StoredCertificate): string => info.commonName ?? info.subject;
+
+/** The quoted name of a CA, and the beginning of its fingerprint if another CA has the same name. */
+export function labelCa(evidence: Evidence, ca: StoredCertificate): string {
+  const name = nameCertificate(ca);
+  const isAmbiguous = listCas(evidence).some((each) => nameCertificate(each) === name && !isSameCa(each, ca));
+  return isAmbiguous ? `"${name}" (${ca.info.fingerprint.slice(0, 'SHA256:00:00:00:00'.length)}…)` : `"${name}"`;
+}
+
+export const hasCa = (all: readonly StoredCertificate[], ca: StoredCertificate): boolean =>
+  all.some((each) => isSameCa(each, ca));
+
+/** etcd refuses a CA file with any other block. */
+export const isLoadable = ({ blocks = [], malformed = [] }: FileEvidence): boolean =>
+  blocks.length > 0 && blocks.every((label) => label.endsWith('CERTIFICATE')) && malformed.length === 0;

@@ -6,6 +6,7 @@ import type { Evidence, FileEvidence, FileRole, MemberEvidence } from '../../evi
 import { FILE_FLAGS } from '../../files/flags.ts';
 import type { Finding } from '../../types.ts';
 import type { StoredCertificate } from './certificates.ts';
+import { isForeignFile, isRenewedElsewhere } from './ownership.ts';
 
 export type Port = 'client' | 'peer';
 
@@ -37,9 +38,19 @@ export interface Cluster {
   now: number;
   /** Makes the names of new files unique. */
   stamp: string;
-  /** etcd gets its own CA file, in place of one that other programs may use. */
-  keepsSharedFiles: boolean;
+  /** Whether the user lets the repair replace a file that may not be this cluster's alone. */
+  mayReplace(path: string): boolean;
   move?: CaMove | undefined;
+}
+
+/** A change that is made only if the user asks for it. */
+export interface Consent {
+  /** `shared-ca`: other programs may use it. `foreign`: it may be another cluster's. `unused`: no program is known to use it. */
+  kind: 'shared-ca' | 'foreign' | 'unused';
+  path: string;
+  /** What the file holds. */
+  subject: string;
+  issuer?: string;
 }
 
 export interface CaMove {
@@ -59,20 +70,29 @@ export interface Registration {
   isToHttps: boolean;
 }
 
+/** The one description of a new certificate, from which both openssl and Node sign. */
 export interface Issuance {
   /** Its file name in the work folder, without extension. */
   name: string;
   keyPath: string;
   isNewKey: boolean;
+  /** Absent for a new key. */
+  publicKey?: string | undefined;
   /** As `openssl req -subj` takes it. */
   subject: string;
   /** "DNS:pi1", "IP:10.0.11.1" */
   names: string[];
   usages: string[];
+  keyUsages: ('digitalSignature' | 'keyEncipherment')[];
   days: number;
+  /** Absent if the signer's algorithm has its own. */
+  digest: string | undefined;
   signer: StoredCertificate;
-  /** A client's certificate, whose subject it keeps. */
-  replaces?: StoredCertificate;
+  /** The CAs from the signer to the trusted one, without the latter. */
+  chain: StoredCertificate[];
+  anchor: StoredCertificate;
+  /** The certificate that it succeeds. */
+  previous?: StoredCertificate | undefined;
 }
 
 export interface Installation {
@@ -84,10 +104,19 @@ export interface Installation {
   /** It waits until all members trust its CA. */
   isDeferred?: boolean;
   isOfClient?: true;
+  /** The ports that present it. */
+  ports?: Port[];
   /** A CA file that other programs may use. */
   isShared?: boolean;
   /** The shared CA file that stays as it is, and whose place it takes for etcd. */
   spares?: string | undefined;
+}
+
+export interface Loss {
+  id: string;
+  /** Short enough to stand beside the confirmation. */
+  what: string;
+  why: string;
 }
 
 export interface MemberChange {
@@ -102,12 +131,18 @@ export interface MemberChange {
   presents: Partial<Record<Port, StoredCertificate[]>>;
   faults: Set<Fault>;
   /** One sentence for each change to a file. */
-  summary: string[];
+  summary: { text: string; issuance?: Issuance }[];
+  /** What the change takes away, besides what the check of clients finds. */
+  losses: Loss[];
+  consents: Consent[];
+  /** Why a fault is left as it is. */
+  obstacles: string[];
   installations: Installation[];
   /** To run as root after the installations. */
   commands: string[];
-  /** What they replace, and whose owner or mode they change. */
-  replaced: string[];
+  /** What they create, what they may rewrite, and whose owner or mode they change. */
+  created: string[];
+  renewed: string[];
   opened: string[];
   registration?: Registration;
   /** Until its deferred installation, its certificate may lack a name that clients need. */
@@ -130,14 +165,24 @@ export const createChange = (member: MemberEvidence, ports: Port[]): MemberChang
   presents: {},
   faults: new Set(),
   summary: [],
+  losses: [],
+  consents: [],
+  obstacles: [],
   installations: [],
   commands: [],
-  replaced: [],
+  created: [],
+  renewed: [],
   opened: [],
   settings: new Map(),
   hasNewCa: false,
   isCutOff: member.process === undefined,
 });
+
+/** Records the question either way, so that it can be asked. */
+export function hasConsent(change: MemberChange, consent: Consent, { mayReplace }: Cluster): boolean {
+  change.consents.push(consent);
+  return mayReplace(consent.path);
+}
 
 /** A process that started before its peer file went bad still has its connections. */
 export function markCutOff(change: MemberChange, faulty: FileEvidence | undefined): void {
@@ -176,9 +221,12 @@ function toMemberPath({ name, container, files }: MemberEvidence, path: string):
   return posix.join(posix.dirname(sibling.inside.path), base);
 }
 
-/** A path that is not in use, beside the member's other files. */
-export function chooseNewFile({ files }: MemberEvidence, name: string, { stamp }: Cluster): FileEvidence {
-  const sibling = Object.values(files).find(({ exists }) => exists);
+/** A path that is not in use, beside the member's own files. */
+export function chooseNewFile(member: MemberEvidence, name: string, { stamp }: Cluster): FileEvidence {
+  const { files, container } = member;
+  const isOwn = (file: FileEvidence): boolean =>
+    file.exists && (container !== undefined || !isForeignFile(member, file));
+  const sibling = Object.values(files).find(isOwn);
   const folder = sibling === undefined ? '/etc/etcd' : posix.dirname(sibling.path);
   return { path: posix.join(folder, `${name}-${stamp}.pem`), exists: false, certificates: [] };
 }
@@ -187,7 +235,6 @@ export function chooseNewFile({ files }: MemberEvidence, name: string, { stamp }
 export function canOverwrite({ files }: MemberChange, file: FileEvidence, roles: readonly FileRole[]): boolean {
   if (file.blocks?.some((label) => label.includes('PRIVATE KEY'))) return false;
   if (file.exists && file.form !== 'pem' && file.form !== 'empty') return false;
-  // The target of a link is managed elsewhere, such as by an ACME client.
-  if (file.target !== undefined && posix.basename(file.target) !== posix.basename(file.path)) return false;
+  if (isRenewedElsewhere(file)) return false;
   return Object.entries(files).every(([role, { path }]) => path !== file.path || roles.includes(role as FileRole));
 }

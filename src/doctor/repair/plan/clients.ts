@@ -3,22 +3,26 @@
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { uniqueBy } from '../../../base/unique.ts';
-import type { FileEvidence, MemberEvidence } from '../../evidence.ts';
+import type { Evidence, FileEvidence, MemberEvidence } from '../../evidence.ts';
 import { CLIENT } from '../../queries.ts';
 import { isMoving } from './ca-move.ts';
 import {
   findChain,
+  hasCa,
+  isIssuedBy,
   isValid,
+  labelCa,
   listCas,
   listKeyCopies,
   MAX_BUNDLE,
-  nameCertificate,
   readCertificates,
   type StoredCertificate,
 } from './certificates.ts';
-import { canOverwrite, createChange, type MemberChange } from './change.ts';
-import { chooseSigner, describeIdentity } from './identity.ts';
+import { canOverwrite, createChange, hasConsent, type MemberChange } from './change.ts';
+import { chooseSigner, describeCertificate } from './identity.ts';
+import { listUsers } from './ownership.ts';
 import { type Context, completeChain, listDefects, type Requirements } from './requirements.ts';
+import { hasUnknownRevocations, isRevokedKey } from './revocations.ts';
 import { toFileName } from './shell.ts';
 
 const THIS_COMPUTER: MemberEvidence = { name: CLIENT, settings: [], unknownSettings: [], files: {}, addresses: [] };
@@ -42,7 +46,8 @@ const isReplaceable = (change: MemberChange, file: FileEvidence): boolean =>
   file.exists && file.unreadable === undefined && canOverwrite(change, file, []);
 
 /** Valid CAs stay in the file, which other clusters may use too. */
-function planOwnCa(change: MemberChange, { evidence, changes, authorities, move, now }: Context): boolean {
+function planOwnCa(change: MemberChange, context: Context): boolean {
+  const { evidence, changes, authorities, move, now } = context;
   const file = evidence.client?.ca;
   if (file === undefined) return false;
   const held = readCertificates(file, CLIENT);
@@ -52,22 +57,31 @@ function planOwnCa(change: MemberChange, { evidence, changes, authorities, move,
     const [first, ...rest] = presents.client ?? [];
     if (first === undefined || findChain(first, [...trusted, ...added], rest)) continue;
     const root = [authorities.servers, move?.successor].find((each) => each && findChain(first, [each], rest));
-    if (root === undefined) return false;
+    if (root === undefined) {
+      change.obstacles.push(t`The members’ certificates come from ${first.info.issuer}. Add that CA to ${file.path}.`);
+      return false;
+    }
     added.push(root);
   }
   if (added.length === 0) return true;
   if (held.length > MAX_BUNDLE || !isReplaceable(change, file)) return false;
+  const [first] = held;
+  const isOurs = [...Object.values(authorities), move?.successor].some((ca) => ca && hasCa(held, ca));
+  if (first !== undefined && !isOurs) {
+    const consent = { kind: 'foreign' as const, path: file.path, subject: labelCa(evidence, first) };
+    if (!hasConsent(change, consent, context)) return false;
+  }
 
   change.installations.push({ target: file, certificates: [...trusted, ...added] });
   change.faults.add('trust');
   if (trusted.length < held.length) change.faults.add('dates');
   if (held.length === 0) change.faults.add('file');
-  for (const ca of added) change.summary.push(t`Add the CA "${nameCertificate(ca)}" to ${file.path}.`);
+  for (const ca of added) change.summary.push({ text: t`Add the CA ${labelCa(evidence, ca)} to ${file.path}.` });
   return true;
 }
 
 function planOwnCertificate(change: MemberChange, context: Context): boolean {
-  const { evidence, now } = context;
+  const { evidence, move, now } = context;
   const { certificate: file, key } = evidence.client ?? {};
   const requirements = listRequirements(context);
   if (requirements.verifiers.length === 0) return true;
@@ -80,22 +94,39 @@ function planOwnCertificate(change: MemberChange, context: Context): boolean {
   if ((leaf.info.isCa && !leaf.info.selfSigned) || !isReplaceable(change, file)) return false;
   // The user has given a CA's own pair.
   if (requirements.verifiers.flat().some(({ info }) => info.publicKey === leaf.info.publicKey)) return false;
-  for (const fault of faults) change.faults.add(fault);
+  if (mayBeRevoked(leaf, evidence)) {
+    change.obstacles.push(t`${file.path} may be revoked, so its key is not signed again. Use another certificate.`);
+    return false;
+  }
 
-  const cas = listCas(evidence).filter((each) => isValid(each, now));
-  const chain = completeChain(leaf, requirements, cas);
+  const cas = listCas(evidence);
+  const chain = completeChain(
+    leaf,
+    requirements,
+    cas.filter((each) => isValid(each, now)),
+  );
+  const isOurs = completeChain(leaf, requirements, [...rest, ...cas]) ?? findChain(leaf, move?.lost ?? [], cas);
+  if (isOurs === undefined) {
+    const { subject, issuer } = leaf.info;
+    const ca = cas.find((each) => isIssuedBy(leaf, each));
+    const consent = { kind: 'foreign' as const, path: file.path, subject, issuer: ca ? labelCa(evidence, ca) : issuer };
+    if (!hasConsent(change, consent, context)) return false;
+    change.losses.push({
+      id: 'client-moved',
+      what: t`${file.path} will stop working with other clusters.`,
+      why: t`Its present issuer is ${consent.issuer}. The previous file is kept beside it.`,
+    });
+  }
+  for (const fault of faults) change.faults.add(fault);
   if (chain !== undefined && faults.join() === 'trust') {
     change.installations.push({ target: file, certificates: [leaf, ...chain] });
-    change.summary.push(t`Put the certificate, followed by its intermediate CAs, in ${file.path}.`);
-    return true;
-  }
-  reissue(change, { file, key, leaf, name: 'own-client' }, context);
-  if (chain === undefined && !leaf.info.selfSigned)
-    change.summary.push(
-      t`It will no longer work with clusters that trust only its present issuer, ${leaf.info.issuer}.`,
-    );
+    change.summary.push({ text: t`Put the certificate, followed by its intermediate CAs, in ${file.path}.` });
+  } else reissue(change, { file, key, leaf, name: 'own-client' }, context);
   return true;
 }
+
+const mayBeRevoked = ({ info }: StoredCertificate, evidence: Evidence): boolean =>
+  isRevokedKey(evidence, info.publicKey) || hasUnknownRevocations(evidence);
 
 interface ClientPair {
   file: FileEvidence;
@@ -103,8 +134,8 @@ interface ClientPair {
   leaf: StoredCertificate;
 }
 
-/** Certificates of the members' client CA that have expired, have their key beside them, and were not superseded by a newer one. */
-export function listExpiredClients(member: MemberEvidence, now: number): ClientPair[] {
+/** Expired certificates of the members' client CA that have their key beside them, and were neither revoked nor superseded. */
+export function listExpiredClients(evidence: Evidence, member: MemberEvidence, now: number): ClientPair[] {
   const { name, files, resources } = member;
   const nearby = resources?.nearby ?? [];
   const all = [...Object.values(files), ...nearby].flatMap((file) => readCertificates(file, name));
@@ -116,6 +147,7 @@ export function listExpiredClients(member: MemberEvidence, now: number): ClientP
     const { publicKey, subject, extendedKeyUsage } = leaf.info;
     const key = nearby.find((each) => each.key?.publicKey === publicKey && !inUse.includes(each.path));
     if (key === undefined || extendedKeyUsage?.includes('clientAuth') === false) return [];
+    if (mayBeRevoked(leaf, evidence)) return [];
     if (all.some((each) => each.info.subject === subject && isValid(each, now))) return [];
     return findChain(leaf, trusted, all) === undefined || isCopy(file) ? [] : { file, key, leaf };
   });
@@ -128,7 +160,7 @@ export function planHostClients(change: MemberChange, context: Context): void {
   const { member } = change;
   const { evidence, authorities, now } = context;
   const ownPath = member.facts?.isThisComputer ? evidence.client?.certificate?.path : undefined;
-  const pairs = listExpiredClients(member, now).filter(
+  const pairs = listExpiredClients(evidence, member, now).filter(
     ({ file }) => isReplaceable(change, file) && (ownPath === undefined || posix.resolve(ownPath) !== file.path),
   );
   for (const [index, pair] of pairs.entries()) {
@@ -138,16 +170,16 @@ export function planHostClients(change: MemberChange, context: Context): void {
     const canSign = listKeyCopies(evidence, signer).length > 0 || isMoving(context, authorities.clients);
     // A missing key for these must not hold up the repair of other faults.
     if (!canSign && context.findings.length > 0) continue;
+    // It may have been left to expire on purpose.
+    const consent = { kind: 'unused' as const, path: pair.file.path, subject: pair.leaf.info.subject };
+    if (listUsers(member, pair.file).length === 0 && !hasConsent(change, consent, context)) continue;
     reissue(change, { ...pair, name: `${toFileName(context, member.name)}-client-${index + 1}` }, context);
   }
 }
 
 function reissue(change: MemberChange, { file, key, leaf, name }: ClientPair & { name: string }, context: Context) {
-  const requirements = listRequirements(context);
-  const { signer, chain } = chooseSigner(leaf, requirements, context);
-  const { added: _, ...identity } = describeIdentity(leaf, requirements, change.member, []);
-  const usages = leaf.info.extendedKeyUsage?.includes('serverAuth') ? ['serverAuth', 'clientAuth'] : ['clientAuth'];
-  const issuance = { ...identity, name, usages, keyPath: key.path, isNewKey: false, signer, replaces: leaf };
-  change.installations.push({ target: file, issuance, certificates: chain, isOfClient: true });
-  change.summary.push(t`Reissue the client certificate ${file.path}.`);
+  const subject = { name, member: change.member, ports: [], key, isNewKey: false, previous: leaf };
+  const issuance = describeCertificate(subject, listRequirements(context), context);
+  change.installations.push({ target: file, issuance, certificates: issuance.chain, isOfClient: true });
+  change.summary.push({ text: t`Reissue the client certificate ${file.path}.`, issuance });
 }

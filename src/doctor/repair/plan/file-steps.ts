@@ -6,36 +6,51 @@ import { readCertificates } from './certificates.ts';
 import type { Cluster, Installation, MemberChange } from './change.ts';
 import { type HostRecord, requireState } from './host-record.ts';
 import { asRoot, inFolder, toWord } from './shell.ts';
-import type { Step, Task } from './task.ts';
+import { type FileUndo, type Step, type Task, withFallback } from './task.ts';
+import { testInstallation } from './test-installation.ts';
 import { WorkFiles } from './work-files.ts';
 
 /** An installation, and the work files that make up its content. */
 type Prepared = Installation & { parts: string[] };
 
-/** @returns `listDeferred`: the steps that have to wait until all members trust a new CA */
-export function listFileSteps(
+/** When a file is installed: with the others at first, just before its member's restart, or once all members trust a new CA. */
+type Time = 'first' | 'restart' | 'deferred';
+
+export interface FileSteps {
+  /** Sign and check the certificates. They change nothing. */
+  preparation: Step[];
+  /** Call it in the order of the steps. */
+  install(time: Time, change: MemberChange): Step[];
+}
+
+/** A running etcd does not read its CA files, so they can be tested only by its restart. */
+function getTime({ isDeferred, ports, isOfClient }: Installation, { member, hasNewCa }: MemberChange): Time {
+  if (isDeferred) return 'deferred';
+  return member.process !== undefined && hasNewCa && ports === undefined && !isOfClient ? 'restart' : 'first';
+}
+
+export function planFileSteps(
   changes: readonly MemberChange[],
   records: ReadonlyMap<MemberChange, HostRecord>,
   cluster: Cluster,
-): { steps: Step[]; listDeferred(): Step[] } {
+): FileSteps {
   const work = new WorkFiles(cluster);
-  const prepared = changes.map((change) => {
-    const { member, installations } = change;
-    const files = installations.map((each) => {
+  const prepare = ({ member, installations }: MemberChange): Prepared[] =>
+    installations.map((each) => {
       const parts = each.certificates.map((certificate) => work.provide(certificate, member.name));
       return { ...each, parts: each.issuance ? [work.issue(each.issuance, member), ...parts] : parts };
     });
-    return { change, files };
-  });
-  const list = (isDeferred: boolean): Step[] =>
-    prepared.flatMap(({ change, files: all }) => {
-      const files = all.filter((each) => (each.isDeferred ?? false) === isDeferred);
-      const own = isDeferred ? { ...change, commands: [], opened: [], replaced: [] } : change;
+  const prepared = new Map(changes.map((change) => [change, prepare(change)]));
+  return {
+    preparation: work.listSteps(),
+    install(time, change) {
+      const files = (prepared.get(change) ?? []).filter((each) => getTime(each, change) === time);
+      const own = time === 'first' ? change : { ...change, commands: [], created: [], opened: [], renewed: [] };
       if (files.length + own.commands.length === 0) return [];
       const record = records.get(change);
-      return record ? installOnHost(own, files, record, cluster) : installHere(files, cluster);
-    });
-  return { steps: [...work.listSteps(), ...list(false)], listDeferred: () => list(true) };
+      return [record ? installOnHost(own, files, record, cluster) : installHere(files, cluster)];
+    },
+  };
 }
 
 /** @returns the task that joins the parts of each file, and the results */
@@ -62,32 +77,40 @@ function assemble(host: string, files: readonly Prepared[], cluster: Cluster): {
   return { task, results };
 }
 
+/** Tests the member afterward, and puts its files back if anything fails. */
 function installOnHost(change: MemberChange, files: readonly Prepared[], record: HostRecord, cluster: Cluster): Step {
-  const { member, commands, opened, replaced, summary } = change;
+  const { member, commands, created, opened, renewed, summary } = change;
+  const host = member.name;
   const listPaths = (exists: boolean) => files.flatMap(({ target }) => (target.exists === exists ? target.path : []));
-  const { before, after, undo } = record.guard({
-    replaced: [...listPaths(true), ...replaced],
-    created: listPaths(false),
+  const { before, after, putBack, undo } = record.guard({
+    replaced: listPaths(true),
+    created: [...listPaths(false), ...created],
+    renewed,
     opened,
   });
-  const { task, results } = assemble(member.name, files, cluster);
+  const { task, results } = assemble(host, files, cluster);
   const installs = files.map(({ target }, index) => {
-    const paths = `${inFolder(cluster, member.name, results[index] ?? '')} ${toWord(target.path)}`;
-    // cp keeps the owner and mode of the file, and a container's mount of it.
-    return target.exists ? `cp ${paths}` : `install -D -m 644 ${paths}`;
+    const [from, to] = [inFolder(cluster, host, results[index] ?? ''), toWord(target.path)];
+    // Writing into the file keeps its owner and mode, and a container's mount of it. BusyBox's cp would not.
+    return target.exists ? `tee ${to} <${from} >/dev/null` : `install -D -m 644 ${from} ${to}`;
   });
-  task.commands.push(...before, ...[...installs, ...commands].map((each) => asRoot(member, each)), after);
+  const test = testInstallation(change, files, cluster);
+  task.commands.push(...before, ...test.before);
+  const changes = [...[...installs, ...commands].map((each) => asRoot(member, each)), ...after, ...test.after];
+  const report = { host, commands: [`echo ${toWord(t`The previous files of ${host} were put back.`)}`] };
 
   const sentences = files.map(({ target }) => t`Install ${target.path}.`);
-  if (files.length === 0) sentences.push(...summary);
+  if (files.length === 0) sentences.push(...summary.filter(({ issuance }) => !issuance).map(({ text }) => text));
   else if (commands.length > 0) sentences.push(t`Correct the file access.`);
-  return { host: member.name, text: sentences.join(' '), tasks: [task], undo: [undo] };
+  if (test.after.length > 0) sentences.push(t`Test the member.`);
+  const tasks = [task, ...withFallback([{ host, commands: changes }], [putBack, report])];
+  return { host, text: sentences.join(' '), tasks, undo: [undo] };
 }
 
 /** The client's files. This computer may be a Mac, whose stat has other options. */
 function installHere(files: readonly Prepared[], cluster: Cluster): Step {
   const { task, results } = assemble(CLIENT, files, cluster);
-  const restores: string[] = [];
+  const backups: FileUndo[] = [];
   for (const [index, { target }] of files.entries()) {
     const { path, modifiedAt } = target;
     const file = results[index] ?? '';
@@ -102,12 +125,12 @@ function installHere(files: readonly Prepared[], cluster: Cluster): Step {
       `cp ${inFolder(cluster, CLIENT, file)} ${word}`,
     );
     task.operations?.push({ kind: 'replace', file, path, backup, modifiedAt });
-    restores.push(`(test ! -e ${copy} || { cp -p ${copy} ${word} && rm ${copy}; })`);
+    backups.push({ path, backup });
   }
   return {
     host: CLIENT,
     text: files.map(({ target }) => t`Install ${target.path}.`).join(' '),
     tasks: [task],
-    undo: [{ id: 'client', host: CLIENT, tasks: [{ host: CLIENT, commands: restores }] }],
+    files: backups,
   };
 }

@@ -6,10 +6,11 @@
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
-import { uniqueBy } from '../../../base/unique.ts';
+import { unique, uniqueBy } from '../../../base/unique.ts';
+import type { MemberEvidence } from '../../evidence.ts';
 import type { Cluster, MemberChange } from './change.ts';
 import { asRoot, toWord } from './shell.ts';
-import { OUTDATED, type Undo } from './task.ts';
+import { type HostUndo, OUTDATED, type Task } from './task.ts';
 
 export const locateBackups = ({ stamp }: Pick<Cluster, 'stamp'>): string => `/var/backups/etcd-fix-${stamp}`;
 
@@ -19,53 +20,67 @@ export function requireState(conditions: readonly string[]): string {
   return `{ ${conditions.join(' &&\n    ')} ||\n    { echo ${toWord(message)}; (exit ${OUTDATED}); }; }`;
 }
 
+/**
+ * An interrupted run may not have come to that script, or it has already run.
+ * @param argument `keep` leaves the files that the step created, which a running member may still use
+ */
+export const runUndoScript = (member: MemberEvidence, path: string, argument = ''): string =>
+  `(${asRoot(member, `test ! -e ${toWord(path)}`)} || ${asRoot(member, `sh ${toWord(path)} ${argument}`.trim())})`;
+
 /** What a step is about to change. */
-export interface Targets {
-  /** Files or folders. */
+interface Targets {
   replaced?: readonly string[];
   created?: readonly string[];
-  /** Only their owner or mode changes. */
+  /** Another program rewrites those of them that exist. */
+  renewed?: readonly string[];
+  /** Files and folders of which only the owner or mode changes. */
   opened?: readonly string[];
 }
 
-export interface GuardedStep {
+interface GuardedStep {
   /** Checks the state, and saves what the step changes. */
   before: string[];
-  /** Follows the step's last change to a file. */
-  after: string;
-  undo: Undo;
+  /** Follows the step's last change to a file, and records the result. */
+  after: string[];
+  /** Takes back this step and the earlier ones since the last restart. */
+  putBack: Task;
+  undo: HostUndo;
 }
 
 export class HostRecord {
   readonly #change: MemberChange;
   readonly #folder: string;
+  readonly #inspectedAt: number;
   #steps = 0;
   /** The first step since the last restart. */
   #first = 1;
+  #created: string[] = [];
 
   constructor(change: MemberChange, cluster: Cluster) {
     this.#change = change;
     this.#folder = locateBackups(cluster);
+    this.#inspectedAt = cluster.evidence.at;
   }
 
   /** Call it in the order of the steps. */
   guard(targets: Targets): GuardedStep {
     this.#steps += 1;
-    const { member } = this.#change;
+    this.#created = [...this.#created, ...(targets.created ?? [])];
+    const host = this.#change.member.name;
     const scripts: string[] = [];
     for (let step = this.#steps; step >= this.#first; step--) scripts.push(this.#locateScript(step));
-    // An interrupted run may not have come to the last one.
-    const commands = scripts.map((path) => `(${this.#asRoot(`test ! -e ${path}`)} || ${this.#asRoot(`sh ${path}`)})`);
     return {
       before: [...this.#checkState(), ...this.#save(targets)],
-      after: this.#asRoot(`touch ${this.#locateScript(this.#steps)}`),
-      undo: { id: `${this.#first} ${member.name}`, host: member.name, tasks: [{ host: member.name, commands }] },
+      after: [...this.#recordResult(targets), this.#asRoot(`touch ${this.#locateScript(this.#steps)}`)],
+      putBack: { host, commands: scripts.map((path) => runUndoScript(this.#change.member, path)) },
+      undo: { id: `${this.#first} ${host}`, host, scripts, created: this.#created },
     };
   }
 
   /** From now on, the member has served with the changes so far, so a failed step keeps them. */
   markRestarted(): void {
     this.#first = this.#steps + 1;
+    this.#created = [];
   }
 
   #asRoot(command: string): string {
@@ -80,26 +95,43 @@ export class HostRecord {
   #checkState(): string[] {
     const files = listWatchedFiles(this.#change);
     const conditions = [this.#asRoot(`test ! -e ${this.#locateScript(this.#steps)}`)];
+    const { manager, clock } = this.#change.member;
+    // Its time changes with a new drop-in.
+    const dropIns = manager?.kind === 'systemd' ? [toWord(`/etc/systemd/system/${manager.name}.service.d`)] : [];
     if (this.#steps === 1) {
       const times = files.flatMap(({ modifiedAt }) => (modifiedAt === undefined ? [] : modifiedAt / 1000));
       conditions.push(`test "$(${this.#asRoot('stat -Lc %Y "$@"')} 2>/dev/null | xargs)" = "${times.join(' ')}"`);
+      const inspectedAt = (this.#inspectedAt + (clock?.skewMs ?? 0) + (clock?.errorMs ?? 0)) / 1000;
+      conditions.push(
+        ...dropIns.map((path) => `test -z "$(find ${path} -maxdepth 0 -newermt @${inspectedAt} 2>/dev/null)"`),
+      );
     } else {
       const previous = this.#locateScript(this.#steps - 1);
-      const findNewer = this.#asRoot(`find -L "$@" -maxdepth 0 -newer ${previous}`);
+      const findNewer = this.#asRoot(`find -L ${['"$@"', ...dropIns].join(' ')} -maxdepth 0 -newer ${previous}`);
       conditions.push(this.#asRoot(`test -e ${previous}`), `test -z "$(${findNewer} 2>/dev/null)"`);
     }
     return [`set -- ${files.map(({ path }) => toWord(path)).join(' ')}`, requireState(conditions)];
   }
 
-  #save({ replaced = [], created = [], opened = [] }: Targets): string[] {
+  #save({ replaced = [], created = [], renewed = [], opened = [] }: Targets): string[] {
     const script = this.#locateScript(this.#steps);
     const locateCopy = (path: string): string =>
       `${this.#folder}/${this.#steps}.${[...replaced, ...created].indexOf(path) + 1}-${posix.basename(path)}`;
+    const archive = `${this.#folder}/${this.#steps}.tar`;
     const lines = [
       'set -e',
-      // cp keeps a link to the file, and a container's mount of it.
-      ...replaced.map((path) => `cp -aT ${quote(locateCopy(path))} "$(readlink -f ${quote(path)})"`),
-      ...created.map((path) => `test ! -e ${quote(path)} || mv ${quote(path)} ${quote(locateCopy(path))}`),
+      // It refuses to overwrite a later change.
+      'test ! -s $0.sum || sha256sum -c $0.sum >/dev/null',
+      'rm -f $0.sum $0.modes',
+      // Writing into the file keeps its owner, a link to it, and a container's mount of it.
+      ...replaced.map((path) => {
+        const [copy, file] = [quote(locateCopy(path)), quote(path)];
+        return `cmp -s ${copy} ${file} || { cp -pL ${file} ${copy}.undone; cat ${copy} >${file}; }`;
+      }),
+      ...(renewed.length > 0 ? [`tar -xpf ${archive} -C /`] : []),
+      ...created.map(
+        (path) => `test x$1 = xkeep || test ! -e ${quote(path)} || mv ${quote(path)} ${quote(locateCopy(path))}`,
+      ),
     ];
     const append = `| ${this.#asRoot(`tee -a ${script}`)} >/dev/null`;
     const saveAccess = (path: string): string => {
@@ -107,11 +139,31 @@ export class HostRecord {
       const format = toWord(`chown %u:%g ${word}; chmod %a ${word}`);
       return `${this.#asRoot(`stat -Lc ${format} ${toWord(path)}`)} ${append}`;
     };
+    const existing = `$(${this.#asRoot(`ls -d ${renewed.map(toWord).join(' ')}`)} 2>/dev/null | cut -c 2-)`;
     return [
       this.#asRoot(`mkdir -p -m 700 ${this.#folder}`),
       ...replaced.map((path) => this.#asRoot(`cp -aH ${toWord(path)} ${toWord(locateCopy(path))}`)),
-      `printf "%s\\n" ${[...lines, `mv ${script} ${script}.done`].map(toWord).join(' ')} ${append}`,
+      ...(renewed.length > 0 ? [this.#asRoot(`tar -chf ${archive} -C / ${existing}`)] : []),
+      `printf "%s\\n" ${lines.map(toWord).join(' ')} ${append}`,
       ...opened.map(saveAccess),
+      `echo ${toWord('mv $0 $0.done')} ${append}`,
+    ];
+  }
+
+  /** An undo compares the files with this. sha256sum skips folders and missing files. */
+  #recordResult({ replaced = [], created = [], renewed = [], opened = [] }: Targets): string[] {
+    const record = (command: string, paths: readonly string[], ending: string): string[] => {
+      const save = this.#asRoot(`tee ${this.#locateScript(this.#steps)}.${ending}`);
+      const words = paths.map(toWord).join(' ');
+      return paths.length === 0 ? [] : [`${this.#asRoot(`${command} ${words}`)} 2>/dev/null | ${save} >/dev/null`];
+    };
+    // The previous files may not fit TLS files that are newer than the repair. A revocation list fits any.
+    const related = [this.#change.member.files, this.#change.files]
+      .flatMap((files) => Object.entries(files))
+      .flatMap(([role, { path, inside }]) => (role.endsWith('-crl') || inside?.mounted === false ? [] : path));
+    return [
+      ...record('sha256sum', unique([...replaced, ...created, ...renewed, ...opened, ...related]), 'sum'),
+      ...record('stat -Lc "%u:%g:%a %n"', opened, 'modes'),
     ];
   }
 }
@@ -124,5 +176,5 @@ function listWatchedFiles({ member, installations }: MemberChange): { path: stri
       inside?.mounted !== false && !newKeys.includes(path) && (!exists || modifiedAt !== undefined),
   );
   const settings = Object.values(member.resources?.places ?? {}).filter(({ modifiedAt }) => modifiedAt !== undefined);
-  return uniqueBy([...files, ...settings], ({ path }) => path);
+  return uniqueBy([...files, ...settings, ...(member.nextStart?.files ?? [])], ({ path }) => path);
 }

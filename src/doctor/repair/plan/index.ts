@@ -1,7 +1,9 @@
 /** Attaches the steps of a repair to the findings that it fixes, or the reason why there are none. */
 
 import { cleanLine } from '../../../base/clean.ts';
+import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
 import { getTrueTime } from '../../checks/clocks.ts';
 import { hasAutoTls } from '../../checks/handshakes.ts';
 import type { Evidence } from '../../evidence.ts';
@@ -10,7 +12,9 @@ import type { Diagnosis, Finding, FixStep } from '../../types.ts';
 import { isRepairable, NOT_REPAIRED, REPAIRED } from './causes.ts';
 import { type MemberChange, NoStepsError } from './change.ts';
 import { listExpiredClients } from './clients.ts';
-import { hasCrashed, planRepair, type Repair } from './repair.ts';
+import { listUsers } from './ownership.ts';
+import { listOpenConsents, planRepair, type Repair } from './repair.ts';
+import { hasCrashed } from './restart-steps.ts';
 import { formatSteps } from './shell.ts';
 
 const isSure = ({ certainty }: Finding): boolean => certainty !== 'possible';
@@ -24,10 +28,16 @@ export function addFixSteps(diagnosis: Diagnosis, evidence: Evidence): Diagnosis
     id === 'member-down' && under === undefined && evidence.members.some(hasCrashed);
   if (findings.some((each) => isSure(each) && (isRepairable(each.id) || isCrash(each)))) {
     try {
-      findings = attachRepair(findings, planRepair(evidence, findings));
+      const repair = planRepair(evidence, findings);
+      findings = blameOwnFiles(attachRepair(findings, repair), repair);
+      reason = repair.changes.flatMap(({ obstacles }) => obstacles).map(cleanLine)[0];
     } catch (error) {
       if (!(error instanceof NoStepsError)) throw error;
       reason = cleanLine(error.message);
+      const replaces = listOpenConsents(evidence, findings).map(({ path }) => cleanLine(path));
+      findings = findings.map((each) =>
+        replaces.length > 0 && isRepairable(each.id) ? { ...each, fix: { ...each.fix, replaces } } : each,
+      );
     }
   }
   return {
@@ -51,6 +61,7 @@ function explainNoSteps(finding: Finding, reason: string): Finding {
   const { id, fix } = finding;
   const noSteps = isRepairable(id) ? reason : NOT_REPAIRED[id];
   if (noSteps === undefined || !isSure(finding) || fix.steps !== undefined || fix.partOf !== undefined) return finding;
+  if (fix.isOfOtherCluster) return finding;
   return { ...finding, fix: { ...fix, noSteps, words: [...fix.words, t`No exact steps are available. ${noSteps}`] } };
 }
 
@@ -60,6 +71,41 @@ function attachRepair(findings: readonly Finding[], repair: Repair): Finding[] {
     (each) => isSure(each) && listRepaired(each, repair).length > 0 && (repair.isClientSound || isOfMembers(each)),
   );
   return findings.map((each) => (fixed.includes(each) ? attach(each, fixed[0] ?? each, repair, steps) : each));
+}
+
+const FOREIGN_CAUSES: readonly string[] = [...REPAIRED.trust, ...REPAIRED.dates];
+
+/** The members agree with each other, so the files that the doctor was given are the odd ones out. */
+function blameOwnFiles(findings: readonly Finding[], { changes, cluster }: Repair): Finding[] {
+  const foreign = changes
+    .flatMap(({ consents }) => consents)
+    .filter(({ kind, path }) => kind === 'foreign' && !cluster.mayReplace(path));
+  const isAboutThem = (each: Finding) =>
+    isSure(each) && FOREIGN_CAUSES.includes(each.id) && !each.fix.steps && !each.fix.partOf;
+  const first = findings.find(isAboutThem);
+  if (foreign.length === 0 || first === undefined) return [...findings];
+  const replaces = foreign.map(({ path }) => cleanLine(path));
+  const members = changes.filter(({ member }) => member.name !== CLIENT);
+  const isSound = members.every(({ member, faults }) => member.process !== undefined && faults.size === 0);
+  const files = formatList(replaces);
+  const verdict = isSound
+    ? t`The cluster works, and its members agree with each other. These files come from another CA: ${files}.`
+    : t`The members agree on their CA. These files come from another CA: ${files}.`;
+  const words = [
+    t`Use this cluster’s own client files. Yours may belong to another cluster, so --fix asks before it replaces them.`,
+  ];
+  const blamed = {
+    title: t`The client’s files belong to another CA`,
+    hosts: [CLIENT],
+    evidence: [verdict, ...first.evidence],
+  };
+  return findings.map((each) => {
+    if (!isAboutThem(each)) return each;
+    const fix = { words, commands: [], replaces, isOfOtherCluster: true as const };
+    return each === first
+      ? { ...each, ...blamed, fix }
+      : { ...each, hosts: [CLIENT], under: each.under ?? first.id, fix };
+  });
 }
 
 const isOfMembers = ({ hosts }: Finding): boolean => hosts.length !== 1 || hosts[0] !== CLIENT;
@@ -91,7 +137,15 @@ function attach(finding: Finding, first: Finding, repair: Repair, steps: FixStep
 /** No handshake of the doctor uses these files, and no program may either, so they are no finding. */
 export const warnOfExpiredClients = (evidence: Evidence): string[] =>
   evidence.members.flatMap((member) =>
-    listExpiredClients(member, getTrueTime(evidence)).map(({ file }) =>
-      cleanLine(t`${member.name}: the client certificate ${file.path} has expired; --fix reissues it.`),
+    listExpiredClients(evidence, member, getTrueTime(evidence)).map(({ file }) =>
+      cleanLine(
+        listUsers(member, file).length > 0
+          ? t`${member.name}: the client certificate ${file.path} has expired; --fix reissues it.`
+          : t`${member.name}: the client certificate ${file.path} has expired, and no program there uses it. To reissue it, add --fix --replace ${quote(file.path)}.`,
+      ),
     ),
   );
+
+/** Whether `--fix` has something to plan, or to ask. */
+export const canRepair = ({ findings, ownCluster }: Diagnosis): boolean =>
+  ownCluster === undefined && findings.some(({ fix }) => (fix.steps ?? fix.replaces) !== undefined);

@@ -1,12 +1,22 @@
 /** Plans the certificate and key of each port. Files that are already on the host come before new ones. */
 
 import { posix } from 'node:path';
+import { formatList, formatSome } from '../../../base/format.ts';
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
 import { isValidForHost } from '../../../pki/hostname.ts';
 import type { FileEvidence } from '../../evidence.ts';
 import { parseUrl } from '../../queries.ts';
-import { isSameCa, isValid, listCas, readCertificates, type StoredCertificate } from './certificates.ts';
+import { needsCopy } from './access.ts';
+import {
+  findChain,
+  isSameCa,
+  isValid,
+  labelCa,
+  listCas,
+  readCertificates,
+  type StoredCertificate,
+} from './certificates.ts';
 import {
   assignFile,
   canOverwrite,
@@ -14,6 +24,7 @@ import {
   type Fault,
   hasFinding,
   type Installation,
+  type Issuance,
   listHostFiles,
   type MemberChange,
   markCutOff,
@@ -21,8 +32,11 @@ import {
   type Port,
   ROLES,
 } from './change.ts';
-import { chooseSigner, describeIdentity } from './identity.ts';
+import { describeCertificate } from './identity.ts';
+import { listHostNames, listIssuedNames } from './names.ts';
+import { isForeignFile, isRenewedElsewhere } from './ownership.ts';
 import { type Context, completeChain, listDefects, listRequirements } from './requirements.ts';
+import { isRevokedKey } from './revocations.ts';
 import { toFileName } from './shell.ts';
 
 export function planKeyPairs(change: MemberChange, context: Context): void {
@@ -85,6 +99,11 @@ function planPair(change: MemberChange, ports: Port[], context: Context): void {
   }
 
   const requirements = listRequirements(change, ports, context);
+  const [forbidden] = requirements.forbiddenNames ?? [];
+  if (forbidden !== undefined)
+    change.obstacles.push(
+      t`The CA’s name constraints do not permit ${forbidden}. Use one of these names: ${formatSome(listHostNames(leaf))}.`,
+    );
   const cas = [...held, ...listCas(evidence)].filter((each) => each.info.isCa && isValid(each, now));
   const chain = completeChain(leaf, requirements, cas);
   const faults = listDefects(leaf, requirements, now);
@@ -101,7 +120,7 @@ function planPair(change: MemberChange, ports: Port[], context: Context): void {
   if (isComplete) return;
   change.faults.add(held[0] === leaf ? 'trust' : 'file');
   const path = install(change, { ports, certificates: [leaf, ...chain] }, context);
-  change.summary.push(t`Put the certificate, followed by its intermediate CAs, in ${path}.`);
+  change.summary.push({ text: t`Put the certificate, followed by its intermediate CAs, in ${path}.` });
 }
 
 function reissue(
@@ -124,20 +143,43 @@ function reissue(
   if (key === undefined || (isNewKey && key.exists)) key = chooseNewFile(member, `${kind}-key`, context);
   for (const each of ports) assignFile(change, ROLES[each].key, key);
 
-  const { signer, chain } = chooseSigner(leaf, requirements, context);
-  const { added, ...identity } = describeIdentity(isForeign ? undefined : leaf, requirements, member, ports);
+  if (!isNewKey && isRevokedKey(context.evidence, key.key?.publicKey))
+    throw new NoStepsError(
+      t`The certificate of ${key.path} on ${member.name} is revoked, so that key is not signed again.`,
+    );
+  assertPrivateIssuer(change, { port, leaf }, context);
+
   const name = `${toFileName(context, member.name)}-${kind}`;
-  const issuance = { ...identity, name, usages: ['serverAuth', 'clientAuth'], keyPath: key.path, isNewKey, signer };
+  const subject = { name, member, ports, key, isNewKey, previous: leaf, isForeign };
+  const issuance = describeCertificate(subject, requirements, context);
+  const { signer, chain } = issuance;
   const isDeferred = !isNewKey && mustWaitForTrust(change, { ports, leaf, signer }, context);
   const path = install(change, { ports, issuance, certificates: chain, isDeferred }, context);
   change.awaitsCertificate ||= isDeferred;
   for (const each of ports) change.presents[each] = [signer, ...chain];
   for (const fault of faults) change.faults.add(fault);
 
-  if (isNewKey) change.summary.push(t`Create the key ${key.path}.`);
-  if (faults.includes('name')) change.summary.push(t`Reissue ${path} with ${added.join(', ')} in its SANs.`);
-  else if (faults.includes('usage')) change.summary.push(t`Reissue ${path} with serverAuth and clientAuth.`);
-  else change.summary.push(t`Reissue ${path} from the cluster’s CA.`);
+  if (isNewKey) change.summary.push({ text: t`Create the key ${key.path}.` });
+  const added = listIssuedNames(issuance).filter((each) => leaf === undefined || !isValidForHost(leaf.info, each));
+  let text = t`Reissue ${path} from the CA ${labelCa(context.evidence, signer)}.`;
+  if (faults.includes('name')) text = t`Reissue ${path} with ${added.join(', ')} in its SANs.`;
+  else if (faults.includes('usage')) text = t`Reissue ${path} with ${formatList(issuance.usages)}.`;
+  change.summary.push({ text, issuance });
+}
+
+/** Clients trust a certificate from an ACME client through a public CA, which no private one can replace. */
+function assertPrivateIssuer(
+  { member }: MemberChange,
+  { port, leaf }: { port: Port; leaf: StoredCertificate | undefined },
+  { evidence }: Context,
+): void {
+  const file = member.files[ROLES[port].certificate];
+  if (leaf === undefined || file === undefined || !isRenewedElsewhere(file)) return;
+  const roots = listCas(evidence).filter(({ info }) => info.selfSigned);
+  if (leaf.info.selfSigned || findChain(leaf, roots, listCas(evidence))) return;
+  throw new NoStepsError(
+    t`Another program renews ${file.path} on ${member.name}, from a CA that is not the cluster’s.`,
+  );
 }
 
 /** The other members would reject a certificate from a new CA, while they still accept the present one. */
@@ -164,6 +206,10 @@ function isOfOtherMember({ info }: StoredCertificate, { member }: MemberChange, 
   return owners.length === 1 && owners[0] !== member;
 }
 
+/** The clients of another program that uses the same certificate may not trust that CA. */
+const changesCa = (issuance: Issuance | undefined, { evidence }: Context): boolean =>
+  issuance?.previous !== undefined && !findChain(issuance.previous, [issuance.anchor], listCas(evidence));
+
 /** @returns the path of the certificate file */
 function install(
   change: MemberChange,
@@ -174,15 +220,23 @@ function install(
   const roles = ports.map((port) => ROLES[port].certificate);
   const { certificate, key } = ROLES[ports[0] ?? 'client'];
   const old = files[certificate];
-  // A running etcd would load the new certificate with the old key.
-  const isKeyMoving = member.process !== undefined && files[key]?.path !== member.files[key]?.path;
+  // A running etcd would load the new certificate with the old key, and a later renewal of the old pair would split it.
+  const hasOtherKey = files[key]?.path !== member.files[key]?.path;
+  const isKeyMoving =
+    (hasOtherKey && (member.process !== undefined || !files[key]?.exists)) || needsCopy(member, files[key]);
   const isCaFile = old !== undefined && old.certificates.length > 0 && old.certificates.every(({ isCa }) => isCa);
-  const isReplaced = old !== undefined && !isKeyMoving && !isCaFile && canOverwrite(change, old, roles);
+  const isReplaced =
+    old !== undefined &&
+    !isKeyMoving &&
+    !isCaFile &&
+    !needsCopy(member, old) &&
+    !(isForeignFile(member, old) && changesCa(content.issuance, context)) &&
+    canOverwrite(change, old, roles);
   if (content.isDeferred && !isReplaced)
     throw new NoStepsError(t`A new CA needs a new certificate in ${old?.path ?? ''}, which cannot be replaced safely.`);
   const target = isReplaced ? old : chooseNewFile(member, certificate, context);
   for (const role of roles) assignFile(change, role, target);
   if (!isReplaced && ports.includes('peer')) markCutOff(change, member.files['peer-cert']);
-  change.installations.push({ ...content, target });
+  change.installations.push({ ...content, target, ports });
   return target.path;
 }

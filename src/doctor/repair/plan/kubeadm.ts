@@ -1,9 +1,18 @@
 import { t } from '../../../base/language.ts';
 import { listKeyCopies } from './certificates.ts';
 import type { Cluster, MemberChange } from './change.ts';
+import { isRevokedKey } from './revocations.ts';
 import { toWord } from './shell.ts';
 
 const KUBEADM_FILE = /^\/etc\/kubernetes\/pki\/etcd\/(?:server|peer)\.crt$/;
+
+const PAIRS = `apiserver apiserver-etcd-client apiserver-kubelet-client front-proxy-client
+  etcd/server etcd/peer etcd/healthcheck-client`.split(/\s+/);
+/** What "kubeadm certs renew all" rewrites, where it exists. */
+const RENEWED_FILES = [
+  ...PAIRS.flatMap((name) => [`pki/${name}.crt`, `pki/${name}.key`]),
+  ...['admin', 'super-admin', 'controller-manager', 'scheduler'].map((name) => `${name}.conf`),
+].map((path) => `/etc/kubernetes/${path}`);
 
 /**
  * kubeadm's certificates expire together, the API server's included, so it should renew them all. It also replaces their keys, which
@@ -19,10 +28,14 @@ export function preferKubeadm(change: MemberChange, { evidence }: Cluster): bool
       ({ host, isEncrypted }) => host === member.name && !isEncrypted,
     );
   });
-  if (kubeadm === undefined || !canRenew || faults.size !== 1 || !faults.has('dates')) return false;
+  const hasRevokedFile = member.resources?.nearby.some(
+    ({ path, certificates: [first] }) => RENEWED_FILES.includes(path) && isRevokedKey(evidence, first?.publicKey),
+  );
+  if (kubeadm === undefined || hasRevokedFile || !canRenew || faults.size !== 1 || !faults.has('dates')) return false;
   change.installations = [];
-  change.replaced.push('/etc/kubernetes');
+  change.renewed.push(...RENEWED_FILES);
   change.commands.push(`${toWord(kubeadm)} certs renew all`);
-  change.summary = [t`Run "kubeadm certs renew all", then restart the other control-plane pods, as it tells you.`];
+  const text = t`Run "kubeadm certs renew all", then restart the other control-plane pods, as it tells you.`;
+  change.summary = [{ text }];
   return true;
 }

@@ -18,23 +18,28 @@ import { planCaFiles } from './ca-files.ts';
 import { markRefusingMembers, planCaMove } from './ca-move.ts';
 import { NOT_REPAIRED, REPAIRED } from './causes.ts';
 import { listKeyCopies, listSigningCas, type StoredCertificate } from './certificates.ts';
-import { type Cluster, createChange, type MemberChange, NoStepsError } from './change.ts';
+import { type Cluster, type Consent, createChange, type MemberChange, NoStepsError } from './change.ts';
+import { checkClients } from './check-clients.ts';
+import { checkRestarts } from './check-restarts.ts';
 import { planHostClients, planOwnClient } from './clients.ts';
-import { listFileSteps } from './file-steps.ts';
+import { planFileSteps } from './file-steps.ts';
 import { HostRecord } from './host-record.ts';
 import { planKeyPairs } from './key-pairs.ts';
 import { preferKubeadm } from './kubeadm.ts';
 import { planPeerAddress } from './peer-address.ts';
-import { countMembers, listRestartSteps } from './restart-steps.ts';
+import { countMembers, hasCrashed, listRestarted, listRestartSteps } from './restart-steps.ts';
 import { listTlsPorts, planSchemes } from './schemes.ts';
 import { canRestart } from './service-commands.ts';
-import { summarize } from './summary.ts';
+import { planSnapshot } from './snapshot-step.ts';
+import { type HostLoss, listLosses, summarize } from './summary.ts';
 import { mergeSteps, type Step } from './task.ts';
 
 export interface Repair {
   cluster: Cluster;
   /** What changes, and what that takes away. */
   words: string[];
+  /** What it takes away, the worst first. */
+  losses: HostLoss[];
   steps: Step[];
   /** Of each member, and last of this computer. */
   changes: readonly MemberChange[];
@@ -44,11 +49,20 @@ export interface Repair {
   missingKeys: StoredCertificate[];
 }
 
-/** @throws NoStepsError */
-export function planRepair(evidence: Evidence, given: readonly Finding[], { keepsSharedFiles = false } = {}): Repair {
-  const findings = given.filter(({ certainty }) => certainty !== 'possible');
-  const stamp = formatStamp(evidence.at).slice(0, -1).replace('T', '-');
-  const unmoved: Cluster = { evidence, findings, now: getTrueTime(evidence), stamp, keepsSharedFiles };
+export const describeCluster = (evidence: Evidence, findings: readonly Finding[]): Cluster => ({
+  evidence,
+  findings: findings.filter(({ certainty }) => certainty !== 'possible'),
+  now: getTrueTime(evidence),
+  stamp: formatStamp(evidence.at).slice(0, -1).replace('T', '-'),
+  mayReplace: (path) => evidence.replaceable?.includes(path) === true,
+});
+
+/**
+ * @param mayReplace default: the files that the user has named
+ * @throws NoStepsError
+ */
+export function planRepair(evidence: Evidence, given: readonly Finding[], mayReplace?: Cluster['mayReplace']): Repair {
+  const unmoved = { ...describeCluster(evidence, given), ...(mayReplace && { mayReplace }) };
   checkEvidence(unmoved);
   const authorities = chooseAuthorities(unmoved);
   const first = planChanges(unmoved, authorities);
@@ -57,23 +71,48 @@ export function planRepair(evidence: Evidence, given: readonly Finding[], { keep
   const { members, own, isClientSound, missingKeys } = move ? planChanges(cluster, authorities) : first;
 
   const changes = [...members, own];
+  const restarted = listRestarted(members, cluster);
+  const checked = [
+    checkRestarts(
+      members.filter((each) => restarted.includes(each) || each.registration?.isToHttps),
+      cluster,
+    ),
+    checkClients(own, { ...cluster, authorities, changes: members }),
+  ];
+  for (const { member, losses } of members) losses.push(...checked.flatMap((each) => each.get(member) ?? []));
+
   const records = new Map(members.map((change) => [change, new HostRecord(change, cluster)]));
-  // Files come first: open connections outlast a bad certificate, but a restarted member could not open new ones.
-  const files = listFileSteps(changes, records, cluster);
-  const restarts = listRestartSteps(members, records, cluster, () => files.listDeferred());
-  const steps = mergeSteps([...files.steps, ...restarts]).map((step) => ({ ...step, text: cleanLine(step.text) }));
-  const words = summarize(members, own, restarts, cluster).map(cleanLine);
-  return { cluster, words, steps, changes, isClientSound, missingKeys };
+  const files = planFileSteps(changes, records, cluster);
+  // Certificates come first: open connections outlast a bad one, but a restarted member could not open new ones.
+  const installs = changes.flatMap((change) => files.install('first', change));
+  const restarts = listRestartSteps({ changes: members, restarted, records, files, cluster });
+  const snapshot = restarts.some((step) => step.restarts) ? planSnapshot(members, cluster) : undefined;
+  const all = [...files.preparation, ...(snapshot ? [snapshot] : []), ...installs, ...restarts];
+  const steps = mergeSteps(all).map((step) => ({ ...step, text: cleanLine(step.text) }));
+  const losses = listLosses(changes, steps, cluster);
+  const words = [...summarize(changes, steps), ...losses.map(({ what }) => what)].map(cleanLine);
+  return { cluster, words, losses, steps, changes, isClientSound, missingKeys };
 }
+
+/** The changes that a repair would make only if the user asks for them, and has not yet. */
+export function listOpenConsents(evidence: Evidence, findings: readonly Finding[]): HostConsent[] {
+  // Without the user's consent there may be no repair at all, as if etcd's settings cannot be edited.
+  for (const mayReplace of [undefined, () => true]) {
+    try {
+      return planRepair(evidence, findings, mayReplace)
+        .changes.flatMap(({ member, consents }) => consents.map((each) => ({ ...each, host: member.name })))
+        .filter(({ path }) => !evidence.replaceable?.includes(path));
+    } catch (error) {
+      if (!(error instanceof NoStepsError)) throw error;
+    }
+  }
+  return [];
+}
+
+export type HostConsent = Consent & { host: string };
 
 /** The faults at which etcd exits. */
 const STOPPING = ['file', 'access', 'stopped'] as const;
-
-/** Only systemd has an exit code. A static pod should always run, and the kubelet waits up to five minutes between starts. */
-export function hasCrashed({ process, notRunning, manager }: MemberEvidence): boolean {
-  if (process !== undefined || notRunning === undefined) return false;
-  return Boolean(notRunning.exitCode) || manager?.kind === 'static-pod' || /crashed/.test(notRunning.said);
-}
 
 const isInspected = (member: MemberEvidence): boolean =>
   member.resources !== undefined &&
@@ -130,7 +169,7 @@ function planStart(change: MemberChange, { findings }: Cluster): void {
   const kinds = STOPPING.filter((kind) => roots.some(({ id }) => REPAIRED[kind].some((each) => each === id)));
   if (kinds.length === 0) return;
   for (const kind of kinds) faults.add(kind);
-  change.summary.push(t`Its TLS files look correct, so starting it may be enough.`);
+  change.summary.push({ text: t`Its TLS files look correct, so starting it may be enough.` });
 }
 
 /**

@@ -1,10 +1,13 @@
 /** Commands that ask a repaired member, with whichever client and certificate are at hand. */
 
 import { t } from '../../../base/language.ts';
+import { isValidForHost } from '../../../pki/hostname.ts';
 import type { FileEvidence } from '../../evidence.ts';
-import { CLIENT, getSettingUrls, isWildcardAddress } from '../../queries.ts';
+import { CLIENT, getSettingUrls, isWildcardAddress, parseUrl } from '../../queries.ts';
 import { findChain, isValid, readCertificates } from './certificates.ts';
 import { type Cluster, listHostFiles, type MemberChange, NoStepsError, type Registration, ROLES } from './change.ts';
+import { isLearner } from './present.ts';
+import { isRevokedKey } from './revocations.ts';
 import { asRoot, toWord } from './shell.ts';
 import type { Task } from './task.ts';
 
@@ -27,7 +30,7 @@ function listClients(change: MemberChange, cluster: Cluster): Client[] {
   const clients: Client[] = [];
   const own = hasTls ? findHostOptions(change, cluster) : '';
   if (own !== undefined && (hasTls || url.startsWith('http:'))) {
-    const base = { host: member.name, url };
+    const base = { host: member.name, url: chooseUrl(change, url) };
     // The host asks its own member, whose present certificate may lack that name.
     const [insecure, skipVerify] = change.awaitsCertificate ? [' -k', ' --insecure-skip-tls-verify'] : ['', ''];
     if (curl) clients.push({ ...base, tool: 'curl', command: asRoot(member, `${CURL}${insecure}${own}`) });
@@ -40,6 +43,15 @@ function listClients(change: MemberChange, cluster: Cluster): Client[] {
   return clients;
 }
 
+/** The user may dial a name that the member's certificate does not have yet. */
+function chooseUrl({ member, presents }: MemberChange, dialed: string): string {
+  const [first] = presents.client ?? [];
+  const fits = (url: string) => first && isValidForHost(first.info, parseUrl(url)?.host ?? '');
+  if (first === undefined || first.info.isCa || fits(dialed)) return dialed;
+  const own = ['advertise-client-urls', 'listen-client-urls'].flatMap((flag) => getSettingUrls(member, flag));
+  return own.find(({ scheme, url }) => scheme === 'https' && fits(url))?.url ?? dialed;
+}
+
 /** curl and etcdctl have the same ones. */
 function formatOptions(...files: (Pick<FileEvidence, 'path'> | undefined)[]): string {
   return files
@@ -48,14 +60,14 @@ function formatOptions(...files: (Pick<FileEvidence, 'path'> | undefined)[]): st
 }
 
 /** @returns undefined if the host lacks the server's CA, or a certificate that its client port accepts */
-function findHostOptions(change: MemberChange, { now }: Cluster): string | undefined {
+function findHostOptions(change: MemberChange, { evidence, now }: Cluster): string | undefined {
   const { member, files, trusts, presents, ports, installations } = change;
   const isInstalled = (file: FileEvidence | undefined) =>
     installations.some(({ target }) => target.path === file?.path);
   const untouched = listHostFiles(member)
     .filter((file) => !isInstalled(file))
     .map((file) => ({ file, held: readCertificates(file, member.name) }))
-    .filter(({ held }) => held.every((each) => isValid(each, now)));
+    .filter(({ held }) => held.every((each) => isValid(each, now)) && !isRevokedKey(evidence, held[0]?.info.publicKey));
 
   const [server, ...intermediates] = presents.client ?? [];
   const caFiles = [...ports.map((port) => ({ file: files[ROLES[port].ca], held: trusts[port] ?? [] })), ...untouched];
@@ -74,32 +86,90 @@ function findHostOptions(change: MemberChange, { now }: Cluster): string | undef
       .filter(({ held }) => !held[0]?.info.isCa)
       .map((each) => ({ ...each, key: findKey(each.held[0]?.info.publicKey) })),
   ];
-  const accepted = pairs.find(({ key, held: [first, ...rest] }) => {
-    if (key === undefined || first === undefined || first.info.extendedKeyUsage?.includes('clientAuth') === false)
-      return false;
+  const accepted = pairs.find(({ file, key, held: [first, ...rest] }) => {
+    const issued = installations.find(({ target }) => target.path === file?.path)?.issuance;
+    const usages = issued?.usages ?? first?.info.extendedKeyUsage;
+    if (key === undefined || first === undefined || usages?.includes('clientAuth') === false) return false;
     return findChain(first, trusts.client ?? [], rest) !== undefined;
   });
   return accepted && formatOptions(ca, accepted.file, accepted.key);
 }
 
-/** @returns undefined if no client was found */
-export function waitUntilHealthy(change: MemberChange, seconds: number, cluster: Cluster): Task | undefined {
-  const { member } = change;
-  const retry = (check: string) => [
-    `(end=$(($(date +%s) + ${seconds})); until ${check}; do\n    test $(date +%s) -lt $end || exit 1; sleep 1; done)`,
-  ];
+/** A shell command that runs the check until it passes, or fails after that time. */
+export const retry = (check: string, seconds: number): string =>
+  `(end=$(($(date +%s) + ${seconds})); until ${check}; do\n    test $(date +%s) -lt $end || exit 1; sleep 1; done)`;
+
+/** A learner fails etcd's health check, so it only has to follow a leader. Without the member list, any member may be one. */
+function formatHealthCheck({ tool, command, url }: Client, learner: boolean | undefined): string {
+  const isCurl = tool === 'curl';
+  const ask = (path: string, request: string) =>
+    `${command} ${isCurl ? toWord(`${url}${path}`) : `--endpoints ${toWord(url)} ${request}`}`;
+  const health = ask('/health', 'endpoint health');
+  if (learner === false) return health;
+  const status = ask('/metrics', 'endpoint status -w json');
+  if (learner) return `${status} | grep -q ${isCurl ? '"^etcd_server_has_leader 1"' : '"leader.:[1-9]"'}`;
+  const follows = isCurl
+    ? 'grep -cE "^etcd_server_(has_leader|is_learner) 1" | grep -qx 2'
+    : 'grep "isLearner.:true" | grep -q "leader.:[1-9]"';
+  return `{ ${health} || ${status} | ${follows}; }`;
+}
+
+const findHostClient = (change: MemberChange, cluster: Cluster): Client | undefined =>
+  listClients(change, cluster).find(({ host }) => host !== CLIENT);
+
+/** A command for the member's host that succeeds if a client with the host's files is served. */
+export function askAsClient(change: MemberChange, cluster: Cluster): string | undefined {
+  const client = findHostClient(change, cluster);
+  return client && formatHealthCheck(client, isLearner(cluster.evidence, change.member));
+}
+
+function findMetricsClient({ member }: MemberChange): Client | undefined {
   const metrics = getSettingUrls(member, 'listen-metrics-urls').find(
     ({ scheme, host }) => scheme === 'http' && !isWildcardAddress(host),
   );
-  if (metrics !== undefined && member.resources?.tools.curl && member.container?.network === undefined)
-    return { host: member.name, commands: retry(`${CURL} ${toWord(`${metrics.url}/health`)}`) };
+  const isReachable = metrics !== undefined && member.resources?.tools.curl && member.container?.network === undefined;
+  return isReachable ? { host: member.name, tool: 'curl', command: CURL, url: metrics.url } : undefined;
+}
 
-  const [client] = listClients(change, cluster);
+/** A command for the member's host that succeeds if the member is healthy. */
+export function formatHostCheck(change: MemberChange, cluster: Cluster): string | undefined {
+  const client = findMetricsClient(change) ?? findHostClient(change, cluster);
+  return client && formatHealthCheck(client, isLearner(cluster.evidence, change.member));
+}
+
+/** @returns undefined if no client was found */
+export function waitUntilHealthy(change: MemberChange, seconds: number, cluster: Cluster): Task | undefined {
+  const { member } = change;
+  const client = findMetricsClient(change) ?? listClients(change, cluster)[0];
   if (client === undefined) return undefined;
-  const { host, tool, command, url } = client;
-  const request = tool === 'curl' ? toWord(`${url}/health`) : `--endpoints ${toWord(url)} endpoint health`;
-  const operations = [{ kind: 'wait' as const, member: member.name, url, seconds }];
-  return { host, commands: retry(`${command} ${request}`), operations };
+  const check = formatHealthCheck(client, isLearner(cluster.evidence, member));
+  const operations = [{ kind: 'wait' as const, member: member.name, url: client.url, seconds }];
+  return { host: client.host, commands: [retry(check, seconds)], operations };
+}
+
+/** Seconds. Above what a full database takes on an SD card. */
+const SNAPSHOT_WAIT = 300;
+
+/** @returns commands for the member's host; undefined if it has no client that the member accepts */
+export function saveSnapshot(change: MemberChange, path: string, cluster: Cluster): string[] | undefined {
+  const { member } = change;
+  const clients = listClients(change, cluster).filter(({ host }) => host !== CLIENT);
+  const client = clients.find(({ tool }) => tool === 'etcdctl') ?? clients[0];
+  if (client === undefined) return undefined;
+  const { tool, command, url } = client;
+  if (tool === 'etcdctl') {
+    const etcdctl = `${command} --endpoints ${toWord(url)}`;
+    // "snapshot save" would wait forever for a connection.
+    return [`${etcdctl} endpoint status`, `${etcdctl} --command-timeout ${SNAPSHOT_WAIT}s snapshot save ${path}`];
+  }
+  const part = `${path}.part`;
+  const download = `${command} -m ${SNAPSHOT_WAIT} ${toWord(`${url}/v3/maintenance/snapshot`)} -d {}`;
+  return [
+    `${download} | sed -n "s/.*blob.: *.\\([A-Za-z0-9+\\/=]*\\).*/\\1/p" | base64 -d | ${asRoot(member, `tee ${part}`)} >/dev/null`,
+    // A complete snapshot is whole pages and a SHA-256.
+    `test $(($(${asRoot(member, `stat -c %s ${part}`)}) % 512)) = 32`,
+    asRoot(member, `mv ${part} ${path}`),
+  ];
 }
 
 /** @param change of the member that is asked */

@@ -16,12 +16,15 @@ import {
 } from '../../queries.ts';
 import type { Authorities } from './authority.ts';
 import { isMoving } from './ca-move.ts';
-import { findChain, isSameCa, isValid, readCertificates, type StoredCertificate } from './certificates.ts';
-import { type Cluster, type Fault, hasFinding, type MemberChange, type Port } from './change.ts';
+import { findChain, isSameCa, isValid, listCas, readCertificates, type StoredCertificate } from './certificates.ts';
+import { type Cluster, type Fault, hasFinding, type MemberChange, type Port, ROLES } from './change.ts';
+import { isPermitted } from './names.ts';
 import { listRegistrations } from './schemes.ts';
 
 export interface Requirements {
   names: string[];
+  /** Needed too, but outside the CA's name constraints. */
+  forbiddenNames?: string[];
   /** Added to a new certificate, but no reason to issue one. */
   usefulNames: string[];
   usages: string[];
@@ -40,13 +43,29 @@ export interface Context extends Cluster {
 /** @param ports those that share the certificate */
 export function listRequirements(change: MemberChange, ports: readonly Port[], context: Context): Requirements {
   const all = ports.map((port) => (port === 'peer' ? ofPeerPort : ofClientPort)(change, context));
+  const wanted = unique(all.flatMap(({ names }) => names)).filter((name) => !isWildcardAddress(name));
+  const authority = all.findLast((each) => each.authority)?.authority;
+  const cas = listIssuingCas(change, ports, authority, context);
   return {
-    names: unique(all.flatMap(({ names }) => names)).filter((name) => !isWildcardAddress(name)),
+    names: wanted.filter((name) => isPermitted(name, cas)),
+    forbiddenNames: wanted.filter((name) => !isPermitted(name, cas)),
     usefulNames: all.flatMap(({ usefulNames }) => usefulNames).filter((name) => !isWildcardAddress(name)),
     usages: all.flatMap(({ usages }) => usages),
     verifiers: all.flatMap(({ verifiers }) => verifiers),
-    authority: all.findLast(({ authority }) => authority)?.authority,
+    authority,
   };
+}
+
+/** The CA, and the intermediates between it and the present certificates. */
+function listIssuingCas(
+  { member, files }: MemberChange,
+  ports: readonly Port[],
+  authority: StoredCertificate | undefined,
+  context: Context,
+): StoredCertificate[] {
+  if (authority === undefined || isMoving(context, authority)) return [];
+  const leaves = ports.flatMap((port) => readCertificates(files[ROLES[port].certificate], member.name).slice(0, 1));
+  return [authority, ...leaves.flatMap((leaf) => findChain(leaf, [authority], listCas(context.evidence)) ?? [])];
 }
 
 function ofClientPort({ member, trusts }: MemberChange, context: Context): Requirements {

@@ -1,27 +1,51 @@
 /** The steps that change settings and restart members, in an order that keeps the quorum. */
 
 import { t } from '../../../base/language.ts';
+import { getQuorum } from '../../../etcd/members.ts';
 import { evaluateQuorum } from '../../checks/quorum.ts';
+import type { MemberEvidence } from '../../evidence.ts';
 import { CLIENT, getMemberList, getSettingValue, parseInitialCluster } from '../../queries.ts';
 import type { Cluster, MemberChange, Registration } from './change.ts';
 import { editSettings, type SettingEdits } from './edit-settings.ts';
+import type { FileSteps } from './file-steps.ts';
 import type { HostRecord } from './host-record.ts';
+import { isLearner } from './present.ts';
 import { updatePeerUrls, waitUntilHealthy } from './requests.ts';
 import { withScheme } from './schemes.ts';
 import { canRestart, checkReadable, listRestartCommands, listStartCommands } from './service-commands.ts';
 import { asRoot, toWord } from './shell.ts';
-import { type Step, type Task, withFallback } from './task.ts';
+import { type HostUndo, type Step, type Task, withFallback } from './task.ts';
 
 /** Seconds. A large database on an SD card, or the kubelet, can take that long. */
-const START_WAIT = 120;
+export const START_WAIT = 120;
 /** For a member that has been healthy; it covers an election. */
-const CHECK_WAIT = 20;
+export const CHECK_WAIT = 20;
 
-/** A member that has given up on a broken cluster is started too, since the others may need it for their quorum. */
-function needsRestart({ member, settings, hasNewCa, faults }: MemberChange): boolean {
-  if (settings.size > 0 || hasNewCa) return true;
-  return member.process === undefined && (faults.size > 0 || canRestart(member));
+/** Only systemd has an exit code. A static pod should always run, and the kubelet waits up to five minutes between starts. */
+export function hasCrashed({ process, notRunning, manager }: MemberEvidence): boolean {
+  if (process !== undefined || notRunning === undefined) return false;
+  const hasFailed = Boolean(notRunning.exitCode) || /crashed|failed|auto-restart/.test(notRunning.said);
+  return hasFailed || manager?.kind === 'static-pod';
 }
+
+/** A member that was stopped on purpose, and has no fault, is started only if the others need it for their quorum. */
+export function listRestarted(changes: readonly MemberChange[], cluster: Cluster): MemberChange[] {
+  if (changes.every(({ faults }) => faults.size === 0)) return [];
+  const isNeeded = ({ member, settings, hasNewCa, faults }: MemberChange): boolean => {
+    if (settings.size > 0 || hasNewCa) return true;
+    return member.process === undefined && (faults.size > 0 || (hasCrashed(member) && canRestart(member)));
+  };
+  const voters = listVoters(changes, cluster);
+  const up = voters.filter((each) => each.member.process !== undefined || isNeeded(each));
+  const interrupts = changes.some((each) => each.registration || (isNeeded(each) && each.member.process !== undefined));
+  const lacksQuorum = up.length - Number(interrupts) < getQuorum(voters.length);
+  const isSpare = (each: MemberChange) =>
+    lacksQuorum && voters.includes(each) && !up.includes(each) && canRestart(each.member);
+  return changes.filter((each) => isNeeded(each) || isSpare(each));
+}
+
+export const listVoters = (changes: readonly MemberChange[], { evidence }: Cluster): MemberChange[] =>
+  changes.filter(({ member }) => isLearner(evidence, member) !== true);
 
 const isOut = ({ member, isCutOff }: MemberChange): boolean => isCutOff && member.sample?.healthy !== true;
 
@@ -57,17 +81,20 @@ export const mayRestartEarly = (changes: readonly MemberChange[]): boolean =>
 export const mayHaveQuorum = (changes: readonly MemberChange[], { evidence }: Cluster): boolean =>
   evaluateQuorum(evidence).hasQuorum ?? changes.filter(isOut).length < changes.length / 2;
 
-/** @param listDeferred the steps that follow the last restart for a new CA */
-export function listRestartSteps(
-  changes: readonly MemberChange[],
-  records: ReadonlyMap<MemberChange, HostRecord>,
-  cluster: Cluster,
-  listDeferred: () => Step[],
-): Step[] {
+interface RolloutInput {
+  changes: readonly MemberChange[];
+  restarted: readonly MemberChange[];
+  records: ReadonlyMap<MemberChange, HostRecord>;
+  files: FileSteps;
+  cluster: Cluster;
+}
+
+export function listRestartSteps(input: RolloutInput): Step[] {
+  const { changes } = input;
   if (changes.every(({ faults }) => faults.size === 0)) return [];
-  const rollout = new Rollout(changes, records, cluster);
+  const rollout = new Rollout(input);
   rollout.restartAll();
-  rollout.addDeferred(listDeferred());
+  rollout.addDeferred();
   for (const change of changes) if (change.registration) rollout.register(change, change.registration);
   rollout.confirm(({ faults }) => faults.size > 0);
   return rollout.steps;
@@ -75,21 +102,28 @@ export function listRestartSteps(
 
 class Rollout {
   readonly steps: Step[] = [];
+  /** Without the members that stay stopped. */
   readonly #changes: readonly MemberChange[];
+  readonly #voters: readonly MemberChange[];
   readonly #records: ReadonlyMap<MemberChange, HostRecord>;
+  readonly #files: FileSteps;
   readonly #cluster: Cluster;
   /** Members that have yet to be restarted, in order. */
   readonly #pending: Set<MemberChange>;
   /** Members that no step has seen healthy since their last change. */
   readonly #unconfirmed: Set<MemberChange>;
 
-  constructor(changes: readonly MemberChange[], records: ReadonlyMap<MemberChange, HostRecord>, cluster: Cluster) {
-    this.#changes = changes;
+  constructor({ changes, restarted, records, files, cluster }: RolloutInput) {
+    const staysStopped = (each: MemberChange) =>
+      !each.member.process && !restarted.includes(each) && canRestart(each.member);
+    this.#changes = changes.filter((each) => !staysStopped(each));
+    this.#voters = listVoters(changes, cluster);
     this.#records = records;
+    this.#files = files;
     this.#cluster = cluster;
-    this.#pending = new Set(changes.filter(needsRestart).toSorted((a, b) => rankHealth(a) - rankHealth(b)));
+    this.#pending = new Set(restarted.toSorted((a, b) => rankHealth(a) - rankHealth(b)));
     this.#unconfirmed = new Set(
-      changes.filter(({ member, faults }) => faults.size > 0 || member.sample?.healthy !== true),
+      this.#changes.filter(({ member, faults }) => faults.size > 0 || member.sample?.healthy !== true),
     );
   }
 
@@ -101,6 +135,7 @@ class Rollout {
       const mayServe = member.process !== undefined && this.#canForm();
       if (mayServe) this.confirm((each) => !this.#mayBeRefused(each));
       this.#pending.delete(change);
+      this.steps.push(...this.#files.install('restart', change));
       this.#restart(change, editSettings(member, settings), {
         checks: mayServe ? this.#checkOthers(change) : [],
         hasServed: mayServe && !isOut(change) && hasQuorum !== false,
@@ -108,7 +143,8 @@ class Rollout {
     }
   }
 
-  addDeferred(steps: readonly Step[]): void {
+  addDeferred(): void {
+    const steps = this.#changes.flatMap((change) => this.#files.install('deferred', change));
     if (steps.length === 0) return;
     this.confirm(() => true);
     this.steps.push(...steps);
@@ -132,13 +168,17 @@ class Rollout {
     const text = t`Change the peer URL of ${member.name} to ${peerUrls.join(',')}.`;
     if (isToHttps) {
       const edits = editSettings(member, listHttpsSettings(change), settings);
-      const options = { checks: this.#checkOthers(change), hasServed: true, update: { task: update, revert } };
+      const options = {
+        checks: this.#checkOthers(change),
+        hasServed: true,
+        update: { task: update, revert, registration },
+      };
       this.#restart(change, { ...edits, sentences: [text, ...edits.sentences] }, options);
       return;
     }
     const { before, undo } = this.#getRecord(change).guard({});
     const tasks = [{ host: member.name, commands: before }, update];
-    this.steps.push({ host: member.name, text, tasks, undo: [{ ...undo, tasks: [revert, ...undo.tasks] }] });
+    this.steps.push({ host: member.name, text, tasks, undo: [{ ...undo, registration }] });
     this.#unconfirmed.add(change);
   }
 
@@ -155,8 +195,9 @@ class Rollout {
   }
 
   #canForm(): boolean {
-    const pending = [...this.#pending];
-    const { length } = this.#changes;
+    const isAbsent = (each: MemberChange): boolean => this.#pending.has(each) || !this.#changes.includes(each);
+    const pending = this.#voters.filter(isAbsent);
+    const { length } = this.#voters;
     const isExcluding = (change: MemberChange): boolean => change.refusesPeers === true || isOut(change);
     if (pending.some(({ refusesPeers }) => refusesPeers)) return pending.filter(isExcluding).length < length / 2;
     if (evaluateQuorum(this.#cluster.evidence).hasQuorum) return true;
@@ -173,7 +214,7 @@ class Rollout {
 
   /** The refusal is not certain. If the member does return, the next restart then costs no quorum. */
   #allowTime(change: MemberChange): Task[] {
-    if (!isSplit(this.#changes) || !mayHaveQuorum(this.#changes, this.#cluster)) return [];
+    if (!isSplit(this.#voters) || !mayHaveQuorum(this.#voters, this.#cluster)) return [];
     // The old process may still answer at first.
     return [{ host: change.member.name, commands: ['sleep 3', this.#tryWaiting(change)] }];
   }
@@ -214,9 +255,9 @@ class Rollout {
     const host = member.name;
     const canStart = this.#canForm() && !(isOut(change) && this.#mayBeRefused(change));
     const record = this.#getRecord(change);
-    const { before, after, undo } = record.guard({ replaced: edits.paths });
+    const { before, after, putBack: restore, undo } = record.guard({ replaced: edits.paths });
     record.markRestarted();
-    const changes = edits.commands.length > 0 ? [...edits.commands, after] : [];
+    const changes = edits.commands.length > 0 ? [...edits.commands, ...after] : [];
     const wait = canStart ? waitUntilHealthy(change, START_WAIT, this.#cluster) : undefined;
     const isStart = member.process === undefined && changes.length === 0;
     const commands = isStart ? listStartCommands(member) : listRestartCommands(member, changes, canStart);
@@ -224,7 +265,7 @@ class Rollout {
     if (!canStart) start.push(...this.#allowTime(change));
     const putBack = [
       ...(update ? [update.revert] : []),
-      ...undo.tasks,
+      restore,
       { host, commands: listRestartCommands(member, [], hasServed) },
     ];
     const report = {
@@ -238,7 +279,9 @@ class Rollout {
       ...(hasServed ? withFallback(start, [...putBack, report]) : start),
     ];
     const sentences = [...edits.sentences, describeStart(change, wait !== undefined)];
-    this.steps.push({ host, text: sentences.join(' '), tasks, undo: [{ ...undo, tasks: putBack }], restarts: true });
+    const loaded: HostUndo = { ...undo, isLoaded: true, ...(update && { registration: update.registration }) };
+    if (member.manager?.kind === 'static-pod' && changes.length > 0) loaded.editsManifest = true;
+    this.steps.push({ host, text: sentences.join(' '), tasks, undo: [loaded], restarts: true });
     this.#unconfirmed.add(change);
     if (wait) this.#unconfirmed.delete(change);
     else if (canStart) this.confirm((each) => each === change);
@@ -256,7 +299,7 @@ interface RestartOptions {
   /** Its files are put back if it does not return. */
   hasServed: boolean;
   /** A change to the member list that has to precede the restart. */
-  update?: { task: Task; revert: Task };
+  update?: { task: Task; revert: Task; registration: Registration };
 }
 
 /** etcd ignores the last two once it has data, but they have to agree if the member is ever rebuilt. */

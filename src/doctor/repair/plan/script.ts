@@ -6,7 +6,6 @@ import { quote } from '../../../base/quote.ts';
 import { CLIENT } from '../../queries.ts';
 import type { Repair } from './repair.ts';
 import { formatSteps } from './shell.ts';
-import { listUndoSteps, mergeTasks, type Step } from './task.ts';
 
 /** The temporary folder of macOS is too long for the path of a socket. */
 const SHARED_CONNECTIONS = `sockets=$(mktemp -d /tmp/etcd-fix.XXXXXX) || exit
@@ -14,14 +13,12 @@ ssh() { command ssh -o ControlMaster=auto -o ControlPath="$sockets/%C" -o Contro
 scp() { command scp -o ControlMaster=auto -o ControlPath="$sockets/%C" -o ControlPersist=600 "$@"; }
 trap 'for each in "$sockets"/*; do command ssh -q -O exit -S "$each" host 2>/dev/null; done; rm -rf "$sockets"' EXIT`;
 
-interface Script {
-  comments: readonly string[];
-  steps: readonly Step[];
-  /** Relative paths on this computer start here. */
-  folder: string;
-}
-
-function formatScript({ cluster }: Repair, { comments, steps, folder }: Script): string {
+/** @param folder relative paths on this computer start there */
+export function formatRepairScript(repair: Repair, folder: string): string {
+  const { cluster, missingKeys, words } = repair;
+  // The script cannot pause for the user to set a variable.
+  const steps = repair.steps.slice(missingKeys.length);
+  const comments = [...words, ...repair.steps.slice(0, missingKeys.length).map(({ text }) => text)];
   const parts = formatSteps(steps, cluster).map(({ host, text, command }, index) => {
     const title = `echo ${quote(cleanLine(`${index + 1}. ${host === '' ? '' : `${host}: `}${text}`))}`;
     if (command === undefined) return `${title}\necho ${quote(t`Press Enter to continue.`)}\nread -r _ || exit`;
@@ -31,23 +28,4 @@ function formatScript({ cluster }: Repair, { comments, steps, folder }: Script):
   const usesFolder = steps.some(({ tasks }) => tasks.some(({ host }) => host === CLIENT));
   const setup = usesFolder ? `cd ${quote(folder)} || exit\n${SHARED_CONNECTIONS}` : SHARED_CONNECTIONS;
   return `${[header, setup, ...parts].join('\n\n')}\n`;
-}
-
-export function formatRepairScript(repair: Repair, folder: string): string {
-  // The script cannot pause for the user to set a variable.
-  const steps = repair.steps.slice(repair.missingKeys.length);
-  const keys = repair.steps.slice(0, repair.missingKeys.length).map(({ text }) => text);
-  return formatScript(repair, { comments: [...repair.words, ...keys], steps, folder });
-}
-
-/** @param count how many steps have begun @returns undefined if they change nothing */
-export function formatUndoScript(repair: Repair, count: number, folder: string): string | undefined {
-  const steps = listUndoSteps(repair.steps.slice(0, count)).map(({ host, tasks }) => ({
-    host,
-    text: t`Put back the previous files.`,
-    tasks: mergeTasks(tasks),
-  }));
-  if (steps.length === 0) return undefined;
-  const comments = [t`Undoes this repair, which also brings its faults back:`, ...repair.words];
-  return formatScript(repair, { comments, steps, folder });
 }

@@ -20,17 +20,20 @@ export function canRestart(member: MemberEvidence): boolean {
  * @param canStart enough members are repaired for a quorum, without which systemd would wait for etcd in vain
  */
 export function listRestartCommands(member: MemberEvidence, edits: readonly string[], canStart: boolean): string[] {
-  const { name, manager, settings } = member;
-  if (settings.some(({ onDisk }) => onDisk !== undefined))
-    throw new NoStepsError(t`The settings of ${name} have changed since it started.`);
+  const { name, manager } = member;
   if (!canRestart(member)) throw new NoStepsError(t`${name} needs a restart, but no service that starts it was found.`);
   if (manager?.kind === 'static-pod') return restartPod(member, edits);
 
   const { restart, unit } = describeService(member);
   if (manager?.kind !== 'systemd') return [...edits, restart.replace(/^sudo (?!-)/, asRoot(member, ''))];
-  // After many failed starts, systemd refuses another.
-  const actions = ['daemon-reload', `reset-failed ${unit}`, `restart ${canStart ? '' : '--no-block '}${unit}`];
-  return [...edits, ...actions.map((action) => asRoot(member, `systemctl ${action}`))];
+  const systemctl = (action: string) => asRoot(member, `systemctl ${action}`);
+  return [
+    ...edits,
+    systemctl('daemon-reload'),
+    // After many failed starts, systemd refuses another. A unit that was never enabled is not loaded, and has nothing to reset.
+    `{ ${systemctl(`reset-failed ${unit}`)} 2>/dev/null || true; }`,
+    systemctl(`restart ${canStart ? '' : '--no-block '}${unit}`),
+  ];
 }
 
 /** A stopped member may start by itself once its files are repaired, and then be needed for the quorum. So this stops nothing. */

@@ -53,7 +53,11 @@ export function formatSteps(steps: readonly Step[], cluster: Cluster): FixStep[]
         return task.onFailure === undefined ? own : `{ ${own} || {\n${format(task.onFailure)}; false; }; }`;
       })
       .join(' &&\n');
-  return steps.map(({ host, text, tasks }) => ({ host, text, ...(tasks.length > 0 && { command: format(tasks) }) }));
+  const skipped = `echo ${quote(t`No snapshot was saved.`)}`;
+  return steps.map(({ host, text, tasks, snapshot }) => {
+    if (tasks.length === 0) return { host, text };
+    return { host, text, command: snapshot === undefined ? format(tasks) : `${format(tasks)} || ${skipped}` };
+  });
 }
 
 function formatTask({ host, commands, reads = [], writes = [] }: Task, all: readonly Task[], cluster: Cluster): string {

@@ -1,68 +1,91 @@
 /** What a repair changes, and what that takes away. */
 
+import { cleanLine } from '../../../base/clean.ts';
 import { formatList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
-import { unique } from '../../../base/unique.ts';
-import { isSameCa, nameCertificate } from './certificates.ts';
-import type { Cluster, MemberChange } from './change.ts';
+import { unique, uniqueBy } from '../../../base/unique.ts';
+import { CLIENT } from '../../queries.ts';
+import { isSameCa } from './certificates.ts';
+import type { Cluster, Loss, MemberChange } from './change.ts';
 import { editSettings } from './edit-settings.ts';
-import { mayHaveQuorum, mayRestartEarly } from './restart-steps.ts';
+import { listVoters, mayHaveQuorum, mayRestartEarly } from './restart-steps.ts';
 import type { Step } from './task.ts';
 
-export function summarize(
-  members: readonly MemberChange[],
-  own: MemberChange,
-  steps: readonly Step[],
-  cluster: Cluster,
-): string[] {
-  const words = [...groupBy(members, describeChange)]
+export type HostLoss = Loss & { hosts: string[] };
+
+export function summarize(changes: readonly MemberChange[], steps: readonly Step[]): string[] {
+  const describe = (change: MemberChange): string =>
+    listEntries(change)
+      .map(({ text }) => text)
+      .join(' ');
+  const members = changes.filter(({ member }) => member.name !== CLIENT);
+  const words = [...groupBy(members, describe)]
     .filter(([text]) => text !== '')
     .map(([text, alike]) => t`On ${formatList(alike.map(({ member }) => member.name).toSorted())}: ${text}`);
-  if (own.summary.length > 0) words.push(t`On this computer: ${own.summary.join(' ')}`);
+  const own = changes
+    .filter((each) => !members.includes(each))
+    .map(describe)
+    .join('');
+  if (own !== '') words.push(t`On this computer: ${own}`);
 
-  const shared = listSharedFiles(members);
-  if (shared.length > 0) words.push(t`Other programs may also use ${formatList(shared)}.`);
-  const affected = unique(steps.flatMap(({ host, restarts }) => (restarts ? host : [])));
-  const isStopped = (host: string) => members.some(({ member }) => member.name === host && !member.process);
-  const started = affected.filter(isStopped);
-  const restarted = affected.filter((host) => !isStopped(host));
+  const { started, restarted } = listStarts(changes, steps);
   if (started.length > 0) words.push(t`Start etcd on ${formatList(started)}.`);
   if (restarted.length > 0) words.push(t`Restart etcd on ${formatList(restarted)}.`);
-  if (members.some(({ settings }) => settings.has('listen-client-urls')))
-    words.push(t`Clients that use http will have to switch to https.`);
-  if (restarted.length > 0 && members.length < 3)
-    words.push(t`With fewer than three members, a restart interrupts the cluster.`);
-  else if (mayRestartEarly(members) && mayHaveQuorum(members, cluster))
-    words.push(t`The cluster may lose its quorum for a few seconds, until most members have loaded the CA.`);
-  return [...words, ...describeMove(members, cluster)];
+  return words;
 }
 
-export const listSharedFiles = (changes: readonly MemberChange[]): string[] =>
-  unique(
-    changes.flatMap(({ installations }) =>
-      installations.flatMap(({ target, isShared }) => (isShared ? target.path : [])),
-    ),
-  );
+export function listStarts(changes: readonly MemberChange[], steps: readonly Step[]) {
+  const affected = unique(steps.flatMap(({ host, restarts }) => (restarts ? host : [])));
+  const isStopped = (host: string) => changes.some(({ member }) => member.name === host && !member.process);
+  return { started: affected.filter(isStopped), restarted: affected.filter((host) => !isStopped(host)) };
+}
 
-function describeChange({ member, summary, settings, registration }: MemberChange): string {
-  const sentences = [...unique(summary), ...editSettings(member, settings).sentences];
+/** One entry for each change to a file or setting. */
+export function listEntries({ member, summary, settings, registration }: MemberChange): MemberChange['summary'] {
+  const sentences = editSettings(member, settings).sentences;
   if (registration?.isToHttps)
     sentences.push(t`Move to https one member at a time: "member update" first, then its settings.`);
   else if (registration) sentences.push(t`Change its URL in the member list to ${registration.peerUrls.join(',')}.`);
-  return sentences.join(' ');
+  return [...uniqueBy(summary, ({ text }) => text), ...sentences.map((text) => ({ text }))];
 }
 
-function describeMove(members: readonly MemberChange[], cluster: Cluster): string[] {
-  const { move } = cluster;
-  if (move === undefined || members.every(({ installations }) => installations.length === 0)) return [];
-  const name = nameCertificate(move.successor);
-  const words = [
-    t`The key of the cluster’s CA was not found, so the CA in ${move.successor.path} takes over. Any certificate from "${name}" will be accepted.`,
-  ];
-  if (changesServerCa(members, cluster))
-    words.push(t`Clients that trust only the previous CA cannot connect until they get the new CA file.`);
-  return words;
+/** Those that keep clients out come first. */
+const WORST = ['starts-empty', 'clients-need-ca', 'ca-dropped', 'http-closed', 'issuer-changed', 'restart-outage'];
+
+export function listLosses(changes: readonly MemberChange[], steps: readonly Step[], cluster: Cluster): HostLoss[] {
+  const own = changes.flatMap(({ member, losses, installations }) => {
+    const shared = installations.filter(({ isShared }) => isShared).map(({ target }) => describeShared(target.path));
+    return [...losses, ...shared].map((loss) => ({ ...loss, hosts: [member.name] }));
+  });
+  const all = [...groupBy([...own, ...listOutages(changes, steps, cluster)], ({ what }) => what).values()];
+  const rank = ({ id }: Loss): number => (WORST.includes(id) ? WORST.indexOf(id) : WORST.length);
+  return all
+    .flatMap(([first, ...others]) => {
+      if (first === undefined) return [];
+      const hosts = unique([first, ...others].flatMap((each) => each.hosts)).toSorted();
+      const isOfSome = hosts.length < changes.length - 1 && !hosts.includes(CLIENT) && first.id !== 'restart-outage';
+      const what = cleanLine(isOfSome ? `${formatList(hosts)}: ${first.what}` : first.what);
+      return { id: first.id, hosts, what, why: cleanLine(first.why) };
+    })
+    .toSorted((a, b) => rank(a) - rank(b));
+}
+
+const describeShared = (path: string): Loss => ({
+  id: 'shared-file',
+  what: t`Other programs may also use ${path}.`,
+  why: t`They get the new content when they next read it.`,
+});
+
+function listOutages(changes: readonly MemberChange[], steps: readonly Step[], cluster: Cluster): HostLoss[] {
+  const voters = listVoters(changes, cluster).filter(({ member }) => member.name !== CLIENT);
+  const hosts = listStarts(voters, steps).restarted.filter((host) => voters.some(({ member }) => member.name === host));
+  const id = 'restart-outage';
+  if (hosts.length > 0 && voters.length < 3)
+    return [{ id, hosts, what: t`A restart interrupts the cluster.`, why: t`It has fewer than three voting members.` }];
+  if (!mayRestartEarly(voters) || !mayHaveQuorum(voters, cluster)) return [];
+  const what = t`The cluster may lose its quorum for a few seconds.`;
+  return [{ id, hosts, what, why: t`It is back once most members have loaded the CA.` }];
 }
 
 /** A member will present a certificate from the successor to its clients. */

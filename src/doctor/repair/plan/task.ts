@@ -1,7 +1,7 @@
 /** The steps of a repair. The same list is printed, saved as a script, or run. */
 
 import type { CaKeyFile, StoredCertificate } from './certificates.ts';
-import type { Issuance } from './change.ts';
+import type { Issuance, Registration } from './change.ts';
 
 /** What a command on this computer does, for a run that has neither a shell nor openssl. `file` is a work file. */
 export type Operation =
@@ -10,7 +10,9 @@ export type Operation =
   | { kind: 'request'; file: string; keyPath: string; subjectOf: StoredCertificate }
   | { kind: 'sign'; file: string; request: string; issuance: Issuance; key: CaKeyFile }
   | { kind: 'renew-ca'; file: string; ca: StoredCertificate; key: CaKeyFile }
+  | { kind: 'verify'; file: string; anchor: string; chain: string[]; issuance: Issuance }
   | { kind: 'replace'; file: string; path: string; backup: string; modifiedAt: number | undefined }
+  | ({ kind: 'restore' } & FileUndo)
   | { kind: 'wait'; member: string; url: string; seconds: number }
   | { kind: 'update-member'; member: string; url: string; id: string; peerUrls: string[] };
 
@@ -30,11 +32,25 @@ export interface Task {
   onFailure?: Task[];
 }
 
-/** Takes back a host's changes since its previous restart. It replaces an earlier one with the same id. */
-export interface Undo {
+/** What takes back a host's changes since its previous restart. It replaces an earlier one with the same id. Plain data. */
+export interface HostUndo {
   id: string;
+  /** Member name. */
   host: string;
-  tasks: Task[];
+  /** On the host, latest first. */
+  scripts: string[];
+  created: string[];
+  /** The member was restarted with these changes. */
+  isLoaded?: true;
+  /** They include its manifest, so the kubelet restarts it when they are taken back. */
+  editsManifest?: true;
+  registration?: Registration;
+}
+
+/** A replaced file of this computer. */
+export interface FileUndo {
+  path: string;
+  backup: string;
 }
 
 export interface Step {
@@ -42,8 +58,11 @@ export interface Step {
   text: string;
   /** Empty if the user has to use their own tools. */
   tasks: Task[];
-  undo?: Undo[];
+  undo?: HostUndo[];
+  files?: FileUndo[];
   restarts?: boolean;
+  /** Where it saves a snapshot. The repair goes on if that fails. */
+  snapshot?: string;
 }
 
 /** The exit status of a step that found another state than the one it was made for (EX_TEMPFAIL). */
@@ -56,7 +75,7 @@ const canMerge = (one: Task, other: Task): boolean =>
   (one.caKey === undefined || other.caKey === undefined || one.caKey.path === other.caKey.path);
 
 /** One login, and one sudo password, for consecutive tasks on a host. */
-export function mergeTasks(tasks: readonly Task[]): Task[] {
+function mergeTasks(tasks: readonly Task[]): Task[] {
   const merged: Task[] = [];
   for (const task of tasks) {
     const last = merged.at(-1);
@@ -73,7 +92,8 @@ export function mergeTasks(tasks: readonly Task[]): Task[] {
   return merged;
 }
 
-const staysOnHost = ({ host, tasks }: Step): boolean => tasks.length > 0 && tasks.every((task) => task.host === host);
+const staysOnHost = ({ host, tasks, snapshot }: Step): boolean =>
+  snapshot === undefined && tasks.length > 0 && tasks.every((task) => task.host === host);
 
 /** Joins consecutive steps on a host, so that there are fewer to paste. */
 export function mergeSteps(steps: readonly Step[]): Step[] {
@@ -87,6 +107,7 @@ export function mergeSteps(steps: readonly Step[]): Step[] {
     last.text += ` ${step.text}`;
     last.tasks = [...last.tasks, ...step.tasks];
     last.undo = [...(last.undo ?? []), ...(step.undo ?? [])];
+    last.files = [...(last.files ?? []), ...(step.files ?? [])];
     last.restarts ||= step.restarts;
   }
   return merged.map((step) => ({ ...step, tasks: mergeTasks(step.tasks) }));
@@ -100,14 +121,4 @@ export function withFallback(tasks: readonly Task[], fallback: readonly Task[]):
     const recovery = fallback.flatMap(({ commands }) => commands).join(' &&\n    ');
     return { ...task, commands: [`{ ${attempt} || {\n    ${recovery}; false; }; }`] };
   });
-}
-
-/** What takes back the given steps, latest change first. */
-export function listUndoSteps(steps: readonly Step[]): Undo[] {
-  const latest = new Map<string, Undo>();
-  for (const undo of steps.flatMap((step) => step.undo ?? [])) {
-    latest.delete(undo.id);
-    latest.set(undo.id, undo);
-  }
-  return [...latest.values()].reverse();
 }

@@ -6,7 +6,6 @@ import { unique } from '../../../base/unique.ts';
 import { toCertificatePem } from '../../../pki/certificate.ts';
 import type { MemberEvidence } from '../../evidence.ts';
 import { CLIENT } from '../../queries.ts';
-import { getServiceUser } from './access.ts';
 import {
   type CaKeyFile,
   isValid,
@@ -16,16 +15,22 @@ import {
   type StoredCertificate,
 } from './certificates.ts';
 import { type Cluster, type Issuance, NoStepsError } from './change.ts';
+import { CA_DAYS, chooseDigest } from './identity.ts';
+import { getServiceUser } from './ownership.ts';
 import { asRoot, findHost, inFolder, locateFolder, toFileName, toWord } from './shell.ts';
 import type { Operation, Step, Task } from './task.ts';
 
-const PHASES = ['prepare', 'renew', 'sign'] as const;
+const PHASES = ['prepare', 'renew', 'sign', 'verify'] as const;
 type Phase = (typeof PHASES)[number];
 type Draft = Task & Required<Pick<Task, 'operations' | 'reads' | 'writes'>> & { phase: Phase; sentences: string[] };
 
-export const CA_DAYS = 3650;
 /** A serial file would be written beside the CA. */
 const RANDOM_SERIAL = '-set_serial 0x$(openssl rand -hex 16)';
+
+/** How far the signer's clock may be ahead of this computer's. */
+export const CLOCK_TOLERANCE_S = 300;
+
+const formatDigest = (digest: string | undefined): string => (digest === undefined ? '' : ` -${digest}`);
 
 /** Stays on a host as long as its next step has all of its input, so that there are fewer steps to paste. */
 function orderByHost(drafts: readonly Draft[]): Draft[] {
@@ -69,7 +74,7 @@ export class WorkFiles {
     const { step, key, word } = this.#openWithKey('renew', certificate, CLIENT);
     const old = this.#copy(certificate, step.host);
     const file = `renewed-${old}`;
-    let renew = `openssl x509 -in ${this.#read(step, old)} -signkey ${word} -days ${CA_DAYS}`;
+    let renew = `openssl x509 -in ${this.#read(step, old)} -signkey ${word} -days ${CA_DAYS}${formatDigest(chooseDigest(certificate))}`;
     // Newer releases of openssl turn it into version 3, which is a CA only if it says so.
     if (certificate.version < 3)
       renew += ` -extfile ${this.#writeLines(step, ['basicConstraints=critical,CA:TRUE'], `${old}.ext`)}`;
@@ -79,24 +84,50 @@ export class WorkFiles {
 
   /** @returns the work file with the new certificate */
   issue(issuance: Issuance, member: MemberEvidence): string {
-    const { name, names, usages, days, signer } = issuance;
+    const { name, names, usages, keyUsages, days, digest, signer } = issuance;
     const request = this.#request(issuance, member);
     const { step, key, word } = this.#openWithKey('sign', signer, member.name);
     const lines = [
       ...(names.length > 0 ? [`subjectAltName=${names.join(',')}`] : []),
-      'keyUsage=digitalSignature,keyEncipherment',
+      'basicConstraints=critical,CA:FALSE',
+      `keyUsage=critical,${keyUsages.join(',')}`,
       `extendedKeyUsage=${usages.join(',')}`,
+      'subjectKeyIdentifier=hash',
       // Without its own identifier, a version 1 CA has none to refer to.
       ...(signer.info.subjectKeyId === undefined ? [] : ['authorityKeyIdentifier=keyid']),
     ];
     const inputs = `-in ${this.#read(step, request)} -extfile ${this.#writeLines(step, lines, `${name}.ext`)}`;
     const ca = `-CA ${this.#read(step, this.#copy(signer, step.host))} -CAkey ${word}`;
     step.sentences.push(t`Sign with the CA "${nameCertificate(signer)}".`);
-    const sign = this.#asRoot(step, `openssl x509 -req ${inputs} ${ca} -days ${days} ${RANDOM_SERIAL}`);
-    return this.#write(step, sign, { kind: 'sign', file: `${name}.pem`, request, issuance, key });
+    const sign = this.#asRoot(
+      step,
+      `openssl x509 -req ${inputs} ${ca} -days ${days}${formatDigest(digest)} ${RANDOM_SERIAL}`,
+    );
+    const file = this.#write(step, sign, { kind: 'sign', file: `${name}.pem`, request, issuance, key });
+    this.#verify(file, issuance);
+    return file;
   }
 
-  #request({ name, keyPath, isNewKey, subject, replaces }: Issuance, member: MemberEvidence): string {
+  /** What a signer produces depends on its openssl and its clock, so this computer checks the result. */
+  #verify(file: string, issuance: Issuance): void {
+    const anchor = this.provide(issuance.anchor, CLIENT);
+    const chain = issuance.chain.map((each) => this.provide(each, CLIENT));
+    const step = this.#open('verify', CLIENT);
+    const options = [
+      `-CAfile ${this.#read(step, anchor)}`,
+      ...chain.map((each) => `-untrusted ${this.#read(step, each)}`),
+      ...(issuance.anchor.info.selfSigned ? [] : ['-partial_chain']),
+      `-attime $(($(date +%s) + ${CLOCK_TOLERANCE_S}))`,
+    ];
+    const path = this.#read(step, file);
+    step.commands.push(`openssl verify ${options.join(' ')} ${path}`);
+    if (issuance.digest !== undefined)
+      step.commands.push(`openssl x509 -in ${path} -noout -text | grep -qi "Signature Algorithm:.*${issuance.digest}"`);
+    step.operations.push({ kind: 'verify', file, anchor, chain, issuance });
+    step.sentences.push(t`Check the new certificates.`);
+  }
+
+  #request({ name, keyPath, isNewKey, subject, previous }: Issuance, member: MemberEvidence): string {
     if (member.files['server-key']?.key?.unread || member.files['peer-key']?.key?.unread)
       throw new NoStepsError(t`${member.name} has no openssl.`);
     const step = this.#open('prepare', member.name);
@@ -113,7 +144,7 @@ export class WorkFiles {
     step.sentences.push(t`Create a signing request for ${keyPath}.`);
     const file = `${name}.csr`;
     const command = `${sudo}openssl req -new -utf8 -key ${key} -subj ${toWord(subject)}`;
-    return this.#write(step, command, replaces ? { kind: 'request', file, keyPath, subjectOf: replaces } : file);
+    return this.#write(step, command, previous ? { kind: 'request', file, keyPath, subjectOf: previous } : file);
   }
 
   #open(phase: Phase, host: string, caKey?: CaKeyFile): Draft {

@@ -11,7 +11,6 @@ import BOOT from '../../../hosts/scripts/boot.sh';
 import { scriptThenInput } from '../../../hosts/scripts/boot.ts';
 import type { Transport } from '../../../hosts/transport.ts';
 import type { Task } from '../plan/task.ts';
-import FIND_USERS from './find-users.sh';
 import TASK from './task.sh';
 
 /** Holds the process ID of a running task. */
@@ -82,17 +81,4 @@ export async function waitForEarlierTask(transport: Transport, signal: AbortSign
     signal,
     label: t`wait for an earlier repair step`,
   });
-}
-
-/** The search itself has the paths in its arguments. */
-const OWN_PROCESSES = ['', 'etcd', 'grep', 'sh', 'ash', 'dash', 'bash', 'zsh', 'fish', 'sudo', 'doas', 'timeout'];
-
-/** @returns the names of processes, and the configuration files, that refer to one of the paths */
-export async function findUsers(transport: Transport, paths: readonly string[], signal: AbortSignal) {
-  const label = t`find the programs that use the files`;
-  const { stdout } = await transport.exec(FIND_USERS, { args: paths, privileged: true, signal, label });
-  const { records } = parseFactReport(stdout.toString());
-  const list = (kind: string) =>
-    unique(records.flatMap(({ key, fields: [name = ''] }) => (key === kind ? cleanLine(name) : [])));
-  return { processes: list('process').filter((name) => !OWN_PROCESSES.includes(name)), files: list('file') };
 }

@@ -3,6 +3,7 @@
 import type { KeyObject } from 'node:crypto';
 import { constants } from 'node:fs';
 import { copyFile, readFile, realpath, stat } from 'node:fs/promises';
+import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
 import { pause } from '../../../base/parallel.ts';
 import type { Link } from '../../../health/link.ts';
@@ -13,9 +14,10 @@ import { writeAtomic } from '../../../state/files.ts';
 import type { ClientEvidence } from '../../evidence.ts';
 import { readLocalClientFiles } from '../../gather/client.ts';
 import type { CaKeyFile } from '../plan/certificates.ts';
-import { type Operation, OUTDATED, type Task } from '../plan/task.ts';
+import { type FileUndo, type Operation, OUTDATED, type Task } from '../plan/task.ts';
 import type { TaskResult } from './host-task.ts';
 import { createRequest, renewCa, signRequest } from './signing.ts';
+import { findCertificateProblem } from './verify.ts';
 
 export interface LocalTaskOptions {
   /** The work files so far; the task's results are added. */
@@ -59,8 +61,16 @@ async function perform(operation: Operation, options: LocalTaskOptions): Promise
     }
     case 'renew-ca':
       return write(operation.file, await renewCa(operation.ca, await openKey(operation.key), now));
+    case 'verify': {
+      const { file, anchor, chain, issuance } = operation;
+      const signed = { leaf: read(file), intermediates: chain.map(read).join(''), roots: read(anchor), now };
+      const problem = findCertificateProblem(signed, issuance);
+      return problem === undefined ? undefined : { status: 1, output: [cleanLine(problem)] };
+    }
     case 'replace':
       return replaceFile(operation, read(operation.file));
+    case 'restore':
+      return restoreFile(operation);
     case 'wait':
       return withLink(operation, options, (link) => waitUntilHealthy(link, operation.seconds, options.signal));
     case 'update-member':
@@ -80,6 +90,13 @@ async function replaceFile(
   if (mtimeMs !== modifiedAt) return { status: OUTDATED, output: [t`${path} has changed since the diagnosis.`] };
   await copyFile(path, backup, constants.COPYFILE_EXCL);
   await writeAtomic(await realpath(path), content, mode & 0o777);
+  return undefined;
+}
+
+async function restoreFile({ path, backup }: FileUndo): Promise<undefined> {
+  const { mode } = await stat(path);
+  await copyFile(path, `${backup}.undone`);
+  await writeAtomic(await realpath(path), await readFile(backup), mode & 0o777);
   return undefined;
 }
 

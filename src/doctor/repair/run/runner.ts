@@ -29,13 +29,13 @@ export interface RunnerOptions {
 const formatKey = ({ host, path }: CaKeyFile): string => cleanLine(host === CLIENT ? path : `${host}:${path}`);
 
 export class RepairRunner {
-  readonly #repair: Repair;
+  readonly #repair: Pick<Repair, 'cluster' | 'steps'>;
   readonly #options: RunnerOptions;
   readonly #files = new Map<string, Buffer>();
   /** By the key's host and path. */
   readonly #passphrases = new Map<string, string>();
 
-  constructor(repair: Repair, options: RunnerOptions) {
+  constructor(repair: Pick<Repair, 'cluster' | 'steps'>, options: RunnerOptions) {
     this.#repair = repair;
     this.#options = options;
   }
@@ -107,7 +107,9 @@ export class RepairRunner {
 
   async #runTask(task: Task): Promise<TaskResult> {
     const { transports, signal } = this.#options;
-    const { evidence, now } = this.#repair.cluster;
+    const { evidence, now: inspectedAt } = this.#repair.cluster;
+    // The user may have read the plan for a while.
+    const now = inspectedAt + Date.now() - evidence.at;
     try {
       signal.throwIfAborted();
       if (task.host !== CLIENT)

@@ -13,7 +13,7 @@ import { OID } from '../../../pki/oids.ts';
 import { readPem, toPem } from '../../../pki/pem.ts';
 import type { StoredCertificate } from '../plan/certificates.ts';
 import type { Issuance } from '../plan/change.ts';
-import { CA_DAYS } from '../plan/work-files.ts';
+import { CA_DAYS } from '../plan/identity.ts';
 
 /** Of GeneralName (RFC 5280, 4.2.1.6), by openssl's prefixes. */
 const NAME_TAGS: Readonly<Record<string, number>> = { email: 1, dns: 2, uri: 6, ip: 7 };
@@ -26,15 +26,13 @@ export async function createRequest({ rawSubject }: StoredCertificate, key: KeyO
 
 /** Only the subject and the public key come from the request. */
 export function signRequest(request: string, issuance: Issuance, key: KeyObject, now: number): Promise<string> {
-  const { signer, names, usages, days } = issuance;
+  const { signer, names, usages, keyUsages, days } = issuance;
   const [content] = readSequence(readPem(request, 'CSR')[0]?.der);
   const [, subject, keyInfo] = readSequence(content);
   const publicKey = createPublicKey({ key: expectTag(keyInfo, TAG.sequence).raw, format: 'der', type: 'spki' });
   const extensions = [
     basicConstraints(false),
-    publicKey.asymmetricKeyType === 'rsa'
-      ? keyUsage('digitalSignature', 'keyEncipherment')
-      : keyUsage('digitalSignature'),
+    keyUsage(...keyUsages),
     extendedKeyUsage(...usages.map((usage) => (usage === 'serverAuth' ? OID.serverAuth : OID.clientAuth))),
     ...(names.length > 0 ? [encodeNames(names)] : []),
   ];

@@ -1,0 +1,96 @@
+/** The records of repairs in the state folder. Each is saved before the step that it describes. */
+
+import { join, resolve } from 'node:path';
+import { cleanLine } from '../../base/clean.ts';
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { parseJson } from '../../base/objects.ts';
+import { quote } from '../../base/quote.ts';
+import { findMember } from '../../doctor/queries.ts';
+import type { Repair } from '../../doctor/repair/plan/repair.ts';
+import type { Step } from '../../doctor/repair/plan/task.ts';
+import { type RepairRecord, repairRecordSchema, startRecord } from '../../doctor/repair/plan/undo-record.ts';
+import { hashFile } from '../../doctor/repair/run/undo-state.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { listFolder, readIfExists, writeJson } from '../../state/files.ts';
+import type { EndpointOptions } from './options.ts';
+
+const locateRecord = ({ paths }: CommandIo, id: string): string => join(paths.state, `repair-${id}.json`);
+
+export const saveRecord = (io: CommandIo, record: RepairRecord): Promise<void> =>
+  writeJson(locateRecord(io, record.id), record, 2);
+
+export const formatUndoCommand = (id: string): string => `etcd-wizard doctor --undo ${id}`;
+
+/** @param id default: the latest repair that has not been undone @throws WizardError `bad-input`, `state` */
+export async function openRecord(io: CommandIo, id: string | undefined): Promise<RepairRecord> {
+  const names = (await listFolder(io.paths.state))
+    .map(({ name }) => name)
+    .toSorted()
+    .toReversed();
+  const ids = names.flatMap((name) => /^repair-(\d{8}-\d{6})\.json$/.exec(name)?.[1] ?? []);
+  for (const each of ids.filter((known) => id === undefined || known === id)) {
+    const path = locateRecord(io, each);
+    const { data } = repairRecordSchema.safeParse(parseJson((await readIfExists(path)) ?? ''));
+    if (data === undefined) throw new WizardError('state', t`${path} is damaged, or comes from a newer version.`);
+    if (id !== undefined || !data.isUndone) return data;
+  }
+  // Up to 1.3.0, a repair saved a script instead.
+  const script = names.find((name) => /^undo-[\d-]+\.sh$/.test(name));
+  const what =
+    id === undefined ? t`There is no repair to undo.` : t`There is no repair "${cleanLine(id)}" on this computer.`;
+  throw new WizardError('bad-input', what, {
+    why: t`--undo takes back what "doctor --ssh … --fix" did from this computer.`,
+    next: [
+      ...(id === undefined ? [] : ids.slice(0, 3).map(formatUndoCommand)),
+      ...(script ? [t`An earlier version saved this script:`, `sh ${quote(join(io.paths.state, script))}`] : []),
+    ],
+  });
+}
+
+/** One record covers all rounds of a run. */
+export class RepairLog {
+  readonly #io: CommandIo;
+  #record: RepairRecord | undefined;
+
+  constructor(io: CommandIo) {
+    this.#io = io;
+  }
+
+  /** Undefined until a step may have changed something. */
+  get id(): string | undefined {
+    return this.#record?.id;
+  }
+
+  async beforeStep({ undo = [], files = [] }: Step, repair: Repair, given: EndpointOptions): Promise<void> {
+    if (undo.length + files.length === 0) return;
+    const { evidence, stamp } = repair.cluster;
+    this.#record ??= startRecord(repair, this.#describeTarget(repair, given));
+    const record = this.#record;
+    for (const each of undo) {
+      const stage = { ...each, id: `${stamp} ${each.id}`, login: findMember(evidence, each.host)?.host ?? '' };
+      record.stages = [stage, ...record.stages.filter(({ id }) => id !== stage.id)];
+    }
+    record.files.unshift(...files.map(({ path, backup }) => ({ path: resolve(path), backup: resolve(backup) })));
+    await saveRecord(this.#io, record);
+  }
+
+  async afterStep({ files = [] }: Step): Promise<void> {
+    if (this.#record === undefined || files.length === 0) return;
+    for (const file of this.#record.files.slice(0, files.length)) file.sha256 = await hashFile(file.path);
+    await saveRecord(this.#io, this.#record);
+  }
+
+  #describeTarget({ cluster }: Repair, { endpoints, ssh, isGuided = false }: EndpointOptions): RepairRecord['target'] {
+    const { ca, certificate, key } = cluster.evidence.client ?? {};
+    const locate = (file: { path: string } | undefined): string => (file ? resolve(file.path) : '');
+    return {
+      endpoints: (isGuided ? endpoints : endpoints || this.#io.environment.ETCDCTL_ENDPOINTS) ?? '',
+      cacert: locate(ca),
+      cert: locate(certificate),
+      key: locate(key),
+      ssh: [...ssh],
+      isGuided,
+    };
+  }
+}

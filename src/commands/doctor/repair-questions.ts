@@ -1,0 +1,41 @@
+/** The questions before a repair replaces files that may not be this cluster's alone. `--replace` answers them. */
+
+import { cleanLine } from '../../base/clean.ts';
+import { formatList } from '../../base/format.ts';
+import { groupBy } from '../../base/group.ts';
+import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
+import type { HostConsent } from '../../doctor/repair/plan/repair.ts';
+
+interface Question {
+  facts: string[];
+  question: string;
+  paths: string[];
+}
+
+/** Each unused certificate may be another person's, so it gets a question of its own. */
+export const listQuestions = (consents: readonly HostConsent[]): Question[] =>
+  [...groupBy(consents, ({ kind, path }) => (kind === 'unused' ? path : kind)).values()].map((group) => {
+    const paths = unique(group.map(({ path }) => path));
+    const files = cleanLine(formatList(paths));
+    const question = group[0]?.kind === 'unused' ? t`Reissue ${files}?` : t`Replace ${files}?`;
+    return { facts: listFacts(group, files).map(cleanLine), question, paths };
+  });
+
+function listFacts(group: readonly HostConsent[], files: string): string[] {
+  const [{ kind, subject } = { kind: 'foreign', subject: '' }] = group;
+  if (kind === 'shared-ca')
+    return [
+      t`The repair replaces ${files}, which other programs may also use.`,
+      t`If you decline, etcd gets a CA file of its own instead.`,
+    ];
+  if (kind === 'unused')
+    return [
+      t`The client certificate of ${subject} has expired, and no program on ${formatList(group.map(({ host }) => host))} uses it.`,
+      t`If it is reissued, whoever has its key can connect again.`,
+    ];
+  return [
+    ...group.map((each) => t`${each.path} comes from ${each.issuer ?? each.subject}, which is not this cluster’s CA.`),
+    t`If these files are for another cluster, decline.`,
+  ];
+}

@@ -1,0 +1,157 @@
+/** Undoes a repair: inspects, compares its files, asks, runs the steps, and inspects again over the same connections. */
+
+import { cleanLine } from '../../base/clean.ts';
+import { asWizardError, WizardError } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
+import { CLIENT } from '../../doctor/queries.ts';
+import { NoStepsError } from '../../doctor/repair/plan/change.ts';
+import { locateBackups } from '../../doctor/repair/plan/host-record.ts';
+import { describeCluster } from '../../doctor/repair/plan/repair.ts';
+import { planUndo, type Undo, type UndoState } from '../../doctor/repair/plan/undo.ts';
+import type { RepairRecord } from '../../doctor/repair/plan/undo-record.ts';
+import { RepairRunner } from '../../doctor/repair/run/runner.ts';
+import { readHostState, readOwnState } from '../../doctor/repair/run/undo-state.ts';
+import { command, head, quoted, type ReportSection, text } from '../../doctor/report/sections.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import { mapTransports } from './ca-keys.ts';
+import { diagnoseGathered, type EndpointsInspection, gatherEndpoints, type InspectOptions } from './inspect.ts';
+import type { EndpointOptions } from './options.ts';
+import { type RepairJob, withIdleHosts } from './repair.ts';
+import { formatUndoCommand, saveRecord } from './repair-log.ts';
+
+export interface UndoResult {
+  /** `partly`: a host could not be reached, or a step failed. `refused`, `declined` and `nothing` changed nothing. */
+  outcome: 'undone' | 'partly' | 'refused' | 'declined' | 'nothing';
+  after: EndpointsInspection;
+  notes: ReportSection[];
+  given: EndpointOptions;
+}
+
+type UndoJob = Pick<RepairJob, 'acceptPlan' | 'onStep'>;
+
+interface UndoContext {
+  io: CommandIo;
+  record: RepairRecord;
+  transports: ReadonlyMap<string, Transport>;
+  job: UndoJob;
+  signal: AbortSignal;
+}
+
+/** @throws WizardError `interrupted`, `no-terminal`, `state` */
+export function undoRepair(
+  io: CommandIo,
+  record: RepairRecord,
+  options: InspectOptions,
+  job: UndoJob,
+): Promise<UndoResult> {
+  const given = record.target;
+  return withIdleHosts(io, given, options, async (hosts) => {
+    const inspect = async () => diagnoseGathered(io, await gatherEndpoints(io, given, hosts, options));
+    const before = await inspect();
+    const transports = mapTransports(before.evidence, hosts.opened);
+    const end = await planAndRun(before, { io, record, transports, job, signal: options.signal });
+    const hasRun = end.outcome === 'undone' || end.outcome === 'partly';
+    return { ...end, after: hasRun ? await inspect() : before, given };
+  });
+}
+
+type UndoEnd = Pick<UndoResult, 'outcome' | 'notes'>;
+
+async function planAndRun({ evidence, diagnosis }: EndpointsInspection, context: UndoContext): Promise<UndoEnd> {
+  const { io, record, job } = context;
+  const refuse = (reason: string): UndoEnd => ({
+    outcome: 'refused',
+    notes: [
+      head('bad', t`The repair was not undone.`),
+      text(cleanLine(reason)),
+      text(t`Each host has its previous files in ${locateBackups({ stamp: record.id })}.`),
+    ],
+  });
+  if (diagnosis.ownCluster !== undefined)
+    return refuse(t`The cluster has been adopted since, and its profile now decides its files.`);
+  let undo: Undo;
+  try {
+    undo = planUndo(record, describeCluster(evidence, diagnosis.findings), await readStates(context));
+  } catch (error) {
+    if (!(error instanceof NoStepsError)) throw error;
+    return refuse(error.message);
+  }
+  if (undo.steps.length > 0)
+    return (await job.acceptPlan(undo.plan)) ? run(undo, context) : { outcome: 'declined', notes: [] };
+  if (undo.unreached.length > 0) return { outcome: 'partly', notes: describeRest(undo.unreached, [], record) };
+  await saveRecord(io, { ...record, isUndone: true });
+  return {
+    outcome: 'nothing',
+    notes: [text(t`Every file is already as it was before the repair.`), ...describeStale(undo)],
+  };
+}
+
+async function readStates({ record, transports, signal }: UndoContext): Promise<Map<string, UndoState>> {
+  const states = new Map([[CLIENT, await readOwnState(record.files)]]);
+  await Promise.all(
+    [...transports.values()].map(async (transport) => {
+      const scripts = record.stages.filter(({ login }) => login === transport.label).flatMap((each) => each.scripts);
+      const state = await readHostState(transport, scripts, signal);
+      if (state !== undefined) states.set(transport.label, state);
+    }),
+  );
+  return states;
+}
+
+/** A failed step does not keep the other hosts from getting their files back, but no member is restarted after it. */
+async function run(undo: Undo, { io, record, transports, job, signal }: UndoContext): Promise<UndoEnd> {
+  const { steps, stale, unreached } = undo;
+  const runner = new RepairRunner(undo, { transports, askPassphrase: async () => undefined, signal });
+  const progress = { ...record, stale: unique([...record.stale, ...stale.map(({ host = '' }) => host)]) };
+  await saveRecord(io, progress);
+  const failed = new Set<string>();
+  const failures: ReportSection[] = [];
+  for (const [index, step] of steps.entries()) {
+    const event = { index, count: steps.length, host: cleanLine(step.host), text: step.text };
+    if (failed.has(step.host) || (step.restarts && failed.size > 0)) {
+      failed.add(step.host);
+      job.onStep({ ...event, state: 'skipped' });
+      continue;
+    }
+    job.onStep({ ...event, state: 'running' });
+    const { status, output } = await runner.run(step).catch((thrown: unknown) => {
+      if (asWizardError(thrown).code !== 'interrupted') throw thrown;
+      const next = [t`To finish it:`, formatUndoCommand(record.id)];
+      throw new WizardError('interrupted', t`The undo was interrupted.`, { next, cause: thrown });
+    });
+    job.onStep({ ...event, state: status === 0 ? 'done' : 'failed' });
+    if (status !== 0) {
+      failed.add(step.host);
+      failures.push(text(t`Step ${index + 1} failed:`), ...output.map(quoted));
+    } else if (step.restarts && !steps.slice(index + 1).some(({ host, restarts }) => restarts && host === step.host)) {
+      progress.stale = progress.stale.filter((login) => login !== transports.get(step.host)?.label);
+      await saveRecord(io, progress);
+    }
+  }
+  const rest = [...unreached, ...failed];
+  if (rest.length > 0) return { outcome: 'partly', notes: describeRest(rest, failures, record) };
+  await saveRecord(io, { ...progress, isUndone: true });
+  return { outcome: 'undone', notes: [head('ok', t`The repair was undone.`), ...describeStale(undo)] };
+}
+
+function describeRest(
+  hosts: readonly string[],
+  failures: readonly ReportSection[],
+  { id }: RepairRecord,
+): ReportSection[] {
+  const names = formatList(hosts.map((host) => cleanLine(host) || t`this computer`));
+  return [
+    head('bad', t`The undo is not finished on ${names}.`),
+    ...failures,
+    { ...command(formatUndoCommand(id)), item: t`To finish it:` },
+  ];
+}
+
+function describeStale({ stale, obstacle }: Undo): ReportSection[] {
+  if (obstacle === undefined) return [];
+  const names = cleanLine(formatList(stale));
+  return [text(t`etcd on ${names} keeps the repair’s settings until it restarts. ${obstacle}`)];
+}

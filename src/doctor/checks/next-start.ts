@@ -1,0 +1,83 @@
+/** Applies the check of the next start to an inspected member. */
+
+import { cleanLine } from '../../base/clean.ts';
+import { t } from '../../base/language.ts';
+import { findListed } from '../../etcd/members.ts';
+import { type Expectations, findStartProblems, type StartProblem } from '../../etcd/next-start/compare.ts';
+import type { ExpectedStart } from '../../etcd/next-start/describe.ts';
+import type { Evidence, MemberEvidence } from '../evidence.ts';
+import { getMemberList, getSettingUrls, isReachableAt } from '../queries.ts';
+
+export function listStartProblems(evidence: Evidence, member: MemberEvidence): StartProblem[] {
+  const { nextStart, process, sample } = member;
+  if (nextStart === undefined) return [];
+  const { next, running } = nextStart;
+  const version = process?.version ?? sample?.version;
+  const others = process ? [] : evidence.members.map((each) => ({ version: each.process?.version }));
+  return findStartProblems(next, {
+    running: running && { ...running, ...(running.settings ? {} : observeSettings(evidence, member)), version },
+    planned: [...others, ...(process ? [] : readLastStart(evidence, member))],
+    data: describeData(evidence, member),
+    isAlone: evidence.members.length === 1 && listKnownMembers(evidence).length === 1,
+  });
+}
+
+/** A reboot does the same as a restart, so the report names the worst problem of each running member. */
+export const warnOfNextStarts = (evidence: Evidence): string[] =>
+  evidence.members.flatMap((member) => {
+    const [first] = listStartProblems(evidence, member);
+    // Other findings explain why a stopped member does not start.
+    if (first === undefined || (member.process === undefined && first.kind !== 'membership')) return [];
+    return cleanLine(`${member.name}: ${first.text} ${t`Correct that before etcd or its host restarts.`}`);
+  });
+
+/** Without a client certificate, the peer ports or the logs may still list them. */
+function listKnownMembers(evidence: Evidence): readonly unknown[] {
+  const lists = [
+    getMemberList(evidence),
+    ...evidence.dials.map(({ etcd }) => etcd?.members ?? []),
+    ...evidence.members.map(({ resources }) => resources?.peers ?? []),
+  ];
+  return lists.find(({ length }) => length > 0) ?? [];
+}
+
+function describeData(evidence: Evidence, member: MemberEvidence): Expectations['data'] {
+  const { dataDir } = member;
+  if (dataDir === undefined) return undefined;
+  const { path, hasWal, isNotInUse } = dataDir;
+  // A member publishes its client URLs once it has joined.
+  const hasJoined = (findListed(getMemberList(evidence), member)?.clientUrls.length ?? 0) > 0;
+  if (hasWal) return isNotInUse && { state: 'replaced', path };
+  return isNotInUse || hasJoined ? { state: 'lost', path } : undefined;
+}
+
+/** What a member shows of its settings, if its configuration file has changed since it read it. */
+function observeSettings(evidence: Evidence, member: MemberEvidence): ExpectedStart {
+  const { sample, process, facts } = member;
+  const listed = getMemberList(evidence).find(({ id }) => id === sample?.memberId);
+  const settings: Record<string, string> = {};
+  if (listed) Object.assign(settings, { name: listed.name, 'advertise-client-urls': listed.clientUrls.join(',') });
+
+  const listeners = facts?.listeners.filter(({ pid }) => pid === process?.pid) ?? [];
+  for (const port of ['client', 'peer'] as const) {
+    const dial = evidence.dials.find((each) => each.to === member.name && each.port === port && each.chain.length > 0);
+    const flag = `listen-${port}-urls`;
+    const isServed = (url: { scheme: string; host: string; port: string }): boolean =>
+      listeners.some(({ address, port }) => String(port) === url.port && isReachableAt(address, url.host));
+    const urls = getSettingUrls(member, flag).filter(({ host }) => host !== 'localhost');
+    const isMoved = listeners.length > 0 && !urls.every(isServed);
+    if (dial && (isMoved || urls.every(({ scheme }) => scheme === 'http'))) settings[flag] = dial.url;
+    const prefix = port === 'peer' ? 'peer-' : '';
+    // A trusted CA alone makes etcd ask for a certificate.
+    if (dial?.asksCertificate && member.files[`${port}-ca`] === undefined)
+      settings[`${prefix}client-cert-auth`] = 'true';
+  }
+  return { settings, isPartial: true };
+}
+
+/** The data directory of a stopped member, as its log names it. */
+function readLastStart({ lines }: Evidence, { name, container }: MemberEvidence): ExpectedStart[] {
+  const start = lines.findLast(({ host, fields }) => host === name && fields['member-initialized'] === 'true');
+  const path = start?.fields['data-dir'];
+  return path?.startsWith('/') && container === undefined ? [{ settings: { 'data-dir': path }, isPartial: true }] : [];
+}

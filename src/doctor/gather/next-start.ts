@@ -1,0 +1,36 @@
+/** Reads how a member's service would start it now. */
+
+import { unique } from '../../base/unique.ts';
+import {
+  describeNextStart,
+  describeRunning,
+  dropLineNumber,
+  type NextStartEvidence,
+} from '../../etcd/next-start/describe.ts';
+import type { EtcdInstance } from '../../hosts/discovery/instances.ts';
+import type { Discovery } from '../../hosts/discovery/types.ts';
+
+export function readNextStart({ manager, process }: EtcdInstance, found: Discovery): NextStartEvidence | undefined {
+  if (manager === undefined || manager.kind === 'k3s') return undefined;
+  const { files = [], kind, unitLaunch } = manager;
+  // A container's entry point, and an --env-file, may add settings.
+  const launch =
+    kind === 'container' ? { ...(unitLaunch ?? manager.launch), isIncomplete: true as const } : manager.launch;
+  const { mounts } = launch;
+  const readText = (path: string) => {
+    if (mounts === undefined) return found.findText(path);
+    // A container's configuration file is reported by its path inside.
+    const mount = mounts.find(({ hostPath }) => `${path}/`.startsWith(`${hostPath}/`));
+    const inside = mount ? mount.containerPath + path.slice(mount.hostPath.length) : path.replace(/^container:/, '');
+    const file = found.findText(path) ?? found.findText(inside, process?.pid) ?? found.findText(inside, manager.name);
+    return file && { ...file, path };
+  };
+  const next = describeNextStart({ launch, files, readText, programs: found.programs });
+  if (next === undefined) return undefined;
+  const paths = unique([...files, ...launch.environment.map(({ from }) => dropLineNumber(from))]);
+  return {
+    next,
+    running: process && describeRunning(process, { readText, mounts }),
+    files: paths.flatMap((path) => found.findText(path) ?? []).map(({ path, modifiedAt }) => ({ path, modifiedAt })),
+  };
+}

@@ -1,0 +1,198 @@
+/**
+ * The check of every planned repair: a client that connects today still connects, and one that is refused stays refused. The doctor
+ * cannot see the clients, so it assumes one for every CA file, valid certificate and name that works today. Pure.
+ */
+
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { isValidForHost } from '../../../pki/hostname.ts';
+import type { MemberEvidence } from '../../evidence.ts';
+import { CLIENT, getSettingUrls } from '../../queries.ts';
+import { isMajority } from './authority.ts';
+import {
+  findChain,
+  hasCa,
+  isSameCa,
+  isValid,
+  labelCa,
+  listCas,
+  readCertificates,
+  type StoredCertificate,
+} from './certificates.ts';
+import { type Issuance, type Loss, type MemberChange, NoStepsError } from './change.ts';
+import { isOfOtherHost, isPermitted, listHostNames, listIssuedNames, toNames } from './names.ts';
+import { describePresent, isAccepted } from './present.ts';
+import type { Context } from './requirements.ts';
+import { isRevokedKey } from './revocations.ts';
+
+/** One member before and after. */
+interface Transition {
+  before: MemberChange;
+  after: MemberChange;
+}
+
+/**
+ * @param own the change on this computer
+ * @returns the exceptions that the repair cannot avoid, by member
+ * @throws NoStepsError for any other
+ */
+export function checkClients(own: MemberChange, context: Context): Map<MemberEvidence, Loss[]> {
+  for (const { installations } of [...context.changes, own])
+    for (const { issuance, target } of installations) if (issuance) checkIssuance(issuance, target.path, context);
+  const all = context.changes.map((after) => ({ before: describePresent(after.member, context), after }));
+  const check = (each: Transition): Loss[] => [
+    ...checkServer(each, all, context),
+    ...checkPlainClients(each),
+    ...checkLostCas(each, all, context),
+    ...checkGainedCas(each, all, context),
+  ];
+  return new Map(all.map((each) => [each.after.member, check(each)]));
+}
+
+function checkIssuance(issuance: Issuance, path: string, { evidence }: Context): void {
+  const { chain, anchor, usages, publicKey } = issuance;
+  const cas = [...chain, anchor];
+  const name = listIssuedNames(issuance).find((each) => !isPermitted(each, cas));
+  if (name !== undefined)
+    throw new NoStepsError(t`The CA’s name constraints do not permit ${name}, which ${path} needs.`);
+  const allows = ({ info: { extendedKeyUsage: allowed = usages } }: StoredCertificate, usage: string): boolean =>
+    allowed.includes(usage) || allowed.includes('anyExtendedKeyUsage');
+  if (!usages.some((usage) => cas.every((ca) => allows(ca, usage))))
+    throw new NoStepsError(t`Only the CA’s owner can lift its limits.`);
+  if (isRevokedKey(evidence, publicKey))
+    throw new NoStepsError(t`${path} may be revoked, so its key is not signed again. Use another certificate.`);
+}
+
+/** Clients must still accept the member's certificate, at the same names and with the same CA file. */
+function checkServer({ before, after }: Transition, all: readonly Transition[], context: Context): Loss[] {
+  const { evidence, now, move, authorities } = context;
+  const { member, installations } = after;
+  const chain = before.presents.client;
+  const [leaf] = chain ?? [];
+  const [first, ...rest] = after.presents.client ?? [];
+  if (leaf === undefined || first === undefined || first === leaf || member.process === undefined) return [];
+  const issuance = installations.find(({ ports }) => ports?.includes('client'))?.issuance;
+  if (issuance === undefined && first.info.fingerprint === leaf.info.fingerprint) return [];
+
+  const names = issuance ? toNames(listIssuedNames(issuance)) : first.info;
+  const isLost = (name: string) =>
+    !isOfOtherHost(name, member, evidence) && !isValidForHost(names, name.replace('*', 'a'));
+  const lostName = listHostNames(leaf).find((name) => /^[\w*.:-]+$/.test(name) && isLost(name));
+  if (lostName !== undefined)
+    throw new NoStepsError(t`The repair would lock out clients that dial ${member.name} as ${lostName}.`);
+
+  const caFiles = [
+    readCertificates(evidence.client?.ca, CLIENT),
+    ...all.map((each) => each.before.trusts.client ?? []),
+    ...listCas(evidence).flatMap((ca) => (ca.info.selfSigned ? [[ca]] : [])),
+  ];
+  const working = caFiles.filter((roots) => isAccepted(chain, roots, { purpose: 'server', now }));
+  const isOfUnknownIssuer = !findChain(leaf, listCas(evidence), listCas(evidence));
+  if (!isOfUnknownIssuer && working.every((roots) => findChain(first, roots, rest))) return [];
+  if (move !== undefined && isSameCa(first, move.successor))
+    return [
+      {
+        id: 'clients-need-ca',
+        what: t`Clients cannot connect until they get the new CA file.`,
+        why: t`Reissued certificates come from ${labelCa(evidence, move.successor)}, which clients do not trust yet.`,
+      },
+    ];
+  // Only a certificate that differs from the other members' may be replaced by one of theirs.
+  if (authorities.servers !== undefined && findChain(leaf, [authorities.servers], listCas(evidence)))
+    throw new NoStepsError(t`The repair would lock out clients that trust only ${leaf.info.issuer}.`);
+  return [
+    {
+      id: 'issuer-changed',
+      what: t`Clients that trust only ${leaf.info.issuer} will not connect.`,
+      why: t`That issuer is not the cluster’s CA.`,
+    },
+  ];
+}
+
+/** The member's own settings name certificate files, so https is what was meant. */
+function checkPlainClients({ after: { member, settings } }: Transition): Loss[] {
+  const isPlain = getSettingUrls(member, 'listen-client-urls').some(({ scheme }) => scheme === 'http');
+  if (!isPlain || !settings.has('listen-client-urls')) return [];
+  const why = t`The member has certificate files, but listens without TLS.`;
+  return [{ id: 'http-closed', what: t`Clients that use http will have to switch to https.`, why }];
+}
+
+/** The names of the CAs that a running member has loaded. Its file may have changed since. */
+const listLoadedCas = ({ name }: MemberEvidence, { evidence }: Context): string[] | undefined =>
+  evidence.dials.find(({ to, port, acceptableCas }) => to === name && port === 'client' && acceptableCas)
+    ?.acceptableCas;
+
+function hasUnreadCa({ files, process }: MemberEvidence): boolean {
+  return (files['client-ca']?.modifiedAt ?? 0) > (process?.startedAt ?? Number.POSITIVE_INFINITY);
+}
+
+function checkLostCas({ before, after }: Transition, all: readonly Transition[], context: Context): Loss[] {
+  const { member, trusts, hasNewCa, settings } = after;
+  const kept = trusts.client;
+  if (kept === undefined || member.process === undefined || !(hasNewCa || settings.size > 0)) return [];
+  const refuse = (name: string) =>
+    new NoStepsError(t`The repair would lock out clients with a certificate from ${name}.`);
+  const dropped = before.trusts.client?.find((ca) => ca.info.isCa && !hasCa(kept, ca));
+  if (dropped !== undefined) throw refuse(labelCa(context.evidence, dropped));
+  if (!hasUnreadCa(member)) return [];
+
+  // The restart loads a file that the user has changed. A CA of the same name shows only in the member's own certificate.
+  const cas = listCas(context.evidence);
+  const [leaf] = before.presents.client ?? [];
+  const hasMovedOn = leaf === undefined || findChain(leaf, kept, cas) !== undefined;
+  const isGone = (name: string): boolean =>
+    kept.every(({ info }) => info.subject !== name) || (!hasMovedOn && leaf.info.issuer === name);
+  const hasExpired = (name: string): boolean => cas.some((ca) => ca.info.subject === name && !isValid(ca, context.now));
+  const lost = listLoadedCas(member, context)?.find((name) => isGone(name) && !hasExpired(name));
+  if (lost === undefined) return [];
+  const loading = all.filter((each) => listLoadedCas(each.after.member, context)?.includes(lost));
+  if (!hasMovedOn && loading.length > all.length / 2) throw refuse(lost);
+  const why = t`${member.files['client-ca']?.path} has changed since etcd read it, and the restart loads it.`;
+  return [{ id: 'ca-dropped', what: t`Clients with a certificate from ${lost} will be refused.`, why }];
+}
+
+/** A client that any member accepts today gains nothing from the others accepting it, too. */
+function checkGainedCas({ before, after }: Transition, all: readonly Transition[], context: Context): Loss[] {
+  const { evidence, move } = context;
+  const { member } = after;
+  const acceptsToday = (each: MemberChange, ca: StoredCertificate): boolean =>
+    hasCa(each.trusts.client ?? [], ca) && listLoadedCas(each.member, context)?.includes(ca.info.subject) !== false;
+  const added = (after.hasNewCa ? (after.trusts.client ?? []) : []).filter((ca) => !acceptsToday(before, ca));
+  if (added.length > 0 && before.ports.includes('client')) assertSameRevocations(member, all);
+
+  const inFiles = all.map((each) => readCertificates(each.before.files['client-ca'], each.before.member.name));
+  const gained = added.filter((ca) => all.every((each) => !acceptsToday(each.before, ca)));
+  return gained.flatMap((ca) => {
+    const count = inFiles.filter((held) => hasCa(held, ca)).length;
+    // A renewed CA is the same one, and without any CA there were no clients to tell apart.
+    if ((count > 0 && !hasUnreadCa(member)) || inFiles.every(({ length }) => length === 0)) return [];
+    if (count > 0 && listLoadedCas(member, context)?.includes(ca.info.subject) !== false) return [];
+    const name = labelCa(evidence, ca);
+    const loss = { id: 'ca-accepted', what: t`Any certificate from ${name} will be accepted.` };
+    if (move !== undefined && isSameCa(ca, move.successor))
+      return { ...loss, why: t`The key of the cluster’s CA was not found, so the CA in ${ca.path} takes over.` };
+    if (count > 0)
+      return {
+        ...loss,
+        why: t`${member.files['client-ca']?.path} has changed since etcd read it, and the restart loads it.`,
+      };
+    const isAgreed = inFiles
+      .flat()
+      .some((other) => isMajority(inFiles.filter((held) => hasCa(held, other)).length, inFiles));
+    if (isAgreed) throw new NoStepsError(t`The repair would admit clients with a certificate from ${name}.`);
+    return { ...loss, why: t`No member accepts it from clients today, but they do not agree on another CA.` };
+  });
+}
+
+/** A member without the others' list would admit the clients that they refuse. */
+function assertSameRevocations(member: MemberEvidence, all: readonly Transition[]): void {
+  const listSerials = ({ files }: MemberEvidence) => files['client-crl']?.crl?.serials ?? [];
+  const own = new Set(listSerials(member));
+  const others = all
+    .map(({ after }) => after.member)
+    .filter((each) => listSerials(each).some((serial) => !own.has(serial)));
+  if (others.length === 0) return;
+  throw new NoStepsError(
+    t`${member.name} would admit clients that are revoked on ${formatList(others)}. Give it the same client-crl-file first.`,
+  );
+}

@@ -1,0 +1,36 @@
+/** The names and addresses in certificates. */
+
+import { findConstraintViolation } from '../../../pki/name-constraints.ts';
+import type { Evidence, MemberEvidence } from '../../evidence.ts';
+import { getSettingUrls, isIpAddress, isLoopback } from '../../queries.ts';
+import type { StoredCertificate } from './certificates.ts';
+import type { Issuance } from './change.ts';
+
+export const listHostNames = ({ info }: StoredCertificate): string[] => [...info.dnsNames, ...info.ipAddresses];
+
+export const listIssuedNames = ({ names }: Issuance): string[] =>
+  names.flatMap((each) => /^(?:DNS|IP):(.*)/.exec(each)?.[1] ?? []);
+
+export const toNames = (names: readonly string[]): { dnsNames: string[]; ipAddresses: string[] } => ({
+  dnsNames: names.filter((name) => !isIpAddress(name)),
+  ipAddresses: names.filter(isIpAddress),
+});
+
+/** Go rejects the whole certificate for one name outside a CA's constraints, whichever name the client dials. */
+export function isPermitted(name: string, cas: readonly StoredCertificate[]): boolean {
+  const certificate = { info: toNames([name]), rawSan: Buffer.alloc(0) };
+  return cas.every(
+    ({ nameConstraints }) => !findConstraintViolation([certificate, { info: toNames([]), nameConstraints }]),
+  );
+}
+
+/** The name leads to another member, and not to this one. */
+export function isOfOtherHost(name: string, member: MemberEvidence, { members }: Evidence): boolean {
+  const leadsTo = (each: MemberEvidence): boolean => {
+    const urls = ['advertise-client-urls', 'initial-advertise-peer-urls'].flatMap((flag) => getSettingUrls(each, flag));
+    const [label] = name.split('.');
+    const isNamed = !isIpAddress(name) && [each.name, each.facts?.hostname.split('.')[0]].includes(label);
+    return isNamed || each.addresses.includes(name) || urls.some(({ host }) => host === name);
+  };
+  return !isLoopback(name) && !leadsTo(member) && members.some(leadsTo);
+}

@@ -1,0 +1,35 @@
+/** Whose a file is: etcd's own, or also another program's. */
+
+import { posix } from 'node:path';
+import type { FileEvidence, FileUser, MemberEvidence } from '../../evidence.ts';
+
+export const HOME = /^\/(?:root|home\/[^/]+)(?:\/|$)/;
+/** Where a host keeps the keys of all its services. */
+const SYSTEM_STORE = /^\/etc\/(?:ssl\/private|pki\/tls|letsencrypt)(?:\/|$)/;
+
+export function getServiceUser({ container, process, notRunning }: MemberEvidence): string {
+  if (container !== undefined) return container.user?.split(':')[0] ?? 'root';
+  return process?.user ?? notRunning?.user ?? 'root';
+}
+
+/** etcd's own files have its name in their path. /etc/kubernetes/ssl/ca.pem, for one, is also the API server's. */
+export const hasEtcdPath = ({ path, target = path }: FileEvidence): boolean => /etcd/i.test(target);
+
+/** A link to a file of another name, as an ACME client maintains it. */
+export const isRenewedElsewhere = ({ path, target = path }: FileEvidence): boolean =>
+  posix.basename(target) !== posix.basename(path);
+
+export const listUsers = ({ resources }: MemberEvidence, { path, target }: FileEvidence): FileUser[] =>
+  resources?.users?.filter((each) => each.path === path || each.path === target) ?? [];
+
+/** An account that is neither etcd's nor an administrator's belongs to another program. Its group has the same name. */
+export const isOtherAccount = (member: MemberEvidence, name: string | undefined): boolean =>
+  name !== undefined && !['root', 'etcd', 'UNKNOWN', getServiceUser(member), member.facts?.user].includes(name);
+
+/** Another program relies on the file's owner and mode, or replaces it. */
+export function isForeignFile(member: MemberEvidence, file: FileEvidence): boolean {
+  const { path, target = path, owner, group, mode = 0 } = file;
+  if (isRenewedElsewhere(file) || SYSTEM_STORE.test(target) || HOME.test(target)) return true;
+  if (isOtherAccount(member, owner) || (isOtherAccount(member, group) && (mode & 0o040) !== 0)) return true;
+  return !hasEtcdPath(file) && listUsers(member, file).length > 0;
+}

@@ -1,0 +1,74 @@
+/** A member as it is before the repair, in the form in which the planners describe it afterward. */
+
+import { findListed } from '../../../etcd/members.ts';
+import { toCertificatePem } from '../../../pki/certificate.ts';
+import { verifyLikeGo } from '../../../pki/verify.ts';
+import type { Evidence, FileEvidence, MemberEvidence } from '../../evidence.ts';
+import { getMemberList, getPeerUrls, getSettingUrls } from '../../queries.ts';
+import { isLoadable, isValid, readCertificates, type StoredCertificate } from './certificates.ts';
+import { type Cluster, createChange, type MemberChange, type Port, ROLES } from './change.ts';
+
+const listensWithTls = (member: MemberEvidence, port: Port): boolean =>
+  getSettingUrls(member, `listen-${port}-urls`).some(({ scheme }) => scheme === 'https');
+
+/** It has only what works: valid CAs from a file that etcd can load, and a certificate whose key is there. */
+export function describePresent(member: MemberEvidence, { now }: Cluster): MemberChange {
+  const { name, files } = member;
+  const present = createChange(
+    member,
+    (['client', 'peer'] as const).filter((port) => listensWithTls(member, port)),
+  );
+  for (const port of present.ports) {
+    const [ca, certificate, key] = (['ca', 'certificate', 'key'] as const).map((part) => files[ROLES[port][part]]);
+    if (ca !== undefined)
+      present.trusts[port] = isLoadable(ca) ? readCertificates(ca, name).filter((each) => isValid(each, now)) : [];
+    const chain = readCertificates(certificate, name);
+    const [leaf] = chain;
+    const isPair = key?.key?.unread || leaf?.info.publicKey === key?.key?.publicKey;
+    if (leaf !== undefined && isPair && isValid(leaf, now)) present.presents[port] = chain;
+  }
+  return present;
+}
+
+/** By Go's rules. */
+export function isAccepted(
+  chain: readonly StoredCertificate[] | undefined,
+  roots: readonly StoredCertificate[] | undefined,
+  check: { purpose: 'server' | 'client'; name?: string | undefined; now: number },
+): boolean {
+  if (!chain?.length || !roots?.length) return false;
+  return verifyLikeGo({ ...check, leaf: toCertificatePem(...chain), roots: toCertificatePem(...roots) }).ok;
+}
+
+/** Undefined if the member list is not known. */
+export const isLearner = (evidence: Evidence, member: MemberEvidence): boolean | undefined =>
+  member.sample?.isLearner ?? findListed(getMemberList(evidence), member)?.isLearner;
+
+const isUsable = ({ exists, blockedBy }: FileEvidence): boolean => exists && blockedBy === undefined;
+
+/**
+ * Open connections outlast faults that a restart does not.
+ * @returns until when every member could restart with its present files and rejoin; undefined if one could not even now
+ */
+export function findRejoinDeadline(changes: readonly MemberChange[], cluster: Cluster): number | undefined {
+  const { now } = cluster;
+  const all = changes.map(({ member }) => describePresent(member, cluster));
+  const canStart = ({ member, ports, presents, trusts }: MemberChange): boolean =>
+    member.process !== undefined &&
+    Object.values(member.files).every(isUsable) &&
+    ports.every((port) => presents[port] !== undefined && trusts[port]?.length !== 0);
+  const canReach = (from: MemberChange, to: MemberChange): boolean =>
+    getPeerUrls(from.member, to.member).every(({ scheme, host: name }) => {
+      if (scheme === 'http') return !to.ports.includes('peer');
+      const isServerAccepted = isAccepted(to.presents.peer, from.trusts.peer, { purpose: 'server', name, now });
+      return isServerAccepted && isAccepted(from.presents.peer, to.trusts.peer, { purpose: 'client', now });
+    });
+  const hasPeerFault = ({ isCutOff, registration, installations }: MemberChange): boolean =>
+    isCutOff ||
+    registration?.isToHttps === false ||
+    installations.some(({ ports, isDeferred }) => ports?.includes('peer') && !isDeferred);
+  if (changes.some(hasPeerFault) || !all.every(canStart)) return undefined;
+  if (!all.every((from) => all.every((to) => from === to || canReach(from, to)))) return undefined;
+  const certificates = all.flatMap(({ presents, trusts }) => [...(presents.peer ?? []), ...(trusts.peer ?? [])]);
+  return Math.min(Number.MAX_SAFE_INTEGER, ...certificates.map(({ info }) => info.notAfter));
+}

@@ -1,0 +1,43 @@
+/** Saves the data before a repair restarts members, where a member can provide it. */
+
+import { t } from '../../../base/language.ts';
+import type { Cluster, MemberChange } from './change.ts';
+import { locateBackups } from './host-record.ts';
+import { describePresent } from './present.ts';
+import { saveSnapshot } from './requests.ts';
+import { asRoot } from './shell.ts';
+import type { Step } from './task.ts';
+
+/** Kilobytes that stay free, since the backups may be on etcd's own disk. */
+const RESERVE_KB = 262_144;
+
+const rank = ({ member: { sample } }: MemberChange): number =>
+  Number(sample?.healthy === true) + Number(sample?.quorumRead === true);
+
+export function planSnapshot(changes: readonly MemberChange[], cluster: Cluster): Step | undefined {
+  const folder = locateBackups(cluster);
+  const path = `${folder}/snapshot.db`;
+  // A member that has never had a quorum accepts no client.
+  const isAnswering = ({ member }: MemberChange): boolean =>
+    cluster.evidence.dials.some(
+      ({ to, port, stage, chain }) => to === member.name && port === 'client' && (chain.length > 0 || stage === 'ok'),
+    );
+  for (const { member } of changes.filter(isAnswering).toSorted((a, b) => rank(b) - rank(a))) {
+    const save = saveSnapshot(describePresent(member, cluster), path, cluster);
+    if (save === undefined) continue;
+    const needed = Math.ceil((member.dataDir?.dbBytes ?? 0) / 512) + RESERVE_KB;
+    const commands = [
+      asRoot(member, `mkdir -p -m 700 ${folder}`),
+      `test $(${asRoot(member, `df -Pk ${folder}`)} | tail -n 1 | xargs | cut -d " " -f 4) -gt ${needed}`,
+      ...save,
+    ];
+    const once = `{ ${asRoot(member, `test -s ${path}`)} || { ${commands.join(' &&\n    ')}; }; }`;
+    return {
+      host: member.name,
+      text: t`Save a snapshot as ${path}.`,
+      tasks: [{ host: member.name, commands: [once] }],
+      snapshot: path,
+    };
+  }
+  return undefined;
+}

@@ -1,0 +1,129 @@
+/** Presents a repair as the plan of any other run, so that the same screens show it. */
+
+import { cleanLine } from '../../../base/clean.ts';
+import { formatCount, formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { DAY_MS } from '../../../base/time.ts';
+import { planAction } from '../../../plan/action.ts';
+import { note, type PreflightFinding, warn } from '../../../plan/finding.ts';
+import type { Action, Plan } from '../../../plan/types.ts';
+import type { Evidence } from '../../evidence.ts';
+import { CLIENT } from '../../queries.ts';
+import { labelCa } from './certificates.ts';
+import type { Cluster, Issuance } from './change.ts';
+import { locateBackups } from './host-record.ts';
+import { countDays } from './identity.ts';
+import type { Repair } from './repair.ts';
+import { type HostLoss, listEntries, listStarts } from './summary.ts';
+
+export interface PlanEntry {
+  /** '' is this computer. */
+  host: string;
+  /** A sentence. */
+  text: string;
+  details?: string[];
+  commands?: string[];
+}
+
+interface PlanParts {
+  entries: readonly PlanEntry[];
+  losses: readonly HostLoss[];
+  notes: readonly PreflightFinding[];
+}
+
+/** The steps of a plan are phrases. */
+const toTitle = (sentence: string): string =>
+  `${sentence.charAt(0).toLowerCase()}${sentence.slice(1)}`.replace(/[.。]$/, '');
+
+export function buildPlan({ members }: Evidence, { entries, losses, notes }: PlanParts): Plan {
+  const actions = entries.flatMap(({ host, text, details = [], commands = [] }, index): Action[] =>
+    planAction('mend', host === CLIENT ? 'controller' : cleanLine(host), {
+      id: `repair:${index + 1}`,
+      title: cleanLine(toTitle(text)),
+      why: '',
+      details: details.map(cleanLine),
+      commands,
+    }),
+  );
+  const running = members.filter(({ process }) => process !== undefined);
+  return {
+    cluster: cleanLine(formatList(members.map(({ name }) => name).toSorted())),
+    state: running.length > members.length / 2 ? 'running' : 'stopped',
+    actions,
+    losses: losses.map(({ id, hosts, what, why }) => warn(id, hosts, { what, why, isLoss: true })),
+    findings: [...notes],
+    resolved: { token: '', versions: {} },
+  };
+}
+
+/** @param newCa the folder in which a CA is created first */
+export function toPlan(repair: Repair, newCa: string | undefined): Plan {
+  const { cluster, changes, steps, losses } = repair;
+  const listCommands = (host: string, restarts: boolean): string[] =>
+    steps
+      .filter((step) => step.host === host && Boolean(step.restarts) === restarts && step.snapshot === undefined)
+      .flatMap(({ tasks }) => tasks.filter((task) => task.host === host).flatMap(({ commands }) => commands));
+  const { started, restarted } = listStarts(changes, steps);
+  const entries: PlanEntry[] = [
+    ...(newCa === undefined
+      ? []
+      : [
+          {
+            host: CLIENT,
+            text: t`Create a new CA in ${newCa}.`,
+            details: [t`Keep that folder safe: its key signs for this cluster.`],
+          },
+        ]),
+    ...steps
+      .filter(({ snapshot }) => snapshot)
+      .map(({ host, text, tasks }) => ({ host, text, commands: tasks.flatMap(({ commands }) => commands) })),
+    ...changes.flatMap((change) =>
+      listEntries(change).map(({ text, issuance }) => ({
+        host: change.member.name,
+        text,
+        details: issuance ? [describeIssuance(issuance, cluster)] : [],
+        commands: listCommands(change.member.name, false),
+      })),
+    ),
+    ...started.map((host) => ({ host, text: t`Start etcd.`, commands: listCommands(host, true) })),
+    ...restarted.map((host) => ({
+      host,
+      text: restarted.length > 1 ? t`Restart etcd, one member at a time.` : t`Restart etcd.`,
+      commands: listCommands(host, true),
+    })),
+  ];
+  return buildPlan(cluster.evidence, { entries, losses, notes: listNotes(repair) });
+}
+
+/** Marks what the certificate gains over the one that it replaces. */
+function describeIssuance({ subject, signer, usages, days, previous }: Issuance, { evidence, now }: Cluster): string {
+  const { extendedKeyUsage: before = usages } = previous?.info ?? { extendedKeyUsage: [] };
+  const isGained = (usage: string): boolean => !before.includes(usage) && !before.includes('anyExtendedKeyUsage');
+  const marked = usages.map((usage) => (isGained(usage) ? t`${usage} (new)` : usage)).join(', ');
+  const date = new Date(now + days * DAY_MS).toISOString().slice(0, 10);
+  const isLonger = previous !== undefined && days > countDays(previous) + 1;
+  const end = isLonger ? t`${date} (longer than its previous ${formatCount(countDays(previous), 'day')})` : date;
+  const name = subject
+    .slice(1)
+    .replace(/(?<!\\)\//g, ', ')
+    .replaceAll('\\', '');
+  return t`${name}; issuer ${labelCa(evidence, signer)}; ${marked}; expires ${end}`;
+}
+
+function listNotes({ cluster, changes, steps }: Repair): PreflightFinding[] {
+  const { started, restarted } = listStarts(changes, steps);
+  const affected = [...started, ...restarted];
+  const idle = cluster.evidence.members.filter(({ name, process }) => process === undefined && !started.includes(name));
+  const texts: Record<string, string | false> = {
+    'no-restart': affected.length === 0 && t`No member is restarted.`,
+    'no-snapshot':
+      affected.length > 0 &&
+      steps.every(({ snapshot }) => !snapshot) &&
+      t`No snapshot can be saved first: no member accepts a client on its host.`,
+    'stays-stopped': idle.length > 0 && t`etcd stays stopped on ${formatList(idle)}.`,
+    backups: steps.some(({ undo }) => undo?.length)
+      ? t`Each host saves its previous files in ${locateBackups(cluster)}.`
+      : t`The replaced files are kept as *.bak.`,
+  };
+  return Object.entries(texts).flatMap(([id, what]) => (what ? note(id, [], { what: cleanLine(what), why: '' }) : []));
+}

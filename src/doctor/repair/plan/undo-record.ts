@@ -1,0 +1,76 @@
+/** What this computer keeps of a repair, so that it can be undone later. The previous files themselves are on the hosts. */
+
+import * as z from 'zod';
+import { CLIENT } from '../../queries.ts';
+import { describePresent, findRejoinDeadline } from './present.ts';
+import type { Repair } from './repair.ts';
+import { formatHostCheck } from './requests.ts';
+
+const texts = z.array(z.string());
+
+const stage = z.object({
+  id: z.string(),
+  /** The label of the host's connection. A member's name may differ between two diagnoses. */
+  login: z.string(),
+  host: z.string(),
+  scripts: texts,
+  created: texts,
+  isLoaded: z.literal(true).optional(),
+  editsManifest: z.literal(true).optional(),
+  registration: z.object({ id: z.string(), peerUrls: texts, previousUrls: texts, isToHttps: z.boolean() }).optional(),
+});
+
+const formerMember = z.object({
+  login: z.string(),
+  /** A command for its host that succeeds if it is healthy with its previous files. */
+  check: z.string().optional(),
+  /** This computer's previous files worked at this URL. */
+  healthyUrl: z.string().optional(),
+});
+
+export const repairRecordSchema = z.object({
+  format: z.literal(1),
+  /** The time of its first diagnosis. */
+  id: z.string().regex(/^\d{8}-\d{6}$/),
+  /** How the cluster was reached, with absolute paths. */
+  target: z.object({
+    endpoints: z.string(),
+    cacert: z.string(),
+    cert: z.string(),
+    key: z.string(),
+    ssh: texts,
+    isGuided: z.boolean(),
+  }),
+  members: z.array(formerMember),
+  /** Epoch milliseconds. Absent if a member could not have rejoined with its previous files. */
+  rejoinsUntil: z.number().optional(),
+  /** Latest first, as are the files of this computer. */
+  stages: z.array(stage),
+  files: z.array(z.object({ path: z.string(), backup: z.string(), sha256: z.string().optional() })),
+  /** The logins of members that have their previous files back, and have not been restarted since. */
+  stale: texts,
+  isUndone: z.boolean(),
+});
+
+export type RepairRecord = z.infer<typeof repairRecordSchema>;
+export type Stage = z.infer<typeof stage>;
+
+/** @param repair the first round, whose evidence is the state to return to */
+export function startRecord({ cluster, changes }: Repair, target: RepairRecord['target']): RepairRecord {
+  const members = changes.filter(({ member }) => member.name !== CLIENT);
+  return {
+    format: 1,
+    id: cluster.stamp,
+    target,
+    members: members.map(({ member }) => ({
+      login: member.host ?? '',
+      check: formatHostCheck(describePresent(member, cluster), cluster),
+      healthyUrl: member.sample?.healthy ? member.clientUrl : undefined,
+    })),
+    rejoinsUntil: findRejoinDeadline(members, cluster),
+    stages: [],
+    files: [],
+    stale: [],
+    isUndone: false,
+  };
+}

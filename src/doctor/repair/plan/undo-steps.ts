@@ -1,0 +1,92 @@
+/** The steps of an undo. They retrace the repair, but restart members only after all hosts have their previous files. */
+
+import { posix } from 'node:path';
+import { t } from '../../../base/language.ts';
+import { listStartProblems } from '../../checks/next-start.ts';
+import type { MemberEvidence } from '../../evidence.ts';
+import { CLIENT } from '../../queries.ts';
+import { type Cluster, NoStepsError } from './change.ts';
+import { runUndoScript } from './host-record.ts';
+import { describePresent } from './present.ts';
+import { formatHostCheck, retry, updatePeerUrls } from './requests.ts';
+import { CHECK_WAIT, START_WAIT } from './restart-steps.ts';
+import { listRestartCommands } from './service-commands.ts';
+import { asRoot, toWord } from './shell.ts';
+import type { Step, Task } from './task.ts';
+import type { RepairRecord, Stage } from './undo-record.ts';
+
+/** Its files cannot be put back under a running member: the kubelet, or the other members, would notice. */
+export const needsRestartAtOnce = ({ editsManifest, registration }: Stage): boolean =>
+  editsManifest === true || registration?.isToHttps === true;
+
+export class UndoSteps {
+  readonly #record: RepairRecord;
+  readonly #cluster: Cluster;
+
+  constructor(record: RepairRecord, cluster: Cluster) {
+    this.#record = record;
+    this.#cluster = cluster;
+  }
+
+  /** @param isInUse the running process may still read the files that the repair created */
+  restore(member: MemberEvidence, stage: Stage, isInUse: boolean): Step {
+    const commands = stage.scripts.map((path) => runUndoScript(member, path, isInUse ? 'keep' : ''));
+    const isSafeToLoad = listStartProblems(this.#cluster.evidence, member).length === 0;
+    if (stage.isLoaded && member.manager?.kind === 'systemd' && isSafeToLoad)
+      commands.push(asRoot(member, 'systemctl daemon-reload'));
+    return { host: member.name, text: t`Put back the previous files.`, tasks: [{ host: member.name, commands }] };
+  }
+
+  restoreHere(files: RepairRecord['files']): Step[] {
+    return files.map(({ path, backup }) => ({
+      host: CLIENT,
+      text: t`Put back ${path}.`,
+      tasks: [{ host: CLIENT, commands: [], operations: [{ kind: 'restore', path, backup }] }],
+    }));
+  }
+
+  /**
+   * @param stage is undone as part of the restart
+   * @param unused their created files are moved aside afterward
+   * @throws NoStepsError
+   */
+  restart(member: MemberEvidence, stage: Stage | undefined, unused: readonly Stage[]): Step {
+    const cluster = this.#cluster;
+    const host = member.name;
+    const others = cluster.evidence.members.filter((each) => each !== member);
+    const { registration } = stage ?? {};
+    const revert = registration && { ...registration, peerUrls: registration.previousUrls };
+    const edits = stage?.scripts.map((path) => runUndoScript(member, path, 'keep')) ?? [];
+    const moves = unused.flatMap(({ scripts: [script = ''], created }) =>
+      created.map((path) => {
+        const aside = `${posix.dirname(script)}/${posix.basename(path)}.undone`;
+        return `{ ${asRoot(member, `mv ${toWord(path)} ${toWord(aside)}`)} 2>/dev/null || true; }`;
+      }),
+    );
+    const tasks = [
+      ...others.map((each) => this.#wait(each, CHECK_WAIT)),
+      ...(revert ? [updatePeerUrls(describePresent(others[0] ?? member, cluster), revert, cluster)] : []),
+      { host, commands: listRestartCommands(member, edits, true) },
+      this.#wait(member, START_WAIT),
+      ...(moves.length > 0 ? [{ host, commands: moves }] : []),
+    ];
+    const restart = t`Restart etcd, and wait until it is healthy.`;
+    return { host, text: stage ? `${t`Put back the previous files.`} ${restart}` : restart, tasks, restarts: true };
+  }
+
+  /** The member may have the repair's files or its previous ones by then, so a client for either will do. */
+  #wait(member: MemberEvidence, seconds: number): Task {
+    const { check, healthyUrl } = this.#record.members.find(({ login }) => login === member.host) ?? {};
+    if (check !== undefined) {
+      const present = formatHostCheck(describePresent(member, this.#cluster), this.#cluster) ?? check;
+      return { host: member.name, commands: [retry(present === check ? check : `${check} || ${present}`, seconds)] };
+    }
+    if (healthyUrl === undefined)
+      throw new NoStepsError(t`No client was found that could check ${member.name} with its previous files.`);
+    return {
+      host: CLIENT,
+      commands: [],
+      operations: [{ kind: 'wait', member: member.name, url: healthyUrl, seconds }],
+    };
+  }
+}

@@ -1,0 +1,171 @@
+/** Plans the undo of a repair. Like the repair, it restarts only members that will come back. Pure. */
+
+import { posix } from 'node:path';
+import { cleanLine } from '../../../base/clean.ts';
+import { formatList, formatSome } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { note } from '../../../plan/finding.ts';
+import type { Plan } from '../../../plan/types.ts';
+import type { MemberEvidence } from '../../evidence.ts';
+import { CLIENT } from '../../queries.ts';
+import { type Cluster, NoStepsError } from './change.ts';
+import { checkRestarts } from './check-restarts.ts';
+import { describePresent, isLearner } from './present.ts';
+import type { HostLoss } from './summary.ts';
+import type { Step } from './task.ts';
+import { buildPlan, type PlanEntry } from './to-plan.ts';
+import type { RepairRecord, Stage } from './undo-record.ts';
+import { needsRestartAtOnce, UndoSteps } from './undo-steps.ts';
+
+/** What is left to undo on one machine. */
+export interface UndoState {
+  /** The undo scripts that have not run. On this computer, the backups that differ from their files. */
+  pending: string[];
+  /** Files that are no longer as the repair left them. */
+  changed: string[];
+}
+
+export interface Undo {
+  cluster: Cluster;
+  steps: Step[];
+  plan: Plan;
+  /** Members that run with the repair's settings until they are restarted. */
+  stale: MemberEvidence[];
+  /** Why they are not restarted. */
+  obstacle: string | undefined;
+  /** The hosts that could not be checked, as the repair named them. */
+  unreached: string[];
+}
+
+const MAX_NAMED = 3;
+
+/**
+ * @param states by login, and under '' for this computer. A host that could not be checked has none.
+ * @throws NoStepsError if nothing can be undone safely
+ */
+export function planUndo(record: RepairRecord, cluster: Cluster, states: ReadonlyMap<string, UndoState>): Undo {
+  const { members } = cluster.evidence;
+  const findMember = (login: string) => members.find(({ host }) => host === login && states.has(login));
+  assertUnchanged(states, (login) => findMember(login)?.name);
+
+  const unreached = unique(record.stages.filter(({ login }) => !findMember(login)).map(({ host }) => host)).toSorted();
+  const pending = record.stages.flatMap((stage) => {
+    const member = findMember(stage.login);
+    const isPending = stage.scripts.some((path) => states.get(stage.login)?.pending.includes(path));
+    return member && isPending ? { member, stage } : [];
+  });
+  const hasLoaded = (member: MemberEvidence): boolean =>
+    record.stale.includes(member.host ?? '') || pending.some((each) => each.member === member && each.stage.isLoaded);
+  const stale = members.filter((member) => member.process !== undefined && hasLoaded(member));
+  const files = record.files.filter(({ backup }) => states.get(CLIENT)?.pending.includes(backup));
+
+  const builder = new UndoSteps(record, cluster);
+  const listStages = (member: MemberEvidence): Stage[] => record.stages.filter(({ login }) => login === member.host);
+  const build = (mayRestart: boolean): Step[] => {
+    // A manifest that is put back restarts its member, unless an earlier stage has yet to be loaded.
+    const last = (member: MemberEvidence) =>
+      pending.findLast((each) => each.member === member && each.stage.isLoaded)?.stage;
+    const isLoadedAtOnce = (member: MemberEvidence) =>
+      [last(member)].some((stage) => stage && needsRestartAtOnce(stage));
+    const restores = pending.map(({ member, stage }) => {
+      if (!needsRestartAtOnce(stage)) return builder.restore(member, stage, stale.includes(member));
+      return builder.restart(member, stage, stage === last(member) ? [stage] : []);
+    });
+    const rest = mayRestart ? stale.filter((member) => !isLoadedAtOnce(member)) : [];
+    return [
+      ...restores,
+      ...builder.restoreHere(files),
+      ...rest.map((each) => builder.restart(each, undefined, listStages(each))),
+    ];
+  };
+
+  const hasRestarts = stale.length > 0 || pending.some(({ stage }) => needsRestartAtOnce(stage));
+  const obstacle = hasRestarts ? findObstacle(record, cluster, stale, unreached, () => build(true)) : undefined;
+  const urgent = pending.find(({ stage }) => needsRestartAtOnce(stage));
+  if (obstacle !== undefined && urgent !== undefined)
+    throw new NoStepsError(t`The undo has to restart ${urgent.member.name}, which is not safe. ${obstacle}`);
+  const steps = build(obstacle === undefined).map((step) => ({ ...step, text: cleanLine(step.text) }));
+  const undo = { cluster, steps, stale, obstacle: obstacle && cleanLine(obstacle), unreached };
+  return { ...undo, plan: toUndoPlan(undo, pending) };
+}
+
+function assertUnchanged(states: ReadonlyMap<string, UndoState>, getName: (login: string) => string | undefined): void {
+  const changed = [...states].flatMap(([login, state]) =>
+    state.changed.map((path) => (login === CLIENT ? path : `${getName(login) ?? login}:${path}`)),
+  );
+  if (changed.length === 0) return;
+  throw new NoStepsError(
+    t`The previous files would overwrite, or might not fit, what has changed since the repair: ${formatSome(changed, MAX_NAMED)}.`,
+  );
+}
+
+/** @returns why no member may be restarted */
+function findObstacle(
+  { rejoinsUntil = 0 }: RepairRecord,
+  cluster: Cluster,
+  stale: readonly MemberEvidence[],
+  unreached: readonly string[],
+  build: () => unknown,
+): string | undefined {
+  if (rejoinsUntil <= cluster.now) return t`With the previous files, a member might not start or rejoin.`;
+  const down = cluster.evidence.members.filter(({ process }) => process === undefined).map(({ name }) => name);
+  if (unreached.length + down.length > 0)
+    return t`Not every member is known to run: ${formatList(unreached.length > 0 ? unreached : down)}.`;
+  try {
+    checkRestarts(
+      stale.map((member) => describePresent(member, cluster)),
+      cluster,
+    );
+    build();
+    return undefined;
+  } catch (error) {
+    if (error instanceof NoStepsError) return error.message;
+    throw error;
+  }
+}
+
+function toUndoPlan(undo: Omit<Undo, 'plan'>, pending: readonly { member: MemberEvidence; stage: Stage }[]): Plan {
+  const { cluster, steps } = undo;
+  const entries = steps.map(({ host, text, tasks }): PlanEntry => {
+    return { host, text, commands: tasks.flatMap(({ commands }) => commands) };
+  });
+  const folders = unique(pending.flatMap(({ stage }) => stage.scripts.map((path) => posix.dirname(path))));
+  const moved = pending.filter(({ stage }) => stage.registration?.isToHttps === false).map(({ member }) => member.name);
+  const texts = {
+    backups: folders.length > 0 && t`The repair’s files are kept in ${formatList(folders)}.`,
+    'address-kept': moved.length > 0 && t`The member list keeps the new address of ${formatList(moved)}.`,
+  };
+  const notes = Object.entries(texts).flatMap(([id, what]) =>
+    what ? note(id, [], { what: cleanLine(what), why: '' }) : [],
+  );
+  return buildPlan(cluster.evidence, { entries, losses: listUndoLosses(undo), notes });
+}
+
+function listUndoLosses({ cluster: { evidence }, steps, stale, obstacle, unreached }: Omit<Undo, 'plan'>): HostLoss[] {
+  const voters = evidence.members.filter((member) => isLearner(evidence, member) !== true);
+  const losses = [
+    {
+      id: 'faults-return',
+      what: t`The faults that the repair fixed come back.`,
+      why: t`Clients that depend on the repair will not connect.`,
+    },
+    unreached.length > 0 && {
+      id: 'hosts-unreached',
+      what: t`The repair stays in place on ${formatList(unreached)}.`,
+      why: t`The doctor has no root access there now. Run the undo again when it has.`,
+    },
+    obstacle !== undefined && {
+      id: 'not-restarted',
+      what: t`etcd is not restarted on ${formatList(stale)}, so it keeps the repair’s settings for now.`,
+      why: obstacle,
+    },
+    steps.some(({ restarts }) => restarts) &&
+      voters.length < 3 && {
+        id: 'restart-outage',
+        what: t`A restart interrupts the cluster.`,
+        why: t`It has fewer than three voting members.`,
+      },
+  ];
+  return losses.flatMap((each) => (each ? { ...each, what: cleanLine(each.what), hosts: [] } : []));
+}

@@ -1,0 +1,56 @@
+/** Compares the files of a repair with what it left behind. Changes nothing. */
+
+import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { cleanLine } from '../../../base/clean.ts';
+import { t } from '../../../base/language.ts';
+import { unique, uniqueBy } from '../../../base/unique.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import type { UndoState } from '../plan/undo.ts';
+import type { RepairRecord } from '../plan/undo-record.ts';
+import UNDO_STATE from './undo-state.sh';
+
+/** @returns undefined if the host could not be checked with root access */
+export async function readHostState(
+  transport: Transport,
+  scripts: readonly string[],
+  signal: AbortSignal,
+): Promise<UndoState | undefined> {
+  const label = t`check the repair’s files`;
+  const result = await transport
+    .exec(UNDO_STATE, { args: [...scripts], privileged: true, signal, label })
+    .catch(() => undefined);
+  const lines = result?.stdout.toString().split('\n') ?? [];
+  if (!lines.includes('end')) return undefined;
+  const verdicts = lines.flatMap((line) => {
+    const [, state, aspect, path = ''] = /^(same|changed) (content|access) (.+)$/.exec(line) ?? [];
+    return state === undefined ? [] : { state, aspect, path };
+  });
+  // A later step may have changed the same file again.
+  const latest = uniqueBy(verdicts, ({ aspect, path }) => `${aspect} ${path}`);
+  return {
+    pending: scripts.filter((path) => lines.includes(`pending ${path}`)),
+    changed: unique(latest.filter(({ state }) => state === 'changed').map(({ path }) => cleanLine(path))),
+  };
+}
+
+/** @returns undefined if it cannot be read */
+export const hashFile = (path: string): Promise<string | undefined> =>
+  readFile(path).then(
+    (content) => createHash('sha256').update(content).digest('hex'),
+    () => undefined,
+  );
+
+export async function readOwnState(files: RepairRecord['files']): Promise<UndoState> {
+  const state: UndoState = { pending: [], changed: [] };
+  // The earliest backup of a file is the one from before the repair.
+  for (const { path, backup } of uniqueBy(files.toReversed(), (each) => each.path)) {
+    const [present, previous] = await Promise.all([hashFile(path), hashFile(backup)]);
+    // An interrupted step has recorded no result.
+    const { sha256: left = present } = files.find((each) => each.path === path) ?? {};
+    if (previous === undefined || present === previous) continue;
+    state.pending.push(backup);
+    if (present !== left) state.changed.push(path);
+  }
+  return state;
+}
