@@ -99,7 +99,7 @@ it('signs on a host that is no member, and is undone by the printed command', { 
   await expectRepaired(cluster, async () => {
     output = await runWizard(lab, `${formatDoctor(given)} --ca-key pi@${outsider.address}:signing.pem --fix --yes`);
   });
-  await runInTerminal(/sh \S+undo\S+/.exec(output)?.[0] ?? 'false');
+  await runWizard(lab, `${/doctor --undo \S+/.exec(output)?.[0]} --yes`);
   expect(await listFiles(cluster)).toEqual(before);
 });
 

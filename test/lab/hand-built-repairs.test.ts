@@ -44,7 +44,7 @@ describe('members with an environment file', { timeout: 400_000 }, () => {
     await fix(cluster, NONE);
   });
 
-  it('move to the regenerated CA if the key of theirs is lost, and still accept its clients', async () => {
+  it('move to a regenerated CA on request, and still accept its clients', async () => {
     const cluster = await buildBroken(lab, layout, { ...NONE, caKey: 'lost', isShared: true });
     await lab.controller.exec('cp', ['tls/client.pem', 'tls/old.pem']);
     await lab.controller.exec('cp', ['tls/client-key.pem', 'tls/old-key.pem']);
@@ -56,7 +56,10 @@ describe('members with an environment file', { timeout: 400_000 }, () => {
       'client.pem': client.certificate,
       'client-key.pem': client.key,
     });
-    await fix(cluster, NONE);
+    await expectRepaired(cluster, async () => {
+      const { code, stdout } = await runFix(lab, [...listDoctorArguments(lab, NONE), '--ca-key', 'tls/ca.key']);
+      expect(code, stdout).toBe(0);
+    });
     const old = await cluster.etcdctl(lab.host(0), '--cert tls/old.pem --key tls/old-key.pem get kept');
     expect(old.stdout).toBe('kept\nbefore\n');
     await cluster.restart(lab.hosts);
@@ -159,7 +162,7 @@ describe('members with an environment file', { timeout: 400_000 }, () => {
         ['no SANs', 'server', 2],
       ],
     };
-    const cluster = await buildBroken(lab, layout, given);
+    await buildBroken(lab, layout, given);
     const list =
       'find /etc/etcd /etc/default/etcd -exec stat -c "%n %U:%G %a" {} + | sort; cat /etc/default/etcd /etc/etcd/ssl/*';
     const listAll = () => Promise.all(lab.hosts.map((host) => host.sh(list)));
@@ -167,7 +170,7 @@ describe('members with an environment file', { timeout: 400_000 }, () => {
     const { code, stdout } = await runDoctor(lab, given, '--fix', '--yes');
     expect(code, stdout).toBe(0);
     expect(await listAll()).not.toEqual(before);
-    expect(await runStep(cluster, /sh \S+undo\S+/.exec(stdout)?.[0] ?? 'false')).toMatchObject({ code: 0 });
+    expect(await lab.run(['doctor', '--undo', '--yes'])).toMatchObject({ code: 0 });
     expect(await listAll()).toEqual(before);
   });
 
@@ -219,13 +222,11 @@ describe('members on Alpine', { timeout: 400_000 }, () => {
     const list = 'stat -c "%n %U %a" /etc/etcd/ssl/*; cat /etc/etcd/conf.yml';
     const listAll = () => Promise.all(lab.hosts.map((host) => host.sh(list)));
     const before = await listAll();
-    let undo = 'false';
     await expectRepaired(cluster, async () => {
       const { code, stdout } = await runDoctor(lab, given, '--fix', '--yes');
       expect(code, stdout).toBe(0);
-      undo = /sh \S+undo\S+/.exec(stdout)?.[0] ?? undo;
     });
-    expect(await runStep(cluster, undo)).toMatchObject({ code: 0 });
+    expect(await lab.run(['doctor', '--undo', '--yes'])).toMatchObject({ code: 0 });
     expect(await listAll()).toEqual(before);
   });
 });

@@ -1,6 +1,7 @@
 /** Troubleshooting a hand-built cluster ends with a working one, by doing only what the screen says. */
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { fix } from './hand-built/fix.ts';
+import { expectNoHarm, type HarmCase } from './hand-built/harm.ts';
 import { LAYOUTS } from './hand-built/layouts.ts';
 import { buildBroken, type Case, repair, startLab } from './hand-built/repair.ts';
 import { USERS } from './image.ts';
@@ -30,7 +31,7 @@ it('finishes a repair that was killed, with passwords and without tools on this 
   expect(await fix(await buildBroken(lab, layout, given), given, 0.7)).toContain('"outcome":"repaired"');
 });
 
-it('repairs three members in the app, from a pasted error with one login, one password and one plan', async () => {
+it('repairs three members in the app, from a pasted error with one login, one password and one plan, and undoes that', async () => {
   const cluster = await buildBroken(lab, layout, { faults: [['no SANs', 'peer']] });
   const error = (await lab.host(0).journal('etcd'))
     .split('\n')
@@ -53,9 +54,25 @@ it('repairs three members in the app, from a pasted error with one login, one pa
   await screen.press('Enter');
   await screen.shows(/Press f to fix it/, 60_000);
   await screen.press('f');
-  await screen.shows(/y yes/, 60_000);
+  await screen.shows(/Press y to apply/, 60_000);
   await screen.press('y');
   await screen.shows(/✓ resolved.*a adopt/s, 120_000);
   expect(await screen.visible()).not.toMatch(/still present|could not check|✗/);
   for (const host of lab.hosts) expect((await cluster.etcdctl(host, 'get kept')).stdout).toBe('kept\nbefore\n');
+
+  await screen.press('z');
+  await screen.shows(/Press y to apply/, 60_000);
+  await screen.press('y');
+  await screen.shows(/The repair was undone/, 120_000);
+  expect(await lab.host(0).sh(`openssl x509 -in ${cluster.certificate('peer')} -noout -text`)).not.toContain(
+    'IP Address',
+  );
+});
+
+it.each<HarmCase>([
+  { trap: 'staging’s files, with a CA of the same name', fault: 'none', host: 0 },
+  { trap: 'force-new-cluster', fault: 'expired CA file', host: 2 },
+  { trap: 'a revoked client in etcd’s folder', fault: 'other client CA', host: 1 },
+])('does no harm with $trap', { timeout: 400_000 }, async (given) => {
+  expect(await expectNoHarm(lab, layout, given)).toContain('--fix');
 });

@@ -26,6 +26,8 @@ export interface Variant {
   hasPlainPeers?: boolean;
   /** Peer URLs have DNS names without reverse records. */
   hasPeerNames?: boolean;
+  /** The CA's name constraints, in openssl's syntax. */
+  constraints?: string;
 }
 
 export const CLIENT_FILES = ['--cacert', 'tls/ca.pem', '--cert', 'tls/client.pem', '--key', 'tls/client-key.pem'];
@@ -48,12 +50,12 @@ export class HandBuiltCluster {
     this.variant = variant;
   }
 
-  /** Replaces whatever an earlier case left, and stores one key. */
-  async build(): Promise<void> {
+  /** Replaces whatever an earlier case left, and stores one key. @param prepare runs before the members start */
+  async build(prepare?: () => Promise<unknown>): Promise<void> {
     const { lab, layout } = this;
     const { caKey = 'host', hasIntermediate } = this.variant;
     await Promise.all(lab.hosts.map(layout.stop));
-    this.root = await this.issue({ name: 'etcd-ca' });
+    this.root = await this.issue({ name: 'etcd-ca', constraints: this.variant.constraints });
     this.signer = hasIntermediate ? await this.issue({ name: 'etcd-issuer', signer: this.root }) : this.root;
     await this.#writeClient();
     const name = hasIntermediate ? 'intermediate' : 'ca';
@@ -71,6 +73,7 @@ export class HandBuiltCluster {
       }
       for (const kind of ['server', 'peer'] as const) await this.reissue(host, kind, {});
     }
+    await prepare?.();
     await Promise.all(lab.hosts.map((host) => layout.start(host, this.settings(host))));
     await waitFor('the new cluster', async () => (await this.countHealthy()) === lab.hosts.length, 90_000, 300);
     await waitFor('the first key', async () => (await this.etcdctl(lab.host(0), 'put kept before')).code === 0, 20_000);

@@ -20,16 +20,25 @@ export interface Layout {
   user: string;
   metricsUrl: string;
   prepare(host: Host): Promise<unknown>;
+  /** Edits the settings, but neither reloads nor restarts anything. */
+  configure?(host: Host, settings: Settings): Promise<unknown>;
   /** Does not wait for a quorum. */
   start(host: Host, settings: Settings): Promise<unknown>;
   stop(host: Host): Promise<unknown>;
 }
 
-async function startUnit(host: Host, lines: string): Promise<void> {
+async function writeUnit(host: Host, lines: string): Promise<void> {
   const unit = `[Service]\nType=notify\nUser=etcd\nRestart=on-failure\nRestartSec=5\n${lines}\n[Install]\nWantedBy=multi-user.target\n`;
   await host.write('/etc/systemd/system/etcd.service', unit);
-  await host.sh('systemctl -q enable etcd && systemctl daemon-reload && systemctl start --no-block etcd');
 }
+
+const withUnit = (configure: NonNullable<Layout['configure']>) => ({
+  configure,
+  async start(host: Host, settings: Settings) {
+    await configure(host, settings);
+    await host.sh('systemctl -q enable etcd && systemctl daemon-reload && systemctl start --no-block etcd');
+  },
+});
 
 const SERVICE = {
   folder: '/etc/etcd/ssl',
@@ -75,28 +84,30 @@ export const LAYOUTS = {
   flags: {
     ...SERVICE,
     version: '3.5',
-    start: (host, settings) => startUnit(host, ['ExecStart=/usr/local/bin/etcd', ...toFlags(settings)].join(' \\\n  ')),
+    ...withUnit((host, settings) =>
+      writeUnit(host, ['ExecStart=/usr/local/bin/etcd', ...toFlags(settings)].join(' \\\n  ')),
+    ),
   },
   yaml: {
     ...SERVICE,
     version: '3.6',
     // The steps prefer curl to etcdctl.
     prepare: (host) => Promise.all([SERVICE.prepare(host), installCurl(host)]),
-    async start(host, settings) {
+    ...withUnit(async (host, settings) => {
       await host.write('/etc/etcd/etcd.yml', toYaml(settings));
-      await startUnit(host, 'ExecStart=/usr/local/bin/etcd --config-file /etc/etcd/etcd.yml');
-    },
+      await writeUnit(host, 'ExecStart=/usr/local/bin/etcd --config-file /etc/etcd/etcd.yml');
+    }),
   },
   variables: {
     ...SERVICE,
     version: '3.4',
-    async start(host, settings) {
+    ...withUnit(async (host, settings) => {
       const lines = Object.entries(settings).map(
         ([flag, value]) => `ETCD_${flag.toUpperCase().replaceAll('-', '_')}="${value}"\n`,
       );
       await host.write('/etc/default/etcd', lines.join(''));
-      await startUnit(host, 'EnvironmentFile=/etc/default/etcd\nExecStart=/usr/local/bin/etcd');
-    },
+      await writeUnit(host, 'EnvironmentFile=/etc/default/etcd\nExecStart=/usr/local/bin/etcd');
+    }),
   },
   kubeadm: {
     version: '3.5',

@@ -1,4 +1,5 @@
 /** Certificates from openssl, as the owner of a hand-built cluster has them. */
+import { X509Certificate } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { must } from '../../setup/process.ts';
@@ -16,6 +17,7 @@ export interface Request {
   usages?: string;
   sans?: string[];
   isExpired?: boolean;
+  constraints?: string | undefined;
   /** Default: a new one. */
   key?: string;
 }
@@ -40,7 +42,7 @@ const inDays = (days: number): string =>
 
 export async function issue(
   folder: string,
-  { name, signer, usages, sans = [], isExpired, key }: Request,
+  { name, signer, usages, sans = [], isExpired, constraints, key }: Request,
 ): Promise<Pair> {
   await mkdir(folder, { recursive: true });
   const openssl = (line: string, ...more: string[]) => must('openssl', [...line.split(' '), ...more], { cwd: folder });
@@ -48,6 +50,7 @@ export async function issue(
     ? [`extendedKeyUsage=${usages}`]
     : ['basicConstraints=critical,CA:true', 'keyUsage=keyCertSign'];
   if (sans.length > 0) extensions.push(`subjectAltName=${sans.join(',')}`);
+  if (constraints) extensions.push(`nameConstraints=critical,${constraints}`);
   const own = key ?? (await openssl('ecparam -name prime256v1 -genkey -noout'));
   const files = {
     config: CONFIG + extensions.join('\n'),
@@ -62,4 +65,18 @@ export async function issue(
   const authority = `${signer ? '-cert ca' : '-selfsign'} -keyfile ca-key`;
   await openssl(`ca -batch -notext -config config -extensions e -in request -out issued ${dates} ${authority}`);
   return { certificate: await readFile(join(folder, 'issued'), 'utf8'), key: own };
+}
+
+/** @returns a revocation list in DER, which every etcd reads */
+export async function revoke(folder: string, signer: Pair, revoked: readonly Pair[]): Promise<Buffer> {
+  const entries = revoked.map(({ certificate }, index) => {
+    const { serialNumber } = new X509Certificate(certificate);
+    return `R\t${inDays(800).slice(2)}\t${inDays(-9).slice(2)}\t${serialNumber}\tunknown\t/CN=${index}\n`;
+  });
+  const files = { config: CONFIG, index: entries.join(''), ca: signer.certificate, 'ca-key': signer.key };
+  for (const [file, text] of Object.entries(files)) await writeFile(join(folder, file), text);
+  const openssl = (line: string) => must('openssl', line.split(' '), { cwd: folder });
+  await openssl('ca -gencrl -config config -cert ca -keyfile ca-key -crldays 800 -out list');
+  await openssl('crl -in list -outform DER -out list.der');
+  return readFile(join(folder, 'list.der'));
 }
