@@ -1,8 +1,10 @@
 import { availableParallelism } from 'node:os';
-import { defineConfig } from 'vitest/config';
+import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
+import type { InlineConfig } from 'vitest/node';
 import { cataloguesForVite } from './scripts/languages.mjs';
 import { scriptsForVite } from './scripts/shell-scripts.mjs';
 import { startLongestFirst } from './scripts/test/sequencer.mjs';
+import { listMockingTests, transpiledForVite } from './scripts/test/transpile.mjs';
 
 const LONG = [
   'test/install.',
@@ -29,45 +31,51 @@ const LONG = [
 ];
 
 const system = 'test/**/*.system.test.{ts,tsx}';
+const mocking = listMockingTests();
+
+/** Loading the modules anew for every file takes longer than the tests. Only files that mock a module get their own. */
+function defineProjects(name: string, files: RegExp, test: InlineConfig): TestProjectInlineConfiguration[] {
+  const plugins = [cataloguesForVite, scriptsForVite];
+  // React's development build takes twice as long to draw a frame, and the bundle has the other one.
+  const oxc = { jsx: { runtime: 'automatic', development: false } } as const;
+  const shared = { setupFiles: ['test/setup/guard.ts'], testTimeout: 30_000, ...test };
+  return [
+    {
+      plugins: [...plugins, transpiledForVite],
+      oxc,
+      test: {
+        ...shared,
+        name,
+        exclude: [...(test.exclude ?? []), ...mocking],
+        isolate: false,
+        server: { deps: { external: [/\.cache\/transpiled\//] } },
+      },
+    },
+    { plugins, oxc, test: { ...shared, name: `${name}-mocking`, include: mocking.filter((file) => files.test(file)) } },
+  ];
+}
 
 export default defineConfig({
-  plugins: [cataloguesForVite, scriptsForVite],
   test: {
     sequence: { sequencer: startLongestFirst(LONG) },
     projects: [
-      {
-        plugins: [cataloguesForVite, scriptsForVite],
-        // React's development build takes twice as long to draw a frame, and the bundle has the other one.
-        oxc: { jsx: { runtime: 'automatic', development: false } },
-        test: {
-          name: 'quick',
-          include: ['test/**/*.test.{ts,tsx}'],
-          exclude: ['test/lab/**', system],
-          setupFiles: ['test/setup/guard.ts'],
-          maxWorkers: availableParallelism(),
-          // Loading the modules anew for every file takes longer than the tests.
-          isolate: false,
-          // Ink draws otherwise in CI. The command turns that off before it loads Ink (src/terminal/prepare.ts).
-          env: { NODE_ENV: 'production', CI: 'false', CONTINUOUS_INTEGRATION: 'false' },
-          testTimeout: 30_000,
-          sequence: { groupOrder: 0 },
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'system',
-          include: [system],
-          exclude: ['test/lab/**'],
-          setupFiles: ['test/setup/guard.ts'],
-          globalSetup: ['test/setup/global.ts'],
-          // They wait for other programs most of the time.
-          maxWorkers: 3,
-          testTimeout: 30_000,
-          hookTimeout: 60_000,
-          sequence: { groupOrder: 1 },
-        },
-      },
+      ...defineProjects('quick', /(?<!\.system)\.test\./, {
+        include: ['test/**/*.test.{ts,tsx}'],
+        exclude: ['test/lab/**', system],
+        maxWorkers: availableParallelism(),
+        // Ink draws otherwise in CI. The command turns that off before it loads Ink (src/terminal/prepare.ts).
+        env: { NODE_ENV: 'production', CI: 'false', CONTINUOUS_INTEGRATION: 'false' },
+        sequence: { groupOrder: 0 },
+      }),
+      ...defineProjects('system', /\.system\.test\./, {
+        include: [system],
+        exclude: ['test/lab/**'],
+        globalSetup: ['test/setup/global.ts'],
+        // They wait for other programs most of the time.
+        maxWorkers: 3,
+        hookTimeout: 60_000,
+        sequence: { groupOrder: 1 },
+      }),
     ],
   },
 });

@@ -7,12 +7,12 @@ export const PARTS = [
   {
     name: 'quick',
     content: 'tests that need only Node',
-    vitest: ['--config=vitest.config.ts', '--project=quick'],
+    vitest: ['--config=vitest.config.ts', '--project=quick*'],
   },
   {
     name: 'system',
     content: 'tests that start real programs (etcd, sshd, openssl, tmux, …) or take long',
-    vitest: ['--config=vitest.config.ts', '--project=system'],
+    vitest: ['--config=vitest.config.ts', '--project=system*'],
     needsTools: true,
     setup: 'test/setup/global.ts',
   },

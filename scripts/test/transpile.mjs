@@ -1,0 +1,73 @@
+// Transpiles the source once per test run, so that Node loads it directly. Vitest's own module runner is much slower.
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+import { readCatalogue } from '../languages.mjs';
+import { scriptsForEsbuild } from '../shell-scripts.mjs';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const FOLDERS = ['src', 'components'];
+const TYPESCRIPT = /(?<!\.d)\.tsx?$/;
+/** Names the transpiled source. Without it, as in vitest's watch mode, tests run on the source itself. */
+export const TRANSPILED = 'ETCD_WIZARD_TEST_TRANSPILED';
+
+const listFiles = (folder, pattern) =>
+  readdirSync(join(root, folder), { recursive: true })
+    .filter((name) => pattern.test(name))
+    .map((name) => join(folder, name));
+
+/** Test files that replace a module or one of its exports. Only vitest's module runner can do that. */
+export const listMockingTests = () =>
+  listFiles('test', /\.test\.tsx?$/).filter((file) =>
+    /\bvi\.(?:mock|doMock|resetModules)\(|\bvi\.spyOn\(await import|^import \* as .*\/src\//m.test(
+      readFileSync(join(root, file), 'utf8'),
+    ),
+  );
+
+/** @type {import('esbuild').Plugin} */
+const keepModules = {
+  name: 'keep-modules',
+  setup(builder) {
+    builder.onResolve({ filter: /\.tsx?$/ }, ({ kind, path }) =>
+      kind === 'entry-point' ? undefined : { path: path.replace(TYPESCRIPT, '.js'), external: true },
+    );
+    builder.onLoad({ filter: /\.po$/ }, ({ path }) => ({
+      contents: JSON.stringify(readCatalogue(readFileSync(path, 'utf8'))),
+      loader: 'json',
+    }));
+  },
+};
+
+/** @returns a folder that is removed when this process ends */
+export async function transpileSource() {
+  mkdirSync(join(root, '.cache/transpiled'), { recursive: true });
+  const outdir = mkdtempSync(join(root, '.cache/transpiled/run-'));
+  process.on('exit', () => rmSync(outdir, { recursive: true, force: true }));
+  await build({
+    absWorkingDir: root,
+    entryPoints: FOLDERS.flatMap((folder) => listFiles(folder, TYPESCRIPT)),
+    outdir,
+    outbase: '.',
+    // Only scripts and catalogues are inlined.
+    bundle: true,
+    packages: 'external',
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
+    sourcemap: true,
+    plugins: [keepModules, scriptsForEsbuild],
+  });
+  return outdir;
+}
+
+export const transpiledForVite = {
+  name: 'transpiled-source',
+  enforce: 'pre',
+  resolveId(id, importer) {
+    const folder = process.env[TRANSPILED];
+    if (!folder || !importer || !id.startsWith('.') || !TYPESCRIPT.test(id)) return undefined;
+    const path = relative(root, resolve(dirname(importer), id));
+    return FOLDERS.includes(path.split(/[\\/]/)[0]) ? join(folder, path.replace(TYPESCRIPT, '.js')) : undefined;
+  },
+};
