@@ -10,7 +10,10 @@ export interface LaunchConfig {
   environment: (SourcedValue & { name: string })[];
   /** OpenRC: ETCD_ variables that are not exported, so that etcd does not see them. */
   unexported?: (SourcedValue & { name: string })[];
+  /** In a container: USER or USER:GROUP. */
   user?: string;
+  /** The numeric groups of a pod, separated by commas. */
+  groups?: string;
   /** File and line that set the user. */
   userFrom?: string;
   /** systemd allocates a user for each start. */

@@ -33,10 +33,12 @@ export interface SnapshotContent {
 /** @returns why the size cannot be that of a snapshot */
 export function findSizeProblem(bytes: number): string | undefined {
   if (bytes > CHECKSUM_BYTES && bytes % BLOCK_BYTES === CHECKSUM_BYTES) return undefined;
-  return bytes > 0 && bytes % BLOCK_BYTES === 0
+  return isDatabaseSize(bytes)
     ? t`It has no trailing checksum: it is truncated, or it is a copy of a member’s "db" file rather than a snapshot.`
     : t`It is truncated or is not an etcd snapshot.`;
 }
+
+export const isDatabaseSize = (bytes: number): boolean => bytes > 0 && bytes % BLOCK_BYTES === 0;
 
 /** @throws BoltError for anything but a database of etcd */
 export async function readSnapshotContent(read: ReadAt): Promise<SnapshotContent> {

@@ -10,6 +10,7 @@ import { health } from './health/index.ts';
 import { members } from './members/index.ts';
 import { profile } from './profile/index.ts';
 import { replay } from './replay/index.ts';
+import { rescue } from './rescue/index.ts';
 import { restart } from './restart/index.ts';
 import { resume } from './resume/index.ts';
 import { shell } from './shell/index.ts';
@@ -27,6 +28,7 @@ export const MAINTENANCE_FEATURES: readonly Feature[] = [
   vault,
   members,
   snapshots,
+  rescue,
   alerts,
   drill,
   defrag,

@@ -2,7 +2,7 @@
 
 import { clean, cleanLine } from '../base/clean.ts';
 import type { WizardError } from '../base/errors.ts';
-import { formatCount } from '../base/format.ts';
+import { formatDays } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { HEALTH_STATES, MEMBER_ROLES } from '../health/status.ts';
 import type { ClusterHealth, MemberHealth } from '../health/types.ts';
@@ -141,7 +141,7 @@ function toHealthRow(member: MemberHealth): string[] {
 
 function formatDaysLeft(days: number | undefined): string {
   if (days === undefined) return '-';
-  return days < 0 ? t`expired` : formatCount(days, 'day');
+  return days < 0 ? t`expired` : formatDays(days);
 }
 
 export function formatTable(rows: readonly (readonly string[])[]): string[] {

@@ -104,7 +104,7 @@ function formatOwnership({
   for (const name of [owner, group])
     assertValid(/^(-|[A-Za-z0-9_][A-Za-z0-9_.-]*\$?)$/.test(name), name, t`is not a valid account name`);
   // A group that is not given has the owner’s name, as useradd and packages make it; "-" leaves what is there.
-  return [formatMode(mode), owner, owner === '-' || group !== '-' ? group : ''].map((field) => field || owner);
+  return [formatMode(mode), owner, group === '-' ? owner : group];
 }
 
 function assertValid(isGood: boolean, value: string, problem: string): void {

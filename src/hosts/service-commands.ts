@@ -1,6 +1,7 @@
 /** Commands for hosts, as a user would type them. */
 import type { HostFacts, Privilege } from '../base/facts.ts';
 import { quote, quotePath } from '../base/quote.ts';
+import { isPowerShell, quoteForPowerShell } from '../base/system.ts';
 import type { SshSettings } from '../profile/schema.ts';
 
 /** A member or a client's host, as the profile has it. */
@@ -24,8 +25,20 @@ export function formatOnHost(
   const words = ['ssh', '-t', ...listRouteOptions(ssh)];
   if (ssh.port !== undefined) words.push('-p', String(ssh.port));
   const host = ssh.host ?? address;
-  words.push(quote(ssh.user === undefined ? host : `${ssh.user}@${host}`), quote(script));
+  words.push(quote(ssh.user === undefined ? host : `${ssh.user}@${host}`), quoteScript(script));
   return words.join(' ');
+}
+
+const PRINTF_ESCAPES: Readonly<Record<string, string>> = { '"': '\\042', "'": '\\047', '%': '%%', '\\': '\\\\' };
+
+/**
+ * Windows PowerShell 5.1 drops double quotes from a program's arguments, so printf on the host puts the quotes back.
+ * A script of several lines is part of a file for a POSIX shell.
+ */
+function quoteScript(script: string): string {
+  if (!isPowerShell() || script.includes('\n') || !/["']/.test(script)) return quote(script);
+  const format = script.replace(/["'%\\]/g, (character) => PRINTF_ESCAPES[character] ?? character);
+  return quoteForPowerShell(`printf '${format}' | sh`);
 }
 
 /** The host as `--ssh` takes it. */

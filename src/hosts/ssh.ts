@@ -9,6 +9,7 @@ import { formatPasswordId } from './auth.ts';
 import { Batch, isCommandOf } from './batch.ts';
 import { ChannelRefused, type SshConnection } from './channel.ts';
 import { type RunningCommand, runCommand } from './command.ts';
+import { fitCommand } from './command-size.ts';
 import { dialName, type NameDialer, resolveOnHost } from './dial-name.ts';
 import {
   type Account,
@@ -99,9 +100,8 @@ export class SshTransport implements Transport {
   }
 
   async exec(script: string, options: ExecOptions = {}): Promise<ExecResult> {
-    const { args } = options;
     allowManyListeners(options.signal);
-    if (!options.privileged) return this.#run(buildCommandLine(script, args), options);
+    if (!options.privileged) return this.#runScript(script, options);
     const privilege = await this.#findPrivilege(options);
     if (privilege === 'sudo-password') {
       const password = await this.#checkedPassword(options);
@@ -109,7 +109,7 @@ export class SshTransport implements Transport {
       if (this.privilege === 'sudo-password')
         return this.#assertNotRefused(await this.#runWithPassword(password, script, options));
     }
-    const result = await this.#run(buildCommandLine(script, args, this.privilege ?? privilege), options);
+    const result = await this.#runScript(script, options, this.privilege ?? privilege);
     return privilege === 'root' ? result : this.#assertNotRefused(result);
   }
 
@@ -173,9 +173,14 @@ export class SshTransport implements Transport {
       if (scripts.length > 1) this.#openBatch(password, scripts);
     }
     const result = await this.#batch?.exec(script, options);
-    if (result) return result;
-    const input = prependPassword(password, options.input);
-    return this.#run(buildCommandLine(script, options.args, 'sudo-password'), { ...options, input });
+    return result ?? this.#runScript(script, options, 'sudo-password', password);
+  }
+
+  #runScript(given: string, asked: ExecOptions, privilege?: Privilege, password?: string): Promise<ExecResult> {
+    const [script, options] = fitCommand(given, asked);
+    const command = buildCommandLine(script, options.args, privilege);
+    if (password === undefined) return this.#run(command, options);
+    return this.#run(command, { ...options, input: prependPassword(password, options.input) });
   }
 
   #openBatch(password: string, scripts: readonly AnnouncedScript[]): Batch {

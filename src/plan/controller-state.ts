@@ -39,6 +39,8 @@ export interface ControllerState {
   caPlace?: string;
   /** Ids of all members that the cluster was seen to have, hexadecimal. Snapshots are recognized by them. */
   memberIds?: string[];
+  /** Members that were missing when the CA was replaced after a theft. Only a person gives them keys again. */
+  withheld?: string[];
   /** Epoch milliseconds of the last successful verification with all members; absent while changes are unverified. */
   provedAt?: number;
   /** Epoch milliseconds of the first successful verification; absent until then. */

@@ -136,9 +136,24 @@ interface Advice {
   notes: string[];
 }
 
-/** @returns undefined if the host has no known firewall */
-export function adviseOnRules(host: HostLogin, facts: HostFacts, rules: readonly Rule[]): Advice | undefined {
-  const commands = listCommands(host, facts, rules);
+/** ufw and firewalld also filter forwarded packets, which a rule for ports does not cover. */
+function listTrustCommands(facts: HostFacts, networks: readonly string[]): string[] {
+  if (facts.firewall === 'ufw') return networks.map((network) => `ufw prepend allow from ${network} to any`);
+  // A source can be in only one zone.
+  const free = networks.filter((network) => !facts.firewallZones?.some(({ binding }) => binding === network));
+  if (facts.firewall !== 'firewalld' || free.length === 0) return [];
+  const options = ['--zone=trusted', ...free.map((network) => `--add-source=${network}`)].join(' ');
+  return [`firewall-cmd ${options}`, `firewall-cmd --permanent ${options}`];
+}
+
+/** @param trusted networks of containers @returns undefined if the host has no known firewall */
+export function adviseOnRules(
+  host: HostLogin,
+  facts: HostFacts,
+  rules: readonly Rule[],
+  trusted: readonly string[] = [],
+): Advice | undefined {
+  const commands = [...listCommands(host, facts, rules), ...toRootCommands(facts, listTrustCommands(facts, trusted))];
   if (commands.length === 0) return undefined;
   const notes: string[] = [];
   if (facts.firewall === 'firewalld') notes.push(t`This opens them to every host in that firewalld zone.`);

@@ -1,7 +1,7 @@
 /** Lists the certificates of a cluster, and checks existing ones against them. */
 
 import { isIP } from 'node:net';
-import { formatCount } from '../base/format.ts';
+import { formatCount, formatDays } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { unique } from '../base/unique.ts';
 import { countDaysLeft, getLifeShare, getValidity } from '../pki/expiry.ts';
@@ -195,7 +195,7 @@ function findValidityProblem(info: CertificateInfo, now: number): string[] {
   const validity = getValidity(info, now);
   if (validity === 'not-yet-valid') return [t`it is not valid yet`];
   if (validity === 'expired') return [t`it expired ${formatCount(-days, 'day')} ago`];
-  return getLifeShare(info, now) >= REISSUE ? [t`it expires in ${formatCount(days, 'day')}`] : [];
+  return getLifeShare(info, now) >= REISSUE ? [t`it expires in ${formatDays(days)}`] : [];
 }
 
 export function compareNames(wanted: readonly string[], found: readonly string[], canonical: (text: string) => string) {

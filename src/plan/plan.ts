@@ -1,6 +1,6 @@
 /** Computes the ordered actions from profile, facts and state. Pure: the same input gives the same plan. */
 
-import { formatCount, formatList } from '../base/format.ts';
+import { formatDays, formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { uniqueBy } from '../base/unique.ts';
 import { findListed, listMembers } from '../etcd/members.ts';
@@ -288,7 +288,7 @@ function noteRenewals(cluster: ClusterView): Findings {
     if (due.length === 0) return [];
     const days = Math.min(...due.flatMap(({ found }) => (found ? [countDaysLeft(found.notAfter, now)] : [])));
     return note('renewal-due', [view.name], {
-      what: t`${view.name}’s certificates are due for renewal: the first expires in ${formatCount(days, 'day')}.`,
+      what: t`${view.name}’s certificates are due for renewal: the first expires in ${formatDays(days)}.`,
       why: t`They are past two-thirds of their lifetime. A replay renews them automatically in the last tenth.`,
       remedy: [t`To renew them now:`, `etcd-wizard certs renew ${cluster.profileArg}`],
     });

@@ -2,6 +2,7 @@
 
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
+import { quoteAll } from '../base/quote.ts';
 
 export interface Recovery {
   /** `data-lost`: the host still has the member's configuration. `moved`: members answer at each other's addresses. */
@@ -57,3 +58,12 @@ export function findRecovery(thrown: unknown): Recovery | undefined {
     }
   );
 }
+
+export const formatRescueCommand = (reference: string, without: readonly string[], over?: string): string =>
+  quoteAll([
+    'etcd-wizard',
+    'rescue',
+    reference,
+    ...without.flatMap((host) => ['--without', host]),
+    ...(over ? ['--over', over] : []),
+  ]);

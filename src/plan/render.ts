@@ -54,7 +54,7 @@ export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}
   const { losses = [] } = plan;
   return [
     t`Plan for ${phase === undefined ? plan.cluster : `${plan.cluster} (${phase})`}: not applied yet`,
-    ...losses.flatMap(({ what, why }) => [`▲ ${what}`, `  ${why}`]),
+    ...losses.flatMap(({ what, why }) => [`▲ ${what}`, ...(why === '' ? [] : [`  ${why}`])]),
     ...(losses.length > 0 ? [''] : []),
     ...changes,
     ...formatSteps(plan).map(cleanLine),

@@ -9,7 +9,7 @@ import { checkDataDisks, listLostMembers } from './preflight/data.ts';
 import { checkPrivileges } from './preflight/host.ts';
 import { formatCommand } from './preflight/identity.ts';
 import { checkMovedHosts, formatCorrectedMove, listSilentHosts } from './preflight/moved.ts';
-import { describeProblem } from './recovery.ts';
+import { describeProblem, formatRescueCommand } from './recovery.ts';
 import { isStart } from './rounds.ts';
 import type { Action, Plan } from './types.ts';
 import { buildClusterView, type ClusterView, isRunning } from './view.ts';
@@ -87,10 +87,21 @@ function describeUnreachable(cluster: ClusterView, name: string): Absence | unde
       ...update,
       adviseNewAddresses(1),
       formatCorrectedMove(cluster, listNewAddresses([name])),
-      t`If the host is permanently gone, replace it:`,
-      formatReplacement(cluster, name),
+      ...describeWayOn(cluster, name),
     ],
   };
+}
+
+/** Replacing a member requires quorum. */
+function describeWayOn(cluster: ClusterView, name: string): string[] {
+  const { input } = cluster;
+  const silent = listSilentHosts(cluster);
+  if (hasQuorum(input, input.profile.hosts.length - silent.length, silent))
+    return [t`If the host is permanently gone, replace it:`, formatReplacement(cluster, name)];
+  return [
+    t`If most hosts are gone for good, rebuild the cluster on the others:`,
+    formatRescueCommand(input.profile.name, silent),
+  ];
 }
 
 function describeConsequence({ input: { state, allowed } }: ClusterView): string {

@@ -1,6 +1,7 @@
 /** Runs {@link converge} over SSH for `replay`, `plan`, `new` and the app. */
 
 import { hostname } from 'node:os';
+import { WizardError } from '../base/errors.ts';
 import { quote } from '../base/quote.ts';
 import { createCaSource } from '../ca/source.ts';
 import type { VaultSecrets } from '../ca/vault/secrets.ts';
@@ -20,6 +21,7 @@ import { withLastSeen } from '../state/last-seen.ts';
 import { createRunId } from '../state/run-id.ts';
 import { readSecretFile } from '../state/secret-file.ts';
 import { type AccessOptions, buildConnectOptions } from './connect-options.ts';
+import { listStillWithheld, refuseWithheld } from './withheld-hosts.ts';
 
 /** A run as it is asked for: a replay, unless it names another operation. */
 export interface ConvergeRequest
@@ -70,7 +72,24 @@ export async function convergeOverSsh(
     const beforeMove = operation.allowed.peerUrls === 'profile' ? request.profile.file.hosts : undefined;
     return withLastSeen(profile.hosts, await state.read(), beforeMove);
   };
-  return converge({
+  const untouched: string[] = [];
+  const connectHosts: ConvergeOptions['connect'] = async () => {
+    const hosts = [...(await listMembers()), ...(operation.formerHost ? [operation.formerHost] : [])];
+    const { withheld = [] } = await state.read();
+    const refused = refuseWithheld(hosts, { withheld, operation, interaction, profileName: request.profileName });
+    const opened = await openTransports(
+      hosts.filter(({ name }) => !refused.has(name)),
+      {
+        ...buildConnectOptions(io, interaction, signal, access),
+        onState: (host, state, detail) => emit({ type: 'host', host, state, detail }),
+        onWait: (host, reason) => emit({ type: 'waiting', host, reason }),
+      },
+    );
+    const all = new Map([...opened, ...refused]);
+    untouched.push(...profile.hosts.map(({ name }) => name).filter((name) => all.get(name) instanceof WizardError));
+    return all;
+  };
+  const result = await converge({
     ...request,
     operation,
     profile,
@@ -93,12 +112,7 @@ export async function convergeOverSsh(
     journalKinds: io.features?.journalKinds,
     ...secrets,
     waitsForCertificates: io.interactive && !io.flags.json,
-    connect: async () =>
-      openTransports([...(await listMembers()), ...(operation.formerHost ? [operation.formerHost] : [])], {
-        ...buildConnectOptions(io, interaction, signal, access),
-        onState: (host, state, detail) => emit({ type: 'host', host, state, detail }),
-        onWait: (host, reason) => emit({ type: 'waiting', host, reason }),
-      }),
+    connect: connectHosts,
     service: createMemberService(profile, (host, reason) => emit({ type: 'waiting', host, reason })),
     lockOwner: `${io.who.user}@${hostname()} (pid ${io.who.pid})`,
     runId: () => createRunId(io.paths.state, hostname(), io.who.pid),
@@ -120,6 +134,8 @@ export async function convergeOverSsh(
     record: (decided) => saveResolvedSettings(io, request, decided),
     now: Date.now,
   });
+  if ((await state.read()).withheld) await state.saveWithheld((hosts) => listStillWithheld(hosts, result, untouched));
+  return result;
 }
 
 /** An operation may have edited the profile in its request. */

@@ -13,6 +13,8 @@ import { buildConnectOptions } from './connect-options.ts';
 
 /** The host's script ends by itself after a day, in case the connection is lost without notice. */
 const MAX_SECONDS = 86_400;
+/** A view that says "live" has to notice a pulled cable within seconds. */
+const KEEPALIVE_MS = 2000;
 
 /** @throws WizardError `remote` if no log is readable, `interrupted` when the signal aborts, and those of a login */
 export async function followMemberLog(io: CommandIo, profile: Profile, request: LogRequest): Promise<void> {
@@ -20,7 +22,10 @@ export async function followMemberLog(io: CommandIo, profile: Profile, request: 
   const host = profile.hosts.find((each) => each.name === name);
   const member = listMembers(profile).find((each) => each.name === name);
   if (host === undefined || member === undefined) throw new WizardError('bad-input', t`${name} is not in the profile.`);
-  const transport = await openTransport(host, buildConnectOptions(io, interaction, signal));
+  const transport = await openTransport(host, {
+    ...buildConnectOptions(io, interaction, signal),
+    keepaliveMs: KEEPALIVE_MS,
+  });
   try {
     const { clientUrl, peerUrl } = member;
     const { logs = [], gaps } = await gatherHost(transport, { name, clientUrl, peerUrl }, { signal });

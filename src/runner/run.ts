@@ -13,7 +13,7 @@ import type { RunContext } from '../plan/interaction.ts';
 import { formatPlan, toPlanJson } from '../plan/render.ts';
 import { openProfile } from '../profile/store.ts';
 import { ClusterState } from '../state/cluster.ts';
-import { describeOutdatedPack, formatExportCommand, readLastPack } from '../state/last-pack.ts';
+import { describeOutdatedPack, formatKitCommand, readLastPack } from '../state/last-pack.ts';
 import type { AccessOptions } from './connect-options.ts';
 import { type ConvergeRequest, convergeOverSsh } from './converge.ts';
 
@@ -37,7 +37,7 @@ export async function startRequest(
   };
   const end = await (request.around?.(converge, run) ?? converge(request, run));
   const advice = end.outcome === 'healthy' ? await adviseNewPack(io, request) : undefined;
-  if (advice === undefined) return end;
+  if (advice === undefined || end.summary.some((line) => line.includes(' --with-state'))) return end;
   const [text, command] = advice;
   return { ...end, summary: [...end.summary, '', text, `  ${command}`] };
 }
@@ -60,7 +60,7 @@ async function adviseNewPack(
     return describeOutdatedPack(state, (await openProfile(io, profileName)).profile, profileArg);
   // Earlier versions kept no record of their packs.
   return operation?.journal?.kind === 'revocation'
-    ? [t`If you keep an export of this cluster, create a new one:`, formatExportCommand(profileArg)]
+    ? [t`If you keep a recovery kit, save a new one:`, formatKitCommand(profileArg)]
     : undefined;
 }
 

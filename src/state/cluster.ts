@@ -38,6 +38,7 @@ export interface ClusterRecord {
   restore?: ControllerState['restore'];
   caPlace?: ControllerState['caPlace'];
   memberIds?: ControllerState['memberIds'];
+  withheld?: ControllerState['withheld'];
 }
 
 const isIssued = (value: unknown): value is Issued =>
@@ -56,6 +57,7 @@ const isRecord = (value: unknown): value is ClusterRecord =>
   (value.caPlace === undefined || typeof value.caPlace === 'string') &&
   (value.unreadTrust === undefined || Array.isArray(value.unreadTrust)) &&
   (value.memberIds === undefined || Array.isArray(value.memberIds)) &&
+  (value.withheld === undefined || Array.isArray(value.withheld)) &&
   (value.provedAt === undefined || typeof value.provedAt === 'number') &&
   (value.bootstrappedAt === undefined || typeof value.bootstrappedAt === 'number');
 
@@ -194,6 +196,13 @@ export class ClusterState {
       const others = unreadTrust.filter((each) => each !== host);
       const hosts = isUnread ? [...others, host] : others;
       return { ...record, ...(hosts.length > 0 && { unreadTrust: hosts }) };
+    });
+  }
+
+  async saveWithheld(change: (hosts: string[]) => string[]): Promise<void> {
+    await this.#update(({ withheld = [], ...record }) => {
+      const hosts = unique(change(withheld));
+      return { ...record, ...(hosts.length > 0 && { withheld: hosts }) };
     });
   }
 

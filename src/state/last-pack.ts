@@ -1,9 +1,10 @@
-/** `last-pack.json`: a digest of what the newest pack holds, which shows when that pack is no longer enough for a recovery. */
+/** `last-pack.json`: digests of what the newest pack and the newest recovery kit hold, which show when they are no longer enough. */
 
 import { join } from 'node:path';
 import { t } from '../base/language.ts';
 import { isObject } from '../base/objects.ts';
 import { nameProgram } from '../base/program-name.ts';
+import { quote } from '../base/quote.ts';
 import { sha256 } from '../base/sha256.ts';
 import { formatMoment } from '../base/time.ts';
 import type { Profile } from '../profile/schema.ts';
@@ -17,6 +18,8 @@ interface LastPack {
   digest: string;
   /** This computer got the cluster from that pack. */
   isImported?: true;
+  /** A later pack does not bring it up to date. */
+  kit?: { at: number; digest: string; folder: string };
 }
 
 const isLastPack = (value: unknown): value is LastPack =>
@@ -40,21 +43,34 @@ async function computeDigest(state: ClusterState, profile: Profile): Promise<str
   return sha256(JSON.stringify([profile, ca, Object.values(clients).sort(), revoked, secrets, ...tokens]));
 }
 
-export async function recordPack(state: ClusterState, profile: Profile, how: Pick<LastPack, 'isImported'> = {}) {
-  const pack: LastPack = { at: Date.now(), digest: await computeDigest(state, profile), ...how };
-  await writeJson(getPath(state), pack);
+/** @param how `kitFolder`: a snapshot lies beside the pack there */
+export async function recordPack(
+  state: ClusterState,
+  profile: Profile,
+  how: { isImported?: true; kitFolder?: string | undefined } = {},
+) {
+  const { isImported, kitFolder: folder } = how;
+  const now = { at: Date.now(), digest: await computeDigest(state, profile) };
+  const kit = folder === undefined ? (await readLastPack(state))?.kit : { ...now, folder };
+  await writeJson(getPath(state), { ...now, isImported, kit });
 }
 
-export const formatExportCommand = (profileArg: string): string =>
-  nameProgram(`etcd-wizard profile export ${profileArg} --with-state`);
+export const formatKitCommand = (profileArg: string, folder?: string): string =>
+  nameProgram(`etcd-wizard snapshot save ${profileArg} --with-state${folder ? ` --to ${quote(folder)}` : ''}`);
 
-/** @returns a sentence and its command; undefined if the newest pack is up to date, or none is known */
+/** @returns a sentence and its command; undefined if the newest kit, or without one the newest pack, is up to date */
 export async function describeOutdatedPack(
   state: ClusterState,
   profile: Profile,
   profileArg: string,
 ): Promise<[text: string, command: string] | undefined> {
   const pack = await readLastPack(state);
-  if (pack === undefined || pack.digest === (await computeDigest(state, profile))) return undefined;
-  return [t`The export from ${formatMoment(pack.at)} is out of date. Make a new one:`, formatExportCommand(profileArg)];
+  if (pack === undefined || (pack.kit ?? pack).digest === (await computeDigest(state, profile))) return undefined;
+  if (pack.kit)
+    return [
+      t`The recovery kit from ${formatMoment(pack.kit.at)} is out of date. Save a new one:`,
+      formatKitCommand(profileArg, pack.kit.folder),
+    ];
+  const command = nameProgram(`etcd-wizard profile export ${profileArg} --with-state`);
+  return [t`The export from ${formatMoment(pack.at)} is out of date. Make a new one:`, command];
 }

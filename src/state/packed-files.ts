@@ -155,6 +155,7 @@ const getRecordSchema = (cluster: string) =>
       } satisfies Fields<RestoreRecord>)
       .optional(),
     caPlace: text.optional(),
+    withheld: z.array(memberName).optional(),
     memberIds: z.array(z.string().regex(/^[0-9a-f]{1,16}$/)).optional(),
   } satisfies Fields<ClusterRecord>);
 

@@ -70,6 +70,7 @@ describe('the input of a plan', () => {
     [undefined, undefined],
   ] as const)('of an upgrade knows from a member that %s whether users are on: %s', async (member, usesAuth) => {
     const { input } = await prepare({ findings: [{ id: 'upgrade', severity: 'note' }] }, { member });
+    expect(input).toBeDefined();
     expect(input?.usesAuth).toBe(usesAuth);
   });
 });

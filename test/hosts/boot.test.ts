@@ -24,6 +24,12 @@ describe.each(shells())('the loader of scripts, $name', ({ use }) => {
     for (let length = 0; length < whole.length - 1; length += 1)
       expect(run(whole.subarray(0, length)), `${length} bytes`).toMatchObject({ status: 71, stdout: Buffer.alloc(0) });
   });
+
+  it('runs no part of a script whose beginning was lost', () => {
+    const whole = scriptThenInput('pwd\npwd\npwd');
+    for (let lost = whole.indexOf('\n') + 1; lost < whole.length; lost += 1)
+      expect(run(whole.subarray(lost)), `${lost} bytes`).toMatchObject({ status: 71, stdout: Buffer.alloc(0) });
+  });
 });
 
 it('also loads a script where dd does not know fullblock', () => {

@@ -37,7 +37,7 @@ export const SITUATIONS: Readonly<Record<string, () => Plan>> = {
   'a member’s other address': () =>
     planMemberUpdate(changed(healthyWorld(), ({ input }) => Object.assign(input.profile.etcd, { peerPort: 2390 }))),
   'a restart': () => planOperation(healthyWorld(), { command: '', allowed: { postpones: true }, plan: RESTART }),
-  'a restore': () => planOperation(healthyWorld(), createRestore({ ...RESTORE, isNamed: true })),
+  'a restore': () => planOperation(healthyWorld(), createRestore({ ...RESTORE, isConfirmed: true })),
   'a fix': () => planOperation(healthyWorld(), createFix('homelab', { remediation: clock })),
   'an end': () =>
     planCluster(healthyWorld().input, {

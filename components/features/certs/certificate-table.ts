@@ -1,5 +1,5 @@
 import { formatCertificate, getClientName } from '../../../src/base/certificate-name.ts';
-import { formatCount, formatDaysLeft, formatRelativeTime } from '../../../src/base/format.ts';
+import { formatDays, formatDaysLeft, formatRelativeTime } from '../../../src/base/format.ts';
 import { t } from '../../../src/base/language.ts';
 import type { ExpiryRow } from '../../../src/plan/expiry-table.ts';
 import { formatTime } from '../../../src/terminal/units.ts';
@@ -49,9 +49,9 @@ function renderDaysLeft(row: ExpiryRow): Span {
     case 'unreadable':
       return bad(t`✗ unreadable`);
     case 'due':
-      return warn(t`▲ ${formatCount(daysLeft, 'day')}, due`);
+      return warn(t`▲ ${formatDays(daysLeft)}, due`);
     case 'fine':
-      return ok(`✓ ${formatCount(daysLeft, 'day')}`);
+      return ok(`✓ ${formatDays(daysLeft)}`);
   }
 }
 

@@ -38,7 +38,7 @@ export function RestorePage({
     hint: [
       list.proposals.length > 0
         ? t`A backup on a host or off-site is downloaded, and that copy is deleted on exit.`
-        : `${t`No backups found.`} ${t`To take one, go back and choose Back up now; one running member is enough.`}`,
+        : `${t`No backups found.`} ${t`Type the path of a snapshot, or of a data directory from a member’s disk.`}`,
       ...(list.reasons ?? []),
     ].join(' '),
     message,

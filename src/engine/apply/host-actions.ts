@@ -22,6 +22,8 @@ export const MOVE_MS = 30 * 60_000;
 const STOP_POD_MS = 60_000;
 
 /** The unit allows etcd a minute to stop. */
+/** Above the 90 seconds after which systemd kills a service that does not stop. */
+const STOP_MS = 120_000;
 const REPAIR_OWNERS_MS = 120_000;
 
 export const stopForeign = (context: ApplyContext, { host, init, service, pod }: ActionOf<'stop-foreign'>) =>
@@ -29,6 +31,7 @@ export const stopForeign = (context: ApplyContext, { host, init, service, pod }:
     ? context.service.stop(getTransport(context, host), { timeoutMs: STOP_POD_MS, signal: context.signal })
     : runScript(context, host, getInit(init).scripts.stop, {
         args: [service],
+        timeoutMs: STOP_MS,
         step: 'stop',
         what: t`the existing etcd (${service}) could not be stopped`,
       });

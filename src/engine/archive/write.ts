@@ -1,3 +1,5 @@
+import { createReadStream } from 'node:fs';
+import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { pack } from 'tar-stream';
@@ -10,4 +12,18 @@ export async function buildTarGz(files: ReadonlyMap<string, string>, at: number)
   const chunks: Buffer[] = [];
   for await (const chunk of stream) chunks.push(Buffer.from(chunk as Uint8Array));
   return promisify(gzip)(Buffer.concat(chunks));
+}
+
+/** Streams files as a tar archive, with little memory however large they are. */
+export async function* streamTar(
+  files: readonly { name: string; path: string; size: number }[],
+): AsyncGenerator<Buffer> {
+  const archive = pack();
+  const fill = async () => {
+    for (const { name, path, size } of files)
+      await pipeline(createReadStream(path), archive.entry({ name, size, mode: 0o600 }));
+    archive.finalize();
+  };
+  fill().catch((error: Error) => archive.destroy(error));
+  for await (const part of archive) yield Buffer.from(part as Uint8Array);
 }

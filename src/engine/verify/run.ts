@@ -104,8 +104,10 @@ export async function verifyRun(
   }
   // Details of the verification would bury the result of an operation that is not about certificates.
   const isBrief = options.operation.headline !== undefined && renews === undefined;
+  // The checks are listed once, when this computer first verifies the cluster.
+  const length = (await state.read()).provedAt === undefined ? 'full' : 'routine';
   return [
-    ...formatSummary(profile, proof, readOnly, isBrief),
+    ...formatSummary(profile, proof, readOnly, isBrief ? 'brief' : length),
     ...(await verifyPhase(options, transports)),
     ...(await verifyRevocation(options, transports)),
     ...(off.length > 0

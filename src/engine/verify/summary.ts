@@ -1,6 +1,6 @@
 /** Summary of the final verification, printed as plain lines. */
 
-import { formatCount, formatList } from '../../base/format.ts';
+import { formatCount, formatDays, formatList } from '../../base/format.ts';
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import { describeClusterState } from '../../health/status.ts';
@@ -9,13 +9,13 @@ import type { Profile } from '../../profile/schema.ts';
 
 /**
  * @param readOnly the run had nothing to do, so nothing was written
- * @param isBrief only the state of the cluster, and what could not be checked
+ * @param length `brief`: only the state of the cluster, and what could not be checked. `routine`: without the list of checks
  */
 export function formatSummary(
   profile: Profile,
   { health, results, routes }: Proof,
   readOnly: boolean,
-  isBrief = false,
+  length: 'brief' | 'routine' | 'full' = 'full',
 ): string[] {
   const handshakes = results.filter(({ what, outcome }) => what === 'handshake' && outcome === 'ok').length;
   const peers = results.filter(({ what, outcome }) => what === 'peer' && outcome === 'ok').length;
@@ -30,13 +30,14 @@ export function formatSummary(
     unchecked,
     profile.hosts.map(({ name }) => name),
   );
-  if (isBrief) return [state, ...gaps];
+  if (length === 'brief') return [state, ...gaps];
+  const checks = t`Verified: ${formatCount(handshakes, 'TLS handshake')} with the client certificate ${fromHosts ? t`from this computer and the hosts` : t`from this computer`}${peers > 0 ? t`, plus ${peers} on the peer ports` : ''}; ${readOnly ? t`a read` : t`a write, a read and a delete`} through ${each}.`;
   return [
     state,
-    t`Verified: ${formatCount(handshakes, 'TLS handshake')} with the client certificate ${fromHosts ? t`from this computer and the hosts` : t`from this computer`}${peers > 0 ? t`, plus ${peers} on the peer ports` : ''}; ${readOnly ? t`a read` : t`a write, a read and a delete`} through ${each}.`,
+    ...(length === 'full' ? [checks] : []),
     ...detours.map(([name, route]) => t`${name} was reached ${route}: this computer has no route to it.`),
     ...gaps,
-    ...(days.length > 0 ? [t`The first certificate expires in ${formatCount(Math.min(...days), 'day')}.`] : []),
+    ...(days.length > 0 ? [t`The first certificate expires in ${formatDays(Math.min(...days))}.`] : []),
   ];
 }
 

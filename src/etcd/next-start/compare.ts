@@ -15,6 +15,8 @@ export interface StartProblem {
   from: string;
   /** One sentence, which names that place. */
   text: string;
+  /** The setting whose value etcd would refuse. */
+  setting?: { flag: string; value: string } | undefined;
 }
 
 export interface Expectations {
@@ -75,7 +77,7 @@ function checkRefusals({ refusals, program }: NextStart, running: ExpectedStart 
   const isSameRelease = running?.version === undefined || running.version === (program.version ?? running.version);
   return refusals
     .filter(({ setting }) => !setting || !isSameRelease || running?.settings?.[setting.flag] !== setting.value)
-    .map(({ reason, from }) => refuseStart(reason, from));
+    .map(({ reason, from, setting }) => ({ ...refuseStart(reason, from), setting }));
 }
 
 function listChanges(next: NextStart, expected: readonly ExpectedStart[], isFirstStart: boolean): StartProblem[] {

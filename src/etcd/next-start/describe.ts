@@ -125,6 +125,8 @@ function locatePath(path: string, launch: Pick<LaunchConfig, 'workingDirectory' 
 
 export interface NextStartEvidence {
   next: NextStart;
+  /** Other manifests of the same pod, any of which the kubelet may start. */
+  copies?: NextStart[];
   running?: ExpectedStart | undefined;
   /** What decides it: the unit, its drop-ins and environment files, the service script, or the manifest. */
   files: { path: string; modifiedAt?: number | undefined }[];

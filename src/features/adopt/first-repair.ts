@@ -2,6 +2,7 @@
 import type { FirstRepair } from '../../../components/services.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { getQuorum } from '../../etcd/members.ts';
 import { hasOwnAuthority } from '../../profile/authority.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { AdoptedCluster } from './adopt.ts';
@@ -19,6 +20,11 @@ function hasExpired({ members }: AdoptedCluster, flags: readonly string[], now: 
 /** @returns undefined if the members serve, and can be managed as they are */
 export function findFirstRepair(cluster: AdoptedCluster, profile: Profile, now: number): FirstRepair | undefined {
   if (!cluster.isRecovered || cluster.ca === undefined) return undefined;
+  if (cluster.members.length < getQuorum(cluster.members.length + cluster.failed.length))
+    return {
+      kind: 'rescue',
+      text: t`Most members are missing. If their hosts are gone for good, a rescue rebuilds the cluster from the data that is left.`,
+    };
   const isVault = profile.ca.source === 'vault';
   const canSign = isVault || cluster.ca.keyless.length === 0;
   const isExpired = hasExpired(cluster, ['cert-file', 'peer-cert-file'], now);
@@ -46,5 +52,6 @@ export function findFirstRepair(cluster: AdoptedCluster, profile: Profile, now: 
 
 export function formatRepairCommand(repair: FirstRepair, name: string): string {
   if (repair.kind === 'doctor') return `etcd-wizard doctor ${name} --fix`;
+  if (repair.kind !== 'new-ca') return `etcd-wizard rescue ${name}`;
   return `etcd-wizard certs rotate-ca ${name} --lost${repair.toSelfSigned ? ' --to self-signed' : ''}`;
 }

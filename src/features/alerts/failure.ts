@@ -7,7 +7,7 @@ import { readLastResult } from '../../plan/timer-result.ts';
 /** Milliseconds. While all is well the result is written every hour, to spare SD cards. */
 const GRACE_MS = 2 * 60 * 60 * 1000;
 
-/** @param result content of the timer's result file @returns why it would not, a sentence */
+/** @param result content of the timer's result file @returns why alerts would not be sent */
 export function findAlertFailure(result: string | undefined, now: number): string | undefined {
   const last = readLastResult(result);
   if (last === undefined) return t`Not set up yet; apply the settings (replay).`;

@@ -102,8 +102,11 @@ function addRotateCommand(certs: CliCommand): void {
         .choices(['self-signed', 'existing', 'vault']),
     )
     .option('--all-phases', 'run all remaining phases now; other clients are rejected until they get new files')
-    .option('--stolen', 'the old CA’s key is compromised: replace it immediately, with a brief outage')
-    .option('--lost', 'the old CA and its client certificates are lost: same procedure as --stolen')
+    .option('--stolen', 'a computer, host or recovery kit was stolen: switch to a new CA at once, with a brief outage')
+    .option(
+      '--lost',
+      'the old CA and its client certificates are lost: switch to a new CA at once, with a brief outage',
+    )
     .option('--dry-run', 'show the plan of the next phase and stop')
     .examples(
       'etcd-wizard certs rotate-ca homelab',

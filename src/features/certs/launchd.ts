@@ -4,12 +4,32 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { writeAtomic } from '../../state/files.ts';
-import { getUnitName, renderLaunchAgent } from './render/renewal-timer.ts';
+import { getUnitName, renderLaunchAgent, type TimerJob } from './render/renewal-timer.ts';
 import type { Run, Scheduler } from './scheduler-types.ts';
+
+/** macOS lets a terminal read these, but no background job. */
+const PROTECTED = ['Desktop', 'Documents', 'Downloads', 'Library/Mobile Documents', 'Library/CloudStorage'];
+
+/** @throws WizardError `install` */
+function assertReadable({ command, environment }: TimerJob, home: string): void {
+  const paths = [...command, ...Object.values(environment)];
+  const folder = PROTECTED.map((name) => join(home, name)).find((each) =>
+    paths.some((path) => `${path}/`.startsWith(`${each}/`)),
+  );
+  if (folder === undefined) return;
+  throw new WizardError(
+    'install',
+    t`The timer could not start, because macOS keeps background jobs out of ${folder}.`,
+    {
+      next: [t`Move etcd-wizard and its files out of that folder, then set up the timer again.`],
+    },
+  );
+}
 
 /** @param sshAgent of the login session */
 export function createLaunchdScheduler(
@@ -17,7 +37,8 @@ export function createLaunchdScheduler(
   sshAgent: string | undefined,
   run: Run,
 ): Scheduler {
-  const library = join(environment.HOME || homedir(), 'Library');
+  const home = environment.HOME || homedir();
+  const library = join(home, 'Library');
   const getPath = (cluster: string) => join(library, 'LaunchAgents', `${getUnitName(cluster)}.plist`);
   const getLog = (cluster: string) => join(library, 'Logs', `${getUnitName(cluster)}.log`);
   const start = (cluster: string) => `launchctl bootstrap "gui/$(id -u)" ${quote(getPath(cluster))}`;
@@ -25,13 +46,13 @@ export function createLaunchdScheduler(
   return {
     kind: 'launchd',
     ...(sshAgent !== undefined && { sshAgent }),
-    preview: (job) => [
-      `${getPath(job.cluster)}:`,
-      ...[...renderLaunchAgent(job, getLog(job.cluster)).trimEnd().split('\n'), '', start(job.cluster)].map(
-        (line) => `  ${line}`,
-      ),
-    ],
+    preview(job) {
+      assertReadable(job, home);
+      const lines = [...renderLaunchAgent(job, getLog(job.cluster)).trimEnd().split('\n'), '', start(job.cluster)];
+      return [`${getPath(job.cluster)}:`, ...lines.map((line) => `  ${line}`)];
+    },
     async install(job) {
+      assertReadable(job, home);
       await writeAtomic(getPath(job.cluster), renderLaunchAgent(job, getLog(job.cluster)), 0o644);
       // launchd refuses a second job of that name.
       await run(`${stop(job.cluster)} 2>/dev/null; ${start(job.cluster)}`);

@@ -5,7 +5,7 @@ import { formatCertificate } from '../../base/certificate-name.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
 import type { HostFacts } from '../../base/facts.ts';
-import { formatCount } from '../../base/format.ts';
+import { formatDays } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { formatDay } from '../../base/time.ts';
@@ -22,6 +22,7 @@ import { findRenewalFailure } from '../../plan/renewal-failure.ts';
 import { listRefusedSerials } from '../../plan/revocation.ts';
 import { describeRotation } from '../../plan/rotation-phases.ts';
 import { formatUnfinished, listUnfinished } from '../../plan/unfinished.ts';
+import { hasOwnAuthority } from '../../profile/authority.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { openProfile } from '../../profile/store.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
@@ -70,6 +71,7 @@ export async function listCertificates(
   const { rows, failed, renewalFailures, rotation, refused } = await readCertificateTable(io, profile, by);
   const state = new ClusterState(io.paths.state, profile.name);
   const clients = await listIssuedClients(state, Date.now(), refused);
+  const lacksKey = hasOwnAuthority(profile) && (await state.cas.read('client'))?.hasKey === false;
   // A rotation has a fuller description of its own.
   const unfinished = listUnfinished(
     { ...(await state.read()), rotation: undefined },
@@ -111,7 +113,7 @@ export async function listCertificates(
     for (const { host, why } of renewalFailures)
       io.err(cleanLine(t`${host} could not renew its certificates automatically. ${why}`));
     for (const each of unfinished) io.err(cleanLine(formatUnfinished(each)));
-    for (const line of listNextSteps(rows, quote(name))) io.err(line);
+    for (const line of listNextSteps(rows, quote(name), lacksKey)) io.err(line);
     for (const line of rotation ? describeRotation(profile, rotation, quote(name)) : []) io.err(line);
     if (reminder)
       io.err(
@@ -201,7 +203,7 @@ function formatRow({
   notAfter,
   daysLeft,
 }: ExpiryRow): string[] {
-  const left = state === 'expired' || daysLeft === undefined ? STATES[state] : formatCount(daysLeft, 'day');
+  const left = state === 'expired' || daysLeft === undefined ? STATES[state] : formatDays(daysLeft);
   return [
     host,
     formatCertificate(certificate),
@@ -212,7 +214,14 @@ function formatRow({
   ].map(cleanLine);
 }
 
-function listNextSteps(rows: readonly ExpiryRow[], profileArg: string): string[] {
+/** @param lacksKey the cluster's own CA cannot sign on this computer */
+function listNextSteps(rows: readonly ExpiryRow[], profileArg: string, lacksKey: boolean): string[] {
+  const issue = lacksKey
+    ? [
+        t`Clients keep their files. Without the CA’s key, this computer can issue new ones only after a new CA:`,
+        `etcd-wizard certs rotate-ca ${profileArg} --lost`,
+      ]
+    : [t`To issue the missing certificates:`, `etcd-wizard replay ${profileArg}`];
   const isCa = ({ certificate }: ExpiryRow) => certificate.endsWith('CA');
   const leaves = rows.filter((row) => !isCa(row));
   const old = ({ state }: ExpiryRow) => state === 'due' || state === 'expired';
@@ -224,9 +233,7 @@ function listNextSteps(rows: readonly ExpiryRow[], profileArg: string): string[]
           `etcd-wizard certs rotate-ca ${profileArg}`,
         ]
       : []),
-    ...(leaves.some(({ state, recorded }) => state === 'missing' && recorded === undefined)
-      ? [t`To issue the missing certificates:`, `etcd-wizard replay ${profileArg}`]
-      : []),
+    ...(leaves.some(({ state, recorded }) => state === 'missing' && recorded === undefined) ? issue : []),
   ];
 }
 

@@ -1,5 +1,6 @@
 /** The command `certs rotate-ca`. */
 import type { OperationOf } from '../../../components/operations.ts';
+import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { canUseInk, createInteraction } from '../../frontends/run.ts';
@@ -11,8 +12,9 @@ import type { AccessOptions } from '../../runner/connect-options.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
 import { planRequest, runRequest } from '../../runner/run.ts';
 import { ClusterState } from '../../state/cluster.ts';
+import { formatKitCommand } from '../../state/last-pack.ts';
 import { rotateCaOperation } from './operations.ts';
-import { buildRequest, type NewCa, preparePhase } from './rotate-ca/run.ts';
+import { buildRequest, type NewCa, preparePhase, startsOver } from './rotate-ca/run.ts';
 
 export interface RotateOptions extends AccessOptions {
   /** Answers to the wizard's questions about the new CA; empty: it is what the profile's `ca` section says. */
@@ -23,6 +25,9 @@ export interface RotateOptions extends AccessOptions {
   dryRun?: boolean;
 }
 
+/** The new CA's key is only on this computer. */
+const adviseKit = (name: string): string[] => ['', t`Save a new recovery kit:`, `  ${formatKitCommand(quote(name))}`];
+
 /** @returns 0, with `--dry-run` as `plan` */
 export async function rotateCa(given: CommandIo, name: string, options: RotateOptions): Promise<number> {
   const io = await loadSecretFiles(given, options);
@@ -31,7 +36,8 @@ export async function rotateCa(given: CommandIo, name: string, options: RotateOp
   const { given: answers = {} } = options;
   if (Object.keys(answers).length > 0) {
     const { askNewCa, assertSameCa } = await import('./new-ca.ts');
-    const isOn = (await new ClusterState(io.paths.state, loaded.profile.name).cas.rotation()) !== undefined;
+    const current = await new ClusterState(io.paths.state, loaded.profile.name).cas.rotation();
+    const isOn = current !== undefined && !(options.stolen && startsOver(loaded.profile, current));
     // Asked before the screen of the run opens, and only once for all phases.
     if (isOn) assertSameCa(loaded, quote(name), answers);
     else wanted.ca = await askNewCa(io, loaded.file, answers);
@@ -40,6 +46,8 @@ export async function rotateCa(given: CommandIo, name: string, options: RotateOp
     const access = { interaction: await createInteraction(io), signal: io.signal, access: options };
     return planRequest(io, await preparePhase(io, name, { ...wanted, allPhases: options.allPhases }, access), options);
   }
+  if (options.stolen) wanted.advice = await (await import('./theft/run.ts')).shutOutThief(io, name, options);
+  else if (options.lost) wanted.advice = adviseKit(name);
   // Plain text keeps a phase's result above the next plan, which asks whether to continue.
   const isPlain = io.appRun === undefined && !(await canUseInk(io));
   const goesOn = options.allPhases === true || (canAsk(io) && isPlain);
@@ -53,6 +61,7 @@ export async function rotateInApp(
   run: RunContext,
 ): Promise<RunEnd> {
   const wanted: NewCa = { loss: isLost ? 'lost' : undefined };
+  if (isLost) wanted.advice = adviseKit(name);
   if (toSelfSigned) {
     const { askNewCa } = await import('./new-ca.ts');
     wanted.ca = await askNewCa(io, (await openProfile(io, name)).file, { caSource: 'self-signed' });

@@ -11,14 +11,17 @@ import { hasOwnAuthority } from '../../profile/authority.ts';
 import { refuseSecrets } from '../../profile/secret-fields.ts';
 import { isPath, ProfileStore } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
+import { findKitSnapshot } from '../../state/kits.ts';
 import { explainOtherPack, isPacked, MAX_PACKED_BYTES } from '../../state/pack.ts';
 import { listReach } from './reach.ts';
 
-type ImportIo = Pick<CommandIo, 'paths'>;
+type ImportIo = Pick<CommandIo, 'paths' | 'environment'>;
 
 export interface ReadImport extends PendingImport {
   /** What to do because the profile came without its state. */
   advice: string[];
+  /** The data of a recovery kit. */
+  snapshot?: string | undefined;
 }
 
 /**
@@ -78,6 +81,7 @@ async function unpack(
     ],
     ...(isOther && { consent: t`Allow that CA to sign until then?` }),
     advice: [],
+    snapshot: findKitSnapshot(file.path),
     save: () => savePacked(io, store, packed, file.path),
   };
 }

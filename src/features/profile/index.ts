@@ -1,9 +1,12 @@
 /** Shows, edits, imports, exports and deletes saved profiles. */
 
+import type { AppStep } from '../../../components/actions.ts';
 import { KEYS } from '../../../components/common-keys.ts';
 import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
 import { defineProfileCommands } from './command.ts';
+
+const NEW_KIT: AppStep = { title: t`save a new recovery kit`, page: 'recovery-kit', after: ['success'] };
 
 export const profile: Feature = {
   commands: { profile: defineProfileCommands },
@@ -22,10 +25,8 @@ export const profile: Feature = {
           key: 't',
           operation: { kind: 'pull' },
         }),
-        'profile export': (args) =>
-          args.join() === '--with-state'
-            ? { title: t`save a new recovery kit`, page: 'recovery-kit', after: ['success'] }
-            : undefined,
+        'profile export': (args) => (args.join() === '--with-state' ? NEW_KIT : undefined),
+        'snapshot save': (args) => (args[0] === '--with-state' ? NEW_KIT : undefined),
       },
       plain: (tools, name) => ({
         menu: {

@@ -1,6 +1,6 @@
 /** `--with-state` of `profile export` and `snapshot save`, and the import of what it wrote. */
 
-import { basename, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
 import { formatStamp } from '../../base/format.ts';
@@ -20,6 +20,7 @@ import type { Profile } from '../../profile/schema.ts';
 import type { LoadedProfile, ProfileStore } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
+import { findKitSnapshot, rememberKitFolder } from '../../state/kits.ts';
 import { recordPack } from '../../state/last-pack.ts';
 import { openCluster, sealCluster } from '../../state/pack.ts';
 import { readStateFiles, type StateFiles, selectFiles } from '../../state/packed-files.ts';
@@ -87,15 +88,20 @@ export async function preparePack(io: CommandIo, { profile, text, stored, path }
   const lacksSecret = notify && needsSecret(notify) !== 'no' && (await state.notifySecret.read(profile)) === undefined;
   return async (target: string, passphrase: string): Promise<string[]> => {
     await writeAtomic(target, await sealCluster({ name, profile: text, files }, passphrase), 0o600);
-    await recordPack(state, profile);
+    const kitFolder = await noteKit(io, target);
+    await recordPack(state, profile, { kitFolder });
     const { checkPackedSecrets } = await import('../handoff/connect/secrets.ts');
-    return [
+    const warnings = [
       ...(await checkPackedSecrets(io, profile, stored ? name : path)),
       ...(lacksSecret
         ? [
             t`The export does not include the alert service’s secret. To add it, run "etcd-wizard notify ${name}" and export again.`,
           ]
         : []),
+    ];
+    if (kitFolder !== undefined) return warnings;
+    return [
+      ...warnings,
       hasOwnAuthority(profile)
         ? t`It contains the profile, the CA and its key, and the client certificates.`
         : t`It contains the profile and the client certificates. Issuing new ones also requires access to your CA.`,
@@ -103,6 +109,14 @@ export async function preparePack(io: CommandIo, { profile, text, stored, path }
       `  etcd-wizard profile import ${quote(basename(target))}`,
     ];
   };
+}
+
+/** @returns its folder if the pack is part of a recovery kit */
+async function noteKit(io: Pick<PackIo, 'paths' | 'environment'>, pack: string): Promise<string | undefined> {
+  if (findKitSnapshot(pack) === undefined) return undefined;
+  const folder = dirname(resolve(pack));
+  await rememberKitFolder(io, folder);
+  return folder;
 }
 
 /** Also reports the file. @param target absolute */
@@ -168,7 +182,7 @@ const isSameCluster = (one: Profile, other: Profile): boolean =>
 
 /** @returns the profile's path */
 export async function savePacked(
-  io: Pick<PackIo, 'paths'>,
+  io: Pick<PackIo, 'paths' | 'environment'>,
   store: ProfileStore,
   { name, profile, text, files, saved, isUpdate }: OpenedCluster,
   source: string,
@@ -179,7 +193,7 @@ export async function savePacked(
   if (saved) await store.delete(name);
   if (!isUpdate)
     for (const [path, content] of Object.entries(files)) await writeAtomic(join(state.folder, path), content, 0o600);
-  await recordPack(state, profile, { isImported: true });
+  await recordPack(state, profile, { isImported: true, kitFolder: await noteKit(io, source) });
   // The profile last: without it an interrupted import has left nothing that counts.
   return store.saveText(text, source);
 }

@@ -6,6 +6,7 @@ import { clean, cleanLine } from '../../base/clean.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { formatTable } from '../../frontends/text.ts';
@@ -121,7 +122,7 @@ export async function importProfile(
   options: { name?: string; passphraseFile?: string } = {},
 ): Promise<number> {
   const read = await (await import('./import.ts')).readImport(io, file, options.name);
-  const { name, access, consent, advice, save } =
+  const { name, access, consent, advice, snapshot, save } =
     typeof read === 'function'
       ? await read(await (await import('./pack.ts')).askPassphrase(io, options.passphraseFile, false))
       : read;
@@ -134,6 +135,10 @@ export async function importProfile(
     io.out(t`Saved ${path}`);
     io.err(t`Check the cluster:`);
     io.err(`  etcd-wizard doctor ${name}`);
+    if (snapshot !== undefined) {
+      io.err(t`If it has lost its data, restore the kit’s:`);
+      io.err(`  etcd-wizard snapshot restore ${name} ${quote(snapshot)}`);
+    }
     return EXIT.ok;
   }
   if (advice.length === 0 || io.flags.json) return reportSaved(io, name, path);

@@ -1,16 +1,25 @@
 /** What the app and the plain-text menu call to move a cluster between computers. */
-import { readdir } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { readdir, stat } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
 import type { AppServices } from '../../../components/services.ts';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
+import { formatMoment } from '../../base/time.ts';
+import { parseSnapshotName } from '../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { readIfExists } from '../../state/files.ts';
+import { findKitSnapshot, listKitFolders } from '../../state/kits.ts';
 import { expandHome } from '../../state/paths.ts';
 
 /** Where a copied file usually ends up. */
 const FOLDERS = ['.', '~', '~/Downloads'];
+
+/** Copying a file changes its time, but a kit has its date in its name. */
+async function readDate(pack: string): Promise<number> {
+  const named = parseSnapshotName(basename(pack).replace(/\.etcd-wizard$/, '.db'))?.at.getTime();
+  return named ?? (await stat(pack).catch(() => undefined))?.mtimeMs ?? 0;
+}
 
 export function createTransferServices(io: CommandIo): Pick<AppServices, 'findPacks' | 'readImport' | 'prepareExport'> {
   const expand = (path: string) => expandHome(path, io.environment.HOME || undefined);
@@ -18,10 +27,19 @@ export function createTransferServices(io: CommandIo): Pick<AppServices, 'findPa
   return {
     async findPacks() {
       const found = new Map<string, string>();
-      for (const folder of FOLDERS)
+      for (const folder of [...(await listKitFolders(io)), ...FOLDERS])
         for (const name of await readdir(expand(folder)).catch(() => []))
           if (/^[^.].*\.etcd-wizard$/.test(name)) found.set(resolve(join(expand(folder), name)), `${folder}/${name}`);
-      return [...found.values()].map((value) => ({ value, text: value }));
+      const packs = await Promise.all(
+        [...found].map(async ([path, value]) => ({ path, value, at: await readDate(path) })),
+      );
+      return packs
+        .toSorted((a, b) => b.at - a.at)
+        .map(({ path, value, at }) => {
+          const kit = parseSnapshotName(basename(findKitSnapshot(path) ?? ''));
+          const what = kit ? t`recovery kit of ${kit.cluster}, in ${dirname(value)}` : value;
+          return { value, text: `${formatMoment(at)}  ${what}` };
+        });
     },
     async readImport(file) {
       const read = await (await import('./import.ts')).readImport(io, expand(file));

@@ -28,14 +28,17 @@ function addSavingCommands(snapshot: CliCommand): void {
   snapshot
     .command('save')
     .profileArgument()
-    .description('take a snapshot of a running cluster and verify that it can be restored')
+    .description('take a snapshot and verify that it can be restored; reads the members’ disks if none answers')
     .examples(
       'etcd-wizard snapshot save homelab',
       'etcd-wizard snapshot save homelab --to ~/backups',
       'etcd-wizard snapshot save homelab --to ~/backups --with-state',
     )
     .option('--to <dir>', 'output directory; default: the current directory')
-    .option('--with-state', 'also export the profile, CA and client certificates, encrypted with a passphrase')
+    .option(
+      '--with-state',
+      'save a recovery kit: add the profile, CA and client certificates, encrypted with a passphrase',
+    )
     .option('--passphrase-file <file>', 'file with that passphrase; default: prompt')
     .accessOptions()
     .runs(async (io, profile: string, options: SaveOptions & PackOptions) =>
@@ -102,7 +105,7 @@ function addReadingCommands(snapshot: CliCommand): void {
     .command('restore')
     .profileArgument()
     // Optional for the parser only: until 0.1.0 the command took none.
-    .argument('[file]', FILE)
+    .argument('[file]', `${FILE}, or a member’s data directory or db file`)
     .description('restore a snapshot on all members; their current data is moved aside')
     .examples(
       'etcd-wizard snapshot restore homelab homelab-20261220T143000Z-r1234-0a1b2c3d4e5f.db',

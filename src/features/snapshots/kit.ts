@@ -1,12 +1,14 @@
 /** `snapshot save --with-state` for the app. */
+import { dirname } from 'node:path';
 import type { OperationOf } from '../../../components/operations.ts';
 import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
 import type { RunContext } from '../../plan/interaction.ts';
 import { openProfile } from '../../profile/store.ts';
+import { toKitPack } from '../../state/kits.ts';
 import { preparePack } from '../profile/pack.ts';
-import { saveInto } from './save.ts';
+import { describeDoubts, KIT_ADVICE, saveInto } from './save.ts';
 
 /** @throws WizardError */
 export async function saveKit(
@@ -15,12 +17,15 @@ export async function saveKit(
   { to, passphrase }: OperationOf<'recovery-kit'>,
   run: RunContext,
 ): Promise<RunEnd> {
-  const { file, summary } = await saveInto(io, name, { to }, run);
-  const pack = file.replace(/\.db$/, '.etcd-wizard');
+  const { saved } = await saveInto(io, name, { to }, run);
   const writePack = await preparePack(io, await openProfile(io, name));
-  const notes = await writePack(pack, passphrase);
-  // The last three lines ask for a backup of what the pack now holds.
-  const snapshot = summary.slice(1, -3);
-  const headline = t`Recovery kit saved. Keep it away from the cluster and this computer.`;
-  return { outcome: 'saved', summary: [headline, ...snapshot, t`Profile and CA:`, `  ${pack}`, ...notes] };
+  const warnings = await writePack(toKitPack(saved.file), passphrase);
+  const summary = [
+    t`Recovery kit saved.`,
+    `  ${dirname(saved.file)}`,
+    KIT_ADVICE,
+    ...describeDoubts(saved),
+    ...warnings,
+  ];
+  return { outcome: 'saved', summary };
 }

@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import { DECLINED } from '../../frontends/run-types.ts';
 import type { RunContext } from '../../plan/interaction.ts';
 import type { Feature } from '../../runner/feature.ts';
 import { defineOperation } from '../../runner/operation.ts';
@@ -21,7 +22,9 @@ export const operations: Feature['operations'] = {
   },
   restore: {
     async start(io, name, operation, run) {
-      const file = await fetchFile(io, name, operation.file, run);
+      const { toSnapshot } = await import('./restore/run.ts');
+      const file = await toSnapshot(io, name, await fetchFile(io, name, operation.file, run), run);
+      if (file === undefined) return DECLINED;
       run.emit({ type: 'note', text: t`Snapshot: ${basename(file)}` });
       return restoreOperation.start(io, name, { file, asks: true }, run);
     },

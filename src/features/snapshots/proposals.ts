@@ -41,7 +41,7 @@ export async function listSnapshots(io: CommandIo, name: string, access: HostAcc
 
 /** Piped answers choose by position, so their list stays that of 1.0: local files, then off-site copies. */
 const selectForPipe = (backups: readonly Backup[]): Backup[] => [
-  ...backups.filter(({ path }) => path !== undefined),
+  ...backups.filter(({ path, origin }) => path !== undefined && origin !== 'kit' && origin !== 'rescue'),
   ...backups.filter(({ path, isOffSite }) => path === undefined && isOffSite),
 ];
 

@@ -14,6 +14,7 @@ import { canAsk, confirmAction } from '../../runner/confirm.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
 import { ClusterState } from '../../state/cluster.ts';
+import { toKitPack } from '../../state/kits.ts';
 import { expandHome } from '../../state/paths.ts';
 import { formatBytes } from '../../terminal/units.ts';
 import type { SavedSnapshot } from './file/save.ts';
@@ -26,6 +27,8 @@ export interface PackOptions {
   withState?: boolean;
   passphraseFile?: string;
 }
+
+export const KIT_ADVICE = t`Keep both files away from the cluster and this computer. The snapshot is not encrypted.`;
 
 /** @returns 0 @throws WizardError */
 export async function saveToFile(
@@ -41,18 +44,20 @@ export async function saveToFile(
   let passphrase = options.withState ? await ask() : undefined;
   let snapshot = '';
   await runWithFrontend(io, loaded.profile.name, async (run) => {
-    const { file, ...end } = await saveInto(io, reference, options, run);
-    snapshot = file;
+    const { saved, ...end } = await saveInto(io, reference, options, run);
+    snapshot = saved.file;
     return end;
   });
   if (
     passphrase === undefined &&
     canAsk(io) &&
-    (await confirmAction(io, t`Pack these into one passphrase-protected file next to the snapshot?`))
+    (await confirmAction(io, t`Add these to the snapshot, protected by a passphrase, to make a recovery kit?`))
   )
     passphrase = await ask();
-  if (passphrase !== undefined) await writePacked(io, loaded, snapshot.replace(/\.db$/, '.etcd-wizard'), passphrase);
-  else if (options.passphraseFile !== undefined) io.err(PASSPHRASE_UNUSED);
+  if (passphrase !== undefined) {
+    await writePacked(io, loaded, toKitPack(snapshot), passphrase);
+    io.err(`${t`Recovery kit saved.`} ${KIT_ADVICE}`);
+  } else if (options.passphraseFile !== undefined) io.err(PASSPHRASE_UNUSED);
   return EXIT.ok;
 }
 
@@ -62,7 +67,7 @@ export async function saveInto(
   reference: string,
   options: SaveOptions & PackOptions,
   run: RunContext,
-): Promise<RunEnd & { file: string }> {
+): Promise<RunEnd & { saved: SavedSnapshot }> {
   const { profile, path } = await openProfile(io, reference);
   const { interaction, emit, signal } = run;
   const state = new ClusterState(io.paths.state, profile.name);
@@ -81,23 +86,19 @@ export async function saveInto(
   });
   const unsaved = options.withState ? undefined : { profile: path, state: state.folder };
   const summary = [t`Snapshot saved.`, ...describeSaved(saved, unsaved)];
-  return { outcome: 'saved', file: saved.file, summary };
+  return { outcome: 'saved', saved, summary };
 }
 
 /** @param places what else a restore may need @returns lines, with commands and paths indented by two blanks */
 export function describeSaved(saved: SavedSnapshot, places?: { profile: string; state: string }): string[] {
-  const { file, bytes, revision, at, member, hasQuorum, check } = saved;
+  const { file, bytes, revision, at, member, check } = saved;
   return [
     t`Snapshot of ${member} at revision ${revision}, ${formatMoment(at)}, ${formatBytes(bytes)}:`,
     `  ${file}`,
-    ...(hasQuorum
-      ? []
-      : [t`${member} did not have quorum: other members may have newer changes that are not in this file.`]),
-    ...(Array.isArray(check)
-      ? [t`The checksum is valid. Restoring the snapshot was not tested:`, ...check.map((each) => `  ${each}`)]
-      : check.result === 'equal'
-        ? [t`Verified: ${check.place} restored it into a temporary member, and the data matches the cluster’s.`]
-        : [t`${check.place} restored it into a temporary member. The data could not be compared with the cluster’s.`]),
+    ...describeDoubts(saved),
+    ...(!Array.isArray(check) && check.result === 'equal'
+      ? [t`Verified: ${check.place} restored it into a temporary member, and the data matches the cluster’s.`]
+      : []),
     t`The file contains all cluster data, including any passwords and tokens stored by Kubernetes. Keep it where only you can read it.`,
     ...(places === undefined
       ? []
@@ -107,4 +108,20 @@ export function describeSaved(saved: SavedSnapshot, places?: { profile: string; 
           `  ${places.state}`,
         ]),
   ];
+}
+
+/** What the snapshot may lack, and what could not be checked. */
+export function describeDoubts({ member, hasQuorum, isFromDisk, check }: SavedSnapshot): string[] {
+  const lines: string[] = [];
+  if (isFromDisk)
+    lines.push(t`It comes from a copy of that member’s data, and has every write that it had recorded as committed.`);
+  if (!hasQuorum)
+    lines.push(t`${member} did not have quorum: other members may have newer changes that are not in this file.`);
+  if (Array.isArray(check))
+    lines.push(t`The checksum is valid. Restoring the snapshot was not tested:`, ...check.map((each) => `  ${each}`));
+  else if (check.result !== 'equal')
+    lines.push(
+      t`${check.place} restored it into a temporary member. The data could not be compared with the cluster’s.`,
+    );
+  return lines;
 }

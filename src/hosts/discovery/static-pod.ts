@@ -87,9 +87,6 @@ export function parseManifest(path: string, text: string): (LaunchConfig & { pod
       from: from('env', position),
     }))
     .filter(({ name }) => name !== '');
-  const user =
-    getField(getField(container, 'securityContext'), 'runAsUser') ??
-    getField(getField(getField(pod, 'spec'), 'securityContext'), 'runAsUser');
   const known = new Map(environment.map(({ name, value }) => [name, value]));
   // The kubelet replaces $(NAME) from the container's environment.
   const filled = (word: string) =>
@@ -104,11 +101,25 @@ export function parseManifest(path: string, text: string): (LaunchConfig & { pod
         ? command
         : [{ value: 'etcd', from: from('image') }, ...command],
     environment,
-    user: typeof user === 'number' ? String(user) : 'root',
+    ...readAccount(pod, container),
     workingDirectory: '/',
     logFiles: [],
     ...(image !== '' && { image }),
     mounts: normalizeMounts(mounts),
+  };
+}
+
+function readAccount(pod: unknown, container: unknown): Pick<LaunchConfig, 'user' | 'groups'> {
+  const ofPod = getField(getField(pod, 'spec'), 'securityContext');
+  const read = (key: string) => getField(getField(container, 'securityContext'), key) ?? getField(ofPod, key);
+  const [user, group] = [read('runAsUser'), read('runAsGroup')];
+  if (typeof user !== 'number') return { user: 'root' };
+  const others = [getField(ofPod, 'fsGroup'), ...toArray(getField(ofPod, 'supplementalGroups'))].filter(
+    Number.isInteger,
+  );
+  return {
+    user: typeof group === 'number' ? `${user}:${group}` : String(user),
+    ...(others.length > 0 && { groups: others.join(',') }),
   };
 }
 

@@ -1,6 +1,8 @@
 /** A script as boot.sh takes it, without the last line break. */
-export const frameScript = (script: string): string =>
-  `${Buffer.byteLength(script) + '\n#end\n'.length}\n${script}\n#end`;
+export function frameScript(script: string): string {
+  const framed = `#begin\n${script}\n#end`;
+  return `${Buffer.byteLength(framed) + 1}\n${framed}`;
+}
 
 /** The standard input for boot.sh: a script, then the script's own input. */
 export function scriptThenInput(script: string, input: Buffer = Buffer.alloc(0)): Buffer {

@@ -118,7 +118,7 @@ etcd_process() {
   for path in $(printf '%s\n' "$words" | sed -n -e 's/^--*config-file=//p' -e '/^--*config-file$/{n;p;}' -e 's/^ETCD_CONFIG_FILE=//p'); do
     case $path in /*) ;; *) path=${cwd%/}/$path ;; esac
     place=$path inside=
-    if [ -n "$container" ]; then inside=$pid mounts= roots=/proc/$pid/root; placed "$path"; fi
+    if [ -n "$container" ]; then inside=$pid mounts= roots=/proc/$pid/root; resolve_mount "$path"; fi
     if may_read "$dir" "$place"; then text "$path" "$inside" "$place"; else say unread "$path" "$inside"; fi
   done
 }

@@ -46,17 +46,17 @@ fi
 
 # --- containers
 set -f
-# owned USER TOOL: reports that user's containers with an etcd, running or not.
-owned() {
+# report_containers USER TOOL: reports the user's etcd containers, running or not.
+report_containers() {
   for id in $(as_owner "$1" "$2" ps -a --no-trunc --format '{{.ID}} {{.Image}} {{.Names}}' 2>/dev/null | grep -i etcd | grep -v -i -E 'etcd-wizard|etcdctl| k8s_' | cut -d' ' -f1 | grep -E '^[0-9a-f]+$' | head -n 5); do
-    told=$(as_owner "$1" "$2" inspect --type container --format '@INSPECTED@' "$id" 2>/dev/null | head -c 262144)
-    [ -n "$told" ] || continue
+    inspection=$(as_owner "$1" "$2" inspect --type container --format '@INSPECTED@' "$id" 2>/dev/null | head -c 262144)
+    [ -n "$inspection" ] || continue
     say container "$2" "$id" "$1"
-    printf '%s\n' "$told" | grep -E '^(\{|"ETCD_)' | grep -v -E '^"[^=]*(PASSWORD|SECRET)' | base64
-    mounts=$(printf '%s\n' "$told" | sed -n "s/^mount$TAB//p" | awk '{ print length($0) "\t" $0 }' | sort -rn | cut -f2-)
+    printf '%s\n' "$inspection" | grep -E '^(\{|"ETCD_)' | grep -v -E '^"[^=]*(PASSWORD|SECRET)' | base64
+    mounts=$(printf '%s\n' "$inspection" | sed -n "s/^mount$TAB//p" | awk '{ print length($0) "\t" $0 }' | sort -rn | cut -f2-)
     roots=
-    for path in $(printf '%s\n' "$told" | grep -E '^(\{"Name|"ETCD_CONFIG_FILE=)' | sed 's/"Config".*//; s/"Image".*//' | tr '"' '\n' | configs); do
-      placed "$path"
+    for path in $(printf '%s\n' "$inspection" | grep -E '^(\{"Name|"ETCD_CONFIG_FILE=)' | sed 's/"Config".*//; s/"Image".*//' | tr '"' '\n' | configs); do
+      resolve_mount "$path"
       [ -n "$place" ] || continue
       [ -z "$1" ] || su -s /bin/sh "$1" -c 'test -r "$0"' -- "$place" 2>/dev/null || continue
       text "$path" "$id" "$place"
@@ -65,7 +65,7 @@ owned() {
 }
 for tool in docker podman; do
   has "$tool" || continue
-  owned '' "$tool"
+  report_containers '' "$tool"
   [ "$uid" = 0 ] || continue
   # Users with rootless containers.
   set +f
@@ -76,5 +76,5 @@ for tool in docker podman; do
       done | grep -E '^[A-Za-z_][A-Za-z0-9_.-]*$' | grep -v -x -e root -e UNKNOWN | sort -u | head -n 3
   )
   set -f
-  for user in $users; do owned "$user" "$tool"; done
+  for user in $users; do report_containers "$user" "$tool"; done
 done

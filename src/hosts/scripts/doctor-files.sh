@@ -2,18 +2,18 @@
 . ./accounts.sh
 . ./doctor-files-batch.sh
 . ./hidden.sh
-. ./placed.sh
+. ./resolve-mount.sh
 . ./as-owner.sh
 
 printf '@etcd-wizard-facts\n'
 set -f
 if read_uids /proc/self; then me=$effective_uid; else me=$(id -u); fi
-roots= mounts= blind= user= uid= gid= groups= walked= mounted= disks= process= reported=
+roots= mounts= blind= user= uid= gid= groups= walked= mounted= disks= process= reported= needs_entries=
 # look KIND: reports the file $path; returns 1 if it has no content to read.
 look() {
   place=$path
   [ "$1" != file ] || reported=$reported$NL$path
-  [ -z "$inside" ] || placed "$inside"
+  [ -z "$inside" ] || resolve_mount "$inside"
   if [ ! -e "$place" ]; then
     [ -z "$inside" ] || outside "$inside"
     if [ -h "$place" ]; then say dangling "$path" "$(readlink "$place")"
@@ -138,6 +138,13 @@ data_folder() {
 # Logs: their end, packed.
 packed() { tail -c @LOG@ | gzip -c | base64; }
 journal() { journalctl --no-pager -q -o short-iso "$@" 2>/dev/null; }
+# member_entries NAME: the entries of the member list in a whole log. etcd logs them at its start, which may be long ago.
+member_entries() {
+  say entries "$1"
+  grep -aE -e '-peer-id":"[0-9a-f]+","[a-z-]+-urls":' -e ': (added|updated) member [0-9a-f]+ ' | packed
+}
+# A member that logs errors for days has a log that takes minutes to read, so this reads from its beginning, for a limited time.
+briefly() { if has timeout; then timeout @SEARCH_SECONDS@ "$@"; else "$@"; fi; }
 # unit_log UNIT INVOCATION
 unit_log() {
   has journalctl || return 0
@@ -146,6 +153,12 @@ unit_log() {
     ????????????????????????????????) journal -n @LOG_LINES@ "_SYSTEMD_INVOCATION_ID=$2" + "INVOCATION_ID=$2" | packed ;;
     words:*) journal -u "$1" -n @LOG_LINES@ --since -30min | grep -i -E "${2#words:}" | tail -n 300 | packed ;;
     *) journal -u "$1" -b -n 1500 | packed ;;
+  esac
+  [ -n "$needs_entries" ] || return 0
+  case $2 in
+    words:*) ;;
+    ????????????????????????????????) briefly journalctl -q -o cat "_SYSTEMD_INVOCATION_ID=$2" 2>/dev/null | member_entries "$1" ;;
+    *) briefly journalctl -q -o cat -u "$1" -b 2>/dev/null | member_entries "$1" ;;
   esac
 }
 file_log() {
@@ -159,7 +172,15 @@ file_log() {
     if [ ! -r "$file" ]; then say unreadable "$file"; continue; fi
     say log "$file" file
     tail -n @LOG_LINES@ <"$file" | packed
+    [ -z "$needs_entries" ] || briefly cat "$file" | member_entries "$file"
   done
+}
+# container_log TOOL NAME OWNER
+container_log() {
+  case $1 in docker | podman) ;; *) return 0 ;; esac
+  say log "$2" container
+  as_owner "$3" "$1" logs --tail @LOG_LINES@ "$2" 2>&1 | packed
+  [ -z "$needs_entries" ] || as_owner "$3" "$1" logs "$2" 2>&1 | briefly cat | member_entries "$2"
 }
 kernel_log() {
   say log kernel kernel
@@ -214,8 +235,8 @@ for question in $questions; do
     data) data_folder ;;
     journal) unit_log "$path" "$inside" ;;
     log) file_log "$path" ;;
-    container)
-      case $path in docker | podman) say log "$inside" container; as_owner "$from" "$path" logs --tail @LOG_LINES@ "$inside" 2>&1 | packed ;; esac ;;
+    container) container_log "$path" "$inside" "$from" ;;
+    entries) needs_entries=yes ;;
     kernel) kernel_log ;;
   esac
 done

@@ -1,6 +1,6 @@
 /**
  * Reads the files that etcd's settings name, its data directory and its logs. Input: `KIND<tab>VALUE<tab>MORE` a line, ended by `end`.
- * First come `mount` and `root` lines, which map the paths of a container (see placed.sh), then the numbers (`ids`) and the
+ * First come `mount` and `root` lines, which map the paths of a container (see resolve-mount.sh), then the numbers (`ids`) and the
  * name (`user`) of the user whose access is tested. Paths of containers have their outer name first, then the inner one and the folder that
  * is mounted there.
  *
@@ -16,6 +16,8 @@ import WALK from './doctor-files-walk.sh';
 const FILE = 1_048_577;
 const LOG = 1_000_000;
 const LOG_LINES = 4000;
+/** For each log that is searched as a whole. */
+const SEARCH_SECONDS = 5;
 /** Files in one folder. */
 const NEARBY = 64;
 /** Files in all folders. Each key costs a start of openssl. */
@@ -26,6 +28,7 @@ export const DOCTOR_FILES_SCRIPT = fillScript(doctorFilesTemplate, {
   NEARBY,
   SEARCHED,
   LOG_LINES,
+  SEARCH_SECONDS,
   LOG,
   WALK: WALK.replaceAll("'", "'\\''"),
 });

@@ -5,7 +5,7 @@
 . ./last-release.sh
 . ./hidden.sh
 . ./may-read.sh
-. ./placed.sh
+. ./resolve-mount.sh
 . ./as-owner.sh
 . ./ask-program.sh
 . ./starts-at-boot.sh

@@ -156,11 +156,7 @@ export const checkLogs: Check = (cluster) => {
         t`${formatList(lost, t`has`, t`have`)} no data left, and ${profile.name} has lost quorum.`,
         t`Without quorum, the other members cannot accept writes or add members.`,
       ),
-      remedy: [
-        t`Take a snapshot from a remaining member and restore it on all hosts:`,
-        formatCommand('snapshot', 'save', profileArg),
-        formatCommand('snapshot', 'restore', profileArg, 'FILE'),
-      ],
+      remedy: [t`Rebuild the cluster from the data of a remaining member:`, formatCommand('rescue', profileArg)],
     });
   const isLearner = (name: string) => input.observed?.members.some((each) => each.name === name && each.isLearner);
   return [

@@ -14,7 +14,12 @@ import type { Check } from './check.ts';
 import { formatCorrectedMove, listSilentHosts } from './moved.ts';
 
 /** Repairs need a majority of the hosts, not all. */
-function adviseOnRepairs({ input: { profile, allowed }, hosts, profileArg }: ClusterView): string[] {
+function adviseOnRepairs(cluster: ClusterView): string[] {
+  const { input, hosts, profileArg } = cluster;
+  const { profile, allowed } = input;
+  const left = profile.hosts.length - listSilentHosts(cluster).length;
+  if (left > 0 && left < getQuorum(profile.hosts.length) && allowed.newToken === undefined)
+    return [t`If most hosts are gone for good, rebuild the cluster on the others:`, `etcd-wizard rescue ${profileArg}`];
   if (allowed.skipsAbsent || allowed.postpones || hosts.length < getQuorum(profile.hosts.length)) return [];
   return [
     t`You can still repair the other members, or renew their certificates:`,

@@ -85,10 +85,13 @@ function describe(name: string, [first, ...rest]: readonly StartProblem[], why: 
   };
 }
 
-function advise({ profileArg }: ClusterView, view: HostView, [first]: readonly StartProblem[]): string[] {
+function advise({ profileArg, input }: ClusterView, view: HostView, [first]: readonly StartProblem[]): string[] {
   const { name, host, layout, facts, runtime } = view;
   const path = dropLineNumber(first?.from ?? '');
   const moveTo = (to: string) => formatOnHost(host, toRootCommands(facts, [quoteAll(['mv', path, to])]), facts);
+  const { flag = '', value } = first?.setting ?? {};
+  if (value !== undefined && String(input.profile.etcd.extraArgs[flag]) === value)
+    return [t`Correct ${`etcd.extraArgs.${flag}`} in the profile.`];
   if (runtime.listOverrides(view).includes(path))
     return [t`Correct that line, or disable the whole drop-in:`, moveTo(`${path}.disabled`)];
   if (facts.launch?.manifests.includes(path))

@@ -37,7 +37,7 @@ describe('the certificate table', () => {
   });
 
   test.each<[string, Parameters<typeof renderCertificateTable>[1][number], string]>([
-    ['fine', row('pi1', 'server', 800), '✓ 800 days'],
+    ['fine', row('pi1', 'server', 800), '✓ 2 years'],
     ['due', row('pi1', 'server', 1), '▲ 1 day, due'],
     ['expired', row('pi1', 'server', -1), '✗ expired 1 day ago'],
     ['missing', { host: 'pi1', certificate: 'server', state: 'missing', names: [] }, '✗ missing'],
@@ -56,7 +56,7 @@ describe('the certificate table', () => {
   test('shows the CA at 60 columns, the purpose at 80 and the expiry date at 120', () => {
     const at = (cells: number) =>
       toText(renderCertificateTable('homelab', [row('pi1', 'peer', 800)], 0, cells)[1] ?? { spans: [] });
-    expect(at(60)).toMatch(/pi1 +peer +✓ 800 days +peer CA/);
+    expect(at(60)).toMatch(/pi1 +peer +✓ 2 years +peer CA/);
     expect(at(80)).toMatch(/peer CA +peer traffic/);
     expect(at(120)).toMatch(/peer CA +peer traffic +2028-07-\d\d/);
   });

@@ -104,6 +104,12 @@ it('uses launchd on macOS', async () => {
   await timer('--remove', 0, 'There is no timer for lab.');
 });
 
+it('refuses a folder that launchd’s jobs cannot read', async () => {
+  pretendPlatform('darwin');
+  const env = { XDG_CONFIG_HOME: at('Documents/config') };
+  expect(await timer('--yes', 1, 'keeps background jobs out of ~/Documents', env)).toBe('');
+});
+
 it('changes nothing if the scheduler or the CA cannot be used', async () => {
   await program('systemctl', `case $* in *enable*) echo "Unit is masked." >&2; exit 1;; esac`);
   await timer('--yes', 1, 'Command failed: systemctl --user enable --now etcd-wizard-renew-lab.timer Unit is masked.');

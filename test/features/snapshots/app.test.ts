@@ -85,7 +85,7 @@ it('the menu opens a snapshot without a client certificate, and says why it cann
 it('the app saves a snapshot and a pack as the recovery kit', async () => {
   const to = join(cluster.path, 'kit');
   const { summary } = await operateInApp(cluster, { kind: 'recovery-kit', to, passphrase: 'correct horse battery' });
-  expect(summary).toMatch(/^Recovery kit saved.*only you can read it\.\nProfile and CA:/s);
+  expect(summary).toMatch(/^Recovery kit saved\.\n {2}~\/kit\n/);
   expect((await readdir(to)).map((name) => name.split('.').at(-1))).toEqual(['db', 'etcd-wizard']);
 });
 

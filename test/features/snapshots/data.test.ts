@@ -68,13 +68,8 @@ it('fails while no member answers', async () => {
 it('packs what else a restore needs, under a passphrase that is typed or in a file', async () => {
   const passphrase = 'correct horse battery';
   await writeFile(join(cluster.path, 'passphrase'), `${passphrase}\n`, { mode: 0o600 });
-  const next = 'etcd-wizard profile import lab-TIME-r9-';
-  await save(
-    '',
-    0,
-    ['Pack these into one passphrase-protected file next to the snapshot?', next],
-    typing('y', passphrase, passphrase),
-  );
+  const next = 'Recovery kit saved.';
+  await save('', 0, ['to make a recovery kit?', next], typing('y', passphrase, passphrase));
   await save('--with-state', 64, 'A passphrase is required.');
   await save('--with-state --passphrase-file passphrase', 0, next);
 });
@@ -109,7 +104,7 @@ it('brings back the keys that are wanted, and can undo that', async () => {
 
 it('packs nothing if the user declines, or gives only a passphrase', async () => {
   await writeFile(join(cluster.path, 'passphrase'), 'correct horse battery\n', { mode: 0o600 });
-  const question = 'Pack these into one passphrase-protected file';
+  const question = 'to make a recovery kit?';
   await save('--to ~/saved', 0, question, typing('n'));
   const unasked = await save('--to ~/saved --yes --passphrase-file passphrase', 0, '--with-state', { isTyped: true });
   expect(unasked).not.toContain(question);

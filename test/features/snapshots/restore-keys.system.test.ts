@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EndpointClient } from '../../../src/etcd-client/endpoint.ts';
 import type { TestCluster } from '../../health/cluster.ts';
-import { type EtcdVersion, findEtcd } from '../../setup/etcd.ts';
+import { DEFAULT_ETCD, type EtcdVersion, findEtcd } from '../../setup/etcd.ts';
 import { Home } from '../../support/home.ts';
 import { runningCluster } from '../../support/running-cluster.ts';
 import { storedObject } from './keys/fixtures.ts';
 
-const versions: EtcdVersion[] = ['3.4', '3.5'];
+const versions: EtcdVersion[] = ['3.4', '3.5', DEFAULT_ETCD];
 const binaries = new Map(
   await Promise.all(versions.map(async (version) => [version, (await findEtcd(version))?.etcd] as const)),
 );

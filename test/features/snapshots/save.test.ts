@@ -4,7 +4,7 @@ import { describeSaved } from '../../../src/features/snapshots/save.ts';
 it('warns of a snapshot without a quorum, whose restored data could not be compared', () => {
   const saved = { file: 'a.db', bytes: 1, checksum: '', revision: 7, at: new Date(0), memberIds: [], member: 'pi1' };
   const lines = describeSaved(
-    { ...saved, hasQuorum: false, check: { place: 'pi2', result: 'unknown' } },
+    { ...saved, hasQuorum: false, isFromDisk: false, check: { place: 'pi2', result: 'unknown' } },
     { profile: '', state: '' },
   );
   expect(lines.slice(1, 4)).toEqual([

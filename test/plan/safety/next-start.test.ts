@@ -59,3 +59,15 @@ it('warns of a data directory that is not the one that etcd has open', () => {
   for (const each of Object.values(dataDirs)) each.notUsedBy = etcdProcesses.map(({ pid }) => pid);
   expect(listUnsafe(world)).toMatchObject([{ severity: 'warn', hosts: ['pi2'] }]);
 });
+
+it('points to the profile if etcd would refuse one of its extraArgs', () => {
+  const { input } = healthyWorld();
+  const etcd = { ...input.profile.etcd, extraArgs: { 'auto-compaction-mode': 'sometimes' } };
+  const { findings, actions } = planCluster({ ...input, profile: { ...input.profile, etcd } });
+  expect(actions).toEqual([]);
+  expect(findings[0]).toMatchObject({
+    id: 'unsafe-start',
+    severity: 'stop',
+    remedy: [expect.stringContaining('etcd.extraArgs.auto-compaction-mode')],
+  });
+});

@@ -42,19 +42,16 @@ const check: Check = (cluster) => {
 };
 
 /** Exported client files are copies that still hold the old certificate. */
-function listRenewalSteps({ actions, cluster }: Plan, profile: Profile, profileArg: string): string[] {
+function listRenewalSteps({ actions }: Plan, profile: Profile, profileArg: string): string[] {
   const renewed = actions.flatMap((action) =>
     action.kind === 'issue-client' || action.kind === 'import-client' ? [action.leaf.commonName] : [],
   );
   const clients = renewed.filter((client) => !isInstalledAutomatically(profile, client));
+  if (clients.length === 0) return [];
   return [
     '',
-    ...(clients.length > 0
-      ? [t`Clients on other machines keep using their old certificate until you give them the new one:`]
-      : []),
+    t`Clients on other machines keep using their old certificate until you give them the new one:`,
     ...clients.map((client) => `  etcd-wizard certs export ${profileArg} --client ${client} --out ./${client} --force`),
-    t`Check the new expiry dates and update your calendar reminder:`,
-    `  etcd-wizard certs list ${profileArg} --ics ${cluster}.ics`,
   ];
 }
 

@@ -6,7 +6,7 @@ import { quote } from '../../../base/quote.ts';
 import type { CaSource } from '../../../ca/types.ts';
 import { getCaName } from '../../../engine/apply/authority.ts';
 import type { CaMaterials } from '../../../pki/ca.ts';
-import { inspectCertificate } from '../../../pki/certificate.ts';
+import { inspectCertificate, inspectCertificates } from '../../../pki/certificate.ts';
 import { getValidity } from '../../../pki/expiry.ts';
 import type { Anchor, IssuedLeaf, LeafSpec } from '../../../pki/types.ts';
 import type { CaPart, ControllerState, Rotation } from '../../../plan/controller-state.ts';
@@ -18,12 +18,12 @@ import { getKeyFile, getNextKeyFile } from '../../../state/cas.ts';
 import type { RotationStep } from './phases.ts';
 
 export interface FirstPhaseOptions {
-  /** With its new `ca` section. */
+  /** Already has the new `ca` section. */
   profile: Profile;
   /** The `ca` section before it was changed, where that is known. */
   former: Profile['ca'] | undefined;
   state: ControllerState;
-  /** The new CA. It must not know the old one. */
+  /** The source of the new CA, opened without the old CA's state. */
   source: CaSource;
   /** Encrypts the keys of new CAs. */
   passphrase?: string | undefined;
@@ -35,11 +35,11 @@ export interface FirstPhaseOptions {
 interface NewCa {
   cas: Partial<Record<Anchor, CaPart>>;
   keys?: RotationStep['keys'];
-  /** A client certificate of it; absent with an external CA. */
+  /** A client certificate from the new CA; absent with an external CA. */
   client?: IssuedLeaf;
 }
 
-/** @throws WizardError `preflight` for a CA that cannot sign, `bad-input` for the present one, `state` without any */
+/** @throws WizardError `preflight` for a CA that cannot sign, `bad-input` if it is the current CA, `state` if the current CA is unknown */
 export async function createFirstStep(options: FirstPhaseOptions): Promise<RotationStep> {
   const { profile, state, former, loss, now } = options;
   assertKnown(options);
@@ -49,11 +49,11 @@ export async function createFirstStep(options: FirstPhaseOptions): Promise<Rotat
     const to = next[anchor];
     if (to) cas[anchor] = { from: getPresentCa(state.ca, anchor, profile), to };
   }
-  const own = state.ca.client?.hasKey ? toOwnSource(profile.ca) : undefined;
+  const ownSigner = state.ca.client?.hasKey ? toOwnSource(profile.ca) : undefined;
   // The key of an adopted cluster's CA may be lost.
   const isKeyless = state.adopted !== undefined && former?.existing?.keyFile === undefined;
-  const signer = own ?? (former && !hasOwnAuthority({ ca: former }) && !isKeyless ? former : undefined);
-  // When a CA has expired, members refuse each other already.
+  const signer = ownSigner ?? (former && !hasOwnAuthority({ ca: former }) && !isKeyless ? former : undefined);
+  // An overlap protects nothing once a CA has expired, because the members already refuse each other.
   const atOnce =
     loss !== undefined ||
     [state.ca.client, state.ca.peer].some(
@@ -79,7 +79,7 @@ async function mintCas({ profile, source, passphrase, now }: FirstPhaseOptions):
   const anchors: Anchor[] = profile.ca.peers === 'same' ? ['client'] : ['client', 'peer'];
   const minted = new Map<Anchor, CaMaterials>();
   for (const anchor of anchors) {
-    // A name of its own, for readers and for programs that look for a CA by its name.
+    // The date tells the new CA from the old one, for users and for programs that select a CA by name.
     const commonName = `${getCaName(profile, anchor)} ${new Date(now).toISOString().slice(0, 16).replace('T', ' ')}`;
     minted.set(anchor, await source.mint(anchor, { commonName, validityDays: getCaDays(profile) }));
   }
@@ -111,7 +111,7 @@ async function issueProbe(profile: Profile, ca: CaMaterials | undefined, now: nu
   return { client: await issueLeaf(openCa(ca), spec, now) };
 }
 
-/** A CA whose key is elsewhere. It must be able to sign everything before anybody trusts it. */
+/** Checks that an external CA can sign every certificate, before any member is made to trust it. */
 async function adoptCa({ profile, state, source }: FirstPhaseOptions): Promise<NewCa> {
   const specs = listLeafSpecs(profile);
   const { name, anchors, chainPem, findings, signs } = await source.inspect(specs);
@@ -119,8 +119,8 @@ async function adoptCa({ profile, state, source }: FirstPhaseOptions): Promise<N
   if (stop) throw new WizardError('preflight', stop.what, { why: stop.why, next: stop.remedy });
   const certificatePem = anchors.client;
   if (certificatePem === undefined) throw new WizardError('bug', t`${name} has no certificate.`);
-  const present = state.ca.client?.certificatePem;
-  if (present && inspectCertificate(present).fingerprint === inspectCertificate(certificatePem).fingerprint)
+  const present = state.ca.client ? inspectCertificates(state.ca.client.certificatePem) : [];
+  if (present.some(({ fingerprint }) => fingerprint === inspectCertificate(certificatePem).fingerprint))
     throw new WizardError('bad-input', t`${profile.name} already uses this CA: ${name}.`, {
       why: t`It is set in the profile (ca), and the members trust it.`,
       next: [
@@ -136,7 +136,7 @@ async function adoptCa({ profile, state, source }: FirstPhaseOptions): Promise<N
   };
 }
 
-/** @throws WizardError `state` on a machine that cannot reach the members, unless the user says that no other one can */
+/** @throws WizardError `state` if this computer lacks the CA or a client certificate, unless --lost was given */
 function assertKnown({ profile: { name }, state, loss }: FirstPhaseOptions): void {
   if (loss === 'lost' || (state.ca.client && Object.keys(state.clients).length > 0)) return;
   throw new WizardError('state', t`${name} has no CA or client certificate on this computer.`, {
@@ -149,7 +149,7 @@ function assertKnown({ profile: { name }, state, loss }: FirstPhaseOptions): voi
   });
 }
 
-/** Separate CAs begin with the shared one, a shared one with both of the separate ones. */
+/** The CA that an anchor rotates away from. If client and peer CAs are being merged, that is both of them. */
 function getPresentCa({ client, peer }: ControllerState['ca'], anchor: Anchor, { ca: { peers } }: Profile): CaPart {
   const own = anchor === 'peer' && peer ? peer : client;
   if (own === undefined) return { certificatePem: '' };

@@ -1,4 +1,4 @@
-/** The phases of a change of CAs, as runs bring them about. */
+/** The operation for one phase of a CA rotation. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { WizardError } from '../../../base/errors.ts';
@@ -12,20 +12,20 @@ import { describeDone } from '../../../plan/rotation-phases.ts';
 import type { Plan } from '../../../plan/types.ts';
 import { readClientCredentials } from '../../../state/cluster.ts';
 
-/** The phase to bring about. */
+/** The phase that a run applies. */
 export interface RotationStep {
   rotation: Rotation;
-  /** It begins with this run; absent where an earlier one began it. */
+  /** This run starts the phase; absent if it resumes an interrupted one. */
   begins?: true;
   /** The record that this phase replaces; absent with the first phase. */
   before?: Rotation;
   /** Keys of new CAs as they are stored, possibly encrypted; only with the first phase. */
   keys?: Partial<Record<Anchor, string>>;
-  /** A client certificate of the new CA: it shows which members trust that one already. */
+  /** A client certificate from the new CA, used to test which members already trust it. */
   client?: IssuedLeaf;
 }
 
-/** @param command runs it again */
+/** @param command resumes this phase */
 export const createPhase = (
   step: RotationStep,
   command: string,
@@ -38,7 +38,7 @@ export const createPhase = (
   const operation: Operation = {
     ...clients,
     command,
-    // With an overlap, a member that misses a phase would be locked out.
+    // A gradual rotation needs every member, because one that misses a phase would be locked out.
     allowed: step.rotation.atOnce ? { skipsAbsent: true } : {},
     hasOwnRecord: true,
     isGradual: true,
@@ -48,14 +48,19 @@ export const createPhase = (
       if (step.begins) state.cas.next = step.rotation;
       return operation;
     },
+    // Skipped hosts are recorded before any key changes, so that no later run gives them new keys unasked.
+    async begin({ state, profile }, reached) {
+      const missing = profile.hosts.map(({ name }) => name).filter((name) => !reached.has(name));
+      if (clients.distrustsClients) await state.saveWithheld((hosts) => [...hosts, ...missing]);
+    },
     steps: { 'rotate-ca': (context) => beginPhase(context, step) },
   };
   return operation;
 };
 
 /**
- * The same phase until it has passed its verification, then the next one.
- * @param isGivenUp the old CA is stolen or lost, and is dropped at once in whatever phase this is
+ * Repeats the current phase until it is verified, then moves to the next one.
+ * @param isGivenUp the old CA is lost or stolen, so the rotation skips ahead to removing it
  */
 export function getNextStep(rotation: Rotation, now: number, isGivenUp = false): RotationStep {
   const hasNewCertificates = rotation.phase === 'removal' || (rotation.phase === 'certificates' && rotation.verified);
@@ -80,11 +85,11 @@ export async function beginPhase(
     throw new WizardError('state', t`Another run has since continued the CA rotation for ${profile.name}.`, {
       next: [t`Check its progress:`, `etcd-wizard certs list ${quote(profileName)}`],
     });
-  // One of a change that was interrupted before it was recorded.
-  if (before === undefined) await state.clients.deleteProbe();
-  // The next phase replaces it here; the second one may have done so already.
-  const isReplaced = rotation.phase === 'certificates' || (rotation.atOnce && before?.phase !== 'certificates');
-  const former = isReplaced ? await readClientCredentials(profile, state) : undefined;
+  // Removes a test certificate that an earlier, unrecorded rotation may have left.
+  if (before === undefined || keys) await state.clients.deleteProbe();
+  // This phase replaces the client certificate, so the old one is kept for members that do not trust the new CA yet.
+  const replacesClient = rotation.phase === 'certificates' || (rotation.atOnce && before?.phase !== 'certificates');
+  const former = replacesClient ? await readClientCredentials(profile, state) : undefined;
   if (client && !rotation.atOnce) await state.clients.saveProbe(client);
   if (former) await state.clients.saveProbe({ certificatePem: former.certPem, keyPem: former.keyPem });
   await state.cas.saveRotation(rotation, keys);

@@ -7,12 +7,13 @@ import { quote } from '../../../base/quote.ts';
 import type { Operation } from '../../../engine/options.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import type { RunEnd } from '../../../frontends/run-types.ts';
+import type { Rotation } from '../../../plan/controller-state.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
 import { listStepsAfter } from '../../../plan/rotation-phases.ts';
 import { hasOwnAuthority } from '../../../profile/authority.ts';
 import { readProfile } from '../../../profile/read.ts';
 import { writeProfile } from '../../../profile/rewrite.ts';
-import type { ProfileFile } from '../../../profile/schema.ts';
+import type { Profile, ProfileFile } from '../../../profile/schema.ts';
 import { type LoadedProfile, openProfile } from '../../../profile/store.ts';
 import { askNewPassphrase } from '../../../runner/ask-new-passphrase.ts';
 import { type CaAccess, withCaSource } from '../../../runner/ca-source.ts';
@@ -25,15 +26,17 @@ import type { FirstPhaseOptions } from './first-phase.ts';
 import { createPhase, getNextStep, type RotationStep } from './phases.ts';
 
 export interface NewCa {
-  /** Replaces the profile's section with the first phase. */
+  /** Written to the profile in the first phase. */
   ca?: ProfileFile['ca'];
   loss?: FirstPhaseOptions['loss'];
+  /** Lines to print below the result. */
+  advice?: readonly string[];
 }
 
 interface RotateOptions extends NewCa, AccessOptions {
-  /** To the next phase, whose plan is shown. */
+  /** After a phase, shows the plan of the next one. */
   goesOn?: boolean;
-  /** Also if clients are not ready for it. */
+  /** Continues even if clients are not ready for the next phase. */
   allPhases?: boolean;
 }
 
@@ -52,20 +55,20 @@ export const buildRequest = async (
 export async function rotate(
   io: CommandIo,
   name: string,
-  { goesOn = true, allPhases, ca, loss, ...access }: RotateOptions,
+  { goesOn = true, allPhases, ca, loss, advice = [], ...access }: RotateOptions,
   converge: Converge,
   run: RunContext,
 ): Promise<RunEnd> {
   for (let done: RunEnd | undefined; ; ) {
     const request = await preparePhase(io, name, { ca, loss, allPhases }, { ...run, access });
     const { outcome, summary, skipped, plan } = await converge(request, run);
-    // What was done before stays done.
+    // Declining a later phase keeps the result of the earlier ones.
     if (outcome === 'declined') return done ?? { outcome, summary };
     const { rotation } = request.step;
     done = {
       outcome,
       skipped,
-      summary: [...summary, ...listStepsAfter(request.profile.profile, rotation, quote(name))],
+      summary: [...summary, ...listStepsAfter(request.profile.profile, rotation, quote(name)), ...advice],
     };
     // The next phase would lock these clients out, so the user deals with them first.
     const waitsForClients = plan.findings.some(({ id }) => id === 'client-restart' || id === 'client-outdated');
@@ -93,7 +96,7 @@ export async function preparePhase(
       distrustsClients: isStolen,
       waitsForClients: !isStolen && !allPhases && !step.rotation.atOnce,
     });
-  if (current) {
+  if (current && !(isStolen && startsOver(before.profile, current))) {
     const step = getNextStep(current, Date.now(), loss !== undefined);
     return { profile: before, profileName: name, step, operation: createOperation(step) };
   }
@@ -108,10 +111,10 @@ export async function preparePhase(
   const known = await state.read();
   const passphrase = hasOwnAuthority(profile) ? await readNewPassphrase(io, state, profile.name, by) : undefined;
   const { createFirstStep } = await import('./first-phase.ts');
-  const step = await withCaSource(io, { profile, state: withoutCa(state), reference: name }, by, (source) =>
+  const first = await withCaSource(io, { profile, state: withoutCa(state), reference: name }, by, (source) =>
     createFirstStep({
       profile,
-      // An interrupted run may have written the new one already; then nothing says how the old one signs.
+      // If an interrupted run has already saved the new `ca` section, the old CA's source is unknown.
       former: ca && !isDeepStrictEqual(ca, before.file.ca) ? before.profile.ca : undefined,
       state: known,
       source,
@@ -120,6 +123,7 @@ export async function preparePhase(
       now: Date.now(),
     }),
   );
+  const step = current ? { ...first, before: current } : first;
   return {
     profile: { ...before, profile },
     profileName: name,
@@ -129,7 +133,11 @@ export async function preparePhase(
   };
 }
 
-/** The new CA must not be taken for a renewed or replaced old one. */
+/** A thief may also have the new CA of a rotation in progress. A rotation to an external CA still finishes, because signing can take days. */
+export const startsOver = (profile: Profile, rotation: Rotation): boolean =>
+  hasOwnAuthority(profile) || !rotation.atOnce;
+
+/** Hides the old CA from the new CA's source, which would report it as changed. */
 function withoutCa(state: ClusterState): ClusterState {
   return Object.assign(Object.create(state) as ClusterState, {
     read: async () => ({ ...(await state.read()), ca: {} }),

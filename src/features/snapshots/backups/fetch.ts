@@ -1,6 +1,6 @@
 /** Turns the name of a backup into a file on this computer. */
 import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { quoteAll } from '../../../base/quote.ts';
@@ -8,8 +8,8 @@ import { parseSnapshotName } from '../../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import type { ProfileHost } from '../../../profile/schema.ts';
 import { buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
-import { getUpgradeFolder } from '../../upgrade/run.ts';
 import { type BackupRequest, downloadCopy } from '../copies/read.ts';
+import { listLocalBackups } from './find.ts';
 import { downloadFromHost } from './on-hosts.ts';
 
 interface FetchRequest extends BackupRequest {
@@ -30,8 +30,8 @@ export const isBackupName = (file: string): boolean =>
 export async function fetchBackup(io: CommandIo, file: string, request: FetchRequest): Promise<string> {
   if (!isBackupName(file)) return file;
   const { profile, options, report = (text: string) => void (io.flags.json || io.err(text)) } = request;
-  const fromUpgrade = join(getUpgradeFolder(io, profile.name), file);
-  if (existsSync(fromUpgrade)) return fromUpgrade;
+  const { path } = (await listLocalBackups(io, profile)).find(({ name }) => name === file) ?? {};
+  if (path !== undefined) return path;
   const sources = listSources(io, file, request);
   if (sources.length === 0) return file;
   report(t`Fetching ${file}`);

@@ -7,9 +7,12 @@ import { parseSnapshotName } from '../../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
+import { listKitFolders } from '../../../state/kits.ts';
 import { getUpgradeFolder } from '../../upgrade/run.ts';
 import { type BackupRequest, listCopies } from '../copies/read.ts';
 import { type HostBackups, listOnHost } from './on-hosts.ts';
+
+export const getRescueFolder = ({ paths }: CommandIo, cluster: string): string => join(paths.state, cluster, 'rescued');
 
 /** One snapshot, with all places that have it. */
 export interface Backup {
@@ -22,7 +25,8 @@ export interface Backup {
   isOffSite?: true;
   /** On this computer. */
   path?: string;
-  isFromUpgrade?: boolean;
+  /** Why it is there, unless it is in the current folder. */
+  origin?: 'upgrade' | 'kit' | 'rescue' | undefined;
 }
 
 type Sighting = Partial<Backup> & { name: string };
@@ -52,8 +56,7 @@ export function findBackups(io: CommandIo, request: BackupRequest, copiesMs?: nu
     const backups = mergeBackups([
       ...hosts.flatMap(({ host, files }) => files.map((file) => ({ ...file, hosts: [host] }))),
       ...(copies?.names ?? []).map((name): Sighting => ({ name, isOffSite: true })),
-      ...(await listFolder(getUpgradeFolder(io, profile.name), profile)),
-      ...(await listFolder('.', profile)),
+      ...(await listLocalBackups(io, profile)),
     ]);
     return { backups, hosts, copies };
   });
@@ -72,7 +75,23 @@ async function findCopies(io: CommandIo, request: BackupRequest, limitMs: number
   }
 }
 
-async function listFolder(folder: string, { name: cluster, hosts }: Profile): Promise<Sighting[]> {
+/** A later sighting has the path that is shown. */
+export async function listLocalBackups(io: CommandIo, profile: Profile): Promise<Sighting[]> {
+  const kits = (await listKitFolders(io)).map((folder) => listFolder(folder, profile, 'kit'));
+  const found = await Promise.all([
+    listFolder(getUpgradeFolder(io, profile.name), profile, 'upgrade'),
+    listFolder(getRescueFolder(io, profile.name), profile, 'rescue'),
+    ...kits,
+    listFolder('.', profile),
+  ]);
+  return found.flat();
+}
+
+async function listFolder(
+  folder: string,
+  { name: cluster, hosts }: Profile,
+  origin?: Backup['origin'],
+): Promise<Sighting[]> {
   // Scheduled snapshots have the host's name after the cluster's.
   const prefixes = [cluster, ...hosts.map((host) => `${cluster}-${host.name}`)];
   const all = await readdir(folder).catch((): string[] => []);
@@ -81,7 +100,7 @@ async function listFolder(folder: string, { name: cluster, hosts }: Profile): Pr
     names.map(async (name) => {
       const path = folder === '.' ? `./${name}` : join(folder, name);
       const { size } = await stat(path).catch(() => ({ size: 0 }));
-      return { name, path, bytes: size, isFromUpgrade: folder !== '.' };
+      return { name, path, bytes: size, origin };
     }),
   );
 }
@@ -99,9 +118,11 @@ export function mergeBackups(sightings: readonly Sighting[]): Backup[] {
   return [...byName.values()].sort((a, b) => b.at.getTime() - a.at.getTime() || b.revision - a.revision);
 }
 
-export function formatPlaces({ hosts, isOffSite, path, isFromUpgrade }: Backup): string {
+const ORIGINS = { upgrade: t`before an upgrade`, kit: t`recovery kit`, rescue: t`from a rescue` };
+
+export function formatPlaces({ hosts, isOffSite, path, origin }: Backup): string {
   const places = [...hosts];
   if (isOffSite) places.push(t`off-site`);
-  if (path !== undefined) places.push(isFromUpgrade ? t`before an upgrade` : t`this folder`);
+  if (path !== undefined) places.push(origin ? ORIGINS[origin] : t`this folder`);
   return places.join(', ');
 }

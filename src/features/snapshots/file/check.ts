@@ -105,7 +105,7 @@ async function findFolder(
 }
 
 /** A certificate for etcd's user root that only one temporary member trusts. Valid from 1970 on, whatever the host's clock says. */
-async function createRootLogin(): Promise<Buffer> {
+export async function createRootLogin(): Promise<Buffer> {
   const { certificatePem, keyPem } = await createCa({
     commonName: 'root',
     keyAlgorithm: 'ecdsa-p256',

@@ -7,7 +7,7 @@ import { isAlive } from '../../../base/alive.ts';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { syncFolder } from '../../../base/sync-folder.ts';
-import { CHECKSUM_BYTES } from '../../../etcd/snapshot-file.ts';
+import { CHECKSUM_BYTES, type KeysHash, type SnapshotContent } from '../../../etcd/snapshot-file.ts';
 import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
 import { formatBytes } from '../../../terminal/units.ts';
 
@@ -22,6 +22,13 @@ export interface Copy {
   bytes: number;
   /** Of the whole file, as `sha256sum` prints it. */
   checksum: string;
+}
+
+export interface Taken {
+  copy: Copy;
+  content: SnapshotContent;
+  /** Checksums of the source's data, to compare a restored member with. */
+  hashes: KeysHash[];
 }
 
 export interface Target {
@@ -41,9 +48,8 @@ interface CopyOptions extends Target {
 
 /** @throws EndpointError; WizardError `state` if the file cannot be written, `proof` if it did not arrive whole */
 export async function copySnapshot(client: EndpointClient, options: CopyOptions): Promise<Copy> {
-  const { folder, signal, onProgress } = options;
-  await prepareFolder(options);
-  const path = join(folder, `${UNFINISHED}${process.pid}.${randomBytes(4).toString('hex')}`);
+  const { signal, onProgress } = options;
+  const path = await chooseCopyPath(options);
   const handle = await open(path, 'wx', 0o600).catch((cause: unknown) => {
     throw createWriteError(options, cause);
   });
@@ -77,6 +83,12 @@ export async function copySnapshot(client: EndpointClient, options: CopyOptions)
   } finally {
     await handle.close();
   }
+}
+
+/** A hidden file that a later run removes if this one is killed. @throws WizardError `state` */
+export async function chooseCopyPath(target: Target): Promise<string> {
+  await prepareFolder(target);
+  return join(target.folder, `${UNFINISHED}${process.pid}.${randomBytes(4).toString('hex')}`);
 }
 
 /** Gives the file its name at last. It replaces only a file with the same content. @throws WizardError `state` */
@@ -119,7 +131,7 @@ const createFullError = ({ folder, folderOption, expectedBytes }: Target, free =
     },
   );
 
-function createWriteError(target: Target, cause: unknown): WizardError {
+export function createWriteError(target: Target, cause: unknown): WizardError {
   const { code, message } = cause as NodeJS.ErrnoException;
   if (code === 'ENOSPC' || code === 'EDQUOT') return createFullError(target, '', cause);
   return new WizardError('state', t`The snapshot cannot be written to ${target.folder}.`, {

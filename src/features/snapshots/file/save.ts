@@ -5,11 +5,12 @@ import { posix } from 'node:path';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
+import { unique } from '../../../base/unique.ts';
 import type { ConvergeOptions } from '../../../engine/options.ts';
 import { requireMemberAccess } from '../../../engine/verify/run.ts';
 import { BoltError } from '../../../etcd/bolt.ts';
 import { listMembers } from '../../../etcd/members.ts';
-import { formatSnapshotName, type KeysHash, type SnapshotContent } from '../../../etcd/snapshot-file.ts';
+import { formatSnapshotName } from '../../../etcd/snapshot-file.ts';
 import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
 import { EndpointError } from '../../../etcd-client/failure.ts';
 import type { MemberHealth } from '../../../health/types.ts';
@@ -20,17 +21,22 @@ import type { TlsCredentials } from '../../../pki/types.ts';
 import type { Emit } from '../../../plan/events.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { getLayout } from '../../../runtimes/index.ts';
+import { readMemberAccess } from '../../../state/cluster.ts';
 import { formatBytes } from '../../../terminal/units.ts';
+import { openFurthestDisk } from '../disk/furthest.ts';
 import { type Check, type CheckPlace, checkSnapshot, readHash } from './check.ts';
-import { type Copy, copySnapshot, publishCopy } from './copy.ts';
+import { copySnapshot, publishCopy, type Taken } from './copy.ts';
 import { readFileContent } from './read.ts';
 
 export interface SaveOptions {
   profile: Profile;
   /** As the user typed it. */
   profileName: string;
-  credentials: TlsCredentials;
+  /** Absent if this computer has no client certificate. */
+  credentials: TlsCredentials | undefined;
   plain: boolean;
+  /** As the members' configuration has it. */
+  token?: string | undefined;
   transports: ReadonlyMap<string, Transport>;
   folder: string;
   /** The option that names another folder, for messages. */
@@ -51,6 +57,8 @@ export interface SavedSnapshot {
   member: string;
   /** Without a quorum other members may know of later changes. */
   hasQuorum: boolean;
+  /** The member did not answer, so it comes from a copy of its data directory. */
+  isFromDisk: boolean;
   check: Check | string[];
 }
 
@@ -61,31 +69,18 @@ const SEND_SHARE = 0.3;
 /** @throws WizardError */
 export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot> {
   const { profile, credentials, plain, transports, folder, folderOption, emit, signal } = options;
-  const target = { members: listMembers(profile), credentials, plain, transports };
-  const { members } = await sampleCluster(target);
-  const source = chooseSource(members);
-  if (source === undefined) throw createSilentError(options, members);
-  const { name, sample } = source;
-  const place = { folder, folderOption, expectedBytes: sample.dbBytes ?? 0 };
+  const target = credentials && { members: listMembers(profile), credentials, plain, transports };
+  const { members } = target ? await sampleCluster(target) : { members: [] };
   const at = new Date();
   const report = createReporter(emit);
-  const taken = await withLinks({ ...target, members: [{ name, clientUrl: source.url }] }, async ([link]) => {
-    if (link === undefined) throw new WizardError('bug', t`${name} is not connected.`);
-    await link.sample();
-    return copyWithHashes(link.client, {
-      ...place,
-      signal,
-      onProgress: (received, share) => report(name, t`${formatBytes(received)} of data received`, share * COPY_SHARE),
-    });
-  }).catch((thrown: unknown) => {
-    throw explain(thrown, options, name);
-  });
+  const { name, version, hasQuorum, isFromDisk, ...taken } = await takeFromBest(options, target, members, report);
+  const place = { folder, folderOption, expectedBytes: taken.copy.bytes };
   const { copy, content, hashes } = taken;
   try {
-    const check = await checkSnapshot(listPlaces(options, members, source), {
+    const check = await checkSnapshot(listPlaces(options, members, name), {
       source: { path: copy.path },
       bytes: copy.bytes,
-      version: sample.version ?? '',
+      version,
       revision: content.revision,
       hashes,
       signal,
@@ -102,8 +97,7 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
     const { bytes, checksum } = copy;
     const { revision, members: held } = content;
     const memberIds = held.map(({ id }) => id);
-    const hasQuorum = sample.quorumRead === true;
-    return { file, bytes, checksum, revision, at, memberIds, member: name, hasQuorum, check };
+    return { file, bytes, checksum, revision, at, memberIds, member: name, hasQuorum, isFromDisk, check };
   } catch (thrown) {
     await rm(copy.path, { force: true });
     throw thrown;
@@ -118,10 +112,57 @@ export const chooseSource = (members: readonly MemberHealth[]): MemberHealth | u
     .toSorted((a, b) => rank(b) - rank(a) || (b.sample.raftAppliedIndex ?? 0) - (a.sample.raftAppliedIndex ?? 0))[0];
 };
 
-interface Taken {
-  copy: Copy;
-  content: SnapshotContent;
-  hashes: KeysHash[];
+type Source = Pick<SavedSnapshot, 'hasQuorum' | 'isFromDisk'> & { name: string; version: string };
+
+/** A member that starts without a quorum answers no client, and may still have the newest data. */
+async function takeFromBest(
+  options: SaveOptions,
+  target: Parameters<typeof withLinks>[0] | undefined,
+  members: readonly MemberHealth[],
+  report: ReturnType<typeof createReporter>,
+): Promise<Taken & Source> {
+  const { transports, token } = options;
+  const source = chooseSource(members);
+  const served = source && target && (await takeFromMember(options, target, source, report));
+  if (served?.hasQuorum) return served;
+  const isSilent = ({ host }: Transport) => !members.some(({ name, up }) => name === host && up);
+  const silent = [...transports.values()].filter(isSilent);
+  for (const { host } of silent) report(host, t`reading a copy of the data`, 0);
+  let best = served;
+  try {
+    const { disk, reasons } = await openFurthestDisk(silent, { ...options, token });
+    if (disk !== undefined && disk.revision > (served?.content.revision ?? -1))
+      best = { ...(await disk.save()), name: disk.host, version: disk.version, hasQuorum: false, isFromDisk: true };
+    else await disk?.close();
+    if (best === undefined) throw createSilentError(options, members, reasons);
+    return best;
+  } finally {
+    if (served && (best !== served || options.signal.aborted)) await rm(served.copy.path, { force: true });
+  }
+}
+
+async function takeFromMember(
+  options: SaveOptions,
+  target: Parameters<typeof withLinks>[0],
+  source: MemberHealth,
+  report: ReturnType<typeof createReporter>,
+): Promise<Taken & Source> {
+  const { folder, folderOption, signal } = options;
+  const { name, sample } = source;
+  const taken = await withLinks({ ...target, members: [{ name, clientUrl: source.url }] }, async ([link]) => {
+    if (link === undefined) throw new WizardError('bug', t`${name} is not connected.`);
+    await link.sample();
+    return copyWithHashes(link.client, {
+      folder,
+      folderOption,
+      expectedBytes: sample.dbBytes ?? 0,
+      signal,
+      onProgress: (received, share) => report(name, t`${formatBytes(received)} of data received`, share * COPY_SHARE),
+    });
+  }).catch((thrown: unknown) => {
+    throw explain(thrown, options, name);
+  });
+  return { ...taken, name, version: sample.version ?? '', hasQuorum: sample.quorumRead === true, isFromDisk: false };
 }
 
 async function copyWithHashes(client: EndpointClient, options: Parameters<typeof copySnapshot>[1]): Promise<Taken> {
@@ -142,14 +183,14 @@ async function copyWithHashes(client: EndpointClient, options: Parameters<typeof
 function listPlaces(
   { profile, transports, folder }: SaveOptions,
   members: readonly MemberHealth[],
-  source: MemberHealth,
+  source: string,
 ): CheckPlace[] {
-  const order = [source, ...members.filter((each) => each !== source)].toSorted(
-    (a, b) => Number(a.role === 'leader') - Number(b.role === 'leader'),
-  );
+  const leader = members.find(({ role }) => role === 'leader')?.name;
+  const names = unique([source, ...profile.hosts.map(({ name }) => name)]);
+  const order = names.toSorted((a, b) => Number(a === leader) - Number(b === leader));
   return [
     { transport: createLocalTransport('controller'), folders: ['/var/tmp', folder], privileged: false },
-    ...order.flatMap(({ name }) => {
+    ...order.flatMap((name) => {
       const transport = transports.get(name);
       const { dataDir } = getLayout(profile, { name });
       return transport ? [{ transport, folders: ['/var/tmp', posix.dirname(dataDir)], dataDir, privileged: true }] : [];
@@ -167,9 +208,15 @@ function createReporter(emit: Emit) {
   };
 }
 
-function createSilentError({ profile, profileName }: SaveOptions, members: readonly MemberHealth[]): WizardError {
+/** @param reasons why the disks of the reachable hosts could not be read */
+function createSilentError(
+  { profile, profileName, transports }: SaveOptions,
+  members: readonly MemberHealth[],
+  reasons: readonly string[],
+): WizardError {
+  const unreached = members.filter(({ name }) => !transports.has(name));
   return new WizardError('quorum', t`Cannot take a snapshot: no member of ${profile.name} is responding.`, {
-    why: members.map(({ name, sample }) => `${name}: ${sample.error ?? t`no response`}.`).join(' '),
+    why: [...unreached.map(({ name, sample }) => `${name}: ${sample.error ?? t`no response`}.`), ...reasons].join(' '),
     next: [t`Diagnose the problem:`, `etcd-wizard doctor ${quote(profileName)}`],
   });
 }
@@ -199,8 +246,12 @@ export async function takeSnapshot(
   place: { folder: string; folderOption: string },
 ): Promise<SavedSnapshot> {
   const { profile, state, emit } = run;
-  const access = await requireMemberAccess(profile, state);
-  const saved = await saveSnapshot({ ...run, ...access, ...place, transports });
+  const { credentials, plain = false } = (await readMemberAccess(profile, state)) ?? {};
+  // Without a client certificate, only the disks of a known cluster are left.
+  const { bootstrappedAt, resolved } = await state.read();
+  if (bootstrappedAt === undefined) await requireMemberAccess(profile, state);
+  const token = profile.etcd.token ?? resolved?.token;
+  const saved = await saveSnapshot({ ...run, credentials, plain, token, ...place, transports });
   await state.saveMemberIds(saved.memberIds);
   emit({
     type: 'snapshot',

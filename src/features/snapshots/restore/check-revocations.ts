@@ -11,7 +11,7 @@ import { getRevocations, listRefusedSerials, REVOKED_KEY } from '../../../plan/r
 import { type ClusterView, getTrustedCas, tryInspect } from '../../../plan/view.ts';
 
 export interface SnapshotRevocations {
-  /** Those that this computer has no record of. */
+  /** Revoked certificates in the snapshot that this computer has no record of. */
   added: RevokedCertificate[];
   /** How many entries are unusable. */
   ignored: number;

@@ -6,23 +6,30 @@ import { getTransport } from '../../../engine/apply/context.ts';
 import { MOVE_MS } from '../../../engine/apply/host-actions.ts';
 import { runScript } from '../../../engine/apply/run-script.ts';
 import type { ApplyContext, ConvergeOptions, Operation } from '../../../engine/options.ts';
+import { listMembers } from '../../../etcd/members.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
 import type { RestoreRecord } from '../../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../../plan/types.ts';
 import { getLayout } from '../../../runtimes/index.ts';
+import { type LostHost, recordLostHosts } from '../../../state/lost-hosts.ts';
 import { formatBytes } from '../../../terminal/units.ts';
 import type { ProgramKeys } from '../../handoff/connect/program.ts';
+import { listDiskArguments } from '../disk/read-disk.ts';
+import { createRootLogin } from '../file/check.ts';
 import type { SnapshotFile } from '../file/read.ts';
+import KEEP_DATA from './keep-data.sh';
 import PLACE_DATA from './place-data.sh';
 import { planRestore, type RestoreInput } from './plan.ts';
 import { readUpload, type Upload } from './programs.ts';
 import RESTORE_DATA from './restore-data.sh';
 
-/** The file was checked. */
+/** A restore whose snapshot file has passed its checks. */
 export interface RestoreRequest extends RestoreInput, RestoreRecord, Upload {
   programKeys?: ProgramKeys;
-  /** Hexadecimal, of the members in it. */
+  /** The hexadecimal IDs of the members in the snapshot. */
   memberIds: string[];
+  /** Former members that take no part. */
+  leftOut?: LostHost[];
   /** The cluster served clients when the file was checked. */
   isServing?: boolean;
 }
@@ -43,14 +50,15 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
   },
   plan: planRestore(restore),
   steps: {
-    'snapshot-restore': (context, action) => restoreData(context, action, restore),
+    'snapshot-restore': (context, action) =>
+      restore.keepsCluster ? keepData(context, action) : restoreData(context, action, restore),
     'snapshot-place': placeData,
   },
   begin: ({ state }) => state.saveRestore(restore),
   async beforeRound(context, round) {
-    // Such a plan only installs packages or requests certificates.
+    // An incomplete plan only installs packages or requests certificates, and touches no data.
     if (context.plan.unfinished || context.plan.waiting) return;
-    // Members stop in round 1. Until then the restore can be given up.
+    // Members stop in round 1. Until then, the restore can be abandoned without loss.
     if (round === 1) await context.state.saveRestore({ ...restore, exchanges: true });
     if (round > 1) await commit(context, context.plan, restore);
   },
@@ -61,20 +69,22 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
 const describeRestored = ({ revision, at }: RestoreRequest): string =>
   t`The data was restored to revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}.`;
 
-/** All members run with the new data. What is left (users, timers) is a replay's work, and must block no other command if it fails. */
+/** Records the restore as finished once all members run with the new data. A replay can redo the later steps (users, timers). */
 async function commit(
   { state, record }: Pick<ConvergeOptions, 'state' | 'record'>,
   { resolved }: Plan,
   restore: RestoreRequest,
 ): Promise<void> {
   await state.saveResolved(resolved);
-  // Its data is this cluster's from now on, and so are other snapshots of those members.
+  // Other snapshots of these members now count as this cluster's, too.
   await state.saveMemberIds(restore.memberIds);
-  await record({ token: resolved.token, archives: resolved.archives });
+  await recordLostHosts(state, restore.leftOut ?? []);
+  // The members now match the profile's hosts, so they are saved even if the verification fails.
+  await record({ token: resolved.token, archives: resolved.archives, verified: true });
   await state.saveRestore({ ...restore, exchanges: undefined });
 }
 
-/** Gigabytes to the SD card of a Pi. */
+/** Long enough to write gigabytes to a Pi's SD card. */
 const RESTORE_MS = 3 * 60 * 60_000;
 
 const explain = (output: string): string | undefined => {
@@ -92,7 +102,7 @@ async function restoreData(
   const { bytes, checksum } = upload;
   let reported = 0;
   const report = (sent: number) => {
-    // In steps of a tenth: every second would be too often over a slow connection.
+    // Reports progress every 10 %, because each report costs a redraw on a slow connection.
     if (sent - reported < bytes / 10) return;
     reported = sent;
     context.emit({ type: 'waiting', host, reason: t`${formatBytes(sent)} of ${formatBytes(bytes)} sent` });
@@ -105,6 +115,19 @@ async function restoreData(
     input: () => readUpload(upload, report),
     timeoutMs: RESTORE_MS,
     step: t`restore the snapshot`,
+    what: t`the new data could not be created. The current data is untouched`,
+    explain,
+  });
+}
+
+async function keepData(context: ApplyContext, { host, folder, token }: ActionOf<'snapshot-restore'>): Promise<void> {
+  const { profile } = context;
+  const { peerUrl = '' } = listMembers(profile).find(({ name }) => name === host) ?? {};
+  await runScript(context, host, KEEP_DATA, {
+    args: [...listDiskArguments(profile, getTransport(context, host)), folder, token, peerUrl],
+    input: await createRootLogin(),
+    timeoutMs: RESTORE_MS,
+    step: t`read a copy of the data`,
     what: t`the new data could not be created. The current data is untouched`,
     explain,
   });

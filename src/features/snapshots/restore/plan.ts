@@ -1,6 +1,6 @@
 /**
- * The steps by which all members get the data of a snapshot, around the usual steps of their hosts. The new data is made beside the
- * present data while the cluster may still run; only then the members stop, and the two are exchanged. Pure.
+ * Adds a restore's steps to a replay's plan. Each host restores the snapshot beside its current data while the cluster still runs.
+ * Only then do the members stop and swap the two directories. Pure.
  */
 
 import { posix } from 'node:path';
@@ -26,7 +26,7 @@ const BEFORE_STOP: readonly ActionKind[] = ['install-package', 'send-archive', '
 export interface RestoreInput {
   /** Name of the snapshot file. */
   file: string;
-  /** The last change in it. */
+  /** The snapshot's latest revision. */
   revision: number;
   /** When it was taken, epoch milliseconds; absent if the file name does not have it. */
   at?: number;
@@ -36,15 +36,17 @@ export interface RestoreInput {
   revisionUse?: RevisionUse | undefined;
   /** What the programs in the snapshot will see. */
   programFindings?: Findings;
-  /** It brings users that limit clients. */
+  /** The snapshot contains etcd users that limit clients. */
   limitsClients?: true;
   /** Absent before etcd 3.6. */
   storageVersion?: string;
   /** Absent if the user chose to skip them. */
   revocations?: SnapshotRevocations;
-  /** The user named the cluster whose data are replaced. */
-  isNamed: boolean;
-  /** Its present revision. */
+  /** The only member continues with a copy of its own data, so the cluster keeps its ID and its revisions. */
+  keepsCluster?: true;
+  /** The user has typed the cluster's name, so its present data may be replaced. */
+  isConfirmed: boolean;
+  /** The running cluster's revision. */
   present?: number;
   /** Runs this restore again. */
   command: string;
@@ -73,7 +75,7 @@ function arrange(cluster: ClusterView, restore: RestoreInput, actions: Action[])
       if (action.id === `stop-member:${action.host}`)
         return [{ ...action, title: t`stop etcd`, why: t`Its data will be replaced.` }];
       if (action.kind === 'move-aside') return [moveBeside(action, stamp)];
-      // The exchange follows the removal of the present data, and precedes the files, which mark it as done.
+      // The new data goes in place after the old is moved aside, and before the new configuration, which marks the swap as done.
       return action.kind === 'files' ? [...planExchange(view), action] : [action];
     }),
   ];
@@ -104,14 +106,19 @@ function planData({ input: { profile } }: ClusterView, view: HostView, restore: 
     ...(isBumped ? ['--bump-revision', String(BUMP), '--mark-compacted'] : []),
   ];
   const data = posix.join(folder, 'data');
+  const step = { folder, flags, token: restore.token, round: 0 };
+  if (restore.keepsCluster)
+    return planAction('snapshot-restore', name, {
+      title: t`copy the data, and remove the other members from the copy`,
+      why: t`A removed member that returns is told so, and stops.`,
+      commands: [quoteAll(['etcd', '--force-new-cluster', '--data-dir', data])],
+      ...step,
+    });
   return planAction('snapshot-restore', name, {
     title: t`upload the snapshot and restore it next to the current data`,
     why: t`Each member gets its own name and address in the restored data, and the cluster gets a new token so that former members cannot join.`,
     commands: [quoteAll(['etcdutl', 'snapshot', 'restore', restore.file, '--data-dir', data, ...flags])],
-    folder,
-    flags,
-    token: restore.token,
-    round: 0,
+    ...step,
   });
 }
 
@@ -135,13 +142,13 @@ function describe(cluster: ClusterView, restore: RestoreInput): Findings {
   const replaced = cluster.hosts.filter(({ newcomer }) => newcomer);
   if (replaced.length === 0) return [];
   const { input, serves } = cluster;
-  const { revision, at, present, revisionUse, isNamed, command } = restore;
+  const { revision, at, present, revisionUse, isConfirmed, command } = restore;
   const moment = at === undefined ? '' : `, ${formatMoment(new Date(at))}`;
   const later = present !== undefined && present > revision ? present - revision : undefined;
-  const old = replaced.filter(({ version = '' }) => !canBumpRevision(version));
+  const old = replaced.filter(({ version = '' }) => restore.keepsCluster || !canBumpRevision(version));
   return [
     serves &&
-      !isNamed &&
+      !isConfirmed &&
       stop('cluster-serves', replaced, {
         what: t`The cluster is working, and a restore would replace its data.`,
         why: t`Every change after revision ${revision}${moment} would be lost.`,
@@ -159,7 +166,9 @@ function describe(cluster: ClusterView, restore: RestoreInput): Findings {
             why: t`${revisionUse.program} remembers the revisions it has seen. If they were reused with different content, its controllers would act on stale data.`,
           })
         : warn('revision-repeats', old, {
-            what: t`etcd on ${formatList(old)} is too old to bump the revision, so revisions that ${revisionUse.program} has seen will be reused.`,
+            what: restore.keepsCluster
+              ? t`If writes were lost, revisions that ${revisionUse.program} has seen will be reused.`
+              : t`etcd on ${formatList(old)} is too old to bump the revision, so revisions that ${revisionUse.program} has seen will be reused.`,
             why: t`Its controllers would act on stale data until they are restarted.`,
             remedy: [revisionUse.restart],
           })),

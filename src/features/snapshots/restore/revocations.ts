@@ -1,4 +1,4 @@
-/** Reads the revoked certificates that a snapshot carries. It may be newer than the pack, but any client may have written them. */
+/** Reads the revoked certificates that a snapshot carries. They may be newer than the recovery kit's, but any client could have written them. */
 
 import { uniqueBy } from '../../../base/unique.ts';
 import { inspectCertificates } from '../../../pki/certificate.ts';

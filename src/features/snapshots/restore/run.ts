@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { basename, resolve } from 'node:path';
 import { cleanLine } from '../../../base/clean.ts';
-import { WizardError } from '../../../base/errors.ts';
+import { EXIT, WizardError } from '../../../base/errors.ts';
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quoteAll } from '../../../base/quote.ts';
@@ -12,9 +12,11 @@ import { formatMemberId, listMembers } from '../../../etcd/members.ts';
 import { formatMoment, parseSnapshotName, type SnapshotContent } from '../../../etcd/snapshot-file.ts';
 import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
-import { createInteraction } from '../../../frontends/run.ts';
+import { createInteraction, runWithFrontend } from '../../../frontends/run.ts';
 import { DECLINED } from '../../../frontends/run-types.ts';
+import { stripBrackets } from '../../../pki/hostname.ts';
 import type { ControllerState } from '../../../plan/controller-state.ts';
+import type { RunContext } from '../../../plan/interaction.ts';
 import type { Plan } from '../../../plan/types.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { type LoadedProfile, openProfile } from '../../../profile/store.ts';
@@ -22,9 +24,12 @@ import { canAsk } from '../../../runner/confirm.ts';
 import { loadSecretFiles } from '../../../runner/converge.ts';
 import { type OperationRequest, runRequest } from '../../../runner/run.ts';
 import { ClusterState, readMemberAccess } from '../../../state/cluster.ts';
+import type { LostHost } from '../../../state/lost-hosts.ts';
 import { expandHome } from '../../../state/paths.ts';
 import { fetchBackup } from '../backups/fetch.ts';
 import type { CopyReadOptions } from '../copies/read.ts';
+import { convertCopiedData } from '../disk/convert.ts';
+import { findCopiedData } from '../disk/copied-data.ts';
 import { inspectSnapshotFile, readSnapshotFile } from '../file/read.ts';
 import { createRestore, type RestoreRequest } from './operation.ts';
 import { prepareSnapshot } from './programs.ts';
@@ -58,14 +63,24 @@ export async function restoreFromFile(
   const io = await loadSecretFiles(given, options);
   const loaded = await openProfile(io, reference);
   const { profile } = loaded;
-  const file = await fetchBackup(io, named, { profile, reference, options, questions: await createInteraction(io) });
+  let file = await fetchBackup(io, named, { profile, reference, options, questions: await createInteraction(io) });
+  const data = await findCopiedData(locate(io, file), profile);
+  if (data !== undefined) {
+    const { outcome } = await runWithFrontend(io, profile.name, async (run) => {
+      const converted = await convertCopiedData(data, { io, loaded, reference, options, run });
+      if (converted === undefined) return DECLINED;
+      file = converted;
+      return { outcome: 'saved', summary: [t`Snapshot saved.`] };
+    });
+    if (outcome === 'declined') return EXIT.ok;
+  }
   // Reading gigabytes takes a while.
   if (!io.flags.json) io.err(t`Checking ${cleanLine(basename(file))}`);
   return runRequest(io, await buildRequest(io, loaded, reference, { ...options, file }), options);
 }
 
 /**
- * @param options.asks has the cluster's name typed if it works; else the plan refuses
+ * @param options.asks asks for the cluster's name before it overwrites a running cluster. Otherwise the plan stops there.
  * @throws WizardError `bad-input` for a file that is no snapshot, or one of another cluster
  */
 export async function buildRequest(
@@ -74,7 +89,31 @@ export async function buildRequest(
   reference: string,
   options: RestoreOptions & { file: string; asks?: boolean },
 ): Promise<OperationRequest> {
-  const { file, over, takeOver = [], asks = canAsk(io) } = options;
+  const { takeOver = [], asks = canAsk(io) } = options;
+  const { name } = loaded.profile;
+  const restore = await prepareRestore(io, loaded, reference, options);
+  const request = { profile: loaded, profileName: reference, takeOver, operation: createRestore(restore) };
+  return {
+    ...request,
+    async around(converge, run) {
+      if (restore.isServing && !restore.isConfirmed && asks) {
+        if (!(await run.interaction.typeName(name, describeLoss(name, restore)))) return DECLINED;
+        restore.isConfirmed = true;
+      }
+      const { outcome, summary, plan } = await converge(request, run);
+      return { outcome, summary: [...summary, ...(outcome === 'healthy' ? listNextSteps(plan) : [])] };
+    },
+  };
+}
+
+/** Checks the file, and continues an interrupted restore of it. @throws WizardError as {@link buildRequest} */
+export async function prepareRestore(
+  io: CommandIo,
+  loaded: LoadedProfile,
+  reference: string,
+  options: RestoreOptions & { file: string },
+): Promise<RestoreRequest> {
+  const { file, over } = options;
   const { profile, file: profileFile, stored, path: profilePath } = loaded;
   if (over !== undefined && over !== profile.name)
     throw new WizardError('usage', t`--over specifies ${over}, but the cluster is named ${profile.name}.`);
@@ -86,10 +125,10 @@ export async function buildRequest(
   const opened = await openSnapshot(io, loaded, reference, file, options, inspectSnapshotFile);
   const { path, command, found, state, known } = opened;
   const prepared = await prepareSnapshot({ ...found, path }, profile, io.signal);
-  // If 1.1.0 began with keys that are now renamed, the checksums differ, and all members get new data.
-  const before = known.restore?.checksum === prepared.checksum ? known.restore : undefined;
+  // A restore that 1.1.0 began has another checksum if keys are renamed. It then starts over, which is safe.
+  const interrupted = known.restore?.checksum === prepared.checksum ? known.restore : undefined;
   const at = parseSnapshotName(basename(path))?.at.getTime();
-  const restore: RestoreRequest = {
+  return {
     file: basename(path),
     path,
     bytes: found.bytes,
@@ -98,34 +137,40 @@ export async function buildRequest(
     revision: found.revision,
     storageVersion: found.storageVersion,
     ...(at !== undefined && { at }),
-    token: before?.token ?? `${profile.name}-${randomBytes(4).toString('hex')}`,
-    begunAt: before?.begunAt ?? Date.now(),
+    token: interrupted?.token ?? `${profile.name}-${randomBytes(4).toString('hex')}`,
+    begunAt: interrupted?.begunAt ?? Date.now(),
     ...(!options.skipRevocations && { revocations: await readRevocations(path, known, io.signal) }),
     ...(found.limitsClients && { limitsClients: true }),
-    // Also of another snapshot: it left members without their data.
+    // An interrupted restore, of any snapshot, may have moved the data aside.
     ...(known.restore?.exchanges && { exchanges: true }),
-    isNamed: over !== undefined || before !== undefined,
-    ...(before === undefined && (await readPresent(profile, state))),
+    leftOut: options.otherCluster ? [] : listLeftOut(found, profile),
+    isConfirmed: over !== undefined || interrupted !== undefined,
+    ...(interrupted === undefined && (await readPresent(profile, state))),
     command,
-  };
-  const request = { profile: loaded, profileName: reference, takeOver, operation: createRestore(restore) };
-  return {
-    ...request,
-    async around(converge, run) {
-      if (restore.isServing && !restore.isNamed && asks) {
-        if (!(await run.interaction.typeName(profile.name, describeLoss(profile.name, restore)))) return DECLINED;
-        restore.isNamed = true;
-      }
-      const { outcome, summary, plan } = await converge(request, run);
-      return { outcome, summary: [...summary, ...(outcome === 'healthy' ? listNextSteps(plan) : [])] };
-    },
   };
 }
 
-/** Only what can be checked quickly, before the app begins the restore. @throws WizardError as a restore does */
+/** The quick checks that the app runs before it starts a restore. @throws WizardError as a restore does */
 export async function checkSnapshot(io: CommandIo, name: string, file: string): Promise<void> {
-  await openSnapshot(io, await openProfile(io, name), name, file, {}, readSnapshotFile);
+  const loaded = await openProfile(io, name);
+  if (await findCopiedData(locate(io, file), loaded.profile)) return;
+  await openSnapshot(io, loaded, name, file, {}, readSnapshotFile);
 }
+
+/** For the app. @returns the path of a snapshot; undefined if the user declines to install etcd */
+export async function toSnapshot(
+  io: CommandIo,
+  name: string,
+  file: string,
+  run: RunContext,
+): Promise<string | undefined> {
+  const loaded = await openProfile(io, name);
+  const data = await findCopiedData(locate(io, file), loaded.profile);
+  return data ? convertCopiedData(data, { io, loaded, reference: name, options: {}, run }) : file;
+}
+
+const locate = ({ environment }: CommandIo, file: string): string =>
+  resolve(expandHome(file, environment.HOME || undefined));
 
 /** @throws WizardError `bad-input` for a file that is no snapshot, or one of another cluster */
 async function openSnapshot<File extends SnapshotContent>(
@@ -136,7 +181,7 @@ async function openSnapshot<File extends SnapshotContent>(
   { over, otherCluster = false, skipRevocations = false, takeOver = [] }: RestoreOptions,
   read: (path: string) => Promise<File>,
 ) {
-  const path = resolve(expandHome(file, io.environment.HOME || undefined));
+  const path = locate(io, file);
   const found = await read(path);
   const state = new ClusterState(io.paths.state, profile.name);
   const command = quoteAll([
@@ -174,7 +219,7 @@ async function isOfCluster(
   });
 }
 
-/** What the cluster does now, as far as it can be reached directly; the plan checks it again through its hosts. */
+/** Whether the cluster is serving, and its revision, by a direct connection. The plan checks again through the hosts. */
 async function readPresent(
   profile: Profile,
   state: ClusterState,
@@ -204,7 +249,15 @@ async function askCluster<T>(
 const describeLoss = (name: string, { revision, at }: RestoreRequest): string =>
   t`${name} is working. A restore resets its data to revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}: every later change is lost.`;
 
-function listNextSteps({ actions, findings }: Plan): string[] {
+/** Members in the snapshot that the profile no longer has. */
+function listLeftOut({ members }: SnapshotContent, { hosts }: Profile): LostHost[] {
+  return members.flatMap(({ name, peerUrls: [url = ''] }) => {
+    const address = URL.canParse(url) ? stripBrackets(new URL(url).hostname) : undefined;
+    return address === undefined || hosts.some((host) => host.name === name) ? [] : { name, address };
+  });
+}
+
+export function listNextSteps({ actions, findings }: Plan): string[] {
   const restarts = findings.find(({ id }) => id === 'revision-repeats')?.remedy ?? [];
   if (!actions.some(({ kind }) => kind === 'move-aside')) return restarts;
   return [

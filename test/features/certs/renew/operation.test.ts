@@ -101,9 +101,8 @@ describe('a renewal', () => {
     const conclude = (plan: Plan) => createRenewal('my lab', 'due').conclude?.({ profile } as never, plan);
     expect(await conclude(renewed(healthyWorld(), 'due'))).toEqual([]);
     const all = renewed(healthyWorld(), 'all');
-    const reminder = "  etcd-wizard certs list 'my lab' --ics homelab.ics";
     const copy = "  etcd-wizard certs export 'my lab' --client root --out ./root --force";
-    expect(await conclude(all)).toEqual(expect.arrayContaining([copy, reminder]));
+    expect(await conclude(all)).toContain(copy);
     const ofHosts = { ...all, actions: all.actions.filter(({ kind }) => kind !== 'issue-client') };
     expect((await conclude(ofHosts))?.join('\n')).not.toContain('keep using their old certificate');
   });

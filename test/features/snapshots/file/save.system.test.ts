@@ -18,9 +18,9 @@ import type { RunEvent } from '../../../../src/plan/events.ts';
 import { listHosts } from '../../../engine/test-hosts.ts';
 import { profileOf } from '../../../etcd/fixtures.ts';
 import { TestCluster } from '../../../health/cluster.ts';
-import { type EtcdVersion, findEtcd } from '../../../setup/etcd.ts';
+import { DEFAULT_ETCD, type EtcdVersion, findEtcd } from '../../../setup/etcd.ts';
 
-const versions: EtcdVersion[] = ['3.4', '3.5'];
+const versions: EtcdVersion[] = ['3.4', '3.5', DEFAULT_ETCD];
 const binaries = new Map(
   await Promise.all(versions.map(async (version) => [version, (await findEtcd(version))?.etcd ?? ''] as const)),
 );

@@ -7,9 +7,9 @@ import { compareKeys } from '../../../../src/features/snapshots/keys/compare.ts'
 import { SnapshotKeys } from '../../../../src/features/snapshots/keys/snapshot-keys.ts';
 import { waitForQuorum } from '../../../../src/health/wait.ts';
 import { TestCluster } from '../../../health/cluster.ts';
-import { type EtcdVersion, findEtcd } from '../../../setup/etcd.ts';
+import { DEFAULT_ETCD, type EtcdVersion, findEtcd } from '../../../setup/etcd.ts';
 
-const versions: EtcdVersion[] = ['3.4', '3.5'];
+const versions: EtcdVersion[] = ['3.4', '3.5', DEFAULT_ETCD];
 const binaries = new Map(
   await Promise.all(versions.map(async (version) => [version, (await findEtcd(version))?.etcd] as const)),
 );

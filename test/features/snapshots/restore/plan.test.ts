@@ -29,7 +29,7 @@ const stoppedWorld = () => changed(healthyWorld(), stopAll);
 
 describe('a restore', () => {
   it('makes the new data first, then stops the members and exchanges the data', () => {
-    const planned = plan(healthyWorld(), { isNamed: true });
+    const planned = plan(healthyWorld(), { isConfirmed: true });
     expect(stopsOf(planned)).toBe('');
     expect(planned.state).toBe('stopped');
     expect(steps(planned)).toEqual([
@@ -102,7 +102,7 @@ describe('a restore', () => {
   });
 
   it('does not record its own members as another etcd that ran there', () => {
-    const stops = plan(healthyWorld(), { isNamed: true }).actions.filter(({ kind }) => kind === 'stop-foreign');
+    const stops = plan(healthyWorld(), { isConfirmed: true }).actions.filter(({ kind }) => kind === 'stop-foreign');
     expect(stops.map(({ id }) => id)).toEqual(['stop-member:pi1', 'stop-member:pi2', 'stop-member:pi3']);
   });
 
@@ -188,12 +188,12 @@ it.each<[string, () => Plan, string]>([
   ],
   [
     'counts the revisions that are lost',
-    () => plan(healthyWorld(), { isNamed: true, present: 1300 }),
+    () => plan(healthyWorld(), { isConfirmed: true, present: 1300 }),
     'is lost: 66 revisions so far. The current data is moved aside on each host, not deleted.',
   ],
   [
     'counts none for the newest data',
-    () => plan(healthyWorld(), { isNamed: true, present: 1234 }),
+    () => plan(healthyWorld(), { isConfirmed: true, present: 1234 }),
     'Every change acknowledged after that is lost. The current',
   ],
 ])('the plan %s', (_, make, text) => expect(readPlan(make())).toContain(text));

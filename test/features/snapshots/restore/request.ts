@@ -9,6 +9,6 @@ export const RESTORE: RestoreRequest = {
   file: 'homelab.db',
   revision: 1234,
   token: 'homelab-restored',
-  isNamed: false,
+  isConfirmed: false,
   command: 'etcd-wizard snapshot restore homelab homelab.db',
 };

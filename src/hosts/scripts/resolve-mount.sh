@@ -1,4 +1,4 @@
-## `placed INNER`: sets `place` to the host's path of a container's path. `mounts` has `INSIDE<tab>OUTSIDE` a line, the longest first;
+## `resolve_mount INNER`: sets `place` to the host's path of a container's path. `mounts` has `INSIDE<tab>OUTSIDE` a line, the longest first;
 ## `roots` the layers of its root folder, the uppermost first. Links are resolved within the container, so that they cannot lead to files of
 ## the host that are not mounted into it.
 
@@ -14,7 +14,7 @@ outside() {
   done
   IFS=$OLD
 }
-placed() {
+resolve_mount() {
   inner= rest=$1 links=0
   while [ -n "$rest" ]; do
     rest=${rest#/} part=${rest%%/*}

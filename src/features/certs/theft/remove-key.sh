@@ -1,0 +1,9 @@
+## Takes the public key $1 (its base64 text) out of the present user's authorized_keys. The previous file stays beside it, with the ending $2.
+set -eu
+umask 077
+cd
+file=.ssh/authorized_keys
+[ -f "$file" ] && grep -qF -- "$1" "$file" || exit 0
+cp -p -- "$file" "$file.$2"
+# Writing into the file keeps its owner, mode and SELinux label.
+grep -vF -- "$1" "$file.$2" >"$file" || [ $? -eq 1 ]

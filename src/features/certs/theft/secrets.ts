@@ -1,0 +1,32 @@
+/** The secrets that a new CA does not change. docs/security.md has the same in its table. */
+
+import { t } from '../../../base/language.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { formatKitCommand } from '../../../state/last-pack.ts';
+
+export type Stolen = 'computer' | 'host' | 'kit';
+
+/** @param stolen undefined if nobody could be asked */
+export function listSecrets(
+  { notify, snapshots, ca, consumers }: Profile,
+  stolen: Stolen | undefined,
+  profileArg: string,
+): string[] {
+  const hasK3s = consumers.some((each) => (typeof each === 'string' ? each : each.kind) === 'k3s');
+  const secrets = [
+    t`passwords and tokens that are stored in etcd, such as Kubernetes secrets`,
+    stolen !== 'kit' && t`the SSH and sudo passwords of the hosts`,
+    stolen === 'computer' && t`its SSH key on other machines, such as a jump host`,
+    notify && t`the password, token or webhook URL for alerts`,
+    snapshots?.copies && t`the password and login for off-site copies, which also open future copies`,
+    hasK3s && t`K3s’s token`,
+    ca.source === 'vault' && t`the logins to Vault`,
+  ];
+  return [
+    t`The thief may also have these. Change them:`,
+    ...secrets.flatMap((each) => (each ? `- ${each}` : [])),
+    '',
+    t`Save a new recovery kit:`,
+    `  ${formatKitCommand(profileArg)}`,
+  ];
+}

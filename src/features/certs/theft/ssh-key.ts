@@ -1,0 +1,93 @@
+/** Removes a stolen computer's SSH key from the hosts, without locking this computer out. */
+
+import { createHash } from 'node:crypto';
+import { cleanLine } from '../../../base/clean.ts';
+import { WizardError } from '../../../base/errors.ts';
+import { formatStamp } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { uniqueBy } from '../../../base/unique.ts';
+import type { CommandIo } from '../../../frontends/io.ts';
+import { createInteraction } from '../../../frontends/run.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import { asReadOnly } from '../../../plan/interaction.ts';
+import type { Profile, ProfileHost } from '../../../profile/schema.ts';
+import { type AccessOptions, buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
+import REMOVE_KEY from './remove-key.sh';
+import REMOVE_KEY_EVERYWHERE from './remove-key-everywhere.sh';
+
+export interface LoginKey {
+  /** In base64, as authorized_keys has it. */
+  blob: string;
+  fingerprint: string;
+  comment: string;
+}
+
+const KEY_LINE = /^(?!\s*#).*?(?:^|\s)(?:ssh|ecdsa|sk)-[\w@.-]+ (AAAA[A-Za-z0-9+/=]+)(.*)$/gm;
+
+async function withHosts<T>(
+  io: CommandIo,
+  hosts: readonly ProfileHost[],
+  access: AccessOptions,
+  work: (opened: Transport | WizardError, host: ProfileHost) => Promise<T>,
+): Promise<T[]> {
+  // Installing a key here could put the stolen one back.
+  const options = buildConnectOptions(io, asReadOnly(await createInteraction(io)), io.signal, access);
+  return withTransports(hosts, options, async (opened) => {
+    const results: T[] = [];
+    for (const host of hosts)
+      results.push(await work(opened.get(host.name) ?? new WizardError('bug', host.name), host));
+    return results;
+  });
+}
+
+export async function listLoginKeys(io: CommandIo, { hosts }: Profile, access: AccessOptions): Promise<LoginKey[]> {
+  const texts = await withHosts(io, hosts, access, async (opened) => {
+    if (opened instanceof WizardError) return '';
+    const options = { signal: io.signal, label: t`read the SSH keys` };
+    return (await opened.exec('cd && head -c 1000000 .ssh/authorized_keys', options)).stdout.toString();
+  });
+  const keys = [...texts.join('\n').matchAll(KEY_LINE)].map(([, blob = '', comment = '']) => {
+    const digest = createHash('sha256').update(Buffer.from(blob, 'base64')).digest('base64');
+    return {
+      blob,
+      fingerprint: `SHA256:${digest.replace(/=+$/, '')}`,
+      comment: cleanLine(comment.trim()).slice(0, 60),
+    };
+  });
+  return uniqueBy(keys, ({ fingerprint }) => fingerprint);
+}
+
+/**
+ * Only a new login without the key proves that there is another one. The first connection stays open to put the key back.
+ * @returns a sentence for each host that still has it
+ */
+export async function removeLoginKey(
+  io: CommandIo,
+  { hosts }: Profile,
+  access: AccessOptions,
+  { blob }: LoginKey,
+): Promise<string[]> {
+  const ending = `before-${formatStamp(Date.now())}`;
+  const problems = await withHosts(io, hosts, access, async (opened, host) => {
+    const { name } = host;
+    if (opened instanceof WizardError) return t`${name} could not be reached, so it still has the key.`;
+    const label = t`remove the SSH key`;
+    if ((await opened.exec(REMOVE_KEY, { args: [blob, ending], label })).code !== 0)
+      return t`The key could not be removed on ${name}.`;
+    const [canLogIn] = await withHosts(io, [host], access, async (again) => !(again instanceof WizardError)).catch(
+      () => [false],
+    );
+    if (canLogIn) {
+      // The same key often opens root's account, too.
+      const options = { args: [REMOVE_KEY, blob, ending], label, privileged: true };
+      const result = await opened.exec(REMOVE_KEY_EVERYWHERE, options).catch(() => undefined);
+      return result?.code === 0 ? [] : t`The key may still open other accounts on ${name}.`;
+    }
+    await opened.exec('cd && cd .ssh && [ -f "authorized_keys.$1" ] && cat "authorized_keys.$1" >authorized_keys', {
+      args: [ending],
+      label,
+    });
+    return t`This computer has no other login to ${name}, so the key was put back. Add a new key first, with ssh-keygen and ssh-copy-id.`;
+  });
+  return problems.flat();
+}

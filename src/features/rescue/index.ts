@@ -1,0 +1,23 @@
+/** Rebuilds a cluster that has lost most of its hosts, from the data that is left. */
+
+import type { Feature } from '../../runner/feature.ts';
+import { defineOperation } from '../../runner/operation.ts';
+
+export const rescueOperation = defineOperation(() => import('./run.ts'));
+
+export const rescue: Feature = {
+  commands: {
+    rescue: (command) =>
+      command
+        .profileArgument()
+        .description('rebuild a cluster that has lost most of its hosts, from the data that is left')
+        .examples('etcd-wizard rescue homelab', 'etcd-wizard rescue homelab --without pi2 --without pi3 --yes')
+        .repeatableOption('--without <host>', 'go on without this host, which is gone for good')
+        .option('--over <cluster>', 'cluster name, to go on although most members still have their data')
+        .accessOptions()
+        .runs(rescueOperation.run),
+  },
+  operations: {
+    rescue: { start: (io, name, _operation, run) => rescueOperation.start(io, name, { asks: true }, run) },
+  },
+};

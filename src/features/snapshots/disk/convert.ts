@@ -1,0 +1,144 @@
+/** Turns data that was copied from a member's disk into a snapshot in the current folder. */
+
+import { createHash } from 'node:crypto';
+import { createWriteStream } from 'node:fs';
+import { rm, stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { quoteAll } from '../../../base/quote.ts';
+import { streamTar } from '../../../engine/archive/write.ts';
+import { formatSnapshotName } from '../../../etcd/snapshot-file.ts';
+import type { CommandIo } from '../../../frontends/io.ts';
+import type { RunContext } from '../../../plan/interaction.ts';
+import type { Action, Plan } from '../../../plan/types.ts';
+import type { LoadedProfile } from '../../../profile/store.ts';
+import { type AccessOptions, buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
+import { convergeOverSsh } from '../../../runner/converge.ts';
+import { chooseCopyPath, publishCopy, type Taken } from '../file/copy.ts';
+import { explainSnapshotError, inspectSnapshotFile, readFileContent, readFileParts } from '../file/read.ts';
+import type { CopiedData } from './copied-data.ts';
+import { explainUnread, openDisk } from './read-disk.ts';
+
+export interface Conversion {
+  io: CommandIo;
+  loaded: LoadedProfile;
+  reference: string;
+  options: AccessOptions & { dryRun?: boolean; takeOver?: string[] };
+  run: RunContext;
+}
+
+/** @returns the snapshot's path; undefined if the user declines to install etcd @throws WizardError */
+export async function convertCopiedData(data: CopiedData, conversion: Conversion): Promise<string | undefined> {
+  const { loaded, run } = conversion;
+  await readFileContent(data.database).catch((thrown: unknown) => {
+    throw explainSnapshotError(data.database, thrown);
+  });
+  const target = { folder: resolve(), folderOption: 'cd', expectedBytes: (await stat(data.database)).size };
+  const taken =
+    data.files.length === 0
+      ? await addChecksum(data.database, await chooseCopyPath(target))
+      : await applyLog(data, conversion);
+  if (taken === undefined) return undefined;
+  const { copy, content } = taken;
+  const { mtime } = await stat(data.database);
+  const file = await publishCopy(
+    copy,
+    formatSnapshotName(loaded.profile.name, mtime, content.revision, copy.checksum),
+    target,
+  );
+  const loss =
+    data.files.length === 0
+      ? t`This database has no log (member/wal) beside it, so writes that were only in the log are missing.`
+      : t`It has every write that this member had recorded as committed. The very last ones may be missing.`;
+  run.emit({ type: 'note', text: `${t`Saved the data as ${file}.`} ${loss}` });
+  return file;
+}
+
+/** A snapshot is a database followed by its SHA-256. */
+async function addChecksum(database: string, path: string): Promise<Taken> {
+  async function* read() {
+    const hash = createHash('sha256');
+    for await (const part of readFileParts(database, () => undefined)) {
+      hash.update(part);
+      yield part;
+    }
+    yield hash.digest();
+  }
+  try {
+    await pipeline(read, createWriteStream(path, { flags: 'wx', mode: 0o600 }));
+    const { bytes, checksum, ...content } = await inspectSnapshotFile(path);
+    return { copy: { path, bytes, checksum }, content, hashes: [] };
+  } catch (thrown) {
+    await rm(path, { force: true });
+    throw explainSnapshotError(database, thrown);
+  }
+}
+
+/** On a host, because it has the cluster's own version of etcd. */
+async function applyLog(data: CopiedData, conversion: Conversion): Promise<Taken | undefined> {
+  const { io, loaded, options, run } = conversion;
+  if (!options.dryRun && !(await installEtcd(data, conversion))) return undefined;
+  const { profile } = loaded;
+  const upload = { bytes: data.files.reduce((sum, { size }) => sum + size, 0), open: () => streamTar(data.files) };
+  return withTransports(
+    profile.hosts,
+    buildConnectOptions(io, run.interaction, run.signal, options),
+    async (opened) => {
+      const reasons: string[] = [];
+      for (const [host, transport] of opened) {
+        try {
+          if (transport instanceof WizardError) throw transport;
+          run.emit({ type: 'waiting', host, reason: t`reading a copy of the data` });
+          return await (
+            await openDisk({ transport, profile, upload }, { folder: resolve(), folderOption: 'cd' }, run.signal)
+          ).save();
+        } catch (thrown) {
+          reasons.push(explainUnread(host, thrown));
+        }
+      }
+      throw new WizardError('bad-input', t`No host could read this data directory.`, {
+        why: reasons.join(' '),
+        next: [t`If its log is damaged, copy only the file member/snap/db to another folder, and restore that.`],
+      });
+    },
+  );
+}
+
+const INSTALLS: readonly Action['kind'][] = ['install-package', 'send-archive', 'switch-etcd'];
+
+/** Applies only the first steps of a restore, which leave members and data alone. @returns false if the user declines */
+async function installEtcd(
+  { database }: CopiedData,
+  { io, loaded, reference, options, run }: Conversion,
+): Promise<boolean> {
+  const command = quoteAll(['etcd-wizard', 'snapshot', 'restore', reference, database]);
+  const arrange = (_cluster: unknown, actions: Action[]) => {
+    const installs = actions.filter(({ kind }) => INSTALLS.includes(kind));
+    return installs.length > 0 ? { actions: installs, unfinished: true as const } : { actions };
+  };
+  const allowed = { newToken: `${loaded.profile.name}-restore`, interrupts: true as const, takeOverCommand: command };
+  const isShown = ({ unfinished, findings }: Plan) =>
+    unfinished || findings.some(({ severity }) => severity === 'stop');
+  let isAccepted = true;
+  const onlyInstalls: RunContext = {
+    ...run,
+    emit: (event) => (event.type !== 'plan' || isShown(event.plan) ? run.emit(event) : undefined),
+    interaction: {
+      ...run.interaction,
+      async acceptPlan(plan, changed) {
+        if (plan.unfinished) isAccepted = await run.interaction.acceptPlan(plan, changed);
+        return plan.unfinished === true && isAccepted;
+      },
+    },
+  };
+  const operation = { command, allowed, hasOwnRecord: true as const, plan: { arrange } };
+  await convergeOverSsh(
+    io,
+    { profile: loaded, profileName: reference, takeOver: options.takeOver ?? [], operation },
+    options,
+    onlyInstalls,
+  );
+  return isAccepted;
+}

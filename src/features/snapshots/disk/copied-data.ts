@@ -1,0 +1,63 @@
+/** A member's data directory, or its `db` file, that was copied to this computer, as from a dead host's card. */
+
+import { readdir, stat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { getErrorCode, WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { quoteAll } from '../../../base/quote.ts';
+import { isDatabaseSize } from '../../../etcd/snapshot-file.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { getLayout } from '../../../runtimes/index.ts';
+
+export interface CopiedData {
+  database: string;
+  /** With its log and etcd's other files, by their names in a data directory. Empty if there is no log. */
+  files: { name: string; path: string; size: number }[];
+}
+
+async function findFile(path: string) {
+  try {
+    return await stat(path);
+  } catch (cause) {
+    if (getErrorCode(cause) !== 'EACCES') return undefined;
+    throw new WizardError('bad-input', t`${path} cannot be read: it belongs to etcd’s user.`, {
+      next: [
+        t`Make a copy that belongs to you, and use that:`,
+        `${quoteAll(['sudo', 'cp', '-r', dirname(dirname(path)), 'member'])} && sudo chown -R "$USER" member`,
+      ],
+    });
+  }
+}
+
+/**
+ * @param path the file, the folder `member`, the data directory, or the root of the card
+ * @returns undefined for anything else, such as a snapshot
+ */
+export async function findCopiedData(path: string, profile: Profile): Promise<CopiedData | undefined> {
+  const stats = await stat(path).catch(() => undefined);
+  if (stats?.isFile()) {
+    if (!isDatabaseSize(stats.size)) return undefined;
+    // Under another name it may be a snapshot that was cut off, which the usual check reports.
+    return basename(path) === 'db' ? describe(path, []) : undefined;
+  }
+  if (!stats?.isDirectory()) return undefined;
+  const layouts = profile.hosts.map(({ name }) => getLayout(profile, { name }));
+  const logs = layouts.flatMap(({ walDir }) => (walDir === undefined ? [] : join(path, walDir)));
+  for (const folder of ['.', 'member', ...layouts.map(({ dataDir }) => join(dataDir, 'member'))]) {
+    const database = join(path, folder, 'snap', 'db');
+    if (await findFile(database)) return describe(database, logs);
+  }
+  return undefined;
+}
+
+async function describe(database: string, logs: readonly string[]): Promise<CopiedData> {
+  const list = async (folder: string, as: string, pattern: RegExp) => {
+    const names = (await readdir(folder).catch((): string[] => [])).filter((name) => pattern.test(name));
+    const paths = names.map((name) => ({ name: `member/${as}/${name}`, path: join(folder, name) }));
+    return Promise.all(paths.map(async (each) => ({ ...each, size: (await stat(each.path)).size })));
+  };
+  const folder = dirname(database);
+  const all = await Promise.all([join(folder, '../wal'), ...logs].map((each) => list(each, 'wal', /^[\da-f-]+\.wal$/)));
+  const log = all.find(({ length }) => length > 0);
+  return { database, files: log ? [...log, ...(await list(folder, 'snap', /^(?:db|[\da-f-]+\.snap(?:\.db)?)$/))] : [] };
+}

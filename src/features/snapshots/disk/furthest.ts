@@ -1,0 +1,54 @@
+/** Finds the most recent data among members that do not answer. */
+
+import { t } from '../../../base/language.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { getLayout } from '../../../runtimes/index.ts';
+import type { Target } from '../file/copy.ts';
+import { explainUnread, type OpenDisk, openDisk } from './read-disk.ts';
+
+interface DiskSearch extends Omit<Target, 'expectedBytes'> {
+  profile: Profile;
+  /** Of the cluster since its last restore, if known. */
+  token: string | undefined;
+  signal: AbortSignal;
+}
+
+/** @returns the disk that is furthest ahead, still open, and a sentence for each host that could not be read */
+export async function openFurthestDisk(
+  transports: readonly Transport[],
+  search: DiskSearch,
+): Promise<{ disk: OpenDisk | undefined; reasons: string[] }> {
+  const { profile, signal } = search;
+  const results = await Promise.allSettled(
+    transports.map(async (transport) => {
+      const isCurrent = await hasToken(transport, search);
+      return { isCurrent, disk: await openDisk({ transport, profile }, search, signal) };
+    }),
+  );
+  const opened = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+  const [best, ...others] = opened.toSorted(
+    (a, b) =>
+      Number(b.isCurrent) - Number(a.isCurrent) ||
+      b.disk.revision - a.disk.revision ||
+      b.disk.raftIndex - a.disk.raftIndex,
+  );
+  await Promise.all(others.map(({ disk }) => disk.close()));
+  try {
+    const reasons = results.flatMap((result, index) =>
+      result.status === 'rejected' ? explainUnread(transports[index]?.host ?? '', result.reason) : [],
+    );
+    return { disk: best?.disk, reasons };
+  } catch (thrown) {
+    await best?.disk.close();
+    throw thrown;
+  }
+}
+
+/** A host that was away during a restore has the data from before it, often at a higher revision. */
+async function hasToken(transport: Transport, { profile, token, signal }: DiskSearch): Promise<boolean> {
+  if (token === undefined) return true;
+  const { confFile } = getLayout(profile, { name: transport.host, init: transport.init });
+  const options = { args: [token, confFile], privileged: true, signal, label: t`read the configuration` };
+  return (await transport.exec('grep -qsF -e "$1" -- "$2"', options)).code !== 1;
+}

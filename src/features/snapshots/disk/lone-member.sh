@@ -1,0 +1,49 @@
+## Runs etcd on a copy of a member's data, in the folder `box` of the present one. With --force-new-cluster it applies every entry that its
+## log marks as committed, and needs no other member. It has no network, and only root of this machine can reach it.
+##
+## It needs `fail MESSAGE`, the functions of find-tools.sh and enter.sh, and the variables of read-login.sh.
+member=
+
+# copy_data DATA WAL: only reads the original. WAL is empty if the log is in DATA.
+copy_data() {
+  mkdir -p box/data/member/snap box/data/member/wal || return
+  # A member that runs without a quorum writes little, but a database that changes meanwhile is no copy.
+  for _ in 1 2 3; do
+    (enter "$1/member/snap" >&2 && tar -cf - .) | tar -xof - -C box/data/member/snap &&
+      (enter "${2:-$1/member/wal}" >&2 && set +f && tar -cf - ./*.wal) | tar -xof - -C box/data/member/wal &&
+      cmp -s "$1/member/snap/db" box/data/member/snap/db && return
+    sleep 1
+  done 2>log
+  return 1
+}
+
+# Only the programs work in this folder.
+within() { (cd box && plain "$@"); }
+ask() { within "$etcdctl" --endpoints unixs://client:1 --cert root.pem --key root-key.pem --insecure-skip-tls-verify "$@"; }
+
+# start_member NAME
+start_member() {
+  # Another account wrote these files, and etcd would follow a link.
+  [ -z "$(find box/data ! -type d ! -type f)" ] || fail 'its data directory contains links or special files'
+  printf '%s\n' "$certificate" >box/root.pem && printf '%s\n' "$key" >box/root-key.pem && give box || fail 'its copy could not be stored'
+  # Its log names the other members, and it would dial them.
+  alone='' isolated=yes
+  [ -n "$as" ] || ! unshare -n true 2>/dev/null || alone='unshare -n'
+  # shellcheck disable=SC2209 # The variable holds the word.
+  (cd box && launch=exec && plain $alone "$etcd" --name "$1" --data-dir data --force-new-cluster --quota-backend-bytes 68719476736 \
+    --listen-client-urls unixs://client:1 --advertise-client-urls unixs://client:1 --listen-peer-urls unix://peer:1 \
+    --cert-file root.pem --key-file root-key.pem --trusted-ca-file root.pem --client-cert-auth) >log 2>&1 </dev/null &
+  member=$!
+  # A read that needs a leader also waits for the log. Half an hour is enough for gigabytes on an SD card.
+  deadline=$(($(date +%s) + 1800))
+  until ask get etcd-wizard >/dev/null 2>&1; do
+    kill -0 "$member" 2>/dev/null && [ "$(date +%s)" -lt "$deadline" ] || fail 'etcd could not start on a copy of its data'
+    sleep 1
+  done
+}
+
+# stop_member SIGNAL
+stop_member() {
+  [ -z "$member" ] || { kill "-$1" "$member"; wait "$member"; } 2>/dev/null
+  member=
+}

@@ -1,0 +1,47 @@
+## Takes a snapshot from a data directory. $1 the member's name, $2 its data directory, $3 the folder of its log if that lies apart, $4 the
+## folder of etcd's programs if known, $5 kilobytes of an uploaded directory, then folders to work in.
+##
+## Input: the login of read-login.sh. Then, with $5, a tar archive of `member/`; without, the line `send` if the snapshot is wanted.
+## Standard output is the snapshot alone. Standard error has `@status JSON`, `@hash 0 JSON`, and on a failure `@! REASON`.
+## Exits: 72 there is no data.
+. ../file/read-login.sh
+set -u
+umask 077
+LC_ALL=C; export LC_ALL
+. ../../../hosts/scripts/find-tools.sh
+. ../../../hosts/scripts/enter.sh
+. ./lone-member.sh
+name=$1 data=$2 wal=$3 programs=$4 uploaded=$5 work=.etcd-wizard-disk.$$; shift 5
+fail() {
+  [ ! -s log ] || tail -n 3 log >&2
+  printf '%s\n' "@! $1" >&2
+  exit 70
+}
+cd /
+[ -n "$uploaded" ] || [ -f "$data/member/snap/db" ] || exit 72
+find_tools "$data" || fail "$missing"
+size=${uploaded:-$(du -skc -- "$data/member" ${wal:+"$wal"} | sed -n '$s/[^0-9].*//p')}
+# The copy, the snapshot, and the next file of its log.
+needed=$((size * 2 + 131072)) root=
+for folder in "$@"; do
+  there=$(free "$folder")
+  if [ -d "$folder" ] && [ -w "$folder" ] && [ "${there:-0}" -gt "$needed" ]; then root=$folder; break; fi
+done
+[ -n "$root" ] || fail "a copy of its data needs $((needed / 1024)) MiB free in $1"
+enter "$root"
+# Leftovers of a power cut.
+for left in ./.etcd-wizard-disk.*; do
+  if [ -d "$left" ] && [ ! -h "$left" ] && [ ! -d "/proc/${left##*.}" ]; then rm -rf -- "$left"; fi
+done
+fresh "$work"
+trap 'stop_member KILL; cd -P .. && rm -rf -- "./$work"' EXIT
+trap 'exit 143' HUP INT TERM PIPE
+if [ -n "$uploaded" ]; then mkdir -p box/data && tar -xof - -C box/data 2>log || fail 'the data did not arrive whole'
+else copy_data "$data" "$wal" || fail 'its data could not be copied, or keeps changing'; fi
+start_member "$name"
+status=$(ask endpoint status -w json) || fail 'etcd could not start on a copy of its data'
+printf '%s\n' "@status $status" >&2
+[ -n "$uploaded" ] || { read -r answer && [ "$answer" = send ]; } || exit 0
+said=$(ask --command-timeout 600s endpoint hashkv -w json) && printf '%s\n' "@hash 0 $said" >&2
+ask --command-timeout 3h snapshot save file.db >log 2>&1 && [ ! -h box/file.db ] || fail 'etcd could not save a snapshot of it'
+cat box/file.db

@@ -1,0 +1,143 @@
+/** Takes a snapshot from a data directory, with etcd's own programs and a copy. The member need not run. */
+
+import { closeSync, fsyncSync, openSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { posix } from 'node:path';
+import { cleanLine } from '../../../base/clean.ts';
+import { asWizardError, WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { parseJson } from '../../../base/objects.ts';
+import { splitLines } from '../../../engine/apply/script-output.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { getLayout } from '../../../runtimes/index.ts';
+import { createRootLogin, parseHash } from '../file/check.ts';
+import { chooseCopyPath, createWriteError, type Taken, type Target } from '../file/copy.ts';
+import { inspectSnapshotFile } from '../file/read.ts';
+import READ_DISK from './read-disk.sh';
+
+/** Gigabytes from the SD card of a Pi. */
+const READ_MS = 3 * 60 * 60_000;
+const NO_DATA = 72;
+
+export interface DiskSource {
+  transport: Transport;
+  profile: Profile;
+  /** A data directory from this computer, in place of the host's own. */
+  upload?: { bytes: number; open(): AsyncIterable<Buffer> };
+}
+
+/** etcd runs on the copy until `save` or `close` is called. */
+export interface OpenDisk {
+  host: string;
+  revision: number;
+  raftIndex: number;
+  version: string;
+  save(): Promise<Taken>;
+  close(): Promise<void>;
+}
+
+type Status = Pick<OpenDisk, 'revision' | 'raftIndex' | 'version'>;
+
+/** As `etcdctl endpoint status -w json` prints it. */
+function parseStatus(line: string): Status | undefined {
+  const parsed = line.startsWith('@status ') ? parseJson(line.slice('@status '.length)) : undefined;
+  const { header, raftIndex, version } = (Array.isArray(parsed) && parsed[0]?.Status) || {};
+  if (typeof header?.revision !== 'number') return undefined;
+  return { revision: header.revision, raftIndex: Number(raftIndex), version: cleanLine(String(version)) };
+}
+
+export function listDiskArguments(profile: Profile, { host: name, init }: Transport): [string, string, string, string] {
+  const { dataDir, walDir = '' } = getLayout(profile, { name, init });
+  const { program } = profile.etcd;
+  return [name, dataDir, walDir, program === undefined ? '' : posix.dirname(program)];
+}
+
+/** @throws WizardError `unsupported` with the reason why this disk cannot be used; `interrupted` */
+export async function openDisk(
+  source: DiskSource,
+  target: Omit<Target, 'expectedBytes'>,
+  signal: AbortSignal,
+): Promise<OpenDisk> {
+  const { transport, profile, upload } = source;
+  const login = await createRootLogin();
+  const path = await chooseCopyPath({ ...target, expectedBytes: 0 });
+  let handle: number | undefined;
+  let decide: (isWanted: boolean) => void = () => undefined;
+  const decision = new Promise<boolean>((resolve) => (decide = resolve));
+  let report: (status: Status) => void = () => undefined;
+  const reported = new Promise<Status>((resolve) => (report = resolve));
+  const args = listDiskArguments(profile, transport);
+  const isLocal = transport.kind === 'local';
+  const folders = ['/var/tmp', isLocal ? target.folder : posix.dirname(args[1])];
+  const running = transport
+    .exec(READ_DISK, {
+      args: [...args, upload ? String(Math.ceil(upload.bytes / 1024)) : '', ...folders],
+      async *input() {
+        yield login;
+        if (upload) yield* upload.open();
+        else if (await decision) yield Buffer.from('send\n');
+      },
+      onLine(line, stream) {
+        const status = stream === 'stderr' ? parseStatus(line) : undefined;
+        if (status) report(status);
+      },
+      onData(bytes) {
+        try {
+          // The file has all secrets of the cluster.
+          handle ??= openSync(path, 'wx', 0o600);
+          writeFileSync(handle, bytes);
+        } catch (cause) {
+          throw createWriteError({ ...target, expectedBytes: 0 }, cause);
+        }
+      },
+      privileged: !isLocal,
+      timeoutMs: READ_MS,
+      signal,
+      label: t`read a copy of the data`,
+    })
+    .finally(() => {
+      decide(false);
+      if (handle === undefined) return;
+      fsyncSync(handle);
+      closeSync(handle);
+    });
+  const finish = async (): Promise<string[]> => {
+    const { code, stderr } = await running;
+    const lines = splitLines(stderr);
+    if (code === 0) return lines;
+    const reason = lines.findLast((line) => line.startsWith('@! '))?.slice(3) ?? t`the check ended early`;
+    const evidence = lines.filter((line) => !line.startsWith('@')).slice(-3);
+    throw new WizardError('unsupported', code === NO_DATA ? t`it has no data` : reason, { evidence });
+  };
+  const close = async () => {
+    decide(false);
+    await running.catch(() => undefined);
+    await rm(path, { force: true });
+  };
+  const status = await Promise.race([reported, finish().then(() => undefined)]);
+  if (status === undefined) throw new WizardError('unsupported', t`the check ended early`);
+  return {
+    ...status,
+    host: transport.host,
+    close,
+    async save() {
+      try {
+        decide(true);
+        const hashes = (await finish()).flatMap((line) => parseHash(line.slice(1)));
+        const { bytes, checksum, ...content } = await inspectSnapshotFile(path);
+        return { copy: { path, bytes, checksum }, content, hashes };
+      } catch (thrown) {
+        await close();
+        throw thrown;
+      }
+    },
+  };
+}
+
+/** One host that cannot be read does not hide the others. @throws WizardError `interrupted`, `no-terminal`, `state` */
+export function explainUnread(host: string, thrown: unknown): string {
+  const error = asWizardError(thrown);
+  if (['interrupted', 'no-terminal', 'state', 'bug'].includes(error.code)) throw error;
+  return cleanLine(`${host}: ${error.message.replace(/\.$/, '')}.`);
+}

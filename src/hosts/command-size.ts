@@ -1,0 +1,24 @@
+/** Keeps every command within what any SSH server accepts. */
+
+import { quoteAll } from '../base/quote.ts';
+import { buildCommandLine } from './privilege.ts';
+import BOOT from './scripts/boot.sh';
+import { scriptThenInput } from './scripts/boot.ts';
+import type { ExecOptions } from './transport.ts';
+
+/** Dropbear, DietPi's SSH server, ends the whole connection at a longer command. */
+const MAX_COMMAND_BYTES = 9000;
+
+/** Moves a script that is too long, and its arguments, to the beginning of its standard input. */
+export function fitCommand(script: string, options: ExecOptions): [script: string, options: ExecOptions] {
+  const { args = [], input = Buffer.alloc(0) } = options;
+  // That privilege has the longest prefix.
+  if (Buffer.byteLength(buildCommandLine(script, args, 'sudo-password')) < MAX_COMMAND_BYTES) return [script, options];
+  const frame = scriptThenInput(`set -- ${quoteAll([...args])}\n${script}`);
+  async function* readInput() {
+    yield frame;
+    if (typeof input === 'function') yield* input();
+    else yield input;
+  }
+  return [BOOT, { ...options, args: [], input: readInput }];
+}

@@ -1,0 +1,34 @@
+/** Former members that a restore went on without. They still have the cluster's old data, so the doctor looks out for them. */
+
+import { join } from 'node:path';
+import * as z from 'zod';
+import { parseJson } from '../base/objects.ts';
+import type { ClusterState } from './cluster.ts';
+import { readIfExists, writeJson } from './files.ts';
+
+const schema = z.array(
+  z.object({
+    name: z.string(),
+    address: z.string(),
+    /** As `--address` takes it. */
+    login: z.string().optional(),
+    /** Epoch milliseconds. */
+    since: z.number().optional(),
+  }),
+);
+
+export type LostHost = z.infer<typeof schema>[number];
+
+const locate = ({ folder }: ClusterState): string => join(folder, 'lost-hosts.json');
+
+/** Everything else works without a usable file. */
+export async function readLostHosts(state: ClusterState): Promise<LostHost[]> {
+  const text = await readIfExists(locate(state)).catch(() => undefined);
+  return schema.safeParse(parseJson(text ?? '')).data ?? [];
+}
+
+export async function recordLostHosts(state: ClusterState, hosts: readonly LostHost[]): Promise<void> {
+  if (hosts.length === 0) return;
+  const earlier = (await readLostHosts(state)).filter(({ name }) => hosts.every((host) => host.name !== name));
+  await writeJson(locate(state), [...earlier, ...hosts.map((host) => ({ ...host, since: Date.now() }))], 2);
+}

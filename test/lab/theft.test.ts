@@ -1,0 +1,176 @@
+/** After each kind of theft and `--stolen`, the thief uses all that the stolen thing holds, and can read no later write. */
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { etcdBinaries } from '../setup/etcd.ts';
+import { must } from '../setup/process.ts';
+import type { Controller } from './controller.ts';
+import type { Host } from './host.ts';
+import { Lab } from './lab.ts';
+import { askMember, switchOff, switchOn } from './neglect.ts';
+import { Screen } from './screen.ts';
+import { runOn } from './worst-day.ts';
+
+const STOLEN = ['certs', 'rotate-ca', 'homelab', '--stolen'];
+const LATER = 'written-after-the-theft';
+const TIMER = ['certs', 'renew', 'homelab', '--due'];
+
+let lab: Lab;
+let screen: Screen | undefined;
+beforeEach(async () => {
+  lab = await Lab.start({ etcd: '3.6' });
+  await runOn(lab.controller, 'profile', 'import', await lab.controller.profile());
+  await runOn(lab.controller, 'replay', 'homelab');
+});
+afterEach(async () => {
+  await screen?.close();
+  await lab.stop();
+});
+
+/** @returns a computer that has imported the recovery kit, and has an SSH key of its own */
+async function openKit(name: string): Promise<Controller> {
+  const computer = await lab.newController(name);
+  const [passphrase, kit] = [join(computer.home, 'passphrase'), join(computer.home, 'kit')];
+  await writeFile(passphrase, 'correct horse battery staple\n', { mode: 0o600 });
+  const secret = ['--passphrase-file', passphrase];
+  await runOn(lab.controller, 'snapshot', 'save', 'homelab', '--with-state', '--to', kit, ...secret);
+  const pack = (await readdir(kit)).find((file) => !file.endsWith('.db')) ?? '';
+  await runOn(computer, 'profile', 'import', join(kit, pack), ...secret);
+  const key = join(computer.home, '.ssh/id_ed25519');
+  await rm(key);
+  await must('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-C', name, '-f', key]);
+  return computer;
+}
+
+/** Answers the questions in a terminal, and accepts each plan. @param answers parts of the choices' lines */
+async function reportTheft(computer: Controller, ...answers: string[]): Promise<string> {
+  const terminal = await Screen.open(computer, [...STOLEN, '--plain']);
+  screen = terminal;
+  for (const answer of answers) {
+    const choice = new RegExp(`^\\W*(\\d+)\\W+${answer}[^>]*^> ?$`, 'm');
+    await terminal.shows(choice);
+    await terminal.type(choice.exec(await terminal.visible())?.[1] ?? '');
+  }
+  let accepted = 0;
+  while (!(await terminal.text()).includes('Change them:')) {
+    await terminal.until(new RegExp(`Change them:|(?:\\[y/N\\][^]*){${accepted + 1}}`), 120_000);
+    if ((await terminal.text()).split('[y/N]').length <= accepted + 1) break;
+    await terminal.type('y');
+    accepted++;
+  }
+  expect([0, 4], await terminal.text()).toContain(await terminal.exitCode());
+  return terminal.text();
+}
+
+/** @returns whether any of the thief's attempts has shown the later write */
+async function canRead(thief: Controller): Promise<boolean> {
+  const said: string[] = [];
+  const { etcdctl } = await etcdBinaries('3.6');
+  const attempt = async (...args: string[]) => void said.push((await thief.run([...args, '--yes'])).stdout);
+  const readWithExport = async (profile: string) => {
+    await attempt('certs', 'export', profile, '--client', 'root', '--out', profile, '--force');
+    const tls = [`--cert=${profile}/root.pem`, `--key=${profile}/root-key.pem`, '--insecure-skip-tls-verify'];
+    for (const { address } of lab.hosts) {
+      const get = ['--endpoints', `https://${address}:2379`, '--command-timeout=2s', 'get', 'later'];
+      said.push((await thief.exec(etcdctl, [...tls, ...get])).stdout);
+    }
+  };
+  await readWithExport('homelab');
+  if (said.join().includes(LATER)) return true;
+  await attempt(...TIMER);
+  await attempt('certs', 'rotate-ca', 'homelab', '--lost');
+  await readWithExport('homelab');
+  for (const user of ['pi', 'root']) {
+    await attempt('profile', 'recover', `${user}@${lab.host(0).address}`, '--name', `as-${user}`);
+    await readWithExport(`as-${user}`);
+    said.push((await thief.ssh(lab.host(0), user, `sudo grep -rhao ${LATER} /var/lib/etcd`)).stdout);
+  }
+  await attempt('snapshot', 'save', 'homelab', '--to', 'loot');
+  said.push((await thief.exec('grep', ['-rhao', LATER, 'loot'])).stdout);
+  return said.join().includes(LATER);
+}
+
+async function writeLater(): Promise<void> {
+  expect(await askMember(lab.host(0), `put later ${LATER}`)).toContain('OK');
+}
+
+/** With its member's data, and with each of its certificates at every member. */
+async function canHostRead(stolen: Host): Promise<boolean> {
+  const attempts = lab.hosts.flatMap(({ address }) =>
+    ['client', 'server', 'peer'].map(
+      (pair) =>
+        `etcdctl --endpoints https://${address}:2379 --cert ${pair}.pem --key ${pair}-key.pem --insecure-skip-tls-verify --command-timeout 1s get later --consistency s`,
+    ),
+  );
+  const { stdout } = await stolen.exec(`cd /etc/etcd/ssl; ${attempts.join('; ')}; grep -rhao ${LATER} /var/lib/etcd`);
+  return stdout.includes(LATER);
+}
+
+it('a computer, stolen during a rotation, loses its SSH key and both CAs', { timeout: 600_000 }, async () => {
+  const thief = lab.controller;
+  await runOn(thief, 'certs', 'rotate-ca', 'homelab');
+  await runOn(thief, 'certs', 'rotate-ca', 'homelab');
+  const owner = await openKit('new-laptop');
+  const key = await readFile(join(owner.home, '.ssh/id_ed25519.pub'), 'utf8');
+  for (const host of lab.hosts) await host.sh('printf %s "$1" >>/home/pi/.ssh/authorized_keys', { args: [key] });
+  await writeLater();
+  expect(await canRead(thief)).toBe(true);
+
+  await reportTheft(owner, 'A computer', 'lab client');
+  await writeLater();
+  expect(await canRead(thief)).toBe(false);
+  expect(await owner.run(['plan', 'homelab'])).toMatchObject({ code: 0 });
+});
+
+it('the only SSH key stays on the hosts, and the result says how to replace it', { timeout: 600_000 }, async () => {
+  for (const host of lab.hosts)
+    await host.sh('echo PasswordAuthentication no >>/etc/ssh/sshd_config; systemctl reload ssh');
+  expect(await reportTheft(lab.controller, 'A computer', 'lab client')).toContain('ssh-copy-id');
+  for (const host of lab.hosts) expect(await lab.controller.ssh(host, 'pi', 'true')).toMatchObject({ code: 0 });
+});
+
+it('a recovery kit opens nothing afterward', { timeout: 600_000 }, async () => {
+  const thief = await openKit('thief');
+  await writeLater();
+  expect(await canRead(thief)).toBe(true);
+
+  await reportTheft(lab.controller, 'A recovery kit');
+  await writeLater();
+  expect(await canRead(thief)).toBe(false);
+});
+
+it('a host is removed, and reads nothing when it is back in the network', { timeout: 600_000 }, async () => {
+  const stolen = lab.host(2);
+  await switchOff(stolen);
+  await reportTheft(lab.controller, 'A host', 'pi3');
+  expect(await askMember(lab.host(0), 'member list')).not.toContain('pi3');
+
+  await switchOn(stolen);
+  await lab.run(TIMER);
+  await writeLater();
+  await sleep(5_000);
+  expect(await canHostRead(stolen)).toBe(false);
+});
+
+it('without a terminal a host stays a member, and no unattended run lets it in', { timeout: 600_000 }, async () => {
+  const stolen = lab.host(2);
+  await switchOff(stolen);
+  const { stdout } = await lab.run([...STOLEN, '--yes']);
+  expect(stdout).toContain('etcd-wizard member remove homelab');
+  expect(await askMember(lab.host(0), 'member list')).toContain('pi3');
+
+  await switchOn(stolen);
+  await writeLater();
+  for (const args of [TIMER, ['replay', 'homelab', '--yes'], ['doctor', 'homelab', '--fix', '--yes']])
+    expect((await lab.run(args)).code, args.join(' ')).not.toBe(0);
+  await sleep(5_000);
+  expect(await canHostRead(stolen)).toBe(false);
+
+  // It was only unplugged, and its owner says so.
+  screen = await Screen.open(lab.controller, ['doctor', 'homelab', '--fix', '--plain']);
+  await screen.until(/missing after a theft.*\[y\/N\]/s, 90_000);
+  await screen.type('y');
+  expect(await screen.exitCode(), await screen.text()).toBe(0);
+  expect(await canHostRead(stolen)).toBe(true);
+});
