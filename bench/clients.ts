@@ -30,6 +30,9 @@ function listGoals({ results, times }: Measurement): Row[] {
   const fixes = cells.filter(({ fix }) => fix.grade !== 'words');
   const working = count(fixes, ({ fix }) => fix.grade === 'works');
   const shown = count(cells, ({ fix }) => fix.isShownInFull);
+  const repairs = cells.filter(({ repair }) => repair.grade !== 'out-of-reach');
+  const repaired = count(repairs, ({ repair }) => repair.grade === 'works');
+  const changed = count(results, ({ isChanged }) => isChanged === true);
   const row = (what: string, measured: string, bar: string, met: boolean): Row => ({ what, measured, bar, met });
   const all = (what: string, part: number, whole: number) => row(what, `${part} of ${whole}`, 'all', part === whole);
   return [
@@ -41,6 +44,13 @@ function listGoals({ results, times }: Measurement): Row[] {
       '… wall time on loopback',
       times.map((elapsedMs) => ({ elapsedMs })),
     ),
+    row(
+      '`doctor --client … --fix`, without a profile: the client connects',
+      share(repaired, repairs.length),
+      'at least 90 %',
+      repaired >= 0.9 * repairs.length,
+    ),
+    row('… working clients that it changed', `${changed} of ${controls.length}`, 'none', changed === 0),
     row(
       '`doctor --explain`, client’s output: confidently wrong',
       share(wrong, cells.length),
@@ -67,6 +77,7 @@ function formatDetails(results: Result[]): string {
       own.length,
       count(own, ({ checked }) => checked.grade === 'right'),
       ...['works', 'fails', 'words'].map((grade) => count(own, ({ fix }) => fix.grade === grade)),
+      `${count(own, ({ repair }) => repair.grade === 'works')} of ${count(own, ({ repair }) => repair.grade !== 'out-of-reach')}`,
       ...['right', 'wrong'].map((grade) => count(own, ({ output }) => output.grade === grade)),
     ];
   });
@@ -80,6 +91,7 @@ function formatDetails(results: Result[]): string {
         'fix works',
         'fix fails',
         'fix in words',
+        '`--fix` works',
         'output: right',
         'output: confidently wrong',
       ],

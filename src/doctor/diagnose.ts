@@ -20,6 +20,7 @@ import { weighSettings } from './engine/weigh-candidates.ts';
 import type { Evidence } from './evidence.ts';
 import { evaluateSituation } from './fix/needs.ts';
 import { selectFix } from './fix/select.ts';
+import { rejectsClient } from './queries.ts';
 import type { Diagnosis, Finding } from './types.ts';
 
 /** Not proposed if all members answer on all connections. */
@@ -70,7 +71,12 @@ function createFindingBuilder(evidence: Evidence, symptoms: readonly RuleMatch[]
     const member = evidence.members.find(({ name }) => hosts.includes(name)) ?? evidence;
     const remedy = matches.find((match) => match.remedy !== undefined)?.remedy;
     const fix = selectFix(cause, member, evaluateSituation(evidence, matches, logsLostQuorum), remedy);
-    return createFinding({ ...cause, ...fix }, matches, certainty);
+    const finding = createFinding({ ...cause, ...fix }, matches, certainty);
+    const isOnlyLogged =
+      evidence.source !== 'lines' &&
+      matches.length > 0 &&
+      matches.every(({ lines = [], isInspected }) => !isInspected && lines.length > 0 && lines.every(rejectsClient));
+    return isOnlyLogged ? { ...finding, isOnlyLogged } : finding;
   };
 }
 

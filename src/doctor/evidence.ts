@@ -190,6 +190,8 @@ export interface MemberEvidence {
   /** Configuration keys and variables that this etcd version does not know. */
   unknownSettings: { name: string; from: string }[];
   files: Partial<Record<FileRole, FileEvidence>>;
+  /** The pairs that a stopped member has generated with auto-tls. */
+  autoTlsFiles?: Partial<Record<FileRole, FileEvidence>>;
   /** What the steps of a manual fix can use. Gathered only for a cluster without a profile. */
   resources?: {
     /** Other certificates and keys in and below the folders of `files`. */
@@ -200,7 +202,7 @@ export interface MemberEvidence {
     users?: FileUser[];
     /** Paths of etcdctl, curl and kubeadm, if installed. */
     tools: Record<string, string>;
-    /** The members as its log last names them. Ids are hexadecimal. */
+    /** The members as its whole log last names them. Ids are hexadecimal. */
     peers: { id: string; peerUrls: string[] }[];
     /** By flag. */
     places: Record<string, SettingPlace>;

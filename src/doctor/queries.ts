@@ -196,3 +196,6 @@ export function findCommand(lines: readonly LogLine[], begin: RegExp): { rows: r
   const rows = start < 0 ? [] : lines.slice(start, end < 0 ? undefined : end + 1);
   return { rows, text: rows.map(({ raw }) => raw.replace(/\\\s*$/, '')).join(' ') };
 }
+
+export const rejectsClient = ({ program, side, port }: LogLine): boolean =>
+  program === 'etcd' && side === 'acceptor' && port !== 'peer';

@@ -150,7 +150,7 @@ export class RejectionLog {
   readonly #cluster: WatchedCluster;
   readonly #rejections = new Map<string, Rejection>();
   /** Members have rejected each other, or their own gateway. */
-  hasOwn = false;
+  membersRejectEachOther = false;
 
   constructor(cluster: WatchedCluster) {
     this.#cluster = cluster;
@@ -165,7 +165,7 @@ export class RejectionLog {
     const known = REASONS.find(({ match }) => match.test(error)) ?? OTHER;
     const from = findMemberAt(evidence, isLoopback(address) ? host : address);
     if (from !== undefined && isOwn(line, from, evidence)) {
-      this.hasOwn ||= known.isVague === undefined;
+      this.membersRejectEachOther ||= known.isVague === undefined;
       return undefined;
     }
     const reason = line.port === 'peer' && !known.isVague ? PEER_PORT : known;

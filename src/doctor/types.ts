@@ -96,6 +96,8 @@ export interface Finding {
   };
   /** How to confirm a cause that is not proved. */
   decide?: string[];
+  /** Known only from a member's log of a rejected client, so its absence later does not show that the client works. */
+  isOnlyLogged?: true;
   /** Id of the finding that causes this one. */
   under?: string;
 }
@@ -125,10 +127,16 @@ export interface Diagnosis {
   sinceHealthy?: SinceHealthy;
   /** The first unfinished operation of a saved cluster. `isBlocking`: it may cause the findings, and has to come before any fix. */
   unfinished?: { what: string; command: string; isBlocking: boolean };
+  /** Set if a saved cluster has too few hosts left for a quorum, and some cannot be reached. */
+  rescue?: { hosts: string[]; command: string };
   /** Set if hosts that were inspected without a profile belong to a cluster that etcd-wizard built. */
   ownCluster?: OwnCluster;
+  /** A command with a member's own files that its cluster accepts, if the members are sound. */
+  workingCommand?: { host: string; command: string };
   /** Set if a client was tested with its own settings. */
   client?: ClientSummary;
+  /** How `--fix` ended for that client. */
+  repair?: { outcome: string; notes: string[]; undoId?: string | undefined };
 }
 
 export interface UncheckedMember {
@@ -148,6 +156,8 @@ export interface OwnCluster {
 }
 
 export interface ClientSummary {
+  /** The running program, if its settings work and it can be seen. `stale`: it started before its files changed. `idle`: it has no connection. */
+  process?: 'connected' | 'stale' | 'idle' | 'stopped';
   /** As in the table of clients: "patroni". */
   id: string;
   name: string;

@@ -8,6 +8,7 @@ import type { PromptQueue } from '../../prompt-queue.ts';
 import { MenuScreen } from '../../screens/menu-screen.tsx';
 import { ErrorScreen } from '../../screens/message-screens.tsx';
 import { DoctorPaste } from './paste.tsx';
+import { DoctorRepair } from './repair.tsx';
 import { DoctorReportScreen } from './report.tsx';
 import { DoctorRun } from './run.tsx';
 import type { GuideStep } from './steps.ts';
@@ -16,6 +17,7 @@ export interface GuideHost {
   prompts: PromptQueue;
   /** Replaces the screen, and the state of the one before. */
   show(screen: ReactNode): void;
+  onChanging?: ((isChanging: boolean) => void) | undefined;
   onExit(step: Extract<GuideStep, { kind: 'exit' }>, back: () => void): void;
 }
 
@@ -32,6 +34,16 @@ export function showStep(host: GuideHost, step: GuideStep, back: () => void, ret
         onDone={(next) => showStep(host, next, back, retreat)}
         onFailed={(error) => show(<ErrorScreen error={error} onBack={retreat} />)}
         onBack={retreat}
+      />,
+    );
+  } else if (step.kind === 'repair') {
+    const stay = () => showStep(host, step.next(), back);
+    show(
+      <DoctorRepair
+        {...{ ...step, prompts, onChanging: host.onChanging }}
+        onDone={(end) => showStep(host, step.next(end), back)}
+        onStopped={stay}
+        onFailed={(error) => show(<ErrorScreen error={error} onBack={stay} />)}
       />,
     );
   } else if (step.kind === 'text') {

@@ -2,10 +2,10 @@
 
 import { asWizardError } from '../../../src/base/errors.ts';
 import { t } from '../../../src/base/language.ts';
-import { head } from '../../../src/doctor/report/sections.ts';
 import { KEYS } from '../../common-keys.ts';
+import { runClientTest } from './guide-client.ts';
+import { offerEtcdctl } from './guide-etcdctl.ts';
 import { type DoctorMemory, listLoginHosts, switchUser } from './memory.ts';
-import { keepUnchecked } from './recheck.ts';
 import type { ClientSource, DoctorJob, DoctorReport, DoctorServices, FoundClients } from './services.ts';
 import type { GuideAction, GuideChoice, GuideContext, GuideStep } from './steps.ts';
 
@@ -23,7 +23,8 @@ export function startGuide(services: DoctorServices, context: GuideContext = {})
       const found = await services.findClients(known, job);
       if (memory !== undefined && ssh !== undefined) memory.clientHost = ssh;
       const onHost = { ...known, host: found.host };
-      return followProgram(services, onHost, found.clients) ?? askProgram(services, onHost, found, saved);
+      const offer = memory && offerEtcdctl(services, onHost, found);
+      return offer ?? followProgram(services, onHost, found.clients) ?? askProgram(services, onHost, found, saved);
     },
   };
 }
@@ -39,7 +40,8 @@ function followProgram(
   const text = pasted?.settings ?? (program.id === 'etcdctl' ? pasted?.command : undefined);
   if (text !== undefined) return testClient(services, context, { text, ssh: host ?? ssh });
   const [only, other] = clients.filter(({ id }) => id === program.id);
-  if (only === undefined) return askFile(services, context, program);
+  // A search of the host has not found its usual file.
+  if (only === undefined) return askFile(services, context, program.id === 'etcdctl' ? undefined : program);
   return other === undefined ? testClient(services, context, only.source) : undefined;
 }
 
@@ -165,96 +167,14 @@ function askFile(services: DoctorServices, context: GuideContext, program?: Prog
 /** Only a path that starts like one may have spaces. None has flags, URLs or settings. */
 const isPath = (text: string): boolean => /^(?:\S+$|[/~.]|[A-Z]:\\)/.test(text) && !/\n|=|:\/\/|: |\s-/.test(text);
 
-/** Files were installed for this fault, and the user has yet to change the client's settings. */
-interface Pending {
-  fault: string;
-  report: DoctorReport;
-}
-
-function testClient(
-  services: DoctorServices,
-  context: GuideContext,
-  source: ClientSource,
-  { pending, before }: { pending?: Pending | undefined; before?: DoctorReport | undefined } = {},
-): GuideStep {
-  let latest = before;
-  const checkAgain = (left?: Pending): GuideAction => ({
-    key: KEYS.checkAgain,
-    label: t`Check again`,
-    detail: t`after making the change`,
-    replaces: true,
-    next: () => {
-      const same = testClient(services, context, source, { pending: left, before: latest });
-      if (source.text === undefined) return same;
-      return askAgain((text) =>
-        text === '' ? same : testClient(services, context, { ...source, text }, { before: latest }),
-      );
-    },
+const testClient = (services: DoctorServices, context: GuideContext, source: ClientSource): GuideStep =>
+  runClientTest({
+    services,
+    context,
+    source,
+    watch: async (profile, tested) =>
+      chooseWatch(services, { ...context, profile, tested }, await services.listClusters()),
   });
-  const showPending = (left: Pending, report = left.report): GuideStep => ({
-    kind: 'report',
-    report,
-    actions: [checkAgain(left)],
-  });
-  return {
-    kind: 'work',
-    title: t`Testing the client`,
-    async run(job) {
-      const { report, profile, install } = await services.testClient({ ...source, profile: context.profile }, job);
-      latest = keepUnchecked(before, report);
-      const fault = report.findings[0]?.title;
-      // The report's own fix would name other files than the installed ones.
-      if (pending !== undefined && fault === pending.fault) {
-        const summary = [head('bad', t`Not fixed yet: ${fault}`), ...pending.report.summary.slice(1)];
-        return showPending(pending, { ...pending.report, summary, details: summary });
-      }
-      const fix = async (later: DoctorJob): Promise<GuideStep> => {
-        const left = await install?.(later);
-        return left === undefined ? result : showPending({ fault: fault ?? '', report: left });
-      };
-      const actions: (GuideAction | false)[] = [
-        install !== undefined && {
-          key: 'f',
-          label: t`Install the correct files`,
-          detail: t`shows the plan first`,
-          replaces: true,
-          next: () => ({ kind: 'work', title: t`Installing the files`, changes: true, run: fix }),
-        },
-        fault === undefined && {
-          key: 'enter',
-          label: t`Still failing`,
-          detail: t`run it now while etcd’s logs are watched`,
-          next: () => ({
-            kind: 'work',
-            title: t`Watching etcd’s logs`,
-            run: async () =>
-              chooseWatch(services, { ...context, profile, tested: source }, await services.listClusters()),
-          }),
-        },
-        checkAgain(),
-      ];
-      // Without the list of its checks, only a working client shows that a fault is gone.
-      const canCompare = report.inspection || report.summary.some((each) => each.kind === 'head' && each.mark === 'ok');
-      const result: GuideStep = {
-        kind: 'report',
-        report: { ...report, pasted: context.pasted },
-        before: canCompare ? before : undefined,
-        actions: actions.filter((each) => each !== false),
-      };
-      return result;
-    },
-  };
-}
-
-/** Pasted settings do not follow the user's change. */
-const askAgain = (next: (text: string) => GuideStep): GuideStep => ({
-  kind: 'text',
-  question: t`Have its settings changed?`,
-  why: t`Paste the new command line or configuration, or leave blank to retest the current one.`,
-  initial: '',
-  mayBeEmpty: true,
-  next,
-});
 
 function chooseWatch(services: DoctorServices, context: GuideContext, saved: readonly string[]): GuideStep {
   const { profile, memory, pasted } = context;

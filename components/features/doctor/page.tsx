@@ -154,6 +154,7 @@ class DoctorScreens {
     const host: GuideHost = {
       prompts: this.#props.prompts,
       show: this.#show,
+      onChanging: this.#props.onChanging,
       onExit: ({ profile, report }, to) =>
         this.#showReport(report, to, profile === undefined ? { pasted: report } : { target: { profile }, pasted }),
     };

@@ -29,10 +29,13 @@ function isRechecked(
   if (before === undefined || now === undefined) return true;
   const { client } = now.diagnosis;
   if (client !== undefined) {
+    // Its files work, but the program does not.
+    if (client.process === 'stale') return false;
     // A client's checks stop at the first failure, so a new fault can hide the old one.
     const failed = before.diagnosis.client?.checks.find(({ state }) => state === 'failed');
     return client.verdict === 'works' || client.checks.some(({ id, state }) => id === failed?.id && state === 'passed');
   }
+  if (finding.isOnlyLogged) return false;
   if (before.evidence.client !== undefined && now.evidence.client === undefined) return false;
   const { members } = before.evidence;
   const named = members.filter(({ name }) => finding.hosts.includes(name));

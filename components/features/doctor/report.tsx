@@ -51,6 +51,7 @@ export interface DoctorReportProps {
 
 const ADOPT_STEP = { label: t`Adopt this cluster`, detail: t`saves a profile for renewals, backups and upgrades` };
 const UNDO_STEP = { label: t`Undo the repair`, detail: t`puts back the previous files; shows the plan first` };
+const CHECK_AND_REPAIR = t`confirms the cause, then offers the repair`;
 const TEST_STEP = { label: t`Test a client`, detail: t`finds out why a client cannot connect` };
 
 export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
@@ -64,8 +65,9 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
       report.inspectable && 'profile' in report.inspectable
         ? t`Check ${report.inspectable.profile}`
         : t`Check the cluster`,
-    detail: t`finds the actual cause; changes nothing`,
+    detail: report.isRepairable ? CHECK_AND_REPAIR : t`finds the actual cause; changes nothing`,
   };
+  const test = report.isRepairable ? { ...TEST_STEP, detail: CHECK_AND_REPAIR } : TEST_STEP;
   const isNext =
     (props.onOwnCluster ?? props.onLogIn) === undefined &&
     (report.isAboutClient === true || (report.findings.length === 0 && onInspect === undefined));
@@ -119,8 +121,8 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
     ...(actions ?? []),
     ...(props.onAdopt ? [{ key: 'a', ...ADOPT_STEP }] : []),
     ...(props.onUndo ? [{ key: 'z', ...UNDO_STEP, detail: t`or later, with "etcd-wizard doctor --undo"` }] : []),
-    ...(onInspect && isOpen ? [{ key: isNext ? 'd' : 'enter', ...inspect }] : []),
-    ...(onTestClient && (isOpen || isNext) ? [{ key: isNext ? 'enter' : 't', ...TEST_STEP }] : []),
+    ...(onInspect && (isOpen || (report.isRepairable && !isNext)) ? [{ key: isNext ? 'd' : 'enter', ...inspect }] : []),
+    ...(onTestClient && (isOpen || isNext) ? [{ key: isNext ? 'enter' : 't', ...test }] : []),
   ]
     .filter(({ key }) => key !== KEYS.checkAgain || actions?.length === 1)
     .map(({ key, label, detail }) =>

@@ -62,9 +62,11 @@ export type DiagnoseTarget = { profile: string } | { embedded: string } | (Endpo
 
 /** A diagnosis, formatted for the screen. */
 export interface DoctorReport {
+  /** Of a pasted text: a check of the client or the cluster can lead to a repair. */
+  isRepairable?: boolean;
   /** For example "homelab" or "What was pasted". */
   title: string;
-  findings: readonly Pick<Finding, 'id' | 'title' | 'certainty' | 'hosts' | 'under' | 'source'>[];
+  findings: readonly Pick<Finding, 'id' | 'title' | 'certainty' | 'hosts' | 'under' | 'source' | 'isOnlyLogged'>[];
   /** `summary` has the most important evidence, `details` all of it. */
   summary: ReportSection[];
   details: ReportSection[];
@@ -162,6 +164,8 @@ export interface FoundClients {
   gaps: string[];
   /** The host that was asked for, with its saved address and login. */
   host?: ConnectHost | undefined;
+  /** Set if that host is a member of a saved cluster. */
+  member?: { profile: string; name: string } | undefined;
 }
 
 export interface SymptomChoice {
@@ -208,6 +212,8 @@ export interface DoctorServices {
     /** Installs that cluster's files. @returns what is left to do; undefined if the plan was declined */
     install?: ((job: DoctorJob) => Promise<DoctorReport | undefined>) | undefined;
   }>;
+  /** Does what "Connect a client" does for etcdctl. @returns false if the plan was declined */
+  setUpEtcdctl(member: NonNullable<FoundClients['member']>, job: DoctorJob): Promise<boolean>;
   /** Follows the members' logs; an aborted signal ends it with the result so far. `login`: the rejected client's host. */
   watch(
     cluster: { profile: string } | { ssh: string },

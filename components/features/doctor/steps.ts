@@ -2,7 +2,7 @@
 
 import type { KEYS } from '../../common-keys.ts';
 import type { DoctorMemory } from './memory.ts';
-import type { ClientSource, DoctorJob, DoctorReport, FoundClients } from './services.ts';
+import type { ClientSource, DoctorJob, DoctorReport, FoundClients, RepairEnd } from './services.ts';
 
 export interface GuideChoice {
   label: string;
@@ -11,7 +11,7 @@ export interface GuideChoice {
 }
 
 export interface GuideAction extends GuideChoice {
-  key: 'enter' | 'f' | 'o' | typeof KEYS.checkAgain;
+  key: 'enter' | 'f' | 'o' | 'z' | typeof KEYS.checkAgain;
   /** Its result takes the place of this report, so going back skips it. */
   replaces?: true;
 }
@@ -26,6 +26,14 @@ export type GuideStep =
       run(job: DoctorJob): Promise<GuideStep>;
       /** The same work as another user, on the hosts that are not connected yet. */
       withUser?: ((user: string, connected: readonly string[]) => GuideStep) | undefined;
+    }
+  /** `next` gets no result if the user stops it. */
+  | {
+      kind: 'repair';
+      title: string;
+      repair: NonNullable<DoctorReport['repair']>;
+      isUndo: boolean;
+      next(end?: RepairEnd): GuideStep;
     }
   | { kind: 'choice'; intro: string[]; question: string; choices: GuideChoice[] }
   | {

@@ -20,9 +20,11 @@ import { TextPage, toCommandLine, toPageText } from '../../screens/text-page.tsx
 import type { ClusterPageProps } from '../../services.ts';
 import { useLoaded } from '../../use-loaded.ts';
 import { ClientHosts } from './hosts.tsx';
+import { AnotherProgram } from './program.tsx';
 import { FILE_EXTENSIONS, FORMAT_DESCRIPTIONS, HANDOFF_TARGETS, type HandoffTarget } from './targets.ts';
 
-export function Handoffs({ name, services, last, message, onOperate, onAction, onBack }: PageProps): ReactNode {
+export function Handoffs(props: PageProps): ReactNode {
+  const { name, services, last, message, onOperate, onAction, onBack } = props;
   const before = last?.kind === 'connect' ? last : undefined;
   const [chosen, setChosen] = useState(
     Math.max(
@@ -30,7 +32,7 @@ export function Handoffs({ name, services, last, message, onOperate, onAction, o
       HANDOFF_TARGETS.findIndex(({ kind }) => kind === before?.program),
     ),
   );
-  const [view, setView] = useState<'list' | 'hosts' | 'text'>(before ? 'hosts' : 'list');
+  const [view, setView] = useState<'list' | 'hosts' | 'text' | 'other'>(before ? 'hosts' : 'list');
   const profile = useLoaded(() => services.loadProfile(name)).value?.profile;
   const consumer = HANDOFF_TARGETS[chosen];
   const clients = HANDOFF_TARGETS.filter(({ kind }) => kind !== 'dns');
@@ -38,7 +40,12 @@ export function Handoffs({ name, services, last, message, onOperate, onAction, o
     setChosen(index);
     setView('hosts');
   };
+  const openOther = () => {
+    setChosen(clients.length);
+    setView('other');
+  };
   useBindings(view === 'list' && { keys: ['n'], hint: t`DNS records`, run: () => open(clients.length) });
+  if (view === 'other') return <AnotherProgram {...props} onBack={() => setView('list')} />;
   if (view === 'hosts' && consumer !== undefined && consumer.kind !== 'dns')
     return (
       <ClientHosts
@@ -60,11 +67,14 @@ export function Handoffs({ name, services, last, message, onOperate, onAction, o
     <MenuScreen
       title={line(bold(name), dim(t`   connect a client`))}
       head={[line(' ', dim(t`What will use the cluster?`)), BLANK]}
-      entries={clients.map((target, index) => ({
-        ...target,
-        detail: (profile && describeConnection(profile, target.kind)) ?? target.detail,
-        run: () => open(index),
-      }))}
+      entries={[
+        ...clients.map((target, index) => ({
+          ...target,
+          detail: (profile && describeConnection(profile, target.kind)) ?? target.detail,
+          run: () => open(index),
+        })),
+        { title: t`Another program`, detail: t`a certificate for your own code, or any tool`, run: openOther },
+      ]}
       initial={chosen}
       about={t`Installs a client’s certificate and settings on its hosts, and keeps them up to date. Nothing changes until you review the plan.`}
       onBack={onBack}

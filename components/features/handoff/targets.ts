@@ -1,6 +1,6 @@
 /** Programs that use a cluster, and the formats of their configuration. */
 import { t } from '../../../src/base/language.ts';
-import { FORMATS, type HandoffKind } from '../../../src/profile/handoffs.ts';
+import { type ClientFiles, FORMATS, type HandoffKind } from '../../../src/profile/handoffs.ts';
 
 export interface HandoffTarget {
   title: string;
@@ -92,3 +92,33 @@ export const FILE_EXTENSIONS: Record<string, string> = {
   unbound: 'conf',
   bind: 'zone',
 };
+
+/** For a program that has no hand-off of its own. */
+export interface ProgramRequest {
+  client: string;
+  /** Limits it to these keys. */
+  prefix?: string | undefined;
+  /** A member or user@host. Default: this computer. */
+  host?: string | undefined;
+  /** The folder on this computer. */
+  out?: string | undefined;
+}
+
+export interface ProgramFiles {
+  files: ClientFiles;
+  /** Absent for this computer. */
+  host?: string;
+  endpoints: string[];
+  notes: string[];
+  testCommand: string;
+}
+
+/** Indented lines are values to copy. */
+export const describeProgramFiles = ({ files, host, endpoints, notes }: ProgramFiles): string[] => [
+  host === undefined ? t`CA, certificate and key:` : t`CA, certificate and key on ${host}:`,
+  ...[files.ca, files.cert, files.key].map((path) => `  ${path}`),
+  t`Endpoints:`,
+  `  ${endpoints.join(',')}`,
+  '',
+  notes.join(' '),
+];

@@ -11,6 +11,7 @@ import { buildFileEvidence } from '../../doctor/files/parse.ts';
 import { readHostCaKey, readLocalCaKey } from '../../doctor/gather/ca-keys.ts';
 import { CLIENT } from '../../doctor/queries.ts';
 import { listCas } from '../../doctor/repair/plan/certificates.ts';
+import type { RepairEvidence } from '../../doctor/repair/plan/failing.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { parseHop } from '../../hosts/ssh-target.ts';
 import type { Transport } from '../../hosts/transport.ts';
@@ -25,8 +26,10 @@ interface KeyRequest {
   io: CommandIo;
   /** As [HOST:]FILE. */
   names: readonly string[];
-  evidence: Evidence;
+  evidence: RepairEvidence;
   opened: Opened;
+  /** To the host of the failing client. */
+  clientTransport?: Transport | undefined;
   /** Logs in to a host that is no member. */
   connect<T>(login: string, work: (opened: Opened) => Promise<T>): Promise<T>;
   signal: AbortSignal;
@@ -42,7 +45,11 @@ const NEW_CA_DAYS = 7300;
  * @throws WizardError `bad-input`, or why a key's host cannot be reached
  */
 export function withCaKeys<T>(request: KeyRequest, work: Work<T>): Promise<T> {
-  return addKeys(request, mapTransports(request.evidence, request.opened), work);
+  const { evidence, opened, clientTransport } = request;
+  const transports = mapTransports(evidence, opened);
+  const name = evidence.failing?.host.name;
+  if (name && clientTransport && !transports.has(name)) transports.set(name, clientTransport);
+  return addKeys(request, transports, work);
 }
 
 /** The open connections by member name. */
@@ -85,8 +92,9 @@ async function addKeys<T>(request: KeyRequest, transports: ReadonlyMap<string, T
   });
 }
 
-function findMemberName({ members }: Evidence, login: string): string | undefined {
+function findMemberName({ members, failing }: RepairEvidence, login: string): string | undefined {
   const { host } = parseHop(login);
+  if (failing?.host.login?.address === host) return failing.host.name;
   return members.find(({ name, login, addresses }) => [name, login?.address, ...addresses].includes(host))?.name;
 }
 

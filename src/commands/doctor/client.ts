@@ -11,7 +11,8 @@ import { unique } from '../../base/unique.ts';
 import { CATALOGUE } from '../../doctor/catalogue.ts';
 import { diagnoseClient } from '../../doctor/client/diagnose-client.ts';
 import type { ClientTest } from '../../doctor/client/evidence.ts';
-import type { ClientConfig } from '../../doctor/client/types.ts';
+import type { ClientFixes } from '../../doctor/client/fixes.ts';
+import type { ClientChange, ClientConfig } from '../../doctor/client/types.ts';
 import { EMPTY_EVIDENCE } from '../../doctor/diagnose-symptom.ts';
 import type { ClientHost } from '../../doctor/gather/client-check/host.ts';
 import { testClient } from '../../doctor/gather/client-check/index.ts';
@@ -19,6 +20,7 @@ import { createLocalHost } from '../../doctor/gather/client-check/local-host.ts'
 import { Prober } from '../../doctor/gather/client-check/prober.ts';
 import { readClient } from '../../doctor/gather/client-check/read-client.ts';
 import { HostScripts, openRemoteHost } from '../../doctor/gather/client-check/remote-host.ts';
+import { describeStale, inspectProcess } from '../../doctor/gather/client-check/running.ts';
 import { tryFixes } from '../../doctor/gather/client-check/try-fixes.ts';
 import { THIS_COMPUTER } from '../../doctor/progress.ts';
 import type { CommandIo } from '../../frontends/io.ts';
@@ -47,12 +49,18 @@ export interface ClientTarget {
   ssh?: string | ConnectHost | undefined;
   /** Default: the saved cluster with the client's endpoints, if there is one. */
   profile?: string | undefined;
+  /** A saved cluster has just installed these files, which the settings have yet to name. */
+  installed?: ClientChange | undefined;
 }
 
 export interface ClientInspection extends Inspection {
   next: string[];
   /** One for each etcd connection in the configuration. */
   tests: ClientTest[];
+  /** Finds all that a repair has to change. Call it while the host is connected. */
+  listFixes(): Promise<ClientFixes | undefined>;
+  /** Whether a file on the client's host belongs to someone other than the login. */
+  isOfOtherUser(path: string): Promise<boolean>;
 }
 
 /** Of all connections together. Far more than a cluster has members. */
@@ -62,62 +70,91 @@ const hasTooManyEndpoints = (configs: readonly ClientConfig[]): boolean =>
   configs.flatMap(({ endpoints }) => endpoints).length > MAX_ENDPOINTS;
 
 /** @throws WizardError `bad-input` for a configuration that cannot be read or names no etcd; errors of SSH; `interrupted` */
-export async function inspectClient(
+export function inspectClient(io: CommandIo, target: ClientTarget, options: InspectOptions): Promise<ClientInspection> {
+  return withClientHost(io, target, options, (transport) => inspectOver(io, transport, target, options));
+}
+
+export function withClientHost<T>(
   io: CommandIo,
-  target: ClientTarget,
-  options: InspectOptions,
-): Promise<ClientInspection> {
-  const { signal, interaction, access, emit } = options;
-  const { ssh, text } = target;
-  if (ssh === undefined) {
-    const transport = createLocalTransport(THIS_COMPUTER);
-    const host = createLocalHost(io.environment, new HostScripts(transport, signal));
-    const file = target.file === undefined ? undefined : resolve(expandHome(target.file));
-    const inspection = await inspectOn(
-      io,
-      host,
-      { ...target, file, text: text ?? (await readLocalConfig(file ?? '')) },
-      options,
-    );
-    return addRunningProgram(io, inspection, { transport, names: listOwnAddresses(), signal });
-  }
+  { ssh }: ClientTarget,
+  { signal, interaction, access, emit }: InspectOptions,
+  work: (transport: Transport) => Promise<T>,
+): Promise<T> {
+  if (ssh === undefined) return work(createLocalTransport(THIS_COMPUTER));
   const remote = typeof ssh === 'string' ? toConnectHost(ssh) : ssh;
   emit({ host: remote.name, check: 'SSH', state: 'running' });
   return withTransports([remote], buildConnectOptions(io, interaction, signal, access), async (opened) => {
     const transport = opened.get(remote.name);
     if (transport === undefined || transport instanceof WizardError) throw transport;
     emit({ host: remote.name, check: 'SSH', state: 'done' });
-    const read = await openRemoteHost(transport, signal, text === undefined ? target.file : undefined);
-    if (text === undefined && read.text === undefined) throw refuseFile(`${remote.name}:${read.path}`, read.refusal);
-    const inspection = await inspectOn(io, read.host, { ...target, file: read.path, text: text ?? read.text }, options);
-    return addRunningProgram(io, inspection, { transport, names: [remote.name, remote.address], signal });
+    return work(transport);
   });
 }
 
-/** Its files may be right while the running program still has those from before a CA rotation. */
+export async function inspectOver(
+  io: CommandIo,
+  transport: Transport,
+  target: ClientTarget,
+  options: InspectOptions,
+): Promise<ClientInspection> {
+  const { signal } = options;
+  const { ssh, text } = target;
+  if (ssh === undefined) {
+    const scripts = new HostScripts(transport, signal);
+    const file = target.file === undefined ? undefined : resolve(expandHome(target.file));
+    const source = { ...target, file, text: text ?? (await readLocalConfig(file ?? '')) };
+    const inspection = await inspectOn(io, createLocalHost(io.environment, scripts), source, options);
+    return addRunningProgram(io, inspection, { scripts, names: listOwnAddresses(), signal });
+  }
+  const remote = typeof ssh === 'string' ? toConnectHost(ssh) : ssh;
+  const read = await openRemoteHost(transport, signal, text === undefined ? target.file : undefined);
+  if (text === undefined && read.text === undefined) throw refuseFile(`${remote.name}:${read.path}`, read.refusal);
+  const inspection = await inspectOn(io, read.host, { ...target, file: read.path, text: text ?? read.text }, options);
+  return addRunningProgram(io, inspection, { scripts: read.scripts, names: [remote.name, remote.address], signal });
+}
+
+/** Its files may be right while the running program still has those from before a change or a CA rotation. */
 async function addRunningProgram(
   io: CommandIo,
   inspection: ClientInspection,
-  { transport, names, signal }: { transport: Transport; names: readonly string[]; signal: AbortSignal },
+  { scripts, names, signal }: { scripts: HostScripts; names: readonly string[]; signal: AbortSignal },
 ): Promise<ClientInspection> {
-  const {
-    diagnosis,
-    tests: [test],
-  } = inspection;
-  if (test?.cluster === undefined || diagnosis.client === undefined || diagnosis.findings.length > 0) return inspection;
-  const { diagnoseProgram } = await import('../../features/handoff/connect/doctor.ts');
-  const { profile } = await openProfile(io, test.cluster.name);
-  const cluster = { profile, state: new ClusterState(io.paths.state, profile.name), signal };
-  const { findings, gaps } = await diagnoseProgram(cluster, transport, { names, caFile: test.files.ca?.path });
+  const { diagnosis } = inspection;
+  const [test] = inspection.tests;
+  if (test === undefined || diagnosis.client === undefined || diagnosis.findings.length > 0) return inspection;
+  const { transport } = scripts;
+  const running =
+    test.host !== undefined || process.platform === 'linux' ? await inspectProcess(scripts, test) : undefined;
+  if (running !== undefined) diagnosis.client.process = running;
+  const ofRotation =
+    test.cluster && (await diagnoseRotation(io, test.cluster.name, { test, transport, names, signal }));
+  const { findings = [], gaps = [] } = ofRotation ?? {};
+  if (findings.length === 0 && running === 'stale') findings.push(describeStale(test));
   if (findings.length + gaps.length === 0) return inspection;
   const client = { ...diagnosis.client, verdict: findings.length > 0 ? 'fails' : 'unchecked' } as const;
   return { ...inspection, next: [], diagnosis: { ...diagnosis, findings, gaps: [...diagnosis.gaps, ...gaps], client } };
 }
 
+async function diagnoseRotation(
+  io: CommandIo,
+  name: string,
+  {
+    test,
+    transport,
+    names,
+    signal,
+  }: { test: ClientTest; transport: Transport; names: readonly string[]; signal: AbortSignal },
+) {
+  const { diagnoseProgram } = await import('../../features/handoff/connect/doctor.ts');
+  const { profile } = await openProfile(io, name);
+  const cluster = { profile, state: new ClusterState(io.paths.state, profile.name), signal };
+  return diagnoseProgram(cluster, transport, { names, caFile: test.files.ca?.path });
+}
+
 async function inspectOn(
   io: CommandIo,
   host: ClientHost,
-  { file, text = '', profile, ssh }: ClientTarget,
+  { file, text = '', profile, ssh, installed }: ClientTarget,
   options: InspectOptions,
 ): Promise<ClientInspection> {
   // The variables of this computer say nothing about another host.
@@ -175,6 +212,16 @@ async function inspectOn(
     diagnosis,
     next,
     tests,
+    listFixes: async () =>
+      (await import('../../doctor/gather/client-check/list-fixes.ts')).listFixes({
+        host,
+        tests,
+        texts: originals,
+        reread,
+        signal: options.signal,
+        installed,
+      }),
+    isOfOtherUser: async (path) => ((await host.findOwner(path)).owner ?? host.login) !== host.login,
   };
 }
 

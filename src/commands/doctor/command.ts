@@ -23,9 +23,17 @@ export const addDoctorCommand = (program: CliCommand): CliCommand =>
     .option('--explain-file <file>', 'explain a log file')
     .option('--watch', 'follow the members’ logs while you run your client, and report who was rejected and why')
     .option('--fix', 'fix the findings: show the plan, apply it, then check again')
-    .repeatableOption('--ca-key <[host:]file>', 'with --ssh, the CA’s key if it is not found; it stays on its host')
+    .repeatableOption('--member <user@host>', 'with --client and --fix, a member’s login, if the repair needs one')
+    .option('--restart', 'with --client and --fix, restart the program without asking')
+    .repeatableOption(
+      '--ca-key <[host:]file>',
+      'with --ssh or --client, the CA’s key if it is not found; it stays on its host',
+    )
     .option('--new-ca <folder>', 'with --ssh and --fix, move to a new CA in this folder if the CA’s key is lost')
-    .repeatableOption('--replace <file>', 'with --ssh, let the repair replace this shared, unused or foreign file')
+    .repeatableOption(
+      '--replace <file>',
+      'with --ssh or --client, let the repair replace this shared, unused or foreign file',
+    )
     .option('--undo [id]', 'undo a repair of a cluster without a profile; default: the latest')
     .option('--script <file>', 'with --ssh, save the steps that --fix would run as a shell script')
     .option('--bundle <file>', 'write the findings to a .tgz for support, without keys, passwords or tokens')
@@ -35,7 +43,7 @@ export const addDoctorCommand = (program: CliCommand): CliCommand =>
       'etcd-wizard doctor homelab --fix',
       'etcd-wizard doctor homelab --watch',
       'etcd-wizard doctor --client /etc/patroni/config.yml --ssh pi@db1',
-      'etcd-wizard doctor homelab --client /etc/patroni/config.yml --ssh pi@db1 --fix',
+      'etcd-wizard doctor --client /etc/patroni/config.yml --ssh pi@db1 --fix',
       'etcd-wizard doctor --endpoints https://10.0.11.1:2379 --cacert ca.pem --cert root.pem --key root-key.pem --ssh pi@10.0.11.1',
       'etcd-wizard doctor --ssh pi@10.0.11.1 --fix',
       "etcd-wizard doctor --explain 'remote error: tls: bad certificate'",

@@ -10,6 +10,7 @@ import type { Diagnosis } from '../../doctor/types.ts';
 import { listUncheckedMembers } from '../../doctor/unchecked-members.ts';
 
 export { listChanges, recordHealthy } from '../../doctor/changes/list.ts';
+export { listHostsToGiveUp } from '../../doctor/checks/lost-hosts.ts';
 export { addNetworkRemedies } from '../../doctor/fix/network.ts';
 export { hasAnyMember, markBlankHosts } from '../../doctor/gather/blank-hosts.ts';
 export { markMovedHosts } from '../../doctor/gather/moved-hosts.ts';

@@ -14,7 +14,7 @@ import { createLocalTransport } from '../../hosts/local.ts';
 import { formatLogin } from '../../hosts/service-commands.ts';
 import { openProfile } from '../../profile/store.ts';
 import { type InspectOptions, toConnectHost, withHosts } from './inspect.ts';
-import { findSavedHost, listSavedHosts } from './saved-hosts.ts';
+import { findSavedHost, findSavedMember, listSavedHosts } from './saved-hosts.ts';
 
 /**
  * @param ssh look only on this host
@@ -61,6 +61,7 @@ export async function findClients(
     clients: [...found.flat(), ...(ssh === undefined && io.environment.ETCDCTL_ENDPOINTS ? [shell] : [])],
     gaps,
     host: searched,
+    member: searched && (await findSavedMember(io, searched)),
   };
 }
 

@@ -6,6 +6,7 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
 import { quote } from '../../base/quote.ts';
+import { unique } from '../../base/unique.ts';
 import { withReleasedIds } from '../../doctor/report/released-ids.ts';
 import { command, type ReportSection, text } from '../../doctor/report/sections.ts';
 import { formatDiagnosis } from '../../frontends/doctor-text.ts';
@@ -56,7 +57,8 @@ export async function fixEndpoints(io: CommandIo, given: DoctorOptions): Promise
 export async function undoOnCommandLine(io: CommandIo, given: DoctorOptions): Promise<number> {
   const record = await openRecord(io, given.undo === true ? undefined : given.undo);
   const { undoRepair } = await import('./undo.ts');
-  if (!io.flags.json) io.out(cleanLine(t`Undoing the repair ${record.id} on ${formatList(record.target.ssh)}.`));
+  const logins = unique([...(record.program ? [record.program.ssh || t`this computer`] : []), ...record.target.ssh]);
+  if (!io.flags.json) io.out(cleanLine(t`Undoing the repair ${record.id} on ${formatList(logins)}.`));
   const job = createJob(io, t`Undo the repair?`);
   const { outcome, notes, after } = await undoRepair(io, record, await createInspectOptions(io, given), job);
   if (io.flags.json) {
@@ -68,7 +70,7 @@ export async function undoOnCommandLine(io: CommandIo, given: DoctorOptions): Pr
   return outcome === 'partly' ? EXIT.partly : EXIT.ok;
 }
 
-function createJob(io: CommandIo, question: string): RepairJob {
+export function createJob(io: CommandIo, question: string): RepairJob {
   const confirm = (facts: readonly string[], asked: string) => {
     printSections(io, [{ kind: 'blank' }, ...facts.map((each) => text(each))]);
     return confirmAction(io, asked);
@@ -86,10 +88,10 @@ function createJob(io: CommandIo, question: string): RepairJob {
   };
 }
 
-const toTexts = (notes: readonly ReportSection[]): string[] =>
+export const toTexts = (notes: readonly ReportSection[]): string[] =>
   notes.flatMap((each) => ('text' in each ? each.text : []));
 
-const offerUndo = ({ undoId }: RepairResult): ReportSection[] =>
+export const offerUndo = ({ undoId }: Pick<RepairResult, 'undoId'>): ReportSection[] =>
   undoId === undefined ? [] : [{ ...command(formatUndoCommand(undoId)), item: t`To undo the repair:` }];
 
 function printStep(io: CommandIo, { index, count, host, text: words, state }: StepEvent): void {
@@ -107,7 +109,7 @@ async function askCaKey(io: CommandIo, { ca, problem }: { ca: string; problem?: 
   }
 }
 
-function printSections(io: CommandIo, sections: readonly ReportSection[]): void {
+export function printSections(io: CommandIo, sections: readonly ReportSection[]): void {
   const cells = io.stdout.isTTY ? Math.min(io.stdout.columns ?? 80, 110) - 1 : undefined;
   const named = sections.map((each) =>
     each.kind === 'command' ? { ...each, text: nameProgram(each.text, io.environment) } : each,

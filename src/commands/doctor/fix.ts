@@ -172,8 +172,9 @@ async function reportFixes(
 export function compareFindings(before: Diagnosis, after: Diagnosis): string[] {
   const still = new Set(after.findings.map(({ id }) => id));
   const known = new Set(before.findings.map(({ id }) => id));
-  const [remains, fixed, added] = [t`not fixed`, t`fixed`, t`new`];
-  const width = Math.max(...[remains, fixed, added].map(displayWidth));
+  const [remains, fixed, added, unchecked] = [t`not fixed`, t`fixed`, t`new`, t`not checked`];
+  const hasUnchecked = before.findings.some(({ id, isOnlyLogged }) => isOnlyLogged && !still.has(id));
+  const width = Math.max(...[remains, fixed, added, hasUnchecked ? unchecked : ''].map(displayWidth));
   const line = (mark: string, word: string, { title, hosts }: Diagnosis['findings'][number]) => {
     const where = hosts.filter((host) => host !== '' && !title.includes(host)).join(', ');
     return cleanLine(`${mark} ${pad(word, width)}  ${where === '' ? '' : `${where}: `}${title}`);
@@ -181,9 +182,10 @@ export function compareFindings(before: Diagnosis, after: Diagnosis): string[] {
   // A possible cause that is gone was not necessarily fixed, so it is listed only without better findings.
   const sure = before.findings.filter(({ certainty }) => certainty !== 'possible');
   return [
-    ...(sure.length > 0 ? sure : before.findings).map((each) =>
-      still.has(each.id) ? line('✗', remains, each) : line('✓', fixed, each),
-    ),
+    ...(sure.length > 0 ? sure : before.findings).map((each) => {
+      if (still.has(each.id)) return line('✗', remains, each);
+      return each.isOnlyLogged ? line('?', unchecked, each) : line('✓', fixed, each);
+    }),
     ...after.findings.filter(({ id }) => !known.has(id)).map((each) => line('✗', added, each)),
   ];
 }

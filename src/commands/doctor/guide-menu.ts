@@ -21,7 +21,7 @@ import { createInspectOptions } from './inspect-options.ts';
 import { splitSshHosts } from './options.ts';
 
 /** Steps that wait for a choice. */
-export type Stop = Exclude<GuideStep, { kind: 'work' | 'text' }>;
+export type Stop = Exclude<GuideStep, { kind: 'work' | 'text' | 'repair' }>;
 
 export async function createJob({ io, prompter }: MenuTools): Promise<DoctorJob> {
   const { interaction, emit, signal } = await createInspectOptions(io, { ssh: [], timeout: 60 });
@@ -82,6 +82,8 @@ export function printContext(
 export async function advance(tools: MenuTools, step: GuideStep): Promise<Stop | undefined> {
   const { prompter } = tools;
   if (step.kind === 'work') return advance(tools, await step.run(await createJob(tools)));
+  if (step.kind === 'repair')
+    return advance(tools, step.next(await step.repair({ ...(await createJob(tools)), ...createRepairHooks(tools) })));
   if (step.kind === 'text') {
     prompter.print('', cleanLine(step.question));
     prompter.printText(cleanLine(step.why));

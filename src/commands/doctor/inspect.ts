@@ -23,6 +23,7 @@ import { stripBrackets } from '../../pki/hostname.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import { isSetUpElsewhere } from '../../plan/other-computer.ts';
 import { listFactQuestions } from '../../plan/questions.ts';
+import { formatRescueCommand } from '../../plan/recovery.ts';
 import { isBlockingReplay, listUnfinished } from '../../plan/unfinished.ts';
 import { hasLimitedClients } from '../../profile/client-access.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
@@ -36,6 +37,7 @@ import { inspectPrograms } from './inspect-programs.ts';
 import type { EndpointOptions } from './options.ts';
 import { withOwnCluster } from './own-cluster.ts';
 import { gatherWithFiles, getFiles, withReplaceable } from './own-files.ts';
+import { warnOfReturnedHosts } from './returned-hosts.ts';
 import { addWarnings, ONLY_SAMPLES, readWarningSources, SANDBOX } from './warnings.ts';
 
 export interface InspectOptions {
@@ -110,7 +112,8 @@ export async function inspectProfile(
   located.hosts = withLastSeen(located.hosts, known);
   const [evidence, programs, isBehind] = await withHosts(io, located, options, async (opened) => {
     const sources = here ? SANDBOX : readWarningSources(io, loaded, state, opened);
-    const gathered = await addWarnings(gather(io, what, located, opened, options), sources);
+    const returned = warnOfReturnedHosts(profile, state, options.signal);
+    const gathered = await addWarnings(gather(io, what, located, opened, options), sources, returned);
     const isBehind = !here && (await (await loadDiagnosis()).hasNewerCa(gathered, known, opened, options.signal));
     return [gathered, await inspectPrograms(io, { profile, state }, opened, options), isBehind] as const;
   });
@@ -118,6 +121,7 @@ export async function inspectProfile(
     diagnoseEvidence,
     hasAnyMember,
     listChanges,
+    listHostsToGiveUp,
     markBlankHosts,
     markMovedHosts,
     recordHealthy,
@@ -143,6 +147,8 @@ export async function inspectProfile(
   const kinds = io.features?.journalKinds;
   const [first] = listUnfinished(known, quote(profile.name), kinds);
   if (first !== undefined) diagnosis.unfinished = { ...first, isBlocking: isBlockingReplay(known, kinds) };
+  const gone = first === undefined ? listHostsToGiveUp(inspection.evidence) : [];
+  if (gone.length > 0) diagnosis.rescue = { hosts: gone, command: formatRescueCommand(profile.name, gone) };
   return { ...inspection, diagnosis: { ...diagnosis, findings, gaps: [...diagnosis.gaps, ...programs.gaps] } };
 }
 

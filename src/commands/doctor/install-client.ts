@@ -1,12 +1,12 @@
-/** Fixes a client's CA, certificate and key with the files of a saved cluster. The client's configuration is left to the user. */
+/** Installs the CA, certificate and key of a saved cluster for a client. The repair then edits its settings. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { DoctorJob } from '../../../components/features/doctor/services.ts';
 import { cleanLine } from '../../base/clean.ts';
-import { EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
-import { quote, quoteAll } from '../../base/quote.ts';
+import { quote } from '../../base/quote.ts';
 import type { ClientTest } from '../../doctor/client/evidence.ts';
+import { formatRestart } from '../../doctor/client/restart.ts';
 import { listFailures } from '../../doctor/client/run-checks.ts';
 import type { ClientChange } from '../../doctor/client/types.ts';
 import { reportFileChange } from '../../doctor/report/render-fix.ts';
@@ -14,21 +14,17 @@ import { head, type ReportSection, text } from '../../doctor/report/sections.ts'
 import { writeBundle } from '../../features/certs/run.ts';
 import { findBundle } from '../../features/handoff/check.ts';
 import { installFiles } from '../../features/handoff/consumers.ts';
+import { canIssue, issueClient } from '../../features/handoff/issue-client.ts';
 import { getInstallPlace, getOtherPlace, type InstallPlace } from '../../features/handoff/render/places.ts';
-import { formatDiagnosis } from '../../frontends/doctor-text.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import { verifyLikeGo } from '../../pki/verify.ts';
 import { type ClientFiles, type ConsumerKind, OWN_CLIENT } from '../../profile/handoffs.ts';
 import { openProfile } from '../../profile/store.ts';
-import { confirmAction } from '../../runner/confirm.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { chooseClient } from './choose-client.ts';
-import { type ClientInspection, type ClientTarget, inspectClient } from './client.ts';
-import { type InspectOptions, toConnectHost } from './inspect.ts';
-import { canIssue, issueClient } from './issue-client.ts';
-import { printReport } from './report.ts';
+import type { ClientInspection } from './client.ts';
 
 /** The programs that have a hand-off of their own, by their id in the table of clients. */
 const HANDOFFS: Readonly<Record<string, ConsumerKind>> = {
@@ -93,11 +89,15 @@ export interface InstallRequest {
   job: Pick<DoctorJob, 'interaction' | 'signal' | 'confirm'>;
 }
 
-/**
- * Shows the plan, and installs the files once it is confirmed.
- * @returns what the user has to change in the client's configuration; undefined if the plan was declined
- */
-export async function installClientFiles(io: CommandIo, request: InstallRequest): Promise<ReportSection[] | undefined> {
+export interface Installed {
+  /** What has to change in the client's settings. */
+  change: ClientChange;
+  /** The same for a user. */
+  sections: ReportSection[];
+}
+
+/** Shows the plan, and installs the files once it is confirmed. @returns undefined if the plan was declined */
+export async function installClientFiles(io: CommandIo, request: InstallRequest): Promise<Installed | undefined> {
   const { test, host, access, job } = request;
   const { name } = test.cluster;
   const kind = HANDOFFS[test.config.program.id];
@@ -107,7 +107,7 @@ export async function installClientFiles(io: CommandIo, request: InstallRequest)
   const own = isCaOnly ? undefined : await chooseClient(test, nameOwnClient(test), loaded.profile, state);
   const isKnown = loaded.profile.certificates.clients.some(({ commonName }) => commonName === own);
   const isNew = own !== undefined && !isKnown && canIssue(loaded);
-  if (isNew && !(await issueClient(io, loaded, own, request))) return undefined;
+  if (isNew && !(await issueClient(io, loaded, { commonName: own }, request))) return undefined;
   const { profile } = isNew ? await openProfile(io, name) : loaded;
   const choice = { format: '', check: false, ...((isNew || isKnown) && { client: own }) };
   const bundle = await findBundle(io, profile, quote(name), kind ?? 'etcdctl', choice);
@@ -132,8 +132,8 @@ export async function installClientFiles(io: CommandIo, request: InstallRequest)
   return changed === 'declined' ? undefined : describeChange(test, place.files, isCaOnly);
 }
 
-function describeChange(test: ClientTest, { ca, cert, key }: ClientFiles, isCaOnly: boolean): ReportSection[] {
-  const { config, host, file, service } = test;
+function describeChange(test: ClientTest, { ca, cert, key }: ClientFiles, isCaOnly: boolean): Installed {
+  const { config, host, file } = test;
   const wanted = { ca, ...(!isCaOnly && { certificate: cert, ...(key !== cert && { key }) }) };
   const change: ClientChange = {
     ...Object.fromEntries(
@@ -145,47 +145,14 @@ function describeChange(test: ClientTest, { ca, cert, key }: ClientFiles, isCaOn
   const edits = isDone ? [] : config.edit(change);
   const { name, reload } = config.program;
   const place = cleanLine([host, file].filter((each) => each !== undefined).join(':'));
-  const restart = reload === 'restart' ? service?.restart : undefined;
+  const restart = reload === 'restart' ? formatRestart(test) : undefined;
   const step = file === undefined ? t`Now update the client’s settings:` : t`Now update ${place}:`;
-  return [
+  const sections = [
     head('ok', t`The files are installed.`),
     text(isDone ? t`The client’s settings already point to them.` : step),
     ...(isDone || edits.length > 0 ? [] : Object.values(wanted).map((path) => text(path))),
     ...reportFileChange({ words: [], commands: [], edits, ...(restart && { restart }) }),
     ...(reload === 'restart' && restart === undefined ? [text(t`Then restart ${name}.`)] : []),
   ];
-}
-
-/** `doctor --client FILE --fix`. @returns 0 if the client's settings work afterwards, otherwise 5 */
-export async function fixClient(io: CommandIo, target: ClientTarget, options: InspectOptions): Promise<number> {
-  const host = typeof target.ssh === 'string' ? toConnectHost(target.ssh) : target.ssh;
-  const before = await inspectClient(io, target, options);
-  const test = findFixable(before);
-  if (test === undefined) {
-    const code = await printReport(io, before);
-    if (code !== EXIT.ok)
-      io.err(t`No automatic fix is available. --fix installs a saved cluster’s CA, certificate and key.`);
-    return code;
-  }
-  io.err(`✗ ${before.diagnosis.findings[0]?.title}`);
-  const confirm = (plan: readonly string[], question: string) => {
-    for (const line of plan) io.err(line);
-    return confirmAction(io, question);
-  };
-  const left = await installClientFiles(io, { test, host, access: options.access, job: { ...options, confirm } });
-  if (left === undefined) io.err(t`Nothing was changed.`);
-  const now = left === undefined ? before : await inspectClient(io, target, options);
-  for (const line of formatDiagnosis(left ?? [], [])) (io.flags.json ? io.err : io.out)(line, 'as-is');
-  // The fault remains until the user has changed the settings; another fix for it would only confuse.
-  const isPending = left !== undefined && now.diagnosis.findings[0]?.id === before.diagnosis.findings[0]?.id;
-  return isPending && !io.flags.json ? EXIT.findings : printReport(io, now);
-}
-
-/** The same check with `--fix`, if the user would otherwise have to get the right files by hand. */
-export function suggestInstall(inspection: ClientInspection, { file, ssh, profile }: ClientTarget): string | undefined {
-  const test = findFixable(inspection);
-  const [failure] = test ? listFailures(test) : [];
-  if (!failure?.needsFiles || typeof ssh === 'object') return undefined;
-  const words = [profile ?? [], '--client', file ?? '-', ssh === undefined ? [] : ['--ssh', ssh], '--fix'];
-  return `etcd-wizard doctor ${quoteAll(words.flat())}`;
+  return { change, sections };
 }

@@ -67,7 +67,7 @@ export function repeatCommand(given: EndpointOptions & Partial<DoctorOptions>): 
     'ca-passphrase-file': given.caPassphraseFile,
     timeout: given.timeout === DEFAULT_TIMEOUT ? undefined : given.timeout?.toString(),
   };
-  const switches = { 'accept-new-host-keys': given.acceptNewHostKeys, fix: given.fix };
+  const switches = { 'accept-new-host-keys': given.acceptNewHostKeys, restart: given.restart, fix: given.fix };
   return [
     formatDoctorCommand(given),
     ...(given.caKey ?? []).map((each) => `--ca-key ${quote(each)}`),
@@ -77,7 +77,9 @@ export function repeatCommand(given: EndpointOptions & Partial<DoctorOptions>): 
   ].join(' ');
 }
 
-export function formatDoctorCommand({ endpoints, cacert, cert, key, ssh }: EndpointOptions): string {
+export function formatDoctorCommand({ endpoints, cacert, cert, key, ssh, clientArguments }: EndpointOptions): string {
+  if (clientArguments !== undefined)
+    return ['etcd-wizard doctor', clientArguments, ...ssh.map((host) => `--member ${quote(host)}`)].join(' ');
   const flags = { endpoints, cacert, cert, key };
   return [
     'etcd-wizard doctor',

@@ -14,6 +14,10 @@ export interface EndpointOptions extends TargetFlags {
   replace?: readonly string[];
   /** Typed in the guide instead of given as flags: the files are optional, and a host may be a saved one. */
   isGuided?: boolean;
+  /** Lets a repair restart the failing client. */
+  restart?: boolean | undefined;
+  /** The arguments that name the failing client, if the repair starts from one. `ssh` then has only members. */
+  clientArguments?: string | undefined;
 }
 
 export interface DoctorOptions extends AccessOptions, EndpointOptions {
@@ -22,6 +26,8 @@ export interface DoctorOptions extends AccessOptions, EndpointOptions {
   explainFile?: string;
   /** A client's configuration file, or "-" for standard input. */
   client?: string;
+  /** With `client` and `fix`: logins to members. */
+  member?: readonly string[];
   /** A client that could not be fully checked is no success. */
   strict?: boolean;
   /** Seconds. Checks that take longer are reported as gaps. */

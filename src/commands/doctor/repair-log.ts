@@ -51,10 +51,13 @@ export async function openRecord(io: CommandIo, id: string | undefined): Promise
 /** One record covers all rounds of a run. */
 export class RepairLog {
   readonly #io: CommandIo;
+  readonly #clientLogin: string;
   #record: RepairRecord | undefined;
 
-  constructor(io: CommandIo) {
+  /** @param clientLogin of the failing client's host */
+  constructor(io: CommandIo, clientLogin = '') {
     this.#io = io;
+    this.#clientLogin = clientLogin;
   }
 
   /** Undefined until a step may have changed something. */
@@ -62,16 +65,28 @@ export class RepairLog {
     return this.#record?.id;
   }
 
-  async beforeStep({ undo = [], files = [] }: Step, repair: Repair, given: EndpointOptions): Promise<void> {
+  async beforeStep(
+    { undo = [], files = [], isOfProgram }: Step,
+    repair: Repair,
+    given: EndpointOptions,
+  ): Promise<void> {
     if (undo.length + files.length === 0) return;
     const { evidence, stamp } = repair.cluster;
     this.#record ??= startRecord(repair, this.#describeTarget(repair, given));
     const record = this.#record;
-    for (const each of undo) {
+    if (repair.program !== undefined) {
+      const { title, restart } = repair.program;
+      const scripts = [
+        ...(isOfProgram ? undo.flatMap((each) => each.scripts) : []),
+        ...(record.program?.scripts ?? []),
+      ];
+      record.program = { title, ssh: this.#clientLogin, scripts, restart };
+    }
+    for (const each of isOfProgram ? [] : undo) {
       const stage = { ...each, id: `${stamp} ${each.id}`, login: findMember(evidence, each.host)?.host ?? '' };
       record.stages = [stage, ...record.stages.filter(({ id }) => id !== stage.id)];
     }
-    record.files.unshift(...files.map(({ path, backup }) => ({ path: resolve(path), backup: resolve(backup) })));
+    record.files.unshift(...files.map((each) => ({ ...each, path: resolve(each.path), backup: resolve(each.backup) })));
     await saveRecord(this.#io, record);
   }
 

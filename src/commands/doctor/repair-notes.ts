@@ -13,6 +13,7 @@ import type { Repair } from '../../doctor/repair/plan/repair.ts';
 import { changesServerCa } from '../../doctor/repair/plan/summary.ts';
 import { command, head, quoted, type ReportSection, text } from '../../doctor/report/sections.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
+import { formatOnHost, toRootCommands } from '../../hosts/service-commands.ts';
 import type { EndpointsInspection } from './inspect.ts';
 import { repeatCommand } from './next.ts';
 import type { EndpointOptions } from './options.ts';
@@ -44,6 +45,28 @@ export function explainMissingKey({ missingKeys }: Repair, given: EndpointOption
   ];
 }
 
+/** Why the failing client needs more than this repair. */
+export function describeLeftOver({ program, cluster }: Repair, given: EndpointOptions): ReportSection[] {
+  if (program === undefined) return [];
+  const notes: ReportSection[] = program.obstacles.map((each) => text(cleanLine(each)));
+  if (!program.leavesEdits) return notes;
+  const isPasted = cluster.evidence.failing?.test.file === undefined;
+  notes.push(
+    text(
+      isPasted
+        ? t`Pasted settings cannot be edited, so the rest is left to you.`
+        : t`The doctor does not edit source code, or settings that it cannot place, so the rest is left to you.`,
+    ),
+  );
+  const paths = program.consents.map(({ path }) => path).filter((path) => !cluster.mayReplace(path));
+  if (paths.length === 0) return notes;
+  return [
+    ...notes,
+    text(t`To replace ${formatList(paths)} instead:`),
+    command(repeatCommand({ ...given, replace: [...(given.replace ?? []), ...paths], fix: true })),
+  ];
+}
+
 /** The clients that need a restart or the new CA file. */
 export function describeClients(repair: Repair, { clients = [] }: EndpointsInspection): ReportSection[] {
   const { changes, cluster } = repair;
@@ -59,8 +82,50 @@ export function describeClients(repair: Repair, { clients = [] }: EndpointsInspe
     notes.push(t`Every other client needs the new CA file: ${locateCaFile(changes)}`);
     if (known.length > 0) notes.push(t`These clients were found on the hosts: ${formatSome(known, MAX_NAMED)}`);
   }
-  return notes.map((each) => ({ ...quoted(cleanLine(each)), item: '-' }));
+  return [...notes.map(toItem), ...describeKubeadm(repair)];
 }
+
+const toItem = (note: string): ReportSection => ({ ...quoted(cleanLine(note)), item: '-' });
+
+const CONTROL_PLANE = 'pkill -x "kube-apiserver|kube-controller|kube-scheduler"';
+const COPY_KUBECONFIG = 'install -o "$(id -u)" -m 600 -b /etc/kubernetes/admin.conf ~/.kube/config';
+
+function describeKubeadm({ changes, program }: Repair): ReportSection[] {
+  const notes = changes.flatMap(({ member, renewed }) => {
+    const { name, login, facts } = member;
+    if (!renewed.includes('/etc/kubernetes/admin.conf') || facts === undefined) return [];
+    const run = (words: string) => {
+      const commands = toRootCommands(facts, [words]);
+      return command(login ? formatOnHost(login, commands, facts) : commands.join(''));
+    };
+    return [
+      toItem(t`On ${name}, restart kube-apiserver, kube-controller-manager and kube-scheduler.`),
+      run(CONTROL_PLANE),
+      toItem(t`~/.kube/config has expired too, if it is a copy of admin.conf. To copy it again:`),
+      run(COPY_KUBECONFIG),
+      toItem(t`kubeadm does not renew the kubelet’s certificate. If the node stays NotReady, check that one.`),
+    ];
+  });
+  const edited = [
+    ...changes.filter(editsManifest).map(({ member }) => member.name),
+    ...(program?.edits.some(({ path }) => path.startsWith(MANIFESTS)) ? [program.member.name] : []),
+  ];
+  if (edited.length === 0) return notes;
+  return [
+    ...notes,
+    toItem(
+      t`"kubeadm upgrade" overwrites the manifest that was edited on ${formatList(unique(edited))}. Make the same change here:`,
+    ),
+    command('kubectl -n kube-system edit configmap kubeadm-config'),
+  ];
+}
+
+const MANIFESTS = '/etc/kubernetes/manifests/';
+
+const editsManifest = ({ member, settings, registration }: MemberChange): boolean =>
+  member.manager?.kind === 'static-pod' &&
+  member.resources?.tools.kubeadm !== undefined &&
+  (settings.size > 0 || registration?.isToHttps === true);
 
 const describeSparedFiles = ({ member: { name }, installations }: MemberChange): string[] =>
   installations.flatMap(({ spares, target: { path } }) =>
@@ -77,10 +142,8 @@ function locateCaFile(changes: readonly MemberChange[]): string {
   return own?.target.path ?? `${first?.member.name}:${file?.path}`;
 }
 
-function describeRestart({ member, renewed }: MemberChange, installations: readonly Installation[]): string[] {
+function describeRestart({ member }: MemberChange, installations: readonly Installation[]): string[] {
   const { name } = member;
-  // Only kubeadm replaces files by itself.
-  if (renewed.length > 0) return [t`On ${name}, restart kube-apiserver, kube-controller-manager and kube-scheduler.`];
   if (installations.length === 0) return [];
   const files = formatSome(
     installations.map(({ target }) => target.path),

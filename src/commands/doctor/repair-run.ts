@@ -35,6 +35,8 @@ interface RunContext {
 interface RunResult {
   outcome: 'repaired' | 'failed' | 'outdated';
   notes: ReportSection[];
+  /** The host ran the step, and it failed there. A lost connection, in contrast, may come back. */
+  wouldFailAgain?: boolean;
 }
 
 /** @throws WizardError `interrupted`, and those of a CA key's passphrase */
@@ -53,7 +55,7 @@ export async function runRepair(repair: Repair, context: RunContext): Promise<Ru
     await log.beforeStep(step, repair, given);
     const event = { index, count: steps.length, host: cleanLine(step.host), text: step.text };
     onStep({ ...event, state: 'running' });
-    const { status, output } = await runner.run(step).catch((thrown: unknown) => {
+    const { status, output, isDisconnected } = await runner.run(step).catch((thrown: unknown) => {
       if (asWizardError(thrown).code !== 'interrupted') throw thrown;
       const undo = log.id === undefined ? [] : [t`Or undo it:`, formatUndoCommand(log.id)];
       const next = [t`Run the repair again to finish it.`, ...undo];
@@ -75,7 +77,11 @@ export async function runRepair(repair: Repair, context: RunContext): Promise<Ru
       };
     if (status !== 0) {
       const failure = head('bad', t`Step ${index + 1} failed, and the repair stopped there.`);
-      return { outcome: 'failed', notes: [failure, ...output.map(quoted), ...snapshots] };
+      return {
+        outcome: 'failed',
+        notes: [failure, ...output.map(quoted), ...snapshots],
+        wouldFailAgain: !isDisconnected,
+      };
     }
     await log.afterStep(step);
   }

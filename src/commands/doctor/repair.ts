@@ -6,9 +6,10 @@ import { join } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { EMPTY_EVIDENCE } from '../../doctor/diagnose-symptom.ts';
 import { nameCertificate } from '../../doctor/repair/plan/certificates.ts';
 import { NoStepsError } from '../../doctor/repair/plan/change.ts';
-import { canRepair, warnOfExpiredClients } from '../../doctor/repair/plan/index.ts';
+import type { FailingClient } from '../../doctor/repair/plan/failing.ts';
 import { type HostConsent, listOpenConsents, planRepair, type Repair } from '../../doctor/repair/plan/repair.ts';
 import { toPlan } from '../../doctor/repair/plan/to-plan.ts';
 import { waitForEarlierTask } from '../../doctor/repair/run/host-task.ts';
@@ -33,9 +34,10 @@ import {
 import type { EndpointOptions } from './options.ts';
 import { withReplaceable } from './own-files.ts';
 import { RepairLog } from './repair-log.ts';
-import { explainMissingKey, explainOtherCluster } from './repair-notes.ts';
+import { describeLeftOver, explainMissingKey, explainOtherCluster } from './repair-notes.ts';
 import { listQuestions } from './repair-questions.ts';
 import { runRepair, type StepEvent } from './repair-run.ts';
+import { addFailingClient, assertVerifiable, chooseWork, dropTriedSteps } from './repair-scope.ts';
 
 export interface RepairJob {
   /** @param words the changes, a sentence for each */
@@ -64,6 +66,15 @@ export interface RepairResult {
   given: EndpointOptions;
 }
 
+/** The client that a repair starts from. */
+export interface ClientUnderRepair {
+  transport: Transport;
+  /** '' is this computer. */
+  login: string;
+  /** @param isChanged steps have run since the last test @returns undefined if it works */
+  test(isChanged: boolean): Promise<FailingClient | undefined>;
+}
+
 /** One fault can hide another from the evidence: stopped members do not show which URLs they dial. */
 const MAX_ROUNDS = 3;
 
@@ -73,8 +84,11 @@ export function repairEndpoints(
   given: EndpointOptions,
   options: InspectOptions,
   job: RepairJob,
+  client?: ClientUnderRepair,
 ): Promise<RepairResult> {
-  return withIdleHosts(io, given, options, (hosts) => new RepairSession(io, given, hosts, options, job).run());
+  return withIdleHosts(io, given, options, (hosts) =>
+    new RepairSession(io, given, { ...hosts, client }, options, job).run(),
+  );
 }
 
 /** Connects, and waits for the step that an interrupted run has left running. */
@@ -84,6 +98,7 @@ export async function withIdleHosts<T>(
   options: InspectOptions,
   work: (hosts: { located: MemberHosts; opened: OpenedHosts }) => Promise<T>,
 ): Promise<T> {
+  if (hasNoMembers(given)) return work({ located: { members: [], hosts: [], here: new Map() }, opened: new Map() });
   const located = await locateEndpoints(io, given);
   return withHosts(io, located, options, async (opened) => {
     const hosts = [...opened.values()].filter((each): each is Transport => !(each instanceof WizardError));
@@ -93,35 +108,48 @@ export async function withIdleHosts<T>(
   });
 }
 
+/** The repair of a client may need none. */
+const hasNoMembers = ({ ssh, endpoints, clientArguments }: EndpointOptions): boolean =>
+  clientArguments !== undefined && ssh.length === 0 && !endpoints;
+
+export const gatherMembers: typeof gatherEndpoints = async (io, given, hosts, options) =>
+  hasNoMembers(given)
+    ? { evidence: { ...EMPTY_EVIDENCE, source: 'endpoints', at: Date.now() } }
+    : gatherEndpoints(io, given, hosts, options);
+
+interface Hosts {
+  located: MemberHosts;
+  opened: OpenedHosts;
+  client: ClientUnderRepair | undefined;
+}
+
 /** `outdated`: the hosts changed after the diagnosis. */
 type RoundOutcome = RepairResult['outcome'] | 'outdated';
 
 class RepairSession {
   readonly #io: CommandIo;
-  readonly #hosts: { located: MemberHosts; opened: OpenedHosts };
+  readonly #hosts: Hosts;
   readonly #options: InspectOptions;
   readonly #job: RepairJob;
   readonly #notes: ReportSection[] = [];
   /** A plan that comes again has not helped. */
   readonly #tried = new Set<string>();
+  /** These have run to their end, or to a step that would fail again. */
+  readonly #useless = new Set<string>();
   /** The files that the user was asked about. */
   readonly #asked = new Set<string>();
   readonly #log: RepairLog;
   #given: EndpointOptions;
+  /** What the last plan could not do for the failing client. */
+  #leftOver: ReportSection[] = [];
 
-  constructor(
-    io: CommandIo,
-    given: EndpointOptions,
-    hosts: { located: MemberHosts; opened: OpenedHosts },
-    options: InspectOptions,
-    job: RepairJob,
-  ) {
+  constructor(io: CommandIo, given: EndpointOptions, hosts: Hosts, options: InspectOptions, job: RepairJob) {
     this.#io = io;
     this.#given = given;
     this.#hosts = hosts;
     this.#options = options;
     this.#job = job;
-    this.#log = new RepairLog(io);
+    this.#log = new RepairLog(io, hosts.client?.login);
   }
 
   async run(): Promise<RepairResult> {
@@ -134,17 +162,19 @@ class RepairSession {
       if (result === 'declined' && outcome === 'nothing') outcome = result;
       if (result === 'nothing' || result === 'declined') break;
       outcome = result === 'outdated' ? 'failed' : result;
-      gathered = await this.#gather();
+      gathered = await this.#gather(true);
       if (result === 'failed') break;
     }
     const hasRun = outcome === 'repaired' || outcome === 'failed';
-    const after = hasRun ? await this.#withKeys(gathered, async (inspection) => inspection) : before;
-    const notes = [...this.#notes, ...explainOtherCluster(after.diagnosis, this.#given)];
+    const after = hasRun ? await this.#withKeys(gathered, async (now) => dropTriedSteps(now, this.#useless)) : before;
+    const notes = [...this.#notes, ...this.#leftOver, ...explainOtherCluster(after.diagnosis, this.#given)];
     return { outcome, before, after, notes, undoId: this.#log.id, given: this.#given };
   }
 
-  #gather(): Promise<GatheredEndpoints> {
-    return gatherEndpoints(this.#io, this.#given, this.#hosts, this.#options);
+  async #gather(isChanged = false): Promise<GatheredEndpoints> {
+    const gathered = await gatherMembers(this.#io, this.#given, this.#hosts, this.#options);
+    const evidence = addFailingClient(gathered.evidence, await this.#hosts.client?.test(isChanged));
+    return { ...gathered, evidence };
   }
 
   #locateNewCa(): string | undefined {
@@ -168,6 +198,7 @@ class RepairSession {
       names,
       evidence: withReplaceable(gathered.evidence, this.#given),
       opened: this.#hosts.opened,
+      clientTransport: this.#hosts.client?.transport,
       signal,
     };
     return withCaKeys({ ...request, connect: createConnector(io, this.#options) }, async (evidence, transports) =>
@@ -220,9 +251,8 @@ class RepairSession {
     transports: ReadonlyMap<string, Transport>,
   ): Promise<RoundOutcome | Repair | 'asked'> {
     const { diagnosis } = inspection;
-    let { evidence } = inspection;
-    const hasWork = canRepair(diagnosis) || warnOfExpiredClients(evidence).length > 0;
-    if (diagnosis.ownCluster !== undefined || !hasWork) return 'nothing';
+    let evidence = chooseWork(inspection, this.#given);
+    if (evidence === undefined) return 'nothing';
     if (await this.#askForConsents(listOpenConsents(evidence, diagnosis.findings))) return 'asked';
     try {
       let repair = planRepair(evidence, diagnosis.findings);
@@ -234,21 +264,40 @@ class RepairSession {
         repair = planRepair(evidence, diagnosis.findings);
       }
       if (repair.missingKeys.length > 0) return repair;
+      if (await this.#askForRestart(repair)) return 'asked';
+      this.#leftOver = describeLeftOver(repair, this.#given);
       if (repair.steps.length === 0 || this.#tried.has(repair.words.join())) return 'nothing';
       const { words } = repair;
       assertVerifiable(repair);
       if (!(await this.#job.acceptPlan(toPlan(repair, newCa && folder), words))) return 'declined';
       await newCa?.save();
       const context = { options: this.#options, transports, onStep: this.#job.onStep, inspection };
-      const { outcome, notes } = await runRepair(repair, { ...context, log: this.#log, given: this.#given });
+      const { outcome, notes, wouldFailAgain } = await runRepair(repair, {
+        ...context,
+        log: this.#log,
+        given: this.#given,
+      });
       this.#notes.push(...notes);
       if (outcome !== 'outdated') this.#tried.add(words.join());
+      if (outcome === 'repaired' || wouldFailAgain) this.#useless.add(words.join());
       return outcome;
     } catch (error) {
       if (!(error instanceof NoStepsError)) throw error;
       this.#notes.push(text(t`No exact steps are available. ${cleanLine(error.message)}`));
       return 'nothing';
     }
+  }
+
+  /** @returns whether the user has just agreed */
+  async #askForRestart({ program }: Repair): Promise<boolean> {
+    if (program?.restart === undefined || this.#given.restart !== undefined) return false;
+    const { title } = program;
+    const restart = await this.#job.confirm?.(
+      [t`${title} loads the changes only when it starts.`],
+      t`Restart ${title} as the last step?`,
+    );
+    this.#given = { ...this.#given, restart: restart === true };
+    return restart === true;
   }
 
   /** @returns whether the user has agreed to any */
@@ -261,13 +310,4 @@ class RepairSession {
     this.#given = { ...this.#given, replace: [...(this.#given.replace ?? []), ...agreed] };
     return agreed.length > 0;
   }
-}
-
-/** @throws NoStepsError if a member would be restarted before the previous one is known to be back */
-function assertVerifiable({ steps }: Repair): void {
-  const unchecked = steps.findIndex(({ tasks }) => tasks.length === 0);
-  if (unchecked >= 0 && steps.slice(unchecked).some(({ restarts }) => restarts))
-    throw new NoStepsError(
-      t`The members’ health cannot be checked between restarts. Install curl or etcdctl on their hosts, or pass --cacert, --cert and --key.`,
-    );
 }

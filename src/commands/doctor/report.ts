@@ -45,6 +45,8 @@ export interface ReportInput {
   name?: string;
   /** Applies the first finding's fix. Default: `--fix` of the saved cluster, if that can. */
   fixCommand?: string | undefined;
+  /** For a pasted text: checks its cause and repairs it. */
+  repairCommand?: string | undefined;
 }
 
 function findFixCommand({ evidence, diagnosis, name }: ReportInput): string | undefined {
@@ -64,7 +66,7 @@ function findUntestedError({ client, gaps }: Diagnosis): WizardError | undefined
 
 /** Prints a diagnosis. @returns 0 nothing found, 5 findings, 65 a client without an endpoint to test */
 export async function printReport(io: CommandIo, shown: ReportInput): Promise<number> {
-  const { evidence, diagnosis, next, bundle } = shown;
+  const { evidence, diagnosis, next, bundle, repairCommand } = shown;
   const matrices = buildMatrices(evidence, diagnosis.findings, CATALOGUE);
   const fixCommand = shown.fixCommand ?? findFixCommand(shown);
   const report = (full: boolean, cells?: number) =>
@@ -76,13 +78,15 @@ export async function printReport(io: CommandIo, shown: ReportInput): Promise<nu
         full,
         next,
         fixCommand,
+        repairCommand,
         environment: io.environment,
       }),
       full ? matrices : [],
       cells,
     );
   const error = findUntestedError(diagnosis);
-  if (io.flags.json) io.out(formatJsonLine({ ...withReleasedIds(diagnosis), matrices, next, ...error?.toJSON() }));
+  if (io.flags.json)
+    io.out(formatJsonLine({ ...withReleasedIds(diagnosis), matrices, next, repairCommand, ...error?.toJSON() }));
   else {
     // Not wrapped in a pipe, so that grep finds whole sentences.
     const cells = io.stdout.isTTY ? Math.min(io.stdout.columns ?? 80, 110) - 1 : undefined;

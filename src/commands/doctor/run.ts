@@ -125,7 +125,11 @@ function assertUndoOptionsFit(profile: string | undefined, options: DoctorOption
 
 /** @throws WizardError `usage` */
 function assertRepairOptionsFit(profile: string | undefined, options: DoctorOptions): void {
-  const { caKey = [], replace = [], newCa, script, ssh, fix, client, watch, bundle } = options;
+  const { caKey = [], replace = [], member = [], restart, newCa, script, ssh, fix, client, watch, bundle } = options;
+  const isOfClient = client !== undefined && fix === true;
+  if (!isOfClient && (member.length > 0 || restart))
+    throw new WizardError('usage', t`--${restart ? 'restart' : 'member'} works only with --client and --fix.`);
+  if (isOfClient && script === undefined) return;
   const flags = { 'ca-key': caKey[0], 'new-ca': newCa, replace: replace[0], script };
   const [flag] = Object.entries(flags).find(([, value]) => value !== undefined) ?? [];
   if (flag === undefined) return;
@@ -144,7 +148,7 @@ function assertClientOptionsFit(options: DoctorOptions): void {
   const { endpoints, cacert, cert, key, explain, explainFile, watch, ssh } = options;
   const others = { endpoints, cacert, cert, key, explain, 'explain-file': explainFile, watch };
   const [flag] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
-  if (flag === undefined && ssh.length <= 1) return;
+  if (flag === undefined && (ssh.length <= 1 || options.fix)) return;
   throw new WizardError(
     'usage',
     flag === undefined ? t`--client accepts only one --ssh host.` : t`Use either --client or --${flag}, not both.`,
@@ -161,11 +165,13 @@ async function diagnoseClient(io: CommandIo, profile: string | undefined, file: 
   const source = file === '-' ? { text: await readPipedConfig(io) } : { file };
   const target = { ...source, ssh: options.ssh[0], profile };
   const inspectOptions = await createInspectOptions(io, options);
-  if (options.fix) return (await import('./install-client.ts')).fixClient(io, target, inspectOptions);
+  if (options.fix) return (await import('./fix-client.ts')).fixClient(io, target, options, inspectOptions);
   const inspection = await inspectClient(io, target, inspectOptions);
-  const { evidence, diagnosis, next, tests } = inspection;
-  const isFixable = diagnosis.findings.length > 0 && tests.some(({ cluster }) => cluster !== undefined);
-  const fixCommand = isFixable ? (await import('./install-client.ts')).suggestInstall(inspection, target) : undefined;
+  const { evidence, diagnosis, next } = inspection;
+  const hasFindings = diagnosis.findings.length > 0;
+  const fixCommand = hasFindings
+    ? (await import('./client-command.ts')).suggestClientFix(inspection, target)
+    : undefined;
   const report = { evidence, diagnosis, next, fixCommand, bundle: options.bundle };
   const code = await (await import('./report.ts')).printReport(io, report);
   return code === EXIT.ok && options.strict && diagnosis.client?.verdict === 'unchecked' ? EXIT.unknown : code;
@@ -175,10 +181,11 @@ async function diagnoseClient(io: CommandIo, profile: string | undefined, file: 
 async function explainLog(io: CommandIo, { explain = '', explainFile, bundle }: DoctorOptions): Promise<number> {
   const { explainInput, listSavedClusters } = await import('./explain.ts');
   const { nameCluster, printReport } = await import('./report.ts');
-  const { suggestNextSteps } = await import('../../doctor/report/next-step.ts');
+  const { suggestNextSteps, suggestRepair } = await import('../../doctor/report/next-step.ts');
   const { evidence, diagnosis } = await explainInput(io, explain, explainFile);
   const next = suggestNextSteps({ evidence, diagnosis }, await listSavedClusters(io));
-  return printReport(io, { evidence, diagnosis: nameCluster(diagnosis, next), next, bundle });
+  const repairCommand = suggestRepair({ evidence, diagnosis }, next);
+  return printReport(io, { evidence, diagnosis: nameCluster(diagnosis, next), next, repairCommand, bundle });
 }
 
 async function watch(io: CommandIo, name: string | undefined, options: DoctorOptions): Promise<number> {

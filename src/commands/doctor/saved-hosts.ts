@@ -2,13 +2,25 @@
 import { listClientHosts } from '../../features/handoff/render/places.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
+import type { Profile } from '../../profile/schema.ts';
 import { ProfileStore } from '../../profile/store.ts';
 
-export async function listSavedHosts(io: CommandIo): Promise<ConnectHost[]> {
+async function listSavedProfiles(io: CommandIo): Promise<Profile[]> {
   const store = new ProfileStore(io.paths.config);
   const usable = (await store.list()).filter(({ problem }) => problem === undefined);
   const loaded = await Promise.all(usable.map(({ name }) => store.load(name)));
-  return loaded.flatMap(({ profile }) => listClientHosts(profile));
+  return loaded.map(({ profile }) => profile);
+}
+
+export const listSavedHosts = async (io: CommandIo): Promise<ConnectHost[]> =>
+  (await listSavedProfiles(io)).flatMap(listClientHosts);
+
+/** @returns undefined also if several saved clusters have a member on that host */
+export async function findSavedMember(io: CommandIo, { address }: ConnectHost) {
+  const [only, other] = (await listSavedProfiles(io)).flatMap(({ name: profile, hosts }) =>
+    hosts.filter((host) => host.address === address).map(({ name }) => ({ profile, name })),
+  );
+  return other === undefined ? only : undefined;
 }
 
 /** A typed user or port replaces the saved one. A name that clusters use for different hosts matches none. */

@@ -9,17 +9,19 @@ import { CLIENT } from '../../doctor/queries.ts';
 import { NoStepsError } from '../../doctor/repair/plan/change.ts';
 import { locateBackups } from '../../doctor/repair/plan/host-record.ts';
 import { describeCluster } from '../../doctor/repair/plan/repair.ts';
-import { planUndo, type Undo, type UndoState } from '../../doctor/repair/plan/undo.ts';
+import { NO_ACCESS, PROGRAM, planUndo, type Undo, type UndoState } from '../../doctor/repair/plan/undo.ts';
 import type { RepairRecord } from '../../doctor/repair/plan/undo-record.ts';
+import { nameProgramHost } from '../../doctor/repair/plan/undo-steps.ts';
 import { RepairRunner } from '../../doctor/repair/run/runner.ts';
 import { readHostState, readOwnState } from '../../doctor/repair/run/undo-state.ts';
 import { command, head, quoted, type ReportSection, text } from '../../doctor/report/sections.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { mapTransports } from './ca-keys.ts';
-import { diagnoseGathered, type EndpointsInspection, gatherEndpoints, type InspectOptions } from './inspect.ts';
+import { withClientHost } from './client.ts';
+import { diagnoseGathered, type EndpointsInspection, type InspectOptions } from './inspect.ts';
 import type { EndpointOptions } from './options.ts';
-import { type RepairJob, withIdleHosts } from './repair.ts';
+import { gatherMembers, type RepairJob, withIdleHosts } from './repair.ts';
 import { formatUndoCommand, saveRecord } from './repair-log.ts';
 
 export interface UndoResult {
@@ -36,6 +38,8 @@ interface UndoContext {
   io: CommandIo;
   record: RepairRecord;
   transports: ReadonlyMap<string, Transport>;
+  /** To the host of the client that was repaired. */
+  client: Transport | undefined;
   job: UndoJob;
   signal: AbortSignal;
 }
@@ -47,15 +51,21 @@ export function undoRepair(
   options: InspectOptions,
   job: UndoJob,
 ): Promise<UndoResult> {
-  const given = record.target;
-  return withIdleHosts(io, given, options, async (hosts) => {
-    const inspect = async () => diagnoseGathered(io, await gatherEndpoints(io, given, hosts, options));
-    const before = await inspect();
-    const transports = mapTransports(before.evidence, hosts.opened);
-    const end = await planAndRun(before, { io, record, transports, job, signal: options.signal });
-    const hasRun = end.outcome === 'undone' || end.outcome === 'partly';
-    return { ...end, after: hasRun ? await inspect() : before, given };
-  });
+  const { target, program, stages } = record;
+  // Members that the repair of a client only read are left alone.
+  const isOnlyClient = program !== undefined && stages.length === 0;
+  const given = isOnlyClient ? { ...target, ssh: [], endpoints: '', clientArguments: '' } : target;
+  const undo = (client?: Transport) =>
+    withIdleHosts(io, given, options, async (hosts) => {
+      const inspect = async () => diagnoseGathered(io, await gatherMembers(io, given, hosts, options));
+      const before = await inspect();
+      const transports = mapTransports(before.evidence, hosts.opened);
+      const end = await planAndRun(before, { io, record, transports, client, job, signal: options.signal });
+      const hasRun = end.outcome === 'undone' || end.outcome === 'partly';
+      return { ...end, after: hasRun ? await inspect() : before, given };
+    });
+  if (!program?.scripts.length) return undo();
+  return withClientHost(io, { ssh: program.ssh || undefined }, options, undo);
 }
 
 type UndoEnd = Pick<UndoResult, 'outcome' | 'notes'>;
@@ -81,7 +91,8 @@ async function planAndRun({ evidence, diagnosis }: EndpointsInspection, context:
   }
   if (undo.steps.length > 0)
     return (await job.acceptPlan(undo.plan)) ? run(undo, context) : { outcome: 'declined', notes: [] };
-  if (undo.unreached.length > 0) return { outcome: 'partly', notes: describeRest(undo.unreached, [], record) };
+  if (undo.unreached.length > 0)
+    return { outcome: 'partly', notes: describeRest(undo.unreached, [text(NO_ACCESS)], record) };
   await saveRecord(io, { ...record, isUndone: true });
   return {
     outcome: 'nothing',
@@ -89,8 +100,10 @@ async function planAndRun({ evidence, diagnosis }: EndpointsInspection, context:
   };
 }
 
-async function readStates({ record, transports, signal }: UndoContext): Promise<Map<string, UndoState>> {
+async function readStates({ record, transports, client, signal }: UndoContext): Promise<Map<string, UndoState>> {
   const states = new Map([[CLIENT, await readOwnState(record.files)]]);
+  const ofProgram = client && (await readHostState(client, record.program?.scripts ?? [], signal));
+  if (ofProgram) states.set(PROGRAM, ofProgram);
   await Promise.all(
     [...transports.values()].map(async (transport) => {
       const scripts = record.stages.filter(({ login }) => login === transport.label).flatMap((each) => each.scripts);
@@ -102,9 +115,11 @@ async function readStates({ record, transports, signal }: UndoContext): Promise<
 }
 
 /** A failed step does not keep the other hosts from getting their files back, but no member is restarted after it. */
-async function run(undo: Undo, { io, record, transports, job, signal }: UndoContext): Promise<UndoEnd> {
+async function run(undo: Undo, { io, record, transports, client, job, signal }: UndoContext): Promise<UndoEnd> {
   const { steps, stale, unreached } = undo;
-  const runner = new RepairRunner(undo, { transports, askPassphrase: async () => undefined, signal });
+  const all = new Map(transports);
+  if (client && record.program) all.set(nameProgramHost(record.program), client);
+  const runner = new RepairRunner(undo, { transports: all, askPassphrase: async () => undefined, signal });
   const progress = { ...record, stale: unique([...record.stale, ...stale.map(({ host = '' }) => host)]) };
   await saveRecord(io, progress);
   const failed = new Set<string>();
@@ -134,7 +149,18 @@ async function run(undo: Undo, { io, record, transports, job, signal }: UndoCont
   const rest = [...unreached, ...failed];
   if (rest.length > 0) return { outcome: 'partly', notes: describeRest(rest, failures, record) };
   await saveRecord(io, { ...progress, isUndone: true });
-  return { outcome: 'undone', notes: [head('ok', t`The repair was undone.`), ...describeStale(undo)] };
+  return {
+    outcome: 'undone',
+    notes: [head('ok', t`The repair was undone.`), ...describeStale(undo), ...adviseRestart(record)],
+  };
+}
+
+function adviseRestart({ program }: RepairRecord): ReportSection[] {
+  if (program?.restart === undefined) return [];
+  return [
+    text(t`${program.title} keeps what it has loaded until you restart it on its host:`),
+    command(program.restart),
+  ];
 }
 
 function describeRest(

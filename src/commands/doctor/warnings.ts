@@ -49,6 +49,7 @@ export async function readWarningSources(
 export async function addWarnings(
   gathering: Evidence | Promise<Evidence>,
   sources: WarningSources | Promise<WarningSources>,
+  first: Promise<string[]> | string[] = [],
 ): Promise<Evidence> {
   const [evidence, { options, extras }] = await Promise.all([gathering, sources]);
   const { members } = evidence;
@@ -62,5 +63,6 @@ export async function addWarnings(
   };
   // Without a client certificate no member was asked, which the report lists as a gap.
   const scope = samples.length === 0 ? { ...options, expected: undefined, recorded: undefined } : options;
-  return { ...evidence, warnings: listAllWarnings(await buildHealthReport(scope, observation, extras)).map(cleanLine) };
+  const ofHealth = listAllWarnings(await buildHealthReport(scope, observation, extras)).map(cleanLine);
+  return { ...evidence, warnings: [...(await first), ...ofHealth] };
 }

@@ -59,7 +59,7 @@ export interface WatchResult {
   seconds: number;
   rejections: Rejection[];
   /** Members have rejected each other. */
-  hasOwn: boolean;
+  membersRejectEachOther: boolean;
   /** SSH login of the first rejected client's host, if it is known. */
   login?: string;
 }
@@ -85,7 +85,8 @@ export async function watchClients(io: CommandIo, target: WatchTarget, options: 
     const gaps = evidence.gaps.map(({ host, what }) => cleanLine(`${host}: ${what}`));
     if (watched.members.length > 0 && log.list().length === 0 && evidence.members.some(hidesHangUps))
       gaps.push(t`clients that hang up during the handshake (this etcd logs them only with --log-level=debug)`);
-    if (watched.members.length > 0) return { ...watched, gaps, rejections: log.list(), hasOwn: log.hasOwn };
+    if (watched.members.length > 0)
+      return { ...watched, gaps, rejections: log.list(), membersRejectEachOther: log.membersRejectEachOther };
     if (options.signal.aborted) throw new WizardError('interrupted', 'Interrupted.');
     throw new WizardError('remote', t`Cannot read any member’s log.`, {
       why: gaps.join(' ') || t`The logs are read over SSH: add --ssh USER@HOST for each member.`,
@@ -102,7 +103,7 @@ export async function watchClients(io: CommandIo, target: WatchTarget, options: 
     ...result,
     login,
     diagnosis: { findings: seen.rejections.map(toFinding), harmless: [], unknown: { lines: [], gather: [] }, gaps },
-    next: [seen.hasOwn && first === undefined ? formatCheck(target) : test],
+    next: [seen.membersRejectEachOther && first === undefined ? formatCheck(target) : test],
   };
 }
 
@@ -199,7 +200,10 @@ async function follow(
 }
 
 /** The answer without the next step, which the app offers by a key. */
-export function describeWatch({ diagnosis, members, seconds, hasOwn }: WatchResult, full: boolean): ReportSection[] {
+export function describeWatch(
+  { diagnosis, members, seconds, membersRejectEachOther }: WatchResult,
+  full: boolean,
+): ReportSection[] {
   const { findings, gaps } = diagnosis;
   const shown = full ? findings : findings.slice(0, MAX_SHOWN);
   const silence = [
@@ -210,7 +214,7 @@ export function describeWatch({ diagnosis, members, seconds, hasOwn }: WatchResu
   ];
   const notes = [
     ...(shown.length < findings.length ? [t`… and ${findings.length - shown.length} more`] : []),
-    ...(hasOwn
+    ...(membersRejectEachOther
       ? [t`Members are also rejecting each other or their own gateway: the cluster itself has a problem.`]
       : []),
     ...gaps.map((gap) => t`Not watched: ${gap}`),
@@ -245,7 +249,7 @@ export async function runWatch(io: CommandIo, target: WatchTarget, options: Insp
       text(
         login !== undefined
           ? t`Next, find its config file and test it:`
-          : result.hasOwn && rejections.length === 0
+          : result.membersRejectEachOther && rejections.length === 0
             ? t`Next, check the cluster:`
             : t`Next, test its config file (add --ssh HOST if it is remote):`,
       ),
@@ -255,5 +259,5 @@ export async function runWatch(io: CommandIo, target: WatchTarget, options: Insp
     for (const line of formatDiagnosis([...describeWatch(result, io.flags.verbose), ...step], [], cells))
       io.out(line, 'as-is');
   }
-  return rejections.length > 0 || result.hasOwn ? EXIT.findings : EXIT.ok;
+  return rejections.length > 0 || result.membersRejectEachOther ? EXIT.findings : EXIT.ok;
 }

@@ -28,6 +28,7 @@ const REPLACE_MEMBER = 'etcd-wizard member replace PROFILE NAME';
 export const REPLACE_WITH_PROFILE = ifOthersHealthy(REPLACE_MEMBER);
 /** Wipes one node's data and keeps its configuration. */
 export const WIPE_TALOS = 'talosctl -n NODE reset --system-labels-to-wipe=EPHEMERAL --graceful=false --reboot';
+export const RESCUE = ifQuorumLost('etcd-wizard rescue PROFILE');
 export const RESTORE_WITH_PROFILE = ifQuorumLost('etcd-wizard snapshot restore PROFILE FILE');
 
 export const REJOIN_REMEDIES: Cause['remedies'] = {
@@ -110,17 +111,12 @@ export const LOST_HOST_REMEDIES: Cause['remedies'] = {
   'profile-without-majority': {
     instructions: [
       t`More than half of the members must be running. Start their hosts and wait: no data is lost this way.`,
-      t`If a host is permanently gone, replace it with a new one in the profile and run the doctor again.`,
       ifQuorumLost(
-        t`If etcd can no longer start on most hosts, take a snapshot from a remaining member and restore it on all hosts. Changes that member had not yet received are lost; "snapshot save" shows its last revision.`,
+        t`If most hosts are gone for good, rescue the cluster from a remaining member. Writes that it had not received are lost.`,
       ),
       ifQuorumLost(t`If no member is left, restore the latest snapshot: all later changes are lost.`),
     ],
-    commands: [
-      'etcd-wizard health PROFILE --once',
-      ifQuorumLost('etcd-wizard snapshot save PROFILE'),
-      RESTORE_WITH_PROFILE,
-    ],
+    commands: [RESCUE, 'etcd-wizard health PROFILE --once', RESTORE_WITH_PROFILE],
   },
 };
 

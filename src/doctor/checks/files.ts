@@ -4,7 +4,7 @@ import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import type { Observation, Verdict } from '../causes/types.ts';
-import type { Evidence, FileEvidence, FileRole } from '../evidence.ts';
+import type { Evidence, FileEvidence, FileRole, MemberEvidence } from '../evidence.ts';
 import { CLIENT, findMember, formatFile, formatSide, formatTime, memoize } from '../queries.ts';
 import { getEtcdVersion } from './settings.ts';
 
@@ -34,14 +34,49 @@ const listFiles = ({ client, members }: Evidence): Placed[] => [
     const file = client?.[kind];
     return file === undefined ? [] : { host: CLIENT, kind, file };
   }),
-  ...members.flatMap(({ name, files }) =>
-    (Object.entries(files) as [FileRole, FileEvidence][]).map(([role, file]) => ({
-      host: name,
+  ...members.flatMap((member) =>
+    (Object.entries(listLoadedFiles(member)) as [FileRole, FileEvidence][]).map(([role, file]) => ({
+      host: member.name,
       kind: KINDS[role],
       file,
     })),
   ),
 ];
+
+/** etcd generates an auto-tls pair anew unless both of its files exist. */
+const listAutoTlsPairs = ({ autoTlsFiles = {} }: MemberEvidence) =>
+  PAIRS.flatMap(([, certificateRole, keyRole]) => {
+    const [certificate, key] = [autoTlsFiles[certificateRole], autoTlsFiles[keyRole]];
+    return certificate?.exists && key?.exists ? { certificateRole, keyRole, certificate, key } : [];
+  });
+
+function listLoadedFiles(member: MemberEvidence): MemberEvidence['files'] {
+  const files = { ...member.files };
+  for (const { certificateRole, keyRole, certificate, key } of listAutoTlsPairs(member))
+    Object.assign(files, { [certificateRole]: certificate, [keyRole]: key });
+  return files;
+}
+
+/** The files of each auto-tls pair that etcd cannot load. */
+export const listBrokenAutoTlsFiles = (member: MemberEvidence): FileEvidence[] =>
+  listAutoTlsPairs(member).flatMap(({ certificate, key }) => {
+    const host = member.name;
+    const problem =
+      findProblem({ host, kind: 'certificate', file: certificate }) ??
+      findProblem({ host, kind: 'key', file: key }) ??
+      comparePair(certificate, key);
+    return problem === undefined ? [] : [certificate, key];
+  });
+
+/** `not-examined`: the doctor could not read the file, parse its key, or test the access of etcd's user. */
+export function getFileState(member: MemberEvidence, role: FileRole): 'good' | 'bad' | 'not-examined' {
+  const file = listLoadedFiles(member)[role];
+  if (file === undefined) return 'not-examined';
+  if (findProblem({ host: member.name, kind: KINDS[role], file }) !== undefined) return 'bad';
+  const user = member.container?.user ?? member.notRunning?.user ?? 'root';
+  const isAccessKnown = user === 'root' || member.resources?.reader !== undefined;
+  return file.form === undefined || file.key?.unread || !isAccessKnown ? 'not-examined' : 'good';
+}
 
 /** All file problems are proved, because the content shows them. */
 export const checkFiles = memoize((evidence: Evidence): Verdict[] => {
@@ -201,14 +236,14 @@ function findCertificateProblem(file: FileEvidence, kind: 'certificate' | 'ca'):
   const { blocks = [], certificates, malformed = [] } = file;
   const isOther = (label: string): boolean => OTHER_LABELS.test(label);
   // NewCertPool takes every block for a certificate, X509KeyPair skips the others.
-  const hasOwn =
+  const membersRejectEachOther =
     kind === 'ca' ? blocks.every((label) => label === 'CERTIFICATE' || isOther(label)) : blocks.includes('CERTIFICATE');
-  if (!hasOwn && kind === 'certificate' && blocks.some(isOther))
+  if (!membersRejectEachOther && kind === 'certificate' && blocks.some(isOther))
     return [
       'certificate-not-pem',
       t`contains ${formatBlocks(file)}, a label that only OpenSSL reads; Go requires "CERTIFICATE"`,
     ];
-  if (!hasOwn)
+  if (!membersRejectEachOther)
     return [
       'wrong-file-content',
       t`is configured as the ${kind === 'ca' ? t`CA file` : t`certificate`} but contains ${formatBlocks(file)}`,
@@ -221,10 +256,14 @@ function findCertificateProblem(file: FileEvidence, kind: 'certificate' | 'ca'):
 const listPairs = ({ client, members }: Evidence): { host: string; certificate: FileEvidence; key: FileEvidence }[] =>
   [
     { host: CLIENT, certificate: client?.certificate, key: client?.key },
-    ...members.flatMap(({ name: host, files }) => [
-      { host, certificate: files['server-cert'], key: files['server-key'] },
-      { host, certificate: files['peer-cert'], key: files['peer-key'] },
-    ]),
+    ...members.flatMap((member) => {
+      const files = listLoadedFiles(member);
+      return PAIRS.map(([, certificate, key]) => ({
+        host: member.name,
+        certificate: files[certificate],
+        key: files[key],
+      }));
+    }),
   ].flatMap(({ host, certificate, key }) => (certificate && key ? { host, certificate, key } : []));
 
 /** Go compares the key with the first certificate. If a later one of the file matches, the order is wrong. */

@@ -192,9 +192,9 @@ function findOwner({ presented, presenter }: Handshake, evidence: Evidence): str
   if (owner === undefined || others.length > 0 || owner.name === presenter) return undefined;
   // Equal names do not prove a copy: that member may have its own certificates, with other keys.
   const own = listOwnCertificates(evidence, owner);
-  const hasOwn =
+  const membersRejectEachOther =
     own.length > 0 && own.every((each) => each.publicKey !== leaf.publicKey && isValidForMember(each, owner));
-  return hasOwn ? undefined : owner.name;
+  return membersRejectEachOther ? undefined : owner.name;
 }
 
 const isValidForMember = (leaf: CertificateInfo, { peerUrl = '', clientUrl = '' }: MemberEvidence): boolean =>

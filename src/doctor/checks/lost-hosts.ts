@@ -69,3 +69,11 @@ export function findLostHosts(evidence: Evidence): Recovery | undefined {
   const isDecided = hasQuorum || (isInspected && members.length - blank.length < getQuorum(members.length));
   return blank.length > 0 && isDecided ? describe('reinstalled', blank) : undefined;
 }
+
+/** @returns the unreachable hosts, if the others are too few for a quorum and one of them may have the data */
+export function listHostsToGiveUp(evidence: Evidence): string[] {
+  const lost = findLostHosts(evidence);
+  if (lost?.problem !== 'unreachable' || lost.others !== 'no-quorum') return [];
+  const left = evidence.members.filter(({ name, isReinstalled }) => !isReinstalled && !lost.hosts.includes(name));
+  return left.length > 0 && left.length < getQuorum(evidence.members.length) ? lost.hosts : [];
+}

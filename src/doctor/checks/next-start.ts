@@ -11,15 +11,16 @@ import { getMemberList, getSettingUrls, isReachableAt } from '../queries.ts';
 export function listStartProblems(evidence: Evidence, member: MemberEvidence): StartProblem[] {
   const { nextStart, process, sample } = member;
   if (nextStart === undefined) return [];
-  const { next, running } = nextStart;
+  const { next, copies = [], running } = nextStart;
   const version = process?.version ?? sample?.version;
   const others = process ? [] : evidence.members.map((each) => ({ version: each.process?.version }));
-  return findStartProblems(next, {
+  const expectations = {
     running: running && { ...running, ...(running.settings ? {} : observeSettings(evidence, member)), version },
     planned: [...others, ...(process ? [] : readLastStart(evidence, member))],
     data: describeData(evidence, member),
     isAlone: evidence.members.length === 1 && listKnownMembers(evidence).length === 1,
-  });
+  };
+  return [next, ...copies].flatMap((each) => findStartProblems(each, expectations));
 }
 
 /** A reboot does the same as a restart, so the report names the worst problem of each running member. */

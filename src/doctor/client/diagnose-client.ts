@@ -8,6 +8,7 @@ import type { Cause } from '../causes/types.ts';
 import type { ClientSummary, Diagnosis, Finding, FixTrial } from '../types.ts';
 import { type ClientTest, FILE_ROLES } from './evidence.ts';
 import { formatProbeAddress, type Remedy, ROLE_NAMES } from './failure.ts';
+import { formatRestart } from './restart.ts';
 import { CHECKS, type FailureGroup, groupFailures, listOutcomes, type Outcome } from './run-checks.ts';
 import type { Trial } from './trial.ts';
 import type { ClientChange, ClientConfig } from './types.ts';
@@ -82,7 +83,13 @@ function createFinding(group: FailureGroup, causes: readonly Cause[], trial: Tri
         words: [cleanLine(words)],
         commands: (fix.commands ?? []).map(cleanLine),
         ...(trial?.isHelpful && { edits, trial: summarizeTrial(trial, config.program) }),
-        ...(needsRestart && service && { restart: service.restart }),
+        ...(needsRestart &&
+          service && {
+            restart: formatRestart(
+              test,
+              edits.map((edit) => edit.file),
+            ),
+          }),
       },
     },
   ];

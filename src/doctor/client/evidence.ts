@@ -33,7 +33,7 @@ export interface ClientTest {
   /** What comes before a command that needs root there: "sudo ". */
   sudo: string;
   /** Set if the client runs as a service there. */
-  service?: { restart: string; user?: string; group?: string } | undefined;
+  service?: { restart: string; reload?: string; user?: string; group?: string } | undefined;
   account: ClientAccount;
   /** Sentences about what could not be checked. */
   gaps: string[];

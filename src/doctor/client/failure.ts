@@ -67,7 +67,9 @@ export const hasUsage = ({ extendedKeyUsage: usages = [] }: CertificateInfo, usa
 
 /** A path for a new file beside the client's others, which overwrites none that was seen. */
 export function choosePath({ files, nearby, folder }: ClientTest, name: string): string {
-  const beside = [files.certificate, files.ca].find((file) => file?.exists && !isBlockedAtFolder(file));
+  const existing = [files.certificate, files.ca].find((file) => file?.exists && !isBlockedAtFolder(file));
+  // Keys do not belong among units and manifests. The CA file may be one that the same fix creates.
+  const beside = existing ?? (/\/(?:systemd\/system|manifests)\b/.test(folder) ? files.ca : undefined);
   const { name: stem, ext } = posix.parse(name);
   const taken = new Set([...Object.values(files), ...nearby].flatMap(({ exists, path }) => (exists ? path : [])));
   for (let count = 1; ; count++) {

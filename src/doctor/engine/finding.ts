@@ -98,9 +98,13 @@ export function addEvidence(finding: Finding, { evidence }: Pick<RuleMatch, 'evi
   finding.evidence = unique([...finding.evidence, ...evidence.map(clean)]).slice(0, MAX_EVIDENCE);
 }
 
-/** Replaces addresses by member names. Loopback names no host beside others. */
+/** Replaces addresses by member names, in the members' order. Loopback names no host beside others. */
 export function nameMembers(hosts: readonly string[], evidence: Evidence): string[] {
   const named = hosts.map((host) => findMemberAt(evidence, host)?.name ?? host);
   const known = unique(named.filter((name) => !isLoopback(name)));
-  return known.length > 0 ? known : [...hosts];
+  if (known.length === 0) return [...hosts];
+  const members = evidence.members.map(({ name }) => name).filter((name) => known.includes(name));
+  // The client and unknown addresses keep their places.
+  const ordered = unique(members);
+  return known.map((name) => (members.includes(name) ? (ordered.shift() ?? name) : name));
 }

@@ -174,8 +174,8 @@ function fillCommand(command: string, { evidence, member, files, said }: Known):
   if (evidence.source === 'lines' && runsWithPodman(evidence.lines))
     text = text.replace(/\bdocker (?=[a-z])/g, 'podman ');
   if (evidence.source === 'lines' && runsWithDocker(evidence.lines)) text = toDocker(text);
-  if (member?.login && text.startsWith('scp '))
-    text = ['scp', ...listRouteOptions(member.login.ssh), text.slice('scp '.length)].join(' ');
+  if (member?.login && text.startsWith('ssh -p '))
+    text = ['ssh', ...listRouteOptions(member.login.ssh), text.slice('ssh '.length)].join(' ');
   return text.replace(SLOT, (_, index: string) => values[Number(index)] ?? '');
 }
 

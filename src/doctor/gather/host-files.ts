@@ -37,6 +37,10 @@ export class FileReport {
   get missingUser(): string | undefined {
     return this.#records.find(({ key }) => key === 'nouser')?.fields[0];
   }
+  /** The lines of each whole log that name the members, packed. */
+  get memberEntries(): { data: Buffer }[] {
+    return this.#records.filter(({ key }) => key === 'entries');
+  }
   get logs(): { name: string; kind: string; data: Buffer }[] {
     return this.#records
       .filter(({ key }) => key === 'log')

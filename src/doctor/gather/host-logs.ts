@@ -37,7 +37,7 @@ const MEMBER_ENTRIES = [
   /: (?:added|updated) member ([\da-f]{1,16}) \[(.{1,500}?)\] /,
 ];
 
-export function listLoggedPeers(logs: FileReport['logs']): { id: string; peerUrls: string[] }[] {
+export function listLoggedPeers(logs: readonly { data: Buffer }[]): { id: string; peerUrls: string[] }[] {
   const peers = new Map<string, { id: string; peerUrls: string[] }>();
   for (const { data } of logs) {
     // The newest file comes first. Older ones may be of an earlier cluster.

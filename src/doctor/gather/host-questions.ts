@@ -5,6 +5,7 @@ import { unique, uniqueBy } from '../../base/unique.ts';
 import { type EtcdInstance, type FileLocation, getSetting, isConflicting } from '../../hosts/discovery/instances.ts';
 import type { Discovery, EtcdService } from '../../hosts/discovery/types.ts';
 import { FILE_FLAGS } from '../files/flags.ts';
+import type { FileRole } from '../files/types.ts';
 
 export type HostQuestion = readonly [kind: string, value: string, ...more: string[]];
 
@@ -56,11 +57,13 @@ export function getTestUser({
     if (container) return uid === undefined || gid === undefined ? undefined : toTestUser(uid, gid, groups);
     return { name: user, ...(uid !== undefined && gid !== undefined && { ids: `${uid} ${gid}`, groups }) };
   }
-  const { user, dynamicUser, capabilities = '' } = manager?.launch ?? {};
+  const { user, groups, dynamicUser, capabilities = '' } = manager?.launch ?? {};
   if (container) {
     const [, uid, gid = '0'] = /^(\d+)(?::(\d+))?$/.exec(user ?? '') ?? [];
-    const own = manager?.owner !== undefined || manager?.container?.hasOwnUsers !== false;
-    return uid === undefined || Number(uid) === 0 || own ? undefined : toTestUser(Number(uid), Number(gid), '');
+    const hasHostIds =
+      manager?.kind === 'static-pod' || (manager?.owner === undefined && manager?.container?.hasOwnUsers === false);
+    if (uid === undefined || Number(uid) === 0 || !hasHostIds) return undefined;
+    return toTestUser(Number(uid), Number(gid), groups);
   }
   const trial = user !== undefined && user !== '' && user !== 'root' && user !== '0';
   return trial && !dynamicUser && !/CAP_DAC_/.test(capabilities) ? { name: user } : undefined;
@@ -79,7 +82,9 @@ function listFileQuestions(etcd: EtcdInstance): HostQuestion[] {
     inside === undefined || (kind === 'data' && from !== undefined)
       ? [kind, path]
       : [kind, path, inside, ...(from === undefined ? [] : [from])];
-  const files = listFiles(etcd).map(({ place, secret }) => asked(secret ? 'key' : 'public', place));
+  const files = [...listFiles(etcd), ...listAutoTlsFiles(etcd)].map(({ place, secret }) =>
+    asked(secret ? 'key' : 'public', place),
+  );
   const folders = ['data-dir', 'wal-dir'].flatMap((flag) => locateSetting(etcd, flag) ?? []);
   const all = [...files, ...folders.map((place) => asked('data', place))];
   return uniqueBy(all, (each) => each.join('\t'));
@@ -94,11 +99,38 @@ function listResourceQuestions(etcd: EtcdInstance): HostQuestion[] {
     ...folders.map((folder): HostQuestion => ['nearby', folder]),
     ...onHost.map(({ place }): HostQuestion => ['linked', place.path]),
     ['users', ''],
+    ['entries', ''],
     ...['etcdctl', 'curl', 'kubeadm'].map((name): HostQuestion => ['tool', name, posix.resolve('/', beside)]),
   ];
 }
 
-export const listFiles = (etcd: EtcdInstance) =>
+export interface MemberFile {
+  role: FileRole;
+  place: FileLocation;
+  secret: boolean;
+}
+
+const AUTO_TLS = [
+  { folder: 'client', prefix: '', roles: ['server-cert', 'server-key'] },
+  { folder: 'peer', prefix: 'peer-', roles: ['peer-cert', 'peer-key'] },
+] as const;
+
+/** The pairs that etcd generates for itself. It reads them only at its start, so they matter only if it is stopped. */
+export function listAutoTlsFiles(etcd: EtcdInstance): MemberFile[] {
+  const dataDir = getSetting(etcd, 'data-dir');
+  if (etcd.process !== undefined || locateSetting(etcd, 'data-dir') === undefined) return [];
+  return AUTO_TLS.flatMap(({ folder, prefix, roles: [certificate, key] }) => {
+    const isOn = /^(?:1|t|true)$/i.test(getSetting(etcd, `${prefix}auto-tls`));
+    if (!isOn || getSetting(etcd, `${prefix}cert-file`) !== '') return [];
+    const locate = (name: string) => etcd.locate(posix.join(dataDir, 'fixtures', folder, name));
+    return [
+      { role: certificate, place: locate('cert.pem'), secret: false },
+      { role: key, place: locate('key.pem'), secret: true },
+    ];
+  });
+}
+
+export const listFiles = (etcd: EtcdInstance): MemberFile[] =>
   FILE_FLAGS.flatMap(([role, flag, secret]) => {
     const place = locateSetting(etcd, flag);
     return place === undefined ? [] : [{ role, place, secret: secret === true }];

@@ -23,10 +23,12 @@ import {
   encodeQuestions,
   getTestUser,
   type HostQuestion,
+  listAutoTlsFiles,
   listFiles,
   listOwnLogs,
   listQuestions,
   locateSetting,
+  type MemberFile,
 } from './host-questions.ts';
 import { DEFAULT_QUESTIONS } from './lookups.ts';
 import { buildMemberEvidence, describeOther } from './member-evidence.ts';
@@ -177,28 +179,31 @@ function buildFiles(
   etcd: EtcdInstance,
   seen: FileReport,
   gap: (what: string) => void,
-): Pick<MemberEvidence, 'files' | 'dataDir'> {
-  const files = Object.fromEntries(
-    listFiles(etcd).map(({ role, place: { path, inside, from }, secret }) => {
-      const file = (secret ? buildKeyFile : buildPublicFile)(seen, path);
-      return [role, inside === undefined ? file : { ...file, inside: { path: inside, mounted: from !== undefined } }];
-    }),
-  );
+): Pick<MemberEvidence, 'files' | 'autoTlsFiles' | 'dataDir'> {
+  const build = ({ role, place: { path, inside, from }, secret }: MemberFile) => {
+    const file = (secret ? buildKeyFile : buildPublicFile)(seen, path);
+    return [role, inside === undefined ? file : { ...file, inside: { path: inside, mounted: from !== undefined } }];
+  };
+  const generated = listAutoTlsFiles(etcd).map(build);
+  const files = {
+    files: Object.fromEntries(listFiles(etcd).map(build)),
+    ...(generated.length > 0 && { autoTlsFiles: Object.fromEntries(generated) }),
+  };
   const [folder, wal] = ['data-dir', 'wal-dir'].map((flag) => locateSetting(etcd, flag)?.path);
   const unseen = [folder, wal].find(
     (path) => path !== undefined && (seen.has('hidden', path) || seen.has('unreadable', path)),
   );
   if (folder === undefined || unseen !== undefined) {
     gap(t`etcd’s data was not checked${unseen === undefined ? '' : t`: ${unseen} is unreadable`}`);
-    return { files };
+    return files;
   }
   const dataDir = buildDataDir(seen, folder);
   const hasWal = dataDir.hasWal || (wal !== undefined && buildDataDir(seen, wal).hasWal);
-  return { files, dataDir: { ...dataDir, hasWal } };
+  return { ...files, dataDir: { ...dataDir, hasWal } };
 }
 
 const readResources = (seen: FileReport) => ({
-  peers: listLoggedPeers(seen.logs),
+  peers: listLoggedPeers(seen.memberEntries),
   nearby: listNearbyFiles(seen),
   tools: Object.fromEntries(seen.list('tool').flatMap(([name = '', path]) => (path ? [[name, path]] : []))),
 });

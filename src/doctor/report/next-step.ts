@@ -7,7 +7,9 @@ import type { Family } from '../causes/types.ts';
 import { CLIENTS } from '../client/read/clients.ts';
 import { NOT_SHOWN } from '../context/all-clear.ts';
 import { findCause } from '../engine/finding.ts';
-import type { Evidence, LogLine } from '../evidence.ts';
+import type { Evidence, LogLine, ManagerKind } from '../evidence.ts';
+import { rejectsClient } from '../queries.ts';
+import { isFixable } from '../repair/plan/causes.ts';
 import type { Certainty, Diagnosis } from '../types.ts';
 import { ASK_FOR_TARGET, findSavedClusters, type SavedCluster, suggestCommands } from './suggest-commands.ts';
 
@@ -30,9 +32,6 @@ const OF_CONNECTION: readonly Family[] = [
   'network',
   'access',
 ];
-
-const rejectsClient = ({ program, side, port }: LogLine): boolean =>
-  program === 'etcd' && side === 'acceptor' && port !== 'peer';
 
 const isOfClient = (line: LogLine): boolean =>
   rejectsClient(line) || (line.program !== 'etcd' && line.side === 'dialler' && line.error !== '');
@@ -67,6 +66,27 @@ export function suggestNextSteps(explained: Explained, saved: readonly SavedClus
     ? findSavedClusters(evidence, saved).map((name) => `etcd-wizard doctor ${quote(name)} --watch`)
     : [];
   return [...watches, suggestClientCheck(evidence), ...inspections.filter((each) => each !== ASK_FOR_TARGET)];
+}
+
+/** What issues or manages etcd's files itself, or runs where a repair cannot log in. */
+const OUT_OF_REACH: readonly ManagerKind[] = ['pod', 'k3s', 'k0s', 'talos', 'snap', 'windows'];
+
+/** The one command that checks a pasted error's cause and repairs it. @param next as `suggestNextSteps` */
+export function suggestRepair({ evidence, diagnosis }: Explained, next: readonly string[]): string | undefined {
+  const [first] = diagnosis.findings;
+  const step = next.find((each) => !each.endsWith(' --watch'));
+  if (first === undefined || step === undefined || !isFixable(first.id)) return undefined;
+  const isOutOfReach = OUT_OF_REACH.some((kind) => kind === evidence.manager?.kind);
+  if (step.includes(' --client ')) return evidence.manager?.kind === 'pod' ? undefined : `${step} --fix`;
+  if (isOutOfReach) return undefined;
+  if (step === ASK_FOR_TARGET) return 'etcd-wizard doctor --ssh USER@HOST --fix';
+  return `${step} --fix`;
+}
+
+export function explainRepair(repair: string): string {
+  if (repair.includes(' --client - ')) return t`To check and repair it, run this and paste the client’s command line:`;
+  if (repair.includes(' --client ')) return t`To check and repair the client (if remote, add --ssh HOST):`;
+  return t`To check and repair it (shows the plan first):`;
 }
 
 export const isFoundClient = (step: string): boolean => / --client .* --ssh /.test(step);

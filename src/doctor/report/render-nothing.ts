@@ -4,7 +4,7 @@ import { t } from '../../base/language.ts';
 import { showsHealth } from '../context/all-clear.ts';
 import { reportWorkingClient } from './render-client.ts';
 import { countWarnings, reportWarnings } from './render-warnings.ts';
-import { head, type ReportInput, type ReportSection } from './sections.ts';
+import { command, head, type ReportInput, type ReportSection, text } from './sections.ts';
 
 /** States how much was checked: a clean result from three lines means little. */
 export function reportNothingFound(input: ReportInput): ReportSection[] {
@@ -47,3 +47,6 @@ export function reportNothingFound(input: ReportInput): ReportSection[] {
     ...reportWarnings(input),
   ];
 }
+
+export const reportWorkingCommand = ({ workingCommand }: ReportInput['diagnosis']): ReportSection[] =>
+  workingCommand ? [text(t`On ${workingCommand.host}, these settings work:`), command(workingCommand.command)] : [];

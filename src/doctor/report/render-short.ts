@@ -9,12 +9,12 @@ import { describeRepair } from '../fix/repair.ts';
 import type { Finding } from '../types.ts';
 import { findFatalLine, reportFatalLine } from './fatal-line.ts';
 import { countSectionLines, fitSections, listBeginnings } from './fit-sections.ts';
-import { CHECK_CLIENT, explainNextStep, isFoundClient } from './next-step.ts';
+import { CHECK_CLIENT, explainNextStep, explainRepair, isFoundClient } from './next-step.ts';
 import { isComplete } from './placeholders.ts';
 import { looksOnly } from './read-only.ts';
 import { listCheckForms, reportAssumptions, reportSource } from './render-client.ts';
 import { reportCommand, reportFileChange, reportTrial, summarizeSteps } from './render-fix.ts';
-import { reportNothingFound } from './render-nothing.ts';
+import { reportNothingFound, reportWorkingCommand } from './render-nothing.ts';
 import { reportOwnCluster } from './render-own-cluster.ts';
 import {
   BLANK,
@@ -70,10 +70,12 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
   const fatal = findFatalLine(input.evidence, finding.hosts);
   const isQuoted = fatal !== undefined && evidence[0]?.includes(fatal.error || fatal.message);
   const facts = listFactForms(isQuoted ? undefined : evidence[0]).map((each) => [quoted(each)]);
-  const { least, exact, partial, whole, look } = listFixForms(finding, input);
+  const hasWorkingCommand = finding.fix.commands.some((each) => each === input.diagnosis.workingCommand?.command);
+  const advised = hasWorkingCommand ? { ...finding, fix: { ...finding.fix, commands: [] } } : finding;
+  const { least, exact, partial, whole, look } = listFixForms(advised, input);
   // Running the doctor without a target does not check this finding.
   const isConfirmable = certainty === 'possible' || (certainty === 'likely' && input.next?.[0] !== ASK_FOR_TARGET);
-  const next = isConfirmable ? reportNextStep(input, finding) : [];
+  const next = isConfirmable || input.repairCommand ? reportNextStep(input, finding) : [];
   // An inspection has just read the certificates itself.
   const looks = look.filter((each) => input.evidence.source === 'lines' || !each.startsWith('openssl '));
   // The user has just read a short paste, so the fix matters more than a quote from it.
@@ -100,7 +102,8 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
       blank: [],
       fix: isOpen ? [] : least.sections,
       trial: [],
-      next: isOpen ? next : [],
+      working: [],
+      next: isOpen || input.repairCommand ? next : [],
       others: [],
       more: footer(least.rest),
     },
@@ -113,13 +116,15 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
       { change: reportChangedSetting(finding, input) },
       others[0] && { others: [text(t`Also: ${formatTitle(others[0])}`)] },
       wholeFix,
-      !isOpen && { next: looks.slice(0, 1).map((each) => ({ ...command(each), item: t`Inspect:` })) },
+      !isOpen &&
+        !input.repairCommand && { next: looks.slice(0, 1).map((each) => ({ ...command(each), item: t`Inspect:` })) },
       next.length > 0 && { next },
       { gap: reportGaps(input) },
       { blank: [BLANK] },
     ],
     // A client's exact fix and its reason matter more than the last line.
     [
+      hasWorkingCommand && { working: reportWorkingCommand(input.diagnosis) },
       exact && client && { fix: exact.slice(0, 1) },
       exact && { fix: exact, more: [] },
       briefFacts[0],
@@ -232,7 +237,8 @@ function listFixForms(finding: Finding, { fixCommand, offersFix, evidence, catal
 }
 
 /** Without a command of this program, the check that the catalog has for the finding. */
-function reportNextStep({ next: [first] = [] }: ReportInput, finding?: Finding): ReportSection[] {
+function reportNextStep({ next: [first] = [], repairCommand }: ReportInput, finding?: Finding): ReportSection[] {
+  if (repairCommand !== undefined) return [text(explainRepair(repairCommand)), command(repairCommand)];
   if (first !== undefined && !first.startsWith('etcd-wizard adopt '))
     return [text(explainNextStep(first, finding?.certainty)), command(first)];
   const check = finding?.certainty === 'possible' ? finding.decide?.[0] : undefined;
@@ -320,11 +326,13 @@ function answerNothingFound(input: ReportInput): ReportSection[] {
       blank: [],
       next: step === undefined ? [] : [text(explainNextStep(step, 'clear')), command(step)],
       clients: [],
+      working: [],
       more: [more(t`Details`)],
     },
     [
       ...clients.map((_, index) => ({ clients: clients.slice(0, index + 1) })),
       { gap: reportGaps(input) },
+      { working: reportWorkingCommand(input.diagnosis) },
       ...(client === undefined ? [] : listCheckForms(client).map((checks) => ({ checks }))),
       past[0] !== undefined && { note: [text(t`No longer applies: ${past[0]}`)] },
       calm && { note: [text(t`Usually harmless: ${calm.title}.`)] },

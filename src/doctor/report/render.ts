@@ -17,6 +17,7 @@ import { reportClientDetails, reportSource } from './render-client.ts';
 import { reportFix } from './render-fix.ts';
 import { reportNothingFound } from './render-nothing.ts';
 import { reportOwnCluster } from './render-own-cluster.ts';
+import { withRescue } from './render-rescue.ts';
 import { buildShortAnswer } from './render-short.ts';
 import { withUnchecked } from './render-unchecked.ts';
 import { withUnfinished } from './render-unfinished.ts';
@@ -34,7 +35,7 @@ import {
 
 export function buildReportSections(input: ReportInput): ReportSection[] {
   const report = withUnchecked(input, input.full ? buildFullReport : buildShortAnswer);
-  return withUnfinished(report, input).map((section) => {
+  return withUnfinished(withRescue(report, input), input).map((section) => {
     if (section.kind === 'blank' || section.kind === 'more' || section.kind === 'code') return translateLabel(section);
     const isQuoted = section.kind === 'text' && (section.isQuoted || QUOTED.has(section.label ?? ''));
     const named = isQuoted ? section : { ...section, text: nameProgram(section.text, input.environment) };

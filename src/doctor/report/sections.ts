@@ -15,6 +15,8 @@ export interface ReportInput {
   next?: readonly string[];
   /** The command that fixes the first finding automatically. */
   fixCommand?: string | undefined;
+  /** For a pasted text: the command that checks its cause and repairs it. */
+  repairCommand?: string | undefined;
   /** The front end offers that fix itself, by a key or a menu entry. */
   offersFix?: boolean;
   /** What precedes the short answer, and counts toward its length. */

@@ -5,6 +5,7 @@ import { FORMATS, HANDOFFS, type HandoffKind } from '../../profile/handoffs.ts';
 import type { CliCommand } from '../../runner/cli-command.ts';
 import type { AnsibleOptions } from './ansible.ts';
 import type { HandoffOptions } from './check.ts';
+import type { runProgramHandoff } from './program.ts';
 
 const KINDS: Record<HandoffKind, { description: string; install?: string; lines: string[] }> = {
   etcdctl: {
@@ -93,6 +94,22 @@ export function defineHandoffCommands(handoff: CliCommand): void {
     if (kind === 'etcdctl')
       command.option('--user <login>', 'with --install: also install a certificate for this user on the members');
   }
+  handoff
+    .command('program')
+    .profileArgument()
+    .description('a certificate for any other program: three files on this computer or on a host')
+    .accessOptions()
+    .requiredOption('--client <name>', 'name of the client; added to the profile if it is new')
+    .option('--prefix <prefix>', 'limit a new client to the keys with this prefix')
+    .option('--out <folder>', 'folder on this computer; default: ./etcd-NAME')
+    .option('--host <host>', 'install the files on a member or user@host instead')
+    .examples(
+      'etcd-wizard handoff program homelab --client my-app',
+      'etcd-wizard handoff program homelab --client my-app --prefix /my-app/ --host pi@app1',
+    )
+    .runs(async (io, profile: string, options: Parameters<typeof runProgramHandoff>[2]) =>
+      (await import('./program.ts')).runProgramHandoff(io, profile, options),
+    );
   handoff
     .command('ansible')
     .profileArgument()

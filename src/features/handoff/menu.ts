@@ -56,10 +56,23 @@ function buildConnectMenu({ io, services, prompter }: MenuTools, name: string): 
     const controlPlaneEndpoint = program === 'kubeadm' ? await askEndpoint(prompter, profile, hosts) : undefined;
     if (controlPlaneEndpoint !== BACK) await connectOperation.run(io, name, { program, hosts, controlPlaneEndpoint });
   };
+  const connectOther = async () => {
+    const answers: string[] = [];
+    for (const question of [t`Name`, t`Key prefix (blank for all keys)`, t`Its host (blank for this computer)`]) {
+      const typed = (await prompter.text(question)).trim();
+      if (typed === BACK) return;
+      answers.push(typed);
+    }
+    const [client = '', prefix, host] = answers;
+    await (await import('./program.ts')).runProgramHandoff(io, name, { client, prefix, host });
+  };
   const programs = HANDOFFS.filter((kind) => kind !== 'dns');
   return {
     title: t`What will use the cluster?`,
-    entries: () => programs.map((program) => ({ label: program, run: () => connect(program) })),
+    entries: () => [
+      ...programs.map((program) => ({ label: program, run: () => connect(program) })),
+      { label: 'program', detail: t`a certificate for your own code, or any tool`, run: connectOther },
+    ],
   };
 }
 

@@ -43,7 +43,15 @@ describe('doctor --explain with a conclusive log line', () => {
 
   it('prints the documented JSON fields', async () => {
     const found = await json(['--explain', PROBER('10.0.20.31', '10.0.31.1')]);
-    expect(Object.keys(found).sort()).toEqual(['findings', 'gaps', 'harmless', 'matrices', 'next', 'unknown']);
+    expect(Object.keys(found).sort()).toEqual([
+      'findings',
+      'gaps',
+      'harmless',
+      'matrices',
+      'next',
+      'repairCommand',
+      'unknown',
+    ]);
     expect(found.findings[0]).toMatchObject({
       id: 'peer-san-missing',
       certainty: 'proved',
@@ -73,7 +81,7 @@ describe('doctor --explain with an ambiguous log line', () => {
     const { stdout, code } = await home.run(['doctor', '--explain', 'remote error: tls: bad certificate']);
     expect(code).toBe(5);
     expect(stdout).toMatch(/^\? Several causes are possible.*\n {2}1\. /);
-    expect(stdout).toMatch(/^ {4}etcd-wizard doctor --client FILE$/m);
+    expect(stdout).toMatch(/^ {4}etcd-wizard doctor --client FILE --fix$/m);
   });
 
   it('suggests the client’s test first, then the saved cluster that the line names', async () => {

@@ -19,7 +19,7 @@ it.each<[string, () => string | Promise<string>, number, string[]]>([
   [
     'a limited client’s certificate gets that client’s files',
     () => cluster.state.clients.paths('dns').cert,
-    5,
+    0,
     ['etcd-lab-dns'],
   ],
   ['root’s certificate gets nothing', () => cluster.state.clients.paths('root').cert, 65, []],

@@ -1,6 +1,6 @@
 /** Runs clients against one fault, and has each case scored. */
 import { createHash } from 'node:crypto';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cacheFolder } from '../../setup/cache.ts';
 import { type EtcdVersion, etcdBinaries } from '../../setup/etcd.ts';
@@ -11,10 +11,13 @@ import type { Fault } from './faults.ts';
 import {
   type FixScore,
   type Grade,
+  type RepairScore,
+  runRepair,
   type Score,
   scoreConfiguration,
   scoreControl,
   scoreFix,
+  scoreRepair,
   scoreText,
   type TextScore,
 } from './score.ts';
@@ -41,8 +44,10 @@ export interface Result {
   run: ClientRun;
   /** If the client works, also in spite of a fault. */
   control?: Score<'clean' | 'finding'>;
+  /** `--fix` has changed a file of a client that works. */
+  isChanged?: boolean;
   /** If it fails. */
-  cell?: { checked: Score<Grade>; output: TextScore; withLog: TextScore; fix: FixScore };
+  cell?: { checked: Score<Grade>; output: TextScore; withLog: TextScore; fix: FixScore; repair: RepairScore };
 }
 
 const hash = (value: unknown): string => createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12);
@@ -61,12 +66,21 @@ async function findRun(subject: Case, commands: string, mustWork: boolean, reuse
   return result;
 }
 
+async function readFiles({ settings: { folder } }: Case): Promise<string> {
+  const files = (await readdir(folder, { withFileTypes: true })).filter((each) => each.isFile());
+  return hash(await Promise.all(files.map(async ({ name }) => [name, await readFile(join(folder, name), 'utf8')])));
+}
+
 async function score(subject: Case, run: ClientRun, { reusesRuns, inspect }: Trial): Promise<Result> {
   const { member, client, file } = subject;
   const about = { version: member.version, client: client.id, fault: member.fault, file, run };
   const configuration = await readFile(file, 'utf8');
   await inspect?.(subject);
-  if (run.works) return { ...about, configuration, control: await scoreControl(subject) };
+  if (run.works) {
+    const [control, before] = [await scoreControl(subject), await readFiles(subject)];
+    await runRepair(subject);
+    return { ...about, configuration, control, isChanged: (await readFiles(subject)) !== before };
+  }
   if (member.fault.cause === undefined) throw new Error(`${client.id} fails with ${member.fault.id}:\n${run.output}`);
   const cell = {
     checked: await scoreConfiguration(subject),
@@ -74,7 +88,9 @@ async function score(subject: Case, run: ClientRun, { reusesRuns, inspect }: Tri
     withLog: await scoreText(subject, `${run.output}\n${run.log}`),
     fix: await scoreFix(subject, (commands) => findRun(subject, commands, true, reusesRuns)),
   };
-  return { ...about, configuration, cell };
+  const fresh = await writeCase(subject, subject.settings.folder);
+  const repair = await scoreRepair(fresh, () => runClient(fresh));
+  return { ...about, configuration, cell: { ...cell, repair } };
 }
 
 export async function tryFault(trial: Trial): Promise<Result[]> {
@@ -111,7 +127,9 @@ export function listMisses(result: Result, withOutput = true): string[] {
   const misses: string[] = [];
   const add = (what: string, { got }: { got: string }) => misses.push(`${what}: ${got.split('\n')[0]}`);
   if (control?.grade === 'finding') add('finding although the client works', control);
+  if (result.isChanged) misses.push('--fix changed a client that works');
   if (cell === undefined) return misses;
+  if (cell.repair.grade === 'fails') add('--fix fails', cell.repair);
   const expected = `expected ${result.fault.cause}`;
   if (cell.checked.grade !== 'right') add(`configuration, ${cell.checked.grade}, ${expected}`, cell.checked);
   else if (cell.fix.grade === 'fails') add('fix fails', cell.fix);

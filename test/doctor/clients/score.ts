@@ -1,5 +1,6 @@
 /** Asks the doctor about a case through its command line, scores the answer, and carries out the fix. */
-import { readFile, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { runCommandLine } from '../../../src/cli.ts';
@@ -9,6 +10,7 @@ import { applyEdits } from '../client/apply-edits.ts';
 import { addSpareFiles, type Case, type ClientRun } from './cases.ts';
 import { PASSPHRASE } from './certificates.ts';
 import { PATH } from './client.ts';
+import { LIBRARIES } from './libraries.ts';
 
 /** One command at a time: the working directory belongs to the process. */
 let previous: Promise<unknown> = Promise.resolve();
@@ -124,4 +126,31 @@ export async function scoreFix(subject: Case, rerun: (commands: string) => Promi
   }
   const { works, output } = await rerun(commands.join('\n'));
   return works ? conclude('works', change) : conclude('fails', `${change}\n${output}`);
+}
+
+/** `out-of-reach`: the fault is a member's, or in source code that has to change. */
+export type RepairScore = Score<'works' | 'fails' | 'out-of-reach'>;
+
+export async function runRepair({ member, ...subject }: Case): Promise<string> {
+  const { certificates } = member;
+  // As openssl and cfssl leave them: the CA's key beside its certificate.
+  const folder = `${subject.settings.folder}-ca`;
+  await mkdir(folder, { recursive: true });
+  await copyFile(await certificates.findCa('root'), join(folder, 'ca.pem'));
+  await copyFile(await certificates.findRootKey(), join(folder, 'ca-key.pem'));
+  const args = ['--client', subject.file, '--fix', '--yes', '--ca-key', join(folder, 'ca-key.pem')];
+  const { code, out, err } = await runDoctor(args, { member, ...subject });
+  return `exit ${code}\n${err}${out}`;
+}
+
+/** `doctor --client … --fix` without a profile, with the CA's key and no spare files. */
+export async function scoreRepair(subject: Case, rerun: () => Promise<ClientRun>): Promise<RepairScore> {
+  const { member, client } = subject;
+  const { fault } = member;
+  const isOfMember = fault.server !== undefined || fault.sans !== undefined;
+  const got = await runRepair(subject);
+  const { works, output } = await rerun();
+  if (works) return { grade: 'works', got };
+  const isInCode = LIBRARIES.includes(client) && /does not edit source code/.test(got);
+  return { grade: isOfMember || isInCode ? 'out-of-reach' : 'fails', got: `${got}\n${output}` };
 }

@@ -37,13 +37,13 @@ it('replaces a member once the others are known to work', async () => {
   expect(findPages(evidence)).toEqual([{ page: 'members', member: 'pi3' }]);
 });
 
-it('leads to the snapshots once most members are lost', async () => {
+it('leads to the rescue and the snapshots once most members are lost', async () => {
   const evidence = await broken(({ evidence: found, pi1, pi2, pi3 }) => {
     Object.assign(pi1.sample ?? {}, { leaderId: '0', quorumRead: false, healthy: false, complaint: 'no leader' });
     down(found, pi2);
     down(found, pi3);
   });
-  expect(findCommands(evidence)).toContain('etcd-wizard snapshot save homelab');
+  expect(findCommands(evidence)).toContain('etcd-wizard rescue homelab');
   expect(findPages(evidence)).toEqual([{ page: 'restore', member: undefined }]);
 });
 

@@ -47,7 +47,7 @@ describe('commands of a finding', () => {
     const evidence = await broken(({ pi2 }) => {
       pi2.login = { address: '10.0.20.12', ssh: { identityFile: '/keys/my pi', jump: 'gate:2222' } };
     });
-    const fix = { words: [], commands: ['scp -P 22 pi@10.0.20.12:etcd-rescue.db .'] };
+    const fix = { words: [], commands: ['ssh -p 22 pi@10.0.20.12 cat etcd-rescue.db > rescued.db'] };
     const finding = {
       id: 'x',
       title: '',
@@ -58,7 +58,7 @@ describe('commands of a finding', () => {
       fix,
     };
     expect(fillCommands({ findings: [finding], harmless: [] }, evidence).findings[0]?.fix.commands).toEqual([
-      "scp -i '/keys/my pi' -J gate:2222 -P 22 pi@10.0.20.12:etcd-rescue.db .",
+      "ssh -i '/keys/my pi' -J gate:2222 -p 22 pi@10.0.20.12 cat etcd-rescue.db > rescued.db",
     ]);
   });
 

@@ -25,7 +25,7 @@ describe('a repair', () => {
   it('does not sign for a revoked key', async () => {
     const revoke: Break = ({ pi2, pi3 }) => {
       const serials = pi2.files['peer-cert']?.certificates.slice(0, 1).map(({ serial }) => serial) ?? [];
-      pi3.files['peer-crl'] = { ...CRL_FILE, certificates: [], crl: { ...OLD_CRL, serials, isCut: false } };
+      pi3.files['peer-crl'] = { ...CRL_FILE, certificates: [], crl: { ...OLD_CRL, serials } };
     };
     await expect(plan(all(expires, revoke))).rejects.toThrow(/revoked/);
   });

@@ -27,7 +27,8 @@ it.for(TLS_FAMILIES.flatMap((family) => FAMILIES[family] ?? []))('%s: %s', async
       const members = given.members.map((member) => ({ ...member, manager: kind && { kind, name: 'etcd' } }));
       const { findings } = diagnoseEvidence({ ...given, members }).diagnosis;
       const proved = findings.filter(({ id, certainty }) => certainty === 'proved' && TLS_CAUSES.includes(id));
-      for (const { id, fix } of proved) expect(fix.steps ?? fix.partOf ?? fix.noSteps, `${id}, ${kind}`).toBeDefined();
+      for (const { id, fix } of proved)
+        expect(fix.steps ?? fix.replaces ?? fix.partOf ?? fix.noSteps, `${id}, ${kind}`).toBeDefined();
       return proved.filter(({ fix }) => fix.noSteps === undefined).map(({ id }) => id);
     });
     const [systemd, openrc] = outcomes;

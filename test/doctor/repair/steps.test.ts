@@ -59,7 +59,7 @@ describe('the steps for a cluster without a profile', () => {
 
   it('give a member that has another one’s pair its own key and name', async () => {
     const { script } = await findFix(({ pi2, pi3 }) => void Object.assign(pi2.files, structuredClone(pi3.files)));
-    expect(script).toMatch(/genrsa.*-subj \/CN=pi2/s);
+    expect(script).toMatch(/genpkey.*-subj \/CN=pi2/s);
     expect(script).not.toContain('IP:10.0.20.13');
   });
 

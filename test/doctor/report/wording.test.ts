@@ -53,8 +53,8 @@ it('a vague refusal has its candidates, and the step that decides', async () => 
       1. The server certificate is not valid for the address the client connects to
       2. The certificate was signed by a CA that the other side does not trust
       3. The certificate was signed by a different CA with the same name
-      To find the cause, test the client’s config file (if remote: --ssh HOST):
-        etcd-wizard doctor --client FILE
+      To check and repair the client (if remote, add --ssh HOST):
+        etcd-wizard doctor --client FILE --fix
       All 7 causes and their fixes: --verbose
     "
   `);

@@ -112,3 +112,24 @@ test('connects K3s on the chosen members and on another host', async () => {
   await screen.press(KEY.enter);
   expect(operate.mock.calls[0]?.[1]).toEqual({ kind: 'connect', program: 'k3s', hosts: 'pi1,pi3,pi@nas' });
 });
+
+test('"Another program" asks for a name, and ends with the files and a command', async () => {
+  const files = { ca: '/etc/app/ca.pem', cert: '/etc/app/client.pem', key: '/etc/app/client-key.pem' };
+  const testCommand = `ssh -t pi@app1 'curl --cacert ${files.ca} --cert ${files.cert} --key ${files.key} https://pi1:2379/health'`;
+  const notes = ['It can use the keys that begin with /app/.'];
+  const connectProgram = vi.fn(async () => ({
+    files,
+    host: 'app1',
+    endpoints: ['https://pi1:2379'],
+    notes,
+    testCommand,
+  }));
+  const screen = await openCluster({ cluster: { connectProgram } }, 'p');
+  await screen.shows('Another program');
+  await screen.press(...Array(5).fill(KEY.down), KEY.enter);
+  await screen.matchesSnapshot('Key prefix');
+  await screen.press('app', KEY.enter, '/app/', KEY.enter, 'pi@app1', KEY.enter);
+  await screen.matchesSnapshot('Try it:');
+  const request = { client: 'app', prefix: '/app/', host: 'pi@app1' };
+  expect(connectProgram).toHaveBeenCalledWith('homelab', request, expect.anything());
+});

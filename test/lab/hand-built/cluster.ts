@@ -28,6 +28,8 @@ export interface Variant {
   hasPeerNames?: boolean;
   /** The CA's name constraints, in openssl's syntax. */
   constraints?: string;
+  /** The lab's other hosts are left for clients. Default: all. */
+  members?: number;
 }
 
 export const CLIENT_FILES = ['--cacert', 'tls/ca.pem', '--cert', 'tls/client.pem', '--key', 'tls/client-key.pem'];
@@ -39,6 +41,7 @@ export class HandBuiltCluster {
   readonly lab: Lab;
   readonly layout: Layout;
   readonly variant: Variant;
+  readonly hosts: readonly Host[];
   root = BLANK;
   signer = BLANK;
   readonly #settings = new Map<Host, Settings>();
@@ -48,18 +51,19 @@ export class HandBuiltCluster {
     this.lab = lab;
     this.layout = layout;
     this.variant = variant;
+    this.hosts = lab.hosts.slice(0, variant.members);
   }
 
   /** Replaces whatever an earlier case left, and stores one key. @param prepare runs before the members start */
   async build(prepare?: () => Promise<unknown>): Promise<void> {
     const { lab, layout } = this;
     const { caKey = 'host', hasIntermediate } = this.variant;
-    await Promise.all(lab.hosts.map(layout.stop));
+    await Promise.all(this.hosts.map(layout.stop));
     this.root = await this.issue({ name: 'etcd-ca', constraints: this.variant.constraints });
     this.signer = hasIntermediate ? await this.issue({ name: 'etcd-issuer', signer: this.root }) : this.root;
     await this.#writeClient();
     const name = hasIntermediate ? 'intermediate' : 'ca';
-    for (const host of lab.hosts) {
+    for (const host of this.hosts) {
       await host.sh(
         `rm -rf /var/backups/etcd-fix-* /home/pi/etcd-fix-* /etc/etcd* ${layout.folder} /var/lib/etcd; install -d -m 700 -o ${layout.user} /var/lib/etcd`,
       );
@@ -74,8 +78,8 @@ export class HandBuiltCluster {
       for (const kind of ['server', 'peer'] as const) await this.reissue(host, kind, {});
     }
     await prepare?.();
-    await Promise.all(lab.hosts.map((host) => layout.start(host, this.settings(host))));
-    await waitFor('the new cluster', async () => (await this.countHealthy()) === lab.hosts.length, 90_000, 300);
+    await Promise.all(this.hosts.map((host) => layout.start(host, this.settings(host))));
+    await waitFor('the new cluster', async () => (await this.countHealthy()) === this.hosts.length, 90_000, 300);
     await waitFor('the first key', async () => (await this.etcdctl(lab.host(0), 'put kept before')).code === 0, 20_000);
   }
 
@@ -151,7 +155,7 @@ export class HandBuiltCluster {
       'advertise-client-urls': `https://${host.address}:2379`,
       'listen-peer-urls': `${scheme}://${host.address}:2380`,
       'initial-advertise-peer-urls': peerUrl(host),
-      'initial-cluster': this.lab.hosts.map((each) => `${each.name}=${peerUrl(each)}`).join(','),
+      'initial-cluster': this.hosts.map((each) => `${each.name}=${peerUrl(each)}`).join(','),
       'listen-metrics-urls': this.layout.metricsUrl,
       'cert-file': this.certificate('server'),
       'key-file': this.key('server'),
@@ -174,7 +178,7 @@ export class HandBuiltCluster {
   /** Asks the metrics port, which works whatever the certificates are. */
   async countHealthy(): Promise<number> {
     const ask = (host: Host) => host.exec('timeout 2 busybox wget -qO- http://127.0.0.1:2381/health');
-    return (await Promise.all(this.lab.hosts.map(ask))).filter(({ code }) => code === 0).length;
+    return (await Promise.all(this.hosts.map(ask))).filter(({ code }) => code === 0).length;
   }
 
   async etcdctl({ address }: Host, command: string): Promise<Result> {
@@ -191,6 +195,6 @@ export class HandBuiltCluster {
     const places = '/etc/etcd* /etc/kubernetes* /etc/default/etcd* /etc/systemd/system/etcd* /var/backups /home/pi';
     const list = async (host: Host) =>
       (await host.sh(`find ${places} -type f -exec md5sum {} + 2>/dev/null | cut -c -32`)).split('\n');
-    return Promise.all(this.lab.hosts.map(list));
+    return Promise.all(this.hosts.map(list));
   }
 }

@@ -34,8 +34,7 @@ export async function startLab(layout: Layout, hosts = 3): Promise<Lab> {
   await lab.controller.exec('sh', ['-c', `mkdir ${BARE_PATH} && ln -s "$(command -v ip)" ${BARE_PATH}`]);
   // OpenSSH ignores HOME.
   const options = `-F none -i ${home}/.ssh/id_ed25519 -o UserKnownHostsFile=${home}/.ssh/known_hosts`;
-  for (const name of ['ssh', 'scp'])
-    await writeFile(join(home, 'bin', name), `#!/bin/sh\nexec /usr/bin/${name} ${options} "$@"\n`, { mode: 0o755 });
+  await writeFile(join(home, 'bin/ssh'), `#!/bin/sh\nexec /usr/bin/ssh ${options} "$@"\n`, { mode: 0o755 });
   return lab;
 }
 

@@ -98,15 +98,15 @@ export const clientWithoutCertificate: Cause = {
     'routine-warnings': t`If etcd logs "EOF", the client closed the connection before the handshake.`,
   },
   patterns: [
+    { match: NONE_PROVIDED, on: 'text', certainty: 'proved', blames: 'other', when: ifText(lacksCertificate) },
+    // etcd cannot tell why no certificate came.
     {
       match: NONE_PROVIDED,
       on: 'text',
-      certainty: 'proved',
+      certainty: 'likely',
       blames: 'other',
-      when: ifText(mayWithholdCertificate),
       title: t`The client sends no certificate: it has none, or withholds one from another CA`,
     },
-    { match: NONE_PROVIDED, on: 'text', certainty: 'proved', blames: 'other' },
     {
       match: CERTIFICATE_REQUIRED,
       on: 'text',

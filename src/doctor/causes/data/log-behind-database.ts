@@ -37,7 +37,7 @@ function compareIndexes(lines: readonly LogLine[], member: MemberEvidence | unde
     values: {
       wait: formatDuration((applied - logged) * PUBLISH_MS),
       database: `${member?.dataDir?.path ?? '/var/lib/etcd'}/member/snap/db`,
-      rescued: `${login}:etcd-rescue.db`,
+      login,
       sshPort,
     },
   };
@@ -68,7 +68,7 @@ export const logBehindDatabase: Cause = {
         WAIT,
         onlyIf(
           'alone',
-          t`If that takes too long, stop etcd, turn its database into a snapshot by appending a checksum, and restore that. Delete both copies of etcd-rescue.db afterward.`,
+          t`If that takes too long, stop etcd, turn its database into a snapshot by appending a checksum, and restore that. Delete both copies afterward.`,
         ),
         CHECK_DISK,
       ],
@@ -76,8 +76,9 @@ export const logBehindDatabase: Cause = {
         { text: ({ stop }) => stop, needs: ['alone'] },
         onlyIf('alone', 'sudo install -m 600 -o "$(id -u)" {database} ~/etcd-rescue.db'),
         onlyIf('alone', 'openssl dgst -sha256 -binary ~/etcd-rescue.db >> ~/etcd-rescue.db'),
-        onlyIf('alone', 'scp -P {sshPort} {rescued} .'),
-        onlyIf('alone', 'etcd-wizard snapshot restore PROFILE etcd-rescue.db'),
+        // Not scp, which needs SFTP on the host.
+        onlyIf('alone', 'ssh -p {sshPort} {login} cat etcd-rescue.db > rescued.db'),
+        onlyIf('alone', 'etcd-wizard snapshot restore PROFILE rescued.db'),
       ],
     },
   },

@@ -2,7 +2,7 @@ import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { describeProblem, type Recovery } from '../../../plan/recovery.ts';
 import { findLostHosts } from '../../checks/lost-hosts.ts';
-import { REPLACE_WITH_PROFILE, RESTORE_WITH_PROFILE } from '../remedies.ts';
+import { REPLACE_WITH_PROFILE, RESCUE, RESTORE_WITH_PROFILE } from '../remedies.ts';
 import { type Cause, type Check, DOWN, ifOthersHealthy, ifQuorumLost, type Remedy } from '../types.ts';
 
 /** By the state of the other members. `down`: they may still form a quorum. */
@@ -12,8 +12,8 @@ const REMEDIES: Record<Recovery['others'] | 'down', Remedy> = {
     commands: [REPLACE_WITH_PROFILE],
   },
   'no-quorum': {
-    instructions: ifQuorumLost(t`Take a snapshot from a remaining member and restore it on all hosts.`),
-    commands: [ifQuorumLost('etcd-wizard snapshot save PROFILE'), RESTORE_WITH_PROFILE],
+    instructions: ifQuorumLost(t`Rescue the cluster: it is rebuilt from the data of a remaining member.`),
+    commands: [RESCUE],
   },
   none: {
     instructions: t`No member has any data left. Restore a snapshot, or start empty: uninstall the cluster, then replay its profile.`,

@@ -62,7 +62,8 @@ export class HostScripts {
     const [init, unit = name, user, group] = records.find(({ key }) => key === 'service')?.fields ?? [];
     if (!isInitName(init)) return undefined;
     const [restart = ''] = toRootCommands(this.transport, [getInit(init).start(quote(unit), 'restart')]);
-    return { restart, ...(user && user !== 'root' && { user }), ...(group && { group }) };
+    const [reload] = init === 'systemd' ? toRootCommands(this.transport, ['systemctl daemon-reload']) : [];
+    return { restart, ...(reload && { reload }), ...(user && user !== 'root' && { user }), ...(group && { group }) };
   }
 
   async findIds(user: string): Promise<ClientAccount['ids']> {
@@ -106,6 +107,7 @@ export class HostScripts {
 
 export interface RemoteConfig {
   host: ClientHost;
+  scripts: HostScripts;
   /** Absolute. */
   path?: string;
   /** Without private keys. */
@@ -169,6 +171,7 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
   const config = find('config');
   return {
     host,
+    scripts,
     ...(relative !== undefined && { path: posix.resolve(workingFolder, relative) }),
     ...(config ? { text: decodeText(config.data) } : { refusal: find('refused')?.fields[1] }),
   };

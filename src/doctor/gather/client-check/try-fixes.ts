@@ -15,7 +15,7 @@ import { retestClient } from './index.ts';
 /** Each refused certificate leaves a line in the members' logs. */
 const MAX_CERTIFICATES = 3;
 
-interface TrialRequest {
+export interface TrialRequest {
   host: ClientHost;
   tests: readonly ClientTest[];
   /** The files that the settings came from, by path. Pasted text has the path ''. */

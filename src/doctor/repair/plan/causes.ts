@@ -43,6 +43,17 @@ export const REPAIRED: Record<Fault, readonly CauseId[]> = {
 export const isRepairable = (id: string): boolean =>
   Object.entries(REPAIRED).some(([fault, ids]) => fault !== 'stopped' && ids.some((each) => each === id));
 
+/** Only the repair of a client edits its settings. */
+const OF_CLIENT_SETTINGS: readonly CauseId[] = [
+  'client-without-ca',
+  'client-without-certificate',
+  'client-dials-peer-port',
+  'http-to-tls-port',
+];
+
+/** Whether `--fix` can repair this cause, on the members or on a client. */
+export const isFixable = (id: string): boolean => isRepairable(id) || OF_CLIENT_SETTINGS.some((each) => each === id);
+
 const IN_CLIENT = t`The fault is in the client’s settings, not in a file that the doctor can replace.`;
 const BY_CHOICE = t`This setting may be deliberate, so the doctor does not change it.`;
 const OF_PROFILE = t`This applies only to a saved cluster.`;

@@ -7,6 +7,7 @@ import { getValidity } from '../../../pki/expiry.ts';
 import { decodePemBlocks } from '../../../pki/go-pem.ts';
 import type { Evidence, FileEvidence } from '../../evidence.ts';
 import { CLIENT, memoize } from '../../queries.ts';
+import type { RepairEvidence } from './failing.ts';
 
 export interface FileOnHost {
   /** Member, or '' for this computer. */
@@ -53,7 +54,8 @@ export const listFiles = ({
   members,
   client,
   caKeys = [],
-}: Evidence): { host: string; file: FileEvidence; isGiven?: true }[] => [
+  failing,
+}: RepairEvidence): { host: string; file: FileEvidence; isGiven?: true }[] => [
   ...caKeys.flatMap(({ host: { name: host }, key, nearby }) => [
     { host, file: key, isGiven: true as const },
     ...nearby.map((file) => ({ host, file })),
@@ -64,6 +66,10 @@ export const listFiles = ({
       .filter(({ inside }) => inside?.mounted !== false)
       .map((file) => ({ host: name, file })),
   ),
+  ...[...Object.values(failing?.test.files ?? {}), ...(failing?.test.nearby ?? [])].map((file) => ({
+    host: failing?.host.name ?? CLIENT,
+    file,
+  })),
 ];
 
 /** Includes every copy. */

@@ -2,10 +2,11 @@
 
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
-import type { Evidence, FileEvidence, FileRole, MemberEvidence } from '../../evidence.ts';
+import type { FileEvidence, FileRole, MemberEvidence } from '../../evidence.ts';
 import { FILE_FLAGS } from '../../files/flags.ts';
 import type { Finding } from '../../types.ts';
 import type { StoredCertificate } from './certificates.ts';
+import type { RepairEvidence } from './failing.ts';
 import { isForeignFile, isRenewedElsewhere } from './ownership.ts';
 
 export type Port = 'client' | 'peer';
@@ -31,8 +32,11 @@ export type Fault =
 /** The evidence is not enough for a safe and complete fix. The message says why. */
 export class NoStepsError extends Error {}
 
+/** The repair was planned, and would do harm. So would the usual advice for its findings. */
+export class HarmfulRepairError extends NoStepsError {}
+
 export interface Cluster {
-  evidence: Evidence;
+  evidence: RepairEvidence;
   findings: readonly Finding[];
   /** Epoch milliseconds. */
   now: number;
@@ -131,7 +135,7 @@ export interface MemberChange {
   presents: Partial<Record<Port, StoredCertificate[]>>;
   faults: Set<Fault>;
   /** One sentence for each change to a file. */
-  summary: { text: string; issuance?: Issuance }[];
+  summary: { text: string; issuance?: Issuance; details?: string[] }[];
   /** What the change takes away, besides what the check of clients finds. */
   losses: Loss[];
   consents: Consent[];

@@ -19,7 +19,7 @@ import {
   readCertificates,
   type StoredCertificate,
 } from './certificates.ts';
-import { type Issuance, type Loss, type MemberChange, NoStepsError } from './change.ts';
+import { HarmfulRepairError, type Issuance, type Loss, type MemberChange } from './change.ts';
 import { isOfOtherHost, isPermitted, listHostNames, listIssuedNames, toNames } from './names.ts';
 import { describePresent, isAccepted } from './present.ts';
 import type { Context } from './requirements.ts';
@@ -34,7 +34,7 @@ interface Transition {
 /**
  * @param own the change on this computer
  * @returns the exceptions that the repair cannot avoid, by member
- * @throws NoStepsError for any other
+ * @throws HarmfulRepairError for any other
  */
 export function checkClients(own: MemberChange, context: Context): Map<MemberEvidence, Loss[]> {
   for (const { installations } of [...context.changes, own])
@@ -54,13 +54,13 @@ function checkIssuance(issuance: Issuance, path: string, { evidence }: Context):
   const cas = [...chain, anchor];
   const name = listIssuedNames(issuance).find((each) => !isPermitted(each, cas));
   if (name !== undefined)
-    throw new NoStepsError(t`The CA’s name constraints do not permit ${name}, which ${path} needs.`);
+    throw new HarmfulRepairError(t`The CA’s name constraints do not permit ${name}, which ${path} needs.`);
   const allows = ({ info: { extendedKeyUsage: allowed = usages } }: StoredCertificate, usage: string): boolean =>
     allowed.includes(usage) || allowed.includes('anyExtendedKeyUsage');
   if (!usages.some((usage) => cas.every((ca) => allows(ca, usage))))
-    throw new NoStepsError(t`Only the CA’s owner can lift its limits.`);
+    throw new HarmfulRepairError(t`Only the CA’s owner can lift its limits.`);
   if (isRevokedKey(evidence, publicKey))
-    throw new NoStepsError(t`${path} may be revoked, so its key is not signed again. Use another certificate.`);
+    throw new HarmfulRepairError(t`${path} may be revoked, so its key is not signed again. Use another certificate.`);
 }
 
 /** Clients must still accept the member's certificate, at the same names and with the same CA file. */
@@ -79,7 +79,7 @@ function checkServer({ before, after }: Transition, all: readonly Transition[], 
     !isOfOtherHost(name, member, evidence) && !isValidForHost(names, name.replace('*', 'a'));
   const lostName = listHostNames(leaf).find((name) => /^[\w*.:-]+$/.test(name) && isLost(name));
   if (lostName !== undefined)
-    throw new NoStepsError(t`The repair would lock out clients that dial ${member.name} as ${lostName}.`);
+    throw new HarmfulRepairError(t`The repair would lock out clients that dial ${member.name} as ${lostName}.`);
 
   const caFiles = [
     readCertificates(evidence.client?.ca, CLIENT),
@@ -99,7 +99,7 @@ function checkServer({ before, after }: Transition, all: readonly Transition[], 
     ];
   // Only a certificate that differs from the other members' may be replaced by one of theirs.
   if (authorities.servers !== undefined && findChain(leaf, [authorities.servers], listCas(evidence)))
-    throw new NoStepsError(t`The repair would lock out clients that trust only ${leaf.info.issuer}.`);
+    throw new HarmfulRepairError(t`The repair would lock out clients that trust only ${leaf.info.issuer}.`);
   return [
     {
       id: 'issuer-changed',
@@ -131,7 +131,7 @@ function checkLostCas({ before, after }: Transition, all: readonly Transition[],
   const kept = trusts.client;
   if (kept === undefined || member.process === undefined || !(hasNewCa || settings.size > 0)) return [];
   const refuse = (name: string) =>
-    new NoStepsError(t`The repair would lock out clients with a certificate from ${name}.`);
+    new HarmfulRepairError(t`The repair would lock out clients with a certificate from ${name}.`);
   const dropped = before.trusts.client?.find((ca) => ca.info.isCa && !hasCa(kept, ca));
   if (dropped !== undefined) throw refuse(labelCa(context.evidence, dropped));
   if (!hasUnreadCa(member)) return [];
@@ -179,7 +179,7 @@ function checkGainedCas({ before, after }: Transition, all: readonly Transition[
     const isAgreed = inFiles
       .flat()
       .some((other) => isMajority(inFiles.filter((held) => hasCa(held, other)).length, inFiles));
-    if (isAgreed) throw new NoStepsError(t`The repair would admit clients with a certificate from ${name}.`);
+    if (isAgreed) throw new HarmfulRepairError(t`The repair would admit clients with a certificate from ${name}.`);
     return { ...loss, why: t`No member accepts it from clients today, but they do not agree on another CA.` };
   });
 }
@@ -192,7 +192,7 @@ function assertSameRevocations(member: MemberEvidence, all: readonly Transition[
     .map(({ after }) => after.member)
     .filter((each) => listSerials(each).some((serial) => !own.has(serial)));
   if (others.length === 0) return;
-  throw new NoStepsError(
+  throw new HarmfulRepairError(
     t`${member.name} would admit clients that are revoked on ${formatList(others)}. Give it the same client-crl-file first.`,
   );
 }

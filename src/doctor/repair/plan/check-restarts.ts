@@ -8,7 +8,7 @@ import type { MemberEvidence } from '../../evidence.ts';
 import { CLIENT } from '../../queries.ts';
 import type { Finding } from '../../types.ts';
 import { isRepairable, REPAIRED } from './causes.ts';
-import { type Cluster, type Loss, type MemberChange, NoStepsError } from './change.ts';
+import { type Cluster, HarmfulRepairError, type Loss, type MemberChange } from './change.ts';
 import { isRevokedKey } from './revocations.ts';
 
 /** A restart is no riskier with these: they are about clients, follow from a TLS fault, or are covered by the check of the next start. */
@@ -37,24 +37,26 @@ function isVeto({ id, certainty, hosts, under }: Finding): boolean {
 
 /**
  * @returns what the user has to know of each start
- * @throws NoStepsError if a member would not come back as it is
+ * @throws HarmfulRepairError if a member would not come back as it is
  */
 export function checkRestarts(restarted: readonly MemberChange[], cluster: Cluster): Map<MemberEvidence, Loss[]> {
   const { evidence, findings } = cluster;
   for (const { member, files } of restarted) {
     const [problem] = listStartProblems(evidence, member);
     if (problem !== undefined)
-      throw new NoStepsError(
+      throw new HarmfulRepairError(
         t`The repair has to start ${member.name}, which is not safe. ${problem.text} Correct that first.`,
       );
     if (isRevokedKey(evidence, files['peer-key']?.key?.publicKey) && member.files['peer-crl'] !== undefined)
-      throw new NoStepsError(
+      throw new HarmfulRepairError(
         t`The certificate of ${files['peer-key']?.path} on ${member.name} is revoked, so it could not rejoin.`,
       );
   }
   const veto = restarted.length > 0 ? findings.find(isVeto) : undefined;
   if (veto !== undefined)
-    throw new NoStepsError(t`The repair has to restart etcd, which is not safe until this is fixed: ${veto.title}.`);
+    throw new HarmfulRepairError(
+      t`The repair has to restart etcd, which is not safe until this is fixed: ${veto.title}.`,
+    );
   return new Map(restarted.map(({ member }) => [member, listUncertainties(member)]));
 }
 

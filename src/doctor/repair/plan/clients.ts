@@ -25,7 +25,13 @@ import { type Context, completeChain, listDefects, type Requirements } from './r
 import { hasUnknownRevocations, isRevokedKey } from './revocations.ts';
 import { toFileName } from './shell.ts';
 
-const THIS_COMPUTER: MemberEvidence = { name: CLIENT, settings: [], unknownSettings: [], files: {}, addresses: [] };
+export const THIS_COMPUTER: MemberEvidence = {
+  name: CLIENT,
+  settings: [],
+  unknownSettings: [],
+  files: {},
+  addresses: [],
+};
 
 const listRequirements = ({ changes, authorities }: Context): Requirements => ({
   names: [],

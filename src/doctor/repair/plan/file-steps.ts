@@ -11,7 +11,7 @@ import { testInstallation } from './test-installation.ts';
 import { WorkFiles } from './work-files.ts';
 
 /** An installation, and the work files that make up its content. */
-type Prepared = Installation & { parts: string[] };
+export type Prepared = Installation & { parts: string[] };
 
 /** When a file is installed: with the others at first, just before its member's restart, or once all members trust a new CA. */
 type Time = 'first' | 'restart' | 'deferred';
@@ -19,6 +19,7 @@ type Time = 'first' | 'restart' | 'deferred';
 export interface FileSteps {
   /** Sign and check the certificates. They change nothing. */
   preparation: Step[];
+  listPrepared(change: MemberChange): Prepared[];
   /** Call it in the order of the steps. */
   install(time: Time, change: MemberChange): Step[];
 }
@@ -43,6 +44,7 @@ export function planFileSteps(
   const prepared = new Map(changes.map((change) => [change, prepare(change)]));
   return {
     preparation: work.listSteps(),
+    listPrepared: (change) => prepared.get(change) ?? [],
     install(time, change) {
       const files = (prepared.get(change) ?? []).filter((each) => getTime(each, change) === time);
       const own = time === 'first' ? change : { ...change, commands: [], created: [], opened: [], renewed: [] };
@@ -54,7 +56,11 @@ export function planFileSteps(
 }
 
 /** @returns the task that joins the parts of each file, and the results */
-function assemble(host: string, files: readonly Prepared[], cluster: Cluster): { task: Task; results: string[] } {
+export function assemble(
+  host: string,
+  files: readonly Prepared[],
+  cluster: Cluster,
+): { task: Task; results: string[] } {
   const task: Required<Pick<Task, 'operations' | 'reads' | 'writes'>> & Task = {
     host,
     commands: [],

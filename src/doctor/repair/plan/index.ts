@@ -10,12 +10,13 @@ import type { Evidence } from '../../evidence.ts';
 import { CLIENT } from '../../queries.ts';
 import type { Diagnosis, Finding, FixStep } from '../../types.ts';
 import { isRepairable, NOT_REPAIRED, REPAIRED } from './causes.ts';
-import { type MemberChange, NoStepsError } from './change.ts';
+import { HarmfulRepairError, type MemberChange, NoStepsError } from './change.ts';
 import { listExpiredClients } from './clients.ts';
 import { listUsers } from './ownership.ts';
 import { listOpenConsents, planRepair, type Repair } from './repair.ts';
 import { hasCrashed } from './restart-steps.ts';
 import { formatSteps } from './shell.ts';
+import { addWorkingCommand } from './working-command.ts';
 
 const isSure = ({ certainty }: Finding): boolean => certainty !== 'possible';
 
@@ -34,15 +35,25 @@ export function addFixSteps(diagnosis: Diagnosis, evidence: Evidence): Diagnosis
     } catch (error) {
       if (!(error instanceof NoStepsError)) throw error;
       reason = cleanLine(error.message);
+      if (error instanceof HarmfulRepairError)
+        findings = findings.map((each) => warnFirst(each, cleanLine(error.message)));
       const replaces = listOpenConsents(evidence, findings).map(({ path }) => cleanLine(path));
       findings = findings.map((each) =>
         replaces.length > 0 && isRepairable(each.id) ? { ...each, fix: { ...each.fix, replaces } } : each,
       );
     }
   }
+  findings = findings.map((each) => explainNoSteps(each, reason ?? explainUnplanned(each, evidence)));
+  return addWorkingCommand({ ...diagnosis, findings }, evidence);
+}
+
+/** The short report shows only the first instruction. */
+function warnFirst(finding: Finding, reason: string): Finding {
+  const { id, fix } = finding;
+  if (!isRepairable(id) || !isSure(finding)) return finding;
   return {
-    ...diagnosis,
-    findings: findings.map((each) => explainNoSteps(each, reason ?? explainUnplanned(each, evidence))),
+    ...finding,
+    fix: { ...fix, noSteps: reason, words: [t`The usual fix would do harm here. ${reason}`, ...fix.words] },
   };
 }
 
@@ -61,7 +72,7 @@ function explainNoSteps(finding: Finding, reason: string): Finding {
   const { id, fix } = finding;
   const noSteps = isRepairable(id) ? reason : NOT_REPAIRED[id];
   if (noSteps === undefined || !isSure(finding) || fix.steps !== undefined || fix.partOf !== undefined) return finding;
-  if (fix.isOfOtherCluster) return finding;
+  if (fix.isOfOtherCluster || fix.noSteps !== undefined) return finding;
   return { ...finding, fix: { ...fix, noSteps, words: [...fix.words, t`No exact steps are available. ${noSteps}`] } };
 }
 

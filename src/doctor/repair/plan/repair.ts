@@ -21,16 +21,20 @@ import { listKeyCopies, listSigningCas, type StoredCertificate } from './certifi
 import { type Cluster, type Consent, createChange, type MemberChange, NoStepsError } from './change.ts';
 import { checkClients } from './check-clients.ts';
 import { checkRestarts } from './check-restarts.ts';
-import { planHostClients, planOwnClient } from './clients.ts';
+import { planHostClients, planOwnClient, THIS_COMPUTER } from './clients.ts';
 import { planFileSteps } from './file-steps.ts';
 import { HostRecord } from './host-record.ts';
 import { planKeyPairs } from './key-pairs.ts';
 import { preferKubeadm } from './kubeadm.ts';
 import { planPeerAddress } from './peer-address.ts';
-import { countMembers, hasCrashed, listRestarted, listRestartSteps } from './restart-steps.ts';
+import { describePresent } from './present.ts';
+import { type ProgramChange, planProgram } from './program.ts';
+import { listProgramSteps } from './program-steps.ts';
+import { countMembers, listRestarted, listRestartSteps } from './restart-steps.ts';
 import { listTlsPorts, planSchemes } from './schemes.ts';
 import { canRestart } from './service-commands.ts';
 import { planSnapshot } from './snapshot-step.ts';
+import { planAutoTls, planStart } from './start.ts';
 import { type HostLoss, listLosses, summarize } from './summary.ts';
 import { mergeSteps, type Step } from './task.ts';
 
@@ -47,6 +51,8 @@ export interface Repair {
   isClientSound: boolean;
   /** CAs that have to sign, and whose key was not found. */
   missingKeys: StoredCertificate[];
+  /** The failing client of `doctor --client`. */
+  program?: ProgramChange | undefined;
 }
 
 export const describeCluster = (evidence: Evidence, findings: readonly Finding[]): Cluster => ({
@@ -63,14 +69,15 @@ export const describeCluster = (evidence: Evidence, findings: readonly Finding[]
  */
 export function planRepair(evidence: Evidence, given: readonly Finding[], mayReplace?: Cluster['mayReplace']): Repair {
   const unmoved = { ...describeCluster(evidence, given), ...(mayReplace && { mayReplace }) };
+  const alone = planProgramAlone(unmoved);
+  if (alone !== undefined) return alone;
   checkEvidence(unmoved);
   const authorities = chooseAuthorities(unmoved);
   const first = planChanges(unmoved, authorities);
   const move = planCaMove(unmoved, authorities, first.missingKeys);
   const cluster = { ...unmoved, move };
-  const { members, own, isClientSound, missingKeys } = move ? planChanges(cluster, authorities) : first;
-
-  const changes = [...members, own];
+  const planned = move ? planChanges(cluster, authorities) : first;
+  const { members, own } = planned;
   const restarted = listRestarted(members, cluster);
   const checked = [
     checkRestarts(
@@ -80,18 +87,51 @@ export function planRepair(evidence: Evidence, given: readonly Finding[], mayRep
     checkClients(own, { ...cluster, authorities, changes: members }),
   ];
   for (const { member, losses } of members) losses.push(...checked.flatMap((each) => each.get(member) ?? []));
+  return writeSteps(planned, restarted, cluster);
+}
 
+type Planned = ReturnType<typeof planChanges>;
+
+function writeSteps(planned: Planned, restarted: readonly MemberChange[], cluster: Cluster): Repair {
+  const { members, own, program, isClientSound, missingKeys } = planned;
+  const changes = [...members, own];
   const records = new Map(members.map((change) => [change, new HostRecord(change, cluster)]));
-  const files = planFileSteps(changes, records, cluster);
+  const files = planFileSteps(program ? [...changes, program] : changes, records, cluster);
   // Certificates come first: open connections outlast a bad one, but a restarted member could not open new ones.
   const installs = changes.flatMap((change) => files.install('first', change));
   const restarts = listRestartSteps({ changes: members, restarted, records, files, cluster });
   const snapshot = restarts.some((step) => step.restarts) ? planSnapshot(members, cluster) : undefined;
-  const all = [...files.preparation, ...(snapshot ? [snapshot] : []), ...installs, ...restarts];
+  const ofProgram = program ? listProgramSteps(program, files.listPrepared(program), cluster) : [];
+  const all = [...files.preparation, ...(snapshot ? [snapshot] : []), ...installs, ...restarts, ...ofProgram];
   const steps = mergeSteps(all).map((step) => ({ ...step, text: cleanLine(step.text) }));
-  const losses = listLosses(changes, steps, cluster);
-  const words = [...summarize(changes, steps), ...losses.map(({ what }) => what)].map(cleanLine);
-  return { cluster, words, losses, steps, changes, isClientSound, missingKeys };
+  const losses = [
+    ...listLosses(changes, steps, cluster),
+    ...(program?.losses ?? []).map((loss) => ({ ...loss, hosts: [] })),
+  ];
+  const sentences = [...summarize(changes, steps), ...ofProgram.map(({ text }) => text)];
+  const words = [...sentences, ...losses.map(({ what }) => what)].map(cleanLine);
+  return { cluster, words, losses, steps, changes, isClientSound, missingKeys, program };
+}
+
+/** Members stay as they are unless the client fails because of them, or the user has asked for another CA. */
+function planProgramAlone(cluster: Cluster): Repair | undefined {
+  const { evidence } = cluster;
+  if (evidence.failing === undefined) return undefined;
+  const inspected = evidence.members.filter(isInspected);
+  const isComplete = inspected.length > 0 && inspected.length >= countMembers(cluster);
+  if (isComplete && evidence.failing.memberFaults.length > 0) return undefined;
+  const authorities = chooseAuthorities(cluster);
+  const changes = inspected.map((member) => describePresent(member, cluster));
+  const program = planProgram({ ...cluster, authorities, changes });
+  const missingKeys = listMissingKeys(program ? [program] : [], cluster);
+  if (isComplete && planCaMove(cluster, authorities, missingKeys) !== undefined) return undefined;
+  const own = createChange(THIS_COMPUTER, []);
+  return writeSteps({ members: [], own, program, isClientSound: true, missingKeys }, [], cluster);
+}
+
+function listMissingKeys(changes: readonly MemberChange[], { evidence, now }: Cluster): StoredCertificate[] {
+  const signers = changes.flatMap(({ installations }) => listSigningCas(installations, now));
+  return uniqueBy(signers, ({ info }) => info.publicKey).filter((ca) => listKeyCopies(evidence, ca).length === 0);
 }
 
 /** The changes that a repair would make only if the user asks for them, and has not yet. */
@@ -99,8 +139,9 @@ export function listOpenConsents(evidence: Evidence, findings: readonly Finding[
   // Without the user's consent there may be no repair at all, as if etcd's settings cannot be edited.
   for (const mayReplace of [undefined, () => true]) {
     try {
-      return planRepair(evidence, findings, mayReplace)
-        .changes.flatMap(({ member, consents }) => consents.map((each) => ({ ...each, host: member.name })))
+      const { changes, program } = planRepair(evidence, findings, mayReplace);
+      return [...changes, ...(program ? [program] : [])]
+        .flatMap(({ member, consents }) => consents.map((each) => ({ ...each, host: member.name })))
         .filter(({ path }) => !evidence.replaceable?.includes(path));
     } catch (error) {
       if (!(error instanceof NoStepsError)) throw error;
@@ -110,9 +151,6 @@ export function listOpenConsents(evidence: Evidence, findings: readonly Finding[
 }
 
 export type HostConsent = Consent & { host: string };
-
-/** The faults at which etcd exits. */
-const STOPPING = ['file', 'access', 'stopped'] as const;
 
 const isInspected = (member: MemberEvidence): boolean =>
   member.resources !== undefined &&
@@ -149,27 +187,14 @@ function planChanges(cluster: Cluster, authorities: Authorities) {
     planAccess(change, cluster);
     planSchemes(change, cluster);
     if (!preferKubeadm(change, cluster)) planHostClients(change, context);
+    planAutoTls(change, cluster);
     planStart(change, cluster);
   }
   markRefusingMembers(members, cluster);
   const { change: own, isSound: isClientSound } = planOwnClient(context);
-  const signers = [...members, own].flatMap(({ installations }) => listSigningCas(installations, cluster.now));
-  const missingKeys = uniqueBy(signers, ({ info }) => info.publicKey).filter(
-    (ca) => listKeyCopies(evidence, ca).length === 0,
-  );
-  return { members, own, isClientSound, missingKeys };
-}
-
-/** An interrupted repair leaves a member whose files are right, and whose log still has the fault that stopped it. */
-function planStart(change: MemberChange, { findings }: Cluster): void {
-  const { member, faults } = change;
-  if (faults.size > 0 || !hasCrashed(member) || !canRestart(member)) return;
-  const roots = findings.filter(({ hosts, under }) => under === undefined && hosts.includes(member.name));
-  // If another cause keeps it down, these findings are below that one.
-  const kinds = STOPPING.filter((kind) => roots.some(({ id }) => REPAIRED[kind].some((each) => each === id)));
-  if (kinds.length === 0) return;
-  for (const kind of kinds) faults.add(kind);
-  change.summary.push({ text: t`Its TLS files look correct, so starting it may be enough.` });
+  const program = planProgram(context);
+  const missingKeys = listMissingKeys([...members, own, ...(program ? [program] : [])], cluster);
+  return { members, own, program, isClientSound, missingKeys };
 }
 
 /**

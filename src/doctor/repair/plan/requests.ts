@@ -60,7 +60,7 @@ function formatOptions(...files: (Pick<FileEvidence, 'path'> | undefined)[]): st
 }
 
 /** @returns undefined if the host lacks the server's CA, or a certificate that its client port accepts */
-function findHostOptions(change: MemberChange, { evidence, now }: Cluster): string | undefined {
+function findHostOptions(change: MemberChange, { evidence, now }: Cluster, isForUser = false): string | undefined {
   const { member, files, trusts, presents, ports, installations } = change;
   const isInstalled = (file: FileEvidence | undefined) =>
     installations.some(({ target }) => target.path === file?.path);
@@ -86,7 +86,8 @@ function findHostOptions(change: MemberChange, { evidence, now }: Cluster): stri
       .filter(({ held }) => !held[0]?.info.isCa)
       .map((each) => ({ ...each, key: findKey(each.held[0]?.info.publicKey) })),
   ];
-  const accepted = pairs.find(({ file, key, held: [first, ...rest] }) => {
+  // A user should borrow a member's own key only if there is no client's.
+  const accepted = (isForUser ? pairs.toReversed() : pairs).find(({ file, key, held: [first, ...rest] }) => {
     const issued = installations.find(({ target }) => target.path === file?.path)?.issuance;
     const usages = issued?.usages ?? first?.info.extendedKeyUsage;
     if (key === undefined || first === undefined || usages?.includes('clientAuth') === false) return false;
@@ -121,6 +122,17 @@ const findHostClient = (change: MemberChange, cluster: Cluster): Client | undefi
 export function askAsClient(change: MemberChange, cluster: Cluster): string | undefined {
   const client = findHostClient(change, cluster);
   return client && formatHealthCheck(client, isLearner(cluster.evidence, change.member));
+}
+
+/** A command for the member's host that a user can take settings from. */
+export function formatUserCommand(change: MemberChange, cluster: Cluster): string | undefined {
+  const { member, ports } = change;
+  const { etcdctl, curl } = member.resources?.tools ?? {};
+  const options = ports.includes('client') ? findHostOptions(change, cluster, true) : undefined;
+  const url = chooseUrl(change, member.clientUrl ?? '');
+  if (options === undefined || !url.startsWith('https:')) return undefined;
+  if (etcdctl) return asRoot(member, `${toWord(etcdctl)} --endpoints ${toWord(url)}${options} endpoint health`);
+  return curl && asRoot(member, `curl${options} ${toWord(`${url}/health`)}`);
 }
 
 function findMetricsClient({ member }: MemberChange): Client | undefined {

@@ -18,6 +18,7 @@ import type { Authorities } from './authority.ts';
 import { isMoving } from './ca-move.ts';
 import { findChain, isSameCa, isValid, listCas, readCertificates, type StoredCertificate } from './certificates.ts';
 import { type Cluster, type Fault, hasFinding, type MemberChange, type Port, ROLES } from './change.ts';
+import type { RepairEvidence } from './failing.ts';
 import { isPermitted } from './names.ts';
 import { listRegistrations } from './schemes.ts';
 
@@ -72,17 +73,26 @@ function ofClientPort({ member, trusts }: MemberChange, context: Context): Requi
   const { evidence, authorities } = context;
   const { servers } = authorities;
   const urls = ['advertise-client-urls', 'listen-client-urls'].flatMap((flag) => getSettingUrls(member, flag));
-  const hasFailingGateway = hasFinding(context, 'server-without-client-auth', member);
+  const faults = listClientComplaints(member, evidence);
+  const gateway = 'server-without-client-auth';
+  const hasFailingGateway = hasFinding(context, gateway, member) || faults.some(({ id }) => id === gateway);
+  const dialed = faults.flatMap(({ probe }) => probe.endpoint.name ?? []);
   const ofClient = readCertificates(evidence.client?.ca, CLIENT);
   const accepted = [...listServerCas(ofClient, context), ...(evidence.client ? ofClient : (trusts.client ?? []))];
   const isLost = (ca: StoredCertificate) => isMoving(context, ca) && !isValid(ca, context.now);
   return {
-    names: getClientUrls(evidence, member).map(({ host }) => host),
+    names: [...getClientUrls(evidence, member).map(({ host }) => host), ...dialed],
     usefulNames: urls.map(({ host }) => host),
     usages: hasFailingGateway ? ['serverAuth', 'clientAuth'] : ['serverAuth'],
     verifiers: servers === undefined ? [] : [accepted.filter((ca) => !isLost(ca))],
     authority: servers ?? authorities.clients,
   };
+}
+
+/** What the failing client found wrong with this member's certificate. */
+function listClientComplaints({ files }: MemberEvidence, { failing }: RepairEvidence) {
+  const own = files['server-cert']?.certificates[0]?.fingerprint;
+  return failing?.memberFaults.filter(({ probe }) => own && probe.port.chain[0]?.fingerprint === own) ?? [];
 }
 
 /** A client that trusts only the successor shows that the user's clients have already moved. */

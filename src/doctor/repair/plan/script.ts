@@ -10,7 +10,6 @@ import { formatSteps } from './shell.ts';
 /** The temporary folder of macOS is too long for the path of a socket. */
 const SHARED_CONNECTIONS = `sockets=$(mktemp -d /tmp/etcd-fix.XXXXXX) || exit
 ssh() { command ssh -o ControlMaster=auto -o ControlPath="$sockets/%C" -o ControlPersist=600 "$@"; }
-scp() { command scp -o ControlMaster=auto -o ControlPath="$sockets/%C" -o ControlPersist=600 "$@"; }
 trap 'for each in "$sockets"/*; do command ssh -q -O exit -S "$each" host 2>/dev/null; done; rm -rf "$sockets"' EXIT`;
 
 /** @param folder relative paths on this computer start there */

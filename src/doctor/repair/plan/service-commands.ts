@@ -67,10 +67,11 @@ export function checkReadable({ member, files }: MemberChange): string[] {
   const [uid, gid] = ids?.split(' ') ?? [];
   const withGroups = groups ? `--groups=${toWord(groups)}` : '--init-groups';
   // Only setpriv can take the process's own groups, and BusyBox's cannot change the user.
+  // It opens the file, because the "test -r" of uutils ignores supplementary groups and ACLs.
   const read =
     uid !== undefined && gid !== undefined && member.facts?.init === 'systemd'
-      ? `setpriv --reuid=${toWord(uid)} --regid=${toWord(gid)} ${withGroups} test -r "$file"`
-      : `su -s /bin/sh -c "test -r \\"\\$0\\"" ${toWord(user)} "$file"`;
+      ? `setpriv --reuid=${toWord(uid)} --regid=${toWord(gid)} ${withGroups} cat "$file" >/dev/null`
+      : `su -s /bin/sh -c "cat \\"\\$0\\"" ${toWord(user)} "$file" >/dev/null`;
   const paths = uniqueBy(Object.values(files), ({ path }) => path).map(({ path }) => toWord(path));
   const complain = `echo ${toWord(t`etcd was not restarted, because its user cannot read this file:`)} "$file"`;
   return [`(for file in ${paths.join(' ')}; do\n    ${asRoot(member, read)} ||\n    { ${complain}; exit 1; }; done)`];

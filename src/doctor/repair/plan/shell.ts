@@ -3,11 +3,13 @@
 import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
-import { formatOnHost, type HostLogin, listRouteOptions, toRootCommands } from '../../../hosts/service-commands.ts';
-import type { Evidence, RepairHost } from '../../evidence.ts';
+import { unique } from '../../../base/unique.ts';
+import { formatOnHost, type HostLogin, toRootCommands } from '../../../hosts/service-commands.ts';
+import type { RepairHost } from '../../evidence.ts';
 import { findMember } from '../../queries.ts';
 import type { FixStep } from '../../types.ts';
 import { type Cluster, NoStepsError } from './change.ts';
+import type { RepairEvidence } from './failing.ts';
 import type { Step, Task } from './task.ts';
 
 /** Uses double quotes, which stay legible inside the single quotes around a remote command. */
@@ -18,9 +20,10 @@ export function toWord(text: string): string {
   return `"${text.replace(/["$`\\]/g, '\\$&')}"`;
 }
 
-/** A member, or another host that has a CA's key. */
-export const findHost = (evidence: Evidence, name: string): RepairHost | undefined =>
-  findMember(evidence, name) ?? evidence.caKeys?.find(({ host }) => host.name === name)?.host;
+/** A member, the failing client's host, or another host that has a CA's key. */
+export const findHost = (evidence: RepairEvidence, name: string): RepairHost | undefined =>
+  findMember(evidence, name) ??
+  [evidence.failing, ...(evidence.caKeys ?? [])].find((each) => each?.host.name === name)?.host;
 
 /** This computer's own files need no root, and neither does a key that its owner could read. */
 export const asRoot = (host: RepairHost | undefined, command: string): string =>
@@ -70,22 +73,16 @@ function formatTask({ host, commands, reads = [], writes = [] }: Task, all: read
   if (reads.length + writes.length > 0) setup.push(`cd ~/${folder}`);
   const own = [...setup, ...commands];
   const elsewhere = all.filter((task) => task.host !== host);
-  const { scp, target } = describeCopy(login);
-  const parts = [formatOnHost(login, [`\n  ${own.join(' &&\n  ')}\n`])];
-  if (reads.some((file) => elsewhere.some((task) => task.writes?.includes(file))))
-    parts.unshift(`${scp} -r ~/${folder} ${quote(`${target}:`)}`);
+  // Not scp, which needs SFTP on the host. A terminal would change the bytes.
+  const withoutTerminal = (command: string) => formatOnHost(login, [command]).replace('ssh -t ', 'ssh ');
+  const isFromElsewhere = (file: string) => elsewhere.some((task) => task.writes?.includes(file));
+  const sends = unique(reads)
+    .filter(isFromElsewhere)
+    .map((file) => `${withoutTerminal(`${makeFolder} && cat >~/${folder}/${file}`)} <~/${folder}/${file}`);
   // By name, so that a host cannot replace the files of another.
-  const results = writes.filter((file) => elsewhere.some((task) => task.reads?.includes(file)));
-  if (results.length > 0)
-    parts.push(makeFolder, ...results.map((file) => `${scp} ${quote(`${target}:${folder}/${file}`)} ~/${folder}`));
-  return parts.join(' &&\n');
-}
-
-function describeCopy({ address, ssh }: HostLogin): { scp: string; target: string } {
-  const { user, host = address, port } = ssh;
-  const name = host.includes(':') ? `[${host}]` : host;
-  return {
-    scp: ['scp', ...listRouteOptions(ssh), ...(port === undefined ? [] : ['-P', port])].join(' '),
-    target: user === undefined ? name : `${user}@${name}`,
-  };
+  const fetches = writes
+    .filter((file) => elsewhere.some((task) => task.reads?.includes(file)))
+    .map((file) => `${withoutTerminal(`cat ~/${folder}/${file}`)} </dev/null >~/${folder}/${file}`);
+  const run = formatOnHost(login, [`\n  ${own.join(' &&\n  ')}\n`]);
+  return [...sends, run, ...(fetches.length > 0 ? [makeFolder] : []), ...fetches].join(' &&\n');
 }

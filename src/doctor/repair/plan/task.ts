@@ -1,5 +1,6 @@
 /** The steps of a repair. The same list is printed, saved as a script, or run. */
 
+import type { FileEdits } from '../../client/fixes.ts';
 import type { CaKeyFile, StoredCertificate } from './certificates.ts';
 import type { Issuance, Registration } from './change.ts';
 
@@ -7,11 +8,16 @@ import type { Issuance, Registration } from './change.ts';
 export type Operation =
   | { kind: 'text'; file: string; text: string }
   | { kind: 'join'; file: string; parts: string[] }
-  | { kind: 'request'; file: string; keyPath: string; subjectOf: StoredCertificate }
+  | { kind: 'key'; file: string }
+  /** `keyFile`: the work file of a new key. */
+  | { kind: 'request'; file: string; issuance: Issuance; keyFile: string | undefined }
   | { kind: 'sign'; file: string; request: string; issuance: Issuance; key: CaKeyFile }
   | { kind: 'renew-ca'; file: string; ca: StoredCertificate; key: CaKeyFile }
   | { kind: 'verify'; file: string; anchor: string; chain: string[]; issuance: Issuance }
   | { kind: 'replace'; file: string; path: string; backup: string; modifiedAt: number | undefined }
+  | { kind: 'create'; file: string; path: string; mode: number }
+  | { kind: 'edit'; path: string; backup: string; rounds: FileEdits[] }
+  | { kind: 'shell'; script: string }
   | ({ kind: 'restore' } & FileUndo)
   | { kind: 'wait'; member: string; url: string; seconds: number }
   | { kind: 'update-member'; member: string; url: string; id: string; peerUrls: string[] };
@@ -51,6 +57,8 @@ export interface HostUndo {
 export interface FileUndo {
   path: string;
   backup: string;
+  /** The repair created it, so an undo moves it to `backup`. */
+  isNew?: true | undefined;
 }
 
 export interface Step {
@@ -63,6 +71,8 @@ export interface Step {
   restarts?: boolean;
   /** Where it saves a snapshot. The repair goes on if that fails. */
   snapshot?: string;
+  /** It changes the failing client, not a member. */
+  isOfProgram?: true;
 }
 
 /** The exit status of a step that found another state than the one it was made for (EX_TEMPFAIL). */
@@ -92,8 +102,8 @@ function mergeTasks(tasks: readonly Task[]): Task[] {
   return merged;
 }
 
-const staysOnHost = ({ host, tasks, snapshot }: Step): boolean =>
-  snapshot === undefined && tasks.length > 0 && tasks.every((task) => task.host === host);
+const staysOnHost = ({ host, tasks, snapshot, isOfProgram }: Step): boolean =>
+  snapshot === undefined && !isOfProgram && tasks.length > 0 && tasks.every((task) => task.host === host);
 
 /** Joins consecutive steps on a host, so that there are fewer to paste. */
 export function mergeSteps(steps: readonly Step[]): Step[] {

@@ -7,10 +7,10 @@ import { DAY_MS } from '../../../base/time.ts';
 import { planAction } from '../../../plan/action.ts';
 import { note, type PreflightFinding, warn } from '../../../plan/finding.ts';
 import type { Action, Plan } from '../../../plan/types.ts';
-import type { Evidence } from '../../evidence.ts';
 import { CLIENT } from '../../queries.ts';
 import { labelCa } from './certificates.ts';
 import type { Cluster, Issuance } from './change.ts';
+import type { RepairEvidence } from './failing.ts';
 import { locateBackups } from './host-record.ts';
 import { countDays } from './identity.ts';
 import type { Repair } from './repair.ts';
@@ -35,7 +35,7 @@ interface PlanParts {
 const toTitle = (sentence: string): string =>
   `${sentence.charAt(0).toLowerCase()}${sentence.slice(1)}`.replace(/[.。]$/, '');
 
-export function buildPlan({ members }: Evidence, { entries, losses, notes }: PlanParts): Plan {
+export function buildPlan({ members, failing }: RepairEvidence, { entries, losses, notes }: PlanParts): Plan {
   const actions = entries.flatMap(({ host, text, details = [], commands = [] }, index): Action[] =>
     planAction('mend', host === CLIENT ? 'controller' : cleanLine(host), {
       id: `repair:${index + 1}`,
@@ -47,8 +47,8 @@ export function buildPlan({ members }: Evidence, { entries, losses, notes }: Pla
   );
   const running = members.filter(({ process }) => process !== undefined);
   return {
-    cluster: cleanLine(formatList(members.map(({ name }) => name).toSorted())),
-    state: running.length > members.length / 2 ? 'running' : 'stopped',
+    cluster: cleanLine(failing?.test.config.program.name ?? formatList(members.map(({ name }) => name).toSorted())),
+    state: members.length === 0 || running.length > members.length / 2 ? 'running' : 'stopped',
     actions,
     losses: losses.map(({ id, hosts, what, why }) => warn(id, hosts, { what, why, isLoss: true })),
     findings: [...notes],
@@ -61,7 +61,8 @@ export function toPlan(repair: Repair, newCa: string | undefined): Plan {
   const { cluster, changes, steps, losses } = repair;
   const listCommands = (host: string, restarts: boolean): string[] =>
     steps
-      .filter((step) => step.host === host && Boolean(step.restarts) === restarts && step.snapshot === undefined)
+      .filter((step) => step.host === host && Boolean(step.restarts) === restarts)
+      .filter(({ snapshot, isOfProgram }) => snapshot === undefined && !isOfProgram)
       .flatMap(({ tasks }) => tasks.filter((task) => task.host === host).flatMap(({ commands }) => commands));
   const { started, restarted } = listStarts(changes, steps);
   const entries: PlanEntry[] = [
@@ -91,8 +92,24 @@ export function toPlan(repair: Repair, newCa: string | undefined): Plan {
       text: restarted.length > 1 ? t`Restart etcd, one member at a time.` : t`Restart etcd.`,
       commands: listCommands(host, true),
     })),
+    ...listProgramEntries(repair),
   ];
   return buildPlan(cluster.evidence, { entries, losses, notes: listNotes(repair) });
+}
+
+function listProgramEntries({ program, steps, cluster }: Repair): PlanEntry[] {
+  return steps
+    .filter(({ isOfProgram }) => isOfProgram)
+    .flatMap(({ host, text, tasks, undo, files }) => {
+      const commands = tasks.flatMap((task) => task.commands);
+      if (undo === undefined && files === undefined) return { host, text, commands };
+      return (program?.summary ?? []).map(({ text, issuance, details = [] }) => ({
+        host,
+        text,
+        details: issuance ? [describeIssuance(issuance, cluster)] : details,
+        commands,
+      }));
+    });
 }
 
 /** Marks what the certificate gains over the one that it replaces. */
@@ -113,7 +130,9 @@ function describeIssuance({ subject, signer, usages, days, previous }: Issuance,
 function listNotes({ cluster, changes, steps }: Repair): PreflightFinding[] {
   const { started, restarted } = listStarts(changes, steps);
   const affected = [...started, ...restarted];
-  const idle = cluster.evidence.members.filter(({ name, process }) => process === undefined && !started.includes(name));
+  const idle = cluster.evidence.members
+    .filter(({ facts }) => facts)
+    .filter(({ name, process }) => process === undefined && !started.includes(name));
   const texts: Record<string, string | false> = {
     'no-restart': affected.length === 0 && t`No member is restarted.`,
     'no-snapshot':
@@ -122,8 +141,8 @@ function listNotes({ cluster, changes, steps }: Repair): PreflightFinding[] {
       t`No snapshot can be saved first: no member accepts a client on its host.`,
     'stays-stopped': idle.length > 0 && t`etcd stays stopped on ${formatList(idle)}.`,
     backups: steps.some(({ undo }) => undo?.length)
-      ? t`Each host saves its previous files in ${locateBackups(cluster)}.`
-      : t`The replaced files are kept as *.bak.`,
+      ? t`Each host saves its previous files in ${locateBackups(cluster)}${changes.length === 1 ? '-client' : ''}.`
+      : steps.some(({ files }) => files?.length) && t`The replaced files are kept as *.bak.`,
   };
   return Object.entries(texts).flatMap(([id, what]) => (what ? note(id, [], { what: cleanLine(what), why: '' }) : []));
 }

@@ -46,7 +46,16 @@ export const repairRecordSchema = z.object({
   rejoinsUntil: z.number().optional(),
   /** Latest first, as are the files of this computer. */
   stages: z.array(stage),
-  files: z.array(z.object({ path: z.string(), backup: z.string(), sha256: z.string().optional() })),
+  files: z.array(
+    z.object({
+      path: z.string(),
+      backup: z.string(),
+      sha256: z.string().optional(),
+      isNew: z.literal(true).optional(),
+    }),
+  ),
+  /** The failing client of `doctor --client`: its host's login ('' for this computer), and its undo scripts there, latest first. */
+  program: z.object({ title: z.string(), ssh: z.string(), scripts: texts, restart: z.string().optional() }).optional(),
   /** The logins of members that have their previous files back, and have not been restarted since. */
   stale: texts,
   isUndone: z.boolean(),

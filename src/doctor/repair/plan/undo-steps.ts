@@ -19,6 +19,8 @@ import type { RepairRecord, Stage } from './undo-record.ts';
 export const needsRestartAtOnce = ({ editsManifest, registration }: Stage): boolean =>
   editsManifest === true || registration?.isToHttps === true;
 
+export const nameProgramHost = ({ ssh }: NonNullable<RepairRecord['program']>): string => ssh || 'localhost';
+
 export class UndoSteps {
   readonly #record: RepairRecord;
   readonly #cluster: Cluster;
@@ -37,11 +39,20 @@ export class UndoSteps {
     return { host: member.name, text: t`Put back the previous files.`, tasks: [{ host: member.name, commands }] };
   }
 
+  /** @param scripts those of the failing client's host that have yet to run */
+  restoreProgram(scripts: readonly string[]): Step[] {
+    const { program } = this.#record;
+    if (program === undefined || scripts.length === 0) return [];
+    const host = nameProgramHost(program);
+    const commands = scripts.map((path) => `sudo sh ${toWord(path)}`);
+    return [{ host, text: t`Put back the previous files of ${program.title}.`, tasks: [{ host, commands }] }];
+  }
+
   restoreHere(files: RepairRecord['files']): Step[] {
-    return files.map(({ path, backup }) => ({
+    return files.map(({ path, backup, isNew }) => ({
       host: CLIENT,
-      text: t`Put back ${path}.`,
-      tasks: [{ host: CLIENT, commands: [], operations: [{ kind: 'restore', path, backup }] }],
+      text: isNew ? t`Move ${path} aside.` : t`Put back ${path}.`,
+      tasks: [{ host: CLIENT, commands: [], operations: [{ kind: 'restore', path, backup, isNew }] }],
     }));
   }
 

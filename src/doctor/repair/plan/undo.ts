@@ -7,6 +7,7 @@ import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import { note } from '../../../plan/finding.ts';
 import type { Plan } from '../../../plan/types.ts';
+import { listStartProblems } from '../../checks/next-start.ts';
 import type { MemberEvidence } from '../../evidence.ts';
 import { CLIENT } from '../../queries.ts';
 import { type Cluster, NoStepsError } from './change.ts';
@@ -39,6 +40,9 @@ export interface Undo {
 }
 
 const MAX_NAMED = 3;
+/** The key of the failing client's host among the states. No login has a space. */
+export const PROGRAM = 'the client';
+export const NO_ACCESS = t`The doctor has no root access there now. Run the undo again when it has.`;
 
 /**
  * @param states by login, and under '' for this computer. A host that could not be checked has none.
@@ -47,9 +51,11 @@ const MAX_NAMED = 3;
 export function planUndo(record: RepairRecord, cluster: Cluster, states: ReadonlyMap<string, UndoState>): Undo {
   const { members } = cluster.evidence;
   const findMember = (login: string) => members.find(({ host }) => host === login && states.has(login));
-  assertUnchanged(states, (login) => findMember(login)?.name);
+  const programHost = record.program?.ssh || t`this computer`;
+  assertUnchanged(states, (login) => (login === PROGRAM ? programHost : findMember(login)?.name));
 
   const unreached = unique(record.stages.filter(({ login }) => !findMember(login)).map(({ host }) => host)).toSorted();
+  if (record.program?.scripts.length && !states.has(PROGRAM)) unreached.push(programHost);
   const pending = record.stages.flatMap((stage) => {
     const member = findMember(stage.login);
     const isPending = stage.scripts.some((path) => states.get(stage.login)?.pending.includes(path));
@@ -61,6 +67,7 @@ export function planUndo(record: RepairRecord, cluster: Cluster, states: Readonl
   const files = record.files.filter(({ backup }) => states.get(CLIENT)?.pending.includes(backup));
 
   const builder = new UndoSteps(record, cluster);
+  const ofProgram = builder.restoreProgram(states.get(PROGRAM)?.pending ?? []);
   const listStages = (member: MemberEvidence): Stage[] => record.stages.filter(({ login }) => login === member.host);
   const build = (mayRestart: boolean): Step[] => {
     // A manifest that is put back restarts its member, unless an earlier stage has yet to be loaded.
@@ -74,6 +81,7 @@ export function planUndo(record: RepairRecord, cluster: Cluster, states: Readonl
     });
     const rest = mayRestart ? stale.filter((member) => !isLoadedAtOnce(member)) : [];
     return [
+      ...ofProgram,
       ...restores,
       ...builder.restoreHere(files),
       ...rest.map((each) => builder.restart(each, undefined, listStages(each))),
@@ -112,6 +120,8 @@ function findObstacle(
   const down = cluster.evidence.members.filter(({ process }) => process === undefined).map(({ name }) => name);
   if (unreached.length + down.length > 0)
     return t`Not every member is known to run: ${formatList(unreached.length > 0 ? unreached : down)}.`;
+  const [problem] = stale.flatMap((member) => listStartProblems(cluster.evidence, member));
+  if (problem !== undefined) return problem.text;
   try {
     checkRestarts(
       stale.map((member) => describePresent(member, cluster)),
@@ -153,7 +163,7 @@ function listUndoLosses({ cluster: { evidence }, steps, stale, obstacle, unreach
     unreached.length > 0 && {
       id: 'hosts-unreached',
       what: t`The repair stays in place on ${formatList(unreached)}.`,
-      why: t`The doctor has no root access there now. Run the undo again when it has.`,
+      why: NO_ACCESS,
     },
     obstacle !== undefined && {
       id: 'not-restarted',

@@ -32,6 +32,19 @@ export const CLOCK_TOLERANCE_S = 300;
 
 const formatDigest = (digest: string | undefined): string => (digest === undefined ? '' : ` -${digest}`);
 
+/** Go accepts a country such as "USA" and long names, which openssl refuses to write. */
+const isRefusedByOpenssl = (attribute: string): boolean => /^C=(?!..$)|^(?:CN|O|OU)=.{65}/.test(attribute);
+
+function formatRequestCommand({ keyPath, isNewKey, subject, previous }: Issuance, host: string): string {
+  const attributes = subject.split(/(?<!\\)\//);
+  const key = toWord(keyPath);
+  const canCopy = !isNewKey && previous?.host === host && previous.position === 1;
+  if (canCopy && attributes.some(isRefusedByOpenssl))
+    return `openssl x509 -x509toreq -in ${toWord(previous.path)} -signkey ${key}`;
+  const accepted = attributes.filter((each) => !isRefusedByOpenssl(each)).join('/');
+  return `openssl req -new -utf8 -key ${key} -subj ${toWord(accepted || '/')}`;
+}
+
 /** Stays on a host as long as its next step has all of its input, so that there are fewer steps to paste. */
 function orderByHost(drafts: readonly Draft[]): Draft[] {
   const open = [...drafts];
@@ -74,12 +87,17 @@ export class WorkFiles {
     const { step, key, word } = this.#openWithKey('renew', certificate, CLIENT);
     const old = this.#copy(certificate, step.host);
     const file = `renewed-${old}`;
-    let renew = `openssl x509 -in ${this.#read(step, old)} -signkey ${word} -days ${CA_DAYS}${formatDigest(chooseDigest(certificate))}`;
+    let options = `-days ${CA_DAYS}${formatDigest(chooseDigest(certificate))}`;
     // Newer releases of openssl turn it into version 3, which is a CA only if it says so.
     if (certificate.version < 3)
-      renew += ` -extfile ${this.#writeLines(step, ['basicConstraints=critical,CA:TRUE'], `${old}.ext`)}`;
+      options += ` -extfile ${this.#writeLines(step, ['basicConstraints=critical,CA:TRUE'], `${old}.ext`)}`;
+    const path = this.#read(step, old);
+    const sign = (signer: string) => this.#asRoot(step, `openssl x509 -in ${path} ${signer} ${options}`);
+    // OpenSSL 4.0.0 and 4.0.1 refuse -days with -signkey (their issue 32150). Older releases refuse an expired CA with -CA.
+    const asOwnCa = `-CA ${path} -CAkey ${word} -set_serial 0x${certificate.x509.serialNumber}`;
+    const renew = `{ ${sign(`-signkey ${word}`)} || ${sign(asOwnCa)}; }`;
     step.sentences.push(t`Renew the CA "${name}" with its existing key.`);
-    return this.#write(step, this.#asRoot(step, renew), { kind: 'renew-ca', file, ca: certificate, key });
+    return this.#write(step, renew, { kind: 'renew-ca', file, ca: certificate, key });
   }
 
   /** @returns the work file with the new certificate */
@@ -127,24 +145,28 @@ export class WorkFiles {
     step.sentences.push(t`Check the new certificates.`);
   }
 
-  #request({ name, keyPath, isNewKey, subject, previous }: Issuance, member: MemberEvidence): string {
+  #request(issuance: Issuance, member: MemberEvidence): string {
+    const { name, keyPath, isNewKey } = issuance;
     if (member.files['server-key']?.key?.unread || member.files['peer-key']?.key?.unread)
       throw new NoStepsError(t`${member.name} has no openssl.`);
     const step = this.#open('prepare', member.name);
     const sudo = asRoot(member, '');
     const key = toWord(keyPath);
-    if (isNewKey) {
+    const keyFile = isNewKey ? `${name}.key` : undefined;
+    if (keyFile !== undefined) {
       step.sentences.push(t`Create the key ${keyPath}.`);
-      const create = `${sudo}openssl genrsa -out ${key} 2048 && ${sudo}chown ${toWord(getServiceUser(member))} ${key}`;
+      // Unlike genrsa, it always writes PKCS#8, which Java needs.
+      const generate = `${sudo}openssl genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:2048 -out ${key}`;
+      const create = `${generate} && ${sudo}chown ${toWord(getServiceUser(member))} ${key}`;
       step.commands.push(
         `${sudo}mkdir -p ${toWord(posix.dirname(keyPath))}`,
         `(${sudo}test -s ${key} || { ${create}; })`,
       );
+      step.operations.push({ kind: 'key', file: keyFile });
     }
     step.sentences.push(t`Create a signing request for ${keyPath}.`);
-    const file = `${name}.csr`;
-    const command = `${sudo}openssl req -new -utf8 -key ${key} -subj ${toWord(subject)}`;
-    return this.#write(step, command, previous ? { kind: 'request', file, keyPath, subjectOf: previous } : file);
+    const command = `${sudo}${formatRequestCommand(issuance, member.name)}`;
+    return this.#write(step, command, { kind: 'request', file: `${name}.csr`, issuance, keyFile });
   }
 
   #open(phase: Phase, host: string, caKey?: CaKeyFile): Draft {

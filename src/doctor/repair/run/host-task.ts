@@ -24,6 +24,8 @@ export interface TaskResult {
   status: number;
   /** The end of what it printed, cleaned for display. */
   output: string[];
+  /** The connection failed, so the result says nothing about the task. */
+  isDisconnected?: boolean;
 }
 
 export interface HostTaskOptions {

@@ -2,17 +2,21 @@
 
 import type { KeyObject } from 'node:crypto';
 import { constants } from 'node:fs';
-import { copyFile, readFile, realpath, stat } from 'node:fs/promises';
+import { copyFile, readFile, realpath, rename, stat, writeFile } from 'node:fs/promises';
 import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
 import { pause } from '../../../base/parallel.ts';
 import type { Link } from '../../../health/link.ts';
 import { withLinks } from '../../../health/wait.ts';
+import { createLocalTransport } from '../../../hosts/local.ts';
 import type { Transport } from '../../../hosts/transport.ts';
+import { createKeyPair, exportPrivateKey } from '../../../pki/keys.ts';
 import { readPrivateKey } from '../../../pki/private-key.ts';
 import { writeAtomic } from '../../../state/files.ts';
+import { applyEdits } from '../../client/apply-edits.ts';
 import type { ClientEvidence } from '../../evidence.ts';
 import { readLocalClientFiles } from '../../gather/client.ts';
+import { CLIENT } from '../../queries.ts';
 import type { CaKeyFile } from '../plan/certificates.ts';
 import { type FileUndo, type Operation, OUTDATED, type Task } from '../plan/task.ts';
 import type { TaskResult } from './host-task.ts';
@@ -52,9 +56,20 @@ async function perform(operation: Operation, options: LocalTaskOptions): Promise
     case 'join':
       return write(operation.file, operation.parts.map(read).join(''));
     case 'request': {
-      const key = readPrivateKey(await readFile(operation.keyPath, 'utf8'));
-      return write(operation.file, await createRequest(operation.subjectOf, key));
+      const { file, issuance, keyFile } = operation;
+      const key = readPrivateKey(keyFile ? read(keyFile) : await readFile(issuance.keyPath, 'utf8'));
+      return write(file, await createRequest(issuance, key));
     }
+    case 'key':
+      return write(operation.file, exportPrivateKey((await createKeyPair('rsa-2048')).privateKey));
+    case 'create':
+      return writeFile(operation.path, read(operation.file), { flag: 'wx', mode: operation.mode }).then(
+        () => undefined,
+      );
+    case 'edit':
+      return editFile(operation);
+    case 'shell':
+      return runScript(operation.script, options.signal);
     case 'sign': {
       const { file, request, issuance, key } = operation;
       return write(file, await signRequest(read(request), issuance, await openKey(key), now));
@@ -93,7 +108,31 @@ async function replaceFile(
   return undefined;
 }
 
-async function restoreFile({ path, backup }: FileUndo): Promise<undefined> {
+async function editFile({
+  path,
+  backup,
+  rounds,
+}: Extract<Operation, { kind: 'edit' }>): Promise<TaskResult | undefined> {
+  const bytes = await readFile(path);
+  let text: string | undefined = bytes.toString();
+  if (!Buffer.from(text).equals(bytes))
+    return { status: 1, output: [t`${path} is not in UTF-8, so it was not edited.`] };
+  const isSame = text.replace(/\n$/, '').split('\n').length === rounds[0]?.lineCount;
+  for (const { edits } of rounds) text = text && applyEdits(text, edits);
+  if (!isSame || text === undefined) return { status: OUTDATED, output: [t`${path} has changed since the diagnosis.`] };
+  await copyFile(path, backup, constants.COPYFILE_EXCL);
+  // Writing into the file keeps its owner, and a container's mount of it.
+  await writeFile(path, text);
+  return undefined;
+}
+
+async function runScript(script: string, signal: AbortSignal): Promise<TaskResult | undefined> {
+  const { code, stderr } = await createLocalTransport(CLIENT).exec(script, { signal, label: t`run a repair step` });
+  return code === 0 ? undefined : { status: 1, output: [cleanLine(stderr.toString().trim())] };
+}
+
+async function restoreFile({ path, backup, isNew }: FileUndo): Promise<undefined> {
+  if (isNew) return rename(path, backup).then(() => undefined);
   const { mode } = await stat(path);
   await copyFile(path, `${backup}.undone`);
   await writeAtomic(await realpath(path), await readFile(backup), mode & 0o777);

@@ -128,8 +128,9 @@ export class RepairRunner {
       });
     } catch (thrown) {
       if (signal.aborted) throw createInterruptedError({ cause: thrown });
-      const { message, why } = asWizardError(thrown);
-      return { status: 1, output: [message, why ?? ''].filter(Boolean).map(cleanLine) };
+      const { code, message, why } = asWizardError(thrown);
+      const isDisconnected = task.host !== CLIENT || code === 'connect';
+      return { status: 1, output: [message, why ?? ''].filter(Boolean).map(cleanLine), isDisconnected };
     }
   }
 

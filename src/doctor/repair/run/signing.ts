@@ -3,7 +3,7 @@
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { DAY_MS } from '../../../base/time.ts';
 import { signCertificate } from '../../../pki/ca.ts';
-import { buildCertificate, buildRequest } from '../../../pki/certificate-builder.ts';
+import { buildCertificate, buildName, buildRequest } from '../../../pki/certificate-builder.ts';
 import { expectTag, readOctets, readOid, readSequence, TAG } from '../../../pki/der-reader.ts';
 import { sequence, taggedBytes, toDer } from '../../../pki/der-writer.ts';
 import { basicConstraints, type Extension, extendedKeyUsage, keyUsage } from '../../../pki/extension-builder.ts';
@@ -18,7 +18,10 @@ import { CA_DAYS } from '../plan/identity.ts';
 /** Of GeneralName (RFC 5280, 4.2.1.6), by openssl's prefixes. */
 const NAME_TAGS: Readonly<Record<string, number>> = { email: 1, dns: 2, uri: 6, ip: 7 };
 
-export async function createRequest({ rawSubject }: StoredCertificate, key: KeyObject): Promise<string> {
+/** A subject without a previous certificate has one attribute. */
+export async function createRequest({ previous, subject }: Issuance, key: KeyObject): Promise<string> {
+  const commonName = subject.slice(subject.indexOf('=') + 1);
+  const rawSubject = previous?.rawSubject ?? buildName({ commonName, anonymous: subject.startsWith('/O=') });
   const publicKey = exportPublicKey(createPublicKey(key));
   const parts = { subject: rawSubject, publicKey, extensions: [keyUsage('digitalSignature')] };
   return toPem('CERTIFICATE REQUEST', await buildRequest(parts, key));

@@ -44,11 +44,11 @@ export const hashFile = (path: string): Promise<string | undefined> =>
 export async function readOwnState(files: RepairRecord['files']): Promise<UndoState> {
   const state: UndoState = { pending: [], changed: [] };
   // The earliest backup of a file is the one from before the repair.
-  for (const { path, backup } of uniqueBy(files.toReversed(), (each) => each.path)) {
+  for (const { path, backup, isNew } of uniqueBy(files.toReversed(), (each) => each.path)) {
     const [present, previous] = await Promise.all([hashFile(path), hashFile(backup)]);
     // An interrupted step has recorded no result.
     const { sha256: left = present } = files.find((each) => each.path === path) ?? {};
-    if (previous === undefined || present === previous) continue;
+    if (isNew ? present === undefined : previous === undefined || present === previous) continue;
     state.pending.push(backup);
     if (present !== left) state.changed.push(path);
   }

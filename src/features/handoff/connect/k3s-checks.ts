@@ -13,6 +13,8 @@ export const DROP_IN = `${DROP_INS}/90-etcd-wizard.yaml`;
 const CGROUP_FLAGS = 'cgroup_memory=1 cgroup_enable=memory';
 /** K3s's default. Pods reach the API server and the kubelets at the hosts' own addresses. */
 const POD_NETWORK = '10.42.0.0/16';
+/** K3s's Requirements page has ufw and firewalld trust both networks. */
+const SERVICE_NETWORK = '10.43.0.0/16';
 
 export const isInstalled = ({ facts, found }: ProgramHost): boolean =>
   facts.services.k3s?.exists === true || found.has('service');
@@ -159,10 +161,15 @@ function listFirewallSteps(hosts: readonly ProgramHost[], all: readonly ProgramH
   const nodes = all.map(({ host }) => host.address);
   const advice = hosts.flatMap(
     ({ host, facts }) =>
-      adviseOnRules(host, facts, [
-        { sources: [...nodes, POD_NETWORK], ports: [6443, 10250] },
-        { sources: nodes, ports: [8472], protocol: 'udp' },
-      ]) ?? [],
+      adviseOnRules(
+        host,
+        facts,
+        [
+          { sources: [...nodes, POD_NETWORK], ports: [6443, 10250] },
+          { sources: nodes, ports: [8472], protocol: 'udp' },
+        ],
+        [POD_NETWORK, SERVICE_NETWORK],
+      ) ?? [],
   );
   if (advice.length === 0) return [];
   return [

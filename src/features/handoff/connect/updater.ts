@@ -95,7 +95,8 @@ export class CopyUpdater implements ClientUpdater {
       return { ...plan, findings: [...plan.findings, ...this.#describeEffects(event)] };
     }
     const known = await state.read();
-    this.#revoked = this.#copies.filter((copy) => isWithheld(options, profile, copy));
+    const reached = profile.hosts.filter(({ name }) => !plan.skipped?.hosts.includes(name));
+    this.#revoked = this.#copies.filter((copy) => isWithheld(options, reached, copy));
     const trusted = this.#copies.filter((copy) => !this.#revoked.includes(copy));
     this.#warnings = warnOfFormerMember(this.#run, trusted, operation.formerHost);
     const findings = await this.#inspectAll(options, plan, trusted, known);

@@ -1,0 +1,49 @@
+/** The guide's answer to a bare etcdctl on a member of a saved cluster. */
+
+import { t } from '../../../src/base/language.ts';
+import { command, head, type ReportSection, text } from '../../../src/doctor/report/sections.ts';
+import type { DoctorReport, DoctorServices, FoundClients } from './services.ts';
+import type { GuideContext, GuideStep } from './steps.ts';
+
+const toReport = (title: string, summary: ReportSection[]): DoctorReport => ({
+  title,
+  findings: [],
+  summary,
+  details: summary,
+  commands: [],
+  matrices: [],
+});
+
+/** @returns undefined if etcdctl has settings there, or the error is another program's */
+export function offerEtcdctl(
+  services: DoctorServices,
+  { program, pasted }: GuideContext,
+  { member, clients }: FoundClients,
+): GuideStep | undefined {
+  const hasSettings = /--(?:cacert|cert|key)\b|ETCDCTL_C/.test(`${pasted?.settings} ${pasted?.command}`);
+  const isBare = program?.id === 'etcdctl' && !hasSettings && clients.every(({ id }) => id !== 'etcdctl');
+  if (member === undefined || !isBare) return undefined;
+  const title = t`${'etcdctl'} on ${member.name}`;
+  // Its run ends with the client check on each host.
+  const done = toReport(title, [
+    head('ok', t`etcdctl is set up on ${member.name}.`),
+    text(t`It works in every new login. In a shell that is already open, run:`),
+    command('. /etc/profile.d/etcdctl.sh'),
+  ]);
+  const setUp: GuideStep = {
+    kind: 'work',
+    title: t`Setting up etcdctl`,
+    changes: true,
+    run: async (job) =>
+      (await services.setUpEtcdctl(member, job)) ? { kind: 'report', report: done, actions: [] } : offer,
+  };
+  const offer: GuideStep = {
+    kind: 'report',
+    report: toReport(title, [
+      head('bad', t`etcdctl is not set up on ${member.name}`),
+      text(t`Without settings it uses plain HTTP and no certificate, and ${member.profile} accepts neither.`),
+    ]),
+    actions: [{ key: 'f', label: t`Set it up`, detail: t`shows the plan first`, replaces: true, next: () => setUp }],
+  };
+  return offer;
+}

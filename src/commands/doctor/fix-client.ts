@@ -1,0 +1,95 @@
+/** `doctor --client … --fix` on the command line. */
+
+import { EXIT } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { isEditable } from '../../doctor/gather/client-check/list-fixes.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { confirmAction } from '../../runner/confirm.ts';
+import { type ClientInspection, type ClientTarget, inspectClient } from './client.ts';
+import { canRepairClient } from './client-command.ts';
+import { createJob, offerUndo, printSections, toTexts } from './fix-endpoints.ts';
+import { type InspectOptions, toConnectHost } from './inspect.ts';
+import { findFixable, type Installed, installClientFiles } from './install-client.ts';
+import type { DoctorOptions } from './options.ts';
+import { repairClient } from './repair-client.ts';
+import { printReport } from './report.ts';
+
+/** @returns 0 if the client works afterward, otherwise 5 */
+export async function fixClient(
+  io: CommandIo,
+  target: ClientTarget,
+  given: DoctorOptions,
+  options: InspectOptions,
+): Promise<number> {
+  const before = await inspectClient(io, target, options);
+  if (!canRepairClient(before) && findFixable(before) === undefined) {
+    const code = await printReport(io, before);
+    if (code !== EXIT.ok) io.err(t`No automatic fix is available.`);
+    return code;
+  }
+  io.err(`✗ ${before.diagnosis.findings[0]?.title}`);
+  const installed = await installSavedFiles(io, target, before, options);
+  if (installed === 'declined') {
+    io.err(t`Nothing was changed.`);
+    return printReport(io, before);
+  }
+
+  if (installed !== undefined && !isEditable(installed.test)) return leaveEdits(io, target, installed, before, options);
+
+  const members = { ...given, ssh: [...given.ssh.slice(1), ...(given.member ?? [])] };
+  // The diagnosis stays the only JSON document on standard output, as released.
+  const steps = io.flags.json ? { ...io, out: io.err } : io;
+  const result = await repairClient(
+    io,
+    { ...target, installed: installed?.change },
+    members,
+    options,
+    createJob(steps, t`Repair the client?`),
+  );
+  const { outcome, after, notes, undoId, isResolved } = result;
+  const code = isResolved ? EXIT.ok : EXIT.findings;
+  if (installed && (outcome === 'declined' || outcome === 'nothing'))
+    return leaveEdits(io, target, installed, before, options);
+  if (outcome === 'declined') io.err(t`Nothing was changed.`);
+  if (io.flags.json) {
+    const repair = { outcome, notes: toTexts([...notes, ...offerUndo(result)]), undoId };
+    await printReport(io, { ...after, diagnosis: { ...after.diagnosis, repair } });
+    return code;
+  }
+  io.out('');
+  await printReport(io, { ...after, next: [] });
+  printSections(io, [...(notes.length > 0 ? [{ kind: 'blank' as const }] : []), ...notes, ...offerUndo(result)]);
+  return code;
+}
+
+/** A saved cluster issues the files itself.  */
+async function installSavedFiles(
+  io: CommandIo,
+  target: ClientTarget,
+  before: ClientInspection,
+  options: InspectOptions,
+) {
+  const test = findFixable(before);
+  if (test === undefined) return undefined;
+  const host = typeof target.ssh === 'string' ? toConnectHost(target.ssh) : target.ssh;
+  const confirm = (plan: readonly string[], question: string) => {
+    for (const line of plan) io.err(line);
+    return confirmAction(io, question);
+  };
+  const installed = await installClientFiles(io, { test, host, access: options.access, job: { ...options, confirm } });
+  return installed ? { ...installed, test } : 'declined';
+}
+
+async function leaveEdits(
+  io: CommandIo,
+  target: ClientTarget,
+  { sections }: Installed,
+  before: ClientInspection,
+  options: InspectOptions,
+) {
+  const now = await inspectClient(io, target, options);
+  printSections(io.flags.json ? { ...io, out: io.err } : io, sections);
+  // The fault remains until the user has changed the settings; another fix for it would only confuse.
+  const isPending = now.diagnosis.findings[0]?.id === before.diagnosis.findings[0]?.id;
+  return isPending && !io.flags.json ? EXIT.findings : printReport(io, now);
+}

@@ -1,0 +1,222 @@
+/** Repairs a failing client with the planner of hand-built clusters. It logs in to members only if it needs them. */
+
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { pause } from '../../base/parallel.ts';
+import { unique } from '../../base/unique.ts';
+import type { ClientFixes } from '../../doctor/client/fixes.ts';
+import { STAY_CONNECTED } from '../../doctor/gather/client-check/running.ts';
+import { CLIENT } from '../../doctor/queries.ts';
+import { isRepairable } from '../../doctor/repair/plan/causes.ts';
+import type { FailingClient } from '../../doctor/repair/plan/failing.ts';
+import { command, head, type ReportSection, text } from '../../doctor/report/sections.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { formatLogin } from '../../hosts/service-commands.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import { type ClientInspection, type ClientTarget, inspectOver, withClientHost } from './client.ts';
+import { formatClientArguments, formatClientLogin } from './client-command.ts';
+import { getUrlHost, type InspectOptions } from './inspect.ts';
+import { repeatCommand } from './next.ts';
+import type { EndpointOptions } from './options.ts';
+import { findOtherLogins } from './other-members.ts';
+import { type ClientUnderRepair, type RepairJob, type RepairResult, repairEndpoints } from './repair.ts';
+
+export interface ClientRepairResult extends Pick<RepairResult, 'outcome' | 'notes' | 'undoId'> {
+  before: ClientInspection;
+  after: ClientInspection;
+  /** Its settings work, and nothing shows that the running program does not. */
+  isResolved: boolean;
+}
+
+export type ClientRepairJob = Omit<RepairJob, 'onDiagnosis'> & {
+  onDiagnosis?(inspection: ClientInspection): Promise<void>;
+};
+
+/** A kubelet looks at its manifests every 20 seconds, and an API server takes as long to start. */
+const CONNECT_WAIT_MS = 90_000;
+const POLL_MS = 2_000;
+const MAX_LOGINS = 8;
+const LOOPBACK = /^(?:localhost$|127\.|::1$)/;
+
+/** @param given `ssh` has the logins of members @throws as `inspectClient` and `repairEndpoints` */
+export function repairClient(
+  io: CommandIo,
+  target: ClientTarget,
+  given: EndpointOptions,
+  options: InspectOptions,
+  job: ClientRepairJob,
+): Promise<ClientRepairResult> {
+  return withClientHost(io, target, options, async (transport) => {
+    const client = new TestedClient(io, transport, target, options);
+    const before = await client.inspect();
+    await job.onDiagnosis?.(before);
+    const fixes = await client.findFixes();
+    if (fixes === undefined) return { outcome: 'nothing', notes: [], undoId: undefined, ...judge(before, before) };
+
+    const clientArguments = formatClientArguments(target);
+    const start = { ...given, endpoints: '', isGuided: true, clientArguments };
+    const { onDiagnosis: _, ...hooks } = job;
+    const members = await findMembers(fixes, start, { transport, target, job });
+    let result = await repairEndpoints(io, members.given, options, hooks, client);
+    const others = fixes.memberFaults.length > 0 ? findOtherLogins(result.before, result.given) : undefined;
+    if (others !== undefined && result.outcome === 'nothing') {
+      const all = { ...result.given, ssh: [...result.given.ssh, ...others.logins] };
+      if (await job.confirm?.([t`The fault is on a member.`], t`Log in to ${others.label} too?`))
+        result = await repairEndpoints(io, all, options, hooks, client);
+      else members.hint = offerLogins(all);
+    }
+    const { outcome, undoId } = result;
+    const hasRun = outcome === 'repaired' || outcome === 'failed';
+    const after = hasRun ? await client.waitForProgram(result.given.restart === true) : before;
+    const end = judge(before, after);
+    const notes = end.isResolved || outcome === 'declined' ? [] : members.hint;
+    return { outcome, undoId, ...end, notes: [...result.notes, ...notes, ...(hasRun ? describeEnd(after) : [])] };
+  });
+}
+
+function judge(before: ClientInspection, after: ClientInspection) {
+  const { findings, client } = after.diagnosis;
+  const isMissing = before !== after && isDisconnected(after) && after.tests[0]?.service !== undefined;
+  return { before, after, isResolved: findings.length === 0 && client !== undefined && !isMissing };
+}
+
+function isDisconnected({ diagnosis: { client } }: ClientInspection): boolean {
+  if (client?.process === undefined || client.process === 'connected') return false;
+  return client.process !== 'idle' || STAY_CONNECTED.includes(client.id);
+}
+
+/** A repaired member's JSON gateway waits before it connects again, and answers with errors meanwhile. */
+const isUndecided = ({ diagnosis: { findings } }: ClientInspection): boolean =>
+  findings.length > 0 && findings.every(({ certainty }) => certainty === 'possible');
+
+/** Says how far the result was seen. */
+function describeEnd(after: ClientInspection): ReportSection[] {
+  const [test] = after.tests;
+  const { findings, client } = after.diagnosis;
+  if (test === undefined || client === undefined || findings.length > 0) return [];
+  const { name, reload } = test.config.program;
+  if (client.process === 'connected') return [head('ok', t`${name} is connected to etcd.`)];
+  if (reload === 'rerun') return [text(t`Run it again: its settings work now.`)];
+  if (client.process === undefined)
+    return [text(t`The doctor cannot see the running program. Restart it, so that it loads the changes.`)];
+  if (!isDisconnected(after)) return [text(t`${name} has loaded the changes. It connects when it next needs etcd.`)];
+  if (client.process === 'idle') return [head('warn', t`${name} has not connected to etcd yet. Check its log.`)];
+  const start = test.service ? [command(test.service.restart)] : [];
+  return [head('warn', t`${name} is not running. Start it, and check its log if it fails:`), ...start];
+}
+
+class TestedClient implements ClientUnderRepair {
+  readonly transport: Transport;
+  readonly login: string;
+  readonly #inspect: () => Promise<ClientInspection>;
+  readonly #signal: AbortSignal;
+  #latest: ClientInspection | undefined;
+  #fixes: Promise<ClientFixes | undefined> | undefined;
+  #isUsed = false;
+
+  constructor(io: CommandIo, transport: Transport, target: ClientTarget, options: InspectOptions) {
+    this.transport = transport;
+    this.login = formatClientLogin(target) ?? '';
+    this.#signal = options.signal;
+    this.#inspect = () => inspectOver(io, transport, target, options);
+  }
+
+  async inspect(): Promise<ClientInspection> {
+    this.#fixes = undefined;
+    this.#latest = await this.#inspect();
+    return this.#latest;
+  }
+
+  /** A program with working files may still need its restart. */
+  async findFixes(): Promise<ClientFixes | undefined> {
+    const latest = this.#latest ?? (await this.inspect());
+    const [test] = latest.tests;
+    if (test && latest.diagnosis.client?.process === 'stale')
+      return this.#isUsed ? undefined : { test, fixes: [], memberFaults: [], isEditable: false, isStale: true };
+    this.#fixes ??= latest.listFixes();
+    return this.#fixes;
+  }
+
+  async test(isChanged: boolean): Promise<FailingClient | undefined> {
+    this.#isUsed ||= isChanged;
+    if (isChanged) await this.inspect();
+    const fixes = await this.findFixes();
+    if (fixes === undefined) return undefined;
+    const memberFaults = fixes.test.cluster ? [] : fixes.memberFaults.filter(({ id }) => isRepairable(id));
+    return { ...fixes, memberFaults, host: await this.#describeHost(fixes) };
+  }
+
+  /** The user's own files on this computer need neither root nor a shell. */
+  async #describeHost({ test }: ClientFixes): Promise<FailingClient['host']> {
+    const { host: name, label, login, privilege = 'sudo' } = this.transport;
+    if (this.login !== '') return { name, host: label, login, facts: { privilege } };
+    const paths = [test.file, ...Object.values(test.files).map(({ path }) => path)].flatMap((path) => path ?? []);
+    const isOfOthers = await Promise.all(paths.map((path) => this.#latest?.isOfOtherUser(path)));
+    const needsRoot = test.service !== undefined || test.account.ids !== undefined || isOfOthers.includes(true);
+    if (!needsRoot || process.platform !== 'linux') return { name: CLIENT };
+    return { name, host: label, facts: { privilege, isThisComputer: true } };
+  }
+
+  async waitForProgram(wasRestarted: boolean): Promise<ClientInspection> {
+    const end = Date.now() + CONNECT_WAIT_MS;
+    let latest = this.#latest ?? (await this.inspect());
+    const isComing = wasRestarted || latest.tests[0]?.config.program.reload === 'automatic';
+    while (((isComing && isDisconnected(latest)) || isUndecided(latest)) && Date.now() < end) {
+      await pause(POLL_MS, this.#signal);
+      latest = await this.inspect();
+    }
+    return latest;
+  }
+}
+
+/** The members have the CA's certificate, often its key, and the list of revoked certificates. */
+function needsMembers({ test, fixes, memberFaults }: ClientFixes, { caKey = [] }: EndpointOptions): boolean {
+  if (test.cluster !== undefined) return false;
+  if (memberFaults.some(({ id }) => isRepairable(id))) return true;
+  const cas = [...Object.values(test.files), ...test.nearby]
+    .flatMap(({ certificates }) => certificates)
+    .filter(({ isCa }) => isCa);
+  const issuers = test.probes.flatMap(({ port }) => port.acceptableCas ?? []);
+  const hasKey = cas.some(
+    (ca) => issuers.includes(ca.subject) && test.nearby.some(({ key }) => key?.publicKey === ca.publicKey),
+  );
+  return caKey.length === 0 && fixes.some(({ needs }) => needs.ca || (needs.certificate && !hasKey));
+}
+
+interface MemberSearch {
+  transport: Transport;
+  target: ClientTarget;
+  job: Pick<RepairJob, 'confirm'>;
+}
+
+/** No host is contacted without the user's consent, except the client's own. @returns `hint`: how to add the others later */
+async function findMembers(fixes: ClientFixes, given: EndpointOptions, { transport, target, job }: MemberSearch) {
+  const none: ReportSection[] = [];
+  const urls = fixes.test.probes.filter(({ port }) => port.stage !== 'dns').map(({ endpoint }) => endpoint.url);
+  const hosts = unique(urls.map(getUrlHost)).slice(0, MAX_LOGINS);
+  const login = formatClientLogin(target);
+  const isOwn = (host: string) => LOOPBACK.test(host) || host === transport.login?.address;
+  const isNeeded = needsMembers(fixes, given);
+  if (given.ssh.length > 0) return { given, hint: none };
+  if (hosts.some(isOwn)) {
+    // This computer's members need no login.
+    const own =
+      login === undefined ? { endpoints: urls.filter((url) => isOwn(getUrlHost(url))).join(',') } : { ssh: [login] };
+    const issues = login !== undefined && fixes.fixes.some(({ needs }) => needs.certificate);
+    return { given: isNeeded || issues ? { ...given, ...own } : given, hint: none };
+  }
+  if (!isNeeded || hosts.length === 0) return { given, hint: none };
+  const { user = /^(.+)@/.exec(login ? transport.label : '')?.[1], port } = transport.login?.ssh ?? {};
+  const all = { ...given, ssh: hosts.map((address) => formatLogin({ address, ssh: { user, port } })) };
+  const reason =
+    fixes.memberFaults.length > 0
+      ? t`The fault is on a member.`
+      : t`The repair needs etcd’s CA, which the members have.`;
+  const isAgreed = await job.confirm?.([reason], t`Log in to ${formatList(all.ssh)}?`);
+  return isAgreed ? { given: all, hint: none } : { given, hint: offerLogins(all) };
+}
+
+const offerLogins = (given: EndpointOptions): ReportSection[] => [
+  text(t`The repair needs logins to the members:`),
+  command(repeatCommand({ ...given, fix: true })),
+];

@@ -1,0 +1,53 @@
+/** What a repair works on, and when it must not run. */
+
+import { t } from '../../base/language.ts';
+import type { Evidence } from '../../doctor/evidence.ts';
+import { NoStepsError } from '../../doctor/repair/plan/change.ts';
+import type { FailingClient, RepairEvidence } from '../../doctor/repair/plan/failing.ts';
+import { canRepair, warnOfExpiredClients } from '../../doctor/repair/plan/index.ts';
+import type { Repair } from '../../doctor/repair/plan/repair.ts';
+import type { EndpointsInspection } from './inspect.ts';
+import type { EndpointOptions } from './options.ts';
+
+/** A host has one name in the steps, also if the client runs on a member's. */
+export function addFailingClient(evidence: Evidence, failing: FailingClient | undefined): RepairEvidence {
+  if (failing === undefined) return evidence;
+  const member = evidence.members.find(({ host }) => host !== undefined && host === failing.host.host);
+  return { ...evidence, failing: { ...failing, host: { ...failing.host, name: member?.name ?? failing.host.name } } };
+}
+
+/** @returns undefined if there is nothing to plan */
+export function chooseWork(inspection: EndpointsInspection, given: EndpointOptions): RepairEvidence | undefined {
+  const { diagnosis } = inspection;
+  const evidence: RepairEvidence = inspection.evidence;
+  const isOwn = diagnosis.ownCluster !== undefined;
+  if (given.clientArguments === undefined)
+    return !isOwn && (canRepair(diagnosis) || warnOfExpiredClients(evidence).length > 0) ? evidence : undefined;
+  if (evidence.failing === undefined) return undefined;
+  // A replay would undo changes to the members of a cluster that etcd-wizard built.
+  const memberFaults = isOwn ? [] : evidence.failing.memberFaults;
+  return { ...evidence, failing: { ...evidence.failing, memberFaults, mayRestart: given.restart } };
+}
+
+/** @param tried the plans, by their words, that would end the same way again */
+export function dropTriedSteps(inspection: EndpointsInspection, tried: ReadonlySet<string>): EndpointsInspection {
+  const { diagnosis } = inspection;
+  const isTried = diagnosis.findings.some(({ fix }) => fix.steps !== undefined && tried.has(fix.words.join()));
+  if (!isTried) return inspection;
+  const noSteps = t`The same repair was just tried, and did not help.`;
+  const words = [noSteps, t`Correct what its output or etcd’s log names, then run the doctor again.`];
+  const findings = diagnosis.findings.map((each) => {
+    const isPlanned = (each.fix.steps ?? each.fix.partOf) !== undefined;
+    return isPlanned ? { ...each, fix: { words, commands: [], noSteps } } : each;
+  });
+  return { ...inspection, diagnosis: { ...diagnosis, findings } };
+}
+
+/** @throws NoStepsError if a member would be restarted before the previous one is known to be back */
+export function assertVerifiable({ steps }: Repair): void {
+  const unchecked = steps.findIndex(({ tasks }) => tasks.length === 0);
+  if (unchecked >= 0 && steps.slice(unchecked).some(({ restarts }) => restarts))
+    throw new NoStepsError(
+      t`The members’ health cannot be checked between restarts. Install curl or etcdctl on their hosts, or pass --cacert, --cert and --key.`,
+    );
+}

@@ -1,0 +1,42 @@
+/** All that a failing client needs, in the form in which the repair's planner gets it. */
+import type { Edit } from '../types.ts';
+import type { ClientTest, Probe } from './evidence.ts';
+import type { ClientChange } from './types.ts';
+
+/** The edits of one file. */
+export interface FileEdits {
+  /** '' for pasted settings. */
+  path: string;
+  /** Those of one line from right to left, so that each can be made by itself. */
+  edits: Edit[];
+  lineCount: number;
+  isCrlf: boolean;
+}
+
+export interface ClientFix {
+  /** With the earlier fixes applied. */
+  test: ClientTest;
+  /** Absent for settings that name no endpoint. */
+  probe: Probe | undefined;
+  words: string;
+  change: ClientChange;
+  files: FileEdits[];
+  /** For the client's host. They create the files in `change`, or give access to `opened`. */
+  commands: string[];
+  opened: string[];
+  /** The files in `change` that the planner has to provide. */
+  needs: { ca: boolean; certificate: boolean; isAnonymous: boolean };
+}
+
+export interface ClientFixes {
+  /** The first connection that fails. */
+  test: ClientTest;
+  /** In order: each one uncovers the next. */
+  fixes: ClientFix[];
+  /** What only a member can correct. */
+  memberFaults: { id: string; probe: Probe }[];
+  /** False for pasted settings and source code. */
+  isEditable: boolean;
+  /** Its files work, but it has yet to load them. */
+  isStale?: true;
+}

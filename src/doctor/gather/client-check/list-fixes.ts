@@ -1,0 +1,156 @@
+/** Applies one fix after another in memory, because each of a client's faults hides the next. Writes nothing. */
+
+import { groupBy } from '../../../base/group.ts';
+import { applyEdits } from '../../client/apply-edits.ts';
+import { type ClientTest, FILE_ROLES } from '../../client/evidence.ts';
+import type { Failure, Remedy } from '../../client/failure.ts';
+import { isAcceptable } from '../../client/find-files.ts';
+import type { ClientFix, ClientFixes, FileEdits } from '../../client/fixes.ts';
+import { describeIssuing } from '../../client/issue-certificate.ts';
+import { CLIENTS } from '../../client/read/clients.ts';
+import { type FailureGroup, groupFailures, listOutcomes, mergeEdits } from '../../client/run-checks.ts';
+import type { ClientChange } from '../../client/types.ts';
+import type { Edit } from '../../types.ts';
+import { findAccount } from './account.ts';
+import { readNearbyFiles } from './client-files.ts';
+import { retestClient } from './index.ts';
+import type { TrialRequest } from './try-fixes.ts';
+
+/** More than a client can have: scheme, port, name, and each of its three files. */
+const MAX_FIXES = 8;
+const SOURCE_CODE = /\.(?:py|[cm]?[jt]s|go|java|kt|scala|rb|rs|php|pl|lua|cs|c|cc|cpp|exs?)$/;
+/** The client finds these faults in etcd's certificate. */
+const OF_SERVER_CERTIFICATE = ['chain', 'dates', 'name'];
+
+export function isEditable({ file, config }: ClientTest): boolean {
+  const isLibrary = CLIENTS.some((each) => each.isLibrary && each.program.id === config.program.id);
+  return file !== undefined && !isLibrary && !SOURCE_CODE.test(file);
+}
+
+/** @returns undefined if the client has no fault */
+export async function listFixes(
+  request: TrialRequest & { installed?: ClientChange | undefined },
+): Promise<ClientFixes | undefined> {
+  // The planner adds sudo itself.
+  let tests: ClientTest[] = request.tests.map((test) => ({ ...test, sudo: '' }));
+  const test = tests.find((each) => listOutcomes(each).some(({ failure }) => failure));
+  if (test === undefined) return undefined;
+  const result: ClientFixes = { test, fixes: [], memberFaults: [], isEditable: isEditable(test) };
+  const texts = new Map(request.texts);
+  const seen = new Set<string>();
+  while (result.fixes.length < MAX_FIXES) {
+    const group = findNextGroup(tests, result, seen);
+    const given = result.fixes.length === 0 ? listChanged(test, request.installed) : undefined;
+    const fix = group && describeFix(group, texts, given);
+    if (fix === undefined) break;
+    result.fixes.push(fix);
+    for (const { path, edits } of fix.files) texts.set(path, applyEdits(texts.get(path) ?? '', edits) ?? '');
+    if (fix.opened.length > 0) tests = tests.map((each) => ({ ...each, account: { name: 'root', basis: 'named' } }));
+    tests = await retest(request, tests, texts, result.fixes);
+  }
+  // The rights of root were only a stand-in for the access that a fix gives.
+  for (const fix of result.fixes)
+    if (fix.test.account.name === 'root') fix.test = { ...fix.test, account: test.account };
+  return result;
+}
+
+/** Notes the faults of members on the way. A fault that comes again was not fixed. */
+function findNextGroup(tests: readonly ClientTest[], result: ClientFixes, seen: Set<string>): FailureGroup | undefined {
+  const outcomes = tests.flatMap((test) => {
+    const own = listOutcomes(test);
+    const ofMembers = own.flatMap(({ failure, probe }) => (failure?.isOnServer && probe ? { failure, probe } : []));
+    result.memberFaults.push(...ofMembers.map(({ failure: { id }, probe }) => ({ id, probe })));
+    const hidesMore = ofMembers.some(({ failure }) => OF_SERVER_CERTIFICATE.includes(failure.check));
+    return hidesMore ? [...own, ...listOutcomes({ ...test, config: { ...test.config, verifies: false } })] : own;
+  });
+  const own = outcomes.filter(({ failure }) => !failure?.isOnServer && failure?.certainty !== 'possible');
+  const [group] = groupFailures(own).values();
+  const key = JSON.stringify([group?.[0]?.failure.title, group?.[0]?.failure.setting?.line]);
+  if (seen.has(key)) return undefined;
+  seen.add(key);
+  return group;
+}
+
+/** A client of this cluster keeps its identity, instead of taking another one's certificate. A passphrase is never read. */
+function chooseRemedy({ test, probe, failure }: FailureGroup[number]): Remedy {
+  const { certificate, key } = test.files;
+  const { fix } = failure;
+  const other = test.nearby.find(({ path }) => path === fix.change?.certificate);
+  const isOtherIdentity = other !== undefined && other.certificates[0]?.publicKey !== key?.key?.publicKey;
+  const isRenewable = probe && certificate && failure.check === 'dates' && isAcceptable(certificate, probe);
+  const isLocked = key?.key?.encrypted && failure.id === 'key-not-parsable';
+  return probe && (isLocked || (isRenewable && isOtherIdentity)) ? describeIssuing(test, probe, false) : fix;
+}
+
+/** @returns undefined if the settings already have all of it */
+function listChanged({ config }: ClientTest, change: ClientChange = {}): Remedy | undefined {
+  return config.edit(change).some(({ old, text }) => old !== text) ? { words: '', change } : undefined;
+}
+
+/** @param given takes the place of the group's own remedy */
+function describeFix(group: FailureGroup, texts: ReadonlyMap<string, string>, given?: Remedy): ClientFix | undefined {
+  const chosen = group.map((each) => ({ ...each, failure: { ...each.failure, fix: given ?? chooseRemedy(each) } }));
+  const [first] = chosen;
+  if (first === undefined) return undefined;
+  const { test, probe, failure } = first;
+  const { words, change = {} } = failure.fix;
+  const isNew = (path: string | undefined) => path !== undefined && test.nearby.every((each) => each.path !== path);
+  const isProvided = failure.fix.needsFiles === true || failure.fix.plannedCa !== undefined;
+  const needs = {
+    ca: isProvided && isNew(change.ca),
+    certificate: isProvided && isNew(change.certificate),
+    isAnonymous: failure.check === 'limits' && failure.id === 'auth-permission-denied',
+  };
+  const commands = isProvided ? [] : (failure.fix.commands ?? []);
+  const files = groupEdits(mergeEdits(chosen), test.file ?? '', texts);
+  if (files === undefined || (files.length + commands.length === 0 && !isProvided)) return undefined;
+  // An undo could not take an ACL back.
+  if (commands.some((each) => each.startsWith('setfacl '))) return undefined;
+  return { test, probe, words, change, files, commands, opened: listOpened(test, failure), needs };
+}
+
+function listOpened({ files }: ClientTest, { id, fix }: Failure): string[] {
+  if (id !== 'file-unreadable' || fix.change !== undefined) return [];
+  return Object.values(files).flatMap(({ blockedAt }) => blockedAt?.path ?? []);
+}
+
+/** @returns undefined if the edits do not fit */
+function groupEdits(all: readonly Edit[], main: string, texts: ReadonlyMap<string, string>): FileEdits[] | undefined {
+  const files: FileEdits[] = [];
+  for (const [path, own] of groupBy(all, ({ file }) => file ?? main)) {
+    const text = texts.get(path) ?? '';
+    if (applyEdits(text, own) === undefined) return undefined;
+    const rows = text.replace(/\n$/, '').split('\n');
+    const locate = ({ line, old }: Edit) => (old === undefined ? -1 : (rows[line - 1]?.indexOf(old) ?? 0));
+    const edits = own.toSorted((a, b) => a.line - b.line || locate(b) - locate(a));
+    files.push({ path, edits, lineCount: rows.length, isCrlf: text.includes('\r\n') });
+  }
+  return files;
+}
+
+async function retest(
+  { host, reread, signal, tests: originals }: TrialRequest,
+  tests: readonly ClientTest[],
+  texts: ReadonlyMap<string, string>,
+  fixes: readonly ClientFix[],
+): Promise<ClientTest[]> {
+  const created = fixes
+    .filter(({ commands, needs }) => commands.length > 0 || needs.ca || needs.certificate)
+    .flatMap(({ change }) => FILE_ROLES.flatMap((role) => change[role] ?? []));
+  const planned = new Map(created.map((path) => [path, undefined]));
+  const earlier = originals.flatMap(({ probes }) => probes);
+  const retests = (await reread(texts)).flatMap((config, index) => {
+    const before = tests[index] ?? tests[0];
+    return before ? { before, changed: { ...before, config } } : [];
+  });
+  return Promise.all(
+    retests.map(async ({ before, changed }) => {
+      // Settings that did not parse show their account only now.
+      if (changed.config.user !== before.config.user)
+        changed.account = (await findAccount(host, changed, undefined)).account;
+      const test = await retestClient(host, changed, { planned, earlier, signal });
+      const fails = listOutcomes(test).some(({ failure }) => failure);
+      return fails ? { ...test, nearby: await readNearbyFiles(host, test) } : test;
+    }),
+  );
+}

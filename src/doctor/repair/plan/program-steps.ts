@@ -1,0 +1,141 @@
+/** The steps that install a failing client's files, edit its settings and restart it. */
+
+import { groupBy } from '../../../base/group.ts';
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import type { FileEdits } from '../../client/fixes.ts';
+import { CLIENT } from '../../queries.ts';
+import type { Edit } from '../../types.ts';
+import type { Cluster } from './change.ts';
+import { assemble, type Prepared } from './file-steps.ts';
+import { HostRecord, requireState } from './host-record.ts';
+import { getServiceUser } from './ownership.ts';
+import type { ProgramChange } from './program.ts';
+import { asRoot, inFolder, toWord } from './shell.ts';
+import { type FileUndo, type Operation, type Step, withFallback } from './task.ts';
+
+export function listProgramSteps(change: ProgramChange, files: readonly Prepared[], cluster: Cluster): Step[] {
+  const { member, summary, restart, title } = change;
+  const host = member.name;
+  const steps: Step[] = [];
+  if (summary.length > 0) {
+    const install = host === CLIENT ? installHere(change, files, cluster) : installOnHost(change, files, cluster);
+    steps.push({ ...install, host, text: summary.map(({ text }) => text).join(' '), isOfProgram: true });
+  }
+  if (restart !== undefined && cluster.evidence.failing?.mayRestart)
+    steps.push({ host, text: t`Restart ${title}.`, tasks: [{ host, commands: [restart] }], isOfProgram: true });
+  return steps;
+}
+
+type Installing = Pick<Step, 'tasks' | 'undo' | 'files'>;
+
+function installOnHost(change: ProgramChange, files: readonly Prepared[], cluster: Cluster): Installing {
+  const { member, keys, edits, commands, created, opened } = change;
+  const host = member.name;
+  const targets = [...files.map(({ target }) => target), ...keys.flatMap(({ into }) => into ?? [])];
+  const listPaths = (exists: boolean) => targets.flatMap((each) => (each.exists === exists ? each.path : []));
+  // The host may also be a member's, whose steps have their own folder.
+  const record = new HostRecord(change, { ...cluster, stamp: `${cluster.stamp}-client` });
+  const { before, after, putBack, undo } = record.guard({
+    replaced: unique([...listPaths(true), ...edits.map(({ path }) => path)]),
+    created: unique([...listPaths(false), ...created, ...keys.flatMap(({ path, into }) => (into ? [] : path))]),
+    opened,
+  });
+  const { task, results } = assemble(host, files, cluster);
+  const root = (command: string) => asRoot(member, command.includes(' >') ? `sh -c ${toWord(command)}` : command);
+  const installs = files.map(({ target }, index) => {
+    const [from, to] = [inFolder(cluster, host, results[index] ?? ''), toWord(target.path)];
+    if (target.exists) return asRoot(member, `tee ${to} <${from} >/dev/null`);
+    const hasKey = keys.some(({ into }) => into === target);
+    return asRoot(
+      member,
+      `install -D ${hasKey ? `-o ${toWord(getServiceUser(member))} -m 600` : '-m 644'} ${from} ${to}`,
+    );
+  });
+  const moves = keys.flatMap(({ path, into, isAppended }) => {
+    if (into === undefined) return [];
+    const [from, to] = [toWord(path), toWord(into.path)];
+    if (!into.exists && !isAppended) return root(`mv ${from} ${to}`);
+    return [root(`cat ${from} ${isAppended ? '>>' : '>'}${to}`), root(`rm ${from}`)];
+  });
+  const edited = [...groupBy(edits, ({ path }) => path).values()];
+  const conditions = edited
+    .flatMap(([first]) => (first ? listConditions(first) : []))
+    .map((each) => asRoot(member, each));
+  task.commands.push(...(conditions.length > 0 ? [requireState(conditions)] : []), ...before);
+  const rewrites = edited.flatMap((rounds) => rewrite(rounds, change, cluster));
+  const changes = [...installs, ...moves, ...commands.map(root), ...rewrites, ...after];
+  const report = { host, commands: [`echo ${toWord(t`The previous files of ${host} were put back.`)}`] };
+  return { tasks: [task, ...withFallback([{ host, commands: changes }], [putBack, report])], undo: [undo] };
+}
+
+const toPattern = (text: string): string =>
+  text
+    .replace(/[\\[*^$.]/g, '\\$&')
+    .replaceAll('|', '[|]')
+    .replaceAll('\t', '\\t');
+const toReplacement = (text: string): string => text.replace(/[\\&|]/g, '\\$&').replaceAll('\t', '\\t');
+
+/** The file is still the one that was read. */
+const listConditions = ({ path, edits, lineCount }: FileEdits): string[] => [
+  `sed -n ${toWord('$=')} ${toWord(path)} | grep -qx ${lineCount}`,
+  ...edits.flatMap(({ line, old }) =>
+    old === undefined ? [] : `sed -n ${toWord(`${line}s|${toPattern(old)}|&|p`)} ${toWord(path)} | grep -q .`,
+  ),
+];
+
+function toExpression({ line, old, text }: Edit, { isCrlf }: FileEdits): string {
+  if (old !== undefined) return `${line}s|${toPattern(old)}|${toReplacement(text)}|`;
+  const row = `${toReplacement(text)}${isCrlf ? '\\r' : ''}`;
+  return line === 0 ? `1s|^|${row}\\n|` : `${line}s|$|\\n${row}|`;
+}
+
+/** Writing into the file keeps its owner, mode and mounts. The draft lies elsewhere, because a kubelet would run one beside a manifest. */
+function rewrite(rounds: readonly FileEdits[], { member }: ProgramChange, cluster: Cluster): string[] {
+  const file = toWord(rounds[0]?.path ?? '');
+  const draft = inFolder(cluster, member.name, 'settings.edited');
+  const filters = rounds.map((round) => {
+    // Each of these goes in front of the previous one.
+    const top = round.edits.filter(({ line }) => line === 0).toReversed();
+    const ordered = [...round.edits.filter(({ line }) => line > 0), ...top];
+    return `sed ${ordered.map((edit) => `-e ${toWord(toExpression(edit, round))}`).join(' ')}`;
+  });
+  return [
+    `${asRoot(member, `cat ${file}`)} | ${filters.join(' | ')} >${draft}`,
+    `test -s ${draft}`,
+    asRoot(member, `tee ${file} <${draft} >/dev/null`),
+  ];
+}
+
+/** The user's own files. This computer may have no shell, so these steps are only run, and never printed. */
+function installHere(change: ProgramChange, files: readonly Prepared[], cluster: Cluster): Installing {
+  const { task, results } = assemble(CLIENT, files, cluster);
+  const operations: Operation[] = [];
+  const backups: FileUndo[] = [];
+  const save = (path: string, exists: boolean): string => {
+    const backup = `${path}.${cluster.stamp}.${exists ? 'bak' : 'undone'}`;
+    backups.push({ path, backup, ...(!exists && { isNew: true }) });
+    return backup;
+  };
+  const install = (file: string, { path, exists, modifiedAt }: Prepared['target'], mode: number) => {
+    const backup = save(path, exists);
+    operations.push(
+      exists ? { kind: 'replace', file, path, backup, modifiedAt } : { kind: 'create', file, path, mode },
+    );
+  };
+  for (const [index, { target, issuance }] of files.entries()) {
+    const key = change.keys.find(({ name }) => name === issuance?.name);
+    const [certificate, keyFile] = [results[index] ?? '', `${key?.name}.key`];
+    if (key?.isAppended) operations.push({ kind: 'join', file: certificate, parts: [certificate, keyFile] });
+    else if (key) install(keyFile, key.into ?? { path: key.path, exists: false, certificates: [] }, 0o600);
+    install(certificate, target, key?.isAppended ? 0o600 : 0o644);
+  }
+  for (const path of change.created) save(path, false);
+  if (change.commands.length > 0) operations.push({ kind: 'shell', script: change.commands.join(' && ') });
+  for (const [path, rounds] of groupBy(change.edits, (each) => each.path))
+    operations.push({ kind: 'edit', path, backup: save(path, true), rounds });
+  return {
+    tasks: [{ ...task, commands: [], operations: [...(task.operations ?? []), ...operations] }],
+    files: backups,
+  };
+}

@@ -1,0 +1,50 @@
+/** Plans the start of a member that has exited because of a file. */
+
+import { t } from '../../../base/language.ts';
+import { getFileState, listBrokenAutoTlsFiles } from '../../checks/files.ts';
+import type { FileRole } from '../../evidence.ts';
+import { REPAIRED } from './causes.ts';
+import type { Cluster, MemberChange } from './change.ts';
+import { hasCrashed } from './restart-steps.ts';
+import { canRestart } from './service-commands.ts';
+import { toWord } from './shell.ts';
+
+/** The faults at which etcd exits. */
+const STOPPING = ['file', 'access', 'stopped'] as const;
+
+/** No other party trusts an auto-tls certificate, so a new pair is as good as the old one. */
+export function planAutoTls(change: MemberChange, { stamp }: Cluster): void {
+  const files = listBrokenAutoTlsFiles(change.member).filter(({ inside }) => inside?.mounted !== false);
+  if (files.length === 0) return;
+  const paths = files.map(({ path }) => path);
+  change.faults.add('file').add('access');
+  change.renewed.push(...paths);
+  change.commands.push(...paths.map((path) => `mv ${toWord(path)} ${toWord(`${path}.${stamp}`)}`));
+  change.summary.push({ text: t`Move ${paths.join(', ')} aside, so that etcd generates a new pair.` });
+}
+
+/** An interrupted repair leaves a member whose files are right, and whose log still has the fault that stopped it. */
+export function planStart(change: MemberChange, { findings }: Cluster): void {
+  const { member, faults } = change;
+  if (faults.size > 0 || !hasCrashed(member) || !canRestart(member)) return;
+  const roots = findings.filter(({ hosts, under }) => under === undefined && hosts.includes(member.name));
+  // If another cause keeps it down, these findings are below that one.
+  const kinds = STOPPING.filter((kind) => roots.some(({ id }) => REPAIRED[kind].some((each) => each === id)));
+  if (kinds.length === 0) return;
+  const roles = Object.keys(member.files) as FileRole[];
+  const doubtful = roles
+    .filter((role) => getFileState(member, role) !== 'good')
+    .map((role) => member.files[role]?.path);
+  if (doubtful.length > 0 && kinds.some((kind) => kind !== 'stopped')) {
+    change.obstacles.push(
+      t`etcd has stopped because of a file, and these could not be confirmed: ${doubtful.join(', ')}.`,
+    );
+    return;
+  }
+  for (const kind of kinds) faults.add(kind);
+  const text =
+    doubtful.length === 0
+      ? t`Its TLS files look correct, so starting it may be enough.`
+      : t`Starting it may be enough, but not all of its TLS files were examined.`;
+  change.summary.push({ text });
+}

@@ -1,0 +1,17 @@
+/** The doctor cannot know whether missing hosts will return, so the way on without them follows its findings. */
+
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { BLANK, command, type ReportInput, type ReportSection, text } from './sections.ts';
+
+export function withRescue(report: ReportSection[], { diagnosis: { rescue } }: ReportInput): ReportSection[] {
+  if (rescue === undefined) return report;
+  const hosts = formatList(rescue.hosts, t`is`, t`are`);
+  return [
+    ...report.filter(({ kind }) => kind !== 'more'),
+    BLANK,
+    text(t`If ${hosts} gone for good, rebuild the cluster from the data that is left:`),
+    command(rescue.command),
+    ...report.filter(({ kind }) => kind === 'more'),
+  ];
+}

@@ -1,0 +1,152 @@
+/** `handoff program`: gives any program a client certificate of its own, on this computer or on a host. */
+
+import {
+  describeProgramFiles,
+  type ProgramFiles,
+  type ProgramRequest,
+} from '../../../components/features/handoff/targets.ts';
+import { EXIT, WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { quote, quoteAll } from '../../base/quote.ts';
+import { listMembers } from '../../etcd/members.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { createInteraction } from '../../frontends/run.ts';
+import type { ConnectHost } from '../../hosts/connect.ts';
+import { formatOnHost } from '../../hosts/service-commands.ts';
+import { hasLimitedClients } from '../../profile/client-access.ts';
+import { CLIENT_NAME } from '../../profile/names.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { type LoadedProfile, openProfile } from '../../profile/store.ts';
+import { confirmAction, reportDeclined } from '../../runner/confirm.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
+import { loadSecretFiles } from '../../runner/converge.ts';
+import { createOwnFileError } from '../../runner/profile-edit.ts';
+import { expandHome } from '../../state/paths.ts';
+import { writeBundle } from '../certs/run.ts';
+import { findBundle } from './check.ts';
+import { readHosts } from './connect/run.ts';
+import { installFiles } from './consumers.ts';
+import { issueClient, type PlanJob } from './issue-client.ts';
+import { getOtherPlace } from './render/places.ts';
+
+interface Context {
+  access: AccessOptions;
+  job: PlanJob;
+}
+
+/** @returns undefined if a plan was declined @throws WizardError */
+export async function connectProgram(
+  io: CommandIo,
+  name: string,
+  request: ProgramRequest,
+  context: Context,
+): Promise<ProgramFiles | undefined> {
+  const loaded = await openProfile(io, name);
+  const { client } = request;
+  if (!CLIENT_NAME.test(client))
+    throw new WizardError('usage', t`"${client}" is not a valid name.`, {
+      why: t`Expected ${t`a client name of letters, digits, ".", "_", "-", ":", "@"`}.`,
+    });
+  const [host, other] = request.host ? readHosts(loaded.profile, request.host) : [];
+  if (other !== undefined) throw new WizardError('usage', t`Name one host at a time.`);
+  if (!(await addClient(io, loaded, request, context))) return undefined;
+
+  const { profile } = await openProfile(io, name);
+  const files = host
+    ? await installOnHost(io, { name, profile, client, host }, context)
+    : await writeHere(io, name, request, context);
+  if (files === undefined) return undefined;
+  const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
+  return { ...files, endpoints, notes: listNotes(profile, client) };
+}
+
+/** A client that exists keeps its rights, because other programs may use it. */
+async function addClient(io: CommandIo, loaded: LoadedProfile, { client, prefix }: ProgramRequest, context: Context) {
+  const known = loaded.profile.certificates.clients.find(({ commonName }) => commonName === client);
+  if (known !== undefined && (!prefix || known.access?.some((each) => each.prefix === prefix))) return true;
+  if (known !== undefined)
+    throw new WizardError('bad-input', t`The client "${client}" exists, with other rights.`, {
+      next: [t`Choose another name, or set its access under certificates.clients in the profile.`],
+    });
+  const added = { commonName: client, ...(prefix && { access: [{ prefix, may: 'write' as const }] }) };
+  if (!loaded.stored)
+    throw createOwnFileError(loaded, [
+      t`Add it under certificates.clients in the profile, run a replay, then run this again.`,
+      JSON.stringify(added),
+    ]);
+  return issueClient(io, loaded, added, context);
+}
+
+async function writeHere(io: CommandIo, name: string, { client, out }: ProgramRequest, { job }: Context) {
+  const options = { client, out: expandHome(out || `./etcd-${client}`, io.environment.HOME) };
+  let written = await writeBundle(io, name, options);
+  if ('existing' in written) {
+    const facts = [t`${written.existing} already exists with different contents. Nothing was written.`];
+    if (await job.confirm(facts, t`Overwrite it?`)) written = await writeBundle(io, name, { ...options, force: true });
+  }
+  if ('existing' in written) return undefined;
+  const [ca = '', cert = '', key = ''] = written.files;
+  return { files: { ca, cert, key }, testCommand: written.testCommand };
+}
+
+interface Installation {
+  name: string;
+  profile: Profile;
+  client: string;
+  host: ConnectHost;
+}
+
+async function installOnHost(io: CommandIo, { name, profile, client, host }: Installation, { access, job }: Context) {
+  const bundle = await findBundle(io, profile, quote(name), 'etcdctl', { format: '', check: false, client });
+  const place = getOtherPlace(`${profile.name}-${client}`, { owner: host.ssh.user }, false);
+  const lines: string[] = [];
+  const { changed, ok } = await installFiles(
+    { ...io, signal: job.signal, err: (line) => void lines.push(line) },
+    { profile, kind: client, bundle, settings: undefined, hosts: [host], place },
+    access,
+    { interaction: job.interaction, confirm: (question) => job.confirm(lines.splice(0), question) },
+  );
+  if (changed === 'declined') return undefined;
+  if (!ok)
+    throw new WizardError('remote', t`The files are installed, but not every member accepts them from ${host.name}.`, {
+      why: lines.join('\n'),
+      next: [`etcd-wizard doctor ${quote(name)}`],
+    });
+  const { ca, cert, key } = place.files;
+  const url = `${listMembers(profile)[0]?.clientUrl}/health`;
+  const test = quoteAll(['curl', '--cacert', ca, '--cert', cert, '--key', key, url]);
+  const command = host.ssh.user === undefined ? `sudo ${test}` : test;
+  return { files: place.files, host: host.name, testCommand: formatOnHost(host, [command]) };
+}
+
+function listNotes(profile: Profile, client: string): string[] {
+  const { access } = profile.certificates.clients.find(({ commonName }) => commonName === client) ?? {};
+  const prefixes = access?.map(({ prefix }) => prefix).join(', ');
+  return [
+    prefixes ? t`It can use the keys that begin with ${prefixes}.` : t`It can read and write all keys.`,
+    ...(hasLimitedClients(profile)
+      ? [t`With limited clients, etcd accepts this certificate only over gRPC, not from curl or other JSON clients.`]
+      : []),
+    t`After a CA rotation, repeat this to update the files.`,
+  ];
+}
+
+export async function runProgramHandoff(
+  given: CommandIo,
+  name: string,
+  options: ProgramRequest & AccessOptions,
+): Promise<number> {
+  if (options.host && options.out) throw new WizardError('usage', t`Use either ${'--host'} or ${'--out'}, not both.`);
+  const io = await loadSecretFiles(given, options);
+  const confirm = (plan: readonly string[], question: string) => {
+    for (const line of plan) io.err(line);
+    return confirmAction(io, question);
+  };
+  const job = { interaction: await createInteraction(io), signal: io.signal, confirm };
+  const result = await connectProgram(io, name, options, { access: options, job });
+  if (result === undefined) return reportDeclined(io);
+  if (io.flags.json) io.out(formatJsonLine(result));
+  else for (const line of [...describeProgramFiles(result), '', t`Try it:`, `  ${result.testCommand}`]) io.out(line);
+  return EXIT.ok;
+}
