@@ -4,7 +4,7 @@ import { displayWidth, take } from '../src/terminal/width.ts';
 
 const WORD = /(?:'[^']*'|"[^"]*"|[^\s'"])+/g;
 /** A word in which PowerShell expands nothing. */
-const LITERAL = /^(?:'(?<quoted>[^'‘’‚‛]*)'|(?<bare>[\w%+=:./\\-]+))$/;
+const LITERAL = /^(?:'(?<quoted>(?:[^'‘’‚‛]|'')*)'|(?<bare>[\w%+=:./\\-]+))$/;
 const CONTINUATION = ' `';
 const HANG = '  ';
 /** The parenthesis and quotes around a piece of a long word, and what follows it. */
@@ -33,12 +33,15 @@ export function foldForPowerShell(command: string, cells: number): string[] | un
 /** PowerShell cannot continue a line within a word, so the word becomes a sum of strings. */
 function splitLongWord(word: string, cells: number): string[] {
   const { quoted, bare } = LITERAL.exec(word)?.groups ?? {};
-  let rest = quoted ?? bare;
+  let rest = quoted?.replaceAll("''", "'") ?? bare;
   if (rest === undefined || displayWidth(word) <= cells) return [word];
   const pieces: string[] = [];
   while (rest !== '') {
-    const piece: string = take(rest, Math.max(2, cells - PIECE_MARK_CELLS));
-    pieces.push(`'${piece}'`);
+    const room = cells - PIECE_MARK_CELLS;
+    // Each quote is written twice.
+    const quotes = take(rest, room).split("'").length - 1;
+    const piece: string = take(rest, Math.max(2, room - quotes));
+    pieces.push(`'${piece.replaceAll("'", "''")}'`);
     rest = rest.slice(piece.length);
   }
   return `(${pieces.join(' +\n')})`.split('\n');

@@ -38,6 +38,8 @@ export interface FrameProps {
   body: Rows | ((height: number) => Rows);
   /** A body without an entry or a field follows its end instead of starting at the top. */
   followsEnd?: boolean;
+  /** With `followsEnd`: the user has scrolled away from the end, or back to it. */
+  onFollow?(isFollowing: boolean): void;
   /** Starts at the top and follows the selected entry only after it moves. */
   startsAtTop?: boolean;
   /** Stays below the scrolling body. */
@@ -120,7 +122,7 @@ export function Frame(props: FrameProps): ReactNode {
   const height = Math.max(1, budget - above.length - below.length - 1 - footer.length);
   const content = flatten(typeof props.body === 'function' ? props.body(height) : props.body);
   // Each has its own position, so that closing the help returns to the same lines.
-  const screen = useScroll(content, height, props.followsEnd, props.startsAtTop);
+  const screen = useScroll(content, height, props);
   const help = useScroll(keys.help ? renderHelp(active, columns, spell, props.about) : [], height);
   // Registered behind the screen's own keys. They also work while a prompt is open below the text.
   useBindings([screen.bindings, copying.bind([above, content, tail], screen.lines)], { level: LEVEL.app });
@@ -143,7 +145,11 @@ export function Frame(props: FrameProps): ReactNode {
  * Selects the visible part of the body. It follows the selected entry or the end until the user scrolls, and again once
  * the selection moves.
  */
-function useScroll(body: readonly Line[], height: number, followsEnd = false, startsAtTop = false) {
+function useScroll(
+  body: readonly Line[],
+  height: number,
+  { followsEnd = false, startsAtTop = false, onFollow }: Partial<FrameProps> = {},
+) {
   const focus = findFocus(body);
   const offset = useRef(0);
   /** The selected line when the user scrolled. */
@@ -162,6 +168,7 @@ function useScroll(body: readonly Line[], height: number, followsEnd = false, st
     offset.current = Math.max(0, Math.min(offset.current + by, most));
     // Follow the log again once the user reaches its end.
     manual.current = followsEnd && offset.current === most ? undefined : { line: focus?.first };
+    onFollow?.(manual.current === undefined);
     redraw((count) => count + 1);
   };
   const page = Math.max(1, height - 2);

@@ -110,6 +110,7 @@ export function followRun(name: string, options: RunOptions, { outcome }: RunRes
   const hasLeftPage = leaveAfter || operation?.kind === 'settings' || operation?.kind === 'connect';
   if (!returnsToPage && (outcome === 'healthy' || (outcome === 'nothing-to-do' && hasLeftPage)))
     return { to: 'health', name, leaveAfter };
+  if (outcome === 'saved' && operation?.kind === 'recovery-kit') return { to: 'health', name };
   if (outcome === 'removed') return { to: 'home' };
   if (outcome !== 'declined') return { to: 'back' };
   const saved = t`${UNCHANGED} ${name} is saved; press Enter to set it up at any time.`;

@@ -19,6 +19,8 @@ export interface Operations {
     preparesVault?: boolean;
     writesNames?: true;
   };
+  /** Rebuilds the cluster from the data that is left. */
+  rescue: NoOptions;
   /** Whichever operation the journal lists first. */
   resume: NoOptions;
   /** Applied to the profile once the plan is accepted. */

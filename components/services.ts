@@ -23,7 +23,8 @@ import type {
   WizardDraft,
 } from '../src/wizard/types.ts';
 import type { ClusterAction } from './actions.ts';
-import type { DoctorServices } from './features/doctor/services.ts';
+import type { DoctorJob, DoctorServices } from './features/doctor/services.ts';
+import type { ProgramFiles, ProgramRequest } from './features/handoff/targets.ts';
 import type { BackupFact } from './features/snapshots/actions.ts';
 import type { AppOperation, BackupList, HostAccess, OpenedSnapshot, Proposal, Upgrades } from './operations.ts';
 import type { Pane } from './places.ts';
@@ -137,6 +138,8 @@ export interface PendingImport {
   access: string[];
   /** A question that needs its own answer. */
   consent?: string;
+  /** The data of a recovery kit. */
+  snapshot?: string | undefined;
   /** @returns the profile's path @throws WizardError */
   save(): Promise<string>;
 }
@@ -150,7 +153,10 @@ export interface ClusterLogin {
 }
 
 /** What a recovered cluster needs first. `text` says why. `toSelfSigned`: the profile names an external CA. */
-export type FirstRepair = { text: string } & ({ kind: 'new-ca'; toSelfSigned: boolean } | { kind: 'doctor' });
+export type FirstRepair = { text: string } & (
+  | { kind: 'new-ca'; toSelfSigned: boolean }
+  | { kind: 'doctor' | 'rescue' }
+);
 
 /** A cluster that was read from its hosts. Nothing of it is saved yet. */
 export interface RunningCluster {
@@ -253,6 +259,8 @@ export interface AppServices {
   saveReminder(name: string, file: string, replace: boolean, rows?: readonly ExpiryRow[]): Promise<SaveResult>;
   /** @param check tests the files on the members @throws WizardError */
   renderHandoff(name: string, kind: HandoffKind, format: string, check: boolean): Promise<Rendered>;
+  /** @returns undefined if a plan was declined @throws WizardError */
+  connectProgram(name: string, request: ProgramRequest, job: DoctorJob): Promise<ProgramFiles | undefined>;
   /** Only the owner can read the file. @throws WizardError */
   saveText(file: string, text: string, replace: boolean): Promise<SaveResult>;
   /** Exported clusters in the usual folders. Never rejects. */

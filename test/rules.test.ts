@@ -63,6 +63,7 @@ const PURE = [
   'src/profile/handoffs.ts',
   ...['ca-response', 'match', 'readme'].map((part) => `src/state/requests/${part}.ts`),
   'src/state/describe-host.ts',
+  'src/profile/names.ts',
   'src/profile/schema.ts',
   'src/profile/notify-services.ts',
   'src/health/evaluate.ts',
@@ -78,6 +79,7 @@ const PURE = [
   'src/base/format.ts',
   // The language is chosen once, before anything else runs.
   'src/base/language.ts',
+  'src/base/group.ts',
   'src/base/nested.ts',
   // Reads how the program was started, which never changes.
   'src/base/program-name.ts',

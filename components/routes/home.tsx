@@ -65,6 +65,7 @@ export function openAdopt(app: Router, login?: string, caKeys?: string[]): void 
     }
     app.page = { name, isLive: true };
     if (repair.kind === 'doctor') app.openAction('diagnose', name);
+    else if (repair.kind !== 'new-ca') app.open({ to: 'run', name, options: { operation: { kind: 'rescue' } } });
     else {
       const operation = { kind: 'rotate-ca', isLost: true, toSelfSigned: repair.toSelfSigned } as const;
       app.open({ to: 'run', name, options: { operation } });
@@ -75,11 +76,11 @@ export function openAdopt(app: Router, login?: string, caKeys?: string[]): void 
 
 export function openImport(app: Router): void {
   const { services, memory } = app;
-  const onImported = (name: string, status: ProfileStatus) => {
+  const onImported = (name: string, status: ProfileStatus, hasData: boolean) => {
     memory.forget(name);
     memory.statuses.set(name, status);
     memory.chosen = name;
-    const message = t`Imported ${name}.`;
+    const message = hasData ? t`Imported ${name}. To restore the kit’s data, press b.` : t`Imported ${name}.`;
     const action = getOpenAction(status);
     if (action === 'health') openHealth(app, name, { message });
     else openPage(app, action === 'replay' ? undefined : { name, page: action }, message);

@@ -1,4 +1,5 @@
-import { formatCount, formatDaysLeft } from '../../src/base/format.ts';
+import { formatDays, formatDaysLeft } from '../../src/base/format.ts';
+import { groupBy } from '../../src/base/group.ts';
 import { t } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
 import { MEMBER_ROLES } from '../../src/health/status.ts';
@@ -154,7 +155,7 @@ const renderMemberSparkline = (member: MemberHealth, { history, cells }: HealthV
 function renderExpiry({ daysLeft, isShortLived }: MemberHealth, cells: number): Span {
   if (daysLeft === undefined) return dim('–');
   if (daysLeft < 0) return bad(`✗ ${cells < NARROW ? t`expired` : formatDaysLeft(daysLeft)}`);
-  const text = formatCount(daysLeft, 'day');
+  const text = formatDays(daysLeft);
   return isExpiryNear(daysLeft, isShortLived) ? warn(`▲ ${text}`) : span(text);
 }
 
@@ -180,13 +181,16 @@ function renderWarnings(health: ClusterHealth, { cells, hasFault, canResume }: H
   const resumable = canResume ? health.unfinished?.[0] : undefined;
   const others = resumable ? remarks.filter((each) => each !== formatUnfinished(resumable)) : remarks;
   const say = (severity: 'bad' | 'warn', text: string) => notice(severity, text, cells - 1, cells < NARROW ? 1 : 3);
+  const ofMembers = members.flatMap((member) =>
+    listWarnings(member)
+      .slice(cells >= BESIDE ? 1 : 0)
+      .map((text) => ({ name: member.name, up: member.up, text })),
+  );
   const lines = flatten([
     // First, because it may be the cause of the other warnings.
     resumable && say('warn', `${resumable.what} ${t`Press ${KEYS.resume} to finish it.`}`),
-    members.map((member) =>
-      listWarnings(member)
-        .slice(cells >= BESIDE ? 1 : 0)
-        .map((text) => say(member.up ? 'warn' : 'bad', `${member.name}: ${text}`)),
+    [...groupBy(ofMembers, ({ text }) => text)].map(([text, alike]) =>
+      say(alike.every(({ up }) => up) ? 'warn' : 'bad', `${alike.map(({ name }) => name).join(', ')}: ${text}`),
     ),
     others.map((text) => say(state === 'no-quorum' ? 'bad' : 'warn', text)),
   ]);

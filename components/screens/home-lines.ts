@@ -1,4 +1,4 @@
-import { formatCount, formatDaysLeft, formatTolerance } from '../../src/base/format.ts';
+import { formatCount, formatDays, formatDaysLeft, formatTolerance } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
 import type { ProfileStatus } from '../../src/health/status.ts';
 import { isExpiryNear } from '../../src/pki/expiry.ts';
@@ -95,14 +95,14 @@ function renderProblem({ expiry, remark, members }: ProfileStatus): Span | undef
   const isDown = members !== undefined && members.up < members.of;
   if (remark !== undefined && isDown) return warn(remark);
   if (expiry !== undefined && isExpiryNear(expiry.daysLeft, expiry.isShortLived))
-    return warn(`▲ ${expiry.whose}, ${formatCount(expiry.daysLeft, 'day')}`);
+    return warn(`▲ ${expiry.whose}, ${formatDays(expiry.daysLeft)}`);
   return remark === undefined ? undefined : warn(remark);
 }
 
 const renderExpiry = ({ expiry }: ProfileStatus): Span | undefined =>
   expiry === undefined || expiry.daysLeft < 0
     ? undefined
-    : { ...dim(t`next expiry in ${formatCount(expiry.daysLeft, 'day')}`), short: '' };
+    : { ...dim(t`next expiry in ${formatDays(expiry.daysLeft)}`), short: '' };
 
 /**
  * Details of the selected cluster.
@@ -137,7 +137,7 @@ export function describeCluster({ hosts, topology, status }: SavedCluster): stri
   const facts = spare === undefined ? [shape] : [shape, formatTolerance(spare)];
   if (status?.expiry === undefined) return facts;
   const { daysLeft, whose } = status.expiry;
-  const expiry = daysLeft < 0 ? formatDaysLeft(daysLeft) : t`next expiry in ${formatCount(daysLeft, 'day')}`;
+  const expiry = daysLeft < 0 ? formatDaysLeft(daysLeft) : t`next expiry in ${formatDays(daysLeft)}`;
   return [...facts, `${expiry} (${whose})`];
 }
 

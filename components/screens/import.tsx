@@ -17,7 +17,7 @@ import { ProposalScreen } from './proposal-screen.tsx';
 
 export interface ImportProps {
   services: Pick<AppServices, 'findPacks' | 'readImport' | 'checkStatus'>;
-  onImported(name: string, status: ProfileStatus): void;
+  onImported(name: string, status: ProfileStatus, hasData: boolean): void;
   onBack(): void;
 }
 
@@ -35,7 +35,7 @@ export function Import({ services, onImported, onBack }: ImportProps): ReactNode
     return (
       <ProposalScreen
         title={line(bold(TITLE))}
-        description={t`Choose a file that was exported on another computer: NAME.etcd-wizard, or a plain profile (NAME.yaml).`}
+        description={t`Choose a recovery kit or an export from another computer (NAME.etcd-wizard), or a plain profile (NAME.yaml).`}
         label={t`File`}
         placeholder={t`type a path`}
         isPath
@@ -61,7 +61,11 @@ export function Import({ services, onImported, onBack }: ImportProps): ReactNode
     );
   const save = async () => {
     await read.save();
-    onImported(read.name, await services.checkStatus(read.name, new AbortController().signal));
+    onImported(
+      read.name,
+      await services.checkStatus(read.name, new AbortController().signal),
+      read.snapshot !== undefined,
+    );
   };
   return <Review pending={read} onSave={save} onBack={close} />;
 }

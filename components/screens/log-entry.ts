@@ -6,15 +6,20 @@ import type { Role } from '../theme.ts';
 
 /** etcd logs all of its settings in one line at each start. */
 const MAX_ROWS = 4;
+const FOLDED_ENTRIES = 8;
+const VARYING = /\d{4}[-/]\d\d[-/]\d\d[ T][\d:.]+|:\d{5}\b|\b\d[\d.]{0,20}(?:ns|µs|ms|s)\b/g;
 const ROLES: Readonly<Record<string, Role>> = { warn: 'warn', error: 'bad', fatal: 'bad', panic: 'bad' };
 
 export class LogEntry {
   readonly #time: string | undefined;
   readonly #text: string;
   readonly #role: Role | undefined;
+  /** How often the message has come; the time is that of the latest. */
+  readonly #count: number;
   #rendered: { cells: number; rows: Line[] } | undefined;
 
-  constructor(raw: string) {
+  constructor(raw: string, count = 1) {
+    this.#count = count;
     const fields = raw.startsWith('{') ? parseJson(raw) : undefined;
     if (!isObject(fields) || typeof fields.msg !== 'string') {
       this.#text = raw;
@@ -27,9 +32,33 @@ export class LogEntry {
     this.#role = Object.hasOwn(ROLES, format(level)) ? ROLES[format(level)] : undefined;
   }
 
+  /** The same for repeats, which differ in times, durations and source ports. */
+  get #key(): string {
+    return this.#text.replace(VARYING, '');
+  }
+
+  /** Folds a repeat into the entry that it repeats. Several messages may take turns. */
+  static append(entries: LogEntry[], raw: string): void {
+    const entry = new LogEntry(raw);
+    const key = entry.#key;
+    const first = Math.max(0, entries.length - FOLDED_ENTRIES);
+    const at = entries.slice(first).findLastIndex((each) => each.#key === key);
+    const earlier = at === -1 ? undefined : entries[first + at];
+    if (earlier === undefined) entries.push(entry);
+    else entries[first + at] = new LogEntry(raw, earlier.#count + 1);
+  }
+
+  matches(filter: string): boolean {
+    return this.#text.toLowerCase().includes(filter.toLowerCase());
+  }
+
   render(cells: number): Line[] {
     if (this.#rendered?.cells === cells) return this.#rendered.rows;
-    const all = paragraph(this.#text, cells - 2, { indent: 1, role: this.#role, mark: this.#time });
+    const all = paragraph(this.#count > 1 ? `×${this.#count} ${this.#text}` : this.#text, cells - 2, {
+      indent: 1,
+      role: this.#role,
+      mark: this.#time,
+    });
     const rows = all.slice(0, MAX_ROWS);
     if (all.length > MAX_ROWS) rows.push(cut(line(rows.pop(), ' …'), cells));
     this.#rendered = { cells, rows };

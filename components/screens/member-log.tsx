@@ -10,6 +10,7 @@ import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
 import { BLANK, bold, dim, line, notice, type Rows, renderError, spinner } from '../lines.ts';
 import { PromptQueue, usePrompt } from '../prompt-queue.ts';
+import { useTextInput } from '../widgets/text-input.ts';
 import { LogEntry } from './log-entry.ts';
 import { PromptScreen } from './prompt-screen.tsx';
 
@@ -31,19 +32,49 @@ export function MemberLog({ name, follow, onBack }: MemberLogProps): ReactNode {
   const [prompts] = useState(() => new PromptQueue());
   const prompt = usePrompt(prompts);
   const { entries, progress, reconnect } = useLog(name, follow, prompts);
+  // Under a reader who has scrolled up, nothing is added, dropped or folded.
+  const [held, setHeld] = useState<readonly LogEntry[]>();
+  const [filter, setFilter] = useState('');
+  const [isTyping, setTyping] = useState(false);
+  const changeFilter = (text: string) => {
+    setFilter(text);
+    setHeld(undefined);
+  };
+  const { field } = useTextInput({ value: filter, onChange: changeFilter, active: isTyping && prompt === undefined });
+  const clearFilter = () => {
+    changeFilter('');
+    setTyping(false);
+  };
+  useBindings(
+    [
+      { keys: ['enter'], hint: t`done`, run: () => setTyping(false) },
+      { keys: [KEYS.back], hint: t`clear`, run: clearFilter },
+    ],
+    { level: LEVEL.widget, active: isTyping && prompt === undefined },
+  );
   useBindings(
     [
       progress.at === 'ended' && { keys: [KEYS.checkAgain], hint: t`reconnect`, run: reconnect },
+      { keys: ['/'], hint: t`filter`, help: t`show only the lines that contain a text`, run: () => setTyping(true) },
       { keys: [KEYS.back, KEYS.commands, 'q'], hint: t`back`, run: onBack },
     ],
-    { level: LEVEL.question, modal: true, active: prompt === undefined },
+    { level: LEVEL.question, modal: true, active: !isTyping && prompt === undefined },
   );
   if (prompt !== undefined) return <PromptScreen prompt={prompt} />;
+  const shown = (held ?? entries).filter((entry) => entry.matches(filter));
+  const isFilteredOut = shown.length === 0 && entries.length > 0;
   return (
     <Frame
-      title={line(bold(t`Log of ${name}`), progress.at === 'live' && dim(`   ${t`live`}`))}
-      body={[entries.map((entry) => entry.render(columns)), renderProgress(progress, entries.length, columns)]}
+      key={filter}
+      title={line(bold(t`Log of ${name}`), progress.at === 'live' && dim(`   ${held ? t`paused` : t`live`}`))}
+      head={(isTyping || filter !== '') && line(' ', dim('/ '), isTyping ? field(columns - 4) : filter)}
+      body={[
+        shown.map((entry) => entry.render(columns)),
+        isFilteredOut && line(' ', dim(t`No line contains this text.`)),
+        renderProgress(progress, entries.length, columns),
+      ]}
       followsEnd
+      onFollow={(isFollowing) => setHeld((before) => (isFollowing ? undefined : (before ?? entries)))}
       about={t`etcd’s log on the member’s host, read over SSH. Scroll up to stop following it, and press End to follow it again.`}
     />
   );
@@ -74,7 +105,7 @@ function useLog(name: string, follow: MemberLogProps['follow'], prompts: PromptQ
       setEntries([...received]);
     };
     const onText = (text: string) => {
-      received.push(new LogEntry(text));
+      LogEntry.append(received, text);
       timer ??= setTimeout(flush, BATCH_MS);
     };
     const report = (next: Progress) => void (signal.aborted || setProgress(next));

@@ -27,8 +27,10 @@ import {
   type Part,
   paragraph,
   type Rows,
+  renderCommand,
   renderStep,
   span,
+  toText,
   warn,
   width,
 } from '../lines.ts';
@@ -240,13 +242,21 @@ const CHANGE_LABELS: Record<FileChange['change'], string> = {
   mode: t`mode or owner`,
 };
 
-/** Colors a change. Only headings and sentences are wrapped, so that commands and files can be copied. */
+/** Colors a change. Commands continue on the next line, and lines of files stay whole, so that both can be copied. */
 const renderDetails = (texts: readonly string[], cells: number): Line[] =>
-  texts.flatMap((text) =>
-    /^(?: {2}[^ $]|[\w/])/.test(text) && width(text) + 1 > cells
-      ? paragraph(text.trim(), cells - 2, { indent: text.startsWith(' ') ? 3 : 1 })
-      : [line(' ', text.startsWith('+') ? ok(text) : text.startsWith('-') ? bad(text) : text)],
-  );
+  texts.flatMap((text) => {
+    const isLong = width(text) + 1 > cells;
+    const [, command] = /^ *\$ (.*)/s.exec(text) ?? [];
+    if (isLong && command !== undefined) {
+      const rows = renderCommand(command, cells, 5);
+      const [first = BLANK] = rows;
+      return rows.with(0, { ...first, spans: line('   $ ', toText(first).trimStart()).spans });
+    }
+    if (isLong && /^(?: {2}[^ $]|[\w/])/.test(text))
+      return paragraph(text.trim(), cells - 2, { indent: text.startsWith(' ') ? 3 : 1 });
+    if (text.startsWith('+')) return line(' ', ok(text));
+    return line(' ', text.startsWith('-') ? bad(text) : text);
+  });
 
 const STATES = { new: t`new cluster`, running: t`running cluster`, stopped: t`stopped cluster` } as const;
 

@@ -7,11 +7,11 @@ import { useWindowSize } from '../../src/terminal/ink.ts';
 import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
-import { BLANK, bold, dim, line, notice, ok, paragraph, renderError } from '../lines.ts';
+import { BLANK, bold, dim, line, notice, ok, paragraph, renderCommand, renderError } from '../lines.ts';
 import type { SaveResult } from '../services.ts';
 import { useTextInput } from '../widgets/text-input.ts';
 import { ConfirmScreen } from './confirm-screen.tsx';
-import { TextPage } from './text-page.tsx';
+import { TextPage, toCommandLine } from './text-page.tsx';
 
 export interface SaveScreenProps {
   title: string;
@@ -96,9 +96,11 @@ export function SaveScreen(props: SaveScreenProps): ReactNode {
         BLANK,
         paragraph(permissions, columns - 2, { indent: 1 }),
         saved.notes?.map((note) =>
-          note.startsWith('  ') ? { text: ` ${nameProgram(note)}` } : paragraph(note, columns - 2, { indent: 1 }),
+          note.startsWith('  ')
+            ? toCommandLine(` ${nameProgram(note)}`, columns)
+            : paragraph(note, columns - 2, { indent: 1 }),
         ),
-        saved.testCommand !== undefined && [BLANK, line(' ', t`Try it:`), { text: saved.testCommand }],
+        saved.testCommand !== undefined && [BLANK, line(' ', t`Try it:`), renderCommand(saved.testCommand, columns, 3)],
       ]}
       keys={{ keys: [KEYS.back, 'enter', 'q'], hint: t`back`, run: onDone }}
       about={t`What was saved, and where.`}

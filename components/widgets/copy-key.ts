@@ -4,6 +4,7 @@ import { useEffect, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
 import { unique } from '../../src/base/unique.ts';
+import type { CopyResult } from '../../src/terminal/clipboard.ts';
 import { useTerminal } from '../../src/terminal/ink.ts';
 import { KEYS } from '../common-keys.ts';
 import type { Binding } from '../keys.tsx';
@@ -31,19 +32,21 @@ export function useCopyKey(): { message: string | undefined; bind(all: Rows, vis
       const firstVisible = Math.max(0, commands.indexOf(listCommands(visible)[0] ?? ''));
       const index = previous < 0 ? firstVisible : (previous + 1) % commands.length;
       const command = commands[index] ?? '';
-      copy(command);
-      setLast({ command, message: describeCopy(command, index, commands.length) });
+      setLast({ command });
+      void copy(command).then((result) => setLast({ command, message: describeCopy(result, commands, index) }));
     };
-    const help = t`copy a command; press again for the next one. tmux needs "set -g set-clipboard on"`;
+    const help = t`copy a command; press again for the next one`;
     return { keys: [KEYS.copy], hint: t`copy`, help, run };
   };
   return { message: last?.message, bind };
 }
 
-/** The terminal does not say whether it has done it. */
-function describeCopy(command: string, index: number, count: number): string {
-  if (count === 1) return t`Copied the command, if your terminal allows it.`;
-  const text = command.replace(/\s+/g, ' ');
+function describeCopy(result: CopyResult, commands: readonly string[], index: number): string {
+  if (result === 'unavailable')
+    return t`Not copied: this terminal has no clipboard access. Select the command with the mouse, or install wl-clipboard or xclip.`;
+  const text = commands[index]?.replace(/\s+/g, ' ') ?? '';
   const start = text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text;
-  return t`Copied command ${index + 1} of ${count} ("${start}"), if your terminal allows it.`;
+  const what = commands.length === 1 ? t`the command` : t`command ${index + 1} of ${commands.length} ("${start}")`;
+  if (result === 'tmux') return t`Copied ${what} to tmux’s paste buffer.`;
+  return result === 'copied' ? t`Copied ${what}.` : t`Copied ${what}, if your terminal allows it.`;
 }

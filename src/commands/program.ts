@@ -48,7 +48,28 @@ export function createProgram(version: string, start: ConstructorParameters<type
   addDoctorCommand(program);
   addFeatureCommands(program, MAINTENANCE_FEATURES);
   addCompletionCommand(program);
+  groupCommands(program);
   return program;
+}
+
+const GROUPS: Readonly<Record<string, readonly string[]>> = {
+  'Set up:': ['new', 'try', 'adopt', 'vault'],
+  'Replay a profile:': ['plan', 'replay', 'profile'],
+  'Watch and troubleshoot:': ['health', 'doctor', 'notify', 'drill'],
+  'Connect clients:': ['shell', 'handoff'],
+  'Back up and recover:': ['snapshot', 'rescue'],
+  'Maintain:': ['certs', 'member', 'defrag', 'restart', 'upgrade', 'uninstall'],
+};
+const OTHER_GROUP = 'Other:';
+
+/** Lists of commands leave the exit codes to each command's own help. */
+function groupCommands(program: CliCommand): void {
+  for (const command of program.commands) {
+    const [group = OTHER_GROUP] = Object.entries(GROUPS).find(([, names]) => names.includes(command.name())) ?? [];
+    command.helpGroup(group);
+    for (const each of [command, ...command.commands]) each.summary(each.description().replace(/ \(exit code .*/, ''));
+  }
+  program.commandsGroup(OTHER_GROUP).helpCommand('help [command]', 'show help for a command');
 }
 
 function addFeatureCommands(program: CliCommand, features: readonly Feature[]): void {

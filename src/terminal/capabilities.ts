@@ -28,7 +28,7 @@ export interface Capabilities {
   canSynchronise: boolean;
   /** The previous screen content comes back when the app exits. */
   hasAlternateScreen: boolean;
-  /** Supports OSC 52 or ignores it. */
+  /** False for a serial line and the Linux console. */
   mayHaveClipboard: boolean;
 }
 

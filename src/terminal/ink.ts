@@ -3,6 +3,7 @@
  * window size, timers, keys and the cursor. render.ts writes the frames. Import this file only after
  * `prepareTerminal()`.
  */
+
 import { useStdin } from 'ink';
 import {
   createContext,
@@ -16,6 +17,7 @@ import {
   useState,
   useSyncExternalStore,
 } from 'react';
+import type { CopyResult } from './clipboard.ts';
 import { type Key, KeyParser } from './key-parser.ts';
 import type { CursorPosition } from './screen.ts';
 
@@ -41,8 +43,8 @@ export interface Terminal {
   setCursor(position: CursorPosition | undefined): void;
   /** Redraws everything (Ctrl-L). */
   repaint(): void;
-  /** Asks the terminal to put the text on the clipboard. It does not answer. Absent where it has no clipboard. */
-  copy?: ((text: string) => void) | undefined;
+  /** Absent where there is no clipboard. */
+  copy?: ((text: string) => Promise<CopyResult>) | undefined;
 }
 
 /** For tests and for rendering without a window. */

@@ -2,6 +2,7 @@
 import { EventEmitter } from 'node:events';
 import { createElement, type ReactNode, useLayoutEffect } from 'react';
 import { type Capabilities, FRAME_MS } from './capabilities.ts';
+import { copyText } from './clipboard.ts';
 import { Root, renderInk, type Terminal, type WindowSize } from './ink.ts';
 import { type CursorPosition, Screen } from './screen.ts';
 
@@ -46,8 +47,6 @@ export interface RunningApp {
 const ANSWER_MS = 250;
 const PASTE_ON = '\x1b[?2004h';
 const PASTE_OFF = '\x1b[?2004l';
-/** OSC 52, which also works over SSH. */
-const formatCopy = (text: string): string => `\x1b]52;c;${Buffer.from(text).toString('base64')}\x07`;
 
 export function renderApp(tree: ReactNode, options: AppOptions): RunningApp {
   const { stdin = process.stdin, stdout = process.stdout, capabilities } = options;
@@ -76,7 +75,7 @@ export function renderApp(tree: ReactNode, options: AppOptions): RunningApp {
       screen.repaint();
       frames.flush();
     },
-    copy: capabilities.mayHaveClipboard ? (text) => void stdout.write(formatCopy(text)) : undefined,
+    copy: capabilities.mayHaveClipboard ? (text) => copyText(text, (sequence) => stdout.write(sequence)) : undefined,
   };
   const onResize = () => {
     frames.noteInput();

@@ -93,7 +93,13 @@ const createTerminal = (window: FakeWindow): Terminal => ({
     return window.hasUnicode;
   },
   get copy() {
-    return window.clipboard && ((text: string) => void window.clipboard?.push(text));
+    return (
+      window.clipboard &&
+      (async (text: string) => {
+        window.clipboard?.push(text);
+        return 'sent' as const;
+      })
+    );
   },
   size: () => window.size,
   onResize: (listener) => {

@@ -73,3 +73,14 @@ it('wraps this computer’s commands for PowerShell on Windows, and a host’s f
   expect(fold(`ssh pi@10.0.11.1 ${quote("echo it's for a POSIX shell")}`).join('')).toContain("shell'");
   expect(fold('sudo systemctl restart etcd.service k3s.service')[0]).toMatch(/ \\$/);
 });
+
+it('gives PowerShell a host’s command without double quotes, which the host runs unchanged', () => {
+  pretendPlatform('win32');
+  vi.stubEnv('SHELL', undefined).stubEnv('MSYSTEM', undefined);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const script = String.raw`s='a  b'; printf "[%s]\n" "$s" "c\d"`;
+  const command = formatOnHost({ address: 'pi1', ssh: {} }, [script]);
+  expect(command).not.toContain('"');
+  const [, argument = ''] = /^ssh -t pi1 '(.*)'$/.exec(command) ?? [];
+  expect(execFileSync('sh', ['-c', argument.replaceAll("''", "'")]).toString()).toBe('[a  b]\n[c\\d]\n');
+});

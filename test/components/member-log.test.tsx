@@ -33,3 +33,40 @@ it('follows the end, stays where the user has scrolled, and reconnects after a f
   await settle();
   expect(follow.calls.map(({ args: [{ signal }] }) => signal.aborted)).toEqual([true, true]);
 });
+
+async function openLog() {
+  const follow = holdCalls<[LogRequest], void>();
+  const screen = draw(<MemberLog name="pi2" follow={follow.call} onBack={() => {}} />);
+  await settle();
+  const request = follow.calls[0]?.args[0];
+  request?.onReady();
+  return { screen, send: (fields: object) => request?.onText(toJson(fields)) };
+}
+
+it('folds messages that repeat, also in turns, and filters', async () => {
+  const { screen, send } = await openLog();
+  send({ msg: 'ready to serve' });
+  for (let port = 40_000; port < 40_500; port++) {
+    send({ msg: 'rejected', from: `10.0.11.8:${port}` });
+    send({ msg: 'rejected', from: `10.0.11.9:${port}` });
+  }
+  await screen.shows('ready to serve');
+  expect(screen.text().match(/×500 info rejected/g)).toHaveLength(2);
+
+  await screen.press('/', '11.9', KEY.enter);
+  await screen.matchesSnapshot('from=10.0.11.9');
+  expect(screen.text()).not.toMatch(/ready to serve|11\.8/);
+});
+
+it('holds still under a reader while more lines pass than it keeps', async () => {
+  const { screen, send } = await openLog();
+  for (let index = 1; index <= 40; index++) send({ msg: `line ${index}.` });
+  await screen.shows('line 40.');
+  await screen.press(KEY.home);
+  const before = screen.text();
+  for (let index = 41; index <= 1500; index++) send({ msg: `line ${index}.` });
+  await settle(100);
+  expect(screen.text()).toBe(before);
+  await screen.press(KEY.end);
+  await screen.shows('line 1500.');
+});

@@ -79,7 +79,8 @@ describeVault('Vault over https with an AppRole and its CA in a file', () => {
   it('passes a drill with the login of this machine, and none without it', async () => {
     const drill = (...args: string[]) => lab.run(['drill', profile, '--yes', ...args], { env });
     expect(await drill('--vault-credentials', file)).toMatchObject({ code: 0 });
-    expect((await drill()).code).not.toBe(0);
+    const without = await drill('--json');
+    expect(without.stdout, without.stderr).toContain('"code":"no-terminal"');
   }, 120_000);
 
   it('is read back from the host with "profile recover", together with the renewal by the host', async () => {

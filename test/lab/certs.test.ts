@@ -42,7 +42,7 @@ describe('certificates of a running cluster', () => {
     const { code, stdout, stderr } = await list();
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatch(/^host +certificate +left +expires +issuer +names\n/);
-    expect(stdout).toMatch(/pi2 +peer +1824 days +\d{4}-\d\d-\d\d +homelab etcd peer CA +10\.\d+\.\d+\.12\n/);
+    expect(stdout).toMatch(/pi2 +peer +5 years +\d{4}-\d\d-\d\d +homelab etcd peer CA +10\.\d+\.\d+\.12\n/);
     const { certificates } = JSON.parse((await list('--json')).stdout) as { certificates: { state: string }[] };
     expect(certificates).toHaveLength(12);
     expect(new Set(certificates.map(({ state }) => state))).toEqual(new Set(['fine']));
@@ -194,7 +194,7 @@ describe('certificates of a running cluster', () => {
       await screen.shows(/❯ Troubleshoot/);
       await screen.press('t');
       // Somebody has put others there, which only a look at the host shows.
-      await screen.shows(/as installed from this computer[\s\S]*❯ pi1 +server +✓ \d{4} days/);
+      await screen.shows(/as installed from this computer[\s\S]*❯ pi1 +server +✓ \d+ years/);
       await screen.press('r');
       await screen.shows(/as found on the hosts[\s\S]*❯ pi1 +server +▲ 28 days, due[\s\S]*3 due: press w to renew/);
       await screen.press('w');
@@ -203,7 +203,7 @@ describe('certificates of a running cluster', () => {
       await screen.press('y');
       await screen.shows(/✓ Certificates renewed\./, 60_000);
       await screen.press('Enter');
-      await screen.shows(/as installed from this computer[\s\S]*pi1 +server +✓ \d{4} days/);
+      await screen.shows(/as installed from this computer[\s\S]*pi1 +server +✓ \d+ years/);
       expect(await screen.visible()).not.toContain('due:');
       await screen.press('s');
       await screen.shows(/Folder: \.\/homelab-root/);
@@ -237,7 +237,7 @@ describe('certificates of a running cluster', () => {
     expect(await pids()).toEqual(running);
     const second = await lab.run(['replay', profile, '--yes']);
     expect(second, second.stdout + second.stderr).toMatchObject({ code: 0 });
-    expect(second.stdout).toMatch(/Verified: .* a write, a read and a delete through each member/);
+    expect(second.stdout).toContain('is healthy: 3 of 3 up');
     expect(await each('tr "\\0" "\\n" </proc/$(pidof etcd)/environ | grep ALLOWED | sort')).toEqual(
       Array(3).fill(
         'ETCD_CLIENT_CERT_ALLOWED_HOSTNAME=clients.homelab\nETCD_PEER_CERT_ALLOWED_HOSTNAME=members.homelab\n',
@@ -277,7 +277,7 @@ describe('certificates of a running cluster', () => {
     await lab.host(2).shutdown();
     const { code, stdout, stderr } = await list();
     expect(code).toBe(6);
-    expect(stdout).toMatch(/pi3 +server +\d+ days \(as recorded\)/);
+    expect(stdout).toMatch(/pi3 +server +\d+ years \(as recorded\)/);
     expect(stderr).toContain('pi3 could not be checked');
   });
 

@@ -138,12 +138,12 @@ describe('replay of a running cluster', () => {
   it('stops after the first member when etcd rejects a value, and the next replay recovers it', async () => {
     const running = await pids();
     const path = await lab.controller.profile(
-      { addressing: 'ip', etcd: { extraArgs: { 'auto-compaction-mode': 'sometimes' } } },
+      { addressing: 'ip', etcd: { extraArgs: { 'auto-compaction-retention': 'sometimes' } } },
       { file: 'soon.yaml' },
     );
     const bad = await lab.run(['replay', path, '--yes']);
     expect(bad, bad.stdout).toMatchObject({ code: 4 });
-    expect(bad.stderr).toMatch(/etcd on pi\d does not accept .*unknown auto-compaction-mode "sometimes"/);
+    expect(bad.stderr).toMatch(/etcd on pi\d does not accept .*error parsing CompactionRetention/);
     expect(bad.stderr).not.toContain('"level":"info"');
     expect((await pids()).filter((pid, index) => pid === running[index])).toHaveLength(2);
     expect(await replay('--yes')).toMatchObject({ code: 0 });
@@ -209,7 +209,7 @@ describe('replay of a running cluster', () => {
     const [trees, running] = [await readFileTrees(), await pids()];
     const renewed = await replay('--yes');
     expect(renewed, renewed.stderr).toMatchObject({ code: 0 });
-    expect(renewed.stdout).toContain('The first certificate expires in 1824 days.');
+    expect(renewed.stdout).toContain('The first certificate expires in 5 years.');
     expect((await readFileTrees()).map((tree, index) => tree === trees[index])).toEqual([false, true, true]);
     expect(await pids()).toEqual(running);
     await expectNothingToDo();

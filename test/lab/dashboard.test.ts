@@ -31,7 +31,7 @@ afterAll(async () => {
 const read = async (screen: Screen) =>
   (await screen.visible())
     .replace(/^\$ .*|❯|\d\d:\d\d:\d\d|[\d.]+ (?:ms|[KM]iB)|[▁-█]+/g, '')
-    .replace(/(?<=leader |follower |learner ).*?(?=\d+ days)/g, '')
+    .replace(/(?<=leader |follower |learner ).*?(?=\d+ years)/g, '')
     .replace(/\s+/g, ' ');
 
 async function expectSameAsNew(): Promise<string> {

@@ -117,12 +117,16 @@ describe('cluster whose peer URLs use http', () => {
 
   it('is degraded if one member listens without TLS again, and health leaves no trace on the other peer ports', async () => {
     await lab.host(0).sh(`sed -i '/LISTEN_PEER_URLS/s/https:/http:/' /etc/etcd/etcd.conf; systemctl restart etcd`);
-    const countRejections = () =>
-      lab.host(1).sh(`journalctl -u etcd | grep 'rejected connection' | grep -c '"10.77.0.1:' || true`);
+    const others = `grep -vcE '${lab.hosts.map(({ address }) => `${address}:`).join('|')}'`;
+    const countRejections = async () =>
+      Number(await lab.host(1).sh(`journalctl -u etcd | grep 'rejected connection' | ${others} || true`));
     const before = await countRejections();
     const health = await lab.run(['health', profile, '--once']);
     expect(health, health.stdout).toMatchObject({ code: 3 });
     expect(health.stdout.match(/\w+(?=: its peer port does not use TLS)/g)).toEqual(['pi1']);
-    expect(await countRejections()).toBe(before);
+    // One rejection of the test's own shows that they are counted, and that the log has caught up.
+    await lab.controller.exec('bash', ['-c', `echo 'GET / HTTP/1.0' >/dev/tcp/${lab.host(1).address}/2380`]);
+    await expect.poll(countRejections, { timeout: 10_000 }).toBeGreaterThan(before);
+    expect(await countRejections()).toBe(before + 1);
   });
 });

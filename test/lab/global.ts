@@ -1,5 +1,6 @@
 /** Before the lab's first test: says what is missing, builds the command and the images, so that no test waits for them. */
 import { arm64Obstacle, labObstacle } from '../../scripts/prerequisites.mjs';
+import { findNodeClient } from '../setup/client-libraries.ts';
 import { packContainerRuntime } from '../setup/container-runtime.ts';
 import { etcdBinaries, prepareEtcd } from '../setup/etcd.ts';
 import { findKubernetes } from '../setup/kubernetes.ts';
@@ -9,7 +10,15 @@ import { findRestic } from '../setup/restic.ts';
 import { findServer } from '../setup/servers.ts';
 import { findVault } from '../setup/vault.ts';
 import { emulatedLibraries } from './emulator.ts';
-import { aptRepository, ETCD_VARIANTS, extraRepository, imageLayers, MAIL_SERVER, pythonLayer } from './image.ts';
+import {
+  aptRepository,
+  dropbearLayer,
+  ETCD_VARIANTS,
+  extraRepository,
+  imageLayers,
+  MAIL_SERVER,
+  pythonLayer,
+} from './image.ts';
 import { findRelease, RELEASES } from './releases.ts';
 import { removeStale } from './stale.ts';
 import { windowsDisk } from './windows.ts';
@@ -37,6 +46,7 @@ export async function setup(): Promise<void> {
     console.error('lab: the Ubuntu-like image could not be built:', error),
   );
   await pythonLayer('bookworm');
+  await dropbearLayer('bookworm');
   await extraRepository('bookworm', 'curl');
   await extraRepository('bookworm', 'restic');
   for (const firewall of ['ufw', 'nftables', 'iptables-persistent']) await extraRepository('bookworm', firewall);
@@ -46,6 +56,7 @@ export async function setup(): Promise<void> {
   if (process.arch === 'x64') await windowsDisk();
   await findServer('nft');
   await findVault();
+  await findNodeClient();
   for (const commit of RELEASES) await findRelease(commit);
   if ((await findKubernetes()) === undefined)
     console.error('lab: Kubernetes could not be fetched with micromamba: static pods are not tested');

@@ -215,10 +215,10 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
 
   it('reports why etcd exits at once and keeps the other members running', async () => {
     const right = await readFile(profile, 'utf8');
-    await writeFile(profile, right.replace('4294967296', '4294967296, auto-compaction-mode: sometimes'));
+    await writeFile(profile, right.replace('4294967296', '4294967296, auto-compaction-retention: sometimes'));
     const failed = await lab.run(['replay', profile, '--yes']);
     expect(failed, failed.stdout + failed.stderr).toMatchObject({ code: 4 });
-    expect(failed.stderr).toMatch(/etcd on infra\d does not accept .*unknown auto-compaction-mode "sometimes"/);
+    expect(failed.stderr).toMatch(/etcd on infra\d does not accept .*error parsing CompactionRetention/);
     expect(failed.stderr).not.toContain('Show the help');
     expect((await lab.run(['health', profile, '--once'])).code).toBe(3);
     await writeFile(profile, right);

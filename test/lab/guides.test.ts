@@ -1,8 +1,9 @@
-/** The manual's five guides on one cluster, with the commands taken from their pages. sudo asks for a password, and K3s is a fake. */
+/** The manual's guides on one cluster, with the commands taken from their pages. sudo asks for a password, and K3s is a fake. */
 import { cp, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { DEFAULT_ETCD, findEtcd } from '../setup/etcd.ts';
+import { findNodeClient } from '../setup/client-libraries.ts';
+import { DEFAULT_ETCD, etcdBinaries, findEtcd } from '../setup/etcd.ts';
 import { findKubernetes } from '../setup/kubernetes.ts';
 import { waitFor } from '../setup/process.ts';
 import { DROP_INS, fakeK3sInstaller } from './fake-k3s.ts';
@@ -14,6 +15,7 @@ import { answerUntil, openTerminal, PASSPHRASE, readCommands, runCommand } from 
 import type { Screen } from './screen.ts';
 
 const kubernetes = await findKubernetes();
+const nodeClient = await findNodeClient();
 const FILES = '--cacert /etc/etcd/ssl/ca.pem --cert /etc/etcd/ssl/client.pem --key /etc/etcd/ssl/client-key.pem';
 
 describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === undefined)('the guides', () => {
@@ -93,11 +95,10 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     await lab.host(2).sh(`cd /etc/etcd/ssl
 openssl req -x509 -key server-key.pem -subj /CN=other -addext subjectAltName=IP:${lab.host(2).address} -out server.pem
 systemctl restart etcd`);
-    const [fix] = read('fix-tls', 'Check the cluster');
-    const [repair] = read('fix-tls', 'Repair a cluster that you built yourself');
-    await run('etcd-wizard certs export homelab --client root --out .');
+    const [, fix, repair] = read('fix-tls', 'Check and repair');
     // The wizard built this cluster, so the doctor leaves the repair to its profile.
-    const answer = await run(repair, 5);
+    await run('etcd-wizard certs export homelab --client root --out .');
+    const answer = await run(`${repair} --cacert ca.pem --cert root.pem --key root-key.pem`, 5);
     expect(answer).toMatch(/✗ .*self-signed/);
     expect(answer).toMatch(/^ +etcd-wizard doctor homelab$/m);
     await run(fix);
@@ -107,23 +108,51 @@ systemctl restart etcd`);
   it('fix a client', async () => {
     const host = lab.host(0);
     const script = '/usr/local/bin/report.sh';
-    const write = (program: string) =>
-      host.write(script, `#!/bin/sh\n${program} --endpoints https://${host.address}:2379 get greeting\n`, {
-        mode: 0o755,
-      });
-    await write('etcdctl');
+    await host.write(script, `#!/bin/sh\netcdctl --endpoints https://${host.address}:2379 get greeting\n`, {
+      mode: 0o755,
+    });
     await screen.type(`${read('fix-tls', 'Watch the logs')[0]}; echo "status $?"`);
     await answerUntil(screen, /Run your client now/);
     await host.exec(script);
     await answerUntil(screen, /^status 5$/m);
 
-    const [check] = read('fix-tls', 'Check the client');
-    await run(check, 5);
-    const printed = await run(`${check} --fix`, 5);
-    const [, program = ''] = /replace etcdctl with (.*)/.exec(printed) ?? expect.fail(printed);
-    await write(program);
-    await run(check);
+    await run(read('fix-tls', 'Check and repair')[0]);
     expect(await host.sh(`su - pat -c ${script}`)).toContain('hello');
+  });
+
+  it.skipIf(nodeClient === undefined)('connect your own program', async () => {
+    await screen.type(`PATH=${dirname((await etcdBinaries(DEFAULT_ETCD)).etcdctl)}:$PATH`);
+    await follow('own-program', 'Get its files');
+    const [enter, put, get] = read('own-program', 'With etcdctl or curl');
+    await run(enter);
+    await run(put);
+    expect(await run(`${get} && echo`)).toContain(btoa('blue'));
+    const page = await readFile(join(import.meta.dirname, '../../docs/own-program.md'), 'utf8');
+    const [, code = ''] = /```js\n([^`]+)```/.exec(page) ?? [];
+    const program = code.replace(/10\.0\.11\.(\d)/g, (_, number) => lab.host(number - 1).address);
+    await writeFile(join(lab.controller.home, 'etcd-my-app/app.cjs'), program);
+    expect(await run(`NODE_PATH=${nodeClient}/node_modules ${process.execPath} app.cjs`)).toMatch(/^blue$/m);
+
+    const printed = await run(`${read('own-program', 'Get its files')[0]} --host ${lab.host(1).name}`);
+    expect(printed).toContain('curl --cacert /etc/etcd-clients/homelab-my-app/ca.pem');
+    const files = '--cacert ca.pem --cert client.pem --key client-key.pem';
+    const command = `cd /etc/etcd-clients/homelab-my-app && etcdctl --endpoints https://${lab.host(1).address}:2379 ${files} get color`;
+    expect(await lab.host(1).sh(`su - pat -c '${command}'`)).toContain('blue');
+  });
+
+  it('set up etcdctl on a member, from its pasted error', async () => {
+    const ask = () => lab.host(0).exec(`su - pat -c 'etcdctl --command-timeout 2s get greeting'`);
+    const { stderr } = await ask();
+    await screen.type('etcd-wizard');
+    await screen.shows(/Troubleshoot/);
+    await screen.send(`\u001b[200~${stderr}\u001b[201~`);
+    await press('Enter', /❯ etcdctl/);
+    await screen.shows(/Where does etcdctl run/);
+    await screen.type(`pat@${lab.host(0).address}`);
+    await press('f', /etcdctl is not set up on pi1/);
+    await press('y', /Set up etcdctl\?/);
+    await answerUntil(screen, /etcdctl is set up on pi1/);
+    expect((await ask()).stdout).toContain('hello');
   });
 
   it('undo drift', async () => {

@@ -236,20 +236,38 @@ async function binariesLayer(version: EtcdVersion, arch: Arch): Promise<string> 
 }
 
 /** Programs alone: what dpkg records belongs to the layers below. */
-export async function pythonLayer(release: Release): Promise<string> {
+async function programsLayer(release: Release, name: string, packages: string, afterward = ''): Promise<string> {
   const base = await baseImage(release, 'systemd', NATIVE_ARCH);
   const install = `set -e
 apt-get -qq update
-DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends install python3 python3-cryptography`;
-  return await once(`layer-${release}-python`, { base, install }, async (folder) => {
+DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends install ${packages}${afterward}`;
+  return await once(`layer-${release}-${name}`, { base, install }, async (folder) => {
     await withLayer(base, folder, async (root) => {
       await copyFile('/etc/resolv.conf', join(root, 'etc/resolv.conf'));
       await must('chroot', [root, 'sh', '-c', install], { timeoutMs: 300_000 });
     });
-    for (const name of await readdir(folder))
-      if (name !== 'usr') await rm(join(folder, name), { recursive: true, force: true });
+    for (const each of await readdir(folder))
+      if (each !== 'usr') await rm(join(folder, each), { recursive: true, force: true });
   });
 }
+
+export const pythonLayer = (release: Release) => programsLayer(release, 'python', 'python3 python3-cryptography');
+
+/** DietPi's SSH server takes the place of OpenSSH, with the same host key, and without scp and SFTP. */
+export const dropbearLayer = (release: Release) =>
+  programsLayer(
+    release,
+    'dropbear',
+    'dropbear-bin',
+    `
+rm /usr/sbin/sshd /usr/bin/scp /usr/lib/openssh/sftp-server
+cat >/usr/lib/systemd/system/ssh.service <<'END'
+[Service]
+ExecStartPre=/usr/bin/dropbearconvert openssh dropbear /etc/ssh/ssh_host_ed25519_key /run/dropbear-key
+ExecStart=/usr/sbin/dropbear -F -E -g -r /run/dropbear-key
+KillMode=process
+END`,
+  );
 
 /** dnf and a repository of one package; takes some fifteen seconds the first time. */
 async function rpmLayer(base: string, release: Release): Promise<string> {

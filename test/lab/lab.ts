@@ -11,7 +11,15 @@ import { type Running, start } from '../setup/process.ts';
 import { createGroup, inGroup } from './cgroup.ts';
 import { type CliOptions, Controller, type ControllerOptions } from './controller.ts';
 import { type BootOptions, Host } from './host.ts';
-import { aptRepository, type EtcdVariant, hostKey, type Init, imageLayers, pythonLayer } from './image.ts';
+import {
+  aptRepository,
+  dropbearLayer,
+  type EtcdVariant,
+  hostKey,
+  type Init,
+  imageLayers,
+  pythonLayer,
+} from './image.ts';
 import { createLabNet, gateway, MANAGEMENT_NET, type Management, MEMBER_NET, plugHost } from './network.ts';
 import { PI_HOSTNAME, PI_RELEASE } from './raspberry-pi.ts';
 import { claimName, removeLab, removeStale } from './stale.ts';
@@ -34,6 +42,8 @@ export interface LabOptions {
   changesAddresses?: boolean;
   /** The hosts have Python with its module cryptography, as Ansible needs it. Default false. */
   python?: boolean;
+  /** The names of the hosts whose SSH server is Dropbear. */
+  dropbear?: readonly string[];
   /** Where SSH is reached; default `shared`. */
   management?: Management;
   /** The controller's known_hosts has the hosts' keys; default true. */
@@ -102,7 +112,8 @@ export class Lab {
       (typeof options.arch === 'object' ? options.arch[index] : options.arch) ?? NATIVE_ARCH;
     const repository = await aptRepository(release(0), arch(0));
     const layers = await Promise.all(
-      names.map(async (_, index) => [
+      names.map(async (name, index) => [
+        ...(options.dropbear?.includes(name) ? [await dropbearLayer(release(index))] : []),
         ...(options.python ? [await pythonLayer(release(index))] : []),
         ...(await imageLayers(release(index), variant(index), init(index), arch(index))),
       ]),

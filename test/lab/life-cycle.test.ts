@@ -21,6 +21,8 @@ const drawn = Array.from({ length: asked || 2 }, () => random.pick(Object.keys(S
 const steps = asked > 0 ? drawn : [...drawn, 'fire'];
 const events = asked > 0 ? steps.map(() => random.pick(Object.keys(EVENTS))) : ['package', 'cable', 'dhcp'];
 const install = asked > 0 && random.below(3) === 0 ? 'package' : 'archive';
+// Most other lab tests use OpenSSH.
+const hasDropbear = asked === 0 || seed % 2 === 0;
 
 let cluster: Cluster;
 afterAll(() => cluster?.stop());
@@ -39,7 +41,7 @@ it(
     const begun = Date.now();
     const log = (text: string) =>
       asked > 0 && process.stderr.write(`seed ${seed}, ${Math.round((Date.now() - begun) / 1000)} s: ${text}\n`);
-    cluster = await Cluster.start(install);
+    cluster = await Cluster.start(install, hasDropbear);
     const createContext = (draw: () => Fault | undefined): StepContext => ({
       cluster,
       random,

@@ -12,7 +12,7 @@ import { Lab, type LabOptions } from './lab.ts';
 
 const HOSTS = ['all there', 'one off', 'one reflashed', 'one off and one stopped'] as const;
 const CERTIFICATES = ['valid', 'expired', 'CA expired'] as const;
-const COMPUTERS = ['the same', 'new, with a pack', 'new, without'] as const;
+export const COMPUTERS = ['the same', 'new, with a pack', 'new, without'] as const;
 
 export interface Case {
   hosts: (typeof HOSTS)[number];
@@ -28,7 +28,7 @@ export const WORST: Case = { hosts: 'one off and one stopped', certificates: 'CA
 
 export const env = { ETCD_WIZARD_SUDO_PASSWORD: USERS.pat.password };
 const MAX_COMMANDS = 5;
-const EXPIRED = { days: 1825, past: 1900 };
+export const EXPIRED = { days: 1825, past: 1900 };
 
 interface Setup {
   /** Of another release, which builds the cluster. */
@@ -72,7 +72,7 @@ export async function neglect(lab: Lab, given: Case, { cli, profile }: Setup = {
   return next;
 }
 
-async function switchOff(host: Host): Promise<void> {
+export async function switchOff(host: Host): Promise<void> {
   await host.kill();
   await must('ip', ['-n', host.ns, 'link', 'set', 'eth0', 'down']);
 }
@@ -83,7 +83,7 @@ export async function switchOn(host: Host): Promise<void> {
 }
 
 /** The real etcdctl, with the host's own certificate. */
-async function askMember(host: Host, request: string): Promise<string> {
+export async function askMember(host: Host, request: string): Promise<string> {
   const tls = '--cacert ca.pem --cert client.pem --key client-key.pem';
   const etcdctl = `etcdctl --endpoints https://${host.address}:2379 ${tls} --command-timeout 3s`;
   return (await host.exec(`cd /etc/etcd/ssl && ${etcdctl} ${request}`)).stdout;
@@ -103,7 +103,7 @@ function findNextStep(output: string): string | undefined {
   return /^(?:doctor --client|certs (?:export|list)|upgrade)/.test(command ?? '') ? undefined : command;
 }
 
-class User {
+export class User {
   transcript = '';
   next: string | undefined;
   readonly #computer: Controller;
@@ -132,7 +132,7 @@ class User {
   succeeds = async (...args: string[]): Promise<boolean> => (await this.#computer.run(args, { env })).code === 0;
 }
 
-const FIRST_COMMANDS: Record<Case['computer'], (lab: Lab) => string> = {
+export const FIRST_COMMANDS: Record<Case['computer'], (lab: Lab) => string> = {
   'the same': () => 'doctor homelab',
   'new, with a pack': () => 'profile import pack --passphrase-file passphrase',
   'new, without': (lab) => `doctor --ssh pat@${lab.host(0).address}`,

@@ -43,11 +43,11 @@ it('--plain shows health, certificates, hand-offs and a replay with nothing to d
   const { code, stdout, stderr } = await lab.run(['--plain'], { input: `${lines.join('\n')}\n` });
   expect(code, stderr).toBe(0);
   expect(stdout.match(/● healthy {3}3 of 3 up, tolerates 1 failure/g)).toHaveLength(2);
-  expect(stdout).toMatch(/pi3 +peer +\d+ days/);
+  expect(stdout).toMatch(/pi3 +peer +\d+ years/);
   expect(stdout).toContain('export ETCDCTL_ENDPOINTS=');
   expect(stdout).toContain('homelab: nothing to do, the hosts match the profile.');
   expect(stderr).toMatch(/^homelab: healthy, 3 of 3 up$/m);
-  expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(/next expiry in \d+ days \(pi1: server certificate\)/);
+  expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(/next expiry in \d+ years \(pi1: server certificate\)/);
 });
 
 it('TERM=dumb runs the app as numbered menus from the first question to a healthy member', async () => {

@@ -133,7 +133,7 @@ describe('guide 004 on hosts with OpenRC', () => {
   it('reports why etcd does not start and recovers it with the next replay', async () => {
     await writeFile(
       profile,
-      text.replace('heartbeat-interval: 150', 'auto-compaction-mode: sometimes, heartbeat-interval: 150'),
+      text.replace('heartbeat-interval: 150', 'auto-compaction-retention: sometimes, heartbeat-interval: 150'),
     );
     const failed = await lab.run(['replay', profile, '--yes']);
     expect(failed, failed.stdout + failed.stderr).toMatchObject({ code: 4 });

@@ -12,5 +12,6 @@ await testChanges({
   // stranded.test.ts has its member changes.
   cf997bfa: [ROTATE_CA, UNINSTALL],
   '6eda1390': [ROTATE_CA],
-  '9c78cbe7': [RESTORE, UNINSTALL],
+  '9c78cbe7': [ROTATE_CA, RESTORE, UNINSTALL],
+  f9a41ad6: [RESTORE, UNINSTALL],
 });

@@ -12,5 +12,5 @@ await testChanges({
     },
   ],
   cf997bfa: [RESTORE],
-  '9c78cbe7': [ROTATE_CA],
+  f9a41ad6: [ROTATE_CA],
 });

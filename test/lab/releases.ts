@@ -8,8 +8,17 @@ import { must, run } from '../setup/process.ts';
 export const VERSION_1_0 = 'cf997bfa';
 export const VERSION_1_1 = '6eda1390';
 export const VERSION_1_2 = '9c78cbe7';
+export const VERSION_1_3 = 'f9a41ad6';
 
-export const RELEASES = ['616d8f1', '34db9607', '40685530', VERSION_1_0, VERSION_1_1, VERSION_1_2] as const;
+export const RELEASES = [
+  '616d8f1',
+  '34db9607',
+  '40685530',
+  VERSION_1_0,
+  VERSION_1_1,
+  VERSION_1_2,
+  VERSION_1_3,
+] as const;
 export type ReleaseCommit = (typeof RELEASES)[number];
 
 const root = fileURLToPath(new URL('../..', import.meta.url));

@@ -92,7 +92,13 @@ export class MemoryHost {
   async #run(channel: ServerChannel, command: string): Promise<void> {
     const chunks: Buffer[] = [];
     // Not by an iterator, which destroys the channel at the end.
-    await new Promise((resolve) => channel.on('data', (chunk: Buffer) => chunks.push(chunk)).on('end', resolve));
+    await new Promise<void>((resolve) => {
+      channel.on('end', resolve).on('data', (chunk: Buffer) => {
+        chunks.push(chunk);
+        // The script that reads a disk gets the rest of its input only after it has answered.
+        if (command.includes('@status') || chunk.includes('@status')) resolve();
+      });
+    });
     const input = Buffer.concat(chunks);
     const { code = 0, stdout = '', stderr = '' } = await this.#answer(readRequest(command, input));
     channel.stderr.write(stderr);
@@ -199,7 +205,7 @@ function readRequest(command: string, input: Buffer): Request {
     script: input
       .subarray(begin, end)
       .toString()
-      .replace(/\n#end\n$/, ''),
+      .replace(/^#begin\n|\n#end\n$/g, ''),
     args,
     input: input.subarray(end),
   };

@@ -26,6 +26,8 @@ export interface MemberEdit {
   address?: string;
   dnsName?: string;
   newName?: string;
+  /** Further members to add, one after another. */
+  more?: { member: string; address: string; dnsName?: string | undefined }[];
 }
 
 export interface MemberFormProps extends Pick<HostnameLookupProps, 'services' | 'prompts'> {
@@ -45,29 +47,31 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
     return formatHost({ ...former, zone: undefined });
   });
   const [problem, setProblem] = useState<string>();
-  const [unnamed, setUnnamed] = useState<HostAnswer>();
+  /** While their names are read from the hosts. */
+  const [typed, setTyped] = useState<HostAnswer[]>([]);
+  const unnamed = typed.find(({ isUnnamed }) => isUnnamed);
   const change = (next: string) => {
     setProblem(undefined);
     setText(next);
   };
   const submit = () => {
     const { hosts, failed } = parseHosts(text, others, {}, true);
-    const [host, ...more] = hosts.slice(others.length);
-    if (host === undefined || more.length > 0 || failed.length > 0)
+    const added = hosts.slice(others.length);
+    if (added.length === 0 || (added.length > 1 && former !== undefined) || failed.length > 0)
       return setProblem(describeFailures(failed) ?? t`Type one host, such as pi@10.0.11.4.`);
-    if (host.isUnnamed) setUnnamed(host);
-    else finish(host);
+    proceed(added);
   };
-  const finish = (host: HostAnswer) => {
-    const address = formatLogin(host);
-    // Names that stay are not given: only one could be.
-    const keepsNames = host.name === former?.name && host.dnsNames.join() === former.dnsNames.join();
-    const place = keepsNames ? { address } : { address, dnsName: host.dnsNames[0] };
-    onDone(
-      former === undefined
-        ? { verb: 'add', name: host.name, ...place }
-        : { verb: 'replace', name: former.name, newName: host.name, ...place },
-    );
+  const proceed = (hosts: HostAnswer[]) => {
+    const [first, ...more] = hosts;
+    if (hosts.some(({ isUnnamed }) => isUnnamed)) setTyped(hosts);
+    else if (first !== undefined) onDone(toEdit(first, more, former));
+  };
+  const applyName = (hostname: string | undefined) => {
+    if (unnamed === undefined) return;
+    const rest = [...others, ...typed.filter((host) => host !== unnamed)];
+    const named = applyHostnames([...rest, { ...unnamed, hostname }]).at(-1) ?? unnamed;
+    const { isUnnamed: _, ...host } = named;
+    proceed(typed.map((each) => (each === unnamed ? host : each)));
   };
   const title = former === undefined ? t`   add a member` : t`   replace ${former.name}`;
   const { field, warning } = useTextInput({
@@ -88,14 +92,15 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
     // As in the run, the host gets the key and the bastion of its predecessor.
     const { host: _host, port: _port, ...login } = (former ?? others.at(-1))?.ssh ?? {};
     // Prompts and errors show this name. An IPv6 address is not a valid one.
-    const name = unnamed.address.includes(':') ? 'new-member' : unnamed.address;
+    const label = unnamed.address.includes(':') ? 'new-member' : unnamed.address;
     return (
       <HostnameLookup
         {...{ services, prompts }}
-        host={{ ...unnamed, name, ssh: { ...login, ...unnamed.ssh } }}
-        onFound={(hostname) => finish(applyHostnames([...others, { ...unnamed, hostname }]).at(-1) ?? unnamed)}
+        key={unnamed.address}
+        host={{ ...unnamed, name: label, ssh: { ...login, ...unnamed.ssh } }}
+        onFound={applyName}
         onBack={(reason) => {
-          setUnnamed(undefined);
+          setTyped([]);
           setProblem(reason);
         }}
       />
@@ -107,7 +112,7 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
       body={[
         paragraph(
           former === undefined
-            ? t`Which host will it run on? The wizard installs etcd on it while the other members keep running.`
+            ? t`Which hosts will join? The wizard adds them one after another, while the other members keep running.`
             : t`Which host will replace it? Leave this unchanged to reuse the same host with a new disk or a fresh install.`,
           columns - 2,
           { indent: 1 },
@@ -119,4 +124,18 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
       about={t`An address, with a user name if needed: pi@10.0.11.4. The member is named after its host, unless you add a name: pi4=pi@10.0.11.4. Nothing changes until you review the plan.`}
     />
   );
+}
+
+function toEdit(
+  host: HostAnswer,
+  others: readonly HostAnswer[],
+  former: Profile['hosts'][number] | undefined,
+): MemberEdit {
+  const address = formatLogin(host);
+  // Names that stay are not given: only one could be.
+  const keepsNames = host.name === former?.name && host.dnsNames.join() === former.dnsNames.join();
+  const place = keepsNames ? { address } : { address, dnsName: host.dnsNames[0] };
+  if (former !== undefined) return { verb: 'replace', name: former.name, newName: host.name, ...place };
+  const more = others.map((each) => ({ member: each.name, address: formatLogin(each), dnsName: each.dnsNames[0] }));
+  return { verb: 'add', name: host.name, ...place, ...(more.length > 0 && { more }) };
 }

@@ -6,7 +6,7 @@ import { describeNewAddresses } from '../../../src/plan/recovery.ts';
 import { KEYS } from '../../common-keys.ts';
 
 export type RecoveryChoice = { key: string; title: string; detail: string } & (
-  | { id: 'retry' | 'snapshot' | 'restore' | 'start-empty' }
+  | { id: 'retry' | 'rescue' | 'restore' | 'start-empty' }
   /** `replace` keeps the host; `move` asks for another one. */
   | { id: 'replace' | 'move' | 'remove'; member: string }
   /** `asked`: hosts whose new address is not among `addresses`. */
@@ -14,11 +14,11 @@ export type RecoveryChoice = { key: string; title: string; detail: string } & (
 );
 
 const RETRY: RecoveryChoice = { id: 'retry', key: KEYS.checkAgain, title: t`Check again`, detail: t`changes nothing` };
-const SNAPSHOT: RecoveryChoice = {
-  id: 'snapshot',
+const RESCUE: RecoveryChoice = {
+  id: 'rescue',
   key: 's',
-  title: t`Take a snapshot`,
-  detail: t`from a remaining member`,
+  title: t`Rescue the cluster`,
+  detail: t`from a remaining member’s data`,
 };
 const RESTORE: RecoveryChoice = {
   id: 'restore',
@@ -68,7 +68,10 @@ export function offerRecovery(cluster: string, recovery: Recovery): { text: stri
     if (others === 'none')
       return { text: [...text, t`Also check that this computer is on the same network.`], choices };
     if (others === 'no-quorum')
-      return { text: [...text, t`${cluster} is down until more than half of its members are up.`], choices };
+      return {
+        text: [...text, t`${cluster} is down until more than half of its members are up.`],
+        choices: [...choices, { ...RESCUE, detail: t`if those hosts are gone for good` }],
+      };
     const move = remove || { ...replace, id: 'move' as const, detail: t`if its host is gone for good` };
     return { text: [...text, works], choices: [...choices, move] };
   }
@@ -80,9 +83,9 @@ export function offerRecovery(cluster: string, recovery: Recovery): { text: stri
   if (others === 'no-quorum')
     return {
       text: [
-        t`${cluster} has lost quorum. To keep its data, take a snapshot from a remaining member, then restore it on all hosts.`,
+        t`${cluster} has lost quorum. A rescue saves the data of a remaining member, and rebuilds the cluster from it.`,
       ],
-      choices: [SNAPSHOT, RESTORE, START_EMPTY, RETRY],
+      choices: [RESCUE, RESTORE, START_EMPTY, RETRY],
     };
   if (remove)
     return {

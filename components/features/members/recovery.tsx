@@ -40,8 +40,8 @@ function followChoice(name: string, choice: RecoveryChoice): Destination | undef
     }
     case 'move':
       return { to: 'page', page: { name, page: 'replace-member', member: choice.member } };
-    case 'snapshot':
-      return { to: 'run', name, options: { operation: { kind: 'save-snapshot' }, returnsTo: restore } };
+    case 'rescue':
+      return run({ kind: 'rescue' });
     case 'restore':
       return { to: 'page', page: restore };
     case 'start-empty':

@@ -4,20 +4,28 @@ import type {
   DoctorJob,
   DoctorReport,
   DoctorServices,
+  RepairEnd,
+  RepairHooks,
 } from '../../../components/features/doctor/services.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
+import { isEditable } from '../../doctor/gather/client-check/list-fixes.ts';
 import type { ReportSection } from '../../doctor/report/sections.ts';
+import { connectOperation } from '../../features/handoff/connect/operation.ts';
+import { runInJob } from '../../features/handoff/issue-client.ts';
 import { listClientHosts } from '../../features/handoff/render/places.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import { listConsumerHosts } from '../../profile/consumers.ts';
 import { openProfile } from '../../profile/store.ts';
-import { inspectClient } from '../doctor/client.ts';
+import { type ClientInspection, type ClientTarget, inspectClient } from '../doctor/client.ts';
+import { canRepairClient, suggestClientFix } from '../doctor/client-command.ts';
 import { resolveLogin } from '../doctor/find-clients.ts';
 import type { InspectOptions } from '../doctor/inspect.ts';
 import { findFixable, installClientFiles } from '../doctor/install-client.ts';
 import { splitSshHosts } from '../doctor/options.ts';
 import { describeWatch, watchClients } from '../doctor/watch.ts';
-import { buildReport } from './doctor-report.ts';
+import { buildReport, withLead } from './doctor-report.ts';
 
 type ToOptions = (job: DoctorJob) => InspectOptions;
 
@@ -39,21 +47,90 @@ export async function testClient(
   const known = profile === undefined ? [] : listClientHosts((await openProfile(io, profile)).profile);
   const host = typeof source.ssh === 'string' ? resolveLogin(source.ssh, known) : source.ssh;
   // Without the profile: the client may well use another cluster.
-  const inspection = await inspectClient(io, { ...source, ssh: host }, toOptions(job));
+  const target = { ...source, ssh: host };
+  const inspection = await inspectClient(io, target, toOptions(job));
   const name = inspection.diagnosis.client?.name ?? '';
   const title = host === undefined ? name : t`${name} on ${host.name}`;
   const test = findFixable(inspection);
+  const repairs = new ClientRepairs(io, title, toOptions);
+  const report = repairs.describe(target, inspection);
   return {
-    report: { ...buildReport(io, title, inspection, []), inspection },
+    report: test ? { ...report, repair: undefined } : report,
     profile: inspection.tests[0]?.cluster?.name,
     install:
       test &&
       (async (later) => {
         const { interaction } = toOptions(later);
-        const sections = await installClientFiles(io, { test, host, access: {}, job: { ...later, interaction } });
-        return sections && toReport(title, sections);
+        const installed = await installClientFiles(io, { test, host, access: {}, job: { ...later, interaction } });
+        if (installed === undefined) return undefined;
+        const { change, sections } = installed;
+        const hasEdits = isEditable(test) && Object.keys(change).length > 0;
+        const repair = hasEdits ? repairs.offer({ ...target, installed: change }) : undefined;
+        return { ...toReport(title, sections), repair };
       }),
   };
+}
+
+class ClientRepairs {
+  readonly #io: CommandIo;
+  readonly #title: string;
+  readonly #toOptions: ToOptions;
+
+  constructor(io: CommandIo, title: string, toOptions: ToOptions) {
+    this.#io = io;
+    this.#title = title;
+    this.#toOptions = toOptions;
+  }
+
+  describe(target: ClientTarget, inspection: ClientInspection): DoctorReport {
+    const repair = canRepairClient(inspection) ? this.offer(target) : undefined;
+    const fix = repair && suggestClientFix(inspection, target) ? { command: undefined } : undefined;
+    return { ...buildReport(this.#io, this.#title, inspection, [], fix), inspection, repair };
+  }
+
+  /** Piped dialogs offer no repair. */
+  offer(target: ClientTarget): DoctorReport['repair'] {
+    const io = this.#io;
+    if (!io.interactive) return undefined;
+    return async (job) => {
+      const { repairClient } = await import('../doctor/repair-client.ts');
+      const { outcome, after, notes, undoId } = await repairClient(io, target, { ssh: [] }, this.#toOptions(job), job);
+      const report = withLead(this.describe(target, after), notes);
+      return {
+        outcome,
+        report: { ...report, undo: undoId === undefined ? undefined : this.#offerUndo(target, undoId) },
+      };
+    };
+  }
+
+  #offerUndo(target: ClientTarget, id: string): DoctorReport['undo'] {
+    const io = this.#io;
+    const run = async (job: DoctorJob & RepairHooks): Promise<RepairEnd> => {
+      const { undoRepair } = await import('../doctor/undo.ts');
+      const { openRecord } = await import('../doctor/repair-log.ts');
+      const options = this.#toOptions(job);
+      const { outcome, notes } = await undoRepair(io, await openRecord(io, id), options, job);
+      const report = withLead(this.describe(target, await inspectClient(io, target, options)), notes);
+      const isOver = outcome === 'undone' || outcome === 'nothing';
+      return { outcome, report: { ...report, undo: isOver ? undefined : { id, run } } };
+    };
+    return { id, run };
+  }
+}
+
+/** Keeps the hosts that etcdctl is connected on. The first time, it goes on every member. */
+export async function setUpEtcdctl(
+  io: CommandIo,
+  { profile: name, name: member }: Parameters<DoctorServices['setUpEtcdctl']>[0],
+  job: DoctorJob,
+): Promise<boolean> {
+  const { profile } = await openProfile(io, name);
+  const connected = listConsumerHosts(profile, 'etcdctl').map(
+    (host) => profile.hosts.find(({ address }) => address === host.address)?.name ?? host.name,
+  );
+  const hosts = connected.length > 0 ? unique([...connected, member]) : profile.hosts.map((host) => host.name);
+  const request = await connectOperation.build(io, name, { program: 'etcdctl', hosts: hosts.join(',') });
+  return runInJob(io, request, t`Set up etcdctl?`, { access: {}, job });
 }
 
 export async function watch(

@@ -8,7 +8,7 @@ import { groupCommands } from '../../doctor/report/command-groups.ts';
 import { buildMatrices } from '../../doctor/report/matrix.ts';
 import { CHECK_CLIENT } from '../../doctor/report/next-step.ts';
 import { buildReportSections } from '../../doctor/report/render.ts';
-import type { ReportSection } from '../../doctor/report/sections.ts';
+import { BLANK, type ReportSection } from '../../doctor/report/sections.ts';
 import type { Finding } from '../../doctor/types.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Inspection } from '../doctor/diagnosis.ts';
@@ -45,4 +45,9 @@ export function buildReport(
     commands: groupCommands(pickSure({ evidence, diagnosis }), { ...input, fixCommand: fix?.command }),
     matrices: buildMatrices(evidence, diagnosis.findings, CATALOGUE),
   };
+}
+
+export function withLead(report: DoctorReport, notes: readonly ReportSection[]): DoctorReport {
+  const lead = notes.length === 0 ? [] : [...notes, BLANK];
+  return { ...report, summary: [...lead, ...report.summary], details: [...lead, ...report.details] };
 }

@@ -42,6 +42,8 @@ export function createDoctorServices(
     findClients: async (where, job) =>
       (await import('../doctor/find-clients.ts')).findClients(io, where, toOptions(job)),
     testClient: async (source, job) => (await clients()).testClient(io, source, job, toOptions),
+    setUpEtcdctl: async (member, job) =>
+      (await clients()).setUpEtcdctl(io, member, { ...job, interaction: remembered.wrap(job.interaction) }),
     watch: async (cluster, job) => (await clients()).watch(io, cluster, job, toOptions(job)),
     explain: (text) => explainPaste(io, text, readEndpoints()),
     listSymptoms,
@@ -148,6 +150,7 @@ async function explainPaste(io: CommandIo, text: string, known: EndpointsTarget)
     ...report,
     ...((hasSettings || findings.length + unknown.lines.length > 0) && { inspectable }),
     isAboutClient: isKnown && next.some((step) => step.includes(' --client ')),
+    isRepairable: steps.suggestRepair({ evidence, diagnosis }, next) !== undefined,
     program: program && { ...program, path: paths?.find((path) => !path.includes('*')) },
     settings: hasSettings ? text : undefined,
   };

@@ -4,7 +4,6 @@ import { existsSync } from 'node:fs';
 import type { DoctorJob, DoctorReport, RepairEnd, RepairHooks } from '../../../components/features/doctor/services.ts';
 import { canRepair } from '../../doctor/repair/plan/index.ts';
 import { isLoginCommand } from '../../doctor/report/render-unchecked.ts';
-import { BLANK, type ReportSection } from '../../doctor/report/sections.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { expandHome } from '../../state/paths.ts';
 import type { EndpointsInspection, InspectOptions } from '../doctor/inspect.ts';
@@ -12,7 +11,7 @@ import { canAdopt, suggestNext } from '../doctor/next.ts';
 import type { EndpointOptions } from '../doctor/options.ts';
 import { findOtherLogins } from '../doctor/other-members.ts';
 import { dropProfileCommands } from '../doctor/report.ts';
-import { buildReport } from './doctor-report.ts';
+import { buildReport, withLead } from './doctor-report.ts';
 
 type ToOptions = (job: DoctorJob) => InspectOptions;
 
@@ -87,11 +86,6 @@ const createUndo = (io: CommandIo, id: string, toOptions: ToOptions): NonNullabl
     return { outcome, report: { ...report, undo: isOver ? undefined : createUndo(io, id, toOptions) } };
   },
 });
-
-function withLead(report: DoctorReport, notes: readonly ReportSection[]): DoctorReport {
-  const lead = notes.length === 0 ? [] : [...notes, BLANK];
-  return { ...report, summary: [...lead, ...report.summary], details: [...lead, ...report.details] };
-}
 
 const expandPath = ({ environment }: CommandIo, typed: string): string =>
   expandHome(typed, environment.HOME || undefined);

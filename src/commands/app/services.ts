@@ -126,7 +126,13 @@ const createPageServices = (
   io: CommandIo,
 ): Pick<
   AppServices,
-  'listSnapshots' | 'readLastBackup' | 'openSnapshot' | 'listUpgrades' | 'readRunningCluster' | 'renderHandoff'
+  | 'listSnapshots'
+  | 'readLastBackup'
+  | 'openSnapshot'
+  | 'listUpgrades'
+  | 'readRunningCluster'
+  | 'renderHandoff'
+  | 'connectProgram'
 > => ({
   listSnapshots: async (name, access) =>
     (await import('../../features/snapshots/proposals.ts')).listSnapshots(io, name, access),
@@ -145,6 +151,8 @@ const createPageServices = (
       signal,
     });
   },
+  connectProgram: async (name, request, job) =>
+    (await import('../../features/handoff/program.ts')).connectProgram(io, name, request, { access: {}, job }),
   async renderHandoff(name, kind, format, check) {
     const { renderForApp } = await import('../../features/handoff/run.ts');
     return renderForApp(io, kind, name, { format, check });

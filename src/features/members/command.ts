@@ -12,7 +12,10 @@ const VERBS = {
 } as const;
 
 const EXAMPLES = {
-  add: ['etcd-wizard member add homelab pi4 --address 10.0.11.4'],
+  add: [
+    'etcd-wizard member add homelab pi4 --address 10.0.11.4',
+    'etcd-wizard member add homelab pi2=10.0.11.2 pi3=10.0.11.3',
+  ],
   remove: ['etcd-wizard member remove homelab pi4'],
   replace: [
     'etcd-wizard member replace homelab pi3',
@@ -35,7 +38,7 @@ export function defineMemberCommands(member: CliCommand): void {
       .profileArgument()
       .argument(
         verb === 'update' ? '[name]' : '<name>',
-        verb === 'add' ? 'name of the new member' : 'name of the member',
+        verb === 'add' ? 'name of the new member, or NAME=ADDRESS' : 'name of the member',
       )
       .description(VERBS[verb])
       .examples(...EXAMPLES[verb])
@@ -56,8 +59,22 @@ export function defineMemberCommands(member: CliCommand): void {
         .repeatableOption('--take-over <host>', 'stop any other etcd on this host and move its data aside');
     if (verb !== 'update')
       command.option('--despite-faults', 'change members even though this etcd version has a known membership bug');
-    command.runs((io, profile: string, member: string | undefined, options: Omit<MemberOptions, 'verb'>) =>
-      membersOperation.run(io, profile, { ...options, verb, member }),
-    );
+    if (verb === 'add')
+      command
+        .argument('[more...]', 'further members as NAME=ADDRESS; they join one after another')
+        .runs((io, profile: string, first: string, more: string[], options: Flags) =>
+          membersOperation.run(io, profile, { ...options, verb, ...readMember(first), more: more.map(readMember) }),
+        );
+    else
+      command.runs((io, profile: string, member: string | undefined, options: Flags) =>
+        membersOperation.run(io, profile, { ...options, verb, member }),
+      );
   }
+}
+
+type Flags = Omit<MemberOptions, 'verb' | 'member'>;
+
+function readMember(word: string): Pick<MemberOptions, 'member' | 'address'> {
+  const [member, address] = word.split(/=(.*)/);
+  return address === undefined ? { member } : { member, address };
 }

@@ -27,7 +27,10 @@ export const members: Feature = {
       key: 'm',
       title: t`Members`,
       detail: t`view, add, remove or replace members`,
-      steps: { 'member update': toUpdateStep },
+      steps: {
+        'member update': toUpdateStep,
+        rescue: () => ({ title: t`rescue the cluster`, operation: { kind: 'rescue' } }),
+      },
       plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).showMembers(tools, name) }),
     },
   ],

@@ -8,6 +8,7 @@ import { runWithFrontend } from '../../frontends/run.ts';
 import { describeProblem, findRecovery, type Recovery } from '../../plan/recovery.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { replayWithPrompts } from '../replay/plain.ts';
+import { rescueOperation } from '../rescue/index.ts';
 import { membersOperation } from './operations.ts';
 import { startEmpty } from './start-empty.ts';
 
@@ -34,7 +35,7 @@ async function follow(tools: MenuTools, name: string, choice: RecoveryChoice): P
   }
   if (choice.id === 'start-empty')
     return (await runWithFrontend(io, name, (run) => startEmpty(io, name, run))).outcome !== 'declined';
-  if (choice.id === 'snapshot') await (await import('../snapshots/save.ts')).saveToFile(io, name, {});
+  if (choice.id === 'rescue') return (await rescueOperation.perform(io, name, {})).outcome !== 'declined';
   await (await import('../snapshots/menu.ts')).restoreWithPrompts(tools, name);
   return true;
 }

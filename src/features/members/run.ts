@@ -10,9 +10,10 @@ import { followMembers } from '../../profile/consumers.ts';
 import { readProfile } from '../../profile/read.ts';
 import { writeProfile } from '../../profile/rewrite.ts';
 import type { Profile, ProfileFile, ProfileHost } from '../../profile/schema.ts';
-import type { LoadedProfile } from '../../profile/store.ts';
+import { type LoadedProfile, openProfile } from '../../profile/store.ts';
 import type { ConvergeRequest } from '../../runner/converge.ts';
 import { createOwnFileError } from '../../runner/profile-edit.ts';
+import type { OperationRequest } from '../../runner/run.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readLastApplied } from '../../state/last-applied.ts';
 import { type Change, editHosts, type Verb } from './edit.ts';
@@ -24,7 +25,7 @@ export interface MemberOptions {
   /** Absent: the hosts stay as the profile has them. */
   member: string | undefined;
   /** Also as user@address:port; `update` takes several. */
-  address?: string | string[];
+  address?: string | string[] | undefined;
   /** New addresses by member name, in place of `address`. */
   addresses?: Record<string, string>;
   dnsName?: string;
@@ -32,6 +33,8 @@ export interface MemberOptions {
   name?: string;
   takeOver?: string[];
   despiteFaults?: boolean;
+  /** For `add`: further members, which join one after another. */
+  more?: readonly Pick<MemberOptions, 'member' | 'address' | 'dnsName'>[] | undefined;
 }
 
 /** A plain address belongs to the named member; others name theirs: `pi1=10.0.12.1`. @throws WizardError `usage` */
@@ -47,8 +50,41 @@ function readAddresses(name: string | undefined, given: readonly string[]): Pick
   return { addresses: Object.fromEntries(pairs) };
 }
 
-/** The profile as it will be, who leaves and who joins. @throws WizardError `bad-input`, `bad-profile` */
+/** @throws WizardError `bad-input`, `bad-profile` */
 export async function buildRequest(
+  io: CommandIo,
+  loaded: LoadedProfile,
+  reference: string,
+  { more = [], ...options }: MemberOptions,
+): Promise<OperationRequest> {
+  const first = await buildChange(io, loaded, reference, options);
+  if (more.length === 0) return first;
+  const others = more.map((each) => ({ ...options, address: undefined, dnsName: undefined, ...each }));
+  // A mistake in a later member shows before the first one joins.
+  let preview = { ...loaded, file: first.edit?.apply(loaded.file) ?? loaded.file };
+  for (const each of others) {
+    const { edit } = await buildChange(io, preview, reference, each);
+    preview = { ...preview, file: edit?.apply(preview.file) ?? preview.file };
+  }
+  return {
+    ...first,
+    // etcd takes one learner at a time.
+    async around(converge, run) {
+      let end = await converge(first, run);
+      for (const each of others) {
+        if (end.outcome === 'declined') break;
+        run.emit({ type: 'note', text: end.summary[0] ?? '' });
+        const next = await converge(await buildChange(io, await openProfile(io, reference), reference, each), run);
+        if (next.outcome === 'declined') break;
+        end = next;
+      }
+      return end;
+    },
+  };
+}
+
+/** The profile as it will be, and the members that leave and join. */
+async function buildChange(
   io: CommandIo,
   loaded: LoadedProfile,
   reference: string,

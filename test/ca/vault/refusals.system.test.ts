@@ -1,5 +1,6 @@
 /** Refusals of Vault, found before a plan or while signing. */
 
+import { inspect } from 'node:util';
 import { expect, it } from 'vitest';
 import { inspectCertificate } from '../../../src/pki/certificate.ts';
 import type { LeafSpec } from '../../../src/pki/types.ts';
@@ -238,12 +239,14 @@ describeVault('signing with Vault', () => {
   });
 
   it('omits secrets from errors', async () => {
-    const profile = at.perHost();
-    const { source } = await at.start(profile, { secrets: { pi1: 'of-pi1' } });
-    const error = await (await source.open())
-      .issue(listLeafSpecs(profile).slice(0, 4))
-      .catch((thrown: Error) => thrown);
-    expect(error).toMatchObject({ code: 'no-terminal' });
-    expect(JSON.stringify([error, String(error)])).not.toMatch(/of-pi1|s\.[A-Za-z0-9]{20}/);
+    const profile = at.perHost({ roles: { server: 'pi2', peer: 'pi1', client: 'pi1' } });
+    const { source } = await at.start(profile, PASSWORDS);
+    const ofFirstHost = listLeafSpecs(profile).filter(({ host }) => host === 'pi1');
+    const error = await (await source.open()).issue(ofFirstHost).catch((thrown: Error) => thrown);
+    expect(error).toMatchObject({ code: 'vault' });
+    const text = inspect(error, { depth: null });
+    expect(text).toContain('sign/pi2');
+    for (const password of Object.values(VAULT_PASSWORDS)) expect(text).not.toContain(password);
+    expect(text).not.toMatch(/\b(?:hv)?s\.[\w-]{20}/);
   });
 });

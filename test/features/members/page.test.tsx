@@ -22,7 +22,7 @@ describe('the members page', () => {
     const screen = await openCluster({ services: { openHealth } }, 'm');
     await screen.matchesSnapshot('connection refused');
     await screen.press('a');
-    await screen.matchesSnapshot('Which host will it run on?');
+    await screen.matchesSnapshot('Which hosts will join?');
   });
 
   test('shows members from the profile while their roles are loading', async () => {
@@ -45,7 +45,7 @@ describe('the members page', () => {
     const screen = await openCluster({ services: { operate } }, 'm');
     await screen.shows('● leader');
     await screen.press('a');
-    await screen.shows('Which host will it run on?');
+    await screen.shows('Which hosts will join?');
     await screen.press('10.0.21.1', KEY.enter);
     await screen.shows('10.0.21.1 is already used by pi2.');
     await screen.press(KEY.clear, 'pi@10.0.41.1', KEY.enter);
@@ -131,7 +131,12 @@ test.each<[string, Partial<MemberFormProps>, Record<string, unknown>]>([
       '10.0.44.1': '▲ 10.0.44.1: cannot connect.',
       '10.0.45.1': '▲ 10.0.45.1 denied the login.',
       'attic=10.0.41.1': { verb: 'add', name: 'attic', address: '10.0.41.1' },
-      '10.0.41.1 10.0.51.1': '▲ Type one host, such as pi@10.0.11.4.',
+      '10.0.42.1 attic=10.0.41.1': {
+        verb: 'add',
+        name: 'shed',
+        address: '10.0.42.1',
+        more: [{ member: 'attic', address: '10.0.41.1' }],
+      },
       '10.0.11.1': '▲ 10.0.11.1 is already used by pi1.',
       ' ': 'no key for the plan',
     },
@@ -144,6 +149,7 @@ test.each<[string, Partial<MemberFormProps>, Record<string, unknown>]>([
       'pi2=pi@10.0.22.1': { verb: 'replace', name: 'pi2', newName: 'pi2', address: 'pi@10.0.22.1' },
       'attic=10.0.22.1': { verb: 'replace', name: 'pi2', newName: 'attic', address: '10.0.22.1' },
       '10.0.31.1': '▲ 10.0.31.1 is already used by pi3.',
+      '10.0.41.1 10.0.51.1': '▲ Type one host, such as pi@10.0.11.4.',
     },
   ],
 ])('the host of %s', async (_name, member, answers) => {

@@ -57,8 +57,9 @@ export class Cluster {
   }
 
   /** Four hosts for members and one for copies. The profile is saved, and nothing is applied yet. */
-  static async start(install: Install): Promise<Cluster> {
-    const lab = await Lab.start({ hosts: ['pi1', 'pi2', 'pi3', 'pi4', 'nas'], changesAddresses: true });
+  static async start(install: Install, hasDropbear: boolean): Promise<Cluster> {
+    const pis = ['pi1', 'pi2', 'pi3', 'pi4'];
+    const lab = await Lab.start({ hosts: [...pis, 'nas'], dropbear: hasDropbear ? pis : [], changesAddresses: true });
     const cluster = new Cluster(lab, (await etcdBinaries('3.5')).etcdctl, (await findRestic('bookworm')) ?? '');
     for (const name of PACKAGES) await symlink(await extraRepository('bookworm', name), join(lab.www, name));
     await Promise.all(lab.hosts.map(addRepositories));

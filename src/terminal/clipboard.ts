@@ -1,0 +1,52 @@
+/** Copies text with the system's clipboard program, with tmux, or by asking the terminal. */
+
+import { spawn } from 'node:child_process';
+import type { Environment } from './capabilities.ts';
+
+/** `sent`: the terminal was asked, and does not answer. `tmux`: it is at least in tmux's buffer. */
+export type CopyResult = 'copied' | 'tmux' | 'sent' | 'unavailable';
+
+const TIMEOUT_MS = 2000;
+
+function listPrograms(env: Environment, platform: NodeJS.Platform): string[][] {
+  // Over SSH, this computer's clipboard is not the user's. X11 forwarding does reach theirs.
+  const isRemote = Boolean(env.SSH_CONNECTION);
+  const programs: string[][] = [];
+  if (platform === 'darwin' && !isRemote) programs.push(['pbcopy']);
+  if ((platform === 'win32' || env.WSL_DISTRO_NAME) && !isRemote) programs.push(['clip.exe']);
+  if (env.WAYLAND_DISPLAY) programs.push(['wl-copy']);
+  if (env.DISPLAY) programs.push(['xclip', '-selection', 'clipboard'], ['xsel', '--clipboard', '--input']);
+  return programs;
+}
+
+/** VTE and Apple's Terminal ignore OSC 52. GNU screen prints the end of a long one. */
+const ignoresOsc52 = (env: Environment): boolean =>
+  Boolean(env.VTE_VERSION || env.STY || env.TMUX) || env.TERM_PROGRAM === 'Apple_Terminal';
+
+function pipeTo([program = '', ...args]: readonly string[], text: string, env: Environment): Promise<boolean> {
+  return new Promise((resolve) => {
+    const child = spawn(program, args, { env, stdio: ['pipe', 'ignore', 'ignore'], timeout: TIMEOUT_MS });
+    child.on('error', () => resolve(false));
+    // xclip and wl-copy leave a process behind that holds the selection.
+    child.on('exit', (code) => resolve(code === 0));
+    // The exit code reports a program that did not read its input.
+    child.stdin.on('error', () => undefined);
+    child.stdin.end(text);
+  });
+}
+
+/** @param write to the terminal */
+export async function copyText(
+  text: string,
+  write: (sequence: string) => void,
+  env: Environment = process.env,
+  platform = process.platform,
+): Promise<CopyResult> {
+  for (const program of listPrograms(env, platform)) if (await pipeTo(program, text, env)) return 'copied';
+  // -w also passes it on to the outer terminal, since tmux 3.2.
+  for (const options of env.TMUX ? [['-w'], []] : [])
+    if (await pipeTo(['tmux', 'load-buffer', ...options, '-'], text, env)) return 'tmux';
+  if (ignoresOsc52(env)) return 'unavailable';
+  write(`\x1b]52;c;${Buffer.from(text).toString('base64')}\x07`);
+  return 'sent';
+}
