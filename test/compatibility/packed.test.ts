@@ -84,10 +84,15 @@ it('a pack of 1.1.0 keeps its hosts, its keys and its unfinished change of membe
   expect(JSON.parse(read(state, 'homelab/operations.json'))).toMatchObject([{ kind: 'members', members: ['pi4'] }]);
 });
 
-it('a pack of 1.2.0 keeps its settings, its unfinished change of CAs and the record that it saw last', async () => {
-  await expectImported('9c78cbe7', 'rotate-ca', ['next-ca-key.pem', 'next-peer-ca-key.pem']);
-  const release = join(import.meta.dirname, 'state-9c78cbe7');
-  expect(readImportedProfile()).toEqual(parse(read(release, 'homelab.yaml')));
-  for (const path of ['rotation.json', 'last-applied.json'])
-    expect(JSON.parse(read(state, 'homelab', path)), path).toMatchObject(JSON.parse(read(release, 'rotate-ca', path)));
-});
+it.each(['9c78cbe7', 'f9a41ad6'])(
+  'a pack of %s keeps its settings, its unfinished change of CAs and its last record',
+  async (commit) => {
+    await expectImported(commit, 'rotate-ca', ['next-ca-key.pem', 'next-peer-ca-key.pem']);
+    const release = join(import.meta.dirname, `state-${commit}`);
+    expect(readImportedProfile()).toEqual(parse(read(release, 'homelab.yaml')));
+    for (const path of ['rotation.json', 'last-applied.json'])
+      expect(JSON.parse(read(state, 'homelab', path)), path).toMatchObject(
+        JSON.parse(read(release, 'rotate-ca', path)),
+      );
+  },
+);

@@ -56,11 +56,14 @@ it('a member that 1.1.0 did not finish adding keeps its command', async () => {
   expect(listUnfinished(state, 'homelab')).toMatchObject([{ command }]);
 });
 
-it('a change of CAs that 1.2.0 left in its second phase signs with the new ones', async () => {
-  const root = join(import.meta.dirname, 'state-9c78cbe7');
-  const state = new ClusterState(root, 'rotate-ca');
-  expect(await state.cas.key('client')).toBe(readFileSync(join(root, 'rotate-ca/next-ca-key.pem'), 'utf8'));
-  expect(listUnfinished(await state.read(), 'homelab')).toMatchObject([
-    { command: 'etcd-wizard certs rotate-ca homelab' },
-  ]);
-});
+it.each(['9c78cbe7', 'f9a41ad6'])(
+  'a change of CAs that %s left in its second phase signs with the new ones',
+  async (commit) => {
+    const root = join(import.meta.dirname, `state-${commit}`);
+    const state = new ClusterState(root, 'rotate-ca');
+    expect(await state.cas.key('client')).toBe(readFileSync(join(root, 'rotate-ca/next-ca-key.pem'), 'utf8'));
+    expect(listUnfinished(await state.read(), 'homelab')).toMatchObject([
+      { command: 'etcd-wizard certs rotate-ca homelab' },
+    ]);
+  },
+);
