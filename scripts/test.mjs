@@ -18,6 +18,7 @@ import { isolation } from './test/isolate.mjs';
 import { parseArguments } from './test/parts.mjs';
 import { prepare } from './test/prepare.mjs';
 import { listNotRun, readReport } from './test/summary.mjs';
+import { TRANSPILED, transpileSource } from './test/transpile.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 // Runs at the same time each need a folder of their own.
@@ -57,6 +58,7 @@ const results = [];
 if (needsBuild) heading('building the command');
 if (needsBuild && run(process.execPath, ['scripts/build.mjs']) !== 0)
   results.push({ name: 'build', seconds: 0, passed: 0, failures: ['the command cannot be built'], skipped: [] });
+process.env[TRANSPILED] = await transpileSource();
 const obstacles = {};
 for (const part of parts) {
   const obstacle = part.obstacle?.();
