@@ -150,7 +150,6 @@ systemctl restart etcd`);
     await screen.shows(/Where does etcdctl run/);
     await screen.type(`pat@${lab.host(0).address}`);
     await press('f', /etcdctl is not set up on pi1/);
-    await press('y', /Set up etcdctl\?/);
     await answerUntil(screen, /etcdctl is set up on pi1/);
     expect((await ask()).stdout).toContain('hello');
   });

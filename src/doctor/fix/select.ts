@@ -31,6 +31,7 @@ const listInstructions = ({ instructions }: Remedy): RemedyStep[] => [instructio
 const PAGES = [
   ['member', 'members'],
   ['snapshot save', 'restore'],
+  ['rescue', 'restore'],
 ] as const;
 
 /** @param observed the remedy of the rule that matched, which outranks all others */

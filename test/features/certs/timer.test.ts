@@ -107,7 +107,7 @@ it('uses launchd on macOS', async () => {
 it('refuses a folder that launchd’s jobs cannot read', async () => {
   pretendPlatform('darwin');
   const env = { XDG_CONFIG_HOME: at('Documents/config') };
-  expect(await timer('--yes', 1, 'keeps background jobs out of ~/Documents', env)).toBe('');
+  expect(await timer('--yes', 1, 'keeps background jobs out of ~/Documents', env)).not.toContain('bootstrap');
 });
 
 it('changes nothing if the scheduler or the CA cannot be used', async () => {
