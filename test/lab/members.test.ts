@@ -36,14 +36,9 @@ describe('members of a running cluster', () => {
 
   it('grow from one to three, without a lost write', async () => {
     await lab.host(0).sh("mkdir -p /etc/patroni; echo 'hosts: 10.77.0.11:2379' >/etc/patroni/config.yml");
-    for (const [name, address] of [
-      ['pi2', '10.77.0.12'],
-      ['pi3', 'pi@10.77.0.13'],
-    ] as const) {
-      const added = await whileWriting(() => member('add', 'homelab', name, '--address', address));
-      expect(added, added.stdout + added.stderr).toMatchObject({ code: 0 });
-      if (name === 'pi2') expect(added.stdout).toContain('pi1: /etc/patroni/config.yml');
-    }
+    const added = await whileWriting(() => member('add', 'homelab', 'pi2=10.77.0.12', 'pi3=pi@10.77.0.13'));
+    expect(added, added.stdout + added.stderr).toMatchObject({ code: 0 });
+    expect(added.stdout).toContain('pi1: /etc/patroni/config.yml');
     await expectWell(['pi1', 'pi2', 'pi3']);
     expect(await askEtcd(lab, 'member', 'list')).not.toContain('true');
   }, 300_000);

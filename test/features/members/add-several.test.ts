@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ADDRESSES, FakeCluster, PORTS } from '../../support/fake-cluster.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
 
 const cluster = new FakeCluster('built');
 const listMembers = () => cluster.etcd.members.map(({ name }) => name);
@@ -7,8 +7,8 @@ const listMembers = () => cluster.etcd.members.map(({ name }) => name);
 it('adds several members one after another', async () => {
   await cluster.expectRun('member remove lab pi3 --yes', 0, []);
   await cluster.addHost('pi4');
-  const third = `pi3=${ADDRESSES.pi3}:${PORTS.ssh}`;
-  await cluster.expectRun(`member add lab pi4 ${third} --yes --accept-new-host-keys`, 0, []);
+  await cluster.addHost('pi3');
+  await cluster.expectRun('member add lab pi4 pi3 --yes --accept-new-host-keys', 0, []);
   expect(listMembers().toSorted()).toEqual(['pi1', 'pi2', 'pi3', 'pi4']);
 });
 
