@@ -49,7 +49,7 @@ describe.each(['fr', 'ru', 'zh'] as const)('the wizard in %s', (language) => {
     const render = (daysLeft: number, up = true) =>
       toTexts(renderHealthBody({ ...view, health: fakeHealth([fakeMember('pi1', { daysLeft, up })]) }));
     for (const [days, text] of [
-      [1824, formatCount(1824, 'day')],
+      [1824, formatCount(5, 'year')],
       [21, `▲ ${formatCount(21, 'day')}`],
       [-12, `✗ ${cells === 60 ? t`expired` : formatDaysLeft(-12)}`],
     ] as const)

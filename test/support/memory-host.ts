@@ -5,6 +5,7 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import ssh2, { type ServerChannel } from 'ssh2';
 import { extract } from 'tar-stream';
+import { splitShellWords } from '../../src/base/shell-words.ts';
 import type { FactRecord } from '../../src/hosts/facts-lines.ts';
 import { PROBE_SCRIPT } from '../../src/hosts/privilege.ts';
 import LOCK_SCRIPT from '../../src/hosts/scripts/lock.sh';
@@ -189,6 +190,9 @@ export class MemoryHost {
   }
 }
 
+/** Locked runs name the lock first. */
+const dropLock = (args: string[]): string[] => (args[0] === '/run/etcd-wizard.lock' ? args.slice(2) : args);
+
 /** The words of `exec sh -c SCRIPT sh ARGS…`, and what a loader reads first from the input. */
 function readRequest(command: string, input: Buffer): Request {
   const words = (command.match(/(?:'[^']*'|\\'|[^\s'\\]+)+/g) ?? []).map((word) =>
@@ -196,17 +200,19 @@ function readRequest(command: string, input: Buffer): Request {
   );
   const [whole = '', , ...given] = words.slice(words.indexOf('-c') + 1);
   const script = whole.replace(withFixedPath(''), '');
-  // Locked runs name the lock first.
-  const args = given[0] === '/run/etcd-wizard.lock' ? given.slice(2) : given;
+  const args = dropLock(given);
   if (!script.includes('read -r n; s=$(dd ')) return { script, args, input };
   const begin = input.indexOf('\n') + 1;
   const end = begin + Number(input.subarray(0, begin));
+  const loaded = input
+    .subarray(begin, end)
+    .toString()
+    .replace(/^#begin\n|\n#end\n$/g, '');
+  // A command that is too long for Dropbear brings its arguments in its first line.
+  const [, moved, rest = loaded] = /^set -- (.*)\n([\s\S]*)/.exec(loaded) ?? [];
   return {
-    script: input
-      .subarray(begin, end)
-      .toString()
-      .replace(/^#begin\n|\n#end\n$/g, ''),
-    args,
+    script: rest,
+    args: moved === undefined ? args : dropLock(splitShellWords(moved, () => undefined)),
     input: input.subarray(end),
   };
 }

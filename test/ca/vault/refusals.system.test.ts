@@ -243,7 +243,7 @@ describeVault('signing with Vault', () => {
     const { source } = await at.start(profile, PASSWORDS);
     const ofFirstHost = listLeafSpecs(profile).filter(({ host }) => host === 'pi1');
     const error = await (await source.open()).issue(ofFirstHost).catch((thrown: Error) => thrown);
-    expect(error).toMatchObject({ code: 'vault' });
+    expect(error).toMatchObject({ code: 'privilege' });
     const text = inspect(error, { depth: null });
     expect(text).toContain('sign/pi2');
     for (const password of Object.values(VAULT_PASSWORDS)) expect(text).not.toContain(password);

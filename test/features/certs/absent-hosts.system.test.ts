@@ -57,10 +57,10 @@ describe('certs rotate-ca', () => {
     expect(await runJson('certs rotate-ca lab')).toMatchObject({ code: 1, ids: ['unreachable'] });
   });
 
-  it('replaces a stolen CA without a host, which the next unattended renewal brings up to date', async () => {
+  it('replaces a lost CA without a host, which the next unattended renewal brings up to date', async () => {
     cluster.hosts.pi3.refusesLogins = true;
     const before = readAll(CA);
-    expect(await runJson('certs rotate-ca lab --stolen')).toMatchObject({ code: 4, end: { skipped: ['pi3'] } });
+    expect(await runJson('certs rotate-ca lab --lost')).toMatchObject({ code: 4, end: { skipped: ['pi3'] } });
     expect(listChanged(CA, before)).toEqual(['pi1', 'pi2']);
     await cluster.expectRun('certs renew lab --due', 4, 'pi3');
 
@@ -68,6 +68,16 @@ describe('certs rotate-ca', () => {
     await cluster.expectRun('certs renew lab --due', 0, 'pi3');
     expect(new Set(readAll(CA)).size).toBe(1);
     await cluster.expectRun('plan lab', 0, 'nothing to do');
+  });
+
+  it('gives a host that was missing after a theft no keys in an unattended renewal', async () => {
+    cluster.hosts.pi3.refusesLogins = true;
+    const before = readAll(CA);
+    expect(await runJson('certs rotate-ca lab --stolen')).toMatchObject({ code: 4, end: { skipped: ['pi3'] } });
+
+    cluster.hosts.pi3.refusesLogins = false;
+    await cluster.expectRun('certs renew lab --due', 4, 'etcd-wizard member remove lab pi3');
+    expect(listChanged(CA, before)).toEqual(['pi1', 'pi2']);
   });
 
   it('does not take a minority away from the members that it cannot reach', async () => {
