@@ -105,6 +105,7 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     await press('Enter', /⏎ continue/);
     await press('p', /● healthy/);
     await press('Up', /❯ etcdctl/);
+    await press('Up', /❯ Another program/);
     await press('Enter', /❯ Patroni/);
     await press('a', /a add host/);
     await screen.shows(/Host:/);

@@ -66,6 +66,8 @@ export async function buildRequest(
     const { edit } = await buildChange(io, preview, reference, each);
     preview = { ...preview, file: edit?.apply(preview.file) ?? preview.file };
   }
+  // Clients still have the endpoints from before the first member joined.
+  const formerUrls = listClientUrls(loaded);
   return {
     ...first,
     // etcd takes one learner at a time.
@@ -74,7 +76,8 @@ export async function buildRequest(
       for (const each of others) {
         if (end.outcome === 'declined') break;
         run.emit({ type: 'note', text: end.summary[0] ?? '' });
-        const next = await converge(await buildChange(io, await openProfile(io, reference), reference, each), run);
+        const request = await buildChange(io, await openProfile(io, reference), reference, each, formerUrls);
+        const next = await converge(request, run);
         if (next.outcome === 'declined') break;
         end = next;
       }
@@ -82,6 +85,8 @@ export async function buildRequest(
     },
   };
 }
+
+const listClientUrls = ({ profile }: LoadedProfile): string[] => listMembers(profile).map(({ clientUrl }) => clientUrl);
 
 /** The profile as it will be, and the members that leave and join. */
 async function buildChange(
@@ -98,6 +103,7 @@ async function buildChange(
     takeOver = [],
     despiteFaults: acceptsFaults,
   }: MemberOptions,
+  formerUrls = listClientUrls(loaded),
 ): Promise<ConvergeRequest> {
   const change = {
     verb,
@@ -131,7 +137,6 @@ async function buildChange(
     ]);
   const command = formatCommand(reference, change, takeOver);
   const request = { profile: { ...loaded, profile }, profileName: reference, takeOver };
-  const formerUrls = listMembers(loaded.profile).map(({ clientUrl }) => clientUrl);
   if (verb === 'update')
     return {
       ...request,
