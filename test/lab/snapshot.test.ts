@@ -130,13 +130,10 @@ describe('snapshot', () => {
     await lab.host(1).sh('systemctl daemon-reload');
     const { findings } = JSON.parse((await lab.run(['doctor', 'homelab', '--json'])).stdout);
     expect(findings[0]).toMatchObject({ id: 'member-down', certainty: 'proved', hosts: ['pi2'] });
-    expect(findings[0].fix.commands).toContain('etcd-wizard snapshot save homelab');
-    expect((await lab.run(['plan', 'homelab'])).stdout).toContain('etcd-wizard snapshot save homelab');
-    const saved = await lab.run(['snapshot', 'save', 'homelab', '--to', 'left', '--json']);
-    expect(saved, saved.stdout + saved.stderr).toMatchObject({ code: 0 });
-    const [, left = ''] = /"file":"([^"]+)"/.exec(saved.stdout) ?? [];
-    const restored = await lab.run(['snapshot', 'restore', 'homelab', left, '--yes']);
-    expect(restored, restored.stdout + restored.stderr).toMatchObject({ code: 0 });
+    expect(findings[0].fix.commands).toContain('etcd-wizard rescue homelab');
+    expect((await lab.run(['plan', 'homelab'])).stdout).toContain('etcd-wizard rescue homelab');
+    const rescued = await lab.run(['rescue', 'homelab', '--yes']);
+    expect(rescued, rescued.stdout + rescued.stderr).toMatchObject({ code: 0 });
     await expectComesBack(lab, 'homelab', lab.hosts.slice(0, 2));
     expect(await keys()).toHaveLength(22);
   }, 240_000);
