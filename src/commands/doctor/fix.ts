@@ -134,12 +134,14 @@ async function runFix(
 }
 
 /** Drops log lines from before the fix. Remaining failures are logged again or show when members are dialled. */
-function dropEarlierLines(mendedAt: number, { evidence }: Inspection): Inspection {
+function dropEarlierLines(mendedAt: number, { evidence, diagnosis: { rescue } }: Inspection): Inspection {
   const skews = new Map(evidence.members.map(({ name, clock }) => [name, clock?.skewMs ?? 0]));
   const lines = evidence.lines.filter(
     ({ at, host = '' }) => at === undefined || at >= mendedAt + (skews.get(host) ?? 0),
   );
-  return diagnoseEvidence({ ...evidence, lines });
+  const now = diagnoseEvidence({ ...evidence, lines });
+  // Which hosts are missing does not depend on the log.
+  return rescue === undefined ? now : { ...now, diagnosis: { ...now.diagnosis, rescue } };
 }
 
 /** @param after the current findings, with this cluster's names in commands */

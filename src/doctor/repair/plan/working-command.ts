@@ -29,7 +29,9 @@ export function addWorkingCommand(diagnosis: Diagnosis, evidence: Evidence): Dia
 function findCommand(evidence: Evidence): Diagnosis['workingCommand'] {
   const cluster = describeCluster(evidence, []);
   for (const member of evidence.members) {
-    if (member.resources === undefined || member.process === undefined || member.sample?.healthy === false) continue;
+    if (member.resources === undefined || member.process === undefined) continue;
+    // A sample also fails with the wrong client files, so only etcd's own complaint counts.
+    if (member.sample?.complaint !== undefined) continue;
     try {
       const command = formatUserCommand(describePresent(member, cluster), cluster);
       if (command !== undefined) return { host: cleanLine(member.name), command };
