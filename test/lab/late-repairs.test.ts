@@ -97,6 +97,7 @@ describe.concurrent('five minutes after the fault, doctor --fix', { timeout: 900
 
     const { code, output } = await fixClient(lab, { file: '/etc/kubernetes/manifests/kube-apiserver.yaml' }, host);
     expect(code, output).toBe(0);
-    await waitFor('the API server has stored a namespace', () => hasNamespaces(cluster), 60_000, 1000);
+    // The kubelet waits for up to five minutes before it starts a crashed pod again.
+    await waitFor('the API server has stored a namespace', () => hasNamespaces(cluster), 330_000, 1000);
   });
 });

@@ -101,8 +101,14 @@ function describeEnd(after: ClientInspection): ReportSection[] {
     return [text(t`The doctor cannot see the running program. Restart it, so that it loads the changes.`)];
   if (!isDisconnected(after)) return [text(t`${name} has loaded the changes. It connects when it next needs etcd.`)];
   if (client.process === 'idle') return [head('warn', t`${name} has not connected to etcd yet. Check its log.`)];
-  const start = test.service ? [command(test.service.restart)] : [];
-  return [head('warn', t`${name} is not running. Start it, and check its log if it fails:`), ...start];
+  if (test.service !== undefined)
+    return [
+      head('warn', t`${name} is not running. Start it, and check its log if it fails:`),
+      command(test.service.restart),
+    ];
+  if (test.file?.includes('/manifests/'))
+    return [head('warn', t`${name} is not running yet. The kubelet starts it again within five minutes.`)];
+  return [head('warn', t`${name} is not running. Start it, and check its log if it fails.`)];
 }
 
 class TestedClient implements ClientUnderRepair {

@@ -103,7 +103,9 @@ function describeFix(group: FailureGroup, texts: ReadonlyMap<string, string>, gi
   };
   const commands = isProvided ? [] : (failure.fix.commands ?? []);
   const files = groupEdits(mergeEdits(chosen), test.file ?? '', texts);
-  if (files === undefined || (files.length + commands.length === 0 && !isProvided)) return undefined;
+  if (files === undefined) return undefined;
+  // A setting without a place in the file is still a fix, which the result leaves to the user.
+  if (files.length + commands.length + Object.keys(change).length === 0 && !isProvided) return undefined;
   // An undo could not take an ACL back.
   if (commands.some((each) => each.startsWith('setfacl '))) return undefined;
   return { test, probe, words, change, files, commands, opened: listOpened(test, failure), needs };
