@@ -3,8 +3,8 @@ import { scriptsForVite } from './scripts/shell-scripts.mjs';
 import { startLongestFirst } from './scripts/test/sequencer.mjs';
 
 /** The files of CI that take more than a minute. */
-const LONG = `life-cycle connect adopt openrc members stacked install doctor hand-built archive hostile certs interrupt
-  released-changes neglect ca-existing snapshot doctor-fix app patroni-restore first-evening access ca-vault doctor-hosts`
+const LONG = `life-cycle connect hand-built members openrc install released-changes adopt doctor stacked hostile
+  ca-existing archive doctor-fix rescue access snapshot client-repair next-start first-evening patroni-restore`
   .split(/\s+/)
   .map((name) => `/${name}.test.ts`);
 
