@@ -85,6 +85,14 @@ function isDisconnected({ diagnosis: { client } }: ClientInspection): boolean {
   return client.process !== 'idle' || STAY_CONNECTED.includes(client.id);
 }
 
+const isStaticPod = (file = ''): boolean => file.includes('/manifests/');
+
+/** The program loads new files without a restart, and it either runs or something starts it again. */
+function connectsByItself({ tests: [test], diagnosis: { client } }: ClientInspection): boolean {
+  if (test?.config.program.reload !== 'automatic') return false;
+  return client?.process !== 'stopped' || test.service !== undefined || isStaticPod(test.file);
+}
+
 /** A repaired member's JSON gateway waits before it connects again, and answers with errors meanwhile. */
 const isUndecided = ({ diagnosis: { findings } }: ClientInspection): boolean =>
   findings.length > 0 && findings.every(({ certainty }) => certainty === 'possible');
@@ -106,7 +114,7 @@ function describeEnd(after: ClientInspection): ReportSection[] {
       head('warn', t`${name} is not running. Start it, and check its log if it fails:`),
       command(test.service.restart),
     ];
-  if (test.file?.includes('/manifests/'))
+  if (isStaticPod(test.file))
     return [head('warn', t`${name} is not running yet. The kubelet starts it again within five minutes.`)];
   return [head('warn', t`${name} is not running. Start it, and check its log if it fails.`)];
 }
@@ -166,7 +174,7 @@ class TestedClient implements ClientUnderRepair {
   async waitForProgram(wasRestarted: boolean): Promise<ClientInspection> {
     const end = Date.now() + CONNECT_WAIT_MS;
     let latest = this.#latest ?? (await this.inspect());
-    const isComing = wasRestarted || latest.tests[0]?.config.program.reload === 'automatic';
+    const isComing = wasRestarted || connectsByItself(latest);
     while (((isComing && isDisconnected(latest)) || isUndecided(latest)) && Date.now() < end) {
       await pause(POLL_MS, this.#signal);
       latest = await this.inspect();
