@@ -18,7 +18,6 @@ import { isolation } from './test/isolate.mjs';
 import { parseArguments } from './test/parts.mjs';
 import { prepare } from './test/prepare.mjs';
 import { listNotRun, readReport } from './test/summary.mjs';
-import { TRANSPILED, transpileSource } from './test/transpile.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 // Runs at the same time each need a folder of their own.
@@ -58,6 +57,8 @@ const results = [];
 if (needsBuild) heading('building the command');
 if (needsBuild && run(process.execPath, ['scripts/build.mjs']) !== 0)
   results.push({ name: 'build', seconds: 0, passed: 0, failures: ['the command cannot be built'], skipped: [] });
+// It needs packages that a fresh clone has only now.
+const { TRANSPILED, transpileSource } = await import('./test/transpile.mjs');
 process.env[TRANSPILED] = await transpileSource();
 const obstacles = {};
 for (const part of parts) {
