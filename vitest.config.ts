@@ -4,7 +4,7 @@ import type { InlineConfig } from 'vitest/node';
 import { cataloguesForVite } from './scripts/languages.mjs';
 import { scriptsForVite } from './scripts/shell-scripts.mjs';
 import { startLongestFirst } from './scripts/test/sequencer.mjs';
-import { listMockingTests, transpiledForVite } from './scripts/test/transpile.mjs';
+import { listIsolatedTests, transpiledForVite } from './scripts/test/transpile.mjs';
 
 const LONG = [
   'test/install.',
@@ -31,9 +31,9 @@ const LONG = [
 ];
 
 const system = 'test/**/*.system.test.{ts,tsx}';
-const mocking = listMockingTests();
+const isolated = listIsolatedTests();
 
-/** Loading the modules anew for every file takes longer than the tests. Only files that mock a module get their own. */
+/** Loading the modules anew for every file takes longer than the tests. Only files that need it are isolated. */
 function defineProjects(name: string, files: RegExp, test: InlineConfig): TestProjectInlineConfiguration[] {
   const plugins = [cataloguesForVite, scriptsForVite];
   // React's development build takes twice as long to draw a frame, and the bundle has the other one.
@@ -46,12 +46,12 @@ function defineProjects(name: string, files: RegExp, test: InlineConfig): TestPr
       test: {
         ...shared,
         name,
-        exclude: [...(test.exclude ?? []), ...mocking],
+        exclude: [...(test.exclude ?? []), ...isolated],
         isolate: false,
         server: { deps: { external: [/\.cache\/transpiled\//] } },
       },
     },
-    { plugins, oxc, test: { ...shared, name: `${name}-mocking`, include: mocking.filter((file) => files.test(file)) } },
+    { plugins, oxc, test: { ...shared, name: `${name}-isolated`, include: isolated.filter((file) => files.test(file)) } },
   ];
 }
 

@@ -17,13 +17,27 @@ const listFiles = (folder, pattern) =>
     .filter((name) => pattern.test(name))
     .map((name) => join(folder, name));
 
-/** Test files that replace a module or one of its exports. Only vitest's module runner can do that. */
-export const listMockingTests = () =>
-  listFiles('test', /\.test\.tsx?$/).filter((file) =>
-    /\bvi\.(?:mock|doMock|resetModules)\(|\bvi\.spyOn\(await import|^import \* as .*\/src\//m.test(
-      readFileSync(join(root, file), 'utf8'),
-    ),
-  );
+const MOCKS_MODULE = /\bvi\.(?:mock|doMock|resetModules)\(|\bvi\.spyOn\(await import|^import \* as .*\/src\//m;
+const REGISTERS_HOOK = /^(?:before|after)(?:All|Each)\(/m;
+const read = (file) => readFileSync(join(root, file), 'utf8');
+
+/** Whether a file or one of its helpers in test/ imports a helper that registers hooks as it loads. */
+function importsHooks(file, seen = new Set()) {
+  for (const [, path] of read(file).matchAll(/^(?:import|\}) (?!type ).*'(\..*\.tsx?)';$/gm)) {
+    const helper = join(dirname(file), path);
+    if (!helper.startsWith('test') || seen.has(helper)) continue;
+    seen.add(helper);
+    if (REGISTERS_HOOK.test(read(helper)) || importsHooks(helper, seen)) return true;
+  }
+  return false;
+}
+
+/**
+ * Test files that cannot share modules with other files. Only vitest's module runner can mock a module,
+ * and a helper's hooks would be registered only for the first file that loads it.
+ */
+export const listIsolatedTests = () =>
+  listFiles('test', /\.test\.tsx?$/).filter((file) => MOCKS_MODULE.test(read(file)) || importsHooks(file));
 
 /** @type {import('esbuild').Plugin} */
 const keepModules = {
