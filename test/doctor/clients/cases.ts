@@ -28,10 +28,12 @@ export interface Member {
   fault: Fault;
   certificates: Certificates;
   etcd: Running;
+  /** Puts back its certificate and key, which a repair may have replaced. etcd reads them at every handshake. */
+  restoreFault(): Promise<void>;
 }
 
 export async function startMember(
-  { version, fault, certificates }: Omit<Member, 'etcd'>,
+  { version, fault, certificates }: Omit<Member, 'etcd' | 'restoreFault'>,
   binaries: EtcdBinaries,
 ): Promise<Member> {
   const { address, name, port } = locateMember(version, fault);
@@ -39,8 +41,11 @@ export async function startMember(
   const subject = `/O=Example/CN=${sans.length > 0 ? 'etcd-server' : name}`;
   const { certificate, key } = await certificates.issue('server', { subject, sans, ...fault.server });
   const cwd = await mkdtemp(join(certificates.folder, 'member-'));
-  await writeFile(join(cwd, 'server.crt'), certificate);
-  await writeFile(join(cwd, 'server.key'), key);
+  const restoreFault = async (): Promise<void> => {
+    await writeFile(join(cwd, 'server.crt'), certificate);
+    await writeFile(join(cwd, 'server.key'), key);
+  };
+  await restoreFault();
   const ca = await certificates.findCa('root');
   const scheme = fault.isPlain ? 'http' : 'https';
   const host = fault.isByAddress && !fault.advertisesName ? address : name;
@@ -69,7 +74,7 @@ export async function startMember(
     for (const command of ['role add root', ...users, 'auth enable'])
       await must(binaries.etcdctl, [...connection, ...command.split(' ')], { cwd, env });
   }
-  return { version, fault, certificates, etcd };
+  return { version, fault, certificates, etcd, restoreFault };
 }
 
 export interface Case {

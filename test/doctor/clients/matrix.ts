@@ -111,7 +111,10 @@ export async function tryFault(trial: Trial): Promise<Result[]> {
       runs.push([subject, await findRun(subject, '', fault.cause === undefined, reusesRuns)]);
     }
     const results: Result[] = [];
-    for (const [subject, run] of runs) results.push(await score(subject, run, trial));
+    for (const [subject, run] of runs) {
+      results.push(await score(subject, run, trial));
+      await member.restoreFault();
+    }
     return results;
   } finally {
     member.etcd.child.kill('SIGKILL');
