@@ -143,7 +143,7 @@ describe('replay of a running cluster', () => {
     );
     const bad = await lab.run(['replay', path, '--yes']);
     expect(bad, bad.stdout).toMatchObject({ code: 4 });
-    expect(bad.stderr).toMatch(/etcd on pi\d does not accept .*error parsing CompactionRetention/);
+    expect(bad.stderr).toMatch(/has an invalid value.*pi\d: .*error parsing CompactionRetention/);
     expect(bad.stderr).not.toContain('"level":"info"');
     expect((await pids()).filter((pid, index) => pid === running[index])).toHaveLength(2);
     expect(await replay('--yes')).toMatchObject({ code: 0 });

@@ -115,7 +115,7 @@ describe('programs that use the cluster', () => {
       await host().sh(`su postgres -c 'patronictl -c ${PATRONI} list'`);
     });
 
-    it('is found by the doctor with a wrong CA, and connects once the files are installed and the printed lines set', async () => {
+    it('is found by the doctor with a wrong CA, and connects after --fix', async () => {
       const file = '/etc/patroni/other.yml';
       const { etcd3, ...config } = parse(await host().read(PATRONI));
       await host().sh('openssl req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=Old -out /etc/ssl/old.pem');
@@ -128,10 +128,8 @@ describe('programs that use the cluster', () => {
 
       const check = ['doctor', profile, '--client', file, '--ssh', login];
       const fixed = await lab.run([...check, '--fix', '--yes']);
-      expect(fixed.code, fixed.stderr).toBe(5);
+      expect(fixed.code, fixed.stderr).toBe(0);
       expect(await host().sh('stat -c %a /etc/patroni/etcd-homelab/client-key.pem')).toBe('640\n');
-      const printed = parse((fixed.stdout.match(/(?<=^ +)(?:cacert|cert|key): .*/gm) ?? []).join('\n'));
-      await host().write(file, stringify({ ...config, etcd3: { ...section, ...printed } }));
       await run(...check);
       expect(await host().sh(`su postgres -c 'patronictl -c ${file} list'`)).toContain('db1');
       await host().sh(`rm ${file}`);

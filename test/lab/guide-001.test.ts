@@ -218,7 +218,7 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
     await writeFile(profile, right.replace('4294967296', '4294967296, auto-compaction-retention: sometimes'));
     const failed = await lab.run(['replay', profile, '--yes']);
     expect(failed, failed.stdout + failed.stderr).toMatchObject({ code: 4 });
-    expect(failed.stderr).toMatch(/etcd on infra\d does not accept .*error parsing CompactionRetention/);
+    expect(failed.stderr).toMatch(/has an invalid value.*infra\d: .*error parsing CompactionRetention/);
     expect(failed.stderr).not.toContain('Show the help');
     expect((await lab.run(['health', profile, '--once'])).code).toBe(3);
     await writeFile(profile, right);
