@@ -110,6 +110,17 @@ export class CaFiles {
     await this.writeTrusted();
   }
 
+  /** Records the CAs that an abandoned rotation had already dropped, so that a host which still trusts them is recognized. */
+  async abandon(rotation: Rotation): Promise<void> {
+    if (rotation.phase !== 'removal') return;
+    const former = getFormerFolder(rotation);
+    await mkdir(this.#path(former), { recursive: true, mode: 0o700 });
+    for (const anchor of ANCHORS) {
+      const pem = rotation.cas[anchor]?.from.certificatePem;
+      if (pem) await writeAtomic(this.#path(join(former, CA_FILES[anchor].certificate)), pem, 0o644);
+    }
+  }
+
   /** Clients and hand-offs read the file of trusted CAs, which an interrupted phase change may have left outdated. */
   async writeTrusted(): Promise<void> {
     const rotation = await this.stored();

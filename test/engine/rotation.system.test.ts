@@ -75,6 +75,17 @@ it('keeps the old client certificate for trial when the key is stolen during the
   expect((await state.clients.probe())?.certPem).toBe(client('of the old CA').certificatePem);
 });
 
+it('remembers the first CA when an unfinished replacement starts over after a theft', async () => {
+  const { state, begin } = await open();
+  const first: Rotation = { ...ROTATION, phase: 'removal', atOnce: true };
+  await begin({ rotation: first, begins: true });
+  const [from, to] = ['new', 'newer'].map((text) => ({ certificatePem: pem('CERTIFICATE', text) }));
+  const second = { ...first, since: 60_000, cas: { client: { from, to } } } as Rotation;
+  await begin({ rotation: second, begins: true, before: first });
+  await state.concludePhase();
+  expect((await state.read()).formerCas).toEqual([pem('CERTIFICATE', 'old'), pem('CERTIFICATE', 'new')]);
+});
+
 it('expects only runs that restart all members to complete a phase', async () => {
   const { state, begin } = await open();
   const ca = await createCa({ commonName: 'x', keyAlgorithm: 'ecdsa-p256', validityDays: 1, now: Date.now() });

@@ -92,5 +92,6 @@ export async function beginPhase(
   const former = replacesClient ? await readClientCredentials(profile, state) : undefined;
   if (client && !rotation.atOnce) await state.clients.saveProbe(client);
   if (former) await state.clients.saveProbe({ certificatePem: former.certPem, keyPem: former.keyPem });
+  if (before && !isDeepStrictEqual(before.cas, rotation.cas)) await state.cas.abandon(before);
   await state.cas.saveRotation(rotation, keys);
 }
