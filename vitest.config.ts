@@ -51,7 +51,11 @@ function defineProjects(name: string, files: RegExp, test: InlineConfig): TestPr
         server: { deps: { external: [/\.cache\/transpiled\//] } },
       },
     },
-    { plugins, oxc, test: { ...shared, name: `${name}-isolated`, include: isolated.filter((file) => files.test(file)) } },
+    {
+      plugins,
+      oxc,
+      test: { ...shared, name: `${name}-isolated`, include: isolated.filter((file) => files.test(file)) },
+    },
   ];
 }
 
