@@ -31,10 +31,13 @@ export function parseLogs(
   };
 }
 
-/** zap's messages, then those of capnslog (3.4). A start replays the membership changes in their order. */
+/**
+ * zap's messages, then those of capnslog (3.4), which have no prefix in the journal.
+ * A start replays the membership changes in their order.
+ */
 const MEMBER_ENTRIES = [
   /"(?:added|recovered|updated)(?:-remote)?-peer-id":"([\da-f]{1,16})","[a-z-]{1,40}-urls":\[(".{1,500}?")\]/,
-  /: (?:added|updated) member ([\da-f]{1,16}) \[(.{1,500}?)\] /,
+  /(?:^|: )(?:added|updated) member ([\da-f]{1,16}) \[(.{1,500}?)\] /,
 ];
 
 export function listLoggedPeers(logs: readonly { data: Buffer }[]): { id: string; peerUrls: string[] }[] {

@@ -141,7 +141,7 @@ journal() { journalctl --no-pager -q -o short-iso "$@" 2>/dev/null; }
 # member_entries NAME: the entries of the member list in a whole log. etcd logs them at its start, which may be long ago.
 member_entries() {
   say entries "$1"
-  grep -aE -e '-peer-id":"[0-9a-f]+","[a-z-]+-urls":' -e ': (added|updated) member [0-9a-f]+ ' | packed
+  grep -aE -e '-peer-id":"[0-9a-f]+","[a-z-]+-urls":' -e '(^|: )(added|updated) member [0-9a-f]+ ' | packed
 }
 # A member that logs errors for days has a log that takes minutes to read, so this reads from its beginning, for a limited time.
 briefly() { if has timeout; then timeout @SEARCH_SECONDS@ "$@"; else "$@"; fi; }
