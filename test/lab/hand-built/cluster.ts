@@ -193,8 +193,11 @@ export class HandBuiltCluster {
   /** Checksums of the certificates, keys and configuration files of each host. */
   listContents(): Promise<string[][]> {
     const places = '/etc/etcd* /etc/kubernetes* /etc/default/etcd* /etc/systemd/system/etcd* /var/backups /home/pi';
+    const files = `find ${places} -type f -exec md5sum {} +`;
+    // What kubeadm replaces is kept in an archive.
+    const archived = 'for file in /var/backups/etcd-fix-*/*.tar; do tar -xf "$file" --to-command=md5sum; done';
     const list = async (host: Host) =>
-      (await host.sh(`find ${places} -type f -exec md5sum {} + 2>/dev/null | cut -c -32`)).split('\n');
+      (await host.sh(`{ ${files}; ${archived}; } 2>/dev/null | cut -c -32`)).split('\n');
     return Promise.all(this.hosts.map(list));
   }
 }
