@@ -4,32 +4,61 @@ type Value = string | Buffer | bigint | boolean | undefined;
 
 const VARINT = 0;
 const BYTES = 2;
+const LONGEST_VARINT = 10;
 
-/** @param fields by number; undefined ones are left out, those of a list repeated */
+/**
+ * Writes into one buffer: a buffer for each tag and length takes most of the time of restoring many keys.
+ * @param fields by number; undefined ones are left out, those of a list repeated
+ */
 export function encodeMessage(fields: Readonly<Record<number, Value | readonly (string | Buffer)[]>>): Buffer {
-  const parts = Object.entries(fields).flatMap(([field, value]) =>
-    [value].flat().flatMap((each: Value) => encodeField(BigInt(field), each)),
-  );
-  return Buffer.concat(parts);
+  const entries: [field: number, value: Buffer | bigint][] = [];
+  let mostBytes = 0;
+  for (const key of Object.keys(fields)) {
+    const field = Number(key);
+    const given = fields[field];
+    for (const each of (Array.isArray(given) ? given : [given]) as Value[]) {
+      if (each === undefined) continue;
+      const value = toWireValue(each);
+      entries.push([field, value]);
+      mostBytes += 2 * LONGEST_VARINT + (typeof value === 'bigint' ? 0 : value.length);
+    }
+  }
+
+  const target = Buffer.allocUnsafe(mostBytes);
+  let at = 0;
+  for (const [field, value] of entries) {
+    if (typeof value === 'bigint') {
+      at = writeVarint(target, at, (field << 3) | VARINT);
+      at = writeVarint64(target, at, value);
+    } else {
+      at = writeVarint(target, at, (field << 3) | BYTES);
+      at = writeVarint(target, at, value.length);
+      target.set(value, at);
+      at += value.length;
+    }
+  }
+  return target.subarray(0, at);
 }
 
-function encodeField(field: bigint, value: Value): Buffer[] {
-  if (value === undefined) return [];
-  const tag = (wire: number) => encodeVarint((field << 3n) | BigInt(wire));
-  if (typeof value === 'bigint' || typeof value === 'boolean') return [tag(VARINT), encodeVarint(BigInt(value))];
-  const bytes = Buffer.from(value);
-  return [tag(BYTES), encodeVarint(BigInt(bytes.length)), bytes];
+function toWireValue(value: NonNullable<Value>): Buffer | bigint {
+  if (typeof value === 'string') return Buffer.from(value);
+  return typeof value === 'boolean' ? BigInt(value) : value;
 }
 
-function encodeVarint(value: bigint): Buffer {
-  const bytes: number[] = [];
+/** @param value below 2³² @returns the position after it */
+function writeVarint(target: Buffer, position: number, value: number): number {
+  let at = position;
+  let left = value;
+  for (; left >= 0x80; left >>>= 7) target[at++] = (left & 0x7f) | 0x80;
+  return target.writeUInt8(left, at);
+}
+
+/** @returns the position after it */
+function writeVarint64(target: Buffer, position: number, value: bigint): number {
+  let at = position;
   let left = BigInt.asUintN(64, value);
-  do {
-    const more = left >> 7n;
-    bytes.push(Number(left & 0x7fn) | (more > 0n ? 0x80 : 0));
-    left = more;
-  } while (left > 0n);
-  return Buffer.from(bytes);
+  for (; left >= 0x80n; left >>= 7n) target[at++] = Number(left & 0x7fn) | 0x80;
+  return target.writeUInt8(Number(left), at);
 }
 
 /** A received message. Missing fields are 0, empty or false, as in proto3; so are those of another type. */
