@@ -28,7 +28,7 @@ export interface Member {
   fault: Fault;
   certificates: Certificates;
   etcd: Running;
-  /** Puts back its certificate and key, which a repair may have replaced. etcd reads them at every handshake. */
+  /** Puts back its certificate and key, if a repair has replaced them. */
   restoreFault(): Promise<void>;
 }
 
@@ -41,11 +41,11 @@ export async function startMember(
   const subject = `/O=Example/CN=${sans.length > 0 ? 'etcd-server' : name}`;
   const { certificate, key } = await certificates.issue('server', { subject, sans, ...fault.server });
   const cwd = await mkdtemp(join(certificates.folder, 'member-'));
-  const restoreFault = async (): Promise<void> => {
+  const writeFiles = async (): Promise<void> => {
     await writeFile(join(cwd, 'server.crt'), certificate);
     await writeFile(join(cwd, 'server.key'), key);
   };
-  await restoreFault();
+  await writeFiles();
   const ca = await certificates.findCa('root');
   const scheme = fault.isPlain ? 'http' : 'https';
   const host = fault.isByAddress && !fault.advertisesName ? address : name;
@@ -61,8 +61,20 @@ export async function startMember(
     ...(fault.isPlain ? [] : tls.flatMap((flag) => [flag, `peer-${flag}`])),
   ].map((flag) => `--${flag}`);
   const env = { PATH, ...(process.arch === 'arm64' && { ETCD_UNSUPPORTED_ARCH: 'arm64' }) };
-  const etcd = start('setpriv', [...DETACHED, binaries.etcd, ...flags], { cwd, env, timeoutMs: 0 });
-  await etcd.until(/serving (insecure )?client (requests|traffic)/);
+  const startEtcd = async (): Promise<Running> => {
+    const etcd = start('setpriv', [...DETACHED, binaries.etcd, ...flags], { cwd, env, timeoutMs: 0 });
+    await etcd.until(/serving (insecure )?client (requests|traffic)/);
+    return etcd;
+  };
+  const restoreFault = async (): Promise<void> => {
+    if ((await readFile(join(cwd, 'server.crt'), 'utf8')) === certificate) return;
+    // Without a restart, etcd's gateway keeps the connection that it made with the repaired certificate.
+    member.etcd.child.kill('SIGKILL');
+    await member.etcd.done;
+    await writeFiles();
+    member.etcd = await startEtcd();
+  };
+  const member: Member = { version, fault, certificates, etcd: await startEtcd(), restoreFault };
   if (fault.hasAuth) {
     const connection = [
       `--endpoints=https://${address}:${port}`,
@@ -74,7 +86,7 @@ export async function startMember(
     for (const command of ['role add root', ...users, 'auth enable'])
       await must(binaries.etcdctl, [...connection, ...command.split(' ')], { cwd, env });
   }
-  return { version, fault, certificates, etcd, restoreFault };
+  return member;
 }
 
 export interface Case {
