@@ -22,6 +22,7 @@ import type { DoctorOptions } from './options.ts';
 import { completeLogins, findOtherLogins } from './other-members.ts';
 import { type RepairJob, type RepairResult, repairEndpoints } from './repair.ts';
 import { formatUndoCommand, openRecord } from './repair-log.ts';
+import { explainNoRepair } from './repair-notes.ts';
 import type { StepEvent } from './repair-run.ts';
 import { dropProfileCommands, getExitCode, printReport } from './report.ts';
 
@@ -131,10 +132,8 @@ async function printResult(io: CommandIo, result: RepairResult): Promise<number>
   const { evidence, diagnosis } = after;
   if (outcome === 'declined') io.err(t`Nothing was changed.`);
   if (outcome === 'declined' || outcome === 'nothing') {
-    const reason = diagnosis.findings.find(({ fix }) => fix.noSteps)?.fix.noSteps;
     const isUnexplained = outcome === 'nothing' && notes.length === 0 && diagnosis.ownCluster === undefined;
-    if (isUnexplained && diagnosis.findings.length > 0)
-      io.out([t`No automatic fix is available.`, reason ?? []].flat().join(' '));
+    if (isUnexplained && diagnosis.findings.length > 0) io.out(explainNoRepair(diagnosis));
     printSections(io, notes);
     return getExitCode(evidence, diagnosis);
   }

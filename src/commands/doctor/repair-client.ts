@@ -20,6 +20,7 @@ import { repeatCommand } from './next.ts';
 import type { EndpointOptions } from './options.ts';
 import { findOtherLogins } from './other-members.ts';
 import { type ClientUnderRepair, type RepairJob, type RepairResult, repairEndpoints } from './repair.ts';
+import { explainNoRepair } from './repair-notes.ts';
 
 export interface ClientRepairResult extends Pick<RepairResult, 'outcome' | 'notes' | 'undoId'> {
   before: ClientInspection;
@@ -69,8 +70,11 @@ export function repairClient(
     const hasRun = outcome === 'repaired' || outcome === 'failed';
     const after = hasRun ? await client.waitForProgram(result.given.restart === true) : before;
     const end = judge(before, after);
-    const notes = end.isResolved || outcome === 'declined' ? [] : members.hint;
-    return { outcome, undoId, ...end, notes: [...result.notes, ...notes, ...(hasRun ? describeEnd(after) : [])] };
+    const hint = end.isResolved || outcome === 'declined' ? [] : members.hint;
+    const notes = [...result.notes, ...hint, ...(hasRun ? describeEnd(after) : [])];
+    if (outcome === 'nothing' && !end.isResolved && notes.length === 0)
+      notes.push(text(explainNoRepair(result.before.diagnosis)));
+    return { outcome, undoId, ...end, notes };
   });
 }
 

@@ -20,6 +20,11 @@ import type { EndpointOptions } from './options.ts';
 
 const MAX_NAMED = 5;
 
+export function explainNoRepair({ findings }: Diagnosis): string {
+  const reason = findings.find(({ fix }) => fix.noSteps)?.fix.noSteps;
+  return [t`No automatic fix is available.`, reason ?? []].flat().join(' ');
+}
+
 /** For files of this computer that only the user can say may be replaced. */
 export function explainOtherCluster({ findings }: Diagnosis, given: EndpointOptions): ReportSection[] {
   const paths = unique(findings.flatMap(({ fix }) => fix.replaces ?? []));

@@ -131,6 +131,18 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
     await expectFixToWork();
   });
 
+  it('says so if --fix can do nothing about a fake server’s expired certificate', async () => {
+    const leaf = await authority.issue({ role: 'server', ipAddresses: ['127.0.0.1'] }, 200);
+    const server = createServer({ cert: leaf.certificatePem, key: leaf.keyPem }, (_, response) => response.end());
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    put('job.sh', `curl --cacert ${at('ca.pem')} https://127.0.0.1:${(server.address() as AddressInfo).port}/health\n`);
+
+    const { code, stdout } = await home.run(['--json', 'doctor', '--client', at('job.sh'), '--fix', '--yes']);
+    expect(code).toBe(5);
+    expect(JSON.parse(stdout).repair).toMatchObject({ outcome: 'nothing', notes: [expect.any(String)] });
+  });
+
   describe.skipIf(MISSING_USERS !== undefined)('over SSH as a user with sudo', () => {
     let ssh: string[];
     beforeAll(async () => {
