@@ -128,7 +128,7 @@ export async function scoreFix(subject: Case, rerun: (commands: string) => Promi
   return works ? conclude('works', change) : conclude('fails', `${change}\n${output}`);
 }
 
-/** `out-of-reach`: the fault is a member's, or in source code that has to change. */
+/** `out-of-reach`: source code has to change. */
 export type RepairScore = Score<'works' | 'fails' | 'out-of-reach'>;
 
 export async function runRepair({ member, ...subject }: Case): Promise<string> {
@@ -145,12 +145,9 @@ export async function runRepair({ member, ...subject }: Case): Promise<string> {
 
 /** `doctor --client … --fix` without a profile, with the CA's key and no spare files. */
 export async function scoreRepair(subject: Case, rerun: () => Promise<ClientRun>): Promise<RepairScore> {
-  const { member, client } = subject;
-  const { fault } = member;
-  const isOfMember = fault.server !== undefined || fault.sans !== undefined;
   const got = await runRepair(subject);
   const { works, output } = await rerun();
   if (works) return { grade: 'works', got };
-  const isInCode = LIBRARIES.includes(client) && /does not edit source code/.test(got);
-  return { grade: isOfMember || isInCode ? 'out-of-reach' : 'fails', got: `${got}\n${output}` };
+  const isInCode = LIBRARIES.includes(subject.client) && /does not edit source code/.test(got);
+  return { grade: isInCode ? 'out-of-reach' : 'fails', got: `${got}\n${output}` };
 }
