@@ -131,6 +131,18 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
     await expectFixToWork();
   });
 
+  it('undoes an edit with a plan that says where it applies', async () => {
+    copy('client.pem', 'client-key.pem');
+    writeEtcdctl({ cacert: '' });
+    const script = readFileSync(at('job.sh'), 'utf8');
+    expect(await home.run(['doctor', '--client', at('job.sh'), '--fix', '--yes'])).toMatchObject({ code: 0 });
+
+    const { code, stdout, stderr } = await home.run(['doctor', '--undo', '--yes']);
+    expect(code, stderr).toBe(0);
+    expect(stdout).toContain('Plan for this computer');
+    expect(readFileSync(at('job.sh'), 'utf8')).toBe(script);
+  });
+
   it('says so if --fix can do nothing about a fake server’s expired certificate', async () => {
     const leaf = await authority.issue({ role: 'server', ipAddresses: ['127.0.0.1'] }, 200);
     const server = createServer({ cert: leaf.certificatePem, key: leaf.keyPem }, (_, response) => response.end());

@@ -4,8 +4,10 @@ import { cleanLine } from '../../../base/clean.ts';
 import { formatCount, formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { DAY_MS } from '../../../base/time.ts';
+import { unique } from '../../../base/unique.ts';
 import { planAction } from '../../../plan/action.ts';
 import { note, type PreflightFinding, warn } from '../../../plan/finding.ts';
+import { formatPlace } from '../../../plan/groups.ts';
 import type { Action, Plan } from '../../../plan/types.ts';
 import { CLIENT } from '../../queries.ts';
 import { labelCa } from './certificates.ts';
@@ -46,8 +48,10 @@ export function buildPlan({ members, failing }: RepairEvidence, { entries, losse
     }),
   );
   const running = members.filter(({ process }) => process !== undefined);
+  // The undo of a client's repair may know no member.
+  const names = members.length > 0 ? members.map(({ name }) => name) : actions.map(({ host }) => formatPlace(host));
   return {
-    cluster: cleanLine(failing?.test.config.program.name ?? formatList(members.map(({ name }) => name).toSorted())),
+    cluster: cleanLine(failing?.test.config.program.name ?? formatList(unique(names).toSorted())),
     state: members.length === 0 || running.length > members.length / 2 ? 'running' : 'stopped',
     actions,
     losses: losses.map(({ id, hosts, what, why }) => warn(id, hosts, { what, why, isLoss: true })),
