@@ -176,6 +176,16 @@ function renderStackedMember(member: MemberHealth, view: HealthView, isChosen: b
   ];
 }
 
+/** A connection error names its member's address. This is the same error for several members. */
+function generalize({ sample: { error, failedAt, failure } }: MemberHealth, text: string): string {
+  if (text !== error || failedAt !== 'tcp') return text;
+  if (failure === 'refused') return t`connection refused: the hosts are up, but etcd is not listening`;
+  if (failure === 'timeout') return t`no response: the hosts are down, or a firewall is dropping packets`;
+  // On macOS, the error also names a setting that blocks the network.
+  if (failure === 'unreachable' && process.platform !== 'darwin') return t`there is no route to these hosts`;
+  return text;
+}
+
 function renderWarnings(health: ClusterHealth, { cells, hasFault, canResume }: HealthView): Rows {
   const { members, remarks, state, release } = health;
   const resumable = canResume ? health.unfinished?.[0] : undefined;
@@ -184,14 +194,16 @@ function renderWarnings(health: ClusterHealth, { cells, hasFault, canResume }: H
   const ofMembers = members.flatMap((member) =>
     listWarnings(member)
       .slice(cells >= BESIDE ? 1 : 0)
-      .map((text) => ({ name: member.name, up: member.up, text })),
+      .map((text) => ({ name: member.name, up: member.up, text, shared: generalize(member, text) })),
   );
   const lines = flatten([
     // First, because it may be the cause of the other warnings.
     resumable && say('warn', `${resumable.what} ${t`Press ${KEYS.resume} to finish it.`}`),
-    [...groupBy(ofMembers, ({ text }) => text)].map(([text, alike]) =>
-      say(alike.every(({ up }) => up) ? 'warn' : 'bad', `${alike.map(({ name }) => name).join(', ')}: ${text}`),
-    ),
+    [...groupBy(ofMembers, ({ shared }) => shared)].map(([shared, alike]) => {
+      const names = alike.map(({ name }) => name).join(', ');
+      const text = alike.length === 1 ? alike[0]?.text : shared;
+      return say(alike.every(({ up }) => up) ? 'warn' : 'bad', `${names}: ${text}`);
+    }),
     others.map((text) => say(state === 'no-quorum' ? 'bad' : 'warn', text)),
   ]);
   const isFine =

@@ -89,7 +89,7 @@ export function listClusterWarnings(
 ): string[] {
   const { unseen, leaderId, forecast, options } = view;
   const up = members.filter((member) => member.up);
-  const warnings: string[] = [...(options.unfinished ?? []).map(formatUnfinished), ...(options.warnings ?? [])];
+  const warnings: string[] = (options.unfinished ?? []).map(formatUnfinished);
   const clusters = new Set(members.flatMap((member) => member.sample.clusterId ?? []));
   if (clusters.size > 1)
     warnings.push(
@@ -112,7 +112,7 @@ export function listClusterWarnings(
     warnings.push(
       t`CORRUPT alarm: the members’ data is inconsistent; the doctor shows how to find and replace the corrupt member`,
     );
-  warnings.push(...listVersionWarnings(up));
+  warnings.push(...(options.warnings ?? []), ...listVersionWarnings(up));
   const { expected, known } = options;
   if (expected !== undefined && known !== undefined) {
     const strangers = compareMemberList(known, expected).surplus.map(

@@ -7,6 +7,7 @@ import { renderHealthBody, renderHealthTitle } from '../../components/screens/he
 import { HealthPane, type HealthPaneProps } from '../../components/screens/health-pane.tsx';
 import { renderMember } from '../../components/screens/member-lines.ts';
 import { CLUSTER_MENU } from '../../src/commands/app/cluster-menu.ts';
+import { createTcpError } from '../../src/etcd-client/failure.ts';
 import type { ClusterHealth, HealthSource, MemberHealth } from '../../src/health/types.ts';
 import type { CertificateInfo } from '../../src/pki/types.ts';
 import { formatUnfinished } from '../../src/plan/unfinished.ts';
@@ -125,6 +126,16 @@ describe('the health pane', () => {
     expect(pane.words()).toContain('e shell p clients b backups m members c settings u upgrade o more');
     await pane.press('o');
     expect(onAction).toHaveBeenCalledWith('more');
+  });
+
+  test('shows one line for members that fail in the same way at their own addresses', async () => {
+    const down = ['ECONNREFUSED', 'EHOSTUNREACH', 'ECONNREFUSED'].map((code, index) => {
+      const { message, stage, kind } = createTcpError(Object.assign(new Error(), { code }), `10.0.11.${index}`, 2379);
+      return fakeMember(`pi${index}`, DOWN, { reachable: false, error: message, failedAt: stage, failure: kind });
+    });
+    const pane = openPane({ source: sourceOf(() => fakeHealth(down)) });
+    await pane.fits('pi0, pi2: connection refused');
+    expect(pane.words()).toMatch(/pi1: .*10\.0\.11\.1/);
   });
 
   test('offers to finish an interrupted operation before the warnings that it causes', async () => {
