@@ -90,7 +90,10 @@ export class Login {
         username,
         agent: createOneKeyAgent(this.#ssh2, {
           label: identity.label,
-          publicKey: () => this.#pauseTimeout(() => identity.publicKey()),
+          publicKey: async () => {
+            const key = await this.#pauseTimeout(() => identity.publicKey());
+            return key?.getPublicSSH().toString('base64') === this.#target.excludedKey ? undefined : key;
+          },
           sign: async (data, hash) => {
             try {
               const signature = await this.#pauseTimeout(() => identity.sign(data, hash));

@@ -32,6 +32,8 @@ export interface ConnectOptions extends TargetOptions {
   isPasswordPreset?: boolean;
   /** Absent: remembered for these connections only. */
   accepted?: AcceptedSecrets;
+  /** A public key, in base64, that is not offered. A login through the ssh program may still use it. */
+  excludedKey?: string | undefined;
   signal?: AbortSignal;
   onState?: (host: string, state: 'connecting' | 'connected' | 'failed', detail: string) => void;
   /** Called while a host is waited for, with the reason. */
@@ -89,7 +91,7 @@ export const openTransport = async (host: ConnectHost, options: ConnectOptions):
 type Open = (host: ConnectHost, resolving?: Promise<SshTarget>) => Promise<SshTransport>;
 
 async function createConnector(options: ConnectOptions, members?: Promise<KnownMember[]>): Promise<Open> {
-  const { signal, onState: report = () => undefined, onEnd, sudoPassword } = options;
+  const { signal, onState: report = () => undefined, onEnd, sudoPassword, excludedKey } = options;
   // All hosts share one signal, which is no listener leak.
   if (signal) setMaxListeners(0, signal);
   const ssh2 = await loadSsh2();
@@ -113,7 +115,7 @@ async function createConnector(options: ConnectOptions, members?: Promise<KnownM
       onInstalled = answer;
     };
     const chain = await listBastions(target, options);
-    const { client, release } = await bastions.connect({ ...target, answerKeyOffer }, chain);
+    const { client, release } = await bastions.connect({ ...target, answerKeyOffer, excludedKey }, chain);
     report(name, 'connected', `${target.user}@${target.hostname}`);
     client.once('close', () => onEnd?.(name));
     const transport = new SshTransport(wrapClient(client), target, { prompter, sudoPassword, onClose: release });

@@ -21,6 +21,8 @@ export interface LoginKey {
   isNew: boolean;
 }
 
+const STOLEN_KEY = 77;
+
 /** Hosts log in at once, and only one of them may generate the key. */
 const inTurn = createQueue();
 
@@ -95,6 +97,9 @@ export async function allowLoginKey(
   if (code !== 0)
     throw new WizardError('state', t`Could not copy your SSH key to ${transport.host}.`, {
       host: transport.host,
-      why: stderr.toString('utf8').trim().split('\n')[0],
+      why:
+        code === STOLEN_KEY
+          ? t`It was reported as stolen. Replace it with ssh-keygen.`
+          : stderr.toString('utf8').trim().split('\n')[0],
     });
 }

@@ -40,6 +40,8 @@ export interface SshTarget {
   prompts?: { mustWait: () => Promise<boolean>; areHeldBack: boolean };
   /** Goes with the password prompt. Absent for bastions. */
   answerKeyOffer?: AnswerKeyOffer;
+  /** A public key, in base64, that is not offered. Absent for bastions. */
+  excludedKey?: string | undefined;
   /** Bastions in the order of connection. */
   jump: string[];
   /** Name and port under which known_hosts is searched. */

@@ -7,6 +7,7 @@ import { etcdBinaries } from '../setup/etcd.ts';
 import { must } from '../setup/process.ts';
 import type { Controller } from './controller.ts';
 import type { Host } from './host.ts';
+import { USERS } from './image.ts';
 import { Lab } from './lab.ts';
 import { askMember, switchOff, switchOn } from './neglect.ts';
 import { Screen } from './screen.ts';
@@ -43,8 +44,8 @@ async function openKit(name: string): Promise<Controller> {
   return computer;
 }
 
-/** Answers the questions in a terminal, and accepts each plan. @param answers parts of the choices' lines */
-async function reportTheft(computer: Controller, ...answers: string[]): Promise<string> {
+/** @param answers parts of the choices' lines */
+async function answerQuestions(computer: Controller, ...answers: string[]): Promise<Screen> {
   const terminal = await Screen.open(computer, [...STOLEN, '--plain']);
   screen = terminal;
   for (const answer of answers) {
@@ -52,6 +53,12 @@ async function reportTheft(computer: Controller, ...answers: string[]): Promise<
     await terminal.shows(choice);
     await terminal.type(choice.exec(await terminal.visible())?.[1] ?? '');
   }
+  return terminal;
+}
+
+/** Answers the questions in a terminal, and accepts each plan. */
+async function reportTheft(computer: Controller, ...answers: string[]): Promise<string> {
+  const terminal = await answerQuestions(computer, ...answers);
   let accepted = 0;
   while (!(await terminal.text()).includes('Change them:')) {
     await terminal.until(new RegExp(`Change them:|(?:\\[y/N\\][^]*){${accepted + 1}}`), 120_000);
@@ -128,6 +135,29 @@ it('the only SSH key stays on the hosts, and the result says how to replace it',
     await host.sh('echo PasswordAuthentication no >>/etc/ssh/sshd_config; systemctl reload ssh');
   expect(await reportTheft(lab.controller, 'A computer', 'lab client')).toContain('ssh-copy-id');
   for (const host of lab.hosts) expect(await lab.controller.ssh(host, 'pi', 'true')).toMatchObject({ code: 0 });
+});
+
+it('the SSH key works until a password has proved another login, and is not installed again', {
+  timeout: 600_000,
+}, async () => {
+  const canUseKey = async (host: Host) => (await lab.controller.ssh(host, 'pi', 'true')).code === 0;
+  const terminal = await answerQuestions(lab.controller, 'A computer', 'lab client');
+  await terminal.shows(/Password for pi on pi1/);
+  await terminal.type(USERS.pi.password);
+  await terminal.shows(/Password for pi on pi2/);
+  // A user who closes the terminal here must not be locked out.
+  expect(await Promise.all(lab.hosts.map(canUseKey))).toEqual([false, true, true]);
+  await terminal.press('C-c');
+  expect(await terminal.exitCode(), await terminal.text()).toBe(130);
+  await terminal.close();
+
+  screen = await Screen.open(lab.controller, ['replay', 'homelab', '--plain']);
+  await screen.shows(/Password for pi on pi1/);
+  await screen.type(USERS.pi.password);
+  await screen.shows(/Use an SSH key/);
+  await screen.type('y');
+  expect(await screen.exitCode(), await screen.text()).toBe(0);
+  expect(await canUseKey(lab.host(0))).toBe(false);
 });
 
 it('a recovery kit opens nothing afterward', { timeout: 600_000 }, async () => {

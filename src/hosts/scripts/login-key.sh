@@ -1,5 +1,5 @@
 ## Allows the public key $1 to log in as the present user, as ssh-copy-id does. Runs without root: the folder is the user's own.
-## Prints "added" or "present".
+## Prints "added" or "present". Exits with 77 for a key that was removed as stolen.
 
 set -eu
 umask 077
@@ -7,6 +7,8 @@ cd
 mkdir -p .ssh
 file=.ssh/authorized_keys
 if [ -f "$file" ] && grep -qxF -- "$1" "$file"; then echo present; exit; fi
+key=${1#* }
+if grep -qsxF -- "${key%% *}" .ssh/etcd-wizard-stolen-keys; then exit 77; fi
 # The last line may lack its end.
 if [ -s "$file" ] && [ -n "$(tail -c 1 "$file")" ]; then echo >>"$file"; fi
 printf '%s\n' "$1" >>"$file"

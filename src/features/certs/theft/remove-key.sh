@@ -5,5 +5,7 @@ cd
 file=.ssh/authorized_keys
 [ -f "$file" ] && grep -qF -- "$1" "$file" || exit 0
 cp -p -- "$file" "$file.$2"
+# This computer may have the same key, and a later password login would offer to install it (login-key.sh).
+printf '%s\n' "$1" >>.ssh/etcd-wizard-stolen-keys
 # Writing into the file keeps its owner, mode and SELinux label.
 grep -vF -- "$1" "$file.$2" >"$file" || [ $? -eq 1 ]

@@ -9,7 +9,7 @@ import { uniqueBy } from '../../../base/unique.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { createInteraction } from '../../../frontends/run.ts';
 import type { Transport } from '../../../hosts/transport.ts';
-import { asReadOnly } from '../../../plan/interaction.ts';
+import type { Interaction } from '../../../plan/interaction.ts';
 import type { Profile, ProfileHost } from '../../../profile/schema.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
 import REMOVE_KEY from './remove-key.sh';
@@ -27,12 +27,15 @@ const KEY_LINE = /^(?!\s*#).*?(?:^|\s)(?:ssh|ecdsa|sk)-[\w@.-]+ (AAAA[A-Za-z0-9+
 async function withHosts<T>(
   io: CommandIo,
   hosts: readonly ProfileHost[],
-  access: AccessOptions,
+  { excludedKey, ...access }: AccessOptions & { excludedKey?: string },
   work: (opened: Transport | WizardError, host: ProfileHost) => Promise<T>,
 ): Promise<T[]> {
-  // Installing a key here could put the stolen one back.
-  const options = buildConnectOptions(io, asReadOnly(await createInteraction(io)), io.signal, access);
-  return withTransports(hosts, options, async (opened) => {
+  const interaction = await createInteraction(io);
+  // This computer's key may be the stolen one, so do not offer to install it.
+  const secret: Interaction['secret'] = ({ answerKeyOffer: _, ...question }) => interaction.secret(question);
+  const options = buildConnectOptions(io, { ...interaction, secret }, io.signal, access);
+  return withTransports(hosts, { ...options, excludedKey }, async (opened) => {
+    for (const each of opened.values()) if (each instanceof WizardError && each.code === 'interrupted') throw each;
     const results: T[] = [];
     for (const host of hosts)
       results.push(await work(opened.get(host.name) ?? new WizardError('bug', host.name), host));
@@ -57,10 +60,7 @@ export async function listLoginKeys(io: CommandIo, { hosts }: Profile, access: A
   return uniqueBy(keys, ({ fingerprint }) => fingerprint);
 }
 
-/**
- * Only a new login without the key proves that there is another one. The first connection stays open to put the key back.
- * @returns a sentence for each host that still has it
- */
+/** Removes the key where a login without it works. @returns a sentence for each host that still has it */
 export async function removeLoginKey(
   io: CommandIo,
   { hosts }: Profile,
@@ -68,16 +68,21 @@ export async function removeLoginKey(
   { blob }: LoginKey,
 ): Promise<string[]> {
   const ending = `before-${formatStamp(Date.now())}`;
+  const hasOtherLogin = async (host: ProfileHost): Promise<boolean> => {
+    const withoutKey = { ...access, excludedKey: blob };
+    const [isOpen] = await withHosts(io, [host], withoutKey, async (opened) => !(opened instanceof WizardError));
+    return isOpen === true;
+  };
   const problems = await withHosts(io, hosts, access, async (opened, host) => {
     const { name } = host;
     if (opened instanceof WizardError) return t`${name} could not be reached, so it still has the key.`;
+    const onlyLogin = t`This computer has no other login to ${name}, so the key stays. Add a new key first, with ssh-keygen and ssh-copy-id.`;
+    if (!(await hasOtherLogin(host))) return onlyLogin;
     const label = t`remove the SSH key`;
     if ((await opened.exec(REMOVE_KEY, { args: [blob, ending], label })).code !== 0)
       return t`The key could not be removed on ${name}.`;
-    const [canLogIn] = await withHosts(io, [host], access, async (again) => !(again instanceof WizardError)).catch(
-      () => [false],
-    );
-    if (canLogIn) {
+    // The ssh program cannot be told to skip a key, so check again. The first connection stays open to put the key back.
+    if (await hasOtherLogin(host).catch(() => false)) {
       // The same key often opens root's account, too.
       const options = { args: [REMOVE_KEY, blob, ending], label, privileged: true };
       const result = await opened.exec(REMOVE_KEY_EVERYWHERE, options).catch(() => undefined);
@@ -87,7 +92,7 @@ export async function removeLoginKey(
       args: [ending],
       label,
     });
-    return t`This computer has no other login to ${name}, so the key was put back. Add a new key first, with ssh-keygen and ssh-copy-id.`;
+    return onlyLogin;
   });
   return problems.flat();
 }
