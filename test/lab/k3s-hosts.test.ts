@@ -90,6 +90,17 @@ describe('the hosts of K3s', { timeout: 400_000 }, () => {
     expect(await lab.host(1).sh(`grep -h ^token: ${DROP_INS}/*`)).toBe('token: "lost"\n');
   });
 
+  it('move their newer password file aside after a restore from before a token rotation', async () => {
+    const passwords = '/var/lib/rancher/k3s/server/cred/passwd';
+    await lab.host(1).write(SERVER_TOKEN, 'K10ab::server:lost\n');
+    for (const host of lab.hosts) await host.write(passwords, 'has the token\n');
+    const [file] = /\/\S+\.db/.exec(await run('snapshot save homelab')) ?? [];
+    const printed = await run(`snapshot restore homelab ${file} --over homelab --yes`);
+    await pasteAll(lab, printed.slice(printed.lastIndexOf('The data was restored')));
+    expect(await Promise.all(lab.hosts.map((host) => host.exists(passwords))), printed).toEqual([false, true, false]);
+    await lab.host(1).sh('rm -r /var/lib/rancher/k3s');
+  });
+
   it('are disconnected by an uninstall, which leaves K3s unable to start on SQLite', async () => {
     await run(UNINSTALL);
     for (const host of lab.hosts)

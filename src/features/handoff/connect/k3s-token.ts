@@ -1,11 +1,13 @@
 /** All K3s servers share one token, which encrypts their CA keys in etcd. A backup is useless without it. */
 import { t } from '../../../base/language.ts';
 import { parseJson } from '../../../base/objects.ts';
+import { quoteAll } from '../../../base/quote.ts';
 import { sha256 } from '../../../base/sha256.ts';
 import { warn } from '../../../plan/finding.ts';
 import { K3S_TOKEN } from '../../../state/clients.ts';
+import { formatKitCommand } from '../../../state/last-pack.ts';
 import { DROP_INS } from './k3s-checks.ts';
-import type { ProgramHost, SecretAccess, SecretPlan } from './program.ts';
+import { formatAsRoot, type ProgramHost, type SecretAccess, type SecretPlan } from './program.ts';
 
 export const TOKEN_DROP_IN = `${DROP_INS}/10-etcd-wizard-token.yaml`;
 export const BOOTSTRAP = '/bootstrap/';
@@ -54,13 +56,26 @@ export async function planToken(hosts: readonly ProgramHost[], access: SecretAcc
       const isChanged = token !== undefined && getPassword(token) !== getPassword(stored[0]);
       if (isChanged) await clients.replacePassword(K3S_TOKEN, token);
       const lines = isChanged
-        ? [t`Saved the token that K3s uses. Export a new recovery kit:`, formatExport(access)]
+        ? [t`Saved the token that K3s uses. Save a new recovery kit:`, `  ${formatKitCommand(access.profileArg)}`]
         : [];
       if (receivers.length === 0) return { lines };
       const content = Buffer.from(`token: ${JSON.stringify(token ?? (await clients.readPassword(K3S_TOKEN)))}\n`);
       return { lines, file: { path: TOKEN_DROP_IN, content, mode: 0o600, owner: 'root', group: 'root' } };
     },
   };
+}
+
+/** `k3s token rotate` rewrites cred/passwd, and K3s does not start with a file that is newer than its copy in etcd. */
+export function listStepsForOlderToken(hosts: readonly ProgramHost[], keys: readonly string[]): string[] {
+  if (!keys.some((key) => key.startsWith(BOOTSTRAP))) return [];
+  const commands = hosts.flatMap((host) => {
+    const [token] = listTokens([host], 'token');
+    const [path] = host.found.get('passwd') ?? [];
+    if (token === undefined || !path?.startsWith('/') || opens(keys, token)) return [];
+    return `  ${formatAsRoot(host, quoteAll(['mv', path, `${path}.before-restore`]))}`;
+  });
+  if (commands.length === 0) return [];
+  return [t`The snapshot has another K3s token. Before you start K3s, move its password file aside:`, ...commands];
 }
 
 const formatExport = ({ profileArg }: SecretAccess): string =>

@@ -59,6 +59,7 @@ done
 [ ! -f "$data/server/db/state.db" ] || say sqlite "$data/server/db/state.db"
 [ ! -d "$data/server/db/etcd/member/wal" ] || say embedded "$data/server/db/etcd"
 [ ! -f "$data/server/token" ] || say token "$(head -n 1 "$data/server/token")"
+[ ! -f "$data/server/cred/passwd" ] || say passwd "$data/server/cred/passwd"
 [ ! -f @TOKEN_DROP_IN@ ] || say dropin "$(sed -n 's/^token: //p' @TOKEN_DROP_IN@)"
 command -v curl >/dev/null || say missing curl
 text=$({ nft list ruleset; iptables -S; ip6tables -S; } 2>/dev/null | grep -i accept)

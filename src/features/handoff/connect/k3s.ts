@@ -7,7 +7,7 @@ import { getInit } from '../../../runtimes/init.ts';
 import { renderK3s } from '../render/k3s.ts';
 import template from './k3s.sh';
 import { checkK3s, DROP_IN, isInstalled, listNodeNameFile, listPreparations } from './k3s-checks.ts';
-import { BOOTSTRAP, checkToken, planToken, TOKEN_DROP_IN } from './k3s-token.ts';
+import { BOOTSTRAP, checkToken, listStepsForOlderToken, planToken, TOKEN_DROP_IN } from './k3s-token.ts';
 import { KUBERNETES_EFFECTS } from './kubernetes.ts';
 import { formatAsRoot, type Program, type ProgramHost, restartService, warnOfRestart, withHeader } from './program.ts';
 
@@ -41,7 +41,7 @@ export const k3s: Program = {
     const hosts = running.map(({ host }) => host);
     return running.length > 0 && warnOfRestart('K3s', hosts, running.map(formatRestart));
   },
-  listStepsAfterRestore(hosts) {
+  listStepsAfterRestore(hosts, keys) {
     const running = hosts.filter((each) => isRunning(each) && !each.isNew);
     const lines = running.map((each) => `  ${formatRestart(each)}`);
     if (lines.length > 0) lines.unshift(t`K3s still holds the newer state. Restart it on one host at a time:`);
@@ -49,7 +49,7 @@ export const k3s: Program = {
       lines.push(
         t`A reinstalled host can rejoin only after its old node is deleted, with "sudo k3s kubectl delete node NAME" on a server.`,
       );
-    return lines;
+    return [...listStepsForOlderToken(hosts, [...keys.keys()]), ...lines];
   },
   planDisconnect(each, files) {
     const all = each.found.has('dropin') ? [TOKEN_DROP_IN, ...files] : files;

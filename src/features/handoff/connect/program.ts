@@ -103,7 +103,7 @@ export interface Program {
   data?: ProgramData;
   /** @param unreached its other hosts, which could not be inspected */
   checkRestore?(hosts: readonly ProgramHost[], unreached: readonly ClientHost[], keys: ProgramKeys): Findings;
-  listStepsAfterRestore?(hosts: readonly ProgramHost[]): string[];
+  listStepsAfterRestore?(hosts: readonly ProgramHost[], keys: ProgramKeys): string[];
   /** Stops an uninstall of members that the program has made its own. */
   checkRemoval?(members: readonly HostView[]): Findings;
   /** Default: all of our files are moved aside, and nothing is stopped. @param files ours that exist */

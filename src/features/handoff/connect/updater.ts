@@ -325,7 +325,7 @@ export class CopyUpdater implements ClientUpdater {
       const [first, ...rest] = hosts.filter((each) => each.isNew || asked.includes(each));
       const steps = [
         ...(first ? program.listNextSteps([first, ...rest]) : []),
-        ...((restores && program.listStepsAfterRestore?.(hosts)) ?? []),
+        ...((restores && program.listStepsAfterRestore?.(hosts, restores)) ?? []),
       ];
       if (steps.length > 0) lines.push('', ...steps);
     }
