@@ -13,18 +13,23 @@ import { findPrevious, previousRow } from './previous.ts';
 import { type Row, type Run, ratioRow, timeRow } from './report.ts';
 
 const SMALL = 100_000;
+const RUNS = 3;
 const PREFIX = 'bench/';
 const HOUR_MS = 3_600_000;
 
 export async function restoreKeys(folder: string): Promise<Row[]> {
-  const small = await measure(SMALL, join(folder, 'small'));
-  const large = await measure(10 * SMALL, join(folder, 'large'));
+  const small: Run[] = [];
+  const large: Run[] = [];
+  for (let run = 0; run < RUNS; run++) {
+    small.push(await measure(SMALL, join(folder, `small-${run}`)));
+    large.push(await measure(10 * SMALL, join(folder, `large-${run}`)));
+  }
   const previous = await measure(10 * SMALL, join(folder, 'previous'), await findPrevious());
   return [
-    timeRow('baseline: `snapshot restore-keys` of 100,000 keys', [small]),
-    timeRow('**`snapshot restore-keys` of 1,000,000 keys**', [large]),
-    ratioRow('… against 100,000', [large], [small], 12),
-    previousRow([large], [previous]),
+    timeRow('baseline: `snapshot restore-keys` of 100,000 keys', small),
+    timeRow('**`snapshot restore-keys` of 1,000,000 keys**', large),
+    ratioRow('… against 100,000', large, small, 12),
+    previousRow(large, [previous]),
   ];
 }
 
