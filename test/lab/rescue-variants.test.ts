@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { must, sleep, waitFor } from '../setup/process.ts';
 import { release } from '../setup/release.ts';
+import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
 import { serveReleases } from './mirror.ts';
 import { askMember, env, switchOff } from './neglect.ts';
@@ -42,6 +43,12 @@ it('restores a dead host’s card on new hosts that have no etcd yet', { timeout
   await run('snapshot', 'restore', 'homelab', card);
   for (const host of lab.hosts) expect(await servesAll(host)).toBe(true);
   expect(await readCard()).toBe(before);
+
+  // A damaged log does not cost the database.
+  await askMember(lab.host(0), 'del kept/ --prefix');
+  await must('sh', ['-c', 'truncate -s 20 var/lib/etcd/homelab/member/wal/*.wal'], { cwd: card });
+  await run('snapshot', 'restore', 'homelab', card, '--over', 'homelab');
+  expect(await askMember(lab.host(0), 'get kept/0')).toContain('kept/0');
 
   // The database alone has what etcd had flushed.
   await askMember(lab.host(0), 'del kept/ --prefix');
@@ -96,6 +103,63 @@ it.each(['running', 'rebooted'])(
     }
   },
 );
+
+it('of five members, names a survivor whose data it cannot read', { timeout }, async () => {
+  lab = await Lab.start({ etcd: '3.6', hosts: 5 });
+  await runOn(lab.controller, 'profile', 'import', await lab.controller.profile());
+  await runOn(lab.controller, 'replay', 'homelab');
+  await write(lab.host(0));
+  await Promise.all(lab.hosts.slice(2).map(switchOff));
+  await damage(lab.host(1), 'dd if=/dev/zero of=snap/db bs=4096 count=2 conv=notrunc');
+
+  const without = ['pi3', 'pi4', 'pi5'].flatMap((name) => ['--without', name]);
+  expect(await runOn(lab.controller, 'rescue', 'homelab', ...without, '--json')).toContain('"id":"data-unread"');
+  expect(await servesAll(lab.host(1))).toBe(true);
+});
+
+it('takes over a reinstalled host with another etcd only by the command that it prints', { timeout }, async () => {
+  lab = await Lab.start({ etcd: '3.6' });
+  await strike(lab, { lost: 'reflashed', survivor: 'running', certificates: 'valid', computer: 'the same' });
+  const unit = '[Service]\nType=notify\nExecStart=etcd --data-dir /var/lib/other\n';
+  await lab.host(1).write('/etc/systemd/system/etcd.service', unit);
+  await lab.host(1).sh('systemctl daemon-reload && systemctl start etcd && etcdctl put other data');
+
+  const { stderr } = await lab.run(['rescue', 'homelab', '--yes'], { env });
+  const [command] = /rescue homelab --take-over.*/.exec(stderr) ?? expect.fail(stderr);
+  await runOn(lab.controller, ...command.split(' '));
+  expect(await servesAll(lab.host(1))).toBe(true);
+});
+
+/** Stops the member, and runs a command in its folder `member`. `$log` is its log, and `$at` the place of a write in it. */
+async function damage(host: Host, command: string): Promise<void> {
+  // etcd flushes its database every 100 ms.
+  await sleep(1000);
+  await host.sh(`systemctl stop --no-block etcd; pkill -KILL -x etcd; systemctl stop etcd
+    cd /var/lib/etcd/homelab/member && log=$(ls wal/*.wal) && at=$(grep -abo kept/5 "$log" | cut -d: -f1) && ${command}`);
+}
+
+const LOG_DAMAGE = {
+  'a changed byte': 'printf X | dd of="$log" bs=1 seek="$at" conv=notrunc',
+  'a lost end': 'truncate -s "$at" "$log"',
+  'no files': 'rm -r wal',
+};
+
+it.each([
+  ['3.6', 'a changed byte'],
+  ['3.6', 'no files'],
+  ['3.5', 'a lost end'],
+  ['3.4', 'a lost end'],
+] as const)('rescues the database of etcd %s, whose log has %s', { timeout }, async (etcd, kind) => {
+  lab = await Lab.start({ etcd: etcd === '3.4' ? 'present' : etcd });
+  await strike(lab, { lost: 'dead', survivor: 'running', certificates: 'valid', computer: 'the same' });
+  await damage(lab.host(0), LOG_DAMAGE[kind]);
+
+  const output = await runOn(lab.controller, 'rescue', 'homelab', '--without', 'pi2', '--without', 'pi3', '--json');
+  for (const id of ['log-unusable', 'second-cluster']) expect(output).toContain(`"id":"${id}"`);
+  expect(await servesAll(lab.host(0))).toBe(true);
+  await write(lab.host(0), 'later');
+  expect(await servesAll(lab.host(0), 'later')).toBe(true);
+});
 
 /** Screens ignore keys that arrive before they could have been read. */
 async function answer(terminal: Screen, pattern: RegExp, key: string): Promise<void> {

@@ -14,6 +14,7 @@ export const rescue: Feature = {
         .examples('etcd-wizard rescue homelab', 'etcd-wizard rescue homelab --without pi2 --without pi3 --yes')
         .repeatableOption('--without <host>', 'go on without this host, which is gone for good')
         .option('--over <cluster>', 'cluster name, to go on although most members still have their data')
+        .repeatableOption('--take-over <host>', 'stop any other etcd on this host and move its data aside')
         .accessOptions()
         .runs(rescueOperation.run),
   },

@@ -21,12 +21,14 @@ import type { Converge } from '../../runner/run.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { askNewCa } from '../certs/new-ca.ts';
 import { preparePhase } from '../certs/rotate-ca/run.ts';
+import type { SavedSnapshot } from '../snapshots/file/save.ts';
 import { createRestore, type RestoreRequest } from '../snapshots/restore/operation.ts';
 import { prepareRestore } from '../snapshots/restore/run.ts';
 
 export interface RescueOptions extends AccessOptions {
   without?: string[];
   over?: string;
+  takeOver?: string[];
   /** A person reads the plan. Default: in a terminal, without --yes. */
   asks?: boolean;
 }
@@ -40,7 +42,7 @@ export interface Rescue {
   run: RunContext;
 }
 
-export interface Salvage {
+export interface Salvage extends Pick<SavedSnapshot, 'lacksLog' | 'unread'> {
   gone: string[];
   /** The member whose data it is. */
   survivor: string;
@@ -50,6 +52,8 @@ export interface Salvage {
 interface Rebuild extends Salvage {
   /** The hosts that start with the data. */
   members: string[];
+  /** The hosts that are gone are enough for a quorum of the old cluster. */
+  canSplit: boolean;
   keepsCluster: boolean;
   command: string;
 }
@@ -86,6 +90,7 @@ export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: C
   const build = (ca: ProfileFile['ca'], operation: Operation): ConvergeRequest => ({
     profile: { ...withHosts(loaded, (before) => ({ ...dropHosts(before), ca })), file: loaded.file },
     profileName: reference,
+    takeOver: options.takeOver?.filter((name) => members.includes(name)) ?? [],
     operation,
     ...(left.length > 0 && { edit: { apply: dropHosts, when: 'verified' } }),
   });
@@ -140,7 +145,7 @@ async function needsNewCa(request: ConvergeRequest, converge: Converge, run: Run
   return stops.some(({ remedy }) => remedy.some((line) => line.startsWith('etcd-wizard certs rotate-ca ')));
 }
 
-function describeLosses({ gone, survivor, keepsCluster }: Rebuild, hasNewCa: boolean): Findings {
+function describeLosses({ gone, survivor, canSplit, lacksLog, unread = [] }: Rebuild, hasNewCa: boolean): Findings {
   const names = formatList(gone);
   return [
     gone.length > 0 &&
@@ -154,11 +159,25 @@ function describeLosses({ gone, survivor, keepsCluster }: Rebuild, hasNewCa: boo
       why: t`These are the very last ones, and all that the others accepted while ${survivor} was down or cut off.`,
       isLoss: true,
     }),
-    keepsCluster &&
-      hasNewCa &&
+    lacksLog &&
+      warn('log-unusable', [], {
+        what: t`etcd could not use the member’s log, so writes that were only in the log are missing.`,
+        why: t`Check the disk of ${survivor}.`,
+        isLoss: true,
+      }),
+    unread.length > 0 &&
+      warn('data-unread', [], {
+        what: t`Another member’s data could not be read, and may be newer.`,
+        why: unread.join(' '),
+        isLoss: true,
+      }),
+    canSplit &&
+      (hasNewCa || lacksLog) &&
       warn('second-cluster', [], {
         what: t`Do not start ${names} again with the old disks.`,
-        why: t`They do not trust the new CA, so they would not learn that they were removed. Clients with the old CA file could use them.`,
+        why: hasNewCa
+          ? t`They do not trust the new CA, so they would not learn that they were removed. Clients with the old CA file could use them.`
+          : t`They would not learn that they were removed, and could serve clients as a second cluster.`,
         isLoss: true,
       }),
   ];

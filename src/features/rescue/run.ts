@@ -1,6 +1,7 @@
 /** `rescue`: saves the data that is left, and rebuilds the cluster on the hosts that are left. */
 
-import { readdir, rename } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readdir, rename, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
@@ -34,10 +35,10 @@ export async function buildRequest(
   options: RescueOptions,
 ): Promise<OperationRequest> {
   const { name, hosts } = loaded.profile;
-  const { over, without = [] } = options;
+  const { over, without = [], takeOver = [] } = options;
   if (over !== undefined && over !== name)
     throw new WizardError('usage', t`--over specifies ${over}, but the cluster is named ${name}.`);
-  const unknown = without.find((host) => hosts.every((each) => each.name !== host));
+  const unknown = [...without, ...takeOver].find((host) => hosts.every((each) => each.name !== host));
   if (unknown !== undefined)
     throw new WizardError('usage', t`The profile has no host ${unknown}.`, {
       next: [t`Its hosts: ${formatList(hosts)}.`],
@@ -56,11 +57,14 @@ async function rescueCluster(rescue: Rescue, converge: Converge): Promise<RunEnd
   const { gone, survivor, file } = salvage;
   const { hosts } = loaded.profile;
   // Those hosts could form a quorum of the old cluster, unless a member with its ID tells them that they were removed.
-  const keepsCluster = gone.length >= getQuorum(hosts.length);
+  const canSplit = gone.length >= getQuorum(hosts.length);
+  // The cluster's ID is in the log.
+  const keepsCluster = canSplit && !salvage.lacksLog;
   const present = hosts.map(({ name }) => name).filter((name) => !gone.includes(name));
   const first = keepsCluster ? [survivor] : present;
-  const command = formatRescueCommand(reference, gone, options.over);
-  const request = await buildRebuild(rescue, { ...salvage, members: first, keepsCluster, command }, converge);
+  const takeOver = options.takeOver?.map((name) => `--take-over ${name}`) ?? [];
+  const command = [formatRescueCommand(reference, gone, options.over), ...takeOver].join(' ');
+  const request = await buildRebuild(rescue, { ...salvage, members: first, canSplit, keepsCluster, command }, converge);
   const { outcome, summary, plan } = await converge(request, run);
   const saved = [t`The data from ${survivor} is saved in:`, `  ${file}`];
   if (outcome === 'declined') return { outcome, summary: [...summary, ...saved] };
@@ -77,6 +81,9 @@ async function rescueCluster(rescue: Rescue, converge: Converge): Promise<RunEnd
     summary: [...health, ...listNextSteps(plan), ...saved, ...listFollowUps(rescue, missing)],
   };
 }
+
+/** An empty file that tells a second run how the snapshot was made. */
+const getNoLogMarker = (snapshot: string): string => `${snapshot}.without-log`;
 
 /** Once members have been stopped, their data may already lie aside. */
 async function findInterrupted({ io, loaded: { profile }, options, state }: Rescue): Promise<Salvage | undefined> {
@@ -96,7 +103,9 @@ async function findInterrupted({ io, loaded: { profile }, options, state }: Resc
   const gone = profile.hosts
     .map(({ name }) => name)
     .filter((name) => wasLeftOut(name) || options.without?.includes(name));
-  return { gone, survivor: latest.cluster.slice(profile.name.length + 1), file: join(folder, latest.name) };
+  const file = join(folder, latest.name);
+  const survivor = latest.cluster.slice(profile.name.length + 1);
+  return { gone, survivor, file, lacksLog: existsSync(getNoLogMarker(file)) };
 }
 
 async function saveData({ io, loaded: { profile }, reference, options, state, run }: Rescue): Promise<Salvage> {
@@ -120,8 +129,9 @@ async function saveData({ io, loaded: { profile }, reference, options, state, ru
     );
     // Named like a scheduled backup, so that a second run knows whose data it is.
     const file = join(folder, basename(saved.file).replace(profile.name, `${profile.name}-${saved.member}`));
+    if (saved.lacksLog) await writeFile(getNoLogMarker(file), '');
     await rename(saved.file, file);
-    return { gone, survivor: saved.member, file };
+    return { gone, survivor: saved.member, file, lacksLog: saved.lacksLog, unread: saved.unread };
   });
 }
 

@@ -111,12 +111,15 @@ export function describeSaved(saved: SavedSnapshot, places?: { profile: string; 
 }
 
 /** What the snapshot may lack, and what could not be checked. */
-export function describeDoubts({ member, hasQuorum, isFromDisk, check }: SavedSnapshot): string[] {
+export function describeDoubts(saved: SavedSnapshot): string[] {
+  const { member, hasQuorum, isFromDisk, lacksLog, unread = [], check } = saved;
   const lines: string[] = [];
-  if (isFromDisk)
+  if (lacksLog) lines.push(t`etcd could not use the member’s log, so writes that were only in the log are missing.`);
+  else if (isFromDisk)
     lines.push(t`It comes from a copy of that member’s data, and has every write that it had recorded as committed.`);
   if (!hasQuorum)
     lines.push(t`${member} did not have quorum: other members may have newer changes that are not in this file.`);
+  lines.push(...unread);
   if (Array.isArray(check))
     lines.push(t`The checksum is valid. Restoring the snapshot was not tested:`, ...check.map((each) => `  ${each}`));
   else if (check.result !== 'equal')

@@ -48,10 +48,10 @@ export async function convertCopiedData(data: CopiedData, conversion: Conversion
     formatSnapshotName(loaded.profile.name, mtime, content.revision, copy.checksum),
     target,
   );
-  const loss =
-    data.files.length === 0
-      ? t`This database has no log (member/wal) beside it, so writes that were only in the log are missing.`
-      : t`It has every write that this member had recorded as committed. The very last ones may be missing.`;
+  let loss = t`It has every write that this member had recorded as committed. The very last ones may be missing.`;
+  if (data.files.length === 0)
+    loss = t`This database has no log (member/wal) beside it, so writes that were only in the log are missing.`;
+  if (taken.lacksLog) loss = t`etcd could not use the member’s log, so writes that were only in the log are missing.`;
   run.emit({ type: 'note', text: `${t`Saved the data as ${file}.`} ${loss}` });
   return file;
 }

@@ -5,7 +5,7 @@ import type { Transport } from '../../../hosts/transport.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 import type { Target } from '../file/copy.ts';
-import { explainUnread, type OpenDisk, openDisk } from './read-disk.ts';
+import { explainUnread, NoDataError, type OpenDisk, openDisk } from './read-disk.ts';
 
 interface DiskSearch extends Omit<Target, 'expectedBytes'> {
   profile: Profile;
@@ -14,11 +14,17 @@ interface DiskSearch extends Omit<Target, 'expectedBytes'> {
   signal: AbortSignal;
 }
 
-/** @returns the disk that is furthest ahead, still open, and a sentence for each host that could not be read */
+export interface UnreadDisk {
+  /** A sentence that names the host. */
+  reason: string;
+  mayHaveData: boolean;
+}
+
+/** @returns the disk that is furthest ahead, still open, and those that could not be read */
 export async function openFurthestDisk(
   transports: readonly Transport[],
   search: DiskSearch,
-): Promise<{ disk: OpenDisk | undefined; reasons: string[] }> {
+): Promise<{ disk: OpenDisk | undefined; unread: UnreadDisk[] }> {
   const { profile, signal } = search;
   const results = await Promise.allSettled(
     transports.map(async (transport) => {
@@ -35,10 +41,12 @@ export async function openFurthestDisk(
   );
   await Promise.all(others.map(({ disk }) => disk.close()));
   try {
-    const reasons = results.flatMap((result, index) =>
-      result.status === 'rejected' ? explainUnread(transports[index]?.host ?? '', result.reason) : [],
-    );
-    return { disk: best?.disk, reasons };
+    const unread = results.flatMap((result, index) => {
+      if (result.status === 'fulfilled') return [];
+      const reason = explainUnread(transports[index]?.host ?? '', result.reason);
+      return { reason, mayHaveData: !(result.reason instanceof NoDataError) };
+    });
+    return { disk: best?.disk, unread };
   } catch (thrown) {
     await best?.disk.close();
     throw thrown;

@@ -10,22 +10,26 @@ copy_data() {
   # A member that runs without a quorum writes little, but a database that changes meanwhile is no copy.
   for _ in 1 2 3; do
     (enter "$1/member/snap" >&2 && tar -cf - .) | tar -xof - -C box/data/member/snap &&
-      (enter "${2:-$1/member/wal}" >&2 && set +f && tar -cf - ./*.wal) | tar -xof - -C box/data/member/wal &&
+      copy_log "${2:-$1/member/wal}" &&
       cmp -s "$1/member/snap/db" box/data/member/snap/db && return
     sleep 1
   done 2>log
   return 1
 }
 
+has_log() (set +f && set -- "$1"/*.wal && [ -e "$1" ])
+copy_log() { ! has_log "$1" || (enter "$1" >&2 && set +f && tar -cf - ./*.wal) | tar -xof - -C box/data/member/wal; }
+
 # Only the programs work in this folder.
 within() { (cd box && plain "$@"); }
 ask() { within "$etcdctl" --endpoints unixs://client:1 --cert root.pem --key root-key.pem --insecure-skip-tls-verify "$@"; }
 
-# start_member NAME
+# start_member NAME: returns 1 if etcd cannot use the data.
 start_member() {
   # Another account wrote these files, and etcd would follow a link.
   [ -z "$(find box/data ! -type d ! -type f)" ] || fail 'its data directory contains links or special files'
   printf '%s\n' "$certificate" >box/root.pem && printf '%s\n' "$key" >box/root-key.pem && give box || fail 'its copy could not be stored'
+  has_log box/data/member/wal || return 1
   # Its log names the other members, and it would dial them.
   alone='' isolated=yes
   [ -n "$as" ] || ! unshare -n true 2>/dev/null || alone='unshare -n'
@@ -37,9 +41,15 @@ start_member() {
   # A read that needs a leader also waits for the log. Half an hour is enough for gigabytes on an SD card.
   deadline=$(($(date +%s) + 1800))
   until ask get etcd-wizard >/dev/null 2>&1; do
-    kill -0 "$member" 2>/dev/null && [ "$(date +%s)" -lt "$deadline" ] || fail 'etcd could not start on a copy of its data'
+    kill -0 "$member" 2>/dev/null && [ "$(date +%s)" -lt "$deadline" ] || return 1
     sleep 1
   done
+  # If the log has lost entries that the database has, etcd 3.4 and 3.5 start, but skip as many new ones.
+  # Revoking lease 0, which cannot exist, goes through the log and changes nothing.
+  for _ in 1 2 3; do
+    ask lease revoke 0 2>&1 | grep -qE 'deadline exceeded|timed out' || return 0
+  done
+  return 1
 }
 
 # stop_member SIGNAL

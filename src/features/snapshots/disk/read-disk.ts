@@ -1,7 +1,8 @@
 /** Takes a snapshot from a data directory, with etcd's own programs and a copy. The member need not run. */
 
+import { createHash } from 'node:crypto';
 import { closeSync, fsyncSync, openSync, writeFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { appendFile, rm } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { cleanLine } from '../../../base/clean.ts';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
@@ -19,6 +20,9 @@ import READ_DISK from './read-disk.sh';
 /** Gigabytes from the SD card of a Pi. */
 const READ_MS = 3 * 60 * 60_000;
 const NO_DATA = 72;
+
+/** A reinstalled host, as opposed to one whose data cannot be read. */
+export class NoDataError extends WizardError {}
 
 export interface DiskSource {
   transport: Transport;
@@ -62,6 +66,7 @@ export async function openDisk(
   const { transport, profile, upload } = source;
   const login = await createRootLogin();
   const path = await chooseCopyPath({ ...target, expectedBytes: 0 });
+  const hash = createHash('sha256');
   let handle: number | undefined;
   let decide: (isWanted: boolean) => void = () => undefined;
   const decision = new Promise<boolean>((resolve) => (decide = resolve));
@@ -87,6 +92,7 @@ export async function openDisk(
           // The file has all secrets of the cluster.
           handle ??= openSync(path, 'wx', 0o600);
           writeFileSync(handle, bytes);
+          hash.update(bytes);
         } catch (cause) {
           throw createWriteError({ ...target, expectedBytes: 0 }, cause);
         }
@@ -106,9 +112,10 @@ export async function openDisk(
     const { code, stderr } = await running;
     const lines = splitLines(stderr);
     if (code === 0) return lines;
+    if (code === NO_DATA) throw new NoDataError('unsupported', t`it has no data`);
     const reason = lines.findLast((line) => line.startsWith('@! '))?.slice(3) ?? t`the check ended early`;
     const evidence = lines.filter((line) => !line.startsWith('@')).slice(-3);
-    throw new WizardError('unsupported', code === NO_DATA ? t`it has no data` : reason, { evidence });
+    throw new WizardError('unsupported', reason, { evidence });
   };
   const close = async () => {
     decide(false);
@@ -124,9 +131,12 @@ export async function openDisk(
     async save() {
       try {
         decide(true);
-        const hashes = (await finish()).flatMap((line) => parseHash(line.slice(1)));
+        const lines = await finish();
+        const lacksLog = lines.includes('@without-log');
+        if (lacksLog) await appendFile(path, hash.digest());
+        const hashes = lines.flatMap((line) => parseHash(line.slice(1)));
         const { bytes, checksum, ...content } = await inspectSnapshotFile(path);
-        return { copy: { path, bytes, checksum }, content, hashes };
+        return { copy: { path, bytes, checksum }, content, hashes, lacksLog };
       } catch (thrown) {
         await close();
         throw thrown;

@@ -23,7 +23,7 @@ import type { Profile } from '../../../profile/schema.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 import { readMemberAccess } from '../../../state/cluster.ts';
 import { formatBytes } from '../../../terminal/units.ts';
-import { openFurthestDisk } from '../disk/furthest.ts';
+import { openFurthestDisk, type UnreadDisk } from '../disk/furthest.ts';
 import { type Check, type CheckPlace, checkSnapshot, readHash } from './check.ts';
 import { copySnapshot, publishCopy, type Taken } from './copy.ts';
 import { readFileContent } from './read.ts';
@@ -45,7 +45,7 @@ export interface SaveOptions {
   signal: AbortSignal;
 }
 
-export interface SavedSnapshot {
+export interface SavedSnapshot extends Pick<Taken, 'lacksLog'> {
   file: string;
   bytes: number;
   checksum: string;
@@ -59,6 +59,8 @@ export interface SavedSnapshot {
   hasQuorum: boolean;
   /** The member did not answer, so it comes from a copy of its data directory. */
   isFromDisk: boolean;
+  /** Why the data of other members, which may be newer, could not be read. */
+  unread?: string[] | undefined;
   check: Check | string[];
 }
 
@@ -73,9 +75,14 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
   const { members } = target ? await sampleCluster(target) : { members: [] };
   const at = new Date();
   const report = createReporter(emit);
-  const { name, version, hasQuorum, isFromDisk, ...taken } = await takeFromBest(options, target, members, report);
+  const { name, version, hasQuorum, isFromDisk, unread, ...taken } = await takeFromBest(
+    options,
+    target,
+    members,
+    report,
+  );
   const place = { folder, folderOption, expectedBytes: taken.copy.bytes };
-  const { copy, content, hashes } = taken;
+  const { copy, content, hashes, lacksLog } = taken;
   try {
     const check = await checkSnapshot(listPlaces(options, members, name), {
       source: { path: copy.path },
@@ -97,7 +104,8 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
     const { bytes, checksum } = copy;
     const { revision, members: held } = content;
     const memberIds = held.map(({ id }) => id);
-    return { file, bytes, checksum, revision, at, memberIds, member: name, hasQuorum, isFromDisk, check };
+    const source = { member: name, hasQuorum, isFromDisk, lacksLog, unread };
+    return { file, bytes, checksum, revision, at, memberIds, ...source, check };
   } catch (thrown) {
     await rm(copy.path, { force: true });
     throw thrown;
@@ -112,7 +120,7 @@ export const chooseSource = (members: readonly MemberHealth[]): MemberHealth | u
     .toSorted((a, b) => rank(b) - rank(a) || (b.sample.raftAppliedIndex ?? 0) - (a.sample.raftAppliedIndex ?? 0))[0];
 };
 
-type Source = Pick<SavedSnapshot, 'hasQuorum' | 'isFromDisk'> & { name: string; version: string };
+type Source = Pick<SavedSnapshot, 'hasQuorum' | 'isFromDisk' | 'unread'> & { name: string; version: string };
 
 /** A member that starts without a quorum answers no client, and may still have the newest data. */
 async function takeFromBest(
@@ -130,12 +138,12 @@ async function takeFromBest(
   for (const { host } of silent) report(host, t`reading a copy of the data`, 0);
   let best = served;
   try {
-    const { disk, reasons } = await openFurthestDisk(silent, { ...options, token });
+    const { disk, unread } = await openFurthestDisk(silent, { ...options, token });
     if (disk !== undefined && disk.revision > (served?.content.revision ?? -1))
       best = { ...(await disk.save()), name: disk.host, version: disk.version, hasQuorum: false, isFromDisk: true };
     else await disk?.close();
-    if (best === undefined) throw createSilentError(options, members, reasons);
-    return best;
+    if (best === undefined) throw createSilentError(options, members, unread);
+    return { ...best, unread: unread.filter(({ mayHaveData }) => mayHaveData).map(({ reason }) => reason) };
   } finally {
     if (served && (best !== served || options.signal.aborted)) await rm(served.copy.path, { force: true });
   }
@@ -208,16 +216,23 @@ function createReporter(emit: Emit) {
   };
 }
 
-/** @param reasons why the disks of the reachable hosts could not be read */
 function createSilentError(
   { profile, profileName, transports }: SaveOptions,
   members: readonly MemberHealth[],
-  reasons: readonly string[],
+  unread: readonly UnreadDisk[],
 ): WizardError {
+  const reasons = unread.map(({ reason }) => reason);
+  // The doctor would only lead back to these disks.
+  const next = unread.some(({ mayHaveData }) => mayHaveData)
+    ? [
+        t`If the data is damaged, restore a backup. To list the backups:`,
+        `etcd-wizard snapshot list ${quote(profileName)}`,
+      ]
+    : [t`Diagnose the problem:`, `etcd-wizard doctor ${quote(profileName)}`];
   const unreached = members.filter(({ name }) => !transports.has(name));
   return new WizardError('quorum', t`Cannot take a snapshot: no member of ${profile.name} is responding.`, {
     why: [...unreached.map(({ name, sample }) => `${name}: ${sample.error ?? t`no response`}.`), ...reasons].join(' '),
-    next: [t`Diagnose the problem:`, `etcd-wizard doctor ${quote(profileName)}`],
+    next,
   });
 }
 

@@ -28,7 +28,7 @@ umask 077
 : >log
 find_tools "$2" || fail "$missing"
 copy_data "$data" "$wal" || fail 'its data could not be copied, or keeps changing'
-start_member "$name"
+start_member "$name" || fail 'etcd could not start on a copy of its data'
 id=$(ask member list) && ask member update "${id%%,*}" --peer-urls "$url" >log 2>&1 || fail 'etcd could not start on a copy of its data'
 stop_member TERM
 mv -- box/data . && rm -rf box log
