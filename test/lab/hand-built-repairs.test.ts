@@ -1,7 +1,7 @@
 /** Repairs that go beyond one member's file: the CA's key, clients, addresses, and steps that fail or run at the wrong time. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Diagnosis } from '../../src/doctor/types.ts';
-import { waitFor } from '../setup/process.ts';
+import { sleep, waitFor } from '../setup/process.ts';
 import { HandBuiltCluster } from './hand-built/cluster.ts';
 import { FAULTS } from './hand-built/faults.ts';
 import { fix, runFix } from './hand-built/fix.ts';
@@ -39,6 +39,8 @@ describe('members with an environment file', { timeout: 400_000 }, () => {
     const sans = ['IP:127.0.0.1', ...lab.hosts.slice(1).map(({ address }) => `IP:${address}`)];
     for (const host of lab.hosts) await cluster.reissue(host, 'server', { sans });
     await cluster.restart(lab.hosts);
+    // Until the members' prober reports, after 5 s, their logs show only the rejected source address.
+    await sleep(6_000);
     const { findings } = await diagnose(lab);
     expect(findings[0]).toMatchObject({ id: expect.stringMatching(/-san-missing$/), hosts: ['pi1'] });
     await fix(cluster, NONE);
