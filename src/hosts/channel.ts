@@ -4,6 +4,7 @@ import type { Client, ClientChannel } from 'ssh2';
 import type { WizardError } from '../base/errors.ts';
 import type { RunningCommand } from './command.ts';
 import { dialThrough } from './dial.ts';
+import { execBehindGate, isDropbear } from './dropbear.ts';
 
 /** What a transport needs from a connection, whether ssh2 or the ssh program made it. */
 export interface SshConnection {
@@ -55,7 +56,8 @@ function startOnChannel(client: Client, command: string, createLostError: () => 
       resolve({ stdin: channel, stdout: channel, stderr, ended, stop: () => stop(client, channel) });
     };
     try {
-      client.exec(command, opened);
+      if (isDropbear(client)) execBehindGate(client, command, opened);
+      else client.exec(command, opened);
     } catch {
       reject(createLostError()); // ssh2 throws only when the socket is gone
     }

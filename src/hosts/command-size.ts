@@ -1,6 +1,7 @@
 /** Keeps every command within what any SSH server accepts. */
 
 import { quoteAll } from '../base/quote.ts';
+import { GATE } from './dropbear.ts';
 import { buildCommandLine } from './privilege.ts';
 import BOOT from './scripts/boot.sh';
 import { scriptThenInput } from './scripts/boot.ts';
@@ -13,7 +14,8 @@ const MAX_COMMAND_BYTES = 9000;
 export function fitCommand(script: string, options: ExecOptions): [script: string, options: ExecOptions] {
   const { args = [], input = Buffer.alloc(0) } = options;
   // That privilege has the longest prefix.
-  if (Buffer.byteLength(buildCommandLine(script, args, 'sudo-password')) < MAX_COMMAND_BYTES) return [script, options];
+  const longest = GATE + buildCommandLine(script, args, 'sudo-password');
+  if (Buffer.byteLength(longest) < MAX_COMMAND_BYTES) return [script, options];
   const frame = scriptThenInput(`set -- ${quoteAll([...args])}\n${script}`);
   async function* readInput() {
     yield frame;
