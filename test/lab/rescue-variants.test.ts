@@ -2,6 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
+import { ClusterState } from '../../src/state/cluster.ts';
 import { must, sleep, waitFor } from '../setup/process.ts';
 import { release } from '../setup/release.ts';
 import type { Host } from './host.ts';
@@ -144,21 +145,45 @@ const LOG_DAMAGE = {
   'no files': 'rm -r wal',
 };
 
+const RESCUE = ['rescue', 'homelab', '--without', 'pi2', '--without', 'pi3', '--json'];
+const findLogWarning = (output: string) => /"id":"log-unusable".*?"why":"([^"]*)"/.exec(output)?.[1];
+
 it.each([
-  ['3.6', 'a changed byte'],
-  ['3.6', 'no files'],
-  ['3.5', 'a lost end'],
-  ['3.4', 'a lost end'],
-] as const)('rescues the database of etcd %s, whose log has %s', { timeout }, async (etcd, kind) => {
+  ['3.6', 'a changed byte', /crc mismatch/],
+  ['3.6', 'no files', /no log files/],
+  ['3.5', 'a lost end', /end of the log/],
+  ['3.4', 'a lost end', /end of the log/],
+  ['3.4', 'a changed byte', /crc mismatch/],
+] as const)('rescues the database of etcd %s, whose log has %s', { timeout }, async (etcd, kind, reason) => {
   lab = await Lab.start({ etcd: etcd === '3.4' ? 'present' : etcd });
   await strike(lab, { lost: 'dead', survivor: 'running', certificates: 'valid', computer: 'the same' });
   await damage(lab.host(0), LOG_DAMAGE[kind]);
 
-  const output = await runOn(lab.controller, 'rescue', 'homelab', '--without', 'pi2', '--without', 'pi3', '--json');
-  for (const id of ['log-unusable', 'second-cluster']) expect(output).toContain(`"id":"${id}"`);
+  const output = await runOn(lab.controller, ...RESCUE);
+  expect(findLogWarning(output)).toMatch(reason);
+  expect(output).toContain('"id":"second-cluster"');
   expect(await servesAll(lab.host(0))).toBe(true);
   await write(lab.host(0), 'later');
   expect(await servesAll(lab.host(0), 'later')).toBe(true);
+});
+
+it('blames no disk if etcd is killed while it reads the log, and resumes with that warning', { timeout }, async () => {
+  lab = await Lab.start({ etcd: '3.6' });
+  await strike(lab, { lost: 'dead', survivor: 'running', certificates: 'valid', computer: 'the same' });
+  await damage(lab.host(0), 'true');
+  // A fake of the kernel's out-of-memory killer.
+  await lab.host(0).write('/root/kill', 'until pkill -KILL -f "data --force-new-cluster"; do sleep 0.01; done\n');
+  await lab.host(0).sh('systemd-run sh /root/kill');
+
+  const running = lab.controller.start([...RESCUE, '--yes'], { env });
+  const state = new ClusterState(join(lab.controller.home, '.local/state/etcd-wizard'), 'homelab');
+  const isExchanging = async () => (await state.read()).restore?.exchanges;
+  await expect.poll(isExchanging, { timeout: 120_000, interval: 10 }).toBe(true);
+  running.child.kill('SIGKILL');
+  expect(findLogWarning((await running.done).stdout)).toMatch(/memory/);
+
+  expect(findLogWarning(await runOn(lab.controller, ...RESCUE))).toMatch(/memory/);
+  expect(await servesAll(lab.host(0))).toBe(true);
 });
 
 /** Screens ignore keys that arrive before they could have been read. */

@@ -42,7 +42,7 @@ export interface Rescue {
   run: RunContext;
 }
 
-export interface Salvage extends Pick<SavedSnapshot, 'lacksLog' | 'unread'> {
+export interface Salvage extends Pick<SavedSnapshot, 'logProblem' | 'unread'> {
   gone: string[];
   /** The member whose data it is. */
   survivor: string;
@@ -145,8 +145,9 @@ async function needsNewCa(request: ConvergeRequest, converge: Converge, run: Run
   return stops.some(({ remedy }) => remedy.some((line) => line.startsWith('etcd-wizard certs rotate-ca ')));
 }
 
-function describeLosses({ gone, survivor, canSplit, lacksLog, unread = [] }: Rebuild, hasNewCa: boolean): Findings {
+function describeLosses({ gone, survivor, canSplit, logProblem, unread = [] }: Rebuild, hasNewCa: boolean): Findings {
   const names = formatList(gone);
+  const lacksLog = logProblem !== undefined;
   return [
     gone.length > 0 &&
       warn('hosts-left-out', [], {
@@ -162,7 +163,7 @@ function describeLosses({ gone, survivor, canSplit, lacksLog, unread = [] }: Reb
     lacksLog &&
       warn('log-unusable', [], {
         what: t`etcd could not use the member’s log, so writes that were only in the log are missing.`,
-        why: t`Check the disk of ${survivor}.`,
+        why: t`Reason: ${logProblem}`,
         isLoss: true,
       }),
     unread.length > 0 &&

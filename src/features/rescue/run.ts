@@ -1,7 +1,7 @@
 /** `rescue`: saves the data that is left, and rebuilds the cluster on the hosts that are left. */
 
 import { existsSync } from 'node:fs';
-import { readdir, rename, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
@@ -59,7 +59,7 @@ async function rescueCluster(rescue: Rescue, converge: Converge): Promise<RunEnd
   // Those hosts could form a quorum of the old cluster, unless a member with its ID tells them that they were removed.
   const canSplit = gone.length >= getQuorum(hosts.length);
   // The cluster's ID is in the log.
-  const keepsCluster = canSplit && !salvage.lacksLog;
+  const keepsCluster = canSplit && salvage.logProblem === undefined;
   const present = hosts.map(({ name }) => name).filter((name) => !gone.includes(name));
   const first = keepsCluster ? [survivor] : present;
   const takeOver = options.takeOver?.map((name) => `--take-over ${name}`) ?? [];
@@ -82,7 +82,7 @@ async function rescueCluster(rescue: Rescue, converge: Converge): Promise<RunEnd
   };
 }
 
-/** An empty file that tells a second run how the snapshot was made. */
+/** A file that tells a second run why the snapshot was made without the log. */
 const getNoLogMarker = (snapshot: string): string => `${snapshot}.without-log`;
 
 /** Once members have been stopped, their data may already lie aside. */
@@ -105,7 +105,8 @@ async function findInterrupted({ io, loaded: { profile }, options, state }: Resc
     .filter((name) => wasLeftOut(name) || options.without?.includes(name));
   const file = join(folder, latest.name);
   const survivor = latest.cluster.slice(profile.name.length + 1);
-  return { gone, survivor, file, lacksLog: existsSync(getNoLogMarker(file)) };
+  const marker = getNoLogMarker(file);
+  return { gone, survivor, file, logProblem: existsSync(marker) ? await readFile(marker, 'utf8') : undefined };
 }
 
 async function saveData({ io, loaded: { profile }, reference, options, state, run }: Rescue): Promise<Salvage> {
@@ -129,9 +130,9 @@ async function saveData({ io, loaded: { profile }, reference, options, state, ru
     );
     // Named like a scheduled backup, so that a second run knows whose data it is.
     const file = join(folder, basename(saved.file).replace(profile.name, `${profile.name}-${saved.member}`));
-    if (saved.lacksLog) await writeFile(getNoLogMarker(file), '');
+    if (saved.logProblem !== undefined) await writeFile(getNoLogMarker(file), saved.logProblem);
     await rename(saved.file, file);
-    return { gone, survivor: saved.member, file, lacksLog: saved.lacksLog, unread: saved.unread };
+    return { gone, survivor: saved.member, file, logProblem: saved.logProblem, unread: saved.unread };
   });
 }
 

@@ -17,6 +17,7 @@ import { ClusterState } from '../../state/cluster.ts';
 import { toKitPack } from '../../state/kits.ts';
 import { expandHome } from '../../state/paths.ts';
 import { formatBytes } from '../../terminal/units.ts';
+import { describeLostLog } from './disk/read-disk.ts';
 import type { SavedSnapshot } from './file/save.ts';
 
 export interface SaveOptions extends AccessOptions {
@@ -112,9 +113,9 @@ export function describeSaved(saved: SavedSnapshot, places?: { profile: string; 
 
 /** What the snapshot may lack, and what could not be checked. */
 export function describeDoubts(saved: SavedSnapshot): string[] {
-  const { member, hasQuorum, isFromDisk, lacksLog, unread = [], check } = saved;
+  const { member, hasQuorum, isFromDisk, logProblem, unread = [], check } = saved;
   const lines: string[] = [];
-  if (lacksLog) lines.push(t`etcd could not use the member’s log, so writes that were only in the log are missing.`);
+  if (logProblem !== undefined) lines.push(...describeLostLog(logProblem));
   else if (isFromDisk)
     lines.push(t`It comes from a copy of that member’s data, and has every write that it had recorded as committed.`);
   if (!hasQuorum)

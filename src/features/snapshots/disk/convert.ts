@@ -19,7 +19,7 @@ import { convergeOverSsh } from '../../../runner/converge.ts';
 import { chooseCopyPath, publishCopy, type Taken } from '../file/copy.ts';
 import { explainSnapshotError, inspectSnapshotFile, readFileContent, readFileParts } from '../file/read.ts';
 import type { CopiedData } from './copied-data.ts';
-import { explainUnread, openDisk } from './read-disk.ts';
+import { describeLostLog, explainUnread, openDisk } from './read-disk.ts';
 
 export interface Conversion {
   io: CommandIo;
@@ -51,7 +51,7 @@ export async function convertCopiedData(data: CopiedData, conversion: Conversion
   let loss = t`It has every write that this member had recorded as committed. The very last ones may be missing.`;
   if (data.files.length === 0)
     loss = t`This database has no log (member/wal) beside it, so writes that were only in the log are missing.`;
-  if (taken.lacksLog) loss = t`etcd could not use the member’s log, so writes that were only in the log are missing.`;
+  if (taken.logProblem !== undefined) loss = describeLostLog(taken.logProblem).join(' ');
   run.emit({ type: 'note', text: `${t`Saved the data as ${file}.`} ${loss}` });
   return file;
 }
@@ -100,7 +100,7 @@ async function applyLog(data: CopiedData, conversion: Conversion): Promise<Taken
       }
       throw new WizardError('bad-input', t`No host could read this data directory.`, {
         why: reasons.join(' '),
-        next: [t`If its log is damaged, copy only the file member/snap/db to another folder, and restore that.`],
+        next: [t`To go on without its log, copy only the file member/snap/db to another folder, and restore that.`],
       });
     },
   );

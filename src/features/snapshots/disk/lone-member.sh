@@ -24,11 +24,18 @@ copy_log() { ! has_log "$1" || (enter "$1" >&2 && set +f && tar -cf - ./*.wal) |
 within() { (cd box && plain "$@"); }
 ask() { within "$etcdctl" --endpoints unixs://client:1 --cert root.pem --key root-key.pem --insecure-skip-tls-verify "$@"; }
 
-# start_member NAME: returns 1 if etcd cannot use the data.
+# explain_exit: prints why etcd has ended, from its exit status $1 and its output.
+explain_exit() {
+  if [ "$1" -eq 137 ]; then echo 'etcd was killed, probably for lack of memory'; return; fi
+  grep -m 1 -E '"level":"(fatal|panic)"|^(panic|fatal error): | C \| ' log || printf 'etcd exited with status %s\n' "$1"
+}
+
+# start_member NAME: returns 1 if etcd cannot use the data, with the reason in $problem.
 start_member() {
   # Another account wrote these files, and etcd would follow a link.
   [ -z "$(find box/data ! -type d ! -type f)" ] || fail 'its data directory contains links or special files'
   printf '%s\n' "$certificate" >box/root.pem && printf '%s\n' "$key" >box/root-key.pem && give box || fail 'its copy could not be stored'
+  problem='no log files were found; if they are on another disk, mount it'
   has_log box/data/member/wal || return 1
   # Its log names the other members, and it would dial them.
   alone='' isolated=yes
@@ -40,8 +47,14 @@ start_member() {
   member=$!
   # A read that needs a leader also waits for the log. Half an hour is enough for gigabytes on an SD card.
   deadline=$(($(date +%s) + 1800))
+  problem='etcd did not finish reading the log in 30 minutes'
   until ask get etcd-wizard >/dev/null 2>&1; do
-    kill -0 "$member" 2>/dev/null && [ "$(date +%s)" -lt "$deadline" ] || return 1
+    if ! kill -0 "$member" 2>/dev/null; then
+      wait "$member"
+      problem=$(explain_exit "$?") member=
+      return 1
+    fi
+    [ "$(date +%s)" -lt "$deadline" ] || return 1
     sleep 1
   done
   # If the log has lost entries that the database has, etcd 3.4 and 3.5 start, but skip as many new ones.
@@ -49,6 +62,7 @@ start_member() {
   for _ in 1 2 3; do
     ask lease revoke 0 2>&1 | grep -qE 'deadline exceeded|timed out' || return 0
   done
+  problem='etcd accepted no writes, as when the end of the log is lost'
   return 1
 }
 

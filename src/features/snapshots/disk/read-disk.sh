@@ -3,7 +3,7 @@
 ##
 ## Input: the login of read-login.sh. Then, with $5, a tar archive of `member/`; without, the line `send` if the snapshot is wanted.
 ## Standard output is the snapshot alone. Standard error has `@status JSON`, `@hash 0 JSON`, and on a failure `@! REASON`.
-## With `@without-log`, the log was unusable, and the output is the database without a checksum.
+## With `@without-log REASON`, the log was unusable, and the output is the database without a checksum.
 ## Exits: 72 there is no data.
 . ../file/read-login.sh
 set -u
@@ -19,10 +19,10 @@ fail() {
   exit 70
 }
 # A power cut can damage the log and spare the database. A restored copy of it gets a new log.
-is_without_log=
+log_problem=
 drop_log() {
   stop_member KILL
-  is_without_log=yes
+  log_problem=$problem
   # etcd 3.4 does not replace the socket of a killed member.
   within sh -c 'mv data/member/snap/db file.db && rm -rf data client:1 peer:1' &&
     within "$restore" snapshot restore file.db --skip-hash-check --data-dir data --initial-cluster default=unix://peer:1 \
@@ -53,9 +53,9 @@ start_member "$name" || { drop_log && start_member "$name"; } || fail 'etcd coul
 status=$(ask endpoint status -w json) || fail 'etcd could not start on a copy of its data'
 printf '%s\n' "@status $status" >&2
 [ -n "$uploaded" ] || { read -r answer && [ "$answer" = send ]; } || exit 0
-if [ -n "$is_without_log" ]; then
+if [ -n "$log_problem" ]; then
   # Unlike the restored copy, the database has the member list that identifies its cluster.
-  echo @without-log >&2
+  printf '%s\n' "@without-log $log_problem" >&2
 else
   said=$(ask --command-timeout 600s endpoint hashkv -w json) && printf '%s\n' "@hash 0 $said" >&2
   ask --command-timeout 3h snapshot save file.db >log 2>&1

@@ -20,6 +20,8 @@ import READ_DISK from './read-disk.sh';
 /** Gigabytes from the SD card of a Pi. */
 const READ_MS = 3 * 60 * 60_000;
 const NO_DATA = 72;
+const WITHOUT_LOG = '@without-log ';
+const MAX_REASON_LENGTH = 200;
 
 /** A reinstalled host, as opposed to one whose data cannot be read. */
 export class NoDataError extends WizardError {}
@@ -50,6 +52,20 @@ function parseStatus(line: string): Status | undefined {
   if (typeof header?.revision !== 'number') return undefined;
   return { revision: header.revision, raftIndex: Number(raftIndex), version: cleanLine(String(version)) };
 }
+
+/** The script reports its own sentence, or a line of etcd's log as text or JSON. */
+function findLogProblem(lines: readonly string[]): string | undefined {
+  const line = lines.find((each) => each.startsWith(WITHOUT_LOG))?.slice(WITHOUT_LOG.length);
+  if (line === undefined) return undefined;
+  const { msg, error } = (parseJson(line) ?? {}) as { msg?: unknown; error?: unknown };
+  const reason = msg === undefined ? line.replace(/^[\d :.-]+ C \| /, '') : [msg, error].filter(Boolean).join(': ');
+  return cleanLine(reason).slice(0, MAX_REASON_LENGTH);
+}
+
+export const describeLostLog = (logProblem: string): string[] => [
+  t`etcd could not use the member’s log, so writes that were only in the log are missing.`,
+  t`Reason: ${logProblem}`,
+];
 
 export function listDiskArguments(profile: Profile, { host: name, init }: Transport): [string, string, string, string] {
   const { dataDir, walDir = '' } = getLayout(profile, { name, init });
@@ -132,11 +148,11 @@ export async function openDisk(
       try {
         decide(true);
         const lines = await finish();
-        const lacksLog = lines.includes('@without-log');
-        if (lacksLog) await appendFile(path, hash.digest());
+        const logProblem = findLogProblem(lines);
+        if (logProblem !== undefined) await appendFile(path, hash.digest());
         const hashes = lines.flatMap((line) => parseHash(line.slice(1)));
         const { bytes, checksum, ...content } = await inspectSnapshotFile(path);
-        return { copy: { path, bytes, checksum }, content, hashes, lacksLog };
+        return { copy: { path, bytes, checksum }, content, hashes, logProblem };
       } catch (thrown) {
         await close();
         throw thrown;

@@ -29,8 +29,8 @@ export interface Taken {
   content: SnapshotContent;
   /** Checksums of the source's data, to compare a restored member with. */
   hashes: KeysHash[];
-  /** The member's log was unusable, so it comes from the database alone. */
-  lacksLog?: boolean | undefined;
+  /** Why the member's log was unusable, if it comes from the database alone. */
+  logProblem?: string | undefined;
 }
 
 export interface Target {

@@ -45,7 +45,7 @@ export interface SaveOptions {
   signal: AbortSignal;
 }
 
-export interface SavedSnapshot extends Pick<Taken, 'lacksLog'> {
+export interface SavedSnapshot extends Pick<Taken, 'logProblem'> {
   file: string;
   bytes: number;
   checksum: string;
@@ -82,7 +82,7 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
     report,
   );
   const place = { folder, folderOption, expectedBytes: taken.copy.bytes };
-  const { copy, content, hashes, lacksLog } = taken;
+  const { copy, content, hashes, logProblem } = taken;
   try {
     const check = await checkSnapshot(listPlaces(options, members, name), {
       source: { path: copy.path },
@@ -104,7 +104,7 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
     const { bytes, checksum } = copy;
     const { revision, members: held } = content;
     const memberIds = held.map(({ id }) => id);
-    const source = { member: name, hasQuorum, isFromDisk, lacksLog, unread };
+    const source = { member: name, hasQuorum, isFromDisk, logProblem, unread };
     return { file, bytes, checksum, revision, at, memberIds, ...source, check };
   } catch (thrown) {
     await rm(copy.path, { force: true });
