@@ -34,7 +34,7 @@ const PARTS: Record<string, Part> = {
   archive: { section: 'speed', needsLab: true, measure: () => defaultPath(7) },
   cluster: { section: 'speed', needsLab: true, measure: () => newCluster(15) },
   running: { section: 'speed', needsLab: true, measure: () => runningCluster(15) },
-  hosts: { section: 'speed', needsLab: true, measure: () => manyHosts(3) },
+  hosts: { section: 'speed', needsLab: true, measure: () => manyHosts(7) },
   frame: { section: 'speed', measure: (folder) => homeScreen(21, folder) },
   pane: { section: 'speed', needsLab: true, measure: () => healthPane(20) },
   evening: { section: 'speed', needsLab: true, measure: firstEvening },
@@ -44,7 +44,7 @@ const PARTS: Record<string, Part> = {
     section: 'pi',
     needsLab: true,
     measure: async () => [
-      ...(await defaultPath(3, PI)),
+      ...(await defaultPath(9, PI)),
       ...(await newCluster(5, PI)),
       ...(await runningCluster(5, PI)),
     ],
