@@ -116,7 +116,9 @@ describeVault('the CA of a running cluster', () => {
     const refused = await lab.run(args);
     expect(refused, refused.stdout).toMatchObject({ code: 1 });
     expect(refused.stderr).toContain('Cannot write to /etc/etcd on pi2');
-    await lab.host(1).sh('mount -o remount,rw,bind /etc; umount /etc');
+    await lab.host(1).sh('mount -o remount,rw,bind /etc');
+    // Any process that has a file of /etc open at this moment makes it busy.
+    await expect.poll(() => lab.host(1).exec('umount /etc'), { timeout: 30_000 }).toMatchObject({ code: 0 });
     const finished = await lab.run(args);
     expect(finished, finished.stdout + finished.stderr).toMatchObject({ code: 0 });
   }, 240_000);
