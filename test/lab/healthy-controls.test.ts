@@ -73,6 +73,20 @@ describe('plan, health and doctor agree that a cluster is well', () => {
         `cd /etc/etcd/ssl && ETCDCTL_API=3 etcdctl --endpoints=https://${lab.host(0).address}:2379 --cacert=ca.pem --cert=client.pem --key=client-key.pem ${args}`,
       );
 
+  it('whose member was restarted twice, and starts slowly', async () => {
+    // The others notice the end of an idle stream only after the new process has started.
+    const restart = `systemctl stop etcd; systemctl start --no-block etcd
+      until pid=$(systemctl show -p MainPID --value etcd); [ "$pid" != 0 ]; do sleep 0.02; done
+      kill -STOP $pid; sleep 8; kill -CONT $pid`;
+    const checkHealth = () => lab.run(['health', profile, '--once']);
+    for (let round = 0; round < 2; round++) {
+      await lab.host(1).sh(restart);
+      await expect.poll(checkHealth, { timeout: 60_000 }).toMatchObject({ code: 0 });
+    }
+    const doctor = await lab.run(['doctor', profile, '--verbose']);
+    expect(doctor.code, doctor.stdout + doctor.stderr).toBe(0);
+  });
+
   it('with a learner', async () => {
     const third = lab.host(2);
     const findId = async () => /^(\w+), \w+, pi3,/m.exec(await etcdctl('member list'))?.[1];

@@ -37,6 +37,9 @@ const RESTORED_MS = 10_000;
  * inspection.
  */
 const VISIT_MS = 5_000;
+/** etcd notices the end of an idle stream only after 5 to 7 s, which can be after the peer's next start. */
+const LATE_LOSS_MS = 10_000;
+const LOST_PEER = /lost (?:the )?TCP streaming connection|became inactive/;
 /** About a former member. Every start repeats some of it, because etcd replays the membership changes in its log. */
 const OF_FORMER_MEMBER =
   /(?:it was|has been|permanently|ID) removed|removed member|(?<!cluster )ID mismatch|to mismatch member/i;
@@ -81,7 +84,7 @@ function listCurrentLines(evidence: Evidence): LogLine[] {
   const isHere = dials.some(({ from, address }) => isController(from) && isLoopback(address ?? ''));
   const isOurs = (line: LogLine): boolean =>
     isHere && isRefusal(line) && line.port === 'client' && isLoopback(line.remote ?? '');
-  const current = recent.filter((line) => !isSingleVisit(line) && !isOurs(line));
+  const current = recent.filter((line) => !isSingleVisit(line) && !isOurs(line) && !isLateLoss(evidence, line));
   return current.filter(({ message }) => isRepeated(current, message));
 }
 
@@ -114,6 +117,13 @@ function isAlarmCleared(evidence: Evidence, { host = '', raw }: LogLine): boolea
   const { sample } = findMember(evidence, host) ?? {};
   const isCleared = sample?.healthy === true && sample.alarms?.length === 0;
   return isCleared && /database space exceeded|\bNOSPACE\b|exceeded backend quota|etcdserver: no space/.test(raw);
+}
+
+/** The lost connection was one to the previous process of a member that has been restarted. */
+function isLateLoss(evidence: Evidence, line: LogLine): boolean {
+  const time = getLastTime(evidence, line);
+  if (time === undefined || !LOST_PEER.test(line.message)) return false;
+  return evidence.members.some((member) => time < getStartTime(member) + LATE_LOSS_MS);
 }
 
 /** Lines within a few seconds tell of one event, such as the heartbeats that a leader misses while another member starts. */

@@ -47,6 +47,16 @@ describe('lines of a running member', () => {
     expect(idsOf({ ...evidence, lines: [said(evidence, late, 25, 2, 3)] })).toEqual(['slow-disk']);
   });
 
+  it('ignores a stream that is lost just after a peer’s start, unless the losses go on', async () => {
+    const { evidence } = await healthy();
+    evidence.dials = evidence.dials.filter(({ stage }) => stage === 'ok');
+    const pi2 = evidence.members[1]?.process ?? expect.fail();
+    pi2.startedAt = evidence.at - 20_000;
+    const lost = '{"level":"warn","msg":"lost TCP streaming connection with remote peer"}';
+    expect(idsOf({ ...evidence, lines: [said(evidence, lost, 50, 13)] })).toEqual([]);
+    expect(idsOf({ ...evidence, lines: [said(evidence, lost, 50, 2)] })).toContain('host-restarted');
+  });
+
   it('ignores refusals of this computer before it had the right files', async () => {
     const { evidence } = await healthy();
     evidence.dials = evidence.dials.filter(({ stage }) => stage === 'ok');
