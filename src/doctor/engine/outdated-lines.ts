@@ -39,7 +39,7 @@ const RESTORED_MS = 10_000;
 const VISIT_MS = 5_000;
 /** etcd notices the end of an idle stream only after 5 to 7 s, which can be after the peer's next start. */
 const LATE_LOSS_MS = 10_000;
-const LOST_PEER = /lost (?:the )?TCP streaming connection|became inactive/;
+const LOST_STREAM = /lost (?:the )?TCP streaming connection/;
 /** About a former member. Every start repeats some of it, because etcd replays the membership changes in its log. */
 const OF_FORMER_MEMBER =
   /(?:it was|has been|permanently|ID) removed|removed member|(?<!cluster )ID mismatch|to mismatch member/i;
@@ -119,10 +119,10 @@ function isAlarmCleared(evidence: Evidence, { host = '', raw }: LogLine): boolea
   return isCleared && /database space exceeded|\bNOSPACE\b|exceeded backend quota|etcdserver: no space/.test(raw);
 }
 
-/** The lost connection was one to the previous process of a member that has been restarted. */
+/** A stream that is lost just after a member's start probably belonged to its previous process. */
 function isLateLoss(evidence: Evidence, line: LogLine): boolean {
   const time = getLastTime(evidence, line);
-  if (time === undefined || !LOST_PEER.test(line.message)) return false;
+  if (time === undefined || !LOST_STREAM.test(line.message)) return false;
   return evidence.members.some((member) => time < getStartTime(member) + LATE_LOSS_MS);
 }
 
