@@ -74,7 +74,7 @@ describe('plan, health and doctor agree that a cluster is well', () => {
       );
 
   it('whose member was restarted twice, and starts slowly', async () => {
-    // The others notice the end of an idle stream only after the new process has started.
+    // SIGSTOP fakes the slow start. Meanwhile, the other members log that their idle streams are lost.
     const restart = `systemctl stop etcd; systemctl start --no-block etcd
       until pid=$(systemctl show -p MainPID --value etcd); [ "$pid" != 0 ]; do sleep 0.02; done
       kill -STOP $pid; sleep 8; kill -CONT $pid`;
