@@ -9,6 +9,7 @@ import {
   createContext,
   createElement,
   type ReactNode,
+  useCallback,
   useContext,
   useEffect,
   useInsertionEffect,
@@ -96,28 +97,43 @@ function offerLines(keys: Key[], queue: Key[]): Key[] {
 
 const WHITESPACE: Partial<Record<Key['name'], string>> = { enter: '\n', tab: '\t' };
 
+/**
+ * Waits for React itself, because on a busy machine it postpones an update for any number of event loop turns.
+ * @returns a function that calls back once the updates so far are rendered and their effects have run
+ */
+function useAfterUpdate(): (callback: () => void) => void {
+  const [waiting, setWaiting] = useState<{ callback(): void }>();
+  useEffect(() => {
+    if (waiting === undefined) return;
+    const immediate = setImmediate(waiting.callback);
+    return () => clearImmediate(immediate);
+  }, [waiting]);
+  return useCallback((callback) => setWaiting({ callback }), []);
+}
+
 /** Provides the terminal and its keys to the tree. Every app and test needs it at the root. */
 export function Root({ terminal, children }: { terminal: Terminal; children?: ReactNode }): ReactNode {
   const { stdin } = useStdin();
   const [listeners] = useState(() => new Set<KeyListener>());
+  const afterUpdate = useAfterUpdate();
   useEffect(() => {
     const parser = new KeyParser();
     let timer: NodeJS.Timeout | undefined;
     const queue: Key[] = [];
-    let delivering: NodeJS.Immediate | undefined;
+    let isDelivering = false;
     // Delivers one key at a time and lets React update in between, so that each key reaches the updated screen.
     const next = () => {
-      delivering = undefined;
+      isDelivering = false;
       const key = queue.shift();
       if (key === undefined) return;
       for (const listener of [...listeners]) listener(key);
-      // React schedules its update with its own immediate, which runs after this one. Also wait after the last key:
-      // the next chunk may arrive before the update.
-      delivering = setImmediate(() => (delivering = setImmediate(next)));
+      // Also wait after the last key: the next chunk may arrive before the update.
+      isDelivering = true;
+      afterUpdate(next);
     };
     const deliver = (keys: Key[]) => {
       queue.push(...offerLines(keys.flatMap(splitKeys), queue));
-      if (delivering === undefined) next();
+      if (!isDelivering) next();
     };
     const receive = (chunk: Buffer | string) => {
       clearTimeout(timer);
@@ -132,13 +148,12 @@ export function Root({ terminal, children }: { terminal: Terminal; children?: Re
     stdin.resume();
     return () => {
       clearTimeout(timer);
-      clearImmediate(delivering);
       stdin.off('data', receive);
       if (stdin.isTTY) stdin.setRawMode(false);
       stdin.pause();
       stdin.unref();
     };
-  }, [stdin, listeners, terminal]);
+  }, [stdin, listeners, terminal, afterUpdate]);
   return createElement(
     TerminalContext.Provider,
     { value: terminal },

@@ -39,6 +39,19 @@ it.each([
   await waitFor(() => expect(log).toEqual(expected));
 });
 
+it('delivers each key to the updated screen on a machine so busy that React postpones the update', async () => {
+  const log: string[] = [];
+  const { stdin } = start(<KeyLog log={log} />);
+  await waitFor(() => expect(stdin.listenerCount('data')).toBe(1));
+  // A fake clock: whenever React looks at it, its time slice is already used up.
+  let now = performance.now();
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 100));
+  onTestFinished(() => clock.mockRestore());
+  stdin.write('\x1b[F\r');
+  stdin.write('y');
+  await waitFor(() => expect(log).toEqual(['0 end', '1 enter', '2 y']));
+});
+
 it('holds the input in raw mode while it runs, and lets go of it afterwards', async () => {
   const { stdin, modes, app } = start(<Text>hello</Text>);
   const unref = vi.spyOn(stdin, 'unref');
