@@ -18,6 +18,7 @@ const listFiles = (folder, pattern) =>
     .map((name) => join(folder, name));
 
 const MOCKS_MODULE = /\bvi\.(?:mock|doMock|resetModules)\(|\bvi\.spyOn\(await import|^import \* as .*\/src\//m;
+const USES_ALL_TIMERS = /\bvi\.(?:getTimerCount|runAllTimers|runOnlyPendingTimers|advanceTimersToNextTimer)/;
 const REGISTERS_HOOK = /^(?:before|after)(?:All|Each)\(/m;
 const read = (file) => readFileSync(join(root, file), 'utf8');
 
@@ -32,12 +33,18 @@ function importsHooks(file, seen = new Set()) {
   return false;
 }
 
-/**
- * Test files that cannot share modules with other files. Only vitest's module runner can mock a module,
- * and a helper's hooks would be registered only for the first file that loads it.
- */
-export const listIsolatedTests = () =>
-  listFiles('test', /\.test\.tsx?$/).filter((file) => MOCKS_MODULE.test(read(file)) || importsHooks(file));
+function needsIsolation(file) {
+  const source = read(file);
+  // Only vitest's module runner can mock a module.
+  if (MOCKS_MODULE.test(source)) return true;
+  // A host timeout that an earlier file left running would set its next timer on this file's fake clock.
+  if (USES_ALL_TIMERS.test(source)) return true;
+  // A helper's hooks would be registered only for the first file that loads it.
+  return importsHooks(file);
+}
+
+/** Test files that cannot share a process with other files. */
+export const listIsolatedTests = () => listFiles('test', /\.test\.tsx?$/).filter(needsIsolation);
 
 /** @type {import('esbuild').Plugin} */
 const keepModules = {
