@@ -19,6 +19,7 @@ const listFiles = (folder, pattern) =>
 
 const MOCKS_MODULE = /\bvi\.(?:mock|doMock|resetModules)\(|\bvi\.spyOn\(await import|^import \* as .*\/src\//m;
 const USES_ALL_TIMERS = /\bvi\.(?:getTimerCount|runAllTimers|runOnlyPendingTimers|advanceTimersToNextTimer)/;
+const SPIES_ON_TIMERS = /\.spyOn\(globalThis, 'setTimeout'\)/;
 const REGISTERS_HOOK = /^(?:before|after)(?:All|Each)\(/m;
 const read = (file) => readFileSync(join(root, file), 'utf8');
 
@@ -38,7 +39,7 @@ function needsIsolation(file) {
   // Only vitest's module runner can mock a module.
   if (MOCKS_MODULE.test(source)) return true;
   // A host timeout that an earlier file left running would set its next timer on this file's fake clock.
-  if (USES_ALL_TIMERS.test(source)) return true;
+  if (USES_ALL_TIMERS.test(source) || SPIES_ON_TIMERS.test(source)) return true;
   // A helper's hooks would be registered only for the first file that loads it.
   return importsHooks(file);
 }
