@@ -105,6 +105,7 @@ function useAfterUpdate(): (callback: () => void) => void {
   const [waiting, setWaiting] = useState<{ callback(): void }>();
   useEffect(() => {
     if (waiting === undefined) return;
+    // The callback runs outside the effect, so that React does not treat its errors as those of a component.
     const immediate = setImmediate(waiting.callback);
     return () => clearImmediate(immediate);
   }, [waiting]);
