@@ -68,7 +68,6 @@ interface Moment {
 const built = new Map<string, Moment>();
 
 export class FakeCluster extends Home {
-  protected override readonly kinds = /^(?:[✓✗] (?:done|failed) +|([✓…] \w+ +|Reading |))(.*)/;
   readonly hosts = Object.fromEntries(NAMES.map((name) => [name, new MemoryHost()])) as Record<Name, MemoryHost>;
   readonly etcd = new MemoryEtcd((member, call) => this.#note(member, call));
   readonly state = new ClusterState(join(this.path, '.local/state/etcd-wizard'), 'lab');

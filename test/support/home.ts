@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { runCommandLine } from '../../src/cli.ts';
 import { guardEnvironment, must, type Result, type RunOptions, run } from '../setup/process.ts';
-import { formatTranscript, HOST_MESSAGES, nameValues, sortByHost } from './transcript.ts';
+import { formatTranscript, nameValues, sortByHost } from './transcript.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -33,8 +33,8 @@ export class Home {
   readonly words = new Map([[this.path, '~']]);
   /** What the last `show` changed outside this home. */
   lastChanges = '';
-  /** Messages of hosts that work at the same time: what is before the name, and the rest. */
-  protected readonly kinds: RegExp = HOST_MESSAGES;
+  /** What the current command has written to standard error so far. */
+  messages = '';
   /** Where a command changes something. */
   protected readonly place: string = 'on the hosts';
 
@@ -73,7 +73,7 @@ export class Home {
     this.lastChanges = this.nameWords(this.takeChanges().join(''));
     const parts = Object.entries({
       output: stdout,
-      messages: sortByHost(stderr, this.kinds),
+      messages: sortByHost(stderr),
       [this.place]: this.lastChanges,
     });
     const shown = parts.map(([name, text]) => (text === '' ? '' : `--- ${name}\n${text}`)).join('');
@@ -120,6 +120,10 @@ export class Home {
     const stdin = Readable.from(options.input === undefined ? [] : [options.input]);
     const [stdout, stderr] = [new PassThrough(), new PassThrough()];
     const outputs = Promise.all([text(stdout), text(stderr)]);
+    this.messages = '';
+    stderr.on('data', (chunk: Buffer) => {
+      this.messages += chunk.toString();
+    });
     if (options.isTyped)
       for (const stream of [stdin, stdout, stderr]) Object.assign(stream, { isTTY: true, ref: () => stream });
     const { folder, environment } = { folder: process.cwd(), environment: { ...process.env } };

@@ -32,28 +32,38 @@ export const nameValues = (text: string): string =>
     .replaceAll(/\d{8}T\d{6}Z/g, 'TIME')
     .replaceAll(/\d{4}-\d\d-\d\d/g, 'DATE');
 
-/** What is before a host's name, and the rest. */
-export const HOST_MESSAGES = /^(✓ (?:connected )?|Reading |)(.*)/;
+const HOST = /^(?:pi\d|127(?:\.\d+){3})/;
 
-/** Hosts answer in any order: messages of the same kind, each with its indented lines, are put into that of their names. */
-export function sortByHost(text: string, kinds = HOST_MESSAGES): string {
-  const kindOf = (message: string) => {
-    const [, kind, rest = ''] = kinds.exec(message) ?? [];
-    const [, colon] = /^(?:pi\d|127(?:\.\d+){3})(: |)/.exec(rest) ?? [];
-    return colon === undefined ? undefined : `${kind}|${colon}`;
-  };
-  const messages = text.split(/\n(?! )/);
-  const nameOf = (message: string) => /pi\d|127(?:\.\d+){3}/.exec(message)?.[0] ?? '';
-  for (let from = 0, to = 0; from < messages.length; from = to) {
-    const kind = kindOf(messages[from] ?? '');
-    while (to < messages.length && kindOf(messages[to] ?? '') === kind) to += 1;
-    const alike = messages.slice(from, to);
-    if (kind !== undefined)
-      messages.splice(
-        from,
-        alike.length,
-        ...alike.sort((a, b) => nameOf(a).localeCompare(nameOf(b)) || a.localeCompare(b)),
-      );
+/** What precedes the host's name in the messages of each phase. The first match counts. */
+const PHASES = [
+  /^(?:✓ connected|✓ checked|✗ failed {3}) +/,
+  /^(?:✓ done|✗ failed|· skipped|… waiting) +/,
+  /^Reading /,
+  /^✓ /,
+  /^/,
+];
+
+/** @returns the phase and the host of a message; no phase if it is not about a host */
+function classify(message: string): { phase?: RegExp; host: string } {
+  const phase = PHASES.find((each) => each.test(message)) ?? /^/;
+  const host = HOST.exec(message.replace(phase, ''))?.[0];
+  return host === undefined ? { host: '' } : { phase, host };
+}
+
+/**
+ * Hosts go through a phase at the same time, and some steps of one host overlap, so messages arrive in any order.
+ * Sorts the messages of each phase by host, then by text. Each message keeps its indented lines.
+ */
+export function sortByHost(text: string): string {
+  const groups: { phase?: RegExp; host: string; message: string }[][] = [];
+  for (const message of text.split(/\n(?! )/)) {
+    const entry = { ...classify(message), message };
+    const group = groups.at(-1);
+    if (entry.phase !== undefined && group?.[0]?.phase === entry.phase) group.push(entry);
+    else groups.push([entry]);
   }
-  return messages.join('\n');
+  return groups
+    .flatMap((group) => group.sort((a, b) => a.host.localeCompare(b.host) || a.message.localeCompare(b.message)))
+    .map(({ message }) => message)
+    .join('\n');
 }
