@@ -36,16 +36,18 @@ const HOST = /^(?:pi\d|127(?:\.\d+){3})/;
 
 /** What precedes the host's name in the messages of each phase. The first match counts. */
 const PHASES = [
+  // Only the wider padding distinguishes a failed host from a failed step.
   /^(?:✓ connected|✓ checked|✗ failed {3}) +/,
   /^(?:✓ done|✗ failed|· skipped|… waiting) +/,
   /^Reading /,
   /^✓ /,
-  /^/,
 ];
+/** For messages that begin with the host's name. */
+const NO_PREFIX = /^/;
 
 /** @returns the phase and the host of a message; no phase if it is not about a host */
 function classify(message: string): { phase?: RegExp; host: string } {
-  const phase = PHASES.find((each) => each.test(message)) ?? /^/;
+  const phase = PHASES.find((each) => each.test(message)) ?? NO_PREFIX;
   const host = HOST.exec(message.replace(phase, ''))?.[0];
   return host === undefined ? { host: '' } : { phase, host };
 }
