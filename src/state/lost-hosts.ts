@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import * as z from 'zod';
 import { parseJson } from '../base/objects.ts';
+import { hostSchema, type ProfileFile } from '../profile/schema.ts';
 import type { ClusterState } from './cluster.ts';
 import { readIfExists, writeJson } from './files.ts';
 
@@ -12,6 +13,11 @@ const schema = z.array(
     address: z.string(),
     /** As `--address` takes it. */
     login: z.string().optional(),
+    /** Its entry in the profile, which `member add` takes the other settings from. */
+    entry: z
+      .custom<ProfileFile['hosts'][number]>((value) => hostSchema.safeParse(value).success)
+      .optional()
+      .catch(undefined),
     /** Epoch milliseconds. */
     since: z.number().optional(),
   }),

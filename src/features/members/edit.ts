@@ -21,6 +21,8 @@ export interface Change {
   addresses?: Readonly<Record<string, string>>;
   dnsName?: string;
   newName?: string;
+  /** For `add`: the host of this name that a rescue removed from the profile. */
+  lost?: FileHost | undefined;
 }
 
 /** @throws WizardError `bad-input` if the profile has no such host, or not enough is known of a new one */
@@ -38,7 +40,7 @@ export function editHosts(hosts: readonly FileHost[], change: Change, profileArg
   const present = hosts.find((host) => host.name === name);
   if (verb === 'remove') return hosts.filter((host) => host !== present);
   if (verb === 'add') {
-    const added = describeHost(hosts, present, name, change, profileArg);
+    const added = describeHost(hosts, present ?? change.lost, name, change, profileArg);
     if (present === undefined) return [...hosts, added];
     if (added.address === present.address) return [...hosts];
     throw new WizardError(

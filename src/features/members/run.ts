@@ -16,6 +16,7 @@ import { createOwnFileError } from '../../runner/profile-edit.ts';
 import type { OperationRequest } from '../../runner/run.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readLastApplied } from '../../state/last-applied.ts';
+import { readLostHosts } from '../../state/lost-hosts.ts';
 import { type Change, editHosts, type Verb } from './edit.ts';
 import { createMemberChange, createMemberUpdate } from './operation.ts';
 import { BEFORE } from './plan.ts';
@@ -105,8 +106,10 @@ async function buildChange(
   }: MemberOptions,
   formerUrls = listClientUrls(loaded),
 ): Promise<ConvergeRequest> {
+  const state = new ClusterState(io.paths.state, loaded.profile.name);
   const change = {
     verb,
+    lost: (await readLostHosts(state)).find((host) => host.name === member)?.entry,
     name: member,
     ...(addresses ? { addresses } : readAddresses(member, [address].flat())),
     dnsName,
@@ -120,7 +123,7 @@ async function buildChange(
   let former = loaded.profile.hosts.find((host) => host.name === name);
   // The user may have deleted its line already.
   if (former === undefined && verb === 'remove') {
-    const applied = await readLastApplied(new ClusterState(io.paths.state, loaded.profile.name));
+    const applied = await readLastApplied(state);
     former = applied?.profile.hosts.find((host) => host.name === name);
   }
   if (file.hosts.length === 0)
