@@ -46,6 +46,8 @@ export interface Evidence extends PastedClient {
   isNotSetUp?: true;
   /** What differs on the hosts of a saved cluster since it was last healthy. */
   sinceHealthy?: SinceHealthy;
+  /** Members that run again although a restore or rescue left them out: each one's address for `member add`, by name. */
+  returnedHosts?: Record<string, string> | undefined;
   /** CA, certificate and key that this computer dials with. Absent if no client was tested. */
   client?: ClientEvidence;
   /** The keys that the user has named with --ca-key. */

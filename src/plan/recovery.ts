@@ -5,14 +5,17 @@ import { t } from '../base/language.ts';
 import { quoteAll } from '../base/quote.ts';
 
 export interface Recovery {
-  /** `data-lost`: the host still has the member's configuration. `moved`: members answer at each other's addresses. */
-  problem: 'reinstalled' | 'data-lost' | 'unreachable' | 'moved';
+  /**
+   * `data-lost`: the host still has the member's configuration. `moved`: members answer at each other's addresses.
+   * `returned`: a restore or rescue left the host out, and its old member runs again.
+   */
+  problem: 'reinstalled' | 'data-lost' | 'unreachable' | 'moved' | 'returned';
   hosts: string[];
   /** The other members. `none`: the problem affects all hosts. */
   others: 'quorum' | 'no-quorum' | 'none';
   /** Why the hosts could not be reached. */
   reasons?: string[];
-  /** By member name, where hosts that moved were recognized. */
+  /** By member name, where hosts that moved or returned were recognized. */
   addresses?: Record<string, string>;
 }
 
@@ -21,6 +24,10 @@ export function describeProblem({ problem, hosts }: Pick<Recovery, 'problem' | '
   const isOne = hosts.length === 1;
   if (problem === 'unreachable') return isOne ? t`${names} is unreachable` : t`${names} are unreachable`;
   if (problem === 'moved') return t`These hosts have new addresses: ${names}`;
+  if (problem === 'returned')
+    return isOne
+      ? t`${names} is no longer a member, but runs etcd with the old data`
+      : t`${names} are no longer members, but run etcd with the old data`;
   if (problem === 'data-lost') return isOne ? t`${names} has lost its data` : t`${names} have lost their data`;
   return isOne ? t`${names} looks reinstalled` : t`These hosts look reinstalled: ${names}`;
 }

@@ -1,5 +1,6 @@
 /** What the app and the plain-text menu say and offer when hosts are off, have moved or were reinstalled. */
 
+import { formatList } from '../../../src/base/format.ts';
 import { t } from '../../../src/base/language.ts';
 import type { Recovery } from '../../../src/plan/recovery.ts';
 import { describeNewAddresses } from '../../../src/plan/recovery.ts';
@@ -9,6 +10,8 @@ export type RecoveryChoice = { key: string; title: string; detail: string } & (
   | { id: 'retry' | 'rescue' | 'restore' | 'start-empty' }
   /** `replace` keeps the host; `move` asks for another one. */
   | { id: 'replace' | 'move' | 'remove'; member: string }
+  /** The hosts join one after another. */
+  | { id: 'add'; member: string; address: string; more: { member: string; address: string }[] }
   /** `asked`: hosts whose new address is not among `addresses`. */
   | { id: 'update'; addresses: Record<string, string>; asked: string[] }
 );
@@ -33,9 +36,23 @@ const START_EMPTY: RecoveryChoice = {
   detail: t`without the old data`,
 };
 
+function offerRejoin({ hosts, addresses = {} }: Recovery): ReturnType<typeof offerRecovery> {
+  const [first, ...more] = hosts.map((member) => ({ member, address: addresses[member] ?? '' }));
+  const title = hosts.length === 1 ? t`Stop it and add it again` : t`Stop them and add them again`;
+  return {
+    text: [
+      t`A restore or rescue went on without ${formatList(hosts)}. Clients that still connect there can read old data, or write data that the cluster never sees.`,
+    ],
+    choices: first
+      ? [{ id: 'add', key: 'a', title, detail: t`the old data is moved aside`, ...first, more }, RETRY]
+      : [],
+  };
+}
+
 /** The first choice is the recommended one. Each change shows its plan first. */
 export function offerRecovery(cluster: string, recovery: Recovery): { text: string[]; choices: RecoveryChoice[] } {
   const { problem, hosts, others, reasons = [], addresses = {} } = recovery;
+  if (problem === 'returned') return offerRejoin(recovery);
   const member = hosts[0] ?? '';
   const works = t`${cluster} still has quorum, so it keeps working and its data is safe.`;
   // A member can only join while all others are serving.

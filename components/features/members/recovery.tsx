@@ -29,6 +29,10 @@ function followChoice(name: string, choice: RecoveryChoice): Destination | undef
     case 'replace':
     case 'remove':
       return run({ kind: 'members', edit: { verb: choice.id, name: choice.member } });
+    case 'add': {
+      const { member, address, more } = choice;
+      return run({ kind: 'members', edit: { verb: 'add', name: member, address, more } });
+    }
     case 'update': {
       const { addresses, asked } = choice;
       const last: AppOperation = { kind: 'members', edit: { verb: 'update', addresses } };

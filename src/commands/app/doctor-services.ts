@@ -76,10 +76,11 @@ export function createDoctorServices(
         const report = await buildFixableReport(io, looked, { name: target.profile, isSaved: true }, (diagnosis) =>
           fillProfileName(diagnosis, target.profile),
         );
-        const { findLostHosts } = await import('../../doctor/checks/lost-hosts.ts');
+        const { findLostHosts, findReturned } = await import('../../doctor/checks/lost-hosts.ts');
         // The choices for a missing host follow once the other members are repaired, or the repair has not helped.
         const isUntried = report.fix !== undefined && before?.findings[0]?.id !== report.findings[0]?.id;
-        return { ...report, recovery: isUntried ? undefined : findLostHosts(looked.evidence) };
+        const lost = isUntried ? undefined : findLostHosts(looked.evidence);
+        return { ...report, recovery: lost ?? findReturned(looked.evidence) };
       }
       const given = { ...target, ssh: splitSshHosts(target.ssh) };
       const { buildEndpointsReport } = await import('./endpoints-report.ts');

@@ -1,6 +1,5 @@
 /** Inspects the cluster of a profile, or endpoints and SSH hosts: connects, gathers evidence and diagnoses it. */
 
-import { existsSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
@@ -22,10 +21,8 @@ import type { Transport } from '../../hosts/transport.ts';
 import { stripBrackets } from '../../pki/hostname.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import { isSetUpElsewhere } from '../../plan/other-computer.ts';
-import { listFactQuestions } from '../../plan/questions.ts';
 import { formatRescueCommand } from '../../plan/recovery.ts';
 import { isBlockingReplay, listUnfinished } from '../../plan/unfinished.ts';
-import { hasLimitedClients } from '../../profile/client-access.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { findRunningMembers } from '../../sandbox/running.ts';
@@ -37,7 +34,8 @@ import { inspectPrograms } from './inspect-programs.ts';
 import type { EndpointOptions } from './options.ts';
 import { withOwnCluster } from './own-cluster.ts';
 import { gatherWithFiles, getFiles, withReplaceable } from './own-files.ts';
-import { warnOfReturnedHosts } from './returned-hosts.ts';
+import { findReturnedHosts } from './returned-hosts.ts';
+import { buildProfileScope, type InspectionScope } from './scope.ts';
 import { addWarnings, ONLY_SAMPLES, readWarningSources, SANDBOX } from './warnings.ts';
 
 export interface InspectOptions {
@@ -59,9 +57,6 @@ export interface LocalCluster {
   /** Member folders by name. */
   folders: ReadonlyMap<string, string>;
 }
-
-type ScopeField = 'source' | 'files' | 'withoutClient' | 'peerCaPem' | 'questions' | 'checksAuth';
-type InspectionScope = Pick<GatherRequest, ScopeField>;
 
 /** A cluster's members, and how their hosts are reached. */
 export interface MemberHosts extends Pick<GatherRequest, 'members' | 'folders'> {
@@ -92,28 +87,15 @@ export async function inspectProfile(
   const { profile } = loaded;
   const state = here?.state ?? new ClusterState(io.paths.state, profile.name);
   const known = await state.read();
-  const { ca, adopted, bootstrappedAt } = known;
-  // Paths only: damaged files are part of the evidence.
-  const bundles = profile.certificates.clients.map(({ commonName }) => state.clients.paths(commonName));
-  const own = bundles.find(({ cert }) => existsSync(cert));
-  const ofPlan = listFactQuestions(profile, undefined, { adopted, issued: {} }, await io.features?.loadJobs());
-  // The inspection of etcd's files derives the public keys itself, and each one costs a start of openssl.
-  const questions = new Map([...ofPlan].map(([name, asked]) => [name, { ...asked, publicKeys: false }]));
-  const lack = t`health and client access (no client certificate for ${profile.name} on this computer)`;
-  const what: InspectionScope = {
-    source: 'profile',
-    files: own === undefined ? {} : { cacert: own.ca, cert: own.cert, key: own.key },
-    withoutClient: own === undefined ? lack : undefined,
-    peerCaPem: ca.peer?.certificatePem,
-    questions,
-    checksAuth: hasLimitedClients(profile),
-  };
+  const what = await buildProfileScope(io, profile, state, known);
   const located = locateProfile(profile, here?.folders);
   located.hosts = withLastSeen(located.hosts, known);
   const [evidence, programs, isBehind] = await withHosts(io, located, options, async (opened) => {
     const sources = here ? SANDBOX : readWarningSources(io, loaded, state, opened);
-    const returned = warnOfReturnedHosts(profile, state, options.signal);
-    const gathered = await addWarnings(gather(io, what, located, opened, options), sources, returned);
+    const returned = findReturnedHosts({ profile, state }, opened, options.signal);
+    const warnings = returned.then((hosts) => hosts.warnings);
+    const gathered = await addWarnings(gather(io, what, located, opened, options), sources, warnings);
+    gathered.returnedHosts = (await returned).running;
     const isBehind = !here && (await (await loadDiagnosis()).hasNewerCa(gathered, known, opened, options.signal));
     return [gathered, await inspectPrograms(io, { profile, state }, opened, options), isBehind] as const;
   });
@@ -132,8 +114,8 @@ export async function inspectProfile(
   // An embedded cluster is broken on purpose: what was changed is the riddle.
   if (here !== undefined) return diagnoseEvidence({ ...evidence, changedAt });
   const before = await state.lastHealthy.read();
-  const sinceHealthy = before && listChanges(before, evidence, questions);
-  const wasBuilt = bootstrappedAt !== undefined;
+  const sinceHealthy = before && listChanges(before, evidence, what.questions);
+  const wasBuilt = known.bootstrappedAt !== undefined;
   const marked = markBlankHosts(markMovedHosts({ ...evidence, changedAt, sinceHealthy }, profile), profile, wasBuilt);
   const isNotSetUp = !wasBuilt && !isSetUpElsewhere(profile, known) && !hasAnyMember(marked);
   const inspection = diagnoseEvidence({ ...marked, ...(isNotSetUp && { isNotSetUp }) });

@@ -1,44 +1,95 @@
 /** Looks for hosts that a restore or rescue went on without. */
 
 import { cleanLine } from '../../base/clean.ts';
+import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
 import { DAY_MS } from '../../base/time.ts';
+import { gatherDials } from '../../doctor/gather/dials.ts';
+import { listMembers } from '../../etcd/members.ts';
 import { createLocalTransport } from '../../hosts/local.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import type { CertificateInfo } from '../../pki/types.ts';
+import type { ControllerState } from '../../plan/controller-state.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { readLostHosts } from '../../state/lost-hosts.ts';
+import { type LostHost, readLostHosts } from '../../state/lost-hosts.ts';
 
 /** After that, another device is more likely to have the address. */
 const WATCHED_MS = 90 * DAY_MS;
 const DIAL_MS = 1500;
 
-/** @returns a warning for each that answers again */
-export async function warnOfReturnedHosts(
-  profile: Profile,
-  state: ClusterState,
+export interface ReturnedHosts {
+  /** The hosts whose etcd runs with a certificate of this cluster, as the evidence has them. */
+  running?: Record<string, string>;
+  /** For the others at whose address something answers. */
+  warnings: string[];
+}
+
+/** @param opened the members' hosts, which may reach an address that this computer does not */
+export async function findReturnedHosts(
+  { profile, state }: { profile: Profile; state: ClusterState },
+  opened: ReadonlyMap<string, Transport | WizardError>,
   signal: AbortSignal,
-): Promise<string[]> {
+): Promise<ReturnedHosts> {
   const lost = (await readLostHosts(state)).filter(
     ({ name, address, since = 0 }) =>
       Date.now() - since < WATCHED_MS && profile.hosts.every((host) => host.name !== name && host.address !== address),
   );
-  const answers = (address: string, port: number): Promise<boolean> =>
-    createLocalTransport('controller')
-      .dial(address, port, { timeoutMs: DIAL_MS, signal })
-      .then(
-        (socket) => Boolean(socket.destroy()),
-        () => false,
-      );
-  const warnings = lost.map(async ({ name, address, login = address }) => {
-    const sshPort = Number(/^[^:]+:(\d+)$/.exec(login)?.[1] ?? 22);
-    const [runsEtcd, isOn] = await Promise.all([answers(address, profile.etcd.clientPort), answers(address, sshPort)]);
-    if (!runsEtcd && !isOn) return [];
-    const add = quoteAll(['etcd-wizard', 'member', 'add', profile.name, name, '--address', login, '--take-over', name]);
-    const what = runsEtcd
-      ? t`The host of ${name} is no longer a member, but etcd answers at its address, ${address}. Clients that use it would get old data.`
-      : t`The host of ${name} is no longer a member, but answers at its address, ${address}.`;
-    return cleanLine(`${what} ${t`To add it again: ${add}`}`);
-  });
-  return (await Promise.all(warnings)).flat();
+  const found: ReturnedHosts = { warnings: [] };
+  if (lost.length === 0) return found;
+  // A member without a quorum completes a handshake only on its peer port.
+  const hosts = lost.map(({ name, address, entry }) => ({
+    name,
+    address,
+    peerPort: entry?.peerPort,
+    dnsNames: [],
+    ssh: {},
+  }));
+  const members = listMembers({ ...profile, addressing: 'ip', hosts }).map(({ name, peerUrl }) => ({ name, peerUrl }));
+  const via = new Map([...opened].filter((entry): entry is [string, Transport] => !(entry[1] instanceof WizardError)));
+  const [dials, areOn, isOurs] = await Promise.all([
+    gatherDials({ members, credentials: {}, via, timeouts: { connect: DIAL_MS }, signal }).catch(() => []),
+    Promise.all(lost.map((host) => hasSshServer(host, signal))),
+    createCertificateTest(await state.read()),
+  ]);
+  for (const [index, host] of lost.entries()) {
+    const { name, address } = host;
+    // `member add` takes the login from the recorded entry.
+    const login = host.entry ? address : (host.login ?? address);
+    const own = dials.filter(({ to }) => to === name);
+    const hasEtcd = own.some(({ stage }) => stage !== 'tcp');
+    if (own.some(({ chain }) => isOurs(chain))) found.running = { ...found.running, [name]: login };
+    else if (hasEtcd || areOn[index]) {
+      const add = quoteAll(['etcd-wizard', 'member', 'add', profile.name, name, '--address', login]);
+      const what = hasEtcd
+        ? t`The host of ${name} is no longer a member, but etcd answers at its address, ${address}. If that is the old member, clients that use it get old data.`
+        : t`The host of ${name} is no longer a member, but answers at its address, ${address}.`;
+      found.warnings.push(cleanLine(`${what} ${t`To add it again: ${add}`}`));
+    }
+  }
+  return found;
+}
+
+function hasSshServer({ address, login = address }: LostHost, signal: AbortSignal): Promise<boolean> {
+  const port = Number(/^[^:]+:(\d+)$/.exec(login)?.[1] ?? 22);
+  return createLocalTransport('controller')
+    .dial(address, port, { timeoutMs: DIAL_MS, signal })
+    .then(
+      (socket) => Boolean(socket.destroy()),
+      () => false,
+    );
+}
+
+/** The host may have been reinstalled for another cluster. An old member has a certificate from this one's present or former CA. */
+async function createCertificateTest({ ca, formerCas = [] }: ControllerState) {
+  const [{ inspectCertificates }, { chainsTo }, { inspectChain }] = await Promise.all([
+    import('../../pki/certificate.ts'),
+    import('../../plan/leaves.ts'),
+    import('../../plan/view.ts'),
+  ]);
+  const pems = [...Object.values(ca).map(({ certificatePem }) => certificatePem), ...formerCas];
+  const cas = pems.flatMap((pem) => inspectChain({ inspect: inspectCertificates }, pem));
+  return ([leaf, ...sent]: readonly CertificateInfo[]): boolean =>
+    leaf !== undefined && cas.some((anchor) => chainsTo(leaf, anchor, sent));
 }

@@ -68,6 +68,7 @@ export { discoveryUnreachable } from './membership/discovery-unreachable.ts';
 export { discoveryWaiting } from './membership/discovery-waiting.ts';
 export { formerSelfListed } from './membership/former-self-listed.ts';
 export { goneMemberListed } from './membership/gone-member-listed.ts';
+export { hostReturned } from './membership/host-returned.ts';
 export { initialClusterMismatch } from './membership/initial-cluster-mismatch.ts';
 export { joinedAsNew } from './membership/joined-as-new.ts';
 export { learner } from './membership/learner.ts';

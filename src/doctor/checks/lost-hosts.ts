@@ -70,10 +70,36 @@ export function findLostHosts(evidence: Evidence): Recovery | undefined {
   return blank.length > 0 && isDecided ? describe('reinstalled', blank) : undefined;
 }
 
+/** A host can only join a cluster that has a quorum. */
+export function findReturned(evidence: Evidence): Recovery | undefined {
+  const { returnedHosts: addresses } = evidence;
+  if (addresses === undefined || !evaluateQuorum(evidence).hasQuorum) return undefined;
+  return { problem: 'returned', hosts: Object.keys(addresses), others: 'quorum', addresses };
+}
+
+export interface RescueDecision {
+  /** `may-form-quorum`: enough members are left for a quorum, so a rescue would give up writes for nothing. */
+  verdict: 'has-quorum' | 'may-form-quorum' | 'needed';
+  /** The members that serve, or else those that answer or may have the data. */
+  members: string[];
+}
+
+/** Whether a cluster needs a rescue. A member that only another member's host can reach counts like any other. */
+export function decideOnRescue(evidence: Evidence): RescueDecision {
+  const absent = listAbsentHosts(evidence);
+  const left = evidence.members.filter(({ name, isReinstalled }) => !isReinstalled && !absent.includes(name));
+  const reportsHealth = (name: string) =>
+    evidence.dials.some(({ to, stage, etcd }) => to === name && stage === 'ok' && etcd?.health?.healthy === true);
+  const serving = left.flatMap(({ name, sample }) => (sample?.quorumRead || reportsHealth(name) ? name : []));
+  if (serving.length > 0) return { verdict: 'has-quorum', members: serving };
+  const isEnough = left.length >= getQuorum(evidence.members.length);
+  return { verdict: isEnough ? 'may-form-quorum' : 'needed', members: left.map(({ name }) => name) };
+}
+
 /** @returns the unreachable hosts, if the others are too few for a quorum and one of them may have the data */
 export function listHostsToGiveUp(evidence: Evidence): string[] {
   const lost = findLostHosts(evidence);
   if (lost?.problem !== 'unreachable' || lost.others !== 'no-quorum') return [];
-  const left = evidence.members.filter(({ name, isReinstalled }) => !isReinstalled && !lost.hosts.includes(name));
-  return left.length > 0 && left.length < getQuorum(evidence.members.length) ? lost.hosts : [];
+  const { verdict, members } = decideOnRescue(evidence);
+  return verdict === 'needed' && members.length > 0 ? lost.hosts : [];
 }

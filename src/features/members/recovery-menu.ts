@@ -25,6 +25,10 @@ async function follow(tools: MenuTools, name: string, choice: RecoveryChoice): P
     const { outcome } = await membersOperation.perform(io, name, { verb: 'update', member: undefined, addresses });
     return outcome !== 'declined';
   }
+  if (choice.id === 'add') {
+    const { member, address, more } = choice;
+    return (await membersOperation.perform(io, name, { verb: 'add', member, address, more })).outcome !== 'declined';
+  }
   if ('member' in choice) {
     const { id, member } = choice;
     const address =

@@ -80,6 +80,13 @@ const noneIsAsked: Break = ({ evidence }) => {
 /** A wrong verdict on these would have the user discard a member's data, or misjudge the quorum. */
 const CLOSE_CALLS: ClusterCase[] = [
   [
+    'proved host-returned',
+    'a host that a rescue left out runs its old member',
+    ({ evidence }) => {
+      evidence.returnedHosts = { pi4: '10.0.11.4' };
+    },
+  ],
+  [
     'proved cluster-id-mismatch',
     'a member that lists only itself has another cluster ID',
     all(forgetsOthers, hasPart('sample', { clusterId: '48879' })),

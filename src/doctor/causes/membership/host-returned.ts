@@ -1,0 +1,29 @@
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
+import { describeProblem } from '../../../plan/recovery.ts';
+import type { Cause, Check } from '../types.ts';
+
+const detectReturnedHosts: Check = ({ returnedHosts }) => {
+  if (returnedHosts === undefined) return [];
+  const hosts = Object.keys(returnedHosts);
+  const additions = hosts.map((name) => quote(`${name}=${returnedHosts[name]}`));
+  return {
+    hosts,
+    isDecisive: true,
+    title: describeProblem({ problem: 'returned', hosts }),
+    text: t`etcd on ${formatList(hosts)} still has this cluster’s certificates and the data from before the restore or rescue.`,
+    instructions: t`Stop the old etcd and add the host again. Its data is moved aside, not deleted:`,
+    commands: [`etcd-wizard member add PROFILE ${additions.join(' ')}`],
+  };
+};
+
+export const hostReturned: Cause = {
+  id: 'host-returned',
+  family: 'membership',
+  title: t`A host that a restore or rescue left out is running its old member again`,
+  explanation: t`Its etcd does not know that the cluster went on without it. If a majority of the old members return, they form a second cluster. Clients that still list their addresses then read old data, and write data that the real cluster never sees.`,
+  checks: [detectReturnedHosts],
+  leadsTo: ['cluster-id-mismatch', 'wrong-ca', 'ca-same-name-other-key'],
+  instructions: t`Stop etcd on that host, and add the host to the cluster again.`,
+};
