@@ -77,6 +77,26 @@ export interface RestoreRecord {
   command: string;
   /** Members are being stopped, to exchange their data. Which have the new data shows only on their hosts. */
   exchanges?: true;
+  /** Set if a rescue runs this restore. */
+  rescue?: RescueRecord;
+}
+
+/** What a rescue has decided. Once members are stopped, their hosts cannot show it again. */
+export interface RescueRecord {
+  /** The hosts that are left out. */
+  gone: string[];
+  /** The other hosts that had the cluster's data. */
+  survivors: string[];
+  /** The survivor whose data was furthest ahead. */
+  survivor: string;
+  /** Path of the snapshot. */
+  file: string;
+  /** Set if the snapshot is a backup: the survivor's own revision, which is lower. */
+  survivorRevision?: number | undefined;
+  /** Why the survivor's log was unusable. */
+  logProblem?: string | undefined;
+  /** Why the data of other members, which may be newer, could not be read. */
+  unread?: string[] | undefined;
 }
 
 /** How a member ran when the cluster was adopted. It counts until the member has this cluster's configuration. */

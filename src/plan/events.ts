@@ -26,6 +26,10 @@ export type RunEvent =
       bytes: number;
       sha256: string;
       verified: boolean;
+      /** No member could send it, so it comes from a copy of a member's data directory. */
+      fromDisk: boolean;
+      /** False if other members may have newer changes. */
+      hasQuorum: boolean;
     }
   | FeatureEvent
   /** Commands as they run and the lines they print, for the log pane; raw. */

@@ -218,8 +218,9 @@ export class ClusterState {
   async saveRestore(restore: ControllerState['restore']): Promise<void> {
     await this.#update(({ restore: _, ...record }) => {
       if (restore === undefined) return record;
-      const { checksum, token, begunAt, command, exchanges } = restore;
-      return { ...record, restore: { checksum, token, begunAt, command, ...(exchanges && { exchanges }) } };
+      const { checksum, token, begunAt, command, exchanges, rescue } = restore;
+      const optional = { ...(exchanges && { exchanges }), ...(rescue && { rescue }) };
+      return { ...record, restore: { checksum, token, begunAt, command, ...optional } };
     });
   }
 

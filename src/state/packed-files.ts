@@ -152,6 +152,11 @@ const getRecordSchema = (cluster: string) =>
         // The snapshot has a different path on another computer.
         command: z.string().transform(() => quoteAll(['etcd-wizard', 'snapshot', 'restore', cluster, 'FILE'])),
         exchanges: isSet,
+        // A pack lacks the rescue's snapshot, so another computer continues with an ordinary restore.
+        rescue: z
+          .unknown()
+          .transform(() => undefined)
+          .optional(),
       } satisfies Fields<RestoreRecord>)
       .optional(),
     caPlace: text.optional(),

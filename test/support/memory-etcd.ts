@@ -231,7 +231,8 @@ export class MemoryEtcd {
     };
     const method = path.slice(path.lastIndexOf('/') + 1);
     if (path.includes('.Auth/')) calls[method] ??= () => answer(...(this.users?.answer(method, request) ?? []));
-    const isServed = leader !== 0n || ['Status', 'MemberList'].some((call) => path.endsWith(call));
+    const isServed =
+      leader !== 0n || ['Status', 'MemberList', 'Snapshot', 'HashKV'].some((call) => path.endsWith(call));
     if (member.isDown || !isServed) fail('no leader');
     else (calls[method] ?? answer)();
   }

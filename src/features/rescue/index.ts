@@ -2,6 +2,7 @@
 
 import type { Feature } from '../../runner/feature.ts';
 import { defineOperation } from '../../runner/operation.ts';
+import type { RescueOptions } from './context.ts';
 
 export const rescueOperation = defineOperation(() => import('./run.ts'));
 
@@ -14,9 +15,15 @@ export const rescue: Feature = {
         .examples('etcd-wizard rescue homelab', 'etcd-wizard rescue homelab --without pi2 --without pi3 --yes')
         .repeatableOption('--without <host>', 'go on without this host, which is gone for good')
         .option('--over <cluster>', 'cluster name, to go on although most members still have their data')
+        .option('--other-cluster', 'use a survivor’s data although it seems to be another cluster’s')
         .repeatableOption('--take-over <host>', 'stop any other etcd on this host and move its data aside')
         .accessOptions()
-        .runs(rescueOperation.run),
+        .dryRunOption()
+        .runs(async (io, profile: string, options: RescueOptions) =>
+          options.dryRun
+            ? (await import('./run.ts')).planRescue(io, profile, options)
+            : rescueOperation.run(io, profile, options),
+        ),
   },
   operations: {
     rescue: { start: (io, name, _operation, run) => rescueOperation.start(io, name, { asks: true }, run) },

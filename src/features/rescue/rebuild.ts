@@ -1,11 +1,8 @@
 /** The restore that a rescue runs: on fewer hosts, and with a new CA if the old one can sign nothing. */
 
-import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { Operation } from '../../engine/options.ts';
-import type { CommandIo } from '../../frontends/io.ts';
 import { formatLogin } from '../../hosts/service-commands.ts';
-import { type Findings, warn } from '../../plan/finding.ts';
 import type { RunContext } from '../../plan/interaction.ts';
 import type { Plan } from '../../plan/types.ts';
 import { hasOwnAuthority } from '../../profile/authority.ts';
@@ -13,127 +10,101 @@ import { followMembers } from '../../profile/consumers.ts';
 import { readProfile } from '../../profile/read.ts';
 import { writeProfile } from '../../profile/rewrite.ts';
 import type { ProfileFile } from '../../profile/schema.ts';
-import { type LoadedProfile, ProfileStore } from '../../profile/store.ts';
-import type { AccessOptions } from '../../runner/connect-options.ts';
+import { ProfileStore } from '../../profile/store.ts';
 import type { ConvergeRequest } from '../../runner/converge.ts';
 import { createOwnFileError } from '../../runner/profile-edit.ts';
 import type { Converge } from '../../runner/run.ts';
-import type { ClusterState } from '../../state/cluster.ts';
 import { askNewCa } from '../certs/new-ca.ts';
 import { preparePhase } from '../certs/rotate-ca/run.ts';
-import type { SavedSnapshot } from '../snapshots/file/save.ts';
 import { createRestore, type RestoreRequest } from '../snapshots/restore/operation.ts';
-import { prepareRestore } from '../snapshots/restore/run.ts';
+import { createToken, prepareRestore } from '../snapshots/restore/run.ts';
+import { formatCommand } from './command-line.ts';
+import type { Rescue } from './context.ts';
+import type { Interrupted } from './interrupted.ts';
+import { describeLosses } from './losses.ts';
+import type { Salvage } from './salvage.ts';
 
-export interface RescueOptions extends AccessOptions {
-  without?: string[];
-  over?: string;
-  takeOver?: string[];
-  /** A person reads the plan. Default: in a terminal, without --yes. */
-  asks?: boolean;
-}
-
-export interface Rescue {
-  io: CommandIo;
-  loaded: LoadedProfile;
-  reference: string;
-  options: RescueOptions;
-  state: ClusterState;
-  run: RunContext;
-}
-
-export interface Salvage extends Pick<SavedSnapshot, 'logProblem' | 'unread'> {
-  gone: string[];
-  /** The member whose data it is. */
-  survivor: string;
-  file: string;
-}
-
-interface Rebuild extends Salvage {
-  /** The hosts that start with the data. */
-  members: string[];
-  /** The hosts that are gone are enough for a quorum of the old cluster. */
-  canSplit: boolean;
-  keepsCluster: boolean;
-  command: string;
-}
-
-/** The profile as it will be. The stored one does not change. */
-export function withHosts(loaded: LoadedProfile, edit: (file: ProfileFile) => ProfileFile): LoadedProfile {
-  const file = edit(loaded.file);
-  return {
-    ...loaded,
-    file,
-    profile: readProfile(writeProfile(file), t`${loaded.profile.name} with this change`).profile,
-  };
+export interface Rebuild {
+  salvage: Salvage;
+  interrupted: Interrupted | undefined;
+  /** Runs once the plan is accepted, before anything changes. */
+  begin?: Operation['begin'];
 }
 
 export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: Converge): Promise<ConvergeRequest> {
   const { io, loaded, reference, options, state, run } = rescue;
-  const { members, keepsCluster, command, file } = rebuild;
-  const left = loaded.profile.hosts.filter(({ name }) => !members.includes(name));
-  if (left.length > 0 && !loaded.stored)
+  const { gone } = rebuild.salvage.record;
+  if (gone.length > 0 && !loaded.stored)
     throw createOwnFileError(loaded, [t`Import it first, because a rescue removes hosts from the profile.`]);
-  const { addressing } = loaded.profile;
+  const { addressing, name } = loaded.profile;
   const dropHosts = (before: ProfileFile): ProfileFile => {
-    const after = followMembers(before, {
-      ...before,
-      hosts: before.hosts.filter(({ name }) => members.includes(name)),
-    });
+    const after = followMembers(before, { ...before, hosts: before.hosts.filter((host) => !gone.includes(host.name)) });
     // By default a cluster uses names if all its hosts have one.
     return readProfile(writeProfile(after), '').profile.addressing === addressing ? after : { ...after, addressing };
   };
-  const prepared = await prepareRestore(io, loaded, reference, { ...options, file, otherCluster: true });
-  const leftOut = left.map((host) => ({ name: host.name, address: host.address, login: formatLogin(host) }));
-  const own = { ...prepared, command, leftOut, isConfirmed: true };
-  const restore: RestoreRequest = keepsCluster ? { ...own, keepsCluster, programFindings: [] } : own;
-  const build = (ca: ProfileFile['ca'], operation: Operation): ConvergeRequest => ({
-    profile: { ...withHosts(loaded, (before) => ({ ...dropHosts(before), ca })), file: loaded.file },
-    profileName: reference,
-    takeOver: options.takeOver?.filter((name) => members.includes(name)) ?? [],
-    operation,
-    ...(left.length > 0 && { edit: { apply: dropHosts, when: 'verified' } }),
-  });
-  const usual = build(loaded.file.ca, withWarnings(createRestore(restore), describeLosses(rebuild, false)));
+  const restore = createRestore(await prepareRequest(rescue, rebuild));
+  const losses = describeLosses(rebuild.salvage);
+  const build = (ca: ProfileFile['ca'], phase?: Operation): ConvergeRequest => {
+    const operation: Operation = {
+      ...restore,
+      plan: { ...restore.plan, check: (cluster) => [losses, restore.plan?.check?.(cluster)] },
+      steps: { ...restore.steps, ...phase?.steps },
+      async open(opened) {
+        await phase?.open?.(opened);
+        await restore.open?.(opened);
+        return operation;
+      },
+      async begin(context, transports) {
+        await rebuild.begin?.(context, transports);
+        if (ca !== loaded.file.ca) await new ProfileStore(io.paths.config).record(loaded, (file) => ({ ...file, ca }));
+        await restore.begin?.(context, transports);
+      },
+    };
+    const { profile } = readProfile(writeProfile({ ...dropHosts(loaded.file), ca }), t`${name} with this change`);
+    return {
+      profile: { ...loaded, profile },
+      profileName: reference,
+      takeOver: options.takeOver?.filter((host) => !gone.includes(host)) ?? [],
+      operation,
+      ...(gone.length > 0 && { edit: { apply: dropHosts, when: 'verified' } }),
+    };
+  };
+  const usual = build(loaded.file.ca);
   if (!(await state.cas.rotation())?.atOnce && !(await needsNewCa(usual, converge, run))) return usual;
 
-  const ca = hasOwnAuthority(loaded.profile)
-    ? loaded.file.ca
-    : await askNewCa(io, loaded.file, { caSource: 'self-signed' });
-  const isOtherSource = ca !== loaded.file.ca;
-  const phase = await preparePhase(
-    io,
-    reference,
-    { loss: 'lost', ...(isOtherSource && { ca }) },
-    { ...run, access: options },
-  );
-  const restoring = withWarnings(createRestore(restore), describeLosses(rebuild, true));
-  const operation: Operation = {
-    ...restoring,
-    steps: { ...restoring.steps, ...phase.operation?.steps },
-    async open(opened) {
-      await phase.operation?.open?.(opened);
-      await restoring.open?.(opened);
-      return operation;
-    },
-    async begin(context, transports) {
-      if (isOtherSource) await new ProfileStore(io.paths.config).record(loaded, (stored) => ({ ...stored, ca }));
-      await restoring.begin?.(context, transports);
-    },
-  };
-  return build(ca, operation);
+  const isOwn = hasOwnAuthority(loaded.profile);
+  const ca = isOwn ? loaded.file.ca : await askNewCa(io, loaded.file, { caSource: 'self-signed' });
+  const phase = await preparePhase(io, reference, { loss: 'lost', ...(!isOwn && { ca }) }, { ...run, access: options });
+  return build(ca, phase.operation);
 }
 
-function withWarnings(restore: Operation, findings: Findings): Operation {
-  const operation: Operation = {
-    ...restore,
-    plan: { ...restore.plan, check: (cluster) => [findings, restore.plan?.check?.(cluster)] },
-    open: async (state) => restore.open?.(state).then(() => operation) ?? operation,
+async function prepareRequest(rescue: Rescue, { salvage, interrupted }: Rebuild): Promise<RestoreRequest> {
+  const { io, loaded, reference, options } = rescue;
+  const { profile, file } = loaded;
+  const { record } = salvage;
+  // The choice of the data has already checked whose it is.
+  const prepared = await prepareRestore(io, loaded, reference, { ...options, file: record.file, otherCluster: true });
+  const leftOut = profile.hosts
+    .filter(({ name }) => record.gone.includes(name))
+    .map((host) => {
+      const { name, address } = host;
+      return { name, address, login: formatLogin(host), entry: file.hosts.find((each) => each.name === name) };
+    });
+  return {
+    ...prepared,
+    ...(interrupted && { begunAt: interrupted.begunAt }),
+    ...(interrupted?.startsOver && { token: createToken(profile) }),
+    command: formatCommand(rescue, record.gone),
+    rescue: record,
+    leftOut,
+    formerSize: profile.hosts.length,
+    isConfirmed: true,
   };
-  return operation;
 }
 
-/** The plan knows best: it stops if a certificate is due that nothing can sign. */
+/** The plan stops with these if a certificate is due and nothing can sign it. A CA that only differs from the profile's is not replaced. */
+const CANNOT_SIGN = ['ca-key-missing', 'ca-elsewhere', 'ca-expired', 'rotation-cannot-sign'];
+
 async function needsNewCa(request: ConvergeRequest, converge: Converge, run: RunContext): Promise<boolean> {
   let planned: Plan | undefined;
   const emit: RunContext['emit'] = (event) => {
@@ -141,45 +112,5 @@ async function needsNewCa(request: ConvergeRequest, converge: Converge, run: Run
   };
   // The real run reports any other obstacle.
   await converge({ ...request, dryRun: true }, { ...run, emit }).catch(() => undefined);
-  const stops = planned?.findings.filter(({ severity }) => severity === 'stop') ?? [];
-  return stops.some(({ remedy }) => remedy.some((line) => line.startsWith('etcd-wizard certs rotate-ca ')));
-}
-
-function describeLosses({ gone, survivor, canSplit, logProblem, unread = [] }: Rebuild, hasNewCa: boolean): Findings {
-  const names = formatList(gone);
-  const lacksLog = logProblem !== undefined;
-  return [
-    gone.length > 0 &&
-      warn('hosts-left-out', [], {
-        what: t`${names} will be removed from the cluster and the profile.`,
-        why: t`If these hosts are only off, decline and turn them on: no data is lost that way.`,
-        isLoss: true,
-      }),
-    warn('last-writes', [], {
-      what: t`Writes that ${survivor} had not recorded as committed are lost.`,
-      why: t`These are the very last ones, and all that the others accepted while ${survivor} was down or cut off.`,
-      isLoss: true,
-    }),
-    lacksLog &&
-      warn('log-unusable', [], {
-        what: t`etcd could not use the member’s log, so writes that were only in the log are missing.`,
-        why: t`Reason: ${logProblem}`,
-        isLoss: true,
-      }),
-    unread.length > 0 &&
-      warn('data-unread', [], {
-        what: t`Another member’s data could not be read, and may be newer.`,
-        why: unread.join(' '),
-        isLoss: true,
-      }),
-    canSplit &&
-      (hasNewCa || lacksLog) &&
-      warn('second-cluster', [], {
-        what: t`Do not start ${names} again with the old disks.`,
-        why: hasNewCa
-          ? t`They do not trust the new CA, so they would not learn that they were removed. Clients with the old CA file could use them.`
-          : t`They would not learn that they were removed, and could serve clients as a second cluster.`,
-        isLoss: true,
-      }),
-  ];
+  return planned?.findings.some(({ id, severity }) => severity === 'stop' && CANNOT_SIGN.includes(id)) ?? false;
 }

@@ -1,38 +1,49 @@
-/** Decides which hosts a rescue has, and whether the cluster needs one. Changes nothing. */
+/** Decides which hosts a rescue has, and whether the cluster needs one. Changes nothing on them. */
 
 import { WizardError } from '../../base/errors.ts';
-import { formatList } from '../../base/format.ts';
+import { formatList, formatStamp } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { adviseNewAddresses, formatMoveCommand, listNewAddresses } from '../../base/moved-hosts.ts';
 import { quote } from '../../base/quote.ts';
+import { decideOnRescue, type RescueDecision } from '../../doctor/checks/lost-hosts.ts';
+import type { MemberEvidence } from '../../doctor/evidence.ts';
+import { gatherDials } from '../../doctor/gather/dials.ts';
+import { hasReachedTls } from '../../doctor/queries.ts';
+import { splitLines } from '../../engine/apply/script-output.ts';
 import { toUnreachableHosts } from '../../engine/host-errors.ts';
-import { getQuorum, listMembers } from '../../etcd/members.ts';
+import { listMembers } from '../../etcd/members.ts';
 import { sampleCluster } from '../../health/wait.ts';
 import type { Transport } from '../../hosts/transport.ts';
-import { formatRescueCommand } from '../../plan/recovery.ts';
-import type { Profile } from '../../profile/schema.ts';
+import { canAsk } from '../../runner/confirm.ts';
 import { getLayout } from '../../runtimes/index.ts';
-import { type ClusterState, readMemberAccess } from '../../state/cluster.ts';
+import { readMemberAccess } from '../../state/cluster.ts';
+import { formatCommand } from './command-line.ts';
+import type { Rescue } from './context.ts';
+import { dropRecord, type Interrupted } from './interrupted.ts';
+import { createRefusal } from './refusal.ts';
+import SURVEY from './survey.sh';
+
+type Transports = ReadonlyMap<string, Transport>;
 
 export interface Survey {
-  profile: Profile;
-  state: ClusterState;
-  /** The profile as the user typed it. */
-  reference: string;
-  without: readonly string[];
-  over: string | undefined;
-  /** A person reads the plan, which names the hosts that are left out. */
-  asks: boolean;
-  signal: AbortSignal;
+  gone: string[];
+  /** The reachable hosts that have a database. */
+  withData: string[];
+  /** Hosts that are left out, although their etcd may be running. */
+  answering: string[];
 }
 
-/** @returns the hosts that are gone @throws WizardError if a rescue is the wrong thing to do, or needs the user's word */
+/**
+ * @param opened every host that is not left out by a flag or an earlier run
+ * @throws WizardError if a rescue is the wrong thing to do, or needs the user's word
+ */
 export async function surveyHosts(
+  rescue: Rescue,
   opened: ReadonlyMap<string, Transport | WizardError>,
-  survey: Survey,
-): Promise<string[]> {
-  const { profile, reference, without, over, asks } = survey;
-  const transports = pickOpen(opened);
+  interrupted: Interrupted | undefined,
+): Promise<Survey> {
+  const { io, loaded, reference, options } = rescue;
+  const { asks = canAsk(io) || options.dryRun } = options;
   const errors = new Map(
     [...opened].filter((entry): entry is [string, WizardError] => entry[1] instanceof WizardError),
   );
@@ -41,69 +52,104 @@ export async function surveyHosts(
     if (what !== undefined) throw errors.get(host);
     return host;
   });
-  const gone = profile.hosts.map(({ name }) => name).filter((name) => silent.includes(name) || without.includes(name));
-  const doctor = `etcd-wizard doctor ${quote(reference)}`;
+  const transports = pickOpen(opened);
+  const { name } = loaded.profile;
   if (transports.size === 0)
-    throw new WizardError('connect', t`No host of ${profile.name} can be reached.`, {
-      next: [t`Diagnose the problem:`, doctor],
+    throw new WizardError('connect', t`No host of ${name} can be reached.`, {
+      next: [t`Diagnose the problem:`, `etcd-wizard doctor ${quote(reference)}`],
     });
-  await assertNoQuorum(transports, survey);
-  const withData = await listHostsWithData(transports, survey);
-  if (withData.length === 0)
-    throw new WizardError('preflight', t`None of the reachable hosts has any data of ${profile.name}.`, {
+  const survey = await assertRescueNeeded(rescue, transports, interrupted);
+  if (survey.withData.length === 0 && interrupted === undefined)
+    throw new WizardError('preflight', t`None of the reachable hosts has any data of ${name}.`, {
       next: [
         t`Restore a backup, or the data directory from a dead host’s disk. To list the backups:`,
         `etcd-wizard snapshot list ${quote(reference)}`,
       ],
     });
-  if (withData.length >= getQuorum(profile.hosts.length) && over === undefined)
-    throw new WizardError(
-      'preflight',
-      t`${formatList(withData)} can still form a quorum, so no write needs to be lost.`,
-      {
-        next: [
-          t`Repair the members:`,
-          `${doctor} --fix`,
-          t`If their data is damaged:`,
-          formatRescueCommand(reference, gone, profile.name),
-        ],
-      },
-    );
-  if (!asks && gone.some((host) => !without.includes(host)))
+  if (!asks && silent.length > 0)
     throw new WizardError('preflight', t`${formatList(silent)} cannot be reached.`, {
       why: t`If these hosts are only off, turn them on: no data is lost that way.`,
       next: [
         t`If they are gone for good, go on without them:`,
-        formatRescueCommand(reference, gone, over),
+        formatCommand(rescue, survey.gone),
         adviseNewAddresses(silent.length),
         formatMoveCommand(quote(reference), listNewAddresses(silent)),
       ],
     });
-  return gone;
+  return survey;
 }
 
 export const pickOpen = (opened: ReadonlyMap<string, Transport | WizardError>): Map<string, Transport> =>
   new Map([...opened].filter((entry): entry is [string, Transport] => !(entry[1] instanceof WizardError)));
 
-async function assertNoQuorum(
-  transports: ReadonlyMap<string, Transport>,
-  { profile, state, reference }: Survey,
-): Promise<void> {
-  const access = await readMemberAccess(profile, state);
-  const health = access && (await sampleCluster({ members: listMembers(profile), ...access, transports }));
-  if (!health?.members.some(({ sample }) => sample.quorumRead)) return;
-  throw new WizardError('preflight', t`${profile.name} has quorum, so it needs no rescue.`, {
-    next: [t`To repair or replace a member:`, `etcd-wizard doctor ${quote(reference)}`],
-  });
+/**
+ * The guard of every rescue, new or resumed. A refusal also ends an interrupted rescue, whose record blocks all repairs.
+ * @param transports the hosts that take part
+ * @throws WizardError `preflight`
+ */
+export async function assertRescueNeeded(
+  rescue: Rescue,
+  transports: Transports,
+  interrupted: Interrupted | undefined,
+): Promise<Survey> {
+  const gone = rescue.loaded.profile.hosts.flatMap(({ name }) => (transports.has(name) ? [] : name));
+  const disks = await inspectDisks(rescue, transports, interrupted);
+  const withData = disks.flatMap(({ host, hasData }) => (hasData ? host : []));
+  // Where an interrupted rescue has been at work, the data is no longer that of a member of the old cluster.
+  const changed = disks.flatMap(({ host, isChanged }) => (isChanged ? host : []));
+  const intact = withData.filter((host) => !changed.includes(host));
+  const decision = await inspectMembers(rescue, transports, { gone, intact, changed });
+  const { verdict, members } = decision;
+  if (verdict === 'needed' || (verdict === 'may-form-quorum' && rescue.options.over !== undefined))
+    return { gone, withData, answering: gone.filter((host) => members.includes(host)) };
+  await dropRecord(rescue);
+  throw createRefusal(rescue, { ...decision, transports, gone, intact, changed });
 }
 
-async function listHostsWithData(
-  transports: ReadonlyMap<string, Transport>,
-  { profile, signal }: Survey,
-): Promise<string[]> {
-  const found = [...transports].map(async ([name, transport]) => {
-    const options = { args: [getLayout(profile, { name }).dataDir], privileged: true, signal, label: t`look for data` };
-    return (await transport.exec('test -f "$1/member/snap/db"', options)).code === 0 ? name : [];
+function inspectDisks({ loaded: { profile }, run }: Rescue, transports: Transports, interrupted?: Interrupted) {
+  const disks = [...transports].map(async ([host, transport]) => {
+    const { dataDir } = getLayout(profile, { name: host, init: transport.init });
+    const options = { args: [dataDir], privileged: true, signal: run.signal, label: t`look for data` };
+    const lines = splitLines((await transport.exec(SURVEY, options)).stdout);
+    const hasData = lines.includes('data');
+    if (interrupted === undefined) return { host, hasData, isChanged: false };
+    // Stamps sort by time, and come from this computer's clock.
+    const begun = `aside ${formatStamp(interrupted.begunAt)}`;
+    const isMoved = lines.some((line) => line.startsWith('aside ') && line >= begun);
+    return { host, hasData, isChanged: isMoved || !interrupted.survivors.includes(host) };
   });
-  return (await Promise.all(found)).flat();
+  return Promise.all(disks);
+}
+
+/** Asks the members from this computer, and the missing ones from each remaining host as well. */
+async function inspectMembers(
+  { loaded: { profile }, state, run: { signal } }: Rescue,
+  transports: Transports,
+  { gone, intact, changed }: Record<'gone' | 'intact' | 'changed', readonly string[]>,
+): Promise<RescueDecision & { outOfReach: string[] }> {
+  const members = listMembers(profile);
+  const access = await readMemberAccess(profile, state);
+  const asked = members.filter(({ name }) => !changed.includes(name));
+  const missing = members.filter(({ name }) => gone.includes(name));
+  const [health, dials] = await Promise.all([
+    access && sampleCluster({ members: asked, ...access, transports }),
+    gatherDials({ members: missing, credentials: access?.credentials ?? {}, via: transports, signal }),
+  ]);
+  const describe = ({ name }: { name: string }): MemberEvidence => {
+    const sample = health?.members.find((each) => each.name === name)?.sample;
+    const evidence = { name, sample, settings: [], unknownSettings: [], files: {}, addresses: [] };
+    if (gone.includes(name)) return { ...evidence, sshError: 'connect' };
+    // A running member may have its data open under another name.
+    return intact.includes(name) || sample?.quorumRead ? evidence : { ...evidence, isReinstalled: true };
+  };
+  const rest = { lookups: [], lines: [], gaps: [] };
+  const decision = decideOnRescue({
+    source: 'profile',
+    at: Date.now(),
+    members: members.map(describe),
+    dials,
+    ...rest,
+  });
+  const direct = dials.filter((dial) => dial.from === 'controller' && dial.port === 'client' && hasReachedTls(dial));
+  return { ...decision, outOfReach: gone.filter((host) => direct.every(({ to }) => to !== host)) };
 }

@@ -12,12 +12,9 @@ import { openProfile } from '../../profile/store.ts';
 import { expandHome } from '../../state/paths.ts';
 import { formatBytes } from '../../terminal/units.ts';
 import { fetchBackup } from './backups/fetch.ts';
-import { type Backup, findBackups, formatPlaces } from './backups/find.ts';
+import { type Backup, COPIES_MS, findBackups, formatPlaces } from './backups/find.ts';
 import { openKeys } from './keys/open.ts';
 import { compareWith } from './show.ts';
-
-/** Milliseconds. restic retries for minutes, which would hold back the other backups. */
-const COPIES_MS = 30_000;
 
 const withSignal = (io: CommandIo, { signal }: HostAccess): CommandIo => ({
   ...io,

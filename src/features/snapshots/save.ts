@@ -81,7 +81,7 @@ export async function saveInto(
   const saved = await withTransports(profile.hosts, connect, async (opened) => {
     // A host that cannot be reached may still answer on its client port.
     const reached = [...opened].filter((entry): entry is [string, Transport] => !(entry[1] instanceof WizardError));
-    const { takeSnapshot } = await import('./file/save.ts');
+    const { takeSnapshot } = await import('./file/take.ts');
     const from = { profile, profileName: reference, state, emit, signal };
     return takeSnapshot(from, new Map(reached), { folder, folderOption: '--to' });
   });

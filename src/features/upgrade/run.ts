@@ -126,7 +126,7 @@ async function upgradeWith(
   const place = { folder: resolve(expandHome(given, io.environment.HOME || undefined)), folderOption: '--snapshots' };
   let saved: string | undefined;
   const begin: Operation['begin'] = async (run, transports) => {
-    const { takeSnapshot } = await import('../snapshots/file/save.ts');
+    const { takeSnapshot } = await import('../snapshots/file/take.ts');
     saved ??= (await takeSnapshot(run, transports, place)).file;
   };
   try {

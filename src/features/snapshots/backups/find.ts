@@ -14,6 +14,9 @@ import { type HostBackups, listOnHost } from './on-hosts.ts';
 
 export const getRescueFolder = ({ paths }: CommandIo, cluster: string): string => join(paths.state, cluster, 'rescued');
 
+/** Milliseconds. restic retries for minutes, which would hold back the other backups. */
+export const COPIES_MS = 30_000;
+
 /** One snapshot, with all places that have it. */
 export interface Backup {
   name: string;
@@ -50,7 +53,7 @@ export interface FoundBackups {
  */
 export function findBackups(io: CommandIo, request: BackupRequest, copiesMs?: number): Promise<FoundBackups> {
   const { profile, questions, options } = request;
-  return withTransports(profile.hosts, buildConnectOptions(io, questions, io.signal, options), async (opened) => {
+  const search = async (opened: NonNullable<BackupRequest['opened']>) => {
     const hosts = await Promise.all([...opened].map((each) => listOnHost(each, profile, io.signal)));
     const copies = profile.snapshots?.copies && (await findCopies(io, { ...request, opened }, copiesMs));
     const backups = mergeBackups([
@@ -59,7 +62,9 @@ export function findBackups(io: CommandIo, request: BackupRequest, copiesMs?: nu
       ...(await listLocalBackups(io, profile)),
     ]);
     return { backups, hosts, copies };
-  });
+  };
+  if (request.opened) return search(request.opened);
+  return withTransports(profile.hosts, buildConnectOptions(io, questions, io.signal, options), search);
 }
 
 async function findCopies(io: CommandIo, request: BackupRequest, limitMs: number | undefined): Promise<Copies> {

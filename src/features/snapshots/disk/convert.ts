@@ -16,8 +16,11 @@ import type { Action, Plan } from '../../../plan/types.ts';
 import type { LoadedProfile } from '../../../profile/store.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
 import { convergeOverSsh } from '../../../runner/converge.ts';
+import { ClusterState } from '../../../state/cluster.ts';
 import { chooseCopyPath, publishCopy, type Taken } from '../file/copy.ts';
+import { assertOwnData } from '../file/own-data.ts';
 import { explainSnapshotError, inspectSnapshotFile, readFileContent, readFileParts } from '../file/read.ts';
+import { formatRestoreCommand, type RestoreConsents } from '../restore/command-line.ts';
 import type { CopiedData } from './copied-data.ts';
 import { describeLostLog, explainUnread, openDisk } from './read-disk.ts';
 
@@ -25,16 +28,25 @@ export interface Conversion {
   io: CommandIo;
   loaded: LoadedProfile;
   reference: string;
-  options: AccessOptions & { dryRun?: boolean; takeOver?: string[] };
+  options: AccessOptions & RestoreConsents & { dryRun?: boolean };
   run: RunContext;
 }
 
 /** @returns the snapshot's path; undefined if the user declines to install etcd @throws WizardError */
 export async function convertCopiedData(data: CopiedData, conversion: Conversion): Promise<string | undefined> {
-  const { loaded, run } = conversion;
-  await readFileContent(data.database).catch((thrown: unknown) => {
+  const { io, loaded, reference, options, run } = conversion;
+  const { profile } = loaded;
+  const stored = await readFileContent(data.database).catch((thrown: unknown) => {
     throw explainSnapshotError(data.database, thrown);
   });
+  // The snapshot is named after this cluster, so it would be listed as one of its backups.
+  if (!options.otherCluster)
+    await assertOwnData(stored, {
+      profile,
+      state: new ClusterState(io.paths.state, profile.name),
+      path: data.database,
+      command: formatRestoreCommand(reference, data.path, options),
+    });
   const target = { folder: resolve(), folderOption: 'cd', expectedBytes: (await stat(data.database)).size };
   const taken =
     data.files.length === 0
@@ -45,7 +57,7 @@ export async function convertCopiedData(data: CopiedData, conversion: Conversion
   const { mtime } = await stat(data.database);
   const file = await publishCopy(
     copy,
-    formatSnapshotName(loaded.profile.name, mtime, content.revision, copy.checksum),
+    formatSnapshotName(profile.name, mtime, content.revision, copy.checksum),
     target,
   );
   let loss = t`It has every write that this member had recorded as committed. The very last ones may be missing.`;

@@ -10,6 +10,8 @@ import type { Profile } from '../../../profile/schema.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 
 export interface CopiedData {
+  /** What the user named. */
+  path: string;
   database: string;
   /** With its log and etcd's other files, by their names in a data directory. Empty if there is no log. */
   files: { name: string; path: string; size: number }[];
@@ -38,19 +40,19 @@ export async function findCopiedData(path: string, profile: Profile): Promise<Co
   if (stats?.isFile()) {
     if (!isDatabaseSize(stats.size)) return undefined;
     // Under another name it may be a snapshot that was cut off, which the usual check reports.
-    return basename(path) === 'db' ? describe(path, []) : undefined;
+    return basename(path) === 'db' ? describe(path, path, []) : undefined;
   }
   if (!stats?.isDirectory()) return undefined;
   const layouts = profile.hosts.map(({ name }) => getLayout(profile, { name }));
   const logs = layouts.flatMap(({ walDir }) => (walDir === undefined ? [] : join(path, walDir)));
   for (const folder of ['.', 'member', ...layouts.map(({ dataDir }) => join(dataDir, 'member'))]) {
     const database = join(path, folder, 'snap', 'db');
-    if (await findFile(database)) return describe(database, logs);
+    if (await findFile(database)) return describe(path, database, logs);
   }
   return undefined;
 }
 
-async function describe(database: string, logs: readonly string[]): Promise<CopiedData> {
+async function describe(path: string, database: string, logs: readonly string[]): Promise<CopiedData> {
   const list = async (folder: string, as: string, pattern: RegExp) => {
     const names = (await readdir(folder).catch((): string[] => [])).filter((name) => pattern.test(name));
     const paths = names.map((name) => ({ name: `member/${as}/${name}`, path: join(folder, name) }));
@@ -59,5 +61,9 @@ async function describe(database: string, logs: readonly string[]): Promise<Copi
   const folder = dirname(database);
   const all = await Promise.all([join(folder, '../wal'), ...logs].map((each) => list(each, 'wal', /^[\da-f-]+\.wal$/)));
   const log = all.find(({ length }) => length > 0);
-  return { database, files: log ? [...log, ...(await list(folder, 'snap', /^(?:db|[\da-f-]+\.snap(?:\.db)?)$/))] : [] };
+  return {
+    path,
+    database,
+    files: log ? [...log, ...(await list(folder, 'snap', /^(?:db|[\da-f-]+\.snap(?:\.db)?)$/))] : [],
+  };
 }

@@ -5,7 +5,7 @@ import type { Transport } from '../../../hosts/transport.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 import type { Target } from '../file/copy.ts';
-import { explainUnread, NoDataError, type OpenDisk, openDisk } from './read-disk.ts';
+import { explainUnread, NoDataError, NoSpaceError, type OpenDisk, openDisk } from './read-disk.ts';
 
 interface DiskSearch extends Omit<Target, 'expectedBytes'> {
   profile: Profile;
@@ -15,9 +15,15 @@ interface DiskSearch extends Omit<Target, 'expectedBytes'> {
 }
 
 export interface UnreadDisk {
+  host: string;
   /** A sentence that names the host. */
   reason: string;
-  mayHaveData: boolean;
+  problem: 'no-data' | 'no-space' | 'unreadable';
+}
+
+function classifyProblem(thrown: unknown): UnreadDisk['problem'] {
+  if (thrown instanceof NoDataError) return 'no-data';
+  return thrown instanceof NoSpaceError ? 'no-space' : 'unreadable';
 }
 
 /** @returns the disk that is furthest ahead, still open, and those that could not be read */
@@ -43,8 +49,8 @@ export async function openFurthestDisk(
   try {
     const unread = results.flatMap((result, index) => {
       if (result.status === 'fulfilled') return [];
-      const reason = explainUnread(transports[index]?.host ?? '', result.reason);
-      return { reason, mayHaveData: !(result.reason instanceof NoDataError) };
+      const host = transports[index]?.host ?? '';
+      return { host, reason: explainUnread(host, result.reason), problem: classifyProblem(result.reason) };
     });
     return { disk: best?.disk, unread };
   } catch (thrown) {

@@ -4,7 +4,7 @@
 ## Input: the login of read-login.sh. Then, with $5, a tar archive of `member/`; without, the line `send` if the snapshot is wanted.
 ## Standard output is the snapshot alone. Standard error has `@status JSON`, `@hash 0 JSON`, and on a failure `@! REASON`.
 ## With `@without-log REASON`, the log was unusable, and the output is the database without a checksum.
-## Exits: 72 there is no data.
+## Exits: 72 there is no data, 73 there is no room for a copy.
 . ../file/read-login.sh
 set -u
 umask 077
@@ -13,10 +13,11 @@ LC_ALL=C; export LC_ALL
 . ../../../hosts/scripts/enter.sh
 . ./lone-member.sh
 name=$1 data=$2 wal=$3 programs=$4 uploaded=$5 work=.etcd-wizard-disk.$$; shift 5
+# fail REASON [STATUS]
 fail() {
   [ ! -s log ] || tail -n 3 log >&2
   printf '%s\n' "@! $1" >&2
-  exit 70
+  exit "${2:-70}"
 }
 # A power cut can damage the log and spare the database. A restored copy of it gets a new log.
 log_problem=
@@ -38,7 +39,7 @@ for folder in "$@"; do
   there=$(free "$folder")
   if [ -d "$folder" ] && [ -w "$folder" ] && [ "${there:-0}" -gt "$needed" ]; then root=$folder; break; fi
 done
-[ -n "$root" ] || fail "a copy of its data needs $((needed / 1024)) MiB free in $1"
+[ -n "$root" ] || fail "a copy of its data needs $((needed / 1024)) MiB free in $1" 73
 enter "$root"
 # Leftovers of a power cut.
 for left in ./.etcd-wizard-disk.*; do

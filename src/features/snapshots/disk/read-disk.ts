@@ -20,11 +20,15 @@ import READ_DISK from './read-disk.sh';
 /** Gigabytes from the SD card of a Pi. */
 const READ_MS = 3 * 60 * 60_000;
 const NO_DATA = 72;
+const NO_SPACE = 73;
 const WITHOUT_LOG = '@without-log ';
 const MAX_REASON_LENGTH = 200;
 
 /** A reinstalled host, as opposed to one whose data cannot be read. */
 export class NoDataError extends WizardError {}
+
+/** The host has no room for a copy of its data. */
+export class NoSpaceError extends WizardError {}
 
 export interface DiskSource {
   transport: Transport;
@@ -67,7 +71,7 @@ export const describeLostLog = (logProblem: string): string[] => [
   t`Reason: ${logProblem}`,
 ];
 
-export function listDiskArguments(profile: Profile, { host: name, init }: Transport): [string, string, string, string] {
+function listDiskArguments(profile: Profile, { host: name, init }: Transport): [string, string, string, string] {
   const { dataDir, walDir = '' } = getLayout(profile, { name, init });
   const { program } = profile.etcd;
   return [name, dataDir, walDir, program === undefined ? '' : posix.dirname(program)];
@@ -130,6 +134,7 @@ export async function openDisk(
     if (code === 0) return lines;
     if (code === NO_DATA) throw new NoDataError('unsupported', t`it has no data`);
     const reason = lines.findLast((line) => line.startsWith('@! '))?.slice(3) ?? t`the check ended early`;
+    if (code === NO_SPACE) throw new NoSpaceError('unsupported', reason);
     const evidence = lines.filter((line) => !line.startsWith('@')).slice(-3);
     throw new WizardError('unsupported', reason, { evidence });
   };

@@ -3,14 +3,13 @@
 import { rm } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { WizardError } from '../../../base/errors.ts';
+import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
 import { unique } from '../../../base/unique.ts';
-import type { ConvergeOptions } from '../../../engine/options.ts';
-import { requireMemberAccess } from '../../../engine/verify/run.ts';
 import { BoltError } from '../../../etcd/bolt.ts';
 import { listMembers } from '../../../etcd/members.ts';
-import { formatSnapshotName } from '../../../etcd/snapshot-file.ts';
+import { formatSnapshotName, type SnapshotContent } from '../../../etcd/snapshot-file.ts';
 import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
 import { EndpointError } from '../../../etcd-client/failure.ts';
 import type { MemberHealth } from '../../../health/types.ts';
@@ -21,7 +20,6 @@ import type { TlsCredentials } from '../../../pki/types.ts';
 import type { Emit } from '../../../plan/events.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { getLayout } from '../../../runtimes/index.ts';
-import { readMemberAccess } from '../../../state/cluster.ts';
 import { formatBytes } from '../../../terminal/units.ts';
 import { openFurthestDisk, type UnreadDisk } from '../disk/furthest.ts';
 import { type Check, type CheckPlace, checkSnapshot, readHash } from './check.ts';
@@ -52,8 +50,7 @@ export interface SavedSnapshot extends Pick<Taken, 'logProblem'> {
   revision: number;
   /** All changes that were acknowledged before this moment are in it. */
   at: Date;
-  /** Hexadecimal, of the members in it. */
-  memberIds: string[];
+  members: SnapshotContent['members'];
   member: string;
   /** Without a quorum other members may know of later changes. */
   hasQuorum: boolean;
@@ -103,9 +100,8 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
     const file = await publishCopy(copy, fileName, place);
     const { bytes, checksum } = copy;
     const { revision, members: held } = content;
-    const memberIds = held.map(({ id }) => id);
     const source = { member: name, hasQuorum, isFromDisk, logProblem, unread };
-    return { file, bytes, checksum, revision, at, memberIds, ...source, check };
+    return { file, bytes, checksum, revision, at, members: held, ...source, check };
   } catch (thrown) {
     await rm(copy.path, { force: true });
     throw thrown;
@@ -133,7 +129,9 @@ async function takeFromBest(
   const source = chooseSource(members);
   const served = source && target && (await takeFromMember(options, target, source, report));
   if (served?.hasQuorum) return served;
-  const isSilent = ({ host }: Transport) => !members.some(({ name, up }) => name === host && up);
+  // A learner answers, but refuses to send a snapshot.
+  const isSilent = ({ host }: Transport) =>
+    !members.some(({ name, up, role }) => name === host && up && role !== 'learner');
   const silent = [...transports.values()].filter(isSilent);
   for (const { host } of silent) report(host, t`reading a copy of the data`, 0);
   let best = served;
@@ -143,7 +141,7 @@ async function takeFromBest(
       best = { ...(await disk.save()), name: disk.host, version: disk.version, hasQuorum: false, isFromDisk: true };
     else await disk?.close();
     if (best === undefined) throw createSilentError(options, members, unread);
-    return { ...best, unread: unread.filter(({ mayHaveData }) => mayHaveData).map(({ reason }) => reason) };
+    return { ...best, unread: unread.filter(({ problem }) => problem !== 'no-data').map(({ reason }) => reason) };
   } finally {
     if (served && (best !== served || options.signal.aborted)) await rm(served.copy.path, { force: true });
   }
@@ -222,18 +220,23 @@ function createSilentError(
   unread: readonly UnreadDisk[],
 ): WizardError {
   const reasons = unread.map(({ reason }) => reason);
-  // The doctor would only lead back to these disks.
-  const next = unread.some(({ mayHaveData }) => mayHaveData)
-    ? [
-        t`If the data is damaged, restore a backup. To list the backups:`,
-        `etcd-wizard snapshot list ${quote(profileName)}`,
-      ]
-    : [t`Diagnose the problem:`, `etcd-wizard doctor ${quote(profileName)}`];
   const unreached = members.filter(({ name }) => !transports.has(name));
   return new WizardError('quorum', t`Cannot take a snapshot: no member of ${profile.name} is responding.`, {
     why: [...unreached.map(({ name, sample }) => `${name}: ${sample.error ?? t`no response`}.`), ...reasons].join(' '),
-    next,
+    next: adviseOnUnreadDisks(unread, quote(profileName)),
   });
+}
+
+function adviseOnUnreadDisks(unread: readonly UnreadDisk[], profileArg: string): string[] {
+  const full = unread.flatMap(({ host, problem }) => (problem === 'no-space' ? host : []));
+  if (full.length > 0) return [t`Free up that much space on ${formatList(full)}, then run the same command again.`];
+  // The doctor would only lead back to these disks.
+  if (unread.some(({ problem }) => problem !== 'no-data'))
+    return [
+      t`If the data is damaged, restore a backup. To list the backups:`,
+      `etcd-wizard snapshot list ${profileArg}`,
+    ];
+  return [t`Diagnose the problem:`, `etcd-wizard doctor ${profileArg}`];
 }
 
 const createDifferenceError = ({ profileName }: SaveOptions, member: string): WizardError =>
@@ -252,32 +255,4 @@ function explain(thrown: unknown, { signal, profileName }: SaveOptions, member: 
     next: [t`Run the same command again, or diagnose the problem:`, `etcd-wizard health ${quote(profileName)}`],
     cause: thrown,
   });
-}
-
-/** Saves the data into a folder, records whose it is, and reports the file. @throws WizardError */
-export async function takeSnapshot(
-  run: Pick<ConvergeOptions, 'profile' | 'profileName' | 'state' | 'emit' | 'signal'>,
-  transports: ReadonlyMap<string, Transport>,
-  place: { folder: string; folderOption: string },
-): Promise<SavedSnapshot> {
-  const { profile, state, emit } = run;
-  const { credentials, plain = false } = (await readMemberAccess(profile, state)) ?? {};
-  // Without a client certificate, only the disks of a known cluster are left.
-  const { bootstrappedAt, resolved } = await state.read();
-  if (bootstrappedAt === undefined) await requireMemberAccess(profile, state);
-  const token = profile.etcd.token ?? resolved?.token;
-  const saved = await saveSnapshot({ ...run, credentials, plain, token, ...place, transports });
-  await state.saveMemberIds(saved.memberIds);
-  emit({
-    type: 'snapshot',
-    file: saved.file,
-    cluster: profile.name,
-    member: saved.member,
-    revision: saved.revision,
-    at: saved.at.toISOString(),
-    bytes: saved.bytes,
-    sha256: saved.checksum,
-    verified: !Array.isArray(saved.check) && saved.check.result === 'equal',
-  });
-  return saved;
 }

@@ -6,18 +6,14 @@ import { getTransport } from '../../../engine/apply/context.ts';
 import { MOVE_MS } from '../../../engine/apply/host-actions.ts';
 import { runScript } from '../../../engine/apply/run-script.ts';
 import type { ApplyContext, ConvergeOptions, Operation } from '../../../engine/options.ts';
-import { listMembers } from '../../../etcd/members.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
 import type { RestoreRecord } from '../../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../../plan/types.ts';
 import { getLayout } from '../../../runtimes/index.ts';
-import { type LostHost, recordLostHosts } from '../../../state/lost-hosts.ts';
+import { recordLostHosts } from '../../../state/lost-hosts.ts';
 import { formatBytes } from '../../../terminal/units.ts';
 import type { ProgramKeys } from '../../handoff/connect/program.ts';
-import { listDiskArguments } from '../disk/read-disk.ts';
-import { createRootLogin } from '../file/check.ts';
 import type { SnapshotFile } from '../file/read.ts';
-import KEEP_DATA from './keep-data.sh';
 import PLACE_DATA from './place-data.sh';
 import { planRestore, type RestoreInput } from './plan.ts';
 import { readUpload, type Upload } from './programs.ts';
@@ -28,8 +24,6 @@ export interface RestoreRequest extends RestoreInput, RestoreRecord, Upload {
   programKeys?: ProgramKeys;
   /** The hexadecimal IDs of the members in the snapshot. */
   memberIds: string[];
-  /** Former members that take no part. */
-  leftOut?: LostHost[];
   /** The cluster served clients when the file was checked. */
   isServing?: boolean;
 }
@@ -50,8 +44,7 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
   },
   plan: planRestore(restore),
   steps: {
-    'snapshot-restore': (context, action) =>
-      restore.keepsCluster ? keepData(context, action) : restoreData(context, action, restore),
+    'snapshot-restore': (context, action) => restoreData(context, action, restore),
     'snapshot-place': placeData,
   },
   begin: ({ state }) => state.saveRestore(restore),
@@ -115,19 +108,6 @@ async function restoreData(
     input: () => readUpload(upload, report),
     timeoutMs: RESTORE_MS,
     step: t`restore the snapshot`,
-    what: t`the new data could not be created. The current data is untouched`,
-    explain,
-  });
-}
-
-async function keepData(context: ApplyContext, { host, folder, token }: ActionOf<'snapshot-restore'>): Promise<void> {
-  const { profile } = context;
-  const { peerUrl = '' } = listMembers(profile).find(({ name }) => name === host) ?? {};
-  await runScript(context, host, KEEP_DATA, {
-    args: [...listDiskArguments(profile, getTransport(context, host)), folder, token, peerUrl],
-    input: await createRootLogin(),
-    timeoutMs: RESTORE_MS,
-    step: t`read a copy of the data`,
     what: t`the new data could not be created. The current data is untouched`,
     explain,
   });

@@ -7,7 +7,7 @@ import { posix } from 'node:path';
 import { formatCount, formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quoteAll } from '../../../base/quote.ts';
-import { listMembers } from '../../../etcd/members.ts';
+import { getQuorum, listMembers } from '../../../etcd/members.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
 import { canBumpRevision } from '../../../etcd/versions.ts';
 import { planAction } from '../../../plan/action.ts';
@@ -16,6 +16,7 @@ import type { OperationPlan } from '../../../plan/operation.ts';
 import type { Action, ActionKind } from '../../../plan/types.ts';
 import type { ClusterView, HostView } from '../../../plan/view.ts';
 import { getRestoredMark, getRestoreFolder } from '../../../runtimes/layout.ts';
+import type { LostHost } from '../../../state/lost-hosts.ts';
 import type { RevisionUse } from '../../handoff/connect/program.ts';
 import { checkRevocations, type SnapshotRevocations } from './check-revocations.ts';
 import { checkStorageVersion } from './check-version.ts';
@@ -42,8 +43,10 @@ export interface RestoreInput {
   storageVersion?: string;
   /** Absent if the user chose to skip them. */
   revocations?: SnapshotRevocations;
-  /** The only member continues with a copy of its own data, so the cluster keeps its ID and its revisions. */
-  keepsCluster?: true;
+  /** Former members that take no part. */
+  leftOut?: LostHost[];
+  /** How many members the cluster had, including those that are left out. */
+  formerSize?: number;
   /** The user has typed the cluster's name, so its present data may be replaced. */
   isConfirmed: boolean;
   /** The running cluster's revision. */
@@ -56,6 +59,7 @@ export const planRestore = (restore: RestoreInput): OperationPlan => ({
   check: (cluster) => [
     checkStorageVersion(cluster, restore.storageVersion, restore.command),
     describe(cluster, restore),
+    warnOfSecondCluster(restore),
     restore.revocations && checkRevocations(cluster, restore.revocations, restore.command),
   ],
   arrange: (cluster, actions) => ({ actions: arrange(cluster, restore, actions) }),
@@ -106,19 +110,14 @@ function planData({ input: { profile } }: ClusterView, view: HostView, restore: 
     ...(isBumped ? ['--bump-revision', String(BUMP), '--mark-compacted'] : []),
   ];
   const data = posix.join(folder, 'data');
-  const step = { folder, flags, token: restore.token, round: 0 };
-  if (restore.keepsCluster)
-    return planAction('snapshot-restore', name, {
-      title: t`copy the data, and remove the other members from the copy`,
-      why: t`A removed member that returns is told so, and stops.`,
-      commands: [quoteAll(['etcd', '--force-new-cluster', '--data-dir', data])],
-      ...step,
-    });
   return planAction('snapshot-restore', name, {
     title: t`upload the snapshot and restore it next to the current data`,
     why: t`Each member gets its own name and address in the restored data, and the cluster gets a new token so that former members cannot join.`,
     commands: [quoteAll(['etcdutl', 'snapshot', 'restore', restore.file, '--data-dir', data, ...flags])],
-    ...step,
+    folder,
+    flags,
+    token: restore.token,
+    round: 0,
   });
 }
 
@@ -145,7 +144,7 @@ function describe(cluster: ClusterView, restore: RestoreInput): Findings {
   const { revision, at, present, revisionUse, isConfirmed, command } = restore;
   const moment = at === undefined ? '' : `, ${formatMoment(new Date(at))}`;
   const later = present !== undefined && present > revision ? present - revision : undefined;
-  const old = replaced.filter(({ version = '' }) => restore.keepsCluster || !canBumpRevision(version));
+  const old = replaced.filter(({ version = '' }) => !canBumpRevision(version));
   return [
     serves &&
       !isConfirmed &&
@@ -159,6 +158,12 @@ function describe(cluster: ClusterView, restore: RestoreInput): Findings {
       why: t`Every change acknowledged after that is lost${later === undefined ? '' : t`: ${formatCount(later, 'revision')} so far`}. The current data is moved aside on each host, not deleted.`,
     }),
     restore.programFindings,
+    revisionUse === undefined &&
+      note('watchers-miss-changes', replaced, {
+        what: t`Revisions after ${revision} will be reused, so a program that watches keys can miss new changes without an error.`,
+        why: '',
+        remedy: [t`Restart the programs that watch keys.`],
+      }),
     revisionUse &&
       (old.length === 0
         ? note('revision-bump', replaced, {
@@ -166,11 +171,23 @@ function describe(cluster: ClusterView, restore: RestoreInput): Findings {
             why: t`${revisionUse.program} remembers the revisions it has seen. If they were reused with different content, its controllers would act on stale data.`,
           })
         : warn('revision-repeats', old, {
-            what: restore.keepsCluster
-              ? t`If writes were lost, revisions that ${revisionUse.program} has seen will be reused.`
-              : t`etcd on ${formatList(old)} is too old to bump the revision, so revisions that ${revisionUse.program} has seen will be reused.`,
+            what: t`etcd on ${formatList(old)} is too old to bump the revision, so revisions that ${revisionUse.program} has seen will be reused.`,
             why: t`Its controllers would act on stale data until they are restarted.`,
             remedy: [revisionUse.restart],
           })),
   ];
+}
+
+/** Former members keep their data and still trust each other. Nothing can stop them while their hosts are out of reach. */
+function warnOfSecondCluster({ leftOut = [], formerSize }: RestoreInput): Findings {
+  if (formerSize === undefined || leftOut.length < getQuorum(formerSize)) return [];
+  const names = formatList(leftOut);
+  return warn('second-cluster', [], {
+    what: t`If ${names} start again with their old disks, they form a second cluster.`,
+    why: t`It has the old data and accepts writes that this cluster never sees.`,
+    remedy: [
+      t`Remove ${names} from every client’s endpoints. If one of them returns, run the doctor: it offers to stop the old member.`,
+    ],
+    isLoss: true,
+  });
 }

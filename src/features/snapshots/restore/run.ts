@@ -4,18 +4,14 @@ import { randomBytes } from 'node:crypto';
 import { basename, resolve } from 'node:path';
 import { cleanLine } from '../../../base/clean.ts';
 import { EXIT, WizardError } from '../../../base/errors.ts';
-import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quoteAll } from '../../../base/quote.ts';
-import { hasKnownMember } from '../../../etcd/member-id.ts';
-import { formatMemberId, listMembers } from '../../../etcd/members.ts';
+import { unique, uniqueBy } from '../../../base/unique.ts';
 import { formatMoment, parseSnapshotName, type SnapshotContent } from '../../../etcd/snapshot-file.ts';
-import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { createInteraction, runWithFrontend } from '../../../frontends/run.ts';
 import { DECLINED } from '../../../frontends/run-types.ts';
 import { stripBrackets } from '../../../pki/hostname.ts';
-import type { ControllerState } from '../../../plan/controller-state.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
 import type { Plan } from '../../../plan/types.ts';
 import type { Profile } from '../../../profile/schema.ts';
@@ -23,24 +19,22 @@ import { type LoadedProfile, openProfile } from '../../../profile/store.ts';
 import { canAsk } from '../../../runner/confirm.ts';
 import { loadSecretFiles } from '../../../runner/converge.ts';
 import { type OperationRequest, runRequest } from '../../../runner/run.ts';
-import { ClusterState, readMemberAccess } from '../../../state/cluster.ts';
+import { ClusterState } from '../../../state/cluster.ts';
 import type { LostHost } from '../../../state/lost-hosts.ts';
 import { expandHome } from '../../../state/paths.ts';
 import { fetchBackup } from '../backups/fetch.ts';
 import type { CopyReadOptions } from '../copies/read.ts';
 import { convertCopiedData } from '../disk/convert.ts';
 import { findCopiedData } from '../disk/copied-data.ts';
+import { askCluster, assertOwnData } from '../file/own-data.ts';
 import { inspectSnapshotFile, readSnapshotFile } from '../file/read.ts';
+import { formatRestoreCommand, type RestoreConsents } from './command-line.ts';
 import { createRestore, type RestoreRequest } from './operation.ts';
 import { prepareSnapshot } from './programs.ts';
 import { readRevocations } from './revocations.ts';
 
-export interface RestoreOptions extends CopyReadOptions {
+export interface RestoreOptions extends CopyReadOptions, RestoreConsents {
   dryRun?: boolean;
-  over?: string;
-  otherCluster?: boolean;
-  skipRevocations?: boolean;
-  takeOver?: string[];
 }
 
 /** @returns as `replay`, with `--dry-run` as `plan`. @throws WizardError */
@@ -137,18 +131,21 @@ export async function prepareRestore(
     revision: found.revision,
     storageVersion: found.storageVersion,
     ...(at !== undefined && { at }),
-    token: interrupted?.token ?? `${profile.name}-${randomBytes(4).toString('hex')}`,
+    token: interrupted?.token ?? createToken(profile),
     begunAt: interrupted?.begunAt ?? Date.now(),
     ...(!options.skipRevocations && { revocations: await readRevocations(path, known, io.signal) }),
     ...(found.limitsClients && { limitsClients: true }),
     // An interrupted restore, of any snapshot, may have moved the data aside.
     ...(known.restore?.exchanges && { exchanges: true }),
     leftOut: options.otherCluster ? [] : listLeftOut(found, profile),
+    formerSize: unique(found.members.map(({ name }) => name)).length,
     isConfirmed: over !== undefined || interrupted !== undefined,
     ...(interrupted === undefined && (await readPresent(profile, state))),
     command,
   };
 }
+
+export const createToken = ({ name }: Profile): string => `${name}-${randomBytes(4).toString('hex')}`;
 
 /** The quick checks that the app runs before it starts a restore. @throws WizardError as a restore does */
 export async function checkSnapshot(io: CommandIo, name: string, file: string): Promise<void> {
@@ -178,45 +175,15 @@ async function openSnapshot<File extends SnapshotContent>(
   { profile }: LoadedProfile,
   reference: string,
   file: string,
-  { over, otherCluster = false, skipRevocations = false, takeOver = [] }: RestoreOptions,
+  options: RestoreOptions,
   read: (path: string) => Promise<File>,
 ) {
   const path = locate(io, file);
   const found = await read(path);
   const state = new ClusterState(io.paths.state, profile.name);
-  const command = quoteAll([
-    ...['etcd-wizard', 'snapshot', 'restore', reference, path],
-    ...(over === undefined ? [] : ['--over', over]),
-    ...(otherCluster ? ['--other-cluster'] : []),
-    ...(skipRevocations ? ['--skip-revocations'] : []),
-    ...takeOver.flatMap((host) => ['--take-over', host]),
-  ]);
-  const known = await state.read();
-  if (known.bootstrappedAt !== undefined && !otherCluster && !(await isOfCluster(found, profile, state, known)))
-    throw new WizardError(
-      'bad-input',
-      t`According to this computer’s records, ${path} is not a snapshot of ${profile.name}.`,
-      {
-        why: t`None of its members${found.members.length > 0 ? ` (${formatList(found.members)})` : ''} is known to have belonged to ${profile.name}, regardless of their names. A cluster rebuilt on the same hosts counts as a different cluster.`,
-        next: [t`If it is the right snapshot anyway:`, `${command} --other-cluster`],
-      },
-    );
-  return { path, found, state, known, command };
-}
-
-/** Asks the cluster if neither recorded member ids nor the token match: older state folders have no member ids. */
-async function isOfCluster(
-  { members }: SnapshotContent,
-  profile: Profile,
-  state: ClusterState,
-  { memberIds: ids = [], resolved }: ControllerState,
-): Promise<boolean> {
-  if (hasKnownMember(members, { ids, token: profile.etcd.token ?? resolved?.token })) return true;
-  const present = await askCluster(profile, state, (client) => client.members());
-  return hasKnownMember(members, {
-    ids: present?.members.map(({ id }) => formatMemberId(id)) ?? [],
-    token: undefined,
-  });
+  const command = formatRestoreCommand(reference, path, options);
+  if (!options.otherCluster) await assertOwnData(found, { profile, state, path, command });
+  return { path, found, state, known: await state.read(), command };
 }
 
 /** Whether the cluster is serving, and its revision, by a direct connection. The plan checks again through the hosts. */
@@ -228,40 +195,27 @@ async function readPresent(
   return present === undefined ? {} : { isServing: true, present };
 }
 
-/** @returns undefined without an answer */
-async function askCluster<T>(
-  profile: Profile,
-  state: ClusterState,
-  ask: (client: EndpointClient) => Promise<T>,
-): Promise<T | undefined> {
-  const access = await readMemberAccess(profile, state);
-  if (access === undefined) return undefined;
-  const { askWithQuorum } = await import('../../../health/wait.ts');
-  const { EndpointError } = await import('../../../etcd-client/failure.ts');
-  try {
-    return await askWithQuorum({ members: listMembers(profile), ...access }, ask);
-  } catch (thrown) {
-    if (thrown instanceof EndpointError) return undefined;
-    throw thrown;
-  }
-}
-
 const describeLoss = (name: string, { revision, at }: RestoreRequest): string =>
   t`${name} is working. A restore resets its data to revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}: every later change is lost.`;
 
 /** Members in the snapshot that the profile no longer has. */
 function listLeftOut({ members }: SnapshotContent, { hosts }: Profile): LostHost[] {
-  return members.flatMap(({ name, peerUrls: [url = ''] }) => {
+  // A restore with etcd 3.4 leaves the earlier members in the database, under the same names.
+  return uniqueBy(members, ({ name }) => name).flatMap(({ name, peerUrls: [url = ''] }) => {
     const address = URL.canParse(url) ? stripBrackets(new URL(url).hostname) : undefined;
     return address === undefined || hosts.some((host) => host.name === name) ? [] : { name, address };
   });
 }
 
+const RESTART_FINDINGS = ['revision-repeats', 'watchers-miss-changes'];
+
 export function listNextSteps({ actions, findings }: Plan): string[] {
-  const restarts = findings.find(({ id }) => id === 'revision-repeats')?.remedy ?? [];
-  if (!actions.some(({ kind }) => kind === 'move-aside')) return restarts;
-  return [
-    t`Any data that a host had is next to the new data, in a directory with ".before-" in its name. Delete it when you no longer need it.`,
-    ...restarts,
-  ];
+  const lines: string[] = [];
+  const split = findings.find(({ id }) => id === 'second-cluster');
+  if (split !== undefined) lines.push(`▲ ${split.what} ${split.why}`, ...split.remedy);
+  if (actions.some(({ kind }) => kind === 'move-aside'))
+    lines.push(
+      t`Any data that a host had is next to the new data, in a directory with ".before-" in its name. Delete it when you no longer need it.`,
+    );
+  return [...lines, ...findings.flatMap(({ id, remedy }) => (RESTART_FINDINGS.includes(id) ? remedy : []))];
 }

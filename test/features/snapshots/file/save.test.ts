@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { EndpointClient } from '../../../../src/etcd-client/endpoint.ts';
 import { EndpointError } from '../../../../src/etcd-client/failure.ts';
-import { takeSnapshot } from '../../../../src/features/snapshots/file/save.ts';
+import { takeSnapshot } from '../../../../src/features/snapshots/file/take.ts';
 import PROBE_TOOLS from '../../../../src/hosts/scripts/probe-tools.sh';
 import type { RunEvent } from '../../../../src/plan/events.ts';
 import { settle } from '../../../engine/outcome.ts';

@@ -1,0 +1,62 @@
+/** Finds a rescue that was interrupted after it began to stop members. Their data may already lie aside. */
+
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { getQuorum } from '../../etcd/members.ts';
+import { parseSnapshotName } from '../../etcd/snapshot-file.ts';
+import type { RescueRecord, RestoreRecord } from '../../plan/controller-state.ts';
+import { readIfExists } from '../../state/files.ts';
+import { getRescueFolder } from '../snapshots/backups/find.ts';
+import type { Rescue } from './context.ts';
+
+export interface Interrupted extends RescueRecord {
+  /** Epoch milliseconds. */
+  begunAt: number;
+  /** Release 1.4.0 prepared this data without a restore, so it must not be used as it is. */
+  startsOver?: boolean;
+}
+
+/** Release 1.4.0 recorded only the command. */
+const isRescue = ({ rescue, command }: RestoreRecord): boolean =>
+  rescue !== undefined || command.startsWith('etcd-wizard rescue ');
+
+/** @throws WizardError `preflight` during an ordinary restore */
+export async function findInterrupted(rescue: Rescue): Promise<Interrupted | undefined> {
+  const { restore } = await rescue.state.read();
+  if (!restore?.exchanges) return undefined;
+  if (restore.rescue) return { ...restore.rescue, begunAt: restore.begunAt };
+  const migrated = isRescue(restore) ? await migrateRecord(rescue, restore) : undefined;
+  if (migrated !== undefined) return migrated;
+  throw new WizardError('preflight', t`A snapshot restore has not finished.`, {
+    next: [t`To continue:`, restore.command],
+  });
+}
+
+/** Lets the other commands repair the cluster again. A rescue whose data is already in use is finished by a replay. */
+export async function dropRecord({ state, options }: Rescue): Promise<void> {
+  const { restore, resolved } = await state.read();
+  if (restore === undefined || !isRescue(restore) || options.dryRun) return;
+  if (restore.exchanges || restore.token !== resolved?.token) await state.saveRestore(undefined);
+}
+
+/** Release 1.4.0 kept the lost hosts in its command, the survivor in the snapshot's name, and a damaged log in a file beside it. */
+async function migrateRecord(
+  { io, loaded: { profile } }: Rescue,
+  { command, begunAt }: RestoreRecord,
+): Promise<Interrupted | undefined> {
+  const folder = getRescueFolder(io, profile.name);
+  const snapshots = (await readdir(folder).catch((): string[] => [])).flatMap((name) => {
+    const parsed = parseSnapshotName(name);
+    return parsed ? { ...parsed, name } : [];
+  });
+  const [latest] = snapshots.toSorted((a, b) => b.at.getTime() - a.at.getTime());
+  if (latest === undefined) return undefined;
+  const gone = profile.hosts.flatMap(({ name }) => (`${command} `.includes(` --without ${name} `) ? name : []));
+  const survivor = latest.cluster.slice(profile.name.length + 1);
+  const file = join(folder, latest.name);
+  const logProblem = await readIfExists(`${file}.without-log`);
+  const startsOver = gone.length >= getQuorum(profile.hosts.length) && logProblem === undefined;
+  return { gone, survivors: [survivor], survivor, file, logProblem, begunAt, startsOver };
+}

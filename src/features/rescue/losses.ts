@@ -1,0 +1,47 @@
+/** What a rescue's plan says in addition to a restore's. Pure. */
+
+import { basename } from 'node:path';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { type Findings, warn } from '../../plan/finding.ts';
+import type { Salvage } from './salvage.ts';
+
+export function describeLosses({ record, answering, findings }: Salvage): Findings {
+  const { gone, survivor, file, survivorRevision, logProblem } = record;
+  const unread = [
+    ...(record.unread ?? []),
+    ...(answering.length > 0 ? [t`etcd may be running on ${formatList(answering)}.`] : []),
+  ];
+  return [
+    gone.length > 0 &&
+      warn('hosts-left-out', [], {
+        what: t`${formatList(gone)} will be removed from the cluster and the profile.`,
+        why: t`If these hosts are only off, decline and turn them on: no data is lost that way.`,
+        isLoss: true,
+      }),
+    survivorRevision === undefined
+      ? warn('last-writes', [], {
+          what: t`Writes that ${survivor} had not recorded as committed are lost.`,
+          why: t`These are the very last ones, and all that the others accepted while ${survivor} was down or cut off.`,
+          isLoss: true,
+        })
+      : warn('backup-ahead', [], {
+          what: t`A backup is newer than the data on ${survivor}, so the rescue restores it. Writes after that backup are lost.`,
+          why: t`The data on ${survivor} ends at revision ${survivorRevision}. The backup is ${basename(file)}.`,
+          isLoss: true,
+        }),
+    logProblem !== undefined &&
+      warn('log-unusable', [], {
+        what: t`etcd could not use the member’s log, so writes that were only in the log are missing.`,
+        why: t`Reason: ${logProblem}`,
+        isLoss: true,
+      }),
+    unread.length > 0 &&
+      warn('data-unread', [], {
+        what: t`Another member’s data could not be read, and may be newer.`,
+        why: unread.join(' '),
+        isLoss: true,
+      }),
+    findings,
+  ];
+}

@@ -1,0 +1,109 @@
+/** Looks for a backup that is further ahead than the survivor, which may have been down for a while unnoticed. */
+
+import { rm } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { asWizardError, type WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { hasKnownMember } from '../../etcd/member-id.ts';
+import type { SnapshotContent } from '../../etcd/snapshot-file.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import { type Findings, warn } from '../../plan/finding.ts';
+import { fetchBackup } from '../snapshots/backups/fetch.ts';
+import { type Backup, COPIES_MS, findBackups } from '../snapshots/backups/find.ts';
+import { getToken } from '../snapshots/file/own-data.ts';
+import { inspectSnapshotFile } from '../snapshots/file/read.ts';
+import { formatRestoreCommand } from '../snapshots/restore/command-line.ts';
+import type { Rescue } from './context.ts';
+
+type Content = Pick<SnapshotContent, 'revision' | 'members'>;
+
+export interface BackupSearch {
+  /** The path of the backup that is furthest ahead, if any is. */
+  file: string | undefined;
+  /** Backups that may be ahead, but are not used. */
+  findings: Findings;
+}
+
+/** @param own the survivor's data @throws WizardError `interrupted` */
+export async function findNewerBackup(
+  rescue: Rescue,
+  opened: ReadonlyMap<string, Transport>,
+  own: Content,
+): Promise<BackupSearch> {
+  const { loaded, options, state, run } = rescue;
+  const { profile } = loaded;
+  const io = { ...rescue.io, signal: run.signal };
+  const request = { profile, options, questions: run.interaction };
+  const { backups, hosts, copies } = await findBackups(io, { ...request, opened }, COPIES_MS);
+  const token = getToken(profile, await state.read());
+  const download = (name: string) =>
+    fetchBackup(io, name, {
+      ...request,
+      profile: { ...profile, hosts: profile.hosts.filter((host) => opened.has(host.name)) },
+      reference: rescue.reference,
+      report: (text) => run.emit({ type: 'note', text, transient: true }),
+    });
+
+  let best: { file?: string; revision: number } = { revision: own.revision };
+  const unused: { backup: Backup; why: string }[] = [];
+  let skipsDownloads = false;
+  for (const backup of backups) {
+    // The name only says which files are worth opening. Their content decides.
+    const isRemote = backup.path === undefined;
+    if (backup.revision <= best.revision || (isRemote && skipsDownloads)) continue;
+    try {
+      const file = resolve(backup.path ?? (await download(backup.name)));
+      const content = await inspectSnapshotFile(file);
+      if (hasSameHistory(content, own, token)) {
+        if (content.revision > best.revision) best = { file, revision: content.revision };
+        continue;
+      }
+      unused.push({ backup, why: t`It seems to be from before a restore, or from another cluster.` });
+      // Backups come newest first, so the remaining ones there are from before that restore, too.
+      if (isRemote) {
+        skipsDownloads = true;
+        await rm(file);
+      }
+    } catch (thrown) {
+      const error = asWizardError(thrown);
+      if (error.code === 'interrupted') throw error;
+      unused.push({ backup, why: formatError(error) });
+    }
+  }
+  const errors = [...hosts, copies].flatMap((place) => place?.error ?? []);
+  const doubtful = unused.find(({ backup }) => backup.revision > best.revision);
+  return {
+    file: best.file,
+    findings: [
+      doubtful && warnOfUnused(rescue, doubtful.backup, doubtful.why),
+      errors.length > 0 && warnOfUnlisted(errors),
+    ],
+  };
+}
+
+/**
+ * Revisions are comparable only between two restores. Each restore has a new token, from which its members' IDs are derived. Plain IDs
+ * are the second choice, because a restore with etcd 3.4 leaves the earlier members in the database.
+ */
+function hasSameHistory(backup: Content, own: Content, token: string | undefined): boolean {
+  const hasFounder = hasKnownMember(own.members, { ids: [], token });
+  return hasKnownMember(backup.members, { ids: hasFounder ? [] : own.members.map(({ id }) => id), token });
+}
+
+const formatError = ({ headline, why }: WizardError): string => [headline, why].filter(Boolean).join(' ');
+
+const warnOfUnused = ({ loaded, reference }: Rescue, { name, path, revision }: Backup, why: string): Findings =>
+  warn('backup-unused', [], {
+    what: t`The backup ${name} has a higher revision (${revision}), but is not used.`,
+    why,
+    remedy: [
+      t`If it has the data that you want, restore it after the rescue:`,
+      formatRestoreCommand(reference, path ?? name, { over: loaded.profile.name }),
+    ],
+  });
+
+const warnOfUnlisted = (errors: readonly WizardError[]): Findings =>
+  warn('backups-unlisted', [], {
+    what: t`Some backups could not be listed, and one of them may be newer.`,
+    why: errors.map(formatError).join(' '),
+  });

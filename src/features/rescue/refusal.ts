@@ -1,0 +1,93 @@
+/** Why a cluster needs no rescue, and the repair that it needs instead. */
+
+import { WizardError } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import type { RescueDecision } from '../../doctor/checks/lost-hosts.ts';
+import { formatOnHost, toRootCommands } from '../../hosts/service-commands.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import { getLayout, selectRuntime } from '../../runtimes/index.ts';
+import type { Layout } from '../../runtimes/layout.ts';
+import type { Runtime } from '../../runtimes/types.ts';
+import { formatCommand } from './command-line.ts';
+import type { Rescue } from './context.ts';
+
+interface Situation extends RescueDecision {
+  transports: ReadonlyMap<string, Transport>;
+  gone: string[];
+  /** Reachable hosts whose member still has its data. */
+  intact: string[];
+  /** Hosts whose data an interrupted rescue has replaced or moved aside. */
+  changed: string[];
+  /** Missing hosts whose etcd does not answer this computer. */
+  outOfReach: string[];
+}
+
+export function createRefusal(rescue: Rescue, situation: Situation): WizardError {
+  const { name } = rescue.loaded.profile;
+  const { verdict, members, gone } = situation;
+  const missing = members.filter((host) => gone.includes(host));
+  const repair = listRepairSteps(rescue, situation);
+  if (verdict === 'has-quorum')
+    return new WizardError('preflight', t`${name} has quorum, so it needs no rescue.`, {
+      why:
+        missing.length > 0
+          ? t`A rescue would leave out ${formatList(missing)}, where etcd is serving clients.`
+          : undefined,
+      next: repair,
+    });
+  const what =
+    missing.length > 0
+      ? t`${formatList(members)} may still form a quorum, so no write needs to be lost.`
+      : t`${formatList(members)} can still form a quorum, so no write needs to be lost.`;
+  return new WizardError('preflight', what, {
+    why: missing.length > 0 ? t`etcd may be running on ${formatList(missing)}.` : undefined,
+    next: [...repair, t`If their data is damaged:`, formatCommand(rescue, gone, { over: name })],
+  });
+}
+
+function listRepairSteps(rescue: Rescue, situation: Situation): string[] {
+  const { verdict, members, intact, changed, outOfReach } = situation;
+  const profileArg = quote(rescue.reference);
+  // The wizard's own repairs have to see the quorum.
+  const hidden = members.filter((host) => outOfReach.includes(host));
+  const stopped = verdict === 'has-quorum' ? intact.filter((host) => !members.includes(host)) : intact;
+  if (hidden.length > 0 && changed.length === 0 && stopped.length > 0)
+    return [
+      t`Only the other hosts can reach ${formatList(hidden)}. Start etcd on ${formatList(stopped)}, so that it rejoins:`,
+      ...formatOnHosts(rescue, situation, stopped, listStartCommands),
+    ];
+  const first =
+    hidden.length > 0 ? [t`First connect this computer to a network that reaches ${formatList(hidden)}.`] : [];
+  if (changed.length === 0) return [...first, t`Repair the members:`, `etcd-wizard doctor ${profileArg} --fix`];
+  return [
+    ...first,
+    t`The interrupted rescue has already set aside the data on ${formatList(changed)}. Stop etcd there, and let it join again:`,
+    // A member that has started with the rescued data is a cluster of its own, which would answer in place of the real one.
+    ...formatOnHosts(rescue, situation, changed, (runtime, layout) => runtime.listStopCommands(layout)),
+    ...changed.map((host) => `etcd-wizard member replace ${profileArg} ${host}`),
+  ];
+}
+
+/** An interrupted rescue has also disabled the service. */
+function listStartCommands(runtime: Runtime, layout: Layout): string[] {
+  const start = runtime.listStartCommands(layout, false);
+  if (runtime.hasAgent || layout.serviceName === undefined) return start;
+  return [runtime.init.enable(layout.serviceName), ...start];
+}
+
+function formatOnHosts(
+  { loaded: { profile } }: Rescue,
+  { transports }: Situation,
+  names: readonly string[],
+  listCommands: (runtime: Runtime, layout: Layout) => string[],
+): string[] {
+  return profile.hosts.flatMap((host) => {
+    const transport = transports.get(host.name);
+    if (transport === undefined || !names.includes(host.name)) return [];
+    const { init } = transport;
+    const commands = listCommands(selectRuntime(profile, init), getLayout(profile, { name: host.name, init }));
+    return formatOnHost(host, toRootCommands(transport, commands), transport);
+  });
+}

@@ -1,0 +1,123 @@
+/** Chooses the data that a rescue restores: the furthest of the survivors' disks and the known backups. */
+
+import { rename, rm } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { WizardError } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import type { RescueRecord } from '../../plan/controller-state.ts';
+import type { Findings } from '../../plan/finding.ts';
+import { buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
+import { withLastSeen } from '../../state/last-seen.ts';
+import { getRescueFolder } from '../snapshots/backups/find.ts';
+import { isOfOtherCluster } from '../snapshots/file/own-data.ts';
+import { readSnapshotFile } from '../snapshots/file/read.ts';
+import type { SavedSnapshot } from '../snapshots/file/save.ts';
+import { captureSnapshot, recordSnapshot } from '../snapshots/file/take.ts';
+import { formatCommand } from './command-line.ts';
+import type { Rescue } from './context.ts';
+import type { Interrupted } from './interrupted.ts';
+import { findNewerBackup } from './newer-backup.ts';
+import { pickOpen, type Survey, surveyHosts } from './survey.ts';
+
+type Transports = ReadonlyMap<string, Transport>;
+
+export interface Salvage {
+  record: RescueRecord;
+  /** Hosts that are left out, although their etcd may be running. */
+  answering: string[];
+  /** Doubts about backups. */
+  findings: Findings;
+  /** This run has written the snapshot. */
+  isNewFile: boolean;
+}
+
+/** @throws WizardError */
+export async function salvageData(rescue: Rescue, interrupted: Interrupted | undefined): Promise<Salvage> {
+  const { io, loaded, options, state, run } = rescue;
+  const { interaction, emit, signal } = run;
+  const connect = {
+    ...buildConnectOptions(io, interaction, signal, options),
+    onState: (host: string, progress: 'connecting' | 'connected' | 'failed', detail: string) =>
+      emit({ type: 'host', host, state: progress, detail }),
+  };
+  const without = [...(options.without ?? []), ...(interrupted?.gone ?? [])];
+  const hosts = withLastSeen(loaded.profile.hosts, await state.read()).filter(({ name }) => !without.includes(name));
+  return withTransports(hosts, connect, async (opened) => {
+    const survey = await surveyHosts(rescue, opened, interrupted);
+    const transports = pickOpen(opened);
+    if (interrupted === undefined) return readSurvivors(rescue, survey, { transports, sources: transports });
+    const { survivor, survivors, startsOver } = interrupted;
+    // The survivor may have accepted writes since release 1.4.0 started it.
+    if (startsOver && survey.withData.includes(survivor)) {
+      const sources = new Map([...transports].filter(([name]) => name === survivor));
+      return readSurvivors(rescue, { ...survey, withData: survivors }, { transports, sources });
+    }
+    return reuseSnapshot(rescue, survey, transports, interrupted);
+  });
+}
+
+async function reuseSnapshot(
+  rescue: Rescue,
+  { gone, answering }: Survey,
+  transports: Transports,
+  { begunAt: _begunAt, startsOver: _startsOver, ...earlier }: Interrupted,
+): Promise<Salvage> {
+  const content = await readSnapshotFile(earlier.file);
+  const { file, findings } = await findNewerBackup(rescue, transports, content);
+  const newer = file !== undefined && { file, survivorRevision: earlier.survivorRevision ?? content.revision };
+  return { record: { ...earlier, gone, ...newer }, answering, findings, isNewFile: false };
+}
+
+/** @param sources the hosts whose data is read */
+async function readSurvivors(
+  rescue: Rescue,
+  { gone, withData, answering }: Survey,
+  { transports, sources }: Record<'transports' | 'sources', Transports>,
+): Promise<Salvage> {
+  const { io, loaded, reference, options, state, run } = rescue;
+  const profile = { ...loaded.profile, hosts: loaded.profile.hosts.filter(({ name }) => sources.has(name)) };
+  const from = { ...run, profile, profileName: reference, state };
+  const folder = getRescueFolder(io, profile.name);
+  const saved = await captureSnapshot(from, sources, { folder, folderOption: 'XDG_STATE_HOME' });
+  const { member: survivor, logProblem, unread } = saved;
+  const record = { gone, survivors: withData, survivor, unread };
+  try {
+    await assertOwnData(rescue, saved, gone);
+    const { file: backup, findings } = await findNewerBackup(rescue, transports, saved);
+    if (backup !== undefined) {
+      const ahead = { file: backup, survivorRevision: saved.revision };
+      return { record: { ...record, ...ahead }, answering, findings, isNewFile: false };
+    }
+    // Named like a scheduled backup, so that the list of backups shows whose data it is.
+    const file = join(folder, basename(saved.file).replace(profile.name, `${profile.name}-${survivor}`));
+    await rename(saved.file, file);
+    if (!options.dryRun) await recordSnapshot(from, { ...saved, file });
+    return { record: { ...record, file, logProblem }, answering, findings, isNewFile: true };
+  } finally {
+    // Left here, a copy that is not used would be listed as the cluster's latest backup.
+    await rm(saved.file, { force: true });
+  }
+}
+
+async function assertOwnData(rescue: Rescue, saved: SavedSnapshot, gone: readonly string[]): Promise<void> {
+  const { loaded, reference, options, state } = rescue;
+  const { name } = loaded.profile;
+  if (options.otherCluster || !isOfOtherCluster(saved, loaded.profile, await state.read())) return;
+  throw new WizardError(
+    'bad-input',
+    t`According to this computer’s records, the data on ${saved.member} is not that of ${name}.`,
+    {
+      host: saved.member,
+      why: t`None of its members (${formatList(saved.members)}) is known to have belonged to ${name}, regardless of their names.`,
+      next: [
+        t`Restore a backup instead. To list the backups:`,
+        `etcd-wizard snapshot list ${quote(reference)}`,
+        t`If it is the right data anyway:`,
+        formatCommand(rescue, gone, { otherCluster: true }),
+      ],
+    },
+  );
+}

@@ -1,0 +1,70 @@
+/** Tells a cluster's own data from another cluster's, by the member IDs in it. */
+
+import { WizardError } from '../../../base/errors.ts';
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { hasKnownMember } from '../../../etcd/member-id.ts';
+import { formatMemberId, listMembers } from '../../../etcd/members.ts';
+import type { SnapshotContent } from '../../../etcd/snapshot-file.ts';
+import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
+import type { ControllerState } from '../../../plan/controller-state.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { type ClusterState, readMemberAccess } from '../../../state/cluster.ts';
+
+type Content = Pick<SnapshotContent, 'members'>;
+
+interface DataFile {
+  profile: Profile;
+  state: ClusterState;
+  path: string;
+  /** Restores it. */
+  command: string;
+}
+
+/** The cluster's token since its last restore, if it is known. */
+export const getToken = (profile: Profile, { resolved }: ControllerState): string | undefined =>
+  profile.etcd.token ?? resolved?.token;
+
+const isRecorded = ({ members }: Content, profile: Profile, known: ControllerState): boolean =>
+  hasKnownMember(members, { ids: known.memberIds ?? [], token: getToken(profile, known) });
+
+/** For data from a member's own host. A computer that has never recorded the members cannot tell, and trusts the host. */
+export const isOfOtherCluster = (content: Content, profile: Profile, known: ControllerState): boolean =>
+  (known.memberIds ?? []).length > 0 && !isRecorded(content, profile, known);
+
+/** For a file that the user names. @throws WizardError `bad-input` */
+export async function assertOwnData(content: Content, { profile, state, path, command }: DataFile): Promise<void> {
+  const known = await state.read();
+  if (known.bootstrappedAt === undefined || isRecorded(content, profile, known)) return;
+  // Older state folders have no member IDs.
+  const { members } = content;
+  const present = await askCluster(profile, state, (client) => client.members());
+  const ids = present?.members.map(({ id }) => formatMemberId(id)) ?? [];
+  if (hasKnownMember(members, { ids, token: undefined })) return;
+  throw new WizardError(
+    'bad-input',
+    t`According to this computer’s records, ${path} is not a snapshot of ${profile.name}.`,
+    {
+      why: t`None of its members${members.length > 0 ? ` (${formatList(members)})` : ''} is known to have belonged to ${profile.name}, regardless of their names. A cluster rebuilt on the same hosts counts as a different cluster.`,
+      next: [t`If it is the right snapshot anyway:`, `${command} --other-cluster`],
+    },
+  );
+}
+
+/** @returns undefined without an answer */
+export async function askCluster<T>(
+  profile: Profile,
+  state: ClusterState,
+  ask: (client: EndpointClient) => Promise<T>,
+): Promise<T | undefined> {
+  const access = await readMemberAccess(profile, state);
+  if (access === undefined) return undefined;
+  const { askWithQuorum } = await import('../../../health/wait.ts');
+  const { EndpointError } = await import('../../../etcd-client/failure.ts');
+  try {
+    return await askWithQuorum({ members: listMembers(profile), ...access }, ask);
+  } catch (thrown) {
+    if (thrown instanceof EndpointError) return undefined;
+    throw thrown;
+  }
+}

@@ -1,0 +1,58 @@
+/** Takes a snapshot of a saved cluster, with the credentials and records of this computer. */
+
+import type { ConvergeOptions } from '../../../engine/options.ts';
+import { requireMemberAccess } from '../../../engine/verify/run.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import { readMemberAccess } from '../../../state/cluster.ts';
+import { getToken, isOfOtherCluster } from './own-data.ts';
+import { type SavedSnapshot, type SaveOptions, saveSnapshot } from './save.ts';
+
+type SnapshotRun = Pick<ConvergeOptions, 'profile' | 'profileName' | 'state' | 'emit' | 'signal'>;
+type Place = Pick<SaveOptions, 'folder' | 'folderOption'>;
+
+/** Saves the data into a folder, records whose it is, and reports the file. @throws WizardError */
+export async function takeSnapshot(
+  run: SnapshotRun,
+  transports: ReadonlyMap<string, Transport>,
+  place: Place,
+): Promise<SavedSnapshot> {
+  const saved = await captureSnapshot(run, transports, place);
+  await recordSnapshot(run, saved);
+  return saved;
+}
+
+/** Only writes the file, for a caller that may not keep it. @throws WizardError */
+export async function captureSnapshot(
+  run: SnapshotRun,
+  transports: ReadonlyMap<string, Transport>,
+  place: Place,
+): Promise<SavedSnapshot> {
+  const { profile, state } = run;
+  const { credentials, plain = false } = (await readMemberAccess(profile, state)) ?? {};
+  // Without a client certificate, only the disks of a known cluster are left.
+  const known = await state.read();
+  if (known.bootstrappedAt === undefined) await requireMemberAccess(profile, state);
+  return saveSnapshot({ ...run, credentials, plain, token: getToken(profile, known), ...place, transports });
+}
+
+export async function recordSnapshot(
+  { profile, state, emit }: Pick<SnapshotRun, 'profile' | 'state' | 'emit'>,
+  saved: SavedSnapshot,
+): Promise<void> {
+  // A lone member's directory may hold anything. Recorded, another cluster's data would pass as this one's from then on.
+  if (saved.hasQuorum || !isOfOtherCluster(saved, profile, await state.read()))
+    await state.saveMemberIds(saved.members.map(({ id }) => id));
+  emit({
+    type: 'snapshot',
+    file: saved.file,
+    cluster: profile.name,
+    member: saved.member,
+    revision: saved.revision,
+    at: saved.at.toISOString(),
+    bytes: saved.bytes,
+    sha256: saved.checksum,
+    verified: !Array.isArray(saved.check) && saved.check.result === 'equal',
+    fromDisk: saved.isFromDisk,
+    hasQuorum: saved.hasQuorum,
+  });
+}

@@ -1,0 +1,142 @@
+/** Which data a rescue restores, and what it does for the programs in it. The hosts and etcd are fakes. */
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { CHECKSUM_BYTES } from '../../../src/etcd/snapshot-file.ts';
+import { Disaster, RESCUE } from './disaster.ts';
+
+const cluster = new Disaster();
+const STRANGERS = [71n, 72n, 73n];
+
+describe('a rescue', () => {
+  it.each([
+    ['pi1', 30, 20],
+    ['pi2', 20, 30],
+  ])('takes the disk that is furthest ahead: %s', async (member, first, second) => {
+    await cluster.stopMembers('pi1', 'pi2');
+    await cluster.switchOff('pi3');
+    cluster.disks.set('pi1', { revision: first }).set('pi2', { revision: second });
+    const { snapshot } = await cluster.try('rescue lab --without pi3 --over lab --yes');
+    expect(snapshot).toMatchObject({ member, revision: 30, fromDisk: true });
+  });
+
+  it('reads the disk of a running learner', async () => {
+    await cluster.switchOff('pi2', 'pi3');
+    Object.assign(cluster.etcd.members[0] ?? {}, { isLearner: true });
+    expect(await cluster.try(RESCUE)).toMatchObject({ code: 0, snapshot: { fromDisk: true } });
+  });
+
+  it.each([
+    ['is full', 73, []],
+    ['is damaged', 70, ['snapshot list lab']],
+  ])('recommends a backup only if the survivor’s disk is damaged: it %s', async (_, code, next) => {
+    await cluster.stopMembers('pi1');
+    await cluster.switchOff('pi2', 'pi3');
+    cluster.disks.set('pi1', { code, stderr: '@! it failed\n' });
+    expect(await cluster.try(RESCUE)).toMatchObject({ code: 1, next, changed: [] });
+  });
+
+  it('refuses another cluster’s data on the survivor, keeps no trace of it, and goes on if told to', async () => {
+    await cluster.stopMembers('pi1');
+    await cluster.switchOff('pi2', 'pi3');
+    cluster.disks.set('pi1', { revision: 30, memberIds: STRANGERS });
+    const before = await cluster.state.read();
+    const { code, changed, next } = await cluster.try(RESCUE);
+    expect({ code, changed }).toEqual({ code: 65, changed: [] });
+    expect(await cluster.listRescued()).toEqual([]);
+    expect(await cluster.state.read()).toEqual(before);
+    expect(await cluster.try(`${next.at(-1)} --yes`)).toMatchObject({ code: 0 });
+  });
+
+  it('sets Patroni’s leader key aside and bumps the revision for Kubernetes, as a restore does', async () => {
+    cluster.etcd.keys.set('/service/db/initialize', '7000000000000000001').set('/service/db/leader', 'db1');
+    cluster.etcd.keys.set('/registry/namespaces/kube-system', '');
+    await cluster.switchOff('pi2', 'pi3');
+    const { pi1 } = cluster.hosts;
+    const { answer } = pi1;
+    let upload = { args: [''], text: '' };
+    pi1.answer = (request) => {
+      if (request.script.includes('etcd made no data')) upload = { args: request.args, text: request.input.toString() };
+      return answer(request);
+    };
+    const { findings } = await cluster.try(RESCUE);
+    expect(findings).toEqual(expect.arrayContaining(['patroni-election', 'revision-bump']));
+    expect(upload.args).toContain('--bump-revision');
+    expect(upload.text).toContain('/service/db~leader');
+  });
+});
+
+describe('a rescue with a backup', () => {
+  const rescueWith = async (...backup: Parameters<Disaster['saveBackup']>) => {
+    await cluster.saveBackup(...backup);
+    await cluster.switchOff('pi2', 'pi3');
+    const { code, findings, output } = await cluster.try(RESCUE);
+    const revision = Number(/restored to revision (\d+)/.exec(output)?.[1]);
+    return { code, revision, findings: findings.filter((id) => id.startsWith('backup')) };
+  };
+
+  it('that is ahead restores that one, and keeps no copy of the older data', async () => {
+    expect(await rescueWith({ revision: 10 })).toEqual({ code: 0, revision: 10, findings: ['backup-ahead'] });
+    expect(await cluster.listRescued()).toEqual([]);
+  });
+
+  it('that is not ahead restores the survivor’s data, whatever the file’s name says', async () => {
+    expect(await rescueWith({ revision: 8 }, 57)).toEqual({ code: 0, revision: 9, findings: [] });
+  });
+
+  it('from before a restore names it, and restores the survivor’s data', async () => {
+    const end = await rescueWith({ revision: 57, memberIds: STRANGERS });
+    expect(end).toEqual({ code: 0, revision: 9, findings: ['backup-unused'] });
+  });
+
+  it('that is damaged names it, and restores the survivor’s data', async () => {
+    const name = await cluster.saveBackup({ revision: 57 });
+    await writeFile(join(cluster.path, name), cluster.formatData({ revision: 57 }).subarray(0, 5000));
+    expect(await rescueWith({ revision: 1 })).toEqual({ code: 0, revision: 9, findings: ['backup-unused'] });
+  });
+});
+
+describe('a rescue replaces the CA', () => {
+  const listSteps = async () => {
+    await cluster.lose('pi2');
+    await cluster.switchOff('pi3');
+    const { code, output } = await cluster.try('rescue lab --dry-run');
+    return { code, hasNewCa: output.includes('"kind":"rotate-ca"') };
+  };
+
+  it('if its key is gone and a host needs certificates', async () => {
+    for (const name of ['ca-key.pem', 'peer-ca-key.pem']) await rm(join(cluster.state.folder, name));
+    expect(await listSteps()).toEqual({ code: 2, hasNewCa: true });
+  });
+
+  it('not because the profile names another one', async () => {
+    await cluster.edit(/fingerprint: .*/, `fingerprint: SHA256:${'A'.repeat(43)}`);
+    expect(await listSteps()).toEqual({ code: 1, hasNewCa: false });
+  });
+});
+
+describe('"snapshot save"', () => {
+  it('says whether it had to read a disk', async () => {
+    expect((await cluster.try('snapshot save lab')).snapshot).toMatchObject({ fromDisk: false, hasQuorum: true });
+    await cluster.stopMembers('pi1', 'pi2', 'pi3');
+    expect((await cluster.try('snapshot save lab')).snapshot).toMatchObject({ fromDisk: true, hasQuorum: false });
+  });
+
+  it('does not take the members on a disk for the cluster’s own', async () => {
+    await cluster.stopMembers('pi1', 'pi2', 'pi3');
+    cluster.disks.set('pi1', { revision: 30, memberIds: STRANGERS });
+    const { snapshot } = await cluster.try('snapshot save lab');
+    expect(await cluster.try(`snapshot restore lab ${snapshot?.file} --yes`)).toMatchObject({ code: 65 });
+  });
+});
+
+it.each([
+  ['another cluster’s card is refused before it is saved as a backup', STRANGERS, 65, 0],
+  ['the cluster’s own card is restored', undefined, 0, 1],
+])('%s', async (_, memberIds, code, saved) => {
+  const folder = join(cluster.path, 'card/member/snap');
+  await mkdir(folder, { recursive: true });
+  await writeFile(join(folder, 'db'), cluster.formatData({ revision: 9, memberIds }).subarray(0, -CHECKSUM_BYTES));
+  expect(await cluster.try('snapshot restore lab card --over lab --yes')).toMatchObject({ code });
+  expect((await readdir(cluster.path)).filter((name) => name.endsWith('.db'))).toHaveLength(saved);
+});

@@ -1,0 +1,116 @@
+/** A rescue that was interrupted, and hosts that come back. The hosts and etcd are fakes. */
+import { readFile } from 'node:fs/promises';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { makeAuthority } from '../../health/cluster.ts';
+import { etcdServer } from '../../health/servers.ts';
+import { ADDRESSES, PORTS, START } from '../../support/fake-cluster.ts';
+import { Disaster, RESCUE } from './disaster.ts';
+
+const cluster = new Disaster();
+const STOP = 'disable --now';
+const PLACE = 'the new data is not there';
+const readRecord = async () => (await cluster.state.read()).restore;
+
+async function interruptAt(script: string): Promise<void> {
+  await cluster.switchOff('pi2', 'pi3');
+  await cluster.interrupt(RESCUE, 'pi1', script);
+  await cluster.stopMembers('pi1');
+  expect(await readRecord()).toMatchObject({ exchanges: true });
+}
+
+describe('an interrupted rescue', () => {
+  it.each([
+    ['the member was stopped', STOP],
+    ['its data was replaced', PLACE],
+    ['it was started', START],
+  ])('goes on without being told the lost hosts again, after %s', async (_, script) => {
+    await interruptAt(script);
+    expect(await cluster.try('rescue lab --yes')).toMatchObject({ code: 0 });
+    expect(await readRecord()).toBeUndefined();
+    expect(await cluster.listRescued()).toHaveLength(1);
+  });
+
+  it('goes by its stored fields, whatever its command says', async () => {
+    await interruptAt(PLACE);
+    const record = await readRecord();
+    await cluster.state.saveRestore(record && { ...record, command: 'go on' });
+    expect(await cluster.try('rescue lab --yes')).toMatchObject({ code: 0 });
+  });
+
+  it('ends if the others have quorum again, so that the survivor can be repaired', async () => {
+    await interruptAt(STOP);
+    await cluster.serveBehindPi1('pi2', { hasQuorum: true });
+    expect(await cluster.try('rescue lab --dry-run')).toMatchObject({ code: 1 });
+    expect(await readRecord()).toBeDefined();
+    expect(await cluster.try('rescue lab --yes')).toMatchObject({ code: 1, changed: [] });
+    expect(await readRecord()).toBeUndefined();
+  });
+
+  it('then has the survivor join again if its data was already replaced', async () => {
+    await interruptAt(PLACE);
+    await cluster.serveBehindPi1('pi2', { hasQuorum: true });
+    expect(await cluster.try('rescue lab --yes')).toMatchObject({ code: 1, next: ['member replace lab pi1'] });
+  });
+
+  it('does not take an unfinished restore for its own', async () => {
+    await cluster.switchOff('pi2', 'pi3');
+    const command = 'etcd-wizard snapshot restore lab x.db';
+    await cluster.state.saveRestore({ checksum: '', token: 'lab-x', begunAt: 0, command, exchanges: true });
+    expect(await cluster.try(RESCUE)).toMatchObject({ code: 1, next: ['snapshot restore lab x.db'], changed: [] });
+    expect(await readRecord()).toBeDefined();
+  });
+
+  it.each([
+    ['the member was stopped', STOP],
+    ['its data was moved aside', ' is there already'],
+  ])('of release 1.4.0 is finished with newly restored data, after %s', async (_, script) => {
+    await interruptAt(script);
+    // 1.4.0 wrote the same record without this field.
+    const record = await readRecord();
+    await cluster.state.saveRestore(record && { ...record, rescue: undefined });
+    const { code, output } = await cluster.try('rescue lab --yes');
+    expect(code).toBe(0);
+    expect(output).toContain('"kind":"snapshot-restore"');
+    expect((await cluster.state.read()).resolved?.token).not.toBe(record?.token);
+  });
+});
+
+describe('after a rescue', () => {
+  async function servePeerPort(pair: { cert: string; key: string }): Promise<void> {
+    const server = await etcdServer(pair, undefined, { host: ADDRESSES.pi2, port: PORTS.peer });
+    onTestFinished(() => server.close());
+  }
+  async function rescue(): Promise<void> {
+    await cluster.switchOff('pi2', 'pi3');
+    expect(await cluster.try(RESCUE)).toMatchObject({ code: 0 });
+  }
+  const diagnose = async () => JSON.parse((await cluster.try('doctor lab')).output);
+
+  it('an old member that runs again is the doctor’s first finding', async () => {
+    await rescue();
+    const read = (file: string) => cluster.hosts.pi2.files.get(`/etc/etcd/ssl/${file}`)?.text ?? '';
+    await servePeerPort({ cert: read('peer.pem'), key: read('peer-key.pem') });
+    const { findings } = await diagnose();
+    const commands = [`etcd-wizard member add lab pi2=${ADDRESSES.pi2}`];
+    expect(findings[0]).toMatchObject({ id: 'host-returned', hosts: ['pi2'], fix: { commands } });
+  });
+
+  it('another cluster’s etcd at a lost host’s address is only a warning', async () => {
+    await rescue();
+    const { certificatePem, keyPem } = await (await makeAuthority()).issue({ role: 'server' });
+    await servePeerPort({ cert: certificatePem, key: keyPem });
+    const { findings, warnings } = await diagnose();
+    expect(findings).not.toContainEqual(expect.objectContaining({ id: 'host-returned' }));
+    expect(warnings).toContainEqual(expect.stringContaining('member add lab pi2'));
+  });
+
+  it('a host that is added again gets its DNS names back', async () => {
+    await cluster.edit(/name: pi3\n/, 'name: pi3\n    dnsNames: [etcd3.home, pi3.home]\n');
+    await cluster.lose('pi2');
+    await cluster.lose('pi3');
+    expect(await cluster.try('rescue lab --without pi3 --yes')).toMatchObject({ code: 0 });
+    expect(await cluster.try('member add lab pi3 --yes')).toMatchObject({ code: 0 });
+    const path = (await cluster.run(['profile', 'path', 'lab'])).stdout.trim();
+    expect(await readFile(path, 'utf8')).toMatch(/etcd3\.home.*pi3\.home/s);
+  });
+});
