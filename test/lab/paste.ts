@@ -12,10 +12,10 @@ export const listSshCommands = (text: string): string[] => [
   ...new Set(text.replace(/ +$/gm, '').match(/ssh -t (?:.*\\\n)*.*/g)),
 ];
 
-/** Answers the prompts of sudo and confirms any other. @returns what the terminal shows */
+/** Answers the prompts of sudo, and confirms any other question or plan. @returns what the terminal shows */
 export async function pasteCommand(lab: Lab, command: string | undefined, timeoutMs = 90_000): Promise<string> {
   expect(command).toBeDefined();
-  const shell = await Screen.shell(lab.controller);
+  const shell = await Screen.shell(lab.controller, { env: { ETCD_WIZARD_SUDO_PASSWORD: password } });
   try {
     // OpenSSH ignores HOME.
     await shell.type('alias ssh="ssh -F none -i .ssh/id_ed25519 -o UserKnownHostsFile=.ssh/known_hosts"');
@@ -23,10 +23,12 @@ export async function pasteCommand(lab: Lab, command: string | undefined, timeou
     let answered = '';
     const hasEnded = async () => {
       const shown = (await shell.text()).trimEnd();
-      if (shown !== answered && /(?:password for pat|\[y\/n]):?$/i.test(shown)) {
+      if (shown !== answered && /(?:password for pat|[[(]y\/n[\])]):?$/i.test(shown)) {
         answered = shown;
         await shell.type(shown.endsWith('pat:') ? password : 'y');
       }
+      // The screen ignores a key that comes too early, so it is pressed until the plan is gone.
+      if (/ y apply .*$/.test(shown)) await shell.press('y');
       return /status \d+$/m.test(shown);
     };
     await waitFor('the command ends', hasEnded, timeoutMs, 200).catch(() => undefined);

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { DEFAULT_ETCD, findEtcd } from '../setup/etcd.ts';
 import { Lab } from './lab.ts';
+import { switchOff } from './neglect.ts';
 import { buildCluster, listSshCommands, runWizard } from './paste.ts';
 import { Patroni, SERVICE } from './patroni.ts';
 
@@ -38,5 +39,18 @@ describe.skipIf((await findEtcd(DEFAULT_ETCD)) === undefined)('a restore under P
     expect((await patroni.findHost('primary')).name).not.toBe(stale.name);
     expect(printed).toContain('latest primary');
     expect(listSshCommands(printed)).toEqual([]);
+  }, 400_000);
+
+  it('keeps them through a rescue from a member that missed a failover', async () => {
+    const [survivor, ...lost] = [lab.host(0), lab.host(1), lab.host(2)];
+    await survivor.sh('systemctl stop etcd');
+    const stale = await patroni.failOver();
+    await patroni.loseQuorum(() => Promise.all(lost.map(switchOff)));
+    await stale.sh(`systemctl start ${SERVICE}`);
+
+    const printed = await runWizard(lab, 'rescue homelab --without pi2 --without pi3 --yes');
+    await patroni.expectAllRows();
+    expect((await patroni.findHost('primary')).name).not.toBe(stale.name);
+    expect(printed).toContain('latest primary');
   }, 400_000);
 });

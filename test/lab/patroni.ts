@@ -118,10 +118,16 @@ export class Patroni {
   }
 
   /** Erases etcd's data, and waits until the primary has demoted itself. */
-  async loseEtcd(): Promise<void> {
-    const primary = await this.findHost('primary');
+  loseEtcd(): Promise<void> {
     const members = this.#lab.hosts.filter((host) => !this.hosts.includes(host));
-    await Promise.all(members.map((host) => host.exec('systemctl stop etcd; rm -rf /var/lib/etcd/homelab/member')));
+    const erase = (host: Host) => host.exec('systemctl stop etcd; rm -rf /var/lib/etcd/homelab/member');
+    return this.loseQuorum(() => Promise.all(members.map(erase)));
+  }
+
+  /** Takes etcd down in the given way, and waits until the primary has demoted itself. */
+  async loseQuorum(strike: () => Promise<unknown>): Promise<void> {
+    const primary = await this.findHost('primary');
+    await strike();
     const isDemoted = async () => (await query(primary, 'select pg_is_in_recovery()')).stdout === 't\n';
     await waitFor('the primary is read-only', isDemoted, 90_000, 500);
   }
