@@ -122,6 +122,8 @@ export class HostRecord {
       'set -e',
       // It refuses to overwrite a later change.
       'test ! -s $0.sum || sha256sum -c $0.sum >/dev/null',
+      // Without its copy, a file would be emptied.
+      ...replaced.map((path) => `ls ${quote(locateCopy(path))} >/dev/null`),
       'rm -f $0.sum $0.modes',
       // Writing into the file keeps its owner, a link to it, and a container's mount of it.
       ...replaced.map((path) => {
