@@ -6,10 +6,11 @@ import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { parseJson } from '../../base/objects.ts';
 import { quote } from '../../base/quote.ts';
+import { unique } from '../../base/unique.ts';
 import { findMember } from '../../doctor/queries.ts';
 import type { Repair } from '../../doctor/repair/plan/repair.ts';
 import type { Step } from '../../doctor/repair/plan/task.ts';
-import { type RepairRecord, repairRecordSchema, startRecord } from '../../doctor/repair/plan/undo-record.ts';
+import { PROGRAM, type RepairRecord, repairRecordSchema, startRecord } from '../../doctor/repair/plan/undo-record.ts';
 import { hashFile } from '../../doctor/repair/run/undo-state.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { listFolder, readIfExists, writeJson } from '../../state/files.ts';
@@ -90,10 +91,16 @@ export class RepairLog {
     await saveRecord(this.#io, record);
   }
 
-  async afterStep({ files = [] }: Step): Promise<void> {
-    if (this.#record === undefined || files.length === 0) return;
-    for (const file of this.#record.files.slice(0, files.length)) file.sha256 = await hashFile(file.path);
-    await saveRecord(this.#io, this.#record);
+  /** Call it only if the step has succeeded. */
+  async afterStep({ undo = [], files = [], isOfProgram }: Step): Promise<void> {
+    const record = this.#record;
+    if (record === undefined || undo.length + files.length === 0) return;
+    for (const file of record.files.slice(0, files.length)) file.sha256 = await hashFile(file.path);
+    for (const { host, scripts } of undo) {
+      const login = isOfProgram ? PROGRAM : (record.stages.find((stage) => stage.host === host)?.login ?? '');
+      record.finished = { ...record.finished, [login]: unique([...scripts, ...(record.finished?.[login] ?? [])]) };
+    }
+    await saveRecord(this.#io, record);
   }
 
   #describeTarget({ cluster }: Repair, { endpoints, ssh, isGuided = false }: EndpointOptions): RepairRecord['target'] {

@@ -9,8 +9,9 @@ import { CLIENT } from '../../doctor/queries.ts';
 import { NoStepsError } from '../../doctor/repair/plan/change.ts';
 import { locateBackups } from '../../doctor/repair/plan/host-record.ts';
 import { describeCluster } from '../../doctor/repair/plan/repair.ts';
-import { NO_ACCESS, PROGRAM, planUndo, type Undo, type UndoState } from '../../doctor/repair/plan/undo.ts';
-import type { RepairRecord } from '../../doctor/repair/plan/undo-record.ts';
+import { NO_ACCESS, planUndo, type Undo, type UndoState } from '../../doctor/repair/plan/undo.ts';
+import { describeMissingBackup } from '../../doctor/repair/plan/undo-backups.ts';
+import { PROGRAM, type RepairRecord } from '../../doctor/repair/plan/undo-record.ts';
 import { nameProgramHost } from '../../doctor/repair/plan/undo-steps.ts';
 import { RepairRunner } from '../../doctor/repair/run/runner.ts';
 import { readHostState, readOwnState } from '../../doctor/repair/run/undo-state.ts';
@@ -25,7 +26,7 @@ import { gatherMembers, type RepairJob, withIdleHosts } from './repair.ts';
 import { formatUndoCommand, saveRecord } from './repair-log.ts';
 
 export interface UndoResult {
-  /** `partly`: a host could not be reached, or a step failed. `refused`, `declined` and `nothing` changed nothing. */
+  /** `partly`: a host could not be reached or has no backups, or a step failed. `refused`, `declined` and `nothing` changed nothing. */
   outcome: 'undone' | 'partly' | 'refused' | 'declined' | 'nothing';
   after: EndpointsInspection;
   notes: ReportSection[];
@@ -91,8 +92,8 @@ async function planAndRun({ evidence, diagnosis }: EndpointsInspection, context:
   }
   if (undo.steps.length > 0)
     return (await job.acceptPlan(undo.plan)) ? run(undo, context) : { outcome: 'declined', notes: [] };
-  if (undo.unreached.length > 0)
-    return { outcome: 'partly', notes: describeRest(undo.unreached, [text(NO_ACCESS)], record) };
+  const notes = [...describeRest(undo.unreached, [text(NO_ACCESS)], record), ...describeMissing(undo, record)];
+  if (notes.length > 0) return { outcome: 'partly', notes };
   await saveRecord(io, { ...record, isUndone: true });
   return {
     outcome: 'nothing',
@@ -146,8 +147,8 @@ async function run(undo: Undo, { io, record, transports, client, job, signal }: 
       await saveRecord(io, progress);
     }
   }
-  const rest = [...unreached, ...failed];
-  if (rest.length > 0) return { outcome: 'partly', notes: describeRest(rest, failures, record) };
+  const notes = [...describeRest([...unreached, ...failed], failures, record), ...describeMissing(undo, record)];
+  if (notes.length > 0) return { outcome: 'partly', notes };
   await saveRecord(io, { ...progress, isUndone: true });
   return {
     outcome: 'undone',
@@ -168,11 +169,22 @@ function describeRest(
   failures: readonly ReportSection[],
   { id }: RepairRecord,
 ): ReportSection[] {
+  if (hosts.length === 0) return [];
   const names = formatList(hosts.map((host) => cleanLine(host) || t`this computer`));
   return [
     head('bad', t`The undo is not finished on ${names}.`),
     ...failures,
     { ...command(formatUndoCommand(id)), item: t`To finish it:` },
+  ];
+}
+
+function describeMissing(undo: Undo, { id }: RepairRecord): ReportSection[] {
+  if (undo.missing.length === 0) return [];
+  return [
+    ...undo.missing.map(describeMissingBackup).flatMap(({ what, why }) => [head('bad', what), text(why)]),
+    ...describeStale(undo),
+    text(t`The undo cannot restore files without their backups.`),
+    { ...command(formatUndoCommand(id)), item: t`If you have a copy of them, put it back and run:` },
   ];
 }
 

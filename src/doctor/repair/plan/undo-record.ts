@@ -6,6 +6,9 @@ import { describePresent, findRejoinDeadline } from './present.ts';
 import type { Repair } from './repair.ts';
 import { formatHostCheck } from './requests.ts';
 
+/** Stands for the failing client's host among the logins. No login has a space. */
+export const PROGRAM = 'the client';
+
 const texts = z.array(z.string());
 
 const stage = z.object({
@@ -56,6 +59,8 @@ export const repairRecordSchema = z.object({
   ),
   /** The failing client of `doctor --client`: its host's login ('' for this computer), and its undo scripts there, latest first. */
   program: z.object({ title: z.string(), ssh: z.string(), scripts: texts, restart: z.string().optional() }).optional(),
+  /** The undo scripts of the steps that ran to their end, by login or under {@link PROGRAM}. Absent up to 1.4.0. */
+  finished: z.record(z.string(), texts).optional(),
   /** The logins of members that have their previous files back, and have not been restarted since. */
   stale: texts,
   isUndone: z.boolean(),
@@ -63,6 +68,18 @@ export const repairRecordSchema = z.object({
 
 export type RepairRecord = z.infer<typeof repairRecordSchema>;
 export type Stage = z.infer<typeof stage>;
+
+/** What is left to undo on one machine. */
+export interface UndoState {
+  /** The undo scripts that have not run. On this computer, the backups that differ from their files. */
+  pending: string[];
+  /** Files that are no longer as the repair left them. */
+  changed: string[];
+  /** The undo scripts of which there is no trace: they were deleted, or their step never came to write them. */
+  absent?: string[];
+  /** The undo scripts that lack a file to put back. On this computer, the backups that are gone. */
+  incomplete?: string[];
+}
 
 /** @param repair the first round, whose evidence is the state to return to */
 export function startRecord({ cluster, changes }: Repair, target: RepairRecord['target']): RepairRecord {
@@ -79,6 +96,7 @@ export function startRecord({ cluster, changes }: Repair, target: RepairRecord['
     rejoinsUntil: findRejoinDeadline(members, cluster),
     stages: [],
     files: [],
+    finished: {},
     stale: [],
     isUndone: false,
   };

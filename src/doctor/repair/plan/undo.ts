@@ -16,16 +16,11 @@ import { describePresent, isLearner } from './present.ts';
 import type { HostLoss } from './summary.ts';
 import type { Step } from './task.ts';
 import { buildPlan, type PlanEntry } from './to-plan.ts';
-import type { RepairRecord, Stage } from './undo-record.ts';
+import { describeMissingBackup, listMissingBackups, type MissingBackup } from './undo-backups.ts';
+import { PROGRAM, type RepairRecord, type Stage, type UndoState } from './undo-record.ts';
 import { needsRestartAtOnce, UndoSteps } from './undo-steps.ts';
 
-/** What is left to undo on one machine. */
-export interface UndoState {
-  /** The undo scripts that have not run. On this computer, the backups that differ from their files. */
-  pending: string[];
-  /** Files that are no longer as the repair left them. */
-  changed: string[];
-}
+export type { UndoState };
 
 export interface Undo {
   cluster: Cluster;
@@ -37,11 +32,10 @@ export interface Undo {
   obstacle: string | undefined;
   /** The hosts that could not be checked, as the repair named them. */
   unreached: string[];
+  missing: MissingBackup[];
 }
 
 const MAX_NAMED = 3;
-/** The key of the failing client's host among the states. No login has a space. */
-export const PROGRAM = 'the client';
 export const NO_ACCESS = t`The doctor has no root access there now. Run the undo again when it has.`;
 
 /**
@@ -56,18 +50,23 @@ export function planUndo(record: RepairRecord, cluster: Cluster, states: Readonl
 
   const unreached = unique(record.stages.filter(({ login }) => !findMember(login)).map(({ host }) => host)).toSorted();
   if (record.program?.scripts.length && !states.has(PROGRAM)) unreached.push(programHost);
+  const missing = listMissingBackups(record, states);
+  // Some of a host's previous files might not fit the repair's other ones, so it gets all of them back or none.
+  const lost = missing.filter(({ isCertain }) => isCertain);
+  const listPending = (login: string): string[] =>
+    lost.some((each) => each.login === login) ? [] : (states.get(login)?.pending ?? []);
   const pending = record.stages.flatMap((stage) => {
     const member = findMember(stage.login);
-    const isPending = stage.scripts.some((path) => states.get(stage.login)?.pending.includes(path));
+    const isPending = stage.scripts.some((path) => listPending(stage.login).includes(path));
     return member && isPending ? { member, stage } : [];
   });
   const hasLoaded = (member: MemberEvidence): boolean =>
     record.stale.includes(member.host ?? '') || pending.some((each) => each.member === member && each.stage.isLoaded);
   const stale = members.filter((member) => member.process !== undefined && hasLoaded(member));
-  const files = record.files.filter(({ backup }) => states.get(CLIENT)?.pending.includes(backup));
+  const files = record.files.filter(({ backup }) => listPending(CLIENT).includes(backup));
 
   const builder = new UndoSteps(record, cluster);
-  const ofProgram = builder.restoreProgram(states.get(PROGRAM)?.pending ?? []);
+  const ofProgram = builder.restoreProgram(listPending(PROGRAM));
   const listStages = (member: MemberEvidence): Stage[] => record.stages.filter(({ login }) => login === member.host);
   const build = (mayRestart: boolean): Step[] => {
     // A manifest that is put back restarts its member, unless an earlier stage has yet to be loaded.
@@ -89,12 +88,14 @@ export function planUndo(record: RepairRecord, cluster: Cluster, states: Readonl
   };
 
   const hasRestarts = stale.length > 0 || pending.some(({ stage }) => needsRestartAtOnce(stage));
-  const obstacle = hasRestarts ? findObstacle(record, cluster, stale, unreached, () => build(true)) : undefined;
+  const obstacle = hasRestarts
+    ? findObstacle(record, { cluster, stale, unreached, missing }, () => build(true))
+    : undefined;
   const urgent = pending.find(({ stage }) => needsRestartAtOnce(stage));
   if (obstacle !== undefined && urgent !== undefined)
     throw new NoStepsError(t`The undo has to restart ${urgent.member.name}, which is not safe. ${obstacle}`);
   const steps = build(obstacle === undefined).map((step) => ({ ...step, text: cleanLine(step.text) }));
-  const undo = { cluster, steps, stale, obstacle: obstacle && cleanLine(obstacle), unreached };
+  const undo = { cluster, steps, stale, obstacle: obstacle && cleanLine(obstacle), unreached, missing };
   return { ...undo, plan: toUndoPlan(undo, pending) };
 }
 
@@ -111,15 +112,16 @@ function assertUnchanged(states: ReadonlyMap<string, UndoState>, getName: (login
 /** @returns why no member may be restarted */
 function findObstacle(
   { rejoinsUntil = 0 }: RepairRecord,
-  cluster: Cluster,
-  stale: readonly MemberEvidence[],
-  unreached: readonly string[],
+  { cluster, stale, unreached, missing }: Pick<Undo, 'cluster' | 'stale' | 'unreached' | 'missing'>,
   build: () => unknown,
 ): string | undefined {
   if (rejoinsUntil <= cluster.now) return t`With the previous files, a member might not start or rejoin.`;
   const down = cluster.evidence.members.filter(({ process }) => process === undefined).map(({ name }) => name);
   if (unreached.length + down.length > 0)
     return t`Not every member is known to run: ${formatList(unreached.length > 0 ? unreached : down)}.`;
+  const keeping = missing.find(({ login, isCertain }) => isCertain && login !== CLIENT && login !== PROGRAM);
+  if (keeping !== undefined)
+    return t`${keeping.host} keeps the repair’s files, so a member with its previous ones might not rejoin.`;
   const [problem] = stale.flatMap((member) => listStartProblems(cluster.evidence, member));
   if (problem !== undefined) return problem.text;
   try {
@@ -152,7 +154,9 @@ function toUndoPlan(undo: Omit<Undo, 'plan'>, pending: readonly { member: Member
   return buildPlan(cluster.evidence, { entries, losses: listUndoLosses(undo), notes });
 }
 
-function listUndoLosses({ cluster: { evidence }, steps, stale, obstacle, unreached }: Omit<Undo, 'plan'>): HostLoss[] {
+function listUndoLosses(undo: Omit<Undo, 'plan'>): HostLoss[] {
+  const { steps, stale, obstacle, unreached, missing } = undo;
+  const { evidence } = undo.cluster;
   const voters = evidence.members.filter((member) => isLearner(evidence, member) !== true);
   const losses = [
     {
@@ -165,6 +169,7 @@ function listUndoLosses({ cluster: { evidence }, steps, stale, obstacle, unreach
       what: t`The repair stays in place on ${formatList(unreached)}.`,
       why: NO_ACCESS,
     },
+    ...missing.map((each) => ({ id: 'backups-missing', ...describeMissingBackup(each) })),
     obstacle !== undefined && {
       id: 'not-restarted',
       what: t`etcd is not restarted on ${formatList(stale)}, so it keeps the repair’s settings for now.`,

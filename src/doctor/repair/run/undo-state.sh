@@ -1,8 +1,20 @@
 ## Reports what is left of a repair. Arguments: its undo scripts on this host, latest first. Output: `pending SCRIPT` for each one that
-## has not run, then `same` or `changed`, `content` or `access`, and the path of each file that its step recorded.
+## has not run, then `same` or `changed`, `content` or `access`, and the path of each file that its step recorded. `absent SCRIPT` if
+## there is no trace of it, and `incomplete SCRIPT` if a file that it would put back is gone.
+
+# The script compares each replaced file with its copy, whose name begins with two numbers.
+has_copies() {
+  sed -n 's|^cmp -s [^ ]*/\([0-9]*\.[0-9]*-\).*|\1|p' "$1" | while read -r prefix; do
+    find "${1%/*}/" -name "$prefix*" ! -name '*.undone' | grep -q . || exit 1
+  done
+}
 
 for script; do
-  [ -e "$script" ] || continue
+  if [ ! -e "$script" ]; then
+    [ -e "$script.done" ] || printf 'absent %s\n' "$script"
+    continue
+  fi
+  has_copies "$script" || printf 'incomplete %s\n' "$script"
   printf 'pending %s\n' "$script"
   [ ! -e "$script.sum" ] || while IFS= read -r line; do
     if printf '%s\n' "$line" | sha256sum -c >/dev/null 2>&1; then state=same; else state=changed; fi

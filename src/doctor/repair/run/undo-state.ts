@@ -28,8 +28,11 @@ export async function readHostState(
   });
   // A later step may have changed the same file again.
   const latest = uniqueBy(verdicts, ({ aspect, path }) => `${aspect} ${path}`);
+  const listScripts = (word: string) => scripts.filter((path) => lines.includes(`${word} ${path}`));
   return {
-    pending: scripts.filter((path) => lines.includes(`pending ${path}`)),
+    pending: listScripts('pending'),
+    absent: listScripts('absent'),
+    incomplete: listScripts('incomplete'),
     changed: unique(latest.filter(({ state }) => state === 'changed').map(({ path }) => cleanLine(path))),
   };
 }
@@ -42,12 +45,15 @@ export const hashFile = (path: string): Promise<string | undefined> =>
   );
 
 export async function readOwnState(files: RepairRecord['files']): Promise<UndoState> {
-  const state: UndoState = { pending: [], changed: [] };
+  const state: Required<UndoState> = { pending: [], changed: [], absent: [], incomplete: [] };
   // The earliest backup of a file is the one from before the repair.
   for (const { path, backup, isNew } of uniqueBy(files.toReversed(), (each) => each.path)) {
     const [present, previous] = await Promise.all([hashFile(path), hashFile(backup)]);
     // An interrupted step has recorded no result.
-    const { sha256: left = present } = files.find((each) => each.path === path) ?? {};
+    const { sha256: recorded } = files.find((each) => each.path === path) ?? {};
+    const left = recorded ?? present;
+    const isAsRepaired = recorded !== undefined && present === recorded;
+    if (!isNew && previous === undefined && isAsRepaired) state.incomplete.push(backup);
     if (isNew ? present === undefined : previous === undefined || present === previous) continue;
     state.pending.push(backup);
     if (present !== left) state.changed.push(path);
