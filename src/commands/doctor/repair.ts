@@ -27,7 +27,6 @@ import {
   gatherEndpoints,
   type InspectOptions,
   locateEndpoints,
-  type MemberHosts,
   type OpenedHosts,
   withHosts,
 } from './inspect.ts';
@@ -86,9 +85,18 @@ export function repairEndpoints(
   job: RepairJob,
   client?: ClientUnderRepair,
 ): Promise<RepairResult> {
-  return withIdleHosts(io, given, options, (hosts) =>
-    new RepairSession(io, given, { ...hosts, client }, options, job).run(),
-  );
+  return withIdleHosts(io, given, options, (hosts) => repairOnHosts(io, given, { ...hosts, client }, options, job));
+}
+
+/** As {@link repairEndpoints}, over open connections. */
+export function repairOnHosts(
+  io: CommandIo,
+  given: EndpointOptions,
+  hosts: RepairHosts,
+  options: InspectOptions,
+  job: RepairJob,
+): Promise<RepairResult> {
+  return new RepairSession(io, given, hosts, options, job).run();
 }
 
 /** Connects, and waits for the step that an interrupted run has left running. */
@@ -96,15 +104,15 @@ export async function withIdleHosts<T>(
   io: CommandIo,
   given: EndpointOptions,
   options: InspectOptions,
-  work: (hosts: { located: MemberHosts; opened: OpenedHosts }) => Promise<T>,
+  work: (hosts: IdleHosts) => Promise<T>,
 ): Promise<T> {
-  if (hasNoMembers(given)) return work({ located: { members: [], hosts: [], here: new Map() }, opened: new Map() });
+  if (hasNoMembers(given)) return work({ opened: new Map(), gather: gatherNothing });
   const located = await locateEndpoints(io, given);
   return withHosts(io, located, options, async (opened) => {
     const hosts = [...opened.values()].filter((each): each is Transport => !(each instanceof WizardError));
     // The inspection reports a host that does not answer.
     await Promise.allSettled(hosts.map((each) => waitForEarlierTask(each, options.signal)));
-    return work({ located, opened });
+    return work({ opened, gather: (present) => gatherEndpoints(io, present, { located, opened }, options) });
   });
 }
 
@@ -112,15 +120,18 @@ export async function withIdleHosts<T>(
 const hasNoMembers = ({ ssh, endpoints, clientArguments }: EndpointOptions): boolean =>
   clientArguments !== undefined && ssh.length === 0 && !endpoints;
 
-export const gatherMembers: typeof gatherEndpoints = async (io, given, hosts, options) =>
-  hasNoMembers(given)
-    ? { evidence: { ...EMPTY_EVIDENCE, source: 'endpoints', at: Date.now() } }
-    : gatherEndpoints(io, given, hosts, options);
+const gatherNothing = async (): Promise<GatheredEndpoints> => ({
+  evidence: { ...EMPTY_EVIDENCE, source: 'endpoints', at: Date.now() },
+});
 
-interface Hosts {
-  located: MemberHosts;
+/** The members' hosts, on which no step is running. */
+export interface IdleHosts {
   opened: OpenedHosts;
-  client: ClientUnderRepair | undefined;
+  gather(given: EndpointOptions): Promise<GatheredEndpoints>;
+}
+
+interface RepairHosts extends IdleHosts {
+  client?: ClientUnderRepair | undefined;
 }
 
 /** `outdated`: the hosts changed after the diagnosis. */
@@ -128,7 +139,7 @@ type RoundOutcome = RepairResult['outcome'] | 'outdated';
 
 class RepairSession {
   readonly #io: CommandIo;
-  readonly #hosts: Hosts;
+  readonly #hosts: RepairHosts;
   readonly #options: InspectOptions;
   readonly #job: RepairJob;
   readonly #notes: ReportSection[] = [];
@@ -143,7 +154,7 @@ class RepairSession {
   /** What the last plan could not do for the failing client. */
   #leftOver: ReportSection[] = [];
 
-  constructor(io: CommandIo, given: EndpointOptions, hosts: Hosts, options: InspectOptions, job: RepairJob) {
+  constructor(io: CommandIo, given: EndpointOptions, hosts: RepairHosts, options: InspectOptions, job: RepairJob) {
     this.#io = io;
     this.#given = given;
     this.#hosts = hosts;
@@ -172,7 +183,7 @@ class RepairSession {
   }
 
   async #gather(isChanged = false): Promise<GatheredEndpoints> {
-    const gathered = await gatherMembers(this.#io, this.#given, this.#hosts, this.#options);
+    const gathered = await this.#hosts.gather(this.#given);
     const evidence = addFailingClient(gathered.evidence, await this.#hosts.client?.test(isChanged));
     return { ...gathered, evidence };
   }

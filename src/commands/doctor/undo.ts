@@ -22,7 +22,7 @@ import { mapTransports } from './ca-keys.ts';
 import { withClientHost } from './client.ts';
 import { diagnoseGathered, type EndpointsInspection, type InspectOptions } from './inspect.ts';
 import type { EndpointOptions } from './options.ts';
-import { gatherMembers, type RepairJob, withIdleHosts } from './repair.ts';
+import { type IdleHosts, type RepairJob, withIdleHosts } from './repair.ts';
 import { formatUndoCommand, saveRecord } from './repair-log.ts';
 
 export interface UndoResult {
@@ -57,16 +57,24 @@ export function undoRepair(
   const isOnlyClient = program !== undefined && stages.length === 0;
   const given = isOnlyClient ? { ...target, ssh: [], endpoints: '', clientArguments: '' } : target;
   const undo = (client?: Transport) =>
-    withIdleHosts(io, given, options, async (hosts) => {
-      const inspect = async () => diagnoseGathered(io, await gatherMembers(io, given, hosts, options));
-      const before = await inspect();
-      const transports = mapTransports(before.evidence, hosts.opened);
-      const end = await planAndRun(before, { io, record, transports, client, job, signal: options.signal });
-      const hasRun = end.outcome === 'undone' || end.outcome === 'partly';
-      return { ...end, after: hasRun ? await inspect() : before, given };
-    });
+    withIdleHosts(io, given, options, (hosts) =>
+      undoOnHosts(hosts, given, { io, record, client, job, signal: options.signal }),
+    );
   if (!program?.scripts.length) return undo();
   return withClientHost(io, { ssh: program.ssh || undefined }, options, undo);
+}
+
+/** As {@link undoRepair}, over open connections. */
+export async function undoOnHosts(
+  hosts: IdleHosts,
+  given: EndpointOptions,
+  context: Omit<UndoContext, 'transports'>,
+): Promise<UndoResult> {
+  const inspect = async () => diagnoseGathered(context.io, await hosts.gather(given));
+  const before = await inspect();
+  const end = await planAndRun(before, { ...context, transports: mapTransports(before.evidence, hosts.opened) });
+  const hasRun = end.outcome === 'undone' || end.outcome === 'partly';
+  return { ...end, after: hasRun ? await inspect() : before, given };
 }
 
 type UndoEnd = Pick<UndoResult, 'outcome' | 'notes'>;

@@ -2,20 +2,35 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { beforeEach, describe, expect, it, vi } from 'vitest';
-import type * as Inspect from '../../../src/commands/doctor/inspect.ts';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { asWizardError } from '../../../src/base/errors.ts';
+import { unique } from '../../../src/base/unique.ts';
+import { createJob } from '../../../src/commands/doctor/fix-endpoints.ts';
+import type { InspectOptions } from '../../../src/commands/doctor/inspect.ts';
+import type { EndpointOptions } from '../../../src/commands/doctor/options.ts';
+import { type IdleHosts, type RepairJob, repairOnHosts } from '../../../src/commands/doctor/repair.ts';
+import { openRecord } from '../../../src/commands/doctor/repair-log.ts';
 import { saveScript } from '../../../src/commands/doctor/script.ts';
-import type { RepairRecord } from '../../../src/doctor/repair/plan/undo-record.ts';
+import { undoOnHosts } from '../../../src/commands/doctor/undo.ts';
 import UNDO_STATE from '../../../src/doctor/repair/run/undo-state.sh';
+import type { CommandIo } from '../../../src/frontends/io.ts';
 import BOOT from '../../../src/hosts/scripts/boot.sh';
 import { type Break, put } from '../../doctor/clusters/break.ts';
 import { all, assign, has, onTwoMembers } from '../../doctor/clusters/changes.ts';
 import { equip, healthy } from '../../doctor/clusters/healthy.ts';
-import { expires, hasNoClient, inspect, OTHER_CA, toKeyPem } from '../../doctor/repair/plans.ts';
-import { createRecord, LOGINS } from '../../doctor/repair/records.ts';
+import {
+  expires,
+  hasCaKey,
+  hasExpiredClient,
+  hasNoClient,
+  inspect,
+  OTHER_CA,
+  toKeyPem,
+} from '../../doctor/repair/plans.ts';
+import { createRecord, LOGINS, TARGET } from '../../doctor/repair/records.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
-import { Home, typing } from '../../support/home.ts';
-import { fakeIo } from '../app/fake-io.ts';
+import { Home } from '../../support/home.ts';
+import { CAUTIOUS, fakeIo } from '../app/fake-io.ts';
 
 type Name = keyof typeof LOGINS;
 
@@ -44,17 +59,12 @@ function openHost(name: Name) {
   return [name, fakeTransport(name, answer, { label: LOGINS[name] })] as const;
 }
 
-vi.mock('../../../src/commands/doctor/inspect.ts', async (load) => {
-  const fakes: Partial<typeof Inspect> = {
-    locateEndpoints: async () => ({ members: [], hosts: [], here: new Map() }),
-    withHosts: (_io, _hosts, _options, work) => work(new Map([openHost('pi1'), openHost('pi2'), openHost('pi3')])),
-    gatherEndpoints: async () => ({ evidence: (await inspect(world.fault)).evidence }),
-  };
-  return { ...(await load<typeof Inspect>()), ...fakes };
-});
+const hosts: IdleHosts = {
+  opened: new Map([openHost('pi1'), openHost('pi2'), openHost('pi3')]),
+  gather: async () => ({ evidence: (await inspect(world.fault)).evidence }),
+};
 
 const home = new Home();
-const FIX = `doctor --ssh ${Object.values(LOGINS).join(' --ssh ')} --fix`;
 
 beforeEach(() => {
   home.clear();
@@ -68,15 +78,37 @@ function write(name: string, text: string): string {
   return path;
 }
 
-/** @returns the exit code, the outcome or the error's code, and the hosts that ran a step */
-async function run(line: string) {
+/**
+ * Runs without a terminal, with `--yes`.
+ * @returns the outcome or the error's code, how many plans were shown, and the hosts that ran a step
+ */
+async function run(work: (io: CommandIo, job: RepairJob) => Promise<{ outcome: string }>, isAccepted: boolean) {
   world.ran = [];
-  const { code, stdout } = await home.run(`${line} --json`.split(' '));
-  const lines = stdout.trim().split('\n');
-  const { outcome, error } = JSON.parse(lines.at(-1) ?? '');
-  const plans = lines.filter((each) => JSON.parse(each).type === 'repair').length;
-  return { code, end: outcome ?? error?.code, plans, ran: [...new Set(world.ran)] };
+  let plans = 0;
+  const io = fakeIo(home.path, {}, { interactive: false, flags: { yes: true, json: true } });
+  const acceptPlan = async () => {
+    plans += 1;
+    return isAccepted;
+  };
+  const end = await work(io, { ...createJob(io, ''), acceptPlan }).then(
+    ({ outcome }) => outcome,
+    (thrown) => asWizardError(thrown).code,
+  );
+  return { end, plans, ran: unique(world.ran) };
 }
+
+const { signal } = new AbortController();
+const OPTIONS: InspectOptions = { access: {}, interaction: CAUTIOUS, emit() {}, signal, timeout: 30 };
+
+const fix = (given: Partial<EndpointOptions> = {}, isAccepted = true) =>
+  run((io, job) => repairOnHosts(io, { ...TARGET, ...given }, hosts, OPTIONS, job), isAccepted);
+const decline = (given: Partial<EndpointOptions> = {}) => fix(given, false);
+
+const undo = (isAccepted = true) =>
+  run(async (io, job) => {
+    const record = await openRecord(io, undefined);
+    return undoOnHosts(hosts, TARGET, { io, record, client: undefined, job, signal });
+  }, isAccepted);
 
 /** The repair changes the file's owner, and needs neither a CA's key nor a restart. */
 const hasClosedKey: Break = ({ pi2 }) => {
@@ -85,23 +117,20 @@ const hasClosedKey: Break = ({ pi2 }) => {
 };
 
 const NOTHING = { end: 'nothing', plans: 0, ran: [] };
-/** Without a terminal and `--yes`, a run ends at its plan. */
-const PLANNED = { end: 'no-terminal', plans: 1, ran: [] };
+const PLANNED = { end: 'declined', plans: 1, ran: [] };
 
 describe('a repair', () => {
   it('runs only once it is confirmed', async () => {
     world.fault = hasClosedKey;
-    expect(await run(FIX)).toMatchObject(PLANNED);
-    await home.expectRun(`${FIX} --plain`, 5, [], typing('n'));
-    expect(world.ran).toEqual([]);
-    expect(await run(`${FIX} --yes`)).toMatchObject({ end: 'repaired', ran: ['pi2'] });
+    expect(await decline()).toMatchObject(PLANNED);
+    expect(await fix()).toMatchObject({ end: 'repaired', ran: ['pi2'] });
   });
 
   it('does not repeat a plan that has not helped, but one that found a changed file', async () => {
     world.fault = hasClosedKey;
-    expect(await run(`${FIX} --yes`)).toMatchObject({ code: 5, plans: 1 });
+    expect(await fix()).toMatchObject({ plans: 1 });
     world.statuses.pi2 = 75;
-    expect(await run(`${FIX} --yes`)).toMatchObject({ code: 5, end: 'failed', plans: 3 });
+    expect(await fix()).toMatchObject({ end: 'failed', plans: 3 });
   });
 
   it.each([
@@ -111,26 +140,31 @@ describe('a repair', () => {
   ])('goes on only after a step that succeeds: status %d', async (status, ran) => {
     world.fault = onTwoMembers(hasClosedKey);
     world.statuses.pi2 = status;
-    expect(await run(`${FIX} --yes`)).toMatchObject({ ran });
+    expect(await fix()).toMatchObject({ ran });
   });
 
-  it('leaves a cluster that etcd-wizard built to its profile', async () => {
-    world.fault = all(hasClosedKey, has({ builtAs: 'homelab' }));
-    expect(await run(`${FIX} --yes`)).toMatchObject(NOTHING);
+  it.each([
+    ['a member’s fault', hasClosedKey],
+    ['an expired client', all(hasCaKey, hasExpiredClient({}))],
+  ])('leaves %s to the profile, if etcd-wizard built the cluster', async (_title, fault) => {
+    world.fault = fault;
+    expect(await decline()).toMatchObject(PLANNED);
+    world.fault = all(fault, has({ builtAs: 'homelab' }));
+    expect(await fix()).toMatchObject(NOTHING);
   });
 
   it('restarts a second member only if it can check the first', async () => {
     const hasEmptyCaFiles = onTwoMembers(({ pi2 }) => put(pi2, 'client-ca', ''));
     world.fault = hasEmptyCaFiles;
-    expect(await run(FIX)).toMatchObject(PLANNED);
+    expect(await decline()).toMatchObject(PLANNED);
     world.fault = all(hasEmptyCaFiles, hasNoClient);
-    expect(await run(FIX)).toMatchObject(NOTHING);
+    expect(await decline()).toMatchObject(NOTHING);
   });
 
   it('takes --replace for consent, and not --yes', async () => {
     world.fault = ({ evidence }) => equip(evidence, { ca: OTHER_CA });
-    expect(await run(`${FIX} --yes`)).toMatchObject(NOTHING);
-    expect(await run(`${FIX} --replace /home/me/ca.pem`)).toMatchObject(PLANNED);
+    expect(await fix()).toMatchObject(NOTHING);
+    expect(await decline({ replace: ['/home/me/ca.pem'] })).toMatchObject(PLANNED);
   });
 });
 
@@ -148,9 +182,9 @@ describe('a repair that has to sign', () => {
   });
 
   it('needs the CA’s key', async () => {
-    expect(await run(`${FIX} --yes`)).toMatchObject(NOTHING);
+    expect(await fix()).toMatchObject(NOTHING);
     write('right.pem', toKeyPem((await healthy()).root));
-    expect(await run(`${FIX} --ca-key right.pem`)).toMatchObject(PLANNED);
+    expect(await decline({ caKey: ['~/right.pem'] })).toMatchObject(PLANNED);
   });
 
   it.each([
@@ -161,46 +195,37 @@ describe('a repair that has to sign', () => {
   ])('refuses a key file that %s', async (_title, name) => {
     write('keys/text.pem', 'text');
     write('keys/other.pem', toKeyPem(OTHER_CA));
-    expect(await run(`${FIX} --ca-key ${name}`)).toMatchObject({ end: 'bad-input', plans: 0 });
+    expect(await fix({ caKey: [`~/${name}`] })).toMatchObject({ end: 'bad-input', plans: 0 });
   });
 
   it('creates a new CA only after the confirmation, and never over another one', async () => {
-    expect(await run(`${FIX} --new-ca ca`)).toMatchObject(PLANNED);
+    expect(await decline({ newCa: '~/ca' })).toMatchObject(PLANNED);
     expect(existsSync(join(home.path, 'ca'))).toBe(false);
     write('ca/ca.pem', OTHER_CA.pem);
-    expect(await run(`${FIX} --new-ca ca`)).toMatchObject({ end: 'bad-input', plans: 0 });
+    expect(await decline({ newCa: '~/ca' })).toMatchObject({ end: 'bad-input', plans: 0 });
   });
 });
 
-describe('an undo', () => {
-  const UNDO = 'doctor --undo --yes';
-  const RECORD = '.local/state/etcd-wizard/repair-20261120-120000.json';
-  const save = (more: Partial<RepairRecord> = {}) => write(RECORD, JSON.stringify({ ...createRecord(), ...more }));
-  const UNDONE = { code: 0, end: 'undone' };
+const RECORD = '.local/state/etcd-wizard/repair-20261120-120000.json';
 
+/** By default, the repair has restarted no member. */
+function save(more: object = {}): void {
+  const record = createRecord();
+  const stages = record.stages.map((stage) => ({ ...stage, isLoaded: undefined }));
+  write(RECORD, JSON.stringify({ ...record, stages, ...more }));
+}
+
+describe('an undo', () => {
   it('runs once it is confirmed, and only once', async () => {
     save();
-    expect(await run('doctor --undo')).toMatchObject(PLANNED);
-    await home.expectRun('doctor --undo --plain', 0, [], typing('n'));
-    expect(world.ran).toEqual([]);
-    expect(await run(UNDO)).toMatchObject(UNDONE);
-    expect(await run(UNDO)).toMatchObject({ end: 'bad-input', ran: [] });
+    expect(await undo(false)).toEqual(PLANNED);
+    expect(await undo()).toMatchObject({ end: 'undone', ran: ['pi3', 'pi2'] });
+    expect(await undo()).toMatchObject({ end: 'bad-input', ran: [] });
   });
 
-  it.each<[string, string, string, () => unknown]>([
-    ['an unknown repair', 'doctor --undo 20200101-000000 --yes', 'bad-input', save],
-    [
-      'a record of a newer version',
-      UNDO,
-      'state',
-      () => write(RECORD, JSON.stringify({ ...createRecord(), format: 2 })),
-    ],
-    ['other options', `${UNDO} --ssh ${LOGINS.pi1}`, 'usage', save],
-  ])('refuses %s', async (_title, line, end, prepare) => {
-    prepare();
-    expect(await run(line)).toMatchObject({ end, ran: [] });
-    save();
-    expect(await run('doctor --undo 20261120-120000 --yes')).toMatchObject(UNDONE);
+  it('reads a record of 1.4.0', async () => {
+    save({ finished: undefined });
+    expect(await undo()).toMatchObject({ end: 'undone', ran: ['pi3', 'pi2'] });
   });
 
   it.each<[string, Partial<typeof world>]>([
@@ -209,51 +234,85 @@ describe('an undo', () => {
   ])('changes nothing if %s', async (_title, more) => {
     save();
     assign(world, more);
-    expect(await run(UNDO)).toMatchObject({ code: 1, end: 'refused', ran: [] });
+    expect(await undo()).toMatchObject({ end: 'refused', ran: [] });
   });
 
   it.each<[string, Partial<typeof world>, string[]]>([
     ['a host gives no root access', { scripts: { pi3: 'no root' } }, ['pi2']],
     ['no host does', { scripts: { pi2: 'no root', pi3: 'no root' } }, []],
-    // A restart would first check pi1.
     ['a step fails', { statuses: { pi3: 1 } }, ['pi3', 'pi2']],
     ['a host’s backups are gone', { scripts: { pi3: 'absent' } }, ['pi2']],
     ['all backups are gone', { scripts: { pi2: 'absent', pi3: 'absent' } }, []],
-  ])('restarts no member, and can be finished later, if %s', async (_title, more, ran) => {
+  ])('does what it can, and can be finished later, if %s', async (_title, more, ran) => {
     save();
     assign(world, more);
-    expect(await run(UNDO)).toMatchObject({ code: 4, end: 'partly', ran });
+    expect(await undo()).toMatchObject({ end: 'partly', ran });
     world = createWorld();
-    expect(await run(UNDO)).toMatchObject(UNDONE);
+    expect(await undo()).toMatchObject({ end: 'undone' });
+  });
+
+  it.each([
+    [0, true],
+    [1, false],
+  ])('begins a restart only after steps that succeed: status %d', async (status, restarts) => {
+    save(createRecord());
+    // Only the fake hosts may be asked about a member.
+    world.fault = ({ evidence }) => {
+      for (const member of evidence.members) delete member.clientUrl;
+    };
+    world.statuses.pi3 = status;
+    // Only a restart asks pi1, which the repair has not changed.
+    expect((await undo()).ran.includes('pi1')).toBe(restarts);
   });
 
   it('has nothing to do if the user has run its scripts', async () => {
     save();
     world.scripts = { pi2: 'done', pi3: 'done' };
-    expect(await run(UNDO)).toMatchObject({ code: 0, ...NOTHING });
+    expect(await undo()).toEqual(NOTHING);
   });
 
   it.each([
-    [0, 4],
-    [75, 0],
-  ])('misses the backups of a step only if it has run: status %d', async (status, code) => {
+    [0, 'partly'],
+    [75, 'nothing'],
+  ])('misses the backups of a step only if it has run: status %d', async (status, end) => {
     world.fault = hasClosedKey;
     world.statuses.pi2 = status;
-    await run(`${FIX} --yes`);
+    await fix();
     world.scripts.pi2 = 'absent';
-    expect(await run(UNDO)).toMatchObject({ code, ran: [] });
+    expect(await undo()).toMatchObject({ end, ran: [] });
   });
+});
 
-  it.each([
-    ['puts it back', 'repaired', true, 'undone', 'before'],
-    ['refuses after a later change', 'edited', true, 'refused', 'edited'],
-    ['says so if its backup is gone', 'repaired', false, 'partly', 'repaired'],
-    ['has nothing to do if the user has moved the backup back', 'before', false, 'nothing', 'before'],
-  ])('of a file on this computer %s', async (_title, present, hasBackup, end, after) => {
+describe('doctor --undo for a file on this computer', () => {
+  /** The repair of a client here needs no host. */
+  function prepare(present: string, hasBackup: boolean, more: object = {}): () => string {
     const path = write('ca.pem', present);
     if (hasBackup) write('ca.pem.bak', 'before');
     const sha256 = createHash('sha256').update('repaired').digest('hex');
-    save({ stages: [], files: [{ path, backup: `${path}.bak`, sha256 }] });
-    expect([(await run(UNDO)).end, readFileSync(path, 'utf8')]).toEqual([end, after]);
+    const program = { title: 'etcdctl', ssh: '', scripts: [] };
+    save({ stages: [], program, files: [{ path, backup: `${path}.bak`, sha256 }], ...more });
+    return () => readFileSync(path, 'utf8');
+  }
+
+  it.each([
+    ['puts it back', 'repaired', true, 0, 'undone', 'before'],
+    ['refuses after a later change', 'edited', true, 1, 'refused', 'edited'],
+    ['says so if its backup is gone', 'repaired', false, 4, 'partly', 'repaired'],
+    ['has nothing to do if the user has moved the backup back', 'before', false, 0, 'nothing', 'before'],
+  ])('%s', async (_title, present, hasBackup, code, outcome, after) => {
+    const read = prepare(present, hasBackup);
+    await home.expectRun('doctor --undo 20261120-120000 --yes --json', code, `"outcome":"${outcome}"`);
+    expect(read()).toBe(after);
+  });
+
+  it.each([
+    ['an unknown repair', '20200101-000000 --yes', {}, 'bad-input'],
+    ['a record of a newer version', '--yes', { format: 2 }, 'state'],
+    ['other options', '--yes --cacert ca.pem', {}, 'usage'],
+    ['to run unconfirmed', '20261120-120000', {}, 'no-terminal'],
+  ])('refuses %s', async (_title, words, more, code) => {
+    const read = prepare('repaired', true, more);
+    expect(await home.show(`doctor --undo ${words} --json`)).toContain(`"code":"${code}"`);
+    expect(read()).toBe('repaired');
   });
 });

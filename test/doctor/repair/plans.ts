@@ -82,3 +82,18 @@ export const hasNoClient: Break = ({ evidence }) => {
   for (const { resources } of evidence.members) assign(resources, { tools: {} });
   assign(evidence.client, { ca: undefined });
 };
+
+export const HOST_CLIENT = '/etc/ssl/etcd/app.pem';
+
+/** pi2 has an expired client certificate beside its own files. */
+export const hasExpiredClient =
+  ({ path = HOST_CLIENT, isUsed = true, isRevoked = false, isSuperseded = false }): Break =>
+  async ({ pi2, issue }) => {
+    const shape = { name: 'app', usages: [OID.clientAuth] };
+    const { pem, keyPem } = await issue({ ...shape, ...EXPIRED });
+    const file = fileOf(path, pem);
+    pi2.resources?.nearby.push(file, fileOf('/etc/ssl/etcd/app-key.pem', keyPem));
+    if (isUsed) assign(pi2.resources, { users: [{ path, by: '/etc/app.conf' }] });
+    if (isRevoked) revoke(pi2, file.certificates[0]?.serial);
+    if (isSuperseded) pi2.resources?.nearby.push(fileOf('/etc/ssl/etcd/app-2.pem', (await issue(shape)).pem));
+  };

@@ -1,6 +1,5 @@
 /** The files that a repair leaves as they are, each beside the nearest case in which it replaces them. */
 import { describe, expect, it } from 'vitest';
-import { OID } from '../../../src/pki/oids.ts';
 import { type Break, set } from '../clusters/break.ts';
 import { all, assign, has, makeCa, onTwoMembers, presents, SANS } from '../clusters/changes.ts';
 import { equip, fileOf } from '../clusters/healthy.ts';
@@ -8,8 +7,10 @@ import {
   EXPIRED,
   excluding,
   expires,
+  HOST_CLIENT,
   hasCaKey,
   hasCaLike,
+  hasExpiredClient,
   hasFile,
   listInstalled,
   OTHER_CA,
@@ -32,21 +33,7 @@ const hasOwnFile =
 
 const OWN_CA = '/home/me/ca.pem';
 const OWN_CERTIFICATE = '/home/me/client.pem';
-const HOST_CLIENT = '/etc/ssl/etcd/app.pem';
 const SHARED_CA = '/etc/kubernetes/ssl/ca.pem';
-
-/** pi2 has an expired client certificate beside its own files. */
-const hasExpiredClient =
-  ({ path = HOST_CLIENT, isUsed = true, isRevoked = false, isSuperseded = false }): Break =>
-  async ({ pi2, issue }) => {
-    const shape = { name: 'app', usages: [OID.clientAuth] };
-    const { pem, keyPem } = await issue({ ...shape, ...EXPIRED });
-    const file = fileOf(path, pem);
-    pi2.resources?.nearby.push(file, fileOf('/etc/ssl/etcd/app-key.pem', keyPem));
-    if (isUsed) assign(pi2.resources, { users: [{ path, by: '/etc/app.conf' }] });
-    if (isRevoked) revoke(pi2, file.certificates[0]?.serial);
-    if (isSuperseded) pi2.resources?.nearby.push(fileOf('/etc/ssl/etcd/app-2.pem', (await issue(shape)).pem));
-  };
 
 type Spared = [title: string, file: string, change: (isWrong: boolean) => Break];
 

@@ -10,7 +10,7 @@ it('a restore stops at a revocation of the CA itself, which would lock out every
   const { state } = world.input;
   // The fake CA has no serial number of its own.
   const ca = { ...inspect(state.ca.client?.certificatePem ?? ''), serial: '7B' };
-  state.ca.client = { ...state.ca.client, certificatePem: JSON.stringify(ca) };
+  Object.assign(state.ca.client ?? {}, { certificatePem: JSON.stringify(ca) });
   const listStops = (serial: string) => {
     const added = [{ serial, at: 0, authorities: [identifyAuthority(ca)] }];
     // The engine merges them into the known ones before it plans.
