@@ -2,6 +2,7 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { readRevocations } from '../../../../src/features/snapshots/restore/revocations.ts';
 import { inspectCertificate } from '../../../../src/pki/certificate.ts';
 import { identifyAuthority, REVOKED_KEY } from '../../../../src/plan/revocation.ts';
 import { FakeCluster } from '../../../support/fake-cluster.ts';
@@ -66,6 +67,21 @@ it('takes a client’s revocation from a snapshot, but none of a CA, a member or
   expect(await listFindings(authority.serial)).toEqual(['snapshot-revocations-ignored']);
   expect(await listFindings(member.serial)).toEqual(['snapshot-revocations-ignored']);
   expect(await listFindings('7A', '0'.repeat(64))).toEqual(['snapshot-revocations-ignored']);
+});
+
+it.each([
+  [999, 0],
+  [1000, 1],
+])('with %d known revocations, ignores %d of a snapshot', async (length, ignored) => {
+  const known = await cluster.state.read();
+  const authorities = [identifyAuthority(inspectCertificate(known.ca.client?.certificatePem ?? ''))];
+  const revoke = (serial: string) => ({ serial, at: Date.now(), authorities });
+  const revoked = Array.from({ length }, (_, index) => revoke(`${1000 + index}`));
+  known.resolved = { token: '', versions: {}, revoked };
+  cluster.etcd.keys.set(REVOKED_KEY, JSON.stringify([revoke('7A')]));
+  await write('saved.db', cluster.etcd.formatSnapshot());
+  const read = await readRevocations(join(cluster.path, 'saved.db'), known, new AbortController().signal);
+  expect(read).toMatchObject({ added: { length: 1 - ignored }, ignored });
 });
 
 describe('data from a member’s disk', () => {
