@@ -120,6 +120,8 @@ export interface LaunchFacts {
   /** Files that the service names, and that do not exist. */
   missing: string[];
   programs: ProgramFact[];
+  /** The ETCD_ variables that systemd gives every service, as `systemctl show-environment` prints them. */
+  managerEnvironment?: string[];
 }
 
 export interface LaunchText {

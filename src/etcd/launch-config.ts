@@ -27,11 +27,16 @@ export interface LaunchConfig {
   image?: string;
   /** Container that a `docker run` or `docker start` command names. */
   container?: { tool: string; name: string };
-  /** A shell, or a file that could not be read, may add settings. */
+  /** A shell may add settings. */
   isIncomplete?: true;
+  /** Environment files that may exist and were not read, each with the line that names it. */
+  unreadFiles?: SourcedValue[];
   /** Why the service manager would refuse to start it. */
   refusal?: SourcedValue;
 }
+
+/** The source of the variables that systemd gives every service. Users can run it to see them. */
+export const MANAGER_ENVIRONMENT = 'systemctl show-environment';
 
 export interface Mount {
   containerPath: string;

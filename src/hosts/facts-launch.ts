@@ -12,7 +12,13 @@ export const parseLaunch = (records: readonly FactRecord[], usualVersion: string
   texts: parseTexts(records).filter(({ inside }) => inside === ''),
   missing: listLines(records, 'missing'),
   programs: parsePrograms(records, usualVersion),
+  managerEnvironment: listManagerEnvironment(records),
 });
+
+export function listManagerEnvironment(records: readonly FactRecord[]): string[] {
+  const printed = records.find(({ key }) => key === 'managerenviron')?.data.toString() ?? '';
+  return printed.split('\n').filter(Boolean);
+}
 
 /** systemd applies drop-ins in the order of their names, whichever folder they are in. */
 export function listUnitFiles(records: readonly FactRecord[], unit?: string): string[] {

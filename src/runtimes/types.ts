@@ -86,6 +86,8 @@ export interface HostTexts {
   read(path: string): LaunchText | undefined;
   /** The file is known not to exist. */
   isMissing(path: string): boolean;
+  /** As in the host's facts. */
+  managerEnvironment?: readonly string[] | undefined;
 }
 
 export interface Launch {

@@ -3,12 +3,26 @@
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { findListed } from '../../etcd/members.ts';
-import { type Expectations, findStartProblems, type StartProblem } from '../../etcd/next-start/compare.ts';
+import {
+  type Expectations,
+  findStartProblems,
+  isStop,
+  type StartProblem,
+  sortProblems,
+} from '../../etcd/next-start/compare.ts';
 import type { ExpectedStart } from '../../etcd/next-start/describe.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
+import { describeService } from '../fix/service.ts';
 import { getMemberList, getSettingUrls, isReachableAt } from '../queries.ts';
 
-export function listStartProblems(evidence: Evidence, member: MemberEvidence): StartProblem[] {
+/** The problems with which no run may start the member. */
+export const listStartProblems = (evidence: Evidence, member: MemberEvidence): StartProblem[] =>
+  checkNextStart(evidence, member).filter(isStop);
+
+export const listStartWarnings = (evidence: Evidence, member: MemberEvidence): StartProblem[] =>
+  checkNextStart(evidence, member).filter((problem) => !isStop(problem));
+
+function checkNextStart(evidence: Evidence, member: MemberEvidence): StartProblem[] {
   const { nextStart, process, sample } = member;
   if (nextStart === undefined) return [];
   const { next, copies = [], running } = nextStart;
@@ -20,16 +34,30 @@ export function listStartProblems(evidence: Evidence, member: MemberEvidence): S
     data: describeData(evidence, member),
     isAlone: evidence.members.length === 1 && listKnownMembers(evidence).length === 1,
   };
-  return [next, ...copies].flatMap((each) => findStartProblems(each, expectations));
+  return sortProblems([next, ...copies].flatMap((each) => findStartProblems(each, expectations)));
+}
+
+/** @returns a further sentence, or '' if an edit of the named file is all that it takes */
+export function adviseOnStart({ variable, isOnlyRunning }: StartProblem, member: MemberEvidence): string {
+  const { name } = member;
+  if (variable !== undefined)
+    return t`On ${name}, run "sudo systemctl unset-environment ${variable}", and remove it from DefaultEnvironment= in system.conf if it is there.`;
+  const { reload, restart } = describeService(member);
+  if (!isOnlyRunning || restart === '') return '';
+  const command = reload === '' ? restart : `${reload} && ${restart}`;
+  return t`Make sure that nothing on ${name} sets it anymore. Only then, run "${command}" there.`;
 }
 
 /** A reboot does the same as a restart, so the report names the worst problem of each running member. */
 export const warnOfNextStarts = (evidence: Evidence): string[] =>
   evidence.members.flatMap((member) => {
-    const [first] = listStartProblems(evidence, member);
+    const first = checkNextStart(evidence, member).find(({ kind }) => kind !== 'unknown');
     // Other findings explain why a stopped member does not start.
     if (first === undefined || (member.process === undefined && first.kind !== 'membership')) return [];
-    return cleanLine(`${member.name}: ${first.text} ${t`Correct that before etcd or its host restarts.`}`);
+    const advice = isStop(first)
+      ? t`Correct that before etcd or its host restarts.`
+      : t`If you did not intend that, correct it before etcd or its host restarts.`;
+    return cleanLine(`${member.name}: ${first.text} ${advice} ${adviseOnStart(first, member)}`.trimEnd());
   });
 
 /** Without a client certificate, the peer ports or the logs may still list them. */

@@ -26,13 +26,10 @@ export function readNextStart({ manager, process }: EtcdInstance, found: Discove
     return file && { ...file, path };
   };
   const next = describeNextStart({ launch, files, readText, programs: found.programs });
-  if (next === undefined) return undefined;
   const paths = unique([...files, ...launch.environment.map(({ from }) => dropLineNumber(from))]);
   const copies = found.managers
     .filter((each) => kind === 'static-pod' && each.kind === kind && each !== manager && each.name === manager.name)
-    .flatMap(
-      (each) => describeNextStart({ launch: each.launch, files: each.files ?? [], readText, programs: [] }) ?? [],
-    );
+    .map((each) => describeNextStart({ launch: each.launch, files: each.files ?? [], readText, programs: [] }));
   return {
     next,
     ...(copies.length > 0 && { copies }),

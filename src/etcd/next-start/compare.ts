@@ -1,13 +1,16 @@
-/** The one check before any start or restart, for saved and hand-built clusters: does the member come back as itself? */
+/** The one check before any start or restart, for saved and hand-built clusters: what would change, and does that stop the run? */
 
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
+import { MANAGER_ENVIRONMENT } from '../launch-config.ts';
+import { toVariableName } from '../setting.ts';
 import { getMinorVersion } from '../versions.ts';
-import type { ExpectedStart, NextStart } from './describe.ts';
+import { admitsMore } from './access.ts';
+import { type ExpectedStart, listValues, type NextStart } from './describe.ts';
 import { type ChangeKind, getChangeKind, normalizeValue } from './guarded-settings.ts';
 
-/** `refused`: it would not start. `unknown`: what it would do cannot be told. */
-export type ProblemKind = ChangeKind | 'version' | 'refused' | 'unknown';
+/** `refused`: it would not start. `access`: it would let in someone who is refused today. `unknown`: the check cannot tell. */
+export type ProblemKind = ChangeKind | 'version' | 'refused' | 'access' | 'unknown';
 
 export interface StartProblem {
   kind: ProblemKind;
@@ -17,6 +20,10 @@ export interface StartProblem {
   text: string;
   /** The setting whose value etcd would refuse. */
   setting?: { flag: string; value: string } | undefined;
+  /** The variable that systemd's own environment has, and that no edit of a file removes. */
+  variable?: string | undefined;
+  /** Only the running process shows it. */
+  isOnlyRunning?: true;
 }
 
 export interface Expectations {
@@ -33,14 +40,23 @@ export interface Expectations {
 
 const FORCE = 'force-new-cluster';
 
-/** The worst first. */
-const ORDER: readonly ProblemKind[] = ['membership', 'refused', 'data', 'version', 'identity', 'tls', 'unknown'];
+/** These cannot be undone, or leave the member down for certain. Both lists have the worst first. */
+const STOPS: readonly ProblemKind[] = ['membership', 'refused', 'data', 'version', 'access'];
+/** The member keeps its ID and its data, so a restart with the previous setting undoes these. */
+const WARNINGS: readonly ProblemKind[] = ['identity', 'tls', 'unknown'];
+const ORDER = [...STOPS, ...WARNINGS];
+
+/** Whether no run may start the member. Any other problem is a warning in the plan. */
+export const isStop = ({ kind }: StartProblem): boolean => STOPS.includes(kind);
+
+export const sortProblems = (problems: readonly StartProblem[]): StartProblem[] =>
+  problems.toSorted((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind));
 
 export function findStartProblems(next: NextStart, expectations: Expectations): StartProblem[] {
   const { running, planned = [] } = expectations;
   const expected = running ? [running, ...planned] : planned;
   const changes = listChanges(next, expected, expectations.isFirstStart ?? false);
-  return [
+  const problems = [
     ...checkMembership(next, expectations),
     ...checkRefusals(next, running),
     ...changes,
@@ -48,7 +64,9 @@ export function findStartProblems(next: NextStart, expectations: Expectations): 
     ...(changes.some(({ kind }) => kind === 'data') ? [] : checkData(next, expectations)),
     ...checkVersion(next, expected),
     ...checkUser(next, expected),
-  ].toSorted((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind));
+    ...listUnknown(next),
+  ];
+  return sortProblems(problems);
 }
 
 export const refuseStart = (reason: string, from: string): StartProblem => ({
@@ -57,27 +75,42 @@ export const refuseStart = (reason: string, from: string): StartProblem => ({
   text: t`The next start would fail: ${reason} (${from}).`,
 });
 
-export const describeUnknownStart = (from: string): StartProblem => ({
-  kind: 'unknown',
-  from,
-  text: t`The next start would run another command, whose effect is unknown (${from}).`,
-});
+const listUnknown = ({ unread = [] }: NextStart): StartProblem[] =>
+  unread.map(({ value, from }) => ({
+    kind: 'unknown',
+    from,
+    text: t`The next start uses ${value}, which could not be checked (${from}).`,
+  }));
+
+const findVariable = (flag: string, from: string): string | undefined =>
+  from === MANAGER_ENVIRONMENT ? toVariableName(flag) : undefined;
 
 /** Not only a change counts: the flag removes the other members again at every start. */
 function checkMembership(next: NextStart, { running, isAlone }: Expectations): StartProblem[] {
+  if (isAlone) return [];
   const setting = next.settings.find(({ flag }) => flag === FORCE);
-  const value = setting?.value ?? (next.isIncomplete ? running?.settings?.[FORCE] : '');
-  if (isAlone || normalizeValue(FORCE, value) === '') return [];
-  const from = setting?.from ?? next.latestFile;
-  const text = t`The next start would remove all other members, because force-new-cluster is set (${from}).`;
-  return [{ kind: 'membership', from, text }];
+  if (setting && normalizeValue(FORCE, setting.value) !== '') {
+    const { from } = setting;
+    const text = t`The next start would remove all other members, because force-new-cluster is set (${from}).`;
+    return [{ kind: 'membership', from, text, variable: findVariable(FORCE, from) }];
+  }
+  // If the sources show that the flag is off, this is the restart that drops it.
+  const isOff = setting === undefined ? !next.isIncomplete : next.unread === undefined;
+  if (isOff || normalizeValue(FORCE, running?.settings?.[FORCE]) === '') return [];
+  const { from } = next.unread?.[0] ?? next.program;
+  const text = t`The next start may remove all other members: etcd runs with force-new-cluster, and a script or file that could not be checked may set it again (${from}).`;
+  return [{ kind: 'membership', from, text, isOnlyRunning: true }];
 }
 
 function checkRefusals({ refusals, program }: NextStart, running: ExpectedStart | undefined): StartProblem[] {
   const isSameRelease = running?.version === undefined || running.version === (program.version ?? running.version);
   return refusals
     .filter(({ setting }) => !setting || !isSameRelease || running?.settings?.[setting.flag] !== setting.value)
-    .map(({ reason, from, setting }) => ({ ...refuseStart(reason, from), setting }));
+    .map(({ reason, from, setting, flag = setting?.flag }) => ({
+      ...refuseStart(reason, from),
+      setting,
+      variable: flag && findVariable(flag, from),
+    }));
 }
 
 function listChanges(next: NextStart, expected: readonly ExpectedStart[], isFirstStart: boolean): StartProblem[] {
@@ -85,21 +118,26 @@ function listChanges(next: NextStart, expected: readonly ExpectedStart[], isFirs
     ...next.settings.map(({ flag }) => flag),
     ...expected.flatMap(({ settings = {} }) => Object.keys(settings)),
   ];
+  const after = listValues(next);
   return unique(flags).flatMap((flag): StartProblem | [] => {
-    const kind = getChangeKind(flag);
+    let kind: ProblemKind | undefined = getChangeKind(flag);
     if (kind === undefined || flag === FORCE || (flag.startsWith('initial-') && !isFirstStart)) return [];
     const setting = next.settings.find((each) => each.flag === flag);
     const isSet = setting !== undefined && setting.kind !== 'default';
     const value = normalizeValue(flag, setting?.value);
     // Only a shell can expand a variable.
     if ((!isSet && next.isIncomplete) || /[$`]/.test(value)) return [];
-    const known = expected
-      .filter(({ settings, isPartial }) => settings !== undefined && (!isPartial || flag in settings))
-      .map(({ settings }) => normalizeValue(flag, settings?.[flag]));
+    const states = expected.flatMap(({ settings, isPartial }) =>
+      settings !== undefined && (!isPartial || flag in settings) ? [settings] : [],
+    );
+    const known = states.map((settings) => normalizeValue(flag, settings[flag]));
     const [before] = known;
     if (before === undefined || known.includes(value)) return [];
     const from = isSet ? setting.from : next.latestFile;
-    return { kind, from, text: describeChange(flag, before, value, from) };
+    if (states.every((settings) => admitsMore(flag, settings, after))) kind = 'access';
+    // At the first start, the name selects the member's entry in initial-cluster.
+    if (flag === 'name' && isFirstStart) kind = 'membership';
+    return { kind, from, text: describeChange(flag, before, value, from), variable: findVariable(flag, from) };
   });
 }
 
@@ -129,7 +167,7 @@ function checkVersion({ program: { version, from } }: NextStart, expected: reado
   return [{ kind: 'version', from, text: describeChange('etcd', before, version, from) }];
 }
 
-/** Another user cannot read the member's keys and data, or leaves files that the usual one cannot. */
+/** Another user may be unable to read the member's files, or leave files that the usual one cannot read. `chown` undoes both. */
 function checkUser({ user }: NextStart, expected: readonly ExpectedStart[]): StartProblem[] {
   const known = expected.flatMap((each) => each.user ?? []);
   const [before] = known;

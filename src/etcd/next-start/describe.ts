@@ -14,6 +14,8 @@ export interface NextStart {
   settings: Pick<EffectiveSetting, 'flag' | 'value' | 'from' | 'kind'>[];
   /** A setting that is absent here may still be set. */
   isIncomplete: boolean;
+  /** A command that does not show etcd's arguments, such as a wrapper script, and environment files that were not read. */
+  unread?: SourcedValue[];
   /** The command, or the image. `version` is absent if the program could not be asked. */
   program: SourcedValue & { version?: string | undefined };
   user?: SourcedValue | undefined;
@@ -47,26 +49,32 @@ export const guessImageVersion = (image = ''): string | undefined =>
 
 export const dropLineNumber = (from: string): string => from.replace(/:\d+$/, '');
 
-/** @returns undefined if the command does not show etcd's arguments, as with a wrapper script */
-export function describeNextStart({ launch, files, readText, programs }: LaunchSources): NextStart | undefined {
+export const listValues = ({ settings }: NextStart): Record<string, string> =>
+  Object.fromEntries(settings.map(({ flag, value }) => [flag, value]));
+
+/** A wrapper script is assumed to pass its environment on to etcd. */
+export function describeNextStart({ launch, files, readText, programs }: LaunchSources): NextStart {
   const args = getEtcdArguments(launch.command);
-  const [first] = launch.command;
-  if (args === undefined || first === undefined) return undefined;
-  const isDirect = args.length === launch.command.length - 1;
+  // A unit that runs "docker start" has no command of its own.
+  const [first = { value: launch.container?.tool ?? '', from: files.at(-1) ?? '' }] = launch.command;
+  const isDirect = args?.length === launch.command.length - 1;
   const fact = programs.find(({ path }) => launch.command.some(({ value }) => value.split(/[\s"']/).includes(path)));
   const version = launch.image === undefined ? fact?.version : guessImageVersion(launch.image);
   const locate = (path: string): string => locatePath(path, launch);
   const { environment } = launch;
-  const effective = resolveSettings({ args, environment, version, configFile: (path) => readText(locate(path)) });
+  const readConfig = (path: string) => readText(locate(path));
+  const effective = resolveSettings({ args: args ?? [], environment, version, configFile: readConfig });
 
   const configFile = effective.configFile && locate(effective.configFile.value);
   const paths = [...files, ...environment.map(({ from }) => dropLineNumber(from)), configFile ?? []].flat();
   const texts = paths.flatMap((path) => readText(path) ?? []);
+  const unread = [...(args === undefined ? [first] : []), ...(launch.unreadFiles ?? [])];
   // With a configuration file, etcd ignores whatever a shell adds.
   const isIncomplete =
     texts.some((each) => each.isIncomplete) ||
-    (configFile === undefined && (launch.isIncomplete === true || !isDirect));
-  const refusals = listRefusals(effective, { version, isIncomplete });
+    (configFile === undefined && (launch.isIncomplete === true || !isDirect || unread.length > 0));
+  // A wrapper may correct any variable, so no refusal of etcd is certain.
+  const refusals = args === undefined ? [] : listRefusals(effective, { version, isIncomplete });
   if (launch.refusal) refusals.unshift({ reason: launch.refusal.value, from: launch.refusal.from });
   if (fact?.exists === false) refusals.unshift({ reason: t`${fact.path} does not exist`, from: first.from });
 
@@ -77,6 +85,7 @@ export function describeNextStart({ launch, files, readText, programs }: LaunchS
       .filter(({ flag }) => getChangeKind(flag) !== undefined)
       .map(({ flag, value, from, kind }) => ({ flag, value: isPathSetting(flag) ? locate(value) : value, from, kind })),
     isIncomplete,
+    ...(unread.length > 0 && { unread }),
     program: { value: launch.image ?? fact?.path ?? first.value, from: first.from, version },
     user: hasOwnUser ? { value: launch.user || 'root', from: launch.userFrom ?? latestFile } : undefined,
     refusals,

@@ -1,4 +1,4 @@
-/** The settings that make a member what it is. Any other may change with a restart: logs, timing, quotas, metrics. */
+/** The settings that the check of the next start compares. Any other may change with a restart: logs, timing, quotas, metrics. */
 
 import { isBooleanFlag } from '../known-flags.ts';
 import { normalizeUrl } from '../members.ts';

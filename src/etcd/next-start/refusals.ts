@@ -13,6 +13,8 @@ export interface Refusal {
   from: string;
   /** If the running etcd has this value too, it evidently accepts it. */
   setting?: { flag: string; value: string };
+  /** The flag concerned, if no value of it would be accepted there. */
+  flag?: string;
 }
 
 interface Context {
@@ -85,5 +87,5 @@ function checkTiming(settings: readonly EffectiveSetting[]): Refusal[] {
 function checkDuplicate({ flag, kind, hidden = [] }: EffectiveSetting, { version = '3.4.0' }: Context): Refusal[] {
   const variable = hidden.find((each) => each.kind === 'environment');
   if (kind !== 'flag' || !variable?.value || compareVersions(version, '3.4.0') < 0) return [];
-  return [{ reason: t`${toVariableName(flag)} and --${flag} are both set`, from: variable.from }];
+  return [{ reason: t`${toVariableName(flag)} and --${flag} are both set`, from: variable.from, flag }];
 }

@@ -4,7 +4,7 @@
  */
 
 import { t } from '../../base/language.ts';
-import { type LaunchConfig, parseVariables } from '../../etcd/launch-config.ts';
+import { type LaunchConfig, MANAGER_ENVIRONMENT, parseVariables } from '../../etcd/launch-config.ts';
 import { parseContainerCommand } from './run-command.ts';
 import type { Directive } from './types.ts';
 
@@ -17,10 +17,13 @@ export interface UnitTexts {
   file(path: string): string | undefined;
   /** The file is known not to exist. */
   isMissing?(path: string): boolean;
+  /** systemd's own ETCD_ variables, as `systemctl show-environment` prints them. */
+  managerEnvironment?: readonly string[] | undefined;
 }
 
 /** @returns undefined without an ExecStart */
-export function parseUnit({ name, hostname, texts, file, isMissing }: UnitTexts): LaunchConfig | undefined {
+export function parseUnit(unit: UnitTexts): LaunchConfig | undefined {
+  const { name, hostname, texts, file, isMissing, managerEnvironment = [] } = unit;
   const bare = name.replace(/\.[a-z]+$/, '');
   const [prefix = ''] = bare.split('@');
   const instance = bare.slice(prefix.length + 1);
@@ -45,8 +48,9 @@ export function parseUnit({ name, hostname, texts, file, isMissing }: UnitTexts)
   };
   const command = list('ExecStart').at(-1);
   if (command === undefined) return undefined;
-  // EnvironmentFile overrides Environment, whatever their order.
+  // EnvironmentFile overrides Environment, whatever their order, and both override systemd's own variables.
   const environment = [
+    ...managerEnvironment.flatMap(parseManagerVariable),
     ...list('Environment').flatMap(({ value, from }) =>
       splitWords(value).flatMap((word) => {
         const at = word.indexOf('=');
@@ -64,7 +68,9 @@ export function parseUnit({ name, hostname, texts, file, isMissing }: UnitTexts)
   );
   const placed = args.map((value) => ({ value, from: command.from }));
   const environmentFiles = list('EnvironmentFile');
-  const isUnread = (path: string): boolean => file(path) === undefined && !isMissing?.(path);
+  const unreadFiles = environmentFiles
+    .map(({ value, from }) => ({ value: value.replace(/^-/, ''), from }))
+    .filter(({ value: path }) => file(path) === undefined && !isMissing?.(path));
   const missing = environmentFiles.find(({ value }) => value.startsWith('/') && isMissing?.(value));
   let refusal = missing && { value: t`${missing.value} does not exist`, from: missing.from };
   if (list('ExecStart').length > 1 && last('Type') !== 'oneshot')
@@ -74,7 +80,7 @@ export function parseUnit({ name, hostname, texts, file, isMissing }: UnitTexts)
       command: placed,
       environment,
       ...(refusal && { refusal }),
-      ...(environmentFiles.some(({ value }) => isUnread(value.replace(/^-/, ''))) && { isIncomplete: true }),
+      ...(unreadFiles.length > 0 && { unreadFiles }),
       user: last('User'),
       userFrom: all.findLast(({ key }) => key === 'User')?.from,
       dynamicUser: /^(1|yes|true|on)$/i.test(last('DynamicUser') ?? ''),
@@ -85,6 +91,14 @@ export function parseUnit({ name, hostname, texts, file, isMissing }: UnitTexts)
       ),
     }
   );
+}
+
+/** systemctl prints a value with special characters as $'…'. */
+function parseManagerVariable(line: string): LaunchConfig['environment'] {
+  const [, name, printed = ''] = /^(\w+)=(.*)$/.exec(line) ?? [];
+  if (name === undefined) return [];
+  const value = printed.startsWith("$'") ? splitWords(printed.slice(1)).join(' ') : printed;
+  return [{ name, value, from: MANAGER_ENVIRONMENT }];
 }
 
 /**

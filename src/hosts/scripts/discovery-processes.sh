@@ -29,14 +29,14 @@ read_version() {
   version=${version%%"$NL"*}
   version=${version#"${version%%[! ]*}"}
 }
-# Prints etcd's variables in $environment, without secrets.
+# report_environment KEY: prints etcd's variables in $environment, without secrets.
 report_environment() {
   IFS=$NL kept=
   for variable in $environment; do
     case ${variable%%=*} in *PASSWORD* | *SECRET*) ;; ETCD_*) kept="$kept|$variable$NL" ;; esac
     [ ${#kept} -lt @TEXT@ ] || break
   done
-  say environ ''
+  say "$1" ''
   printf '%.*s\n' @TEXT@ "$kept"
 }
 etcd_process() {
@@ -105,7 +105,7 @@ etcd_process() {
     set -- ${line##*) }
     [ $# -lt 20 ] || { shift 19; say started "$1"; }
     say argv ''; base64 <"$dir/cmdline"
-    [ ! -r "$dir/environ" ] || report_environment
+    [ ! -r "$dir/environ" ] || report_environment environ
   ) 2>/dev/null
   # A process that ended meanwhile has no arguments, and incomplete facts.
   line= words=

@@ -58,6 +58,11 @@ if [ -d /run/systemd/system ]; then
     [ -z "$rest" ] || say unit ''
   done
   [ -z "$asked_discover" ] || settings $all_files
+  # Every service also gets the variables of "systemctl set-environment", which no file names.
+  if [ -n "$asked_discover$asked_launch" ]; then
+    environment=$(systemctl show-environment 2>/dev/null)
+    report_environment managerenviron
+  fi
 elif [ -d /run/openrc ]; then
   [ -z "$asked_discover" ] || asked_services=$asked_services${NL}etcd$NL$(set +f; grep -lsE '^[[:space:]]*command=@WORD@' /etc/init.d/* | sed 's,.*/,,')
   for service in $(printf '%s\n' "$asked_services" | sort -u); do

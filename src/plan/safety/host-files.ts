@@ -26,6 +26,7 @@ export function readHostTexts(view: HostView, actions: readonly Action[]): HostT
   return {
     read: (path) => texts.get(path),
     isMissing: (path) => !texts.has(path) && facts.launch?.missing.includes(path) === true,
+    managerEnvironment: facts.launch?.managerEnvironment,
   };
 }
 

@@ -1,12 +1,13 @@
-/** Stops a plan whose start of a member would not bring it back as it is, and warns of a reboot that would not. Pure. */
+/** Stops a plan whose start of a member would do lasting harm. Warns of other changes, and of what a reboot would do. Pure. */
 
 import { posix } from 'node:path';
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
-import type { StartProblem } from '../../etcd/next-start/compare.ts';
+import { isStop, type StartProblem } from '../../etcd/next-start/compare.ts';
 import { dropLineNumber } from '../../etcd/next-start/describe.ts';
 import { formatOnHost, toRootCommands } from '../../hosts/service-commands.ts';
+import { getInit } from '../../runtimes/init.ts';
 import { type PreflightFinding, stop, warn } from '../finding.ts';
 import { isStart } from '../rounds.ts';
 import type { Action, Plan } from '../types.ts';
@@ -53,19 +54,27 @@ function checkHost(
       addsMembers,
     });
 
-  for (const [index, action] of plan.actions.entries()) {
-    const problems = startsMember(action, name) ? check(plan.actions.slice(0, index)) : [];
-    if (problems.length === 0) continue;
+  const starts = plan.actions.flatMap((action, index) =>
+    startsMember(action, name) ? [check(plan.actions.slice(0, index))] : [],
+  );
+  const stops = starts.find((problems) => problems.some(isStop))?.filter(isStop);
+  if (stops !== undefined) {
     const why = t`This run would start ${name}, and it would not come back as it is.`;
-    return stop(UNSAFE_START, [name], { ...describe(name, problems, why), remedy: advise(cluster, view, problems) });
+    return stop(UNSAFE_START, [name], { ...describe(name, stops, why), remedy: advise(cluster, view, stops) });
   }
-  if (!hasStarted && process === undefined) return undefined;
-  const isChanged = plan.actions.some(({ host }) => host === name);
-  const remaining = check(plan.actions);
+  const hasRun = hasStarted || process !== undefined;
+  // What cannot be checked is no known danger, so only a plan that starts the member mentions it.
+  const remaining = hasRun ? check(plan.actions).filter(({ kind }) => kind !== 'unknown') : [];
+  const warnings = starts.find((problems) => problems.length > 0);
+  if (warnings !== undefined && !remaining.some(isStop)) {
+    const why = t`This run starts ${name} that way. If you did not intend that, correct it first.`;
+    return warn(UNSAFE_START, [name], { ...describe(name, warnings, why), isLoss: true });
+  }
   if (remaining.length > 0) {
     const text = describe(name, remaining, t`A reboot or a crash starts etcd, too.`);
     return warn(UNSAFE_START, [name], { ...text, remedy: advise(cluster, view, remaining), isLoss: true });
   }
+  const isChanged = plan.actions.some(({ host }) => host === name);
   // The plan's own steps name a damaged file well enough.
   const present = isChanged && process ? check([]).filter(({ kind }) => kind === 'membership' || kind === 'data') : [];
   if (present.length === 0 || view.newcomer) return undefined;
@@ -88,7 +97,19 @@ function describe(name: string, [first, ...rest]: readonly StartProblem[], why: 
 function advise({ profileArg, input }: ClusterView, view: HostView, [first]: readonly StartProblem[]): string[] {
   const { name, host, layout, facts, runtime } = view;
   const path = dropLineNumber(first?.from ?? '');
-  const moveTo = (to: string) => formatOnHost(host, toRootCommands(facts, [quoteAll(['mv', path, to])]), facts);
+  const onHost = (...commands: string[]) => formatOnHost(host, toRootCommands(facts, commands), facts);
+  const moveTo = (to: string) => onHost(quoteAll(['mv', path, to]));
+  if (first?.variable !== undefined)
+    return [
+      t`Remove the variable from systemd’s environment, and from DefaultEnvironment= in system.conf if it is there:`,
+      onHost(quoteAll(['systemctl', 'unset-environment', first.variable])),
+    ];
+  // The kubelet restarts a member as soon as its manifest is corrected.
+  if (first?.isOnlyRunning && !runtime.runsImage)
+    return [
+      t`Make sure that nothing on ${name} sets force-new-cluster anymore. Only then, restart that member yourself:`,
+      onHost(...getInit(facts.init).reload, ...runtime.listStartCommands(layout, true)),
+    ];
   const { flag = '', value } = first?.setting ?? {};
   if (value !== undefined && String(input.profile.etcd.extraArgs[flag]) === value)
     return [t`Correct ${`etcd.extraArgs.${flag}`} in the profile.`];

@@ -4,19 +4,13 @@ import type { ProgramFact } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
 import { findListed } from '../../etcd/members.ts';
 import {
-  describeUnknownStart,
   type Expectations,
   findStartProblems,
   refuseStart,
   type StartProblem,
+  sortProblems,
 } from '../../etcd/next-start/compare.ts';
-import {
-  describeNextStart,
-  describeRunning,
-  type ExpectedStart,
-  isChangedSince,
-  type NextStart,
-} from '../../etcd/next-start/describe.ts';
+import { describeNextStart, describeRunning, type ExpectedStart, listValues } from '../../etcd/next-start/describe.ts';
 import type { HostTexts } from '../../runtimes/types.ts';
 import { getPresentVersion } from '../archive-actions.ts';
 import { renderMemberFiles } from '../member-files.ts';
@@ -38,18 +32,15 @@ export function listStartProblems(cluster: ClusterView, view: HostView, start: P
   const texts = readHostTexts(view, start.after);
   const programs = listPrograms(view, start.after);
   const expectations = listExpectations(cluster, view, start);
-  return view.runtime.listLaunches(view, texts).flatMap(({ launch, files }) => {
+  const problems = view.runtime.listLaunches(view, texts).flatMap(({ launch, files }) => {
     const [file = view.layout.confFile] = files;
     // An adopted member may run as a service of another name until its first replay.
     if (launch === undefined && view.former) return [];
     if (launch === undefined) return refuseStart(t`nothing defines etcd’s command`, file);
     const next = describeNextStart({ launch, files, programs, readText: texts.read });
-    if (next !== undefined)
-      return [...findStartProblems(next, expectations), ...checkTlsFiles(cluster, view, next, start.after)];
-    // A wrapper that has started the running member will do so again.
-    const isProved = files.every((path) => !isChangedSince(texts.read(path), view.process));
-    return isProved ? [] : describeUnknownStart(launch.command[0]?.from ?? file);
+    return [...findStartProblems(next, expectations), ...checkTlsFiles(cluster, view, next, start.after)];
   });
+  return sortProblems(problems);
 }
 
 const INSTALLS: readonly Action['kind'][] = ['install-package', 'switch-etcd'];
@@ -98,7 +89,7 @@ function listExpectations(cluster: ClusterView, view: HostView, start: PlannedSt
 function describeOwn(view: HostView, texts: HostTexts): ExpectedStart | undefined {
   const [{ launch, files } = {}] = view.runtime.listLaunches(view, texts);
   const next = launch && files && describeNextStart({ launch, files, programs: [], readText: texts.read });
-  return next && { settings: toRecord(next), user: next.user && [next.user.value] };
+  return next && { settings: listValues(next), user: next.user && [next.user.value] };
 }
 
 /** During a move, a stopped member first starts at the addresses that it had. */
@@ -109,6 +100,3 @@ function describeAddresses(view: HostView, present: HostTexts): ExpectedStart {
   const urls = Object.entries(settings).filter(([flag]) => flag.endsWith('-urls'));
   return { settings: Object.fromEntries(urls), isPartial: true };
 }
-
-const toRecord = ({ settings }: NextStart): Record<string, string> =>
-  Object.fromEntries(settings.map(({ flag, value }) => [flag, value]));

@@ -47,7 +47,7 @@ export function checkTlsFiles(
     if (isOwn || cluster.input.state.rotation) continue;
     if (isChangedSince({ modifiedAt: facts.files[path]?.changedAt }, process))
       problems.push({
-        kind: 'tls',
+        kind: 'access',
         from: path,
         text: t`The next start would trust other CAs than the cluster’s (${path}).`,
       });

@@ -29,14 +29,15 @@ export const SYSTEMD: HostRuntime = {
   buildLayout: buildSystemdLayout,
   getServiceManager: ({ serviceName }) => createSystemdManager(`${serviceName}.service`),
 
-  listLaunches(host, { read, isMissing }) {
+  listLaunches(host, { read, isMissing, managerEnvironment }) {
     const { layout, facts } = host;
     const paths = listUnitFiles(host);
     // Our unit takes the place of the package's.
     const unit = [layout.unitFile ?? '', ...paths.filter((path) => !path.endsWith('.conf'))].find((path) => read(path));
     const texts = [unit ?? '', ...paths.filter((path) => path.endsWith('.conf'))].flatMap((path) => read(path) ?? []);
     const name = `${layout.serviceName}.service`;
-    const launch = parseUnit({ name, hostname: facts.hostname, texts, file: (path) => read(path)?.text, isMissing });
+    const file = (path: string) => read(path)?.text;
+    const launch = parseUnit({ name, hostname: facts.hostname, texts, file, isMissing, managerEnvironment });
     return [{ launch, files: texts.map(({ path }) => path) }];
   },
 

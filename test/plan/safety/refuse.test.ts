@@ -35,6 +35,7 @@ describe('a faulty planner changes nothing when it', () => {
       return { actions: actions.flatMap((action) => (action.host === 'pi2' ? toRound(1, [action]) : action)) };
     };
     expectRefusal(planOperation(world, { ...operation, plan: { arrange } }), 'unsafe-plan pi2');
+    expect(stopsOf(planOperation(world, operation))).toBe('');
   });
 
   it('takes the address that a member listens on out of its certificate', () => {
@@ -47,11 +48,13 @@ describe('a faulty planner changes nothing when it', () => {
           : action,
       );
     expectRefusal(planOperation(world, { allowed: {}, plan: { arrangeHost } }), 'unsafe-plan pi2');
+    expect(stopsOf(planOperation(world, undefined))).toBe('');
   });
 
   it('restarts one of two members without announcing the outage', () => {
     const { world } = new ChangingWorld(2);
     const { actions } = planOperation(world, { allowed: {}, plan: RESTART });
+    expect(actions).toHaveLength(2);
     const silent = { replace: () => ({ actions, findings: [] }) };
     expectRefusal(planOperation(world, { allowed: {}, plan: silent }), 'unsafe-plan pi2');
   });
@@ -60,6 +63,7 @@ describe('a faulty planner changes nothing when it', () => {
     const operation = createMemberChange(replacement);
     const unchecked = { ...operation, plan: { arrange: operation.plan?.arrange } };
     expectRefusal(planOperation(withOldEtcd(loseThirdMember()), unchecked), 'unsafe-plan pi3');
+    expect(stopsOf(planOperation(loseThirdMember(), unchecked))).toBe('');
   });
 });
 
@@ -77,6 +81,7 @@ describe('the plan refuses', () => {
 
   it('a restart after which the members would reject each other, and names the move', () => {
     const { world } = new ChangingWorld(3);
+    expect(stopsOf(planOperation(world, { allowed: {}, plan: RESTART }))).toBe('');
     for (const n of [1, 2, 3])
       factsOf(world, `pi${n}`).sources = Object.fromEntries([1, 2, 3].map((to) => [`10.0.11.${to}`, `10.0.12.${n}`]));
     const plan = planOperation(world, { allowed: {}, plan: RESTART });

@@ -2,9 +2,10 @@
 
 import { t } from '../../../base/language.ts';
 import { isChangedSince } from '../../../etcd/next-start/describe.ts';
+import { getChangeKind } from '../../../etcd/next-start/guarded-settings.ts';
 import { CAUSE_IDS, type CauseId } from '../../causes/ids.ts';
-import { listStartProblems } from '../../checks/next-start.ts';
-import type { MemberEvidence } from '../../evidence.ts';
+import { adviseOnStart, listStartProblems, listStartWarnings } from '../../checks/next-start.ts';
+import type { Evidence, MemberEvidence } from '../../evidence.ts';
 import { CLIENT } from '../../queries.ts';
 import type { Finding } from '../../types.ts';
 import { isRepairable, REPAIRED } from './causes.ts';
@@ -35,30 +36,68 @@ function isVeto({ id, certainty, hosts, under }: Finding): boolean {
   return !isRepairable(id) && !isRepairable(under ?? '') && !HARMLESS.some((each) => each === id);
 }
 
+/** The plan removes a fault of the configuration file if it gives each member the TLS settings that etcd ignores there. */
+function isRemoved({ id, hosts }: Finding, restarted: readonly MemberChange[]): boolean {
+  if (id !== 'config-file-invalid' || hosts.length === 0) return false;
+  return hosts.every((host) => restarted.some((change) => change.member.name === host && setsIgnoredKeys(change)));
+}
+
+/** A key that is left out may have been meant to keep clients out, or to name the data. */
+function setsIgnoredKeys({ member, settings, files }: MemberChange): boolean {
+  const flags = member.unknownSettings
+    .map(({ name }) => name.slice(name.lastIndexOf('.') + 1).replaceAll('_', '-'))
+    // etcd prefers certificate files to auto-tls.
+    .filter((flag) => getChangeKind(flag) !== undefined && !flag.endsWith('auto-tls'));
+  const isSet = (flag: string): boolean => {
+    // A trusted CA alone makes etcd ask for a certificate.
+    if (flag === 'client-cert-auth') return files['client-ca'] !== undefined;
+    if (flag === 'peer-client-cert-auth') return files['peer-ca'] !== undefined;
+    return settings.has(flag);
+  };
+  return flags.length > 0 && flags.every(isSet);
+}
+
+function findVeto(findings: readonly Finding[], restarted: readonly MemberChange[]): Finding | undefined {
+  const removed = findings.filter((each) => isRemoved(each, restarted));
+  const remains = (finding: Finding) => !removed.some((each) => each === finding || each.id === finding.under);
+  return findings.filter(remains).find(isVeto);
+}
+
 /**
  * @returns what the user has to know of each start
- * @throws HarmfulRepairError if a member would not come back as it is
+ * @throws HarmfulRepairError if a start would do lasting harm
  */
 export function checkRestarts(restarted: readonly MemberChange[], cluster: Cluster): Map<MemberEvidence, Loss[]> {
   const { evidence, findings } = cluster;
   for (const { member, files } of restarted) {
     const [problem] = listStartProblems(evidence, member);
-    if (problem !== undefined)
+    if (problem !== undefined) {
+      const advice = adviseOnStart(problem, member) || t`Correct that first.`;
       throw new HarmfulRepairError(
-        t`The repair has to start ${member.name}, which is not safe. ${problem.text} Correct that first.`,
+        t`The repair has to start ${member.name}, which is not safe. ${problem.text} ${advice}`,
       );
+    }
     if (isRevokedKey(evidence, files['peer-key']?.key?.publicKey) && member.files['peer-crl'] !== undefined)
       throw new HarmfulRepairError(
         t`The certificate of ${files['peer-key']?.path} on ${member.name} is revoked, so it could not rejoin.`,
       );
   }
-  const veto = restarted.length > 0 ? findings.find(isVeto) : undefined;
+  const veto = restarted.length > 0 ? findVeto(findings, restarted) : undefined;
   if (veto !== undefined)
     throw new HarmfulRepairError(
       t`The repair has to restart etcd, which is not safe until this is fixed: ${veto.title}.`,
     );
-  return new Map(restarted.map(({ member }) => [member, listUncertainties(member)]));
+  return new Map(
+    restarted.map(({ member }) => [member, [...listStartChanges(evidence, member), ...listUncertainties(member)]]),
+  );
 }
+
+const listStartChanges = (evidence: Evidence, member: MemberEvidence): Loss[] =>
+  listStartWarnings(evidence, member).map(({ text }) => ({
+    id: 'unsafe-start',
+    what: text,
+    why: t`This repair starts etcd that way. If you did not intend that, correct it first.`,
+  }));
 
 function listUncertainties({ process, dataDir, configFile }: MemberEvidence): Loss[] {
   if (process === undefined && dataDir?.hasWal === false)
@@ -74,7 +113,7 @@ function listUncertainties({ process, dataDir, configFile }: MemberEvidence): Lo
     {
       id: 'settings-unknown',
       what: t`The restart also applies your edits to ${configFile.path}.`,
-      why: t`The member’s name, data and addresses stay the same. etcd does not show what else has changed.`,
+      why: t`etcd does not show all the settings that it runs with, so not every edit could be checked.`,
     },
   ];
 }
