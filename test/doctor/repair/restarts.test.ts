@@ -158,7 +158,16 @@ describe('keys that etcd ignores in its configuration file', () => {
     },
   );
 
-  it.each(['peer-transport-security.peer-cert-allowed-cn', 'data_dir'])(
+  it('are no veto on a member that an interrupted repair has already corrected', async () => {
+    const isCorrected: Break = ({ pi1, pi2 }) => {
+      pi1.unknownSettings = pi2.unknownSettings;
+    };
+    const { diagnosis } = await inspect(all(ignores(), isCorrected));
+    expect(diagnosis.findings.find(({ id }) => id === 'config-file-invalid')?.hosts).toContain('pi1');
+    expect(listRestarted(await plan(all(ignores(), isCorrected)))).toEqual(['pi2']);
+  });
+
+  it.each(['peer-transport-security.peer-cert-allowed-cn', 'wal_dir'])(
     'remain a veto if the member would still start without %s',
     async (name) => {
       await expect(plan(ignores(name))).rejects.toThrow(HarmfulRepairError);

@@ -6,10 +6,10 @@ import { getChangeKind } from '../../../etcd/next-start/guarded-settings.ts';
 import { CAUSE_IDS, type CauseId } from '../../causes/ids.ts';
 import { adviseOnStart, listStartProblems, listStartWarnings } from '../../checks/next-start.ts';
 import type { Evidence, MemberEvidence } from '../../evidence.ts';
-import { CLIENT } from '../../queries.ts';
+import { CLIENT, isSettingGiven } from '../../queries.ts';
 import type { Finding } from '../../types.ts';
 import { isRepairable, REPAIRED } from './causes.ts';
-import { type Cluster, HarmfulRepairError, type Loss, type MemberChange } from './change.ts';
+import { type Cluster, createChange, HarmfulRepairError, type Loss, type MemberChange } from './change.ts';
 import { isRevokedKey } from './revocations.ts';
 
 /** A restart is no riskier with these: they are about clients, follow from a TLS fault, or are covered by the check of the next start. */
@@ -36,10 +36,10 @@ function isVeto({ id, certainty, hosts, under }: Finding): boolean {
   return !isRepairable(id) && !isRepairable(under ?? '') && !HARMLESS.some((each) => each === id);
 }
 
-/** The plan removes a fault of the configuration file if it gives each member the TLS settings that etcd ignores there. */
-function isRemoved({ id, hosts }: Finding, restarted: readonly MemberChange[]): boolean {
+/** Keys that etcd ignores in its configuration file do no harm if every member has the settings that they name afterward. */
+function isRemoved({ id, hosts }: Finding, changes: readonly MemberChange[]): boolean {
   if (id !== 'config-file-invalid' || hosts.length === 0) return false;
-  return hosts.every((host) => restarted.some((change) => change.member.name === host && setsIgnoredKeys(change)));
+  return hosts.every((host) => changes.some((change) => change.member.name === host && setsIgnoredKeys(change)));
 }
 
 /** A key that is left out may have been meant to keep clients out, or to name the data. */
@@ -52,13 +52,17 @@ function setsIgnoredKeys({ member, settings, files }: MemberChange): boolean {
     // A trusted CA alone makes etcd ask for a certificate.
     if (flag === 'client-cert-auth') return files['client-ca'] !== undefined;
     if (flag === 'peer-client-cert-auth') return files['peer-ca'] !== undefined;
-    return settings.has(flag);
+    // An interrupted repair has already set it on some members.
+    return settings.has(flag) || isSettingGiven(member, flag);
   };
   return flags.length > 0 && flags.every(isSet);
 }
 
-function findVeto(findings: readonly Finding[], restarted: readonly MemberChange[]): Finding | undefined {
-  const removed = findings.filter((each) => isRemoved(each, restarted));
+function findVeto({ evidence, findings }: Cluster, restarted: readonly MemberChange[]): Finding | undefined {
+  const changes = evidence.members.map(
+    (member) => restarted.find((each) => each.member === member) ?? createChange(member, []),
+  );
+  const removed = findings.filter((each) => isRemoved(each, changes));
   const remains = (finding: Finding) => !removed.some((each) => each === finding || each.id === finding.under);
   return findings.filter(remains).find(isVeto);
 }
@@ -68,7 +72,7 @@ function findVeto(findings: readonly Finding[], restarted: readonly MemberChange
  * @throws HarmfulRepairError if a start would do lasting harm
  */
 export function checkRestarts(restarted: readonly MemberChange[], cluster: Cluster): Map<MemberEvidence, Loss[]> {
-  const { evidence, findings } = cluster;
+  const { evidence } = cluster;
   for (const { member, files } of restarted) {
     const [problem] = listStartProblems(evidence, member);
     if (problem !== undefined) {
@@ -82,7 +86,7 @@ export function checkRestarts(restarted: readonly MemberChange[], cluster: Clust
         t`The certificate of ${files['peer-key']?.path} on ${member.name} is revoked, so it could not rejoin.`,
       );
   }
-  const veto = restarted.length > 0 ? findVeto(findings, restarted) : undefined;
+  const veto = restarted.length > 0 ? findVeto(cluster, restarted) : undefined;
   if (veto !== undefined)
     throw new HarmfulRepairError(
       t`The repair has to restart etcd, which is not safe until this is fixed: ${veto.title}.`,
