@@ -176,6 +176,18 @@ const withCommand = (...words: string[]): Case => ({
 });
 
 describeStops('refused', [
+  [
+    'another client port',
+    set('listen-client-urls', 'https://10.0.0.1:12379'),
+    set('listen-client-urls', 'https://0.0.0.0:2379/'),
+    'warn identity',
+  ],
+  [
+    'another peer port',
+    set('listen-peer-urls', 'https://10.0.0.1:12380'),
+    set('listen-peer-urls', 'https://10.0.0.1:12380,https://10.0.0.1:2380'),
+    'warn identity',
+  ],
   ['a missing program', { program: { exists: false } }, {}, 'pass'],
   [
     'a missing environment file',
@@ -286,7 +298,7 @@ it.each<[string, Case, string]>([
   ['a higher TLS version', set('tls-min-version', 'TLS1.3'), 'tls'],
   ['a lower TLS version', change('tls-min-version', 'TLS1.3', ''), 'tls'],
   ['other cipher suites', set('cipher-suites', 'TLS_RSA_WITH_AES_128_CBC_SHA'), 'tls'],
-  ['another port', set('listen-client-urls', 'https://10.0.0.1:12379'), 'identity'],
+  ['another advertised address', set('advertise-client-urls', 'https://pi1.lan:2379'), 'identity'],
   ['another user', { lines: ['User=root'] }, 'identity'],
   ['an environment file that only systemd can find', { lines: ['EnvironmentFile=-/etc/etcd/*.env'] }, 'unknown'],
   ['an environment file with a specifier', { lines: ['EnvironmentFile=/etc/default/%p'] }, 'unknown'],

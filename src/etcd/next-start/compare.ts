@@ -9,7 +9,10 @@ import { admitsMore } from './access.ts';
 import { type ExpectedStart, listValues, type NextStart } from './describe.ts';
 import { type ChangeKind, getChangeKind, normalizeValue } from './guarded-settings.ts';
 
-/** `refused`: it would not start. `access`: it would let in someone who is refused today. `unknown`: the check cannot tell. */
+/**
+ * `refused`: it would not start, or refuse every connection at its port. `access`: it would let in someone who is refused today.
+ * `unknown`: the check cannot tell.
+ */
 export type ProblemKind = ChangeKind | 'version' | 'refused' | 'access' | 'unknown';
 
 export interface StartProblem {
@@ -120,7 +123,7 @@ function listChanges(next: NextStart, expected: readonly ExpectedStart[], isFirs
   ];
   const after = listValues(next);
   return unique(flags).flatMap((flag): StartProblem | [] => {
-    let kind: ProblemKind | undefined = getChangeKind(flag);
+    const kind = getChangeKind(flag);
     if (kind === undefined || flag === FORCE || (flag.startsWith('initial-') && !isFirstStart)) return [];
     const setting = next.settings.find((each) => each.flag === flag);
     const isSet = setting !== undefined && setting.kind !== 'default';
@@ -134,11 +137,22 @@ function listChanges(next: NextStart, expected: readonly ExpectedStart[], isFirs
     const [before] = known;
     if (before === undefined || known.includes(value)) return [];
     const from = isSet ? setting.from : next.latestFile;
-    if (states.every((settings) => admitsMore(flag, settings, after))) kind = 'access';
+    const text = describeChange(flag, before, value, from);
+    const problem = { kind, from, text, variable: findVariable(flag, from) };
+    if (states.every((settings) => admitsMore(flag, settings, after))) return { ...problem, kind: 'access' };
+    if (known.every((previous) => leavesPorts(flag, previous, value))) return { ...problem, kind: 'refused' };
     // At the first start, the name selects the member's entry in initial-cluster.
-    if (flag === 'name' && isFirstStart) kind = 'membership';
-    return { kind, from, text: describeChange(flag, before, value, from), variable: findVariable(flag, from) };
+    if (flag === 'name' && isFirstStart) return { ...problem, kind: 'membership' };
+    return problem;
   });
+}
+
+/** Another address may still reach the member. At another port, the run would wait for it in vain, and could not bring it back. */
+function leavesPorts(flag: string, before: string, after: string): boolean {
+  if (flag !== 'listen-client-urls' && flag !== 'listen-peer-urls') return false;
+  const listPorts = (urls: string): string[] => urls.match(/:\d+(?=,|$)/g) ?? [];
+  const ports = listPorts(before);
+  return ports.length > 0 && !ports.some((port) => listPorts(after).includes(port));
 }
 
 function describeChange(flag: string, before: string, after: string, from: string): string {
