@@ -70,6 +70,14 @@ export class EndpointClient extends KeyClient {
     });
   }
 
+  /** Needs neither a quorum nor the right to read keys. The revision is that of this member's own copy. @throws EndpointError */
+  header(): Promise<{ clusterId: string; memberId: string; revision: number }> {
+    return this.request('Maintenance/Status', {}, (answer) => {
+      const [header] = answer.messages(1);
+      return { clusterId: header?.id(1) ?? '0', memberId: header?.id(2) ?? '0', revision: header?.number(3) ?? 0 };
+    });
+  }
+
   /** @throws EndpointError */
   members(): Promise<{ clusterId: string; members: EtcdMember[] }> {
     return this.request('Cluster/MemberList', {}, (answer) => ({

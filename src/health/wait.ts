@@ -152,6 +152,8 @@ export interface WaitOptions {
   signal: AbortSignal;
   timeoutMs: number;
   emit: Emit;
+  /** Is called after each sample of the links, and may end the wait with an error. */
+  inspect?: (links: readonly Link[]) => Promise<void>;
 }
 
 /**
@@ -171,7 +173,7 @@ const PAUSE_MS = 500;
  */
 export async function waitForQuorum(
   target: ClusterTarget,
-  { signal, timeoutMs, emit }: WaitOptions,
+  { signal, timeoutMs, emit, inspect }: WaitOptions,
 ): Promise<ClusterHealth> {
   const began = performance.now();
   const lastSeen = new Map<string, number>();
@@ -180,6 +182,7 @@ export async function waitForQuorum(
     return await withLinks(target, async (links) => {
       for (let round = 0; ; round++) {
         const health = evaluateSamples(await sampleLinks(links, signal), target);
+        await inspect?.(links);
         const reasons = listWaitReasons(health);
         if (reasons.length === 0) return health;
         for (const { host, reason } of reasons) {

@@ -13,6 +13,7 @@ import { planAdoptedTrust } from './adopted-trust.ts';
 import { mergeResolvedArchives } from './archive-actions.ts';
 import { checkClientCertificates, checkHostCertificates, isDue } from './certificates.ts';
 import { noteCompaction } from './compaction.ts';
+import { withFallbacks } from './fallback.ts';
 import type { Findings, PreflightFinding } from './finding.ts';
 import { flattenFindings, note, warn } from './finding.ts';
 import { planHostActions, planInstallation } from './host-actions.ts';
@@ -47,7 +48,8 @@ export function planCluster(input: PlanInput, operation: OperationPlan = {}): Pl
     ...summarizeSkipped(cluster, plan.actions),
     findings: [...plan.findings, ...(input.skipped ?? [])],
   });
-  return checkNextStarts(cluster, safe, { followsProfile: !operation.replace && input.allowed.renews === undefined });
+  const followsProfile = !operation.replace && input.allowed.renews === undefined;
+  return withFallbacks(cluster, checkNextStarts(cluster, safe, { followsProfile }));
 }
 
 function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationPlan): Plan {

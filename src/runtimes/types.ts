@@ -170,6 +170,8 @@ export interface ServiceManager {
   show: Command;
   formatState?(lines: string[]): string;
   logs(count: string): Command;
+  /** For the user, as root: shows the files that decide how etcd starts. */
+  definition: string;
   /** Its own log, which has the reason if it did not start etcd in time. */
   ownLog?: Command;
   /** By exit status of its scripts. */

@@ -8,6 +8,7 @@ import { chooseFix, type FixChoice, type FixRun, hasMemberList, requireHosts } f
 import { buildRemediation } from '../../doctor/fix/remediation.ts';
 import { withReleasedIds } from '../../doctor/report/released-ids.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
+import { COMPARISON } from '../../etcd/member-state.ts';
 import { replayOperation } from '../../features/replay/operations.ts';
 import type { Fix } from '../../features/replay/repair.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
@@ -127,7 +128,8 @@ async function runFix(
     return outcome !== 'declined';
   } catch (thrown) {
     const error = asWizardError(thrown);
-    if (NOTHING_CHANGED.has(error.code)) throw error;
+    // An inspection cannot see that data is missing, and the next fix would start the member again.
+    if (NOTHING_CHANGED.has(error.code) || error.step === COMPARISON) throw error;
     onFailure(error);
     return true;
   }

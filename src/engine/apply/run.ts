@@ -12,6 +12,7 @@ import { announceSteps } from './announce.ts';
 import { sendArchive, switchPrograms } from './archive.ts';
 import { adoptAuthority, issueClient, mintAuthorities } from './authority.ts';
 import { needsCa, putFiles } from './files.ts';
+import { startOrGoBack } from './go-back.ts';
 import { ensureUser, measureDisk, moveAside, runFix, stopForeign } from './host-actions.ts';
 import { updateMember } from './members.ts';
 import { installPackage, installTools } from './package.ts';
@@ -23,6 +24,7 @@ import {
   getHealthTarget,
   hasQuorum,
   listServingMembers,
+  rememberMembers,
   startMember,
   startPrepared,
   startTogether,
@@ -73,6 +75,8 @@ async function applyRound(context: ApplyContext, all: readonly Action[]): Promis
   if (!serves && actions.every((action) => getRound(action) === 1)) {
     const prepared: Turn[] = [];
     const listStarts = (some: readonly Turn[]) => some.flatMap(({ start }) => start ?? []);
+    const together = listStarts(turns);
+    const before = await rememberMembers(context, together);
     try {
       await forEachHost(turns, async (turn) => {
         await prepareHost(turn);
@@ -84,8 +88,7 @@ async function applyRound(context: ApplyContext, all: readonly Action[]): Promis
         await startPrepared(context, listStarts(prepared), perform);
       throw thrown;
     }
-    const together = listStarts(turns);
-    if (together.length > 0) await startTogether(context, together, perform);
+    if (together.length > 0) await startTogether(context, together, perform, before);
     return;
   }
   // To keep the quorum, hosts with a restart follow one by one with health checks between; the others run at once.
@@ -101,10 +104,12 @@ async function applyRound(context: ApplyContext, all: readonly Action[]): Promis
     const { host, start } = turn;
     if (start === undefined) continue;
     if (start.kind === 'restart' && start.wasRunning) await assertQuorumWithout(context, host);
+    const before = await rememberMembers(context, [turn]);
     await prepareHost(turn);
     const later = turns.slice(index + 1).map((each) => each.host);
     const excused = later.filter((name) => context.plan.down?.includes(name));
-    await perform(context, start, () => startMember(context, start, excused));
+    const startOnce = () => startMember(context, start, before, excused);
+    await perform(context, start, () => startOrGoBack(context, { ...turn, start }, startOnce));
   }
 }
 

@@ -4,14 +4,17 @@ import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { pause } from '../../base/parallel.ts';
+import { COMPARISON } from '../../etcd/member-state.ts';
 import { getQuorum, listLoopbackMembers, listMembers } from '../../etcd/members.ts';
 import { compareVersions } from '../../etcd/versions.ts';
+import type { Link } from '../../health/link.ts';
 import type { ClusterHealth } from '../../health/types.ts';
 import { sampleCluster, waitForQuorum } from '../../health/wait.ts';
 import { withClientPorts } from '../../plan/client-ports.ts';
 import type { StartAction } from '../../plan/rounds.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
+import { type Baselines, readBaselines, watchReturn } from './comparison.ts';
 import { getTransport } from './context.ts';
 
 type Perform = (context: ApplyContext, action: Action, work: () => Promise<void>) => Promise<void>;
@@ -22,6 +25,17 @@ const ROUTINE = /"level":"(info|debug)"|recognized and used environment variable
 /** Time for a member to join: etcd waits for its peers, and a Pi with a slow SD card is slow. */
 const START_MS = 180_000;
 
+/** etcd opens its client port before it reads its data. If that is closed this long after the start, etcd has exited. */
+const LISTEN_MS = 30_000;
+
+/** What these members have to come back with. Call it before any step that may stop them. */
+export const rememberMembers = (context: ApplyContext, members: readonly { host: string }[]): Promise<Baselines> =>
+  readBaselines(
+    context,
+    members.map(({ host }) => host),
+    () => getHealthTarget(context),
+  );
+
 /**
  * Starts the given members at once and waits until the cluster has a leader and all of them answer.
  * If one fails, the others no longer wait for it.
@@ -30,6 +44,7 @@ export async function startTogether(
   context: ApplyContext,
   actions: readonly StartAction[],
   perform: Perform,
+  before: Baselines,
 ): Promise<void> {
   const failed = new AbortController();
   const signal = AbortSignal.any([context.signal, failed.signal]);
@@ -51,7 +66,7 @@ export async function startTogether(
   // Members that were abandoned because another failed are not the cause.
   const cause = errors.find((error) => error.code !== 'interrupted');
   if (cause) throw await addLogs(context, cause);
-  assertVersions(context, actions, await explainFailure(context, () => waitForHealth(context)));
+  assertVersions(context, actions, await waitForMembers(context, before));
 }
 
 /**
@@ -75,13 +90,28 @@ export async function startPrepared(
 export async function startMember(
   context: ApplyContext,
   action: StartAction,
+  before: Baselines,
   excused: readonly string[] = [],
 ): Promise<void> {
   const health = await explainFailure(context, async () => {
     await startService(context, action, context.signal);
-    return await waitForHealth(context, excused);
+    return await waitForHealth(context, before, excused, watchPort(action.host));
   });
   assertVersions(context, [action], health);
+}
+
+/** A service manager reports a start as done if etcd runs for a moment, and then restarts it each time that it exits. */
+function watchPort(host: string): (links: readonly Link[]) => void {
+  const deadline = performance.now() + LISTEN_MS;
+  return (links) => {
+    const { last } = links.find(({ endpoint }) => endpoint.name === host) ?? {};
+    if (last?.failure !== 'refused' || performance.now() < deadline) return;
+    throw new WizardError('start', t`${host}: etcd did not start.`, {
+      host,
+      step: 'start',
+      why: t`Nothing is listening on its client port.`,
+    });
+  };
 }
 
 /** @throws WizardError `install` if a member does not run the etcd that the plan has for it: the others would get no other one either */
@@ -119,7 +149,7 @@ async function explainFailure<T>(context: ApplyContext, work: () => Promise<T>):
     return await work();
   } catch (thrown) {
     const error = asWizardError(thrown);
-    throw error.code === 'interrupted' ? error : await addLogs(context, error);
+    throw error.code === 'interrupted' || error.step === COMPARISON ? error : await addLogs(context, error);
   }
 }
 
@@ -175,15 +205,29 @@ export async function assertMemberServes(context: ApplyContext, host: string): P
   });
 }
 
-/** Waits until all members take part, as after a start by something else. @throws WizardError `quorum`, with what their logs say */
-export const waitForMembers = (context: ApplyContext): Promise<ClusterHealth> =>
-  explainFailure(context, () => waitForHealth(context));
+/**
+ * Waits until all members take part, as after a start by something else.
+ * @throws WizardError `quorum`, with what their logs say; `proof` if a member is not what it was before
+ */
+export const waitForMembers = (context: ApplyContext, before: Baselines): Promise<ClusterHealth> =>
+  explainFailure(context, () => waitForHealth(context, before));
 
-async function waitForHealth(context: ApplyContext, excused: readonly string[] = []): Promise<ClusterHealth> {
+/** Every start of a member ends here. */
+async function waitForHealth(
+  context: ApplyContext,
+  before: Baselines,
+  excused: readonly string[] = [],
+  assertRunning?: (links: readonly Link[]) => void,
+): Promise<ClusterHealth> {
   const { signal, emit } = context;
   const target = await getHealthTarget(context);
   const members = target.members.filter(({ name }) => !excused.includes(name));
-  return await waitForQuorum({ ...target, members }, { signal, timeoutMs: START_MS, emit });
+  const assertSame = watchReturn(context, before);
+  const inspect = (links: readonly Link[]) => {
+    assertRunning?.(links);
+    return assertSame(links);
+  };
+  return await waitForQuorum({ ...target, members }, { signal, timeoutMs: START_MS, emit, inspect });
 }
 
 /** The members that take part in the run. */
@@ -237,7 +281,8 @@ async function addLogs(context: ApplyContext, error: WizardError): Promise<Wizar
   });
 }
 
-const FATAL = /"level":"(?:fatal|panic)"|\bpanic: | C \| /;
+/** etcd logs a refused setting as a mere warning before it exits. */
+const FATAL = /"level":"(?:fatal|panic)"|"msg":"failed to (?:verify flags|start etcd)"|\bpanic: | C \| /;
 const FIRST_LINE = /"msg":"Running: "|etcd Version: |"msg":"starting an etcd server"/;
 
 /** A stack trace, and the next attempt to start, push it out of the last lines. */

@@ -11,6 +11,7 @@ import type { Transport } from '../../hosts/transport.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
 import { dialsFromOwnAddress } from '../../plan/peer-sources.ts';
 import type { Profile } from '../../profile/schema.ts';
+import { readBeforeRestart } from '../../state/before-restart.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { readMemberAccess } from '../../state/cluster.ts';
 import type { ConvergeOptions } from '../options.ts';
@@ -67,6 +68,11 @@ export async function verifyRun(
       },
     );
     proof = await verify();
+  }
+  const before = await readBeforeRestart(state);
+  if (before !== undefined && proof.ok) {
+    const { verifySameData } = await import('./same-data.ts');
+    await verifySameData(options, { members, credentials, transports }, before);
   }
   if (!proof.ok) {
     // Only the log of a member that refuses another one has the reason.

@@ -8,7 +8,13 @@ import { CONTROLLER, getTransport } from '../../engine/apply/context.ts';
 import { findServiceManager } from '../../engine/apply/member-service.ts';
 import { runScript } from '../../engine/apply/run-script.ts';
 import { splitLines } from '../../engine/apply/script-output.ts';
-import { assertQuorumWithout, getHealthTarget, startMember, waitForMembers } from '../../engine/apply/start.ts';
+import {
+  assertQuorumWithout,
+  getHealthTarget,
+  rememberMembers,
+  startMember,
+  waitForMembers,
+} from '../../engine/apply/start.ts';
 import type { ApplyContext } from '../../engine/options.ts';
 import { RENEWAL } from '../../etcd/host-timers.ts';
 import { compareHashes, type KeysHash, parseSnapshotName } from '../../etcd/snapshot-file.ts';
@@ -160,6 +166,7 @@ export async function pauseMember(
 ): Promise<void> {
   const { host, seconds } = action;
   await assertQuorumWithout(context, host);
+  const before = await rememberMembers(context, [action]);
   const transport = getTransport(context, host);
   const manager = findServiceManager(context.profile)(transport);
   const [stop, start] = [manager.stop(String(START_SECONDS)), manager.start('start', String(START_SECONDS))];
@@ -176,9 +183,9 @@ export async function pauseMember(
     );
     if (context.signal.aborted)
       throw new WizardError('interrupted', t`Interrupted; ${host} will restart etcd automatically.`, { host });
-    if (failure === undefined) return void (await waitForMembers(context));
+    if (failure === undefined) return void (await waitForMembers(context, before));
     // Explains why it does not start.
-    await startMember(context, { ...action, kind: 'start' });
+    await startMember(context, { ...action, kind: 'start' }, before);
     throw failure;
   }).catch((thrown: unknown) => {
     if (!(thrown instanceof EndpointError)) throw thrown;

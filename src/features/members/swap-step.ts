@@ -2,7 +2,7 @@
 
 import { t } from '../../base/language.ts';
 import { changeThroughApi } from '../../engine/apply/members.ts';
-import { startTogether } from '../../engine/apply/start.ts';
+import { rememberMembers, startTogether } from '../../engine/apply/start.ts';
 import type { ApplyContext } from '../../engine/options.ts';
 import { findListed } from '../../etcd/members.ts';
 import type { EndpointClient } from '../../etcd-client/endpoint.ts';
@@ -41,6 +41,7 @@ export async function swapMembers(context: ApplyContext, action: Swap): Promise<
   const starts = action.starts
     .flatMap((host) => planAction('restart', host, { title: '', why: '', wasRunning: false }))
     .filter(isStart);
+  const before = await rememberMembers(context, starts);
   const change = {
     step: 'member update',
     code: 'quorum' as const,
@@ -50,7 +51,7 @@ export async function swapMembers(context: ApplyContext, action: Swap): Promise<
   };
   try {
     await Promise.all([
-      starts.length > 0 && startTogether(both, starts, (_context, _start, work) => work()),
+      starts.length > 0 && startTogether(both, starts, (_context, _start, work) => work(), before),
       changeThroughApi(both, action, change, (client) => updateUrls(client, action.members)),
     ]);
   } catch (thrown) {

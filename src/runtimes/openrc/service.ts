@@ -1,5 +1,6 @@
 /** A member run by OpenRC's supervise-daemon. */
 import { t } from '../../base/language.ts';
+import { quoteAll } from '../../base/quote.ts';
 import type { Layout } from '../layout.ts';
 import type { ServiceManager } from '../types.ts';
 import COMMON from './common.sh';
@@ -38,6 +39,7 @@ export function createOpenrcManager({
     stop: () => ({ script: STOP, args: service, label: `rc-service ${serviceName} stop` }),
     show: { script: SHOW, args: service, label },
     logs: (count) => ({ script: LOGS, args: [openrc.logFile, count], label }),
+    definition: quoteAll(['tail', '-n', '+1', unitFile, openrc.settingsFile, confFile]),
     reasons: {
       71: t`Its service script is missing.`,
       72: t`OpenRC starts etcd, but it exits immediately.`,

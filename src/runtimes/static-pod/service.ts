@@ -2,7 +2,9 @@
  * A member that the kubelet runs as a static pod. Moving its manifest into the kubelet's folder starts it, moving the manifest out
  * stops it. Meanwhile the manifest waits beside that folder.
  */
+import { posix } from 'node:path';
 import { t } from '../../base/language.ts';
+import { quoteAll } from '../../base/quote.ts';
 import type { Layout } from '../layout.ts';
 import type { ServiceManager } from '../types.ts';
 import COMMON from './common.sh';
@@ -37,6 +39,8 @@ export function createKubeletManager({
     stop: (seconds) => ({ script: STOP, args: [...pod, seconds], label: t`remove the manifest`, graceMs }),
     show: { script: SHOW, args: [...pod, '0'], label },
     logs: (count) => ({ script: LOGS, args: [count], label }),
+    // The kubelet starts every file in the manifest's folder, and the manifest of a stopped member waits beside it.
+    definition: quoteAll(['grep', '-r', '^', posix.dirname(confFile), posix.dirname(waitingFile)]),
     ownLog: { script: KUBELET_LOGS, args: ['20'], label },
     reasons: {
       71: t`Its manifest is missing.`,

@@ -22,6 +22,7 @@ export const createSystemdManager = (unit: string): ServiceManager => ({
   show: { script: SHOW, args: [unit], label: `systemctl show ${unit}` },
   formatState,
   logs: (count) => ({ script: LOGS, args: [unit, count], label: `journalctl -u ${unit}` }),
+  definition: `systemctl --no-pager cat ${unit}`,
 });
 
 function formatState(lines: string[]): string {

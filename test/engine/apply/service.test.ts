@@ -126,7 +126,7 @@ describe('a member under OpenRC', () => {
     confFile: '/etc/etcd/conf.yml',
     dataDir: '/var/lib/etcd',
     unitFile: '/etc/init.d/etcd',
-    openrc: { logFile: '/var/log/etcd.log' },
+    openrc: { logFile: '/var/log/etcd.log', settingsFile: '/etc/conf.d/etcd' },
   } as Parameters<typeof createOpenrcManager>[0]);
 
   it('reports each line of progress once, and has time beyond its own limit', async () => {
@@ -156,6 +156,7 @@ describe('a service manager with a log of its own', () => {
     stop: (seconds) => command('stop', seconds),
     show: command('show'),
     logs: (count) => command('logs', count),
+    definition: '',
     ownLog: command('own log'),
     reasons: { 73: 'Too slow.' },
   };

@@ -20,6 +20,8 @@ import { nameHosts } from '../test-hosts.ts';
 type Start = Parameters<typeof startMember>[1];
 const start = (host: string, version?: string): Start =>
   ({ id: `start:${host}`, host, kind: 'restart', commands: [], title: '', why: '', version }) as never;
+/** Nothing is known of the members before their start. */
+const UNKNOWN = new Map();
 const LOG = ['{"level":"info","msg":"starting"}', ...Array.from({ length: 9 }, (_, line) => `line ${line}`)];
 
 /** @param fails hosts whose service does not start */
@@ -70,6 +72,7 @@ describe('members that start together', () => {
           throw thrown;
         });
       },
+      UNKNOWN,
     );
     await expect(run).rejects.toMatchObject({
       message: expect.stringContaining('m3 is out of disk.'),
@@ -87,14 +90,24 @@ describe('members that start together', () => {
 
   it('are not blamed after an interruption', async () => {
     const { context } = await prepare([{}], { fails: ['m1'] });
-    const run = startTogether({ ...context, signal: AbortSignal.abort() }, [start('m1')], (_, _action, work) => work());
+    const run = startTogether(
+      { ...context, signal: AbortSignal.abort() },
+      [start('m1')],
+      (_, _action, work) => work(),
+      UNKNOWN,
+    );
     const message = 'Interrupted while the members were starting.';
     await expect(run).rejects.toMatchObject({ code: 'interrupted', message, step: 'start', evidence: [] });
   });
 
   it('end the run if one of them runs another etcd', async () => {
     const { context } = await prepare([{}, { version: '3.5.9' }]);
-    const run = startTogether(context, [start('m1', '3.6.1'), start('m2', '3.6.1')], (_, _action, work) => work());
+    const run = startTogether(
+      context,
+      [start('m1', '3.6.1'), start('m2', '3.6.1')],
+      (_, _action, work) => work(),
+      UNKNOWN,
+    );
     await expect(run).rejects.toMatchObject({ host: 'm2', message: 'm2 runs etcd 3.5.9, not 3.6.1.' });
   });
 });
@@ -126,7 +139,7 @@ describe('the start of one member', () => {
   async function failWith(error: WizardError, logs: string[]) {
     const { context } = await prepare([{}]);
     const service = { ...context.service, start: () => Promise.reject(error), logs: async () => logs };
-    return startMember({ ...context, service }, start('m1')).catch((thrown: unknown) => thrown);
+    return startMember({ ...context, service }, start('m1'), UNKNOWN).catch((thrown: unknown) => thrown);
   }
 
   it('that fails keeps its error, with the lines of the log that are no routine', async () => {
@@ -149,14 +162,14 @@ describe('the start of one member', () => {
     const calls: unknown[] = [];
     context.service.start = async (_, { restart }) => void calls.push({ restart });
     context.state.saveUnreadTrust = async (...args) => void calls.push(args);
-    await startMember(context, { ...start('m1'), kind } as Start);
+    await startMember(context, { ...start('m1'), kind } as Start, UNKNOWN);
     expect(calls).toEqual([{ restart: kind === 'restart' }, ['m1', false]]);
   });
 
   it('fails if this machine cannot record it', async () => {
     const { context } = await prepare([{}]);
     context.state.saveUnreadTrust = () => Promise.reject(new WizardError('state', 'The disk is full.'));
-    await expect(startMember(context, start('m1'))).rejects.toThrow('The disk is full.');
+    await expect(startMember(context, start('m1'), UNKNOWN)).rejects.toThrow('The disk is full.');
   });
 });
 

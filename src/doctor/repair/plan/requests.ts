@@ -159,6 +159,23 @@ export function waitUntilHealthy(change: MemberChange, seconds: number, cluster:
   return { host: client.host, commands: [retry(check, seconds)], operations };
 }
 
+/** Commands for the member's host, for each of its clients. `status` and `members` print JSON. */
+export function listStateRequests(change: MemberChange, cluster: Cluster) {
+  const clients = listClients(change, cluster).filter(({ host }) => host !== CLIENT);
+  return clients.map((client) => {
+    const { tool, command, url } = client;
+    const ask = (path: string, request: string) =>
+      tool === 'curl'
+        ? `${command} -m 2 ${toWord(`${url}/v3/${path}`)} -d {}`
+        : `${command} --dial-timeout 2s --command-timeout 2s --endpoints ${toWord(url)} ${request} -w json`;
+    return {
+      health: formatHealthCheck(client, false),
+      status: ask('maintenance/status', 'endpoint status'),
+      members: ask('cluster/member/list', 'member list'),
+    };
+  });
+}
+
 /** Seconds. Above what a full database takes on an SD card. */
 const SNAPSHOT_WAIT = 300;
 

@@ -10,6 +10,16 @@ import { asRoot, toWord } from './shell.ts';
 /** Ends the kubelet's delay of up to five minutes between failed starts. Other pods keep running. */
 const END_BACKOFF = 'systemctl restart kubelet';
 
+/** Replaces a command's sudo with the way in which the member's login becomes root. */
+export const asOwnRoot = (member: MemberEvidence, command: string): string =>
+  command.replace(/^sudo (?!-)/, asRoot(member, ''));
+
+/** Empty for a static pod, which the kubelet would start again. */
+export function listStopCommands(member: MemberEvidence): string[] {
+  const { stop } = describeService(member);
+  return stop === '' || member.manager?.kind === 'static-pod' ? [] : [asOwnRoot(member, stop)];
+}
+
 export function canRestart(member: MemberEvidence): boolean {
   if (member.manager?.kind === 'static-pod') return member.others === undefined;
   return describeService(member).restart !== '';
@@ -25,7 +35,7 @@ export function listRestartCommands(member: MemberEvidence, edits: readonly stri
   if (manager?.kind === 'static-pod') return restartPod(member, edits);
 
   const { restart, unit } = describeService(member);
-  if (manager?.kind !== 'systemd') return [...edits, restart.replace(/^sudo (?!-)/, asRoot(member, ''))];
+  if (manager?.kind !== 'systemd') return [...edits, asOwnRoot(member, restart)];
   const systemctl = (action: string) => asRoot(member, `systemctl ${action}`);
   return [
     ...edits,
@@ -49,7 +59,7 @@ export function listStartCommands(member: MemberEvidence): string[] {
       // OpenRC does not start a service that has crashed.
       return [`(pgrep -x etcd >/dev/null || ${restart.join(' && ')})`];
     default:
-      return [start.replace(/^sudo (?!-)/, asRoot(member, ''))];
+      return [asOwnRoot(member, start)];
   }
 }
 

@@ -6,7 +6,9 @@ import { copyFile, readFile, realpath, rename, stat, writeFile } from 'node:fs/p
 import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
 import { pause } from '../../../base/parallel.ts';
+import type { MemberState } from '../../../etcd/member-state.ts';
 import type { Link } from '../../../health/link.ts';
+import { readMemberState } from '../../../health/member-state.ts';
 import { withLinks } from '../../../health/wait.ts';
 import { createLocalTransport } from '../../../hosts/local.ts';
 import type { Transport } from '../../../hosts/transport.ts';
@@ -139,10 +141,20 @@ async function restoreFile({ path, backup, isNew }: FileUndo): Promise<undefined
   return undefined;
 }
 
+/** Asks with the client's files of this computer. @returns undefined if the member does not answer */
+export const readStateFromHere = (
+  endpoint: { member: string; url: string },
+  options: Pick<LocalTaskOptions, 'client' | 'transports'>,
+): Promise<MemberState | undefined> =>
+  withLink(endpoint, options, async (link) => {
+    await link.sample();
+    return readMemberState(link);
+  });
+
 /** Reads the client's files anew, since an earlier step may have replaced them. */
 async function withLink<T>(
   { member, url }: { member: string; url: string },
-  { client, transports }: LocalTaskOptions,
+  { client, transports }: Pick<LocalTaskOptions, 'client' | 'transports'>,
   work: (link: Link) => Promise<T>,
 ): Promise<T | undefined> {
   const paths = { cacert: client?.ca?.path, cert: client?.certificate?.path, key: client?.key?.path };

@@ -5,16 +5,21 @@ import { cleanLine } from '../../../base/clean.ts';
 import { asWizardError, createInterruptedError, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { uniqueBy } from '../../../base/unique.ts';
+import type { MemberState } from '../../../etcd/member-state.ts';
 import type { Transport } from '../../../hosts/transport.ts';
 import { decodePemBlocks } from '../../../pki/go-pem.ts';
 import { decryptKey, readPrivateKey, readPublicKey } from '../../../pki/private-key.ts';
+import type { MemberEvidence } from '../../evidence.ts';
 import { CLIENT } from '../../queries.ts';
 import { type CaKeyFile, nameCertificate } from '../plan/certificates.ts';
+import { describePresent } from '../plan/present.ts';
 import type { Repair } from '../plan/repair.ts';
 import { nameFolder, toWord } from '../plan/shell.ts';
 import type { Step, Task } from '../plan/task.ts';
+import { RestartComparison } from './comparison.ts';
 import { runHostTask, type TaskResult } from './host-task.ts';
-import { runLocalTask } from './local-task.ts';
+import { readStateFromHere, runLocalTask } from './local-task.ts';
+import { readStateOnHost } from './read-state.ts';
 
 const PASSPHRASE_TRIES = 3;
 
@@ -28,16 +33,24 @@ export interface RunnerOptions {
 
 const formatKey = ({ host, path }: CaKeyFile): string => cleanLine(host === CLIENT ? path : `${host}:${path}`);
 
+/** An undo has no `changes`. */
+type Work = Pick<Repair, 'cluster' | 'steps'> & Partial<Pick<Repair, 'changes'>>;
+
 export class RepairRunner {
-  readonly #repair: Pick<Repair, 'cluster' | 'steps'>;
+  readonly #repair: Work;
+  readonly #comparison: RestartComparison;
   readonly #options: RunnerOptions;
   readonly #files = new Map<string, Buffer>();
   /** By the key's host and path. */
   readonly #passphrases = new Map<string, string>();
 
-  constructor(repair: Pick<Repair, 'cluster' | 'steps'>, options: RunnerOptions) {
+  constructor(repair: Work, options: RunnerOptions) {
     this.#repair = repair;
     this.#options = options;
+    this.#comparison = new RestartComparison(repair, {
+      readState: (member) => this.#readState(member),
+      runTask: (task) => this.#runTask(task),
+    });
   }
 
   /** Asks for the passphrases of encrypted CA keys. Changes nothing. @throws WizardError `no-terminal`, `pki` */
@@ -48,9 +61,30 @@ export class RepairRunner {
     for (const key of uniqueBy(keys, formatKey)) await this.#unlock(key);
   }
 
-  /** @throws WizardError `interrupted`; any other failure is a result */
-  async run({ tasks }: Step): Promise<TaskResult> {
-    return this.#runTasks(tasks);
+  /** @throws WizardError `interrupted`; `partly-applied` if a member does not come back as it was. Any other failure is a result. */
+  async run(step: Step): Promise<TaskResult> {
+    await this.#comparison.beforeStep();
+    const result = await this.#runTasks(step.tasks);
+    await this.#comparison.afterStep(step, result);
+    return result;
+  }
+
+  /** This computer may have no certificate that the member accepts, and its host may have no client. */
+  async #readState(member: MemberEvidence): Promise<MemberState | undefined> {
+    const { cluster, changes = [] } = this.#repair;
+    const { transports, signal } = this.#options;
+    const { name, clientUrl: url } = member;
+    const transport = transports.get(name);
+    const fromHere = async () =>
+      url ? readStateFromHere({ member: name, url }, { client: cluster.evidence.client, transports }) : undefined;
+    const onHost = async () => {
+      const forms = [describePresent(member, cluster), ...changes.filter((each) => each.member.name === name)];
+      return transport && readStateOnHost(transport, forms, cluster, signal);
+    };
+    // The step's own commands report a lost connection or an unreadable file.
+    const state = (await fromHere().catch(() => undefined)) ?? (await onHost().catch(() => undefined));
+    if (signal.aborted) throw createInterruptedError();
+    return state;
   }
 
   async #unlock(key: CaKeyFile): Promise<void> {

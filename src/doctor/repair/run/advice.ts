@@ -1,0 +1,81 @@
+/** What to do about a member of a hand-built cluster that came back with other data or other members. */
+
+import { cleanLine } from '../../../base/clean.ts';
+import { t } from '../../../base/language.ts';
+import { quoteAll } from '../../../base/quote.ts';
+import { type Difference, hasOtherData } from '../../../etcd/member-state.ts';
+import { compareVersions } from '../../../etcd/versions.ts';
+import { formatOnHost } from '../../../hosts/service-commands.ts';
+import type { MemberEvidence } from '../../evidence.ts';
+import { describeService } from '../../fix/service.ts';
+import { getSettingValue } from '../../queries.ts';
+import type { Cluster } from '../plan/change.ts';
+import { asOwnRoot } from '../plan/service-commands.ts';
+import { asRoot } from '../plan/shell.ts';
+
+export interface SavedSnapshot {
+  host: string;
+  path: string;
+}
+
+interface Situation {
+  cluster: Cluster;
+  isAlone: boolean;
+  snapshot: SavedSnapshot | undefined;
+}
+
+function onHost(member: MemberEvidence, ...commands: string[]): string[] {
+  if (commands.includes('')) return [];
+  const own = commands.map((command) => asOwnRoot(member, command));
+  return [cleanLine(member.login ? formatOnHost(member.login, own, member.facts) : own.join(' && '))];
+}
+
+export function adviseOnDifference(
+  member: MemberEvidence,
+  differences: readonly Difference[],
+  { cluster, isAlone, snapshot }: Situation,
+): string[] {
+  const { settings, reload, start } = describeService(member);
+  const saved = snapshot
+    ? [t`A snapshot from before the repair is in ${cleanLine(snapshot.host)}:${snapshot.path}.`]
+    : [];
+  if (!hasOtherData(differences))
+    return [
+      t`Find what starts etcd with force-new-cluster, and remove that:`,
+      ...onHost(member, settings),
+      t`Then run the doctor again to see how to get the members back.`,
+      ...saved,
+    ];
+  const startAgain = onHost(member, ...(reload ? [reload] : []), start);
+  const next = [
+    t`Find what gives etcd another data directory or empties it, and remove that:`,
+    ...onHost(member, settings),
+    t`If the data directory is intact, start etcd:`,
+    ...startAgain,
+  ];
+  if (!isAlone) return [...next, t`If it is not, run the doctor again to see how to replace the member.`, ...saved];
+  if (snapshot === undefined) return [...next, t`If it is not, restore a backup. This run saved no snapshot.`];
+  const folder = `/var/lib/etcd-restored-${cluster.stamp}`;
+  return [
+    ...next,
+    t`If it is not, restore the snapshot from before the repair:`,
+    ...onHost(member, ...listRestoreCommands(member, snapshot.path, folder)),
+    t`Then set etcd’s data-dir to ${folder}, and start it:`,
+    ...startAgain,
+  ];
+}
+
+function listRestoreCommands(member: MemberEvidence, snapshot: string, folder: string): string[] {
+  const { tools, reader } = member.resources ?? {};
+  // etcd 3.4 has no etcdutl, and the etcdctl of 3.6 cannot restore.
+  const isOld = compareVersions(member.sample?.version ?? member.facts?.etcd?.version ?? '3.6.0', '3.6.0') < 0;
+  const tool = isOld ? (tools?.etcdctl ?? 'etcdctl') : 'etcdutl';
+  const name = getSettingValue(member, 'name') || 'default';
+  const urls = getSettingValue(member, 'initial-advertise-peer-urls') || 'http://localhost:2380';
+  const members = urls.split(',').map((url) => `${name}=${url}`);
+  const flags = ['--name', name, '--initial-cluster', members.join(','), '--initial-advertise-peer-urls', urls];
+  return [
+    [tool, 'snapshot', 'restore', snapshot, '--data-dir', folder, ...flags],
+    ...(reader?.name ? [['chown', '-R', `${reader.name}:`, folder]] : []),
+  ].map((words) => asRoot(member, quoteAll(words)));
+}

@@ -1,0 +1,95 @@
+/** Checks that each member that a repair or its undo restarts comes back as it was before the first step. */
+
+import { cleanLine } from '../../../base/clean.ts';
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import {
+  COMPARISON,
+  type Difference,
+  describeReturn,
+  findBaseline,
+  hasOtherData,
+  listDifferences,
+  type MemberState,
+} from '../../../etcd/member-state.ts';
+import type { MemberEvidence } from '../../evidence.ts';
+import { findMember } from '../../queries.ts';
+import type { Repair } from '../plan/repair.ts';
+import { countMembers } from '../plan/restart-steps.ts';
+import { listStopCommands } from '../plan/service-commands.ts';
+import type { Step, Task } from '../plan/task.ts';
+import { adviseOnDifference, type SavedSnapshot } from './advice.ts';
+import type { TaskResult } from './host-task.ts';
+
+interface Members {
+  /** @returns undefined if it does not answer */
+  readState(member: MemberEvidence): Promise<MemberState | undefined>;
+  runTask(task: Task): Promise<TaskResult>;
+}
+
+const waitsFor = ({ tasks }: Step, name: string): boolean =>
+  tasks.some(({ operations = [] }) => operations.some((each) => each.kind === 'wait' && each.member === name));
+
+export class RestartComparison {
+  readonly #repair: Pick<Repair, 'cluster' | 'steps'>;
+  readonly #members: Members;
+  /** Restarted members that have not been compared yet. */
+  readonly #pending = new Set<string>();
+  #before: MemberState[] | undefined;
+  #snapshot: SavedSnapshot | undefined;
+
+  constructor(repair: Pick<Repair, 'cluster' | 'steps'>, members: Members) {
+    this.#repair = repair;
+    this.#members = members;
+  }
+
+  /** Asks before the first step, because new certificates may lock every client out until the restart. */
+  async beforeStep(): Promise<void> {
+    const { cluster, steps } = this.#repair;
+    if (this.#before !== undefined || !steps.some(({ restarts }) => restarts)) return;
+    const running = cluster.evidence.members.filter(({ process }) => process !== undefined);
+    const states = await Promise.all(running.map(this.#members.readState));
+    this.#before = states.filter((state) => state !== undefined);
+  }
+
+  /** @throws WizardError `partly-applied` */
+  async afterStep(step: Step, { status }: TaskResult): Promise<void> {
+    if (step.snapshot !== undefined && status === 0) this.#snapshot = { host: step.host, path: step.snapshot };
+    if (step.restarts) this.#pending.add(step.host);
+    const { steps } = this.#repair;
+    const later = status === 0 ? steps.slice(steps.indexOf(step) + 1) : [];
+    for (const name of this.#pending) {
+      // Without a quorum, a member answers only after others have been restarted, too.
+      if (!waitsFor(step, name) && later.some((each) => waitsFor(each, name))) continue;
+      this.#pending.delete(name);
+      await this.#compare(name);
+    }
+  }
+
+  async #compare(name: string): Promise<void> {
+    const { cluster } = this.#repair;
+    const member = findMember(cluster.evidence, name);
+    const size = Math.max(cluster.evidence.members.length, countMembers(cluster));
+    const before = findBaseline(name, this.#before ?? [], size);
+    if (member === undefined || before.clusterId === undefined) return;
+    const now = await this.#members.readState(member);
+    const differences = now ? listDifferences(before, now) : [];
+    if (differences.length === 0) return;
+    const outcome = await this.#reject(member, differences);
+    throw new WizardError('partly-applied', describeReturn(cleanLine(name), differences), {
+      host: cleanLine(name),
+      step: COMPARISON,
+      why: [...differences.map(({ text }) => text), outcome].join(' '),
+      next: adviseOnDifference(member, differences, { cluster, isAlone: size === 1, snapshot: this.#snapshot }),
+    });
+  }
+
+  /** Writes that a member accepts into the wrong data are lost once the right data is back. @returns what was done */
+  async #reject(member: MemberEvidence, differences: readonly Difference[]): Promise<string> {
+    if (!hasOtherData(differences)) return t`The run stopped before the next member.`;
+    const commands = listStopCommands(member);
+    const result = commands.length > 0 ? await this.#members.runTask({ host: member.name, commands }) : undefined;
+    if (result?.status !== 0) return t`Clients can use the wrong data until you stop etcd.`;
+    return t`etcd on ${cleanLine(member.name)} was stopped, so that clients do not use the wrong data.`;
+  }
+}

@@ -1,0 +1,102 @@
+/** Remembers what members were before their start, and checks that they come back the same. */
+
+import { asWizardError } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import {
+  type Baseline,
+  type Difference,
+  findBaseline,
+  hasOtherData,
+  listDifferences,
+} from '../../etcd/member-state.ts';
+import type { Link } from '../../health/link.ts';
+import { readMemberState, readMemberStates } from '../../health/member-state.ts';
+import type { ClusterTarget } from '../../health/wait.ts';
+import {
+  type BeforeRestart,
+  forgetBeforeRestart,
+  readBeforeRestart,
+  saveBeforeRestart,
+} from '../../state/before-restart.ts';
+import type { ApplyContext } from '../options.ts';
+import { createDifferenceError } from '../verify/same-data.ts';
+import { getTransport } from './context.ts';
+
+/** By the name of each member that is about to be started. */
+export type Baselines = ReadonlyMap<string, Baseline>;
+
+/** etcd transfers its leadership and closes its database. The unit allows a minute for that. */
+const STOP_MS = 90_000;
+
+/** Call it before any step that may stop these members. */
+export async function readBaselines(
+  { plan, operation, profile, state, signal }: ApplyContext,
+  hosts: readonly string[],
+  getTarget: () => Promise<ClusterTarget>,
+): Promise<Baselines> {
+  if (hosts.length === 0) return new Map();
+  if (plan.state === 'new' || operation.allowed.newToken !== undefined) {
+    await forgetBeforeRestart(state);
+    return new Map();
+  }
+  const states = await readMemberStates(await getTarget(), signal);
+  const earlier = await readBeforeRestart(state);
+  const baselines = new Map<string, Baseline>();
+  for (const host of hosts) {
+    const present = findBaseline(host, states, profile.hosts.length);
+    baselines.set(host, earlier ? preferEarlier(earlier, present) : present);
+  }
+  const [{ clusterId, revision } = {}] = baselines.values();
+  if (clusterId !== undefined && revision !== undefined) await saveBeforeRestart(state, { clusterId, revision });
+  return baselines;
+}
+
+/** The members may be stopped, or running with the wrong data, since a restart whose comparison did not pass. */
+function preferEarlier(earlier: BeforeRestart, present: Baseline): Baseline {
+  if (present.clusterId !== earlier.clusterId) return earlier;
+  return { ...present, revision: Math.max(earlier.revision, present.revision ?? 0) };
+}
+
+/**
+ * Compares each member as soon as it answers: one that has left the cluster would keep the wait for the quorum going for minutes.
+ * @returns what to call after each sample of the links; it throws WizardError `proof`
+ */
+export function watchReturn(context: ApplyContext, baselines: Baselines): (links: readonly Link[]) => Promise<void> {
+  const pending = new Map([...baselines].filter(([, { clusterId }]) => clusterId !== undefined));
+  return async (links) => {
+    for (const link of links) {
+      const { name } = link.endpoint;
+      const before = pending.get(name);
+      const now = before && (await readMemberState(link));
+      if (before === undefined || now === undefined) continue;
+      const differences = listDifferences(before, now);
+      if (differences.length > 0) throw await rejectMember(context, name, differences, [...baselines.keys()]);
+      if (!now.hasQuorum) continue;
+      pending.delete(name);
+      if (pending.size === 0) await forgetBeforeRestart(context.state);
+    }
+  };
+}
+
+/** Writes that a member accepts into the wrong data are lost once the right data is back, so it is stopped. */
+async function rejectMember(
+  context: ApplyContext,
+  host: string,
+  differences: readonly Difference[],
+  started: readonly string[],
+) {
+  const member = { host, transport: context.transports.get(host) };
+  if (!hasOtherData(differences))
+    return createDifferenceError(context, member, differences, t`The run stopped before the next member.`);
+  // Members that share a quorum share its revision.
+  const hosts = differences.some(({ kind }) => kind === 'revision') ? started : [host];
+  try {
+    await Promise.all(hosts.map((name) => context.service.stop(getTransport(context, name), { timeoutMs: STOP_MS })));
+  } catch (thrown) {
+    const outcome = t`Clients can use the wrong data until you stop etcd. ${asWizardError(thrown).message}`;
+    return createDifferenceError(context, member, differences, outcome);
+  }
+  const outcome = t`etcd on ${formatList(hosts)} was stopped, so that clients do not use the wrong data.`;
+  return createDifferenceError(context, member, differences, outcome);
+}

@@ -1,0 +1,73 @@
+/** Compares the members of a saved cluster with their state before a start, and says what to do about a difference. */
+
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { COMPARISON, type Difference, describeReturn, hasOtherData, listDifferences } from '../../etcd/member-state.ts';
+import { readMemberStates } from '../../health/member-state.ts';
+import type { ClusterTarget } from '../../health/wait.ts';
+import { formatOnHost, toRootCommands } from '../../hosts/service-commands.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { type BeforeRestart, forgetBeforeRestart } from '../../state/before-restart.ts';
+import { findServiceManager } from '../apply/member-service.ts';
+import type { ConvergeOptions } from '../options.ts';
+
+type Run = Pick<ConvergeOptions, 'profile' | 'profileName' | 'embedded'>;
+
+/** @returns a command that shows how the host starts etcd, including files that are not the cluster's own */
+export function showDefinition(profile: Profile, transport: Transport | undefined): string[] {
+  const host = profile.hosts.find(({ name }) => name === transport?.host);
+  if (host === undefined || transport === undefined) return [];
+  const { definition } = findServiceManager(profile)(transport);
+  return [formatOnHost(host, toRootCommands(transport, [definition]), transport)];
+}
+
+/** @param outcome what the run has done about it */
+export function createDifferenceError(
+  { profile, profileName, embedded }: Run,
+  { host, transport }: { host: string; transport: Transport | undefined },
+  differences: readonly Difference[],
+  outcome: string,
+): WizardError {
+  const name = quote(profileName);
+  const definition = embedded ? [] : showDefinition(profile, transport);
+  const next: string[] = [];
+  if (hasOtherData(differences)) {
+    // A quorum read shows the revision of the whole cluster.
+    const isOnOthers = profile.hosts.length > 1 && differences.every(({ kind }) => kind !== 'revision');
+    next.push(
+      t`Find what gives etcd another data directory or empties it, and remove that:`,
+      ...definition,
+      t`If the data directory is intact, the next start brings the data back. If it is not:`,
+      isOnOthers ? `etcd-wizard member replace ${name} ${quote(host)}` : `etcd-wizard snapshot restore ${name} FILE`,
+    );
+  } else {
+    next.push(
+      t`Find what starts etcd with force-new-cluster, and remove that:`,
+      ...definition,
+      t`Then see how to get the members back:`,
+      `etcd-wizard plan ${name}`,
+    );
+  }
+  const why = [...differences.map(({ text }) => text), outcome].join(' ');
+  return new WizardError('proof', describeReturn(host, differences), { host, step: COMPARISON, why, next });
+}
+
+/** Finishes the comparison that an earlier run could not, or that failed. @throws WizardError `proof` */
+export async function verifySameData(
+  options: ConvergeOptions,
+  target: ClusterTarget,
+  before: BeforeRestart,
+): Promise<void> {
+  for (const state of await readMemberStates(target, options.signal)) {
+    const differences = listDifferences(before, state);
+    if (differences.length === 0) continue;
+    const member = { host: state.name, transport: target.transports?.get(state.name) };
+    const outcome = t`This happened at an earlier restart, and clients can use the wrong data now.`;
+    const error = createDifferenceError(options, member, differences, outcome);
+    const restart = [t`To start it again:`, `etcd-wizard restart ${quote(options.profileName)}`];
+    throw error.extend({ next: [...error.next, ...restart] });
+  }
+  await forgetBeforeRestart(options.state);
+}

@@ -1,0 +1,90 @@
+/** Decides whether a restarted member has come back as itself, for saved and hand-built clusters alike. Pure. */
+
+import { formatList } from '../base/format.ts';
+import { t } from '../base/language.ts';
+import { type EtcdMember, formatMemberId } from './members.ts';
+
+type ListedMember = Pick<EtcdMember, 'id' | 'name'>;
+
+/** What a member reports of itself. IDs are decimal. */
+export interface MemberState {
+  name: string;
+  clusterId: string;
+  memberId: string;
+  /** Of its own copy of the data. */
+  revision: number;
+  /** Absent if it refuses the request, as a learner may. */
+  members?: readonly ListedMember[] | undefined;
+  /** It completed a quorum read just before, so its revision and its member list are current. */
+  hasQuorum: boolean;
+}
+
+/** What a member has to come back with. An absent field was not known, and is not compared. */
+export type Baseline = Partial<Pick<MemberState, 'clusterId' | 'memberId' | 'revision' | 'members'>>;
+
+export interface Difference {
+  kind: 'cluster' | 'member' | 'revision' | 'members';
+  text: string;
+}
+
+/**
+ * @param states of all members that answered before the start
+ * @param size how many members the cluster should have
+ */
+export function findBaseline(name: string, states: readonly MemberState[], size: number): Baseline {
+  // A member that has formed a cluster of its own says nothing about this one, and its restart may be the repair.
+  const answers = states.filter(({ members = [] }) => members.length > size / 2);
+  const [first] = answers;
+  if (first === undefined || answers.some(({ clusterId }) => clusterId !== first.clusterId)) return {};
+
+  const own = answers.find((each) => each.name === name);
+  const witness = own?.hasQuorum ? own : answers.find(({ hasQuorum }) => hasQuorum);
+  const { clusterId, revision } = own ?? witness ?? first;
+  // Without a quorum, a member list may be outdated.
+  if (witness === undefined) return { clusterId, revision, memberId: own?.memberId };
+
+  const listed = witness.members?.find((each) => (own ? each.id === own.memberId : each.name === name));
+  // A host that joins has no ID yet, and changes the member list.
+  if (listed === undefined) return { clusterId, revision };
+  return { clusterId, revision, memberId: listed.id, members: witness.members };
+}
+
+/** Clients keep writing during a restart, so only a lower revision is a difference. */
+export function listDifferences(before: Baseline, now: MemberState): Difference[] {
+  if (before.clusterId !== undefined && before.clusterId !== now.clusterId) {
+    const text = t`Its cluster ID changed from ${formatMemberId(before.clusterId)} to ${formatMemberId(now.clusterId)}.`;
+    return [{ kind: 'cluster', text }];
+  }
+  const differences: Difference[] = [];
+  if (before.memberId !== undefined && before.memberId !== now.memberId) {
+    const text = t`Its member ID changed from ${formatMemberId(before.memberId)} to ${formatMemberId(now.memberId)}.`;
+    differences.push({ kind: 'member', text });
+  }
+  // It may still be catching up.
+  if (!now.hasQuorum) return differences;
+
+  if (before.revision !== undefined && now.revision < before.revision) {
+    const text = t`Its revision fell from ${before.revision} to ${now.revision}, so data is missing.`;
+    differences.push({ kind: 'revision', text });
+  }
+  if (before.members && now.members && joinIds(before.members) !== joinIds(now.members)) {
+    const text = t`The members were ${formatNames(before.members)}; it now lists ${formatNames(now.members)}.`;
+    differences.push({ kind: 'members', text });
+  }
+  return differences;
+}
+
+/** Clients must not use such a member. One that differs only in its member list may be the last that serves the data. */
+export const hasOtherData = (differences: readonly Difference[]): boolean =>
+  differences.some(({ kind }) => kind !== 'members');
+
+/** The headline of the error, whose `step` is {@link COMPARISON}. */
+export const describeReturn = (name: string, differences: readonly Difference[]): string =>
+  hasOtherData(differences) ? t`${name} came back without its data.` : t`${name} came back with other members.`;
+
+export const COMPARISON = 'compare';
+
+const joinIds = (members: readonly ListedMember[]): string => `${members.map(({ id }) => id).sort()}`;
+
+const formatNames = (members: readonly ListedMember[]): string =>
+  formatList(members.map(({ id, name }) => name || formatMemberId(id)).sort());

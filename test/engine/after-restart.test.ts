@@ -1,0 +1,197 @@
+/** What a run does with a member that comes back changed, or not at all. The hosts and etcd are fakes. */
+import { describe, expect, it } from 'vitest';
+import { RECORD_FILE } from '../../src/plan/applied/record.ts';
+import { FakeCluster, type Name, START } from '../support/fake-cluster.ts';
+import { hurryDeadlines } from '../support/fast.ts';
+
+const CONF = '/etc/etcd/etcd.conf';
+const REASON = 'unknown unit d in duration 7d';
+const WEEK = 'etcd: { extraArgs: { auto-compaction-retention: 7d } }';
+
+/** @param effect runs in place of the host's start if it returns an answer */
+function onStart(cluster: FakeCluster, name: Name, effect: () => Promise<{ code: number } | undefined> | undefined) {
+  const host = cluster.hosts[name];
+  const { answer } = host;
+  const starts: string[] = [];
+  host.answer = async (request) => {
+    if (request.script.includes('journalctl')) return { stdout: `{"level":"fatal","msg":"${REASON}"}\n` };
+    if (!request.script.includes(START)) return answer(request);
+    starts.push(host.files.get(CONF)?.text ?? '');
+    return (await effect()) ?? answer(request);
+  };
+  return starts;
+}
+
+/** @param code of the service manager @returns the configuration of each start */
+const refuseStarts = (cluster: FakeCluster, name: Name, pattern: RegExp, code = 1) =>
+  onStart(cluster, name, async () => {
+    if (!pattern.test(cluster.hosts[name].files.get(CONF)?.text ?? '')) return undefined;
+    await cluster.etcd.halt(name);
+    cluster.refresh();
+    return { code };
+  });
+
+const setRevisionAtStart = (cluster: FakeCluster, name: Name, choose: () => number) =>
+  onStart(cluster, name, () => {
+    cluster.etcd.revision = choose();
+    return undefined;
+  });
+
+async function fail(cluster: FakeCluster, line: string) {
+  const { code, stdout, stderr } = await cluster.run([...line.split(' '), '--yes', '--json']);
+  const lines = `${stdout}${stderr}`.split('\n').filter((each) => each.includes('"error":{'));
+  expect(lines, stdout + stderr).toHaveLength(1);
+  return { exitCode: code, ...JSON.parse(lines[0] ?? '').error };
+}
+
+describe('three members', () => {
+  const cluster = new FakeCluster('built');
+  const readConf = (name: Name) => cluster.hosts[name].files.get(CONF)?.text;
+
+  it('are all restarted while clients raise the revision', async () => {
+    const starts = (['pi1', 'pi2', 'pi3'] as const).map((name) =>
+      setRevisionAtStart(cluster, name, () => cluster.etcd.revision + 5),
+    );
+    await cluster.expectRun('restart lab --yes', 0, 'Restarted 3 members');
+    expect(starts.flat()).toHaveLength(3);
+  });
+
+  it.each(['restart lab', 'replay lab', 'drill lab'])('stop "%s" at a member with another ID', async (line) => {
+    await cluster.configure('etcd: { extraArgs: { snapshot-count: "5000" } }');
+    const changed: string[] = [];
+    const { run } = cluster.etcd;
+    cluster.etcd.run = (name, ...rest) => {
+      changed.push(name);
+      for (const member of cluster.etcd.members) if (member.name === name) member.id += 10n;
+      return run.call(cluster.etcd, name, ...rest);
+    };
+    const error = await fail(cluster, line).finally(() => Object.assign(cluster.etcd, { run }));
+    expect(error).toMatchObject({ exitCode: 4, step: 'compare', host: changed[0] });
+    expect(error.next).toContain(`etcd-wizard member replace lab ${changed[0]}`);
+    expect(changed).toHaveLength(1);
+    expect(cluster.etcd.isRunning(error.host)).toBe(false);
+  });
+
+  it('keep a member running that has the data, but lists other members', async () => {
+    onStart(cluster, 'pi2', () => {
+      for (const member of cluster.etcd.members) if (member.name === 'pi3') member.id += 10n;
+      return undefined;
+    });
+    const later = onStart(cluster, 'pi3', () => undefined);
+    expect(await fail(cluster, 'restart lab')).toMatchObject({ exitCode: 4, step: 'compare', host: 'pi2' });
+    expect(cluster.etcd.isRunning('pi2')).toBe(true);
+    expect(later).toEqual([]);
+  });
+
+  it.each([
+    ['the service manager reports', 1],
+    ['shows only at its closed port', 0],
+  ])('go back to the previous settings after a failure that %s', async (_, code) => {
+    const [before, record] = [readConf('pi2'), cluster.hosts.pi2.files.get(RECORD_FILE)?.text];
+    await cluster.configure(WEEK);
+    const starts = refuseStarts(cluster, 'pi2', /7d/, code);
+    if (code === 0) hurryDeadlines(300);
+    const error = await fail(cluster, 'replay lab');
+    expect(error).toMatchObject({ exitCode: 4, host: 'pi2', step: 'start', why: expect.stringContaining(REASON) });
+    expect(error.why).toContain('etcd.extraArgs');
+    expect(error.next).toContain('etcd-wizard profile edit lab');
+    expect(starts).toEqual([expect.stringContaining('7d'), before]);
+    expect([readConf('pi2'), cluster.etcd.isRunning('pi2')]).toEqual([before, true]);
+    expect(readConf('pi3')).not.toContain('7d');
+    expect(cluster.hosts.pi2.files.get(RECORD_FILE)?.text).toBe(record);
+    expect((await cluster.state.read()).provedAt).toBeUndefined();
+  });
+
+  it('try the previous settings only once, and are finished by a replay', async () => {
+    const before = readConf('pi2');
+    await cluster.configure(WEEK);
+    const { answer } = cluster.hosts.pi2;
+    const starts = refuseStarts(cluster, 'pi2', /./);
+    expect((await fail(cluster, 'replay lab')).why).toContain('does not return with those either');
+    expect(starts).toEqual([expect.stringContaining('7d'), before]);
+    cluster.hosts.pi2.answer = answer;
+    await cluster.configure();
+    await cluster.expectRun('replay lab --yes', 0, 'lab is healthy');
+  });
+
+  it('are finished by a replay after an interruption on the way back', async () => {
+    await cluster.configure(WEEK);
+    refuseStarts(cluster, 'pi2', /7d/);
+    expect(await cluster.interrupt('replay lab --yes', 'pi2', START)).toContain('--- exit 130');
+    await cluster.configure();
+    await cluster.expectRun('replay lab --yes', 0, 'lab is healthy');
+  });
+
+  it.each<[string, string, string, () => Promise<unknown>]>([
+    ['the run wrote no file', 'restart lab', 'nothing to put back', async () => undefined],
+    [
+      'the member was down before',
+      'replay lab',
+      'not working before',
+      async () => {
+        await cluster.configure(WEEK);
+        await cluster.etcd.halt('pi2');
+      },
+    ],
+    ['the previous settings admit a revoked client', 'certs revoke lab root', 'must be refused', async () => undefined],
+    [
+      'the previous file has force-new-cluster',
+      'replay lab',
+      'not safe',
+      async () => {
+        await cluster.configure(WEEK);
+        cluster.refresh();
+        const file = cluster.hosts.pi2.files.get(CONF);
+        if (file) file.text += 'ETCD_FORCE_NEW_CLUSTER=true\n';
+      },
+    ],
+  ])('do not go back if %s', async (_, line, sentence, prepare) => {
+    await prepare();
+    if (!cluster.etcd.isRunning('pi2')) cluster.refresh();
+    const starts = refuseStarts(cluster, 'pi2', /./);
+    const error = await fail(cluster, line);
+    expect(error).toMatchObject({ exitCode: 4, host: 'pi2', why: expect.stringContaining(sentence) });
+    expect(error.why).toContain(REASON);
+    expect([starts.length, readConf('pi2')]).toEqual([1, starts[0]]);
+  });
+});
+
+describe('a single member that comes back empty', () => {
+  const cluster = new FakeCluster('built', { members: ['pi1'] });
+
+  it('is stopped by every run until its data is back', async () => {
+    let revision = 1;
+    setRevisionAtStart(cluster, 'pi1', () => revision);
+    for (const line of ['restart lab', 'replay lab', 'restart lab']) {
+      const error = await fail(cluster, line);
+      expect(error, line).toMatchObject({ exitCode: 4, step: 'compare', why: expect.stringContaining('from 9 to 1') });
+      expect(error.next).toContain('etcd-wizard snapshot restore lab FILE');
+      expect(cluster.etcd.isRunning('pi1')).toBe(false);
+    }
+    revision = 9;
+    await cluster.expectRun('replay lab --yes', 0, 'lab is healthy');
+  });
+
+  it('fails the next replay if the run was interrupted before it could compare', async () => {
+    setRevisionAtStart(cluster, 'pi1', () => 1);
+    expect(await cluster.interrupt('restart lab --yes', 'pi1', START)).toContain('--- exit 130');
+    await expect.poll(() => cluster.etcd.isRunning('pi1')).toBe(true);
+    expect(await fail(cluster, 'replay lab')).toMatchObject({ exitCode: 1, step: 'compare' });
+    expect(cluster.etcd.isRunning('pi1')).toBe(true);
+    cluster.etcd.revision = 9;
+    await cluster.expectRun('replay lab --yes', 0, 'Nothing to do');
+    // The comparison is over: a later restore by hand is no concern of a replay.
+    cluster.etcd.revision = 1;
+    await cluster.expectRun('replay lab --yes', 0, 'Nothing to do');
+  });
+
+  it('can be restored from an older snapshot', async () => {
+    cluster.etcd.revision = 5;
+    const [file] = /\S+\.db/.exec((await cluster.run(['snapshot', 'save', 'lab', '--to', 'saved'])).stdout) ?? [];
+    cluster.etcd.revision = 9;
+    setRevisionAtStart(cluster, 'pi1', () => 5);
+    await fail(cluster, 'restart lab');
+    await cluster.expectRun(`snapshot restore lab ${file} --over lab --yes`, 0, []);
+    await cluster.expectRun('restart lab --yes', 0, 'Restarted 1 member');
+  });
+});
