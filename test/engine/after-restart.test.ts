@@ -1,7 +1,7 @@
 /** What a run does with a member that comes back changed, or not at all. The hosts and etcd are fakes. */
 import { describe, expect, it } from 'vitest';
 import { RECORD_FILE } from '../../src/plan/applied/record.ts';
-import { FakeCluster, type Name, START } from '../support/fake-cluster.ts';
+import { FakeCluster, type Name, PORTS, START } from '../support/fake-cluster.ts';
 import { hurryDeadlines } from '../support/fast.ts';
 
 const CONF = '/etc/etcd/etcd.conf';
@@ -114,6 +114,17 @@ describe('three members', () => {
     await cluster.expectRun('replay lab --yes', 0, 'lab is healthy');
   });
 
+  it('keep the new settings of a member that has returned while another has failed', async () => {
+    await cluster.configure(WEEK);
+    const starts = onStart(cluster, 'pi2', async () => {
+      await cluster.etcd.halt('pi3');
+      hurryDeadlines(20_000);
+      return undefined;
+    });
+    expect(await fail(cluster, 'replay lab')).toMatchObject({ exitCode: 4, host: 'pi3' });
+    expect([starts.length, readConf('pi2')]).toEqual([1, expect.stringContaining('7d')]);
+  });
+
   it('are finished by a replay after an interruption on the way back', async () => {
     await cluster.configure(WEEK);
     refuseStarts(cluster, 'pi2', /7d/);
@@ -134,6 +145,14 @@ describe('three members', () => {
       },
     ],
     ['the previous settings admit a revoked client', 'certs revoke lab root', 'must be refused', async () => undefined],
+    ['the CA is being replaced', 'certs rotate-ca lab', 'must be refused', () => cluster.configure(WEEK)],
+    ['only trusted CAs changed', 'certs rotate-ca lab', 'older certificates', async () => undefined],
+    [
+      'its peer URL has changed',
+      'member update lab',
+      'place in the cluster',
+      () => cluster.configure('', { pi2: `peerPort: ${PORTS.spare}` }),
+    ],
     [
       'the previous file has force-new-cluster',
       'replay lab',
@@ -153,6 +172,22 @@ describe('three members', () => {
     expect(error).toMatchObject({ exitCode: 4, host: 'pi2', why: expect.stringContaining(sentence) });
     expect(error.why).toContain(REASON);
     expect([starts.length, readConf('pi2')]).toEqual([1, starts[0]]);
+  });
+});
+
+describe('a member that does not start with a new etcd and new settings', () => {
+  const cluster = new FakeCluster('built', { members: ['pi1'] });
+
+  it.each([
+    ['goes back after a patch release', '3.9.2', 2],
+    ['does not go back after a minor version', '3.10.0', 1],
+  ])('%s', async (_, version, count) => {
+    await cluster.configure(WEEK);
+    cluster.candidate = version;
+    cluster.refresh();
+    const starts = refuseStarts(cluster, 'pi1', /7d/);
+    const { why } = await fail(cluster, 'upgrade lab');
+    expect([starts.length, why.includes('minor version')], why).toEqual([count, count === 1]);
   });
 });
 

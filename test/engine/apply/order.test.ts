@@ -1,5 +1,8 @@
 /** In which order a run takes its steps, and what it still does after a failure. The steps are fakes. */
-import { describe, expect, it } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
 import { applyPlan } from '../../../src/engine/apply/run.ts';
 import type { ApplyContext } from '../../../src/engine/options.ts';
@@ -9,6 +12,9 @@ import { serveChanging } from '../../health/changing-members.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
 import { settle } from '../outcome.ts';
 import { nameHosts } from '../test-hosts.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'etcd-wizard-order-'));
+afterAll(() => rmSync(folder, { recursive: true }));
 
 interface Given {
   /** Hosts whose step or start fails. */
@@ -38,11 +44,14 @@ async function apply(ids: string[], { fails = [], atOnce, interrupts, journalRef
   const context = {
     profile: profileOf({ hosts }),
     plan: { state: 'stopped', actions },
-    operation: { steps: { mend } },
+    operation: { allowed: {}, steps: { mend } },
     takeOver: [],
     transports: new Map(hosts.map(({ name }) => [name, fakeTransport(name, () => ({}))])),
     service: { start: async ({ host }: { host: string }) => void started.push(host) },
+    credentials: async () => ({ caPem: '' }),
+    plain: true,
     state: {
+      folder,
       read: async () => ({ rotation: { atOnce } }),
       saveUnreadTrust: async () => undefined,
       async journal(entry: { state: string }) {
@@ -140,7 +149,7 @@ it.each([
     takeOver: [],
     transports: new Map(hosts.map(({ name }) => [name, fakeTransport(name, () => ({}))])),
     service: { start: ({ host }: { host: string }) => note(`start ${host}`) },
-    state: { read: async () => ({}), saveUnreadTrust: async () => undefined, journal: async () => undefined },
+    state: { folder, read: async () => ({}), saveUnreadTrust: async () => undefined, journal: async () => undefined },
     credentials: async () => ({ caPem: '', certPem: '', keyPem: '' }),
     plain: true,
     touched: new Set(),
