@@ -47,24 +47,27 @@ describe('a single member', { timeout: 400_000 }, () => {
   it.each([
     ['this computer', false],
     ['its own host', true],
-  ])('with its data in RuntimeDirectory is asked from %s, and restored by the printed steps', async (_, hasNoClient) => {
-    const cluster = await build(async (each) => {
-      each.settings(lab.host(0))['data-dir'] = '/run/etcd';
-      await setDropIn('RuntimeDirectory=etcd');
-    });
-    const kept = await writer.listAcknowledged();
-    const output = await expectExit(lab, formatFix(lab, hasNoClient), 4);
-    expect(output).toContain('came back without its data');
-    expect(await cluster.countHealthy()).toBe(0);
+  ])(
+    'with its data in RuntimeDirectory is asked from %s, and restored by the printed steps',
+    async (_, hasNoClient) => {
+      const cluster = await build(async (each) => {
+        each.settings(lab.host(0))['data-dir'] = '/run/etcd';
+        await setDropIn('RuntimeDirectory=etcd');
+      });
+      const kept = await writer.listAcknowledged();
+      const output = await expectExit(lab, formatFix(lab, hasNoClient), 4);
+      expect(output).toContain('came back without its data');
+      expect(await cluster.countHealthy()).toBe(0);
 
-    const [show, start, restore] = listSshCommands(output);
-    expect(await pasteCommand(lab, show)).toContain('RuntimeDirectory');
-    await pasteCommand(lab, restore);
-    const [folder = ''] = /\/var\/lib\/etcd-restored-[\d-]+/.exec(output) ?? [];
-    await lab.host(0).sh(`sed -i s,/run/etcd,${folder}, /etc/systemd/system/etcd.service`);
-    await pasteCommand(lab, start);
-    expect(await writer.listLost(kept)).toEqual([]);
-  });
+      const [show, start, restore] = listSshCommands(output);
+      expect(await pasteCommand(lab, show)).toContain('RuntimeDirectory');
+      await pasteCommand(lab, restore);
+      const [folder = ''] = /\/var\/lib\/etcd-restored-[\d-]+/.exec(output) ?? [];
+      await lab.host(0).sh(`sed -i s,/run/etcd,${folder}, /etc/systemd/system/etcd.service`);
+      await pasteCommand(lab, start);
+      expect(await writer.listLost(kept)).toEqual([]);
+    },
+  );
 
   it('that a new ProtectSystem=strict keeps down has its data once that line is gone', async () => {
     await build();

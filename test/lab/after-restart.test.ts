@@ -48,7 +48,10 @@ async function expectGoingBack(cluster: Cluster, extraArgs: object, reason: RegE
 }
 
 describe('a single member under systemd', { timeout: 400_000 }, () => {
-  const cluster = useCluster(async () => [await Lab.start({ hosts: 1, etcd: '3.5' }), { etcd: { install: 'present' } }]);
+  const cluster = useCluster(async () => [
+    await Lab.start({ hosts: 1, etcd: '3.5' }),
+    { etcd: { install: 'present' } },
+  ]);
   const setDropIn = (line: string) => cluster.lab.host(0).write(DROP_IN, `[Service]\n${line}\n`);
   const removeDropIn = () => cluster.lab.host(0).sh(`rm -f ${DROP_IN}`);
   afterEach(removeDropIn);

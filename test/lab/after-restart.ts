@@ -68,7 +68,10 @@ export async function expectExit(lab: Lab, line: string, code: number): Promise<
   const env = { ETCD_WIZARD_SUDO_PASSWORD: USERS.pat.password };
   const result = await lab.run(line.split(' '), { env, timeoutMs: 400_000 });
   const output = result.stdout + result.stderr;
-  (await import('node:fs')).appendFileSync('/tmp/after-show.log', `\n$ ${line} (${result.elapsedMs} ms)\n${output}--- ${result.code}\n`);
+  (await import('node:fs')).appendFileSync(
+    '/tmp/after-show.log',
+    `\n$ ${line} (${result.elapsedMs} ms)\n${output}--- ${result.code}\n`,
+  );
   expect(result.code, `${line}\n${output}`).toBe(code);
   return output;
 }

@@ -34,16 +34,18 @@ const describeObstacle = (fallback: Exclude<Fallback, 'previous-settings'>): str
 export async function startOrGoBack(
   context: ApplyContext,
   turn: Turn & { start: StartAction },
-  start: () => Promise<void>,
+  start: (action: StartAction) => Promise<void>,
 ): Promise<void> {
   try {
-    await start();
+    await start(turn.start);
   } catch (thrown) {
     const error = asWizardError(thrown);
     const fallback = context.plan.fallbacks?.[turn.start.id];
     if (fallback === undefined || !FAILED_STARTS.includes(error.code) || (await hasReturned(context, turn.host)))
       throw error;
-    if (fallback === 'previous-settings') throw await goBack(context, turn, start, error);
+    // A pod's previous manifest also names its previous release.
+    const startAgain = () => start({ ...turn.start, version: undefined });
+    if (fallback === 'previous-settings') throw await goBack(context, turn, startAgain, error);
     const next = fallback === 'nothing-written' ? [...error.next, ...adviseOnDefinition(context, turn)] : error.next;
     throw error.extend({ why: describeObstacle(fallback), next });
   }

@@ -4,7 +4,7 @@ import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { forEachHost } from '../../base/parallel.ts';
 import { getQuorum } from '../../etcd/members.ts';
-import { getRound, isStart, listRounds, listTurns, type Turn } from '../../plan/rounds.ts';
+import { getRound, isStart, listRounds, listTurns, type StartAction, type Turn } from '../../plan/rounds.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ApplyContext, Preparation, Steps } from '../options.ts';
 import { storeRevocations } from '../verify/revocation.ts';
@@ -108,7 +108,7 @@ async function applyRound(context: ApplyContext, all: readonly Action[]): Promis
     await prepareHost(turn);
     const later = turns.slice(index + 1).map((each) => each.host);
     const excused = later.filter((name) => context.plan.down?.includes(name));
-    const startOnce = () => startMember(context, start, before, excused);
+    const startOnce = (action: StartAction) => startMember(context, action, before, excused);
     await perform(context, start, () => startOrGoBack(context, { ...turn, start }, startOnce));
   }
 }

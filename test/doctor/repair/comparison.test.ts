@@ -67,5 +67,8 @@ it.each<[string, State, boolean]>([
   ['another cluster ID', { ...BEFORE, clusterId: OTHER_CLUSTER }, true],
   ['fewer members', { ...BEFORE, members: [2] }, false],
 ])('a repair ends if the member comes back with %s', async (_, after, isStopped) => {
-  expect(await repair(BEFORE, after)).toMatchObject({ error: { exitCode: 4, step: 'compare', host: 'pi2' }, isStopped });
+  expect(await repair(BEFORE, after)).toMatchObject({
+    error: { exitCode: 4, step: 'compare', host: 'pi2' },
+    isStopped,
+  });
 });

@@ -1,11 +1,15 @@
 /** The parts of a drill, on members in memory and hosts that write down what they are asked. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { ApplyContext } from '../../../src/engine/options.ts';
+import { type ApplyContext, REPLAY } from '../../../src/engine/options.ts';
 import { type DrillReport, pauseMember, tryRenewal, tryRestore } from '../../../src/features/drill/steps.ts';
 import PROBE_TOOLS from '../../../src/hosts/scripts/probe-tools.sh';
 import type { ExecOptions } from '../../../src/hosts/transport.ts';
 import { listLeafSpecs } from '../../../src/plan/leaves.ts';
+import { ClusterState } from '../../../src/state/cluster.ts';
 import { formatOutcome, settle } from '../../engine/outcome.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
@@ -25,6 +29,10 @@ async function perform(
 ) {
   const etcd = Object.assign(new MemoryEtcd(), { isCrammed });
   onTestFinished(async () => void (await etcd.stop()));
+  const folder = mkdtempSync(join(tmpdir(), 'etcd-wizard-drill-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const state = new ClusterState(folder, 'lab');
+  await state.saveResolved({ token: 'lab-1', versions: {} });
   const hosts = [];
   for (const [index, name] of names.entries())
     hosts.push({ name, address: '127.0.0.1', clientPort: await etcd.start(name), peerPort: 2380 + index });
@@ -42,7 +50,8 @@ async function perform(
     plan: { actions: [] },
     transports: new Map([['pi2', host]]),
     service: { start: async () => void calls.push('start') },
-    state: { saveUnreadTrust: async () => undefined },
+    operation: REPLAY,
+    state,
     credentials: async () => ({ caPem: '' }),
     plain: true,
     touched: new Set(),
@@ -179,7 +188,12 @@ describe('the pause', () => {
   });
 
   it('leaves the start to the host after an interruption', async () => {
-    const shown = await pause(() => () => ({}), { signal: AbortSignal.abort() });
+    const controller = new AbortController();
+    const interrupt = () => () => {
+      controller.abort();
+      return {};
+    };
+    const shown = await pause(interrupt, { signal: controller.signal });
     expect(shown).toContain('Interrupted; pi2 will restart etcd automatically.');
     expect(shown).not.toContain('- start\n');
   });
