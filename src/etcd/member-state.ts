@@ -82,6 +82,10 @@ export const hasOtherData = (differences: readonly Difference[]): boolean =>
 export const describeReturn = (name: string, differences: readonly Difference[]): string =>
   hasOtherData(differences) ? t`${name} came back without its data.` : t`${name} came back with other members.`;
 
+/** @param names of members that were stopped because of {@link hasOtherData} */
+export const describeStop = (names: readonly string[]): string =>
+  t`etcd on ${formatList(names)} was stopped to keep clients from using the wrong data. It may have accepted a few writes first.`;
+
 export const COMPARISON = 'compare';
 
 const joinIds = (members: readonly ListedMember[]): string => `${members.map(({ id }) => id).sort()}`;

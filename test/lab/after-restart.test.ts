@@ -52,7 +52,10 @@ describe('a single member under systemd', { timeout: 400_000 }, () => {
     await Lab.start({ hosts: 1, etcd: '3.5' }),
     { etcd: { install: 'present' } },
   ]);
-  const setDropIn = (line: string) => cluster.lab.host(0).write(DROP_IN, `[Service]\n${line}\n`);
+  async function setDropIn(line: string): Promise<void> {
+    await cluster.lab.host(0).write(DROP_IN, `[Service]\n${line}\n`);
+    await cluster.lab.host(0).sh('systemctl daemon-reload');
+  }
   const removeDropIn = () => cluster.lab.host(0).sh(`rm -f ${DROP_IN}`);
   afterEach(removeDropIn);
 
@@ -72,10 +75,12 @@ describe('a single member under systemd', { timeout: 400_000 }, () => {
     ['LOG_OUTPUTS=/var/log/etcd.log', /read-only\s+file\s+system/],
   ])('has nothing to put back if a drop-in sets %s', async (setting, reason) => {
     const { lab, writer } = cluster;
-    await setDropIn(`Environment=ETCD_${setting}`);
+    await lab.host(0).write('/etc/etcd/own.env', `ETCD_${setting}\n`);
+    await setDropIn('EnvironmentFile=/etc/etcd/own.env');
     const output = await expectExit(lab, 'restart homelab --yes', 4);
     expect(output).toMatch(/nothing\s+to\s+put\s+back/);
     expect(output).toMatch(reason);
+    expect(output).not.toContain('disk is failing');
     await pasteAll(lab, output);
     await removeDropIn();
     await expectExit(lab, 'restart homelab --yes', 0);
@@ -94,14 +99,13 @@ describe('a single member under systemd', { timeout: 400_000 }, () => {
     await removeDropIn();
     await expectExit(lab, 'restart homelab --yes', 0);
     expect(await writer.listLost(kept)).toEqual([]);
-    console.log('lost', (await writer.listLost()).length, 'of', (await writer.listAcknowledged()).length);
   });
 
   it('leads to a restore if its start deletes the data', async () => {
     const { lab, writer } = cluster;
     const kept = await writer.listAcknowledged();
     const [file = ''] = /\S+\.db/.exec(await expectExit(lab, 'snapshot save homelab --to saved', 0)) ?? [];
-    await setDropIn('ExecStartPre=/bin/rm -rf /var/lib/etcd/member');
+    await setDropIn(`ExecStartPre=/bin/sh -c 'cd "$$ETCD_DATA_DIR" && rm -r member'`);
     const output = await expectExit(lab, 'restart homelab --yes', 4);
     expect(output).toContain('etcd-wizard snapshot restore homelab FILE');
     await removeDropIn();

@@ -63,15 +63,11 @@ export class Writer {
   }
 }
 
-/** Runs a command line that has to end with that exit code. @returns all of its output, with single spaces */
+/** Runs a command line that has to end with that exit code. @returns all of its output */
 export async function expectExit(lab: Lab, line: string, code: number): Promise<string> {
   const env = { ETCD_WIZARD_SUDO_PASSWORD: USERS.pat.password };
   const result = await lab.run(line.split(' '), { env, timeoutMs: 400_000 });
   const output = result.stdout + result.stderr;
-  (await import('node:fs')).appendFileSync(
-    '/tmp/after-show.log',
-    `\n$ ${line} (${result.elapsedMs} ms)\n${output}--- ${result.code}\n`,
-  );
   expect(result.code, `${line}\n${output}`).toBe(code);
   return output;
 }

@@ -2,6 +2,7 @@
 
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, WizardError } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { Repair } from '../../doctor/repair/plan/repair.ts';
 import { OUTDATED } from '../../doctor/repair/plan/task.ts';
@@ -85,5 +86,12 @@ export async function runRepair(repair: Repair, context: RunContext): Promise<Ru
     }
     await log.afterStep(step);
   }
-  return { outcome: 'repaired', notes: [...describeClients(repair, inspection), ...snapshots] };
+  const unknown = describeUncompared(runner.listUncompared());
+  return { outcome: 'repaired', notes: [...describeClients(repair, inspection), ...unknown, ...snapshots] };
+}
+
+function describeUncompared(members: readonly string[]): ReportSection[] {
+  if (members.length === 0) return [];
+  const names = cleanLine(formatList(members));
+  return [text(t`The data of ${names} could not be compared with that before the restart: no client got an answer.`)];
 }

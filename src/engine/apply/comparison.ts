@@ -1,11 +1,11 @@
 /** Remembers what members were before their start, and checks that they come back the same. */
 
 import { asWizardError } from '../../base/errors.ts';
-import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import {
   type Baseline,
   type Difference,
+  describeStop,
   findBaseline,
   hasOtherData,
   listDifferences,
@@ -87,8 +87,7 @@ async function rejectMember(
   started: readonly string[],
 ) {
   const member = { host, transport: context.transports.get(host) };
-  if (!hasOtherData(differences))
-    return createDifferenceError(context, member, differences, t`The run stopped before the next member.`);
+  if (!hasOtherData(differences)) return createDifferenceError(context, member, differences, t`The run stopped there.`);
   // Members that share a quorum share its revision.
   const hosts = differences.some(({ kind }) => kind === 'revision') ? started : [host];
   try {
@@ -97,6 +96,5 @@ async function rejectMember(
     const outcome = t`Clients can use the wrong data until you stop etcd. ${asWizardError(thrown).message}`;
     return createDifferenceError(context, member, differences, outcome);
   }
-  const outcome = t`etcd on ${formatList(hosts)} was stopped, so that clients do not use the wrong data.`;
-  return createDifferenceError(context, member, differences, outcome);
+  return createDifferenceError(context, member, differences, describeStop(hosts));
 }

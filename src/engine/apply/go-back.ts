@@ -47,7 +47,7 @@ export async function startOrGoBack(
     const startAgain = () => start({ ...turn.start, version: undefined });
     if (fallback === 'previous-settings') throw await goBack(context, turn, startAgain, error);
     const next = fallback === 'nothing-written' ? [...error.next, ...adviseOnDefinition(context, turn)] : error.next;
-    throw error.extend({ why: describeObstacle(fallback), next });
+    throw addOutcome(error, describeObstacle(fallback), next);
   }
 }
 
@@ -95,14 +95,16 @@ async function goBack(
     fields.length > 0
       ? t`The profile still has the change to ${formatList(fields)}.`
       : t`The profile still asks for the settings that failed.`;
-  return error.extend({
-    why: `${t`Its previous settings were put back, and it is running again.`} ${kept}`,
-    next: [t`Correct the profile:`, `etcd-wizard profile edit ${context.profileArg}`],
-  });
+  const next = [t`Correct the profile:`, `etcd-wizard profile edit ${context.profileArg}`];
+  return addOutcome(error, `${t`Its previous settings were put back, and it is running again.`} ${kept}`, next);
 }
+
+/** On a line of its own, since etcd's reason is long. */
+const addOutcome = (error: WizardError, outcome: string, next: readonly string[]): WizardError =>
+  error.extend({ why: `\n${outcome}`, next });
 
 function explainSecondFailure(first: WizardError, thrown: unknown, text: string, next: readonly string[]): WizardError {
   const second = asWizardError(thrown);
   if (second.code === 'interrupted' || second.step === COMPARISON) return second;
-  return first.extend({ why: `${text} ${second.message}`, next, evidence: second.evidence });
+  return addOutcome(first, `${text} ${second.message}`, next).extend({ evidence: second.evidence });
 }

@@ -281,8 +281,7 @@ async function addLogs(context: ApplyContext, error: WizardError): Promise<Wizar
   });
 }
 
-/** etcd logs a refused setting as a mere warning before it exits. */
-const FATAL = /"level":"(?:fatal|panic)"|"msg":"failed to (?:verify flags|start etcd)"|\bpanic: | C \| /;
+const FATAL = /"level":"(?:fatal|panic)"|\bpanic: | C \| /;
 const FIRST_LINE = /"msg":"Running: "|etcd Version: |"msg":"starting an etcd server"/;
 
 /** A stack trace, and the next attempt to start, push it out of the last lines. */

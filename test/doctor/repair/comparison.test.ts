@@ -52,14 +52,14 @@ async function repair(before: State, after: State) {
     error = thrown;
   }
   expect(commands).toContain('systemctl restart');
-  return { error, isStopped: commands.includes('systemctl stop') };
+  return { error, isStopped: commands.includes('systemctl stop'), uncompared: runner.listUncompared() };
 }
 
-it.each<[string, State, State]>([
-  ['comes back with a higher revision', BEFORE, { ...BEFORE, revision: 41 }],
-  ['could not be asked before', undefined, { ...BEFORE, revision: 1 }],
-])('a repair goes on if the member %s', async (_, before, after) => {
-  expect(await repair(before, after)).toEqual({ error: undefined, isStopped: false });
+it.each<[string, State, State, string[]]>([
+  ['comes back with a higher revision', BEFORE, { ...BEFORE, revision: 41 }, []],
+  ['could not be asked before', undefined, { ...BEFORE, revision: 1 }, ['pi2']],
+])('a repair goes on if the member %s', async (_, before, after, uncompared) => {
+  expect(await repair(before, after)).toEqual({ error: undefined, isStopped: false, uncompared });
 });
 
 it.each<[string, State, boolean]>([

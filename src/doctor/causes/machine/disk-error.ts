@@ -70,8 +70,8 @@ export const diskError: Cause = {
       ]),
       certainty: 'proved',
       // In a container, systemd gets this error for control groups and continues. Without settings, etcd writes to its
-      // working directory.
-      when: ({ program, raw }) => program !== 'systemd' && !WITHOUT_DATA_DIR.test(raw),
+      // working directory. A "sink" is a log file, which a unit's sandbox may forbid.
+      when: ({ program, raw }) => program !== 'systemd' && !WITHOUT_DATA_DIR.test(raw) && !raw.includes('open sink'),
     },
   ],
   checks: [

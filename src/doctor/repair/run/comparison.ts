@@ -7,6 +7,7 @@ import {
   COMPARISON,
   type Difference,
   describeReturn,
+  describeStop,
   findBaseline,
   hasOtherData,
   listDifferences,
@@ -35,6 +36,8 @@ export class RestartComparison {
   readonly #members: Members;
   /** Restarted members that have not been compared yet. */
   readonly #pending = new Set<string>();
+  /** Members that were running, and could not be asked both before and after their restart. */
+  readonly uncompared = new Set<string>();
   #before: MemberState[] | undefined;
   #snapshot: SavedSnapshot | undefined;
 
@@ -55,14 +58,15 @@ export class RestartComparison {
   /** @throws WizardError `partly-applied` */
   async afterStep(step: Step, { status }: TaskResult): Promise<void> {
     if (step.snapshot !== undefined && status === 0) this.#snapshot = { host: step.host, path: step.snapshot };
+    const { steps, cluster } = this.#repair;
     if (step.restarts) this.#pending.add(step.host);
-    const { steps } = this.#repair;
+    if (step.restarts && findMember(cluster.evidence, step.host)?.process) this.uncompared.add(step.host);
     const later = status === 0 ? steps.slice(steps.indexOf(step) + 1) : [];
     for (const name of this.#pending) {
-      // Without a quorum, a member answers only after others have been restarted, too.
-      if (!waitsFor(step, name) && later.some((each) => waitsFor(each, name))) continue;
-      this.#pending.delete(name);
-      await this.#compare(name);
+      // A member that lacks a quorum answers only after others have been restarted, so it is asked again then.
+      const isLastChance = waitsFor(step, name) || !later.some((each) => waitsFor(each, name));
+      if (isLastChance) this.#pending.delete(name);
+      if (isLastChance || (step.restarts && step.host === name)) await this.#compare(name);
     }
   }
 
@@ -73,6 +77,7 @@ export class RestartComparison {
     const before = findBaseline(name, this.#before ?? [], size);
     if (member === undefined || before.clusterId === undefined) return;
     const now = await this.#members.readState(member);
+    if (now?.hasQuorum) this.uncompared.delete(name);
     const differences = now ? listDifferences(before, now) : [];
     if (differences.length === 0) return;
     const outcome = await this.#reject(member, differences);
@@ -86,10 +91,10 @@ export class RestartComparison {
 
   /** Writes that a member accepts into the wrong data are lost once the right data is back. @returns what was done */
   async #reject(member: MemberEvidence, differences: readonly Difference[]): Promise<string> {
-    if (!hasOtherData(differences)) return t`The run stopped before the next member.`;
+    if (!hasOtherData(differences)) return t`The run stopped there.`;
     const commands = listStopCommands(member);
     const result = commands.length > 0 ? await this.#members.runTask({ host: member.name, commands }) : undefined;
     if (result?.status !== 0) return t`Clients can use the wrong data until you stop etcd.`;
-    return t`etcd on ${cleanLine(member.name)} was stopped, so that clients do not use the wrong data.`;
+    return describeStop([cleanLine(member.name)]);
   }
 }

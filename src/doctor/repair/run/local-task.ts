@@ -141,26 +141,27 @@ async function restoreFile({ path, backup, isNew }: FileUndo): Promise<undefined
   return undefined;
 }
 
-/** Asks with the client's files of this computer. @returns undefined if the member does not answer */
-export const readStateFromHere = (
-  endpoint: { member: string; url: string },
+/** Asks with this computer's client files, and also without TLS, which a repair may turn on. @returns undefined without an answer */
+export function readStateFromHere(
+  { member, url }: { member: string; url: string },
   options: Pick<LocalTaskOptions, 'client' | 'transports'>,
-): Promise<MemberState | undefined> =>
-  withLink(endpoint, options, async (link) => {
+): Promise<MemberState | undefined> {
+  return withLink({ member, url: url.replace(/^http:/, 'https:'), plain: true }, options, async (link) => {
     await link.sample();
     return readMemberState(link);
   });
+}
 
 /** Reads the client's files anew, since an earlier step may have replaced them. */
 async function withLink<T>(
-  { member, url }: { member: string; url: string },
+  { member, url, plain }: { member: string; url: string; plain?: boolean },
   { client, transports }: Pick<LocalTaskOptions, 'client' | 'transports'>,
   work: (link: Link) => Promise<T>,
 ): Promise<T | undefined> {
   const paths = { cacert: client?.ca?.path, cert: client?.certificate?.path, key: client?.key?.path };
   const { caPem = '', certPem, keyPem } = (await readLocalClientFiles(paths, {})).credentials;
   const credentials = { caPem, ...(certPem !== undefined && keyPem !== undefined && { certPem, keyPem }) };
-  const target = { members: [{ name: member, clientUrl: url }], credentials, transports };
+  const target = { members: [{ name: member, clientUrl: url }], credentials, transports, plain };
   return withLinks(target, async ([link]) => link && work(link));
 }
 

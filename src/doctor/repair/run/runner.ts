@@ -69,6 +69,11 @@ export class RepairRunner {
     return result;
   }
 
+  /** Members that were running, and whose data could not be compared across their restart. */
+  listUncompared(): string[] {
+    return [...this.#comparison.uncompared];
+  }
+
   /** This computer may have no certificate that the member accepts, and its host may have no client. */
   async #readState(member: MemberEvidence): Promise<MemberState | undefined> {
     const { cluster, changes = [] } = this.#repair;
