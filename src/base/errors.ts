@@ -117,10 +117,10 @@ export class WizardError extends Error {
     return host === undefined || host === 'controller' || words.includes(host) ? message : `${host}: ${message}`;
   }
 
-  /** A copy with other details, caused by this error. `why` is added to the present reason. */
+  /** A copy with other details, caused by this error. `why` is added to the present reason, and may begin a new line. */
   extend({ code = this.code, why, ...details }: ErrorDetails & { code?: ErrorCode }): WizardError {
     const { host, step, next, evidence } = this;
-    const reason = [this.why, why].filter(Boolean).join(' ');
+    const reason = [this.why, why].filter(Boolean).join(why?.startsWith('\n') ? '' : ' ');
     return new WizardError(code, this.message, {
       host,
       step,

@@ -1,8 +1,11 @@
 /** What a run does with a member that comes back changed, or not at all. The hosts and etcd are fakes. */
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { RECORD_FILE } from '../../src/plan/applied/record.ts';
 import { FakeCluster, type Name, PORTS, START } from '../support/fake-cluster.ts';
 import { hurryDeadlines } from '../support/fast.ts';
+import { archive, elf, sumOf, usual } from './archive/fixtures.ts';
 
 const CONF = '/etc/etcd/etcd.conf';
 const REASON = 'unknown unit d in duration 7d';
@@ -146,7 +149,7 @@ describe('three members', () => {
     ],
     ['the previous settings admit a revoked client', 'certs revoke lab root', 'must be refused', async () => undefined],
     ['the CA is being replaced', 'certs rotate-ca lab', 'must be refused', () => cluster.configure(WEEK)],
-    ['only trusted CAs changed', 'certs rotate-ca lab', 'older certificates', async () => undefined],
+    ['only trusted CAs changed', 'certs rotate-ca lab', 'none to put back', async () => undefined],
     [
       'its peer URL has changed',
       'member update lab',
@@ -218,6 +221,16 @@ describe('a single member that comes back empty', () => {
     // The comparison is over: a later restore by hand is no concern of a replay.
     cluster.etcd.revision = 1;
     await cluster.expectRun('replay lab --yes', 0, 'Nothing to do');
+  });
+
+  it('is not started again by the rollback of an upgrade', async () => {
+    const top = 'etcd-v3.9.2-linux-arm64';
+    const bytes = await archive(usual(top, elf('arm64')));
+    await writeFile(join(cluster.path, `${top}.tar.gz`), bytes);
+    await writeFile(join(cluster.path, 'SHA256SUMS'), `${sumOf(bytes)}  ${top}.tar.gz\n`);
+    const starts = setRevisionAtStart(cluster, 'pi1', () => 1);
+    expect(await fail(cluster, `upgrade lab --archive ./${top}.tar.gz`)).toMatchObject({ step: 'compare' });
+    expect(starts).toHaveLength(1);
   });
 
   it('can be restored from an older snapshot', async () => {

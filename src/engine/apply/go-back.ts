@@ -18,9 +18,9 @@ const FAILED_STARTS: readonly ErrorCode[] = ['start', 'timeout', 'quorum'];
 const describeObstacle = (fallback: Exclude<Fallback, 'previous-settings'>): string =>
   ({
     'nothing-written': t`This run changed none of its files, so there is nothing to put back.`,
-    'same-settings': t`This run changed none of its settings, and does not put back older certificates or programs.`,
+    'same-settings': t`This run changed none of its settings, so there are none to put back.`,
     'was-down': t`Its previous files were not put back, because it was not working before this run either.`,
-    'new-version': t`Its previous files were not put back: the new minor version of etcd may have converted its data.`,
+    'new-version': t`Putting its previous files back is not safe, because a new minor version of etcd may convert its data.`,
     'new-identity': t`Its previous files were not put back: they no longer match its data or its place in the cluster.`,
     'new-trust': t`Its previous files were not put back: they could admit certificates that must be refused.`,
     'unsafe-settings': t`Its previous files were not put back: they were missing, or not safe to start it with.`,

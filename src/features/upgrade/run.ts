@@ -6,6 +6,7 @@ import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
 import type { Operation } from '../../engine/options.ts';
 import { rateRelease } from '../../etcd/known-faults.ts';
+import { COMPARISON } from '../../etcd/member-state.ts';
 import { findOldest } from '../../etcd/next-releases.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
@@ -145,6 +146,8 @@ async function upgradeWith(
     const error = asWizardError(thrown);
     // Package managers have no way back to the older package.
     if (error.code !== 'partly-applied' || run.signal.aborted || isPackage) throw error;
+    // The version is not the cause, and going back would restart more members.
+    if (error.step === COMPARISON) throw error;
     run.emit({ type: 'note', text: t`${error.message} Rolling back to the previous etcd version.` });
     const before: ConvergeRequest = {
       profile: loaded,
