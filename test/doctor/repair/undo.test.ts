@@ -42,6 +42,15 @@ it('an undo restores every host, and then restarts the members', async () => {
   expect(await undo()).toEqual({ steps: WHOLE, losses: [] });
 });
 
+it('an undo only warns of a change that its restart would apply, if it can be changed back', async () => {
+  const cluster: Break = ({ pi2 }) => {
+    const settings = [{ flag: 'tls-min-version', value: 'TLS1.3', kind: 'flag', from: '/etc/etcd.service:7' }];
+    const next = { settings, refusals: [], program: { from: '' }, latestFile: '/etc/etcd.service' };
+    assign(pi2, { nextStart: { next, running: { settings: {} }, files: [] } });
+  };
+  expect(await undo({ cluster })).toEqual({ steps: WHOLE, losses: ['unsafe-start'] });
+});
+
 describe('an undo restarts no member', () => {
   it.each<[string, Given]>([
     ['while another one is down', { cluster: isDown }],

@@ -7,7 +7,7 @@ import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import { note } from '../../../plan/finding.ts';
 import type { Plan } from '../../../plan/types.ts';
-import { listStartProblems } from '../../checks/next-start.ts';
+import { listStartProblems, listStartWarnings } from '../../checks/next-start.ts';
 import type { MemberEvidence } from '../../evidence.ts';
 import { CLIENT } from '../../queries.ts';
 import { type Cluster, NoStepsError } from './change.ts';
@@ -158,6 +158,7 @@ function listUndoLosses(undo: Omit<Undo, 'plan'>): HostLoss[] {
   const { steps, stale, obstacle, unreached, missing } = undo;
   const { evidence } = undo.cluster;
   const voters = evidence.members.filter((member) => isLearner(evidence, member) !== true);
+  const restarted = obstacle === undefined ? stale : [];
   const losses = [
     {
       id: 'faults-return',
@@ -170,6 +171,13 @@ function listUndoLosses(undo: Omit<Undo, 'plan'>): HostLoss[] {
       why: NO_ACCESS,
     },
     ...missing.map((each) => ({ id: 'backups-missing', ...describeMissingBackup(each) })),
+    ...restarted.flatMap((member) =>
+      listStartWarnings(evidence, member).map(({ text }) => ({
+        id: 'unsafe-start',
+        what: text,
+        why: t`This run starts ${member.name} that way. If you did not intend that, correct it first.`,
+      })),
+    ),
     obstacle !== undefined && {
       id: 'not-restarted',
       what: t`etcd is not restarted on ${formatList(stale)}, so it keeps the repair’s settings for now.`,
