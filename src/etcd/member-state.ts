@@ -80,7 +80,9 @@ export const hasOtherData = (differences: readonly Difference[]): boolean =>
 
 /** The headline of the error, whose `step` is {@link COMPARISON}. */
 export const describeReturn = (name: string, differences: readonly Difference[]): string =>
-  hasOtherData(differences) ? t`${name} came back without its data.` : t`${name} came back with other members.`;
+  hasOtherData(differences)
+    ? t`${name} came back without its data.`
+    : t`${name} came back with a different member list.`;
 
 /** @param names of members that were stopped because of {@link hasOtherData} */
 export const describeStop = (names: readonly string[]): string =>

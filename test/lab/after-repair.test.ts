@@ -112,7 +112,7 @@ describe('three members', { timeout: 400_000 }, () => {
     await lab.host(0).write('/root/recover.sh', 'echo ETCD_FORCE_NEW_CLUSTER=true >/run/recover.env\n');
     await lab.host(0).write(`${DROP_INS}/own.conf`, `[Service]\n${force}\n`);
     const output = await expectExit(lab, formatFix(lab), 4);
-    expect(output).toContain('pi1 came back with other members');
+    expect(output).toContain('pi1 came back with a different member list');
     expect(output).not.toMatch(/^\[.* pi[23]: .*Restart etcd/m);
     await lab.host(0).sh(`rm -r ${DROP_INS} /run/recover.env; systemctl daemon-reload`);
     await expectExit(lab, listDoctorArguments(lab, { faults: [] }).join(' '), 5);
