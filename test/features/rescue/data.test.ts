@@ -30,15 +30,13 @@ describe('a rescue', () => {
     ['is full', 73, []],
     ['is damaged', 70, ['snapshot list lab']],
   ])('recommends a backup only if the survivor’s disk is damaged: it %s', async (_, code, next) => {
-    await cluster.stopMembers('pi1');
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     cluster.disks.set('pi1', { code, stderr: '@! it failed\n' });
     expect(await cluster.try(RESCUE)).toMatchObject({ code: 1, next, changed: [] });
   });
 
   it('refuses another cluster’s data on the survivor, keeps no trace of it, and goes on if told to', async () => {
-    await cluster.stopMembers('pi1');
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     cluster.disks.set('pi1', { revision: 30, memberIds: STRANGERS });
     const before = await cluster.state.read();
     const { code, changed, next } = await cluster.try(RESCUE);
@@ -51,7 +49,7 @@ describe('a rescue', () => {
   it('sets Patroni’s leader key aside and bumps the revision for Kubernetes, as a restore does', async () => {
     cluster.etcd.keys.set('/service/db/initialize', '7000000000000000001').set('/service/db/leader', 'db1');
     cluster.etcd.keys.set('/registry/namespaces/kube-system', '');
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     const { pi1 } = cluster.hosts;
     const { answer } = pi1;
     let upload = { args: [''], text: '' };
@@ -69,7 +67,7 @@ describe('a rescue', () => {
 describe('a rescue with a backup', () => {
   const rescueWith = async (...backup: Parameters<Disaster['saveBackup']>) => {
     await cluster.saveBackup(...backup);
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     const { code, findings, output } = await cluster.try(RESCUE);
     const revision = Number(/restored to revision (\d+)/.exec(output)?.[1]);
     return { code, revision, findings: findings.filter((id) => id.startsWith('backup')) };
@@ -99,6 +97,7 @@ describe('a rescue with a backup', () => {
 describe('a rescue replaces the CA', () => {
   const listSteps = async () => {
     await cluster.lose('pi2');
+    await cluster.stopMembers('pi1');
     await cluster.switchOff('pi3');
     const { code, output } = await cluster.try('rescue lab --dry-run');
     return { code, hasNewCa: output.includes('"kind":"rotate-ca"') };

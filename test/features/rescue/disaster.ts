@@ -74,6 +74,7 @@ export class Disaster extends FakeCluster {
     const etcd = new MemoryEtcd();
     etcd.members = this.etcd.members.map((member, index) => ({ ...member, id: memberIds?.[index] ?? member.id }));
     etcd.revision = revision;
+    for (const [key, value] of this.etcd.keys) etcd.keys.set(key, value);
     return etcd.formatSnapshot();
   }
 
@@ -100,6 +101,12 @@ export class Disaster extends FakeCluster {
   async switchOff(...names: Name[]): Promise<void> {
     await this.stopMembers(...names);
     await this.stopSsh(...names);
+  }
+
+  /** The survivor is stopped, too: while it runs without a leader, each plan first waits for an election. */
+  async loseMajority(): Promise<void> {
+    await this.stopMembers('pi1');
+    await this.switchOff('pi2', 'pi3');
   }
 
   /** A fake of a member that only pi1 can reach, as behind a VPN. */

@@ -12,7 +12,7 @@ const PLACE = 'the new data is not there';
 const readRecord = async () => (await cluster.state.read()).restore;
 
 async function interruptAt(script: string): Promise<void> {
-  await cluster.switchOff('pi2', 'pi3');
+  await cluster.loseMajority();
   await cluster.interrupt(RESCUE, 'pi1', script);
   await cluster.stopMembers('pi1');
   expect(await readRecord()).toMatchObject({ exchanges: true });
@@ -53,7 +53,7 @@ describe('an interrupted rescue', () => {
   });
 
   it('does not take an unfinished restore for its own', async () => {
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     const command = 'etcd-wizard snapshot restore lab x.db';
     await cluster.state.saveRestore({ checksum: '', token: 'lab-x', begunAt: 0, command, exchanges: true });
     expect(await cluster.try(RESCUE)).toMatchObject({ code: 1, next: ['snapshot restore lab x.db'], changed: [] });
@@ -81,7 +81,7 @@ describe('after a rescue', () => {
     onTestFinished(() => server.close());
   }
   async function rescue(): Promise<void> {
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     expect(await cluster.try(RESCUE)).toMatchObject({ code: 0 });
   }
   const diagnose = async () => JSON.parse((await cluster.try('doctor lab')).output);
@@ -108,6 +108,7 @@ describe('after a rescue', () => {
     await cluster.edit(/name: pi3\n/, 'name: pi3\n    dnsNames: [etcd3.home, pi3.home]\n');
     await cluster.lose('pi2');
     await cluster.lose('pi3');
+    await cluster.stopMembers('pi1');
     expect(await cluster.try('rescue lab --without pi3 --yes')).toMatchObject({ code: 0 });
     expect(await cluster.try('member add lab pi3 --yes')).toMatchObject({ code: 0 });
     const path = (await cluster.run(['profile', 'path', 'lab'])).stdout.trim();

@@ -22,6 +22,7 @@ describe('a rescue', () => {
 
   it('gives no such warning if the lost hosts were reinstalled', async () => {
     await cluster.lose('pi2');
+    await cluster.stopMembers('pi1');
     await cluster.switchOff('pi3');
     const outcome = await cluster.try('rescue lab --without pi3 --yes');
     expect(outcome).toMatchObject(IS_RESCUED);
@@ -34,8 +35,7 @@ describe('a rescue', () => {
   });
 
   it('refuses if the missing members serve where only the survivor reaches them, even with --over', async () => {
-    await cluster.stopMembers('pi1');
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     await cluster.serveBehindPi1('pi2', { hasQuorum: true });
     const outcome = await cluster.try(`${RESCUE} --over lab`);
     // The doctor's fix would need to reach them.
@@ -44,8 +44,7 @@ describe('a rescue', () => {
   });
 
   it('needs --over if a missing member answers and could form a quorum with the survivor', async () => {
-    await cluster.stopMembers('pi1');
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     await cluster.serveBehindPi1('pi2', { hasQuorum: false });
     const { code, next } = await cluster.try(RESCUE);
     expect(code).toBe(1);
@@ -63,13 +62,13 @@ describe('a rescue', () => {
   });
 
   it('with --yes leaves out only hosts that are named', async () => {
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     const next = ['rescue lab --without pi2 --without pi3', expect.stringContaining('member update')];
     expect(await cluster.try('rescue lab --without pi2 --yes')).toMatchObject(isRefused(next));
   });
 
   it('needs no names from a person who reads the plan', async () => {
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     expect(await operateInApp(cluster, { kind: 'rescue' }, { accepts: true })).toMatchObject({ outcome: 'healthy' });
   });
 
@@ -83,7 +82,7 @@ describe('a rescue', () => {
 
   it('leads to the backups if no reachable host has data', async () => {
     await cluster.lose('pi1');
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     expect(await cluster.try(RESCUE)).toMatchObject(isRefused(['snapshot list lab']));
   });
 
@@ -93,19 +92,19 @@ describe('a rescue', () => {
   });
 
   it.each(['--without pi9', '--take-over pi9', '--over attic'])('refuses %s', async (flag) => {
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     expect(await cluster.try(`${RESCUE} ${flag}`)).toMatchObject({ code: 64, changed: [] });
   });
 
   it('does not remove hosts from a profile that is the user’s own file', async () => {
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     await cluster.expectRun('profile export lab own.yaml', 0, []);
     const { code, changed } = await cluster.try(RESCUE.replace('lab', './own.yaml'));
     expect({ code, changed }).toEqual({ code: 65, changed: [] });
   });
 
   it('looks again once its plan is accepted', async () => {
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     const { pi1 } = cluster.hosts;
     const { answer } = pi1;
     // The snapshot is tested on the host after the first look.
@@ -122,7 +121,7 @@ describe('a rescue', () => {
   });
 
   it('with --dry-run shows the plan, and leaves nothing behind', async () => {
-    await cluster.switchOff('pi2', 'pi3');
+    await cluster.loseMajority();
     const before = await cluster.state.read();
     const outcome = await cluster.try('rescue lab --dry-run');
     expect(outcome).toMatchObject({ code: 2, changed: [], findings: expect.arrayContaining(['second-cluster']) });
