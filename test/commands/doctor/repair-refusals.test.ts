@@ -46,7 +46,9 @@ const createWorld = () => ({
 let world = createWorld();
 
 function openHost(name: Name) {
-  const answer: Parameters<typeof fakeTransport>[1] = (script, { args = [] }) => {
+  const answer: Parameters<typeof fakeTransport>[1] = (script, { args = [], input }) => {
+    // Reading a member's state for the comparison is no step.
+    if (script === BOOT && String(input).includes('\nquorum status members\n')) return {};
     if (script === BOOT) {
       world.ran.push(name);
       return { stdout: `@etcd-wizard-facts\nend\t${world.statuses[name] ?? 0}\n` };

@@ -5,10 +5,10 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFil
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { buildRequest, type MemberOptions } from '../../../src/features/members/run.ts';
-import type { CommandIo } from '../../../src/frontends/io.ts';
 import { readProfile } from '../../../src/profile/read.ts';
 import { isPacked, openCluster, type PackedCluster, sealCluster } from '../../../src/state/pack.ts';
 import { rebuildCommand } from '../../../src/state/rebuild-command.ts';
+import { fakeIo } from '../../commands/app/fake-io.ts';
 import { cheapenScrypt } from '../../support/fast.ts';
 import { Home } from '../../support/home.ts';
 
@@ -204,7 +204,7 @@ it.each<MemberOptions>([
   const path = join(saved, 'config/etcd-wizard/profiles/homelab.yaml');
   const loaded = { ...readProfile(readFileSync(path, 'utf8'), path), path, stored: true };
   const build = async (reference: string, more: { takeOver?: string[]; despiteFaults?: boolean } = {}) =>
-    (await buildRequest({} as CommandIo, loaded, reference, { ...change, ...more })).operation?.command ?? '';
+    (await buildRequest(fakeIo(saved), loaded, reference, { ...change, ...more })).operation?.command ?? '';
   const rebuild = (command: string) => rebuildCommand(command, `member ${change.verb}`, 'homelab');
   const plain = await build('homelab');
   expect(rebuild(plain)).toBe(plain);

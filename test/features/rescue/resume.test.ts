@@ -12,7 +12,8 @@ const PLACE = 'the new data is not there';
 const readRecord = async () => (await cluster.state.read()).restore;
 
 async function interruptAt(script: string): Promise<void> {
-  await cluster.loseMajority();
+  // Only a running member is stopped.
+  await (script === STOP ? cluster.switchOff('pi2', 'pi3') : cluster.loseMajority());
   await cluster.interrupt(RESCUE, 'pi1', script);
   await cluster.stopMembers('pi1');
   expect(await readRecord()).toMatchObject({ exchanges: true });
