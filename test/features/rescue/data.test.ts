@@ -1,4 +1,5 @@
 /** Which data a rescue restores, and what it does for the programs in it. The hosts and etcd are fakes. */
+import { createHash } from 'node:crypto';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -18,6 +19,18 @@ describe('a rescue', () => {
     cluster.disks.set('pi1', { revision: first }).set('pi2', { revision: second });
     const { snapshot } = await cluster.try('rescue lab --without pi3 --over lab --yes');
     expect(snapshot).toMatchObject({ member, revision: 30, fromDisk: true });
+  });
+
+  it('passes over a disk from before the last restore, although its revision is higher', async () => {
+    await cluster.stopMembers('pi1', 'pi2');
+    await cluster.switchOff('pi3');
+    cluster.disks.set('pi1', { revision: 30 }).set('pi2', { revision: 20 });
+    const { pi1 } = cluster.hosts;
+    const { answer } = pi1;
+    // Its configuration lacks the cluster's token.
+    pi1.answer = (request) => (request.script.includes('grep -qsF') ? { code: 1 } : answer(request));
+    const { snapshot } = await cluster.try('rescue lab --without pi3 --over lab --yes');
+    expect(snapshot).toMatchObject({ member: 'pi2', revision: 20 });
   });
 
   it('reads the disk of a running learner', async () => {
@@ -78,8 +91,20 @@ describe('a rescue with a backup', () => {
     expect(await cluster.listRescued()).toEqual([]);
   });
 
+  it('takes the furthest one, even if another has a later date', async () => {
+    await cluster.saveBackup({ revision: 20 }, { day: 2 });
+    expect(await rescueWith({ revision: 30 })).toMatchObject({ code: 0, revision: 30 });
+  });
+
+  it('is not misled by the earlier members that a restore with etcd 3.4 leaves in the data', async () => {
+    const token = (await cluster.state.read()).resolved?.token;
+    const founder = createHash('sha1').update(`https://pi1:2380${token}`).digest().readBigUInt64BE();
+    cluster.disks.set('pi1', { revision: 9, memberIds: [founder] });
+    expect(await rescueWith({ revision: 57 })).toEqual({ code: 0, revision: 9, findings: ['backup-unused'] });
+  });
+
   it('that is not ahead restores the survivor’s data, whatever the file’s name says', async () => {
-    expect(await rescueWith({ revision: 8 }, 57)).toEqual({ code: 0, revision: 9, findings: [] });
+    expect(await rescueWith({ revision: 8 }, { named: 57 })).toEqual({ code: 0, revision: 9, findings: [] });
   });
 
   it('from before a restore names it, and restores the survivor’s data', async () => {

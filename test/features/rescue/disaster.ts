@@ -37,14 +37,14 @@ export class Disaster extends FakeCluster {
   /** What reading a stopped member's disk gives. */
   readonly disks = new Map<Name, Data | Answer>();
   /** The stamps of the data directories that were moved aside. */
-  readonly #aside = new Map<Name, string[]>();
+  readonly aside = new Map<Name, string[]>();
   readonly #off = new Set<Name>();
 
   constructor() {
     super('built');
     beforeEach(() => {
       this.disks.clear();
-      this.#aside.clear();
+      this.aside.clear();
       for (const name of NAMES) this.#answerForDisk(name);
       onTestFinished(async () => {
         for (const name of this.#off) await this.hosts[name].start(ADDRESSES[name], PORTS.ssh);
@@ -58,8 +58,8 @@ export class Disaster extends FakeCluster {
     const { answer } = host;
     host.answer = (request) => {
       const { script, args } = request;
-      const aside = this.#aside.get(name) ?? [];
-      if (script.includes(' is there already')) this.#aside.set(name, [...aside, args[1]?.split('.before-')[1] ?? '']);
+      const aside = this.aside.get(name) ?? [];
+      if (script.includes(' is there already')) this.aside.set(name, [...aside, args[1]?.split('.before-')[1] ?? '']);
       if (script === SURVEY)
         return { stdout: [this.data.has(name) ? 'data' : '', ...aside.map((each) => `aside ${each}`)].join('\n') };
       if (!script.includes('@status')) return answer(request);
@@ -78,9 +78,9 @@ export class Disaster extends FakeCluster {
     return etcd.formatSnapshot();
   }
 
-  /** A backup in the current folder. @param named the revision in its name @returns its name */
-  async saveBackup(data: Data, named = data.revision): Promise<string> {
-    const name = formatSnapshotName('lab', new Date(Date.UTC(2026, 0, 1)), named, '0'.repeat(12));
+  /** A backup in the current folder. `named` is the revision in its name. @returns its name */
+  async saveBackup(data: Data, { named = data.revision, day = 1 } = {}): Promise<string> {
+    const name = formatSnapshotName('lab', new Date(Date.UTC(2026, 0, day)), named, '0'.repeat(12));
     await writeFile(join(this.path, name), this.formatData(data));
     return name;
   }

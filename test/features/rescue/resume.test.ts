@@ -39,11 +39,12 @@ describe('an interrupted rescue', () => {
   });
 
   it('ends if the others have quorum again, so that the survivor can be repaired', async () => {
+    cluster.aside.set('pi1', ['20200101T000000Z']);
     await interruptAt(STOP);
     await cluster.serveBehindPi1('pi2', { hasQuorum: true });
     expect(await cluster.try('rescue lab --dry-run')).toMatchObject({ code: 1 });
     expect(await readRecord()).toBeDefined();
-    expect(await cluster.try('rescue lab --yes')).toMatchObject({ code: 1, changed: [] });
+    expect(await cluster.try('rescue lab --yes')).toMatchObject({ code: 1, next: [], changed: [] });
     expect(await readRecord()).toBeUndefined();
   });
 
@@ -58,6 +59,13 @@ describe('an interrupted rescue', () => {
     const command = 'etcd-wizard snapshot restore lab x.db';
     await cluster.state.saveRestore({ checksum: '', token: 'lab-x', begunAt: 0, command, exchanges: true });
     expect(await cluster.try(RESCUE)).toMatchObject({ code: 1, next: ['snapshot restore lab x.db'], changed: [] });
+    expect(await readRecord()).toBeDefined();
+  });
+
+  it('leaves the record of a restore alone when it refuses', async () => {
+    const command = 'etcd-wizard snapshot restore lab x.db';
+    await cluster.state.saveRestore({ checksum: '', token: 'lab-x', begunAt: 0, command });
+    expect(await cluster.try(RESCUE)).toMatchObject({ code: 1, changed: [] });
     expect(await readRecord()).toBeDefined();
   });
 
