@@ -2,7 +2,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { ClusterState } from '../../src/state/cluster.ts';
 import { must, sleep, waitFor } from '../setup/process.ts';
 import { release } from '../setup/release.ts';
 import type { Host } from './host.ts';
@@ -176,9 +175,9 @@ it('blames no disk if etcd is killed while it reads the log, and resumes with th
   await lab.host(0).sh('systemd-run sh /root/kill');
 
   const running = lab.controller.start([...RESCUE, '--yes'], { env });
-  const state = new ClusterState(join(lab.controller.home, '.local/state/etcd-wizard'), 'homelab');
-  const isExchanging = async () => (await state.read()).restore?.exchanges;
-  await expect.poll(isExchanging, { timeout: 120_000, interval: 10 }).toBe(true);
+  // Until then, a second run would read the log again.
+  const hasMovedData = async () => (await lab.host(0).exec('ls -d /var/lib/etcd/homelab.before-*')).code === 0;
+  await waitFor('the data is moved aside', hasMovedData, 120_000, 10);
   running.child.kill('SIGKILL');
   expect(findLogWarning((await running.done).stdout)).toMatch(/memory/);
 

@@ -49,10 +49,11 @@ export async function salvageData(rescue: Rescue, interrupted: Interrupted | und
     const survey = await surveyHosts(rescue, opened, interrupted);
     const transports = pickOpen(opened);
     if (interrupted === undefined) return readSurvivors(rescue, survey, { transports, sources: transports });
-    const { survivor, survivors, startsOver } = interrupted;
-    // The survivor may have accepted writes since release 1.4.0 started it.
-    if (startsOver && survey.withData.includes(survivor)) {
-      const sources = new Map([...transports].filter(([name]) => name === survivor));
+    // Until a survivor's data is moved aside, it may get newer than the snapshot. So may data that release 1.4.0 has put in place.
+    const { survivors, startsOver } = interrupted;
+    const isUntouched = survivors.every((name) => !survey.changed.includes(name));
+    if ((isUntouched || startsOver) && survivors.every((name) => survey.withData.includes(name))) {
+      const sources = new Map([...transports].filter(([name]) => survivors.includes(name)));
       return readSurvivors(rescue, { ...survey, withData: survivors }, { transports, sources });
     }
     return reuseSnapshot(rescue, survey, transports, interrupted);

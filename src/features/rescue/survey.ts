@@ -29,6 +29,8 @@ export interface Survey {
   gone: string[];
   /** The reachable hosts that have a database. */
   withData: string[];
+  /** Hosts whose data an interrupted rescue has replaced or moved aside. */
+  changed: string[];
   /** Hosts that are left out, although their etcd may be running. */
   answering: string[];
 }
@@ -101,7 +103,7 @@ export async function assertRescueNeeded(
   const decision = await inspectMembers(rescue, transports, { gone, intact, changed });
   const { verdict, members } = decision;
   if (verdict === 'needed' || (verdict === 'may-form-quorum' && rescue.options.over !== undefined))
-    return { gone, withData, answering: gone.filter((host) => members.includes(host)) };
+    return { gone, withData, changed, answering: gone.filter((host) => members.includes(host)) };
   await dropRecord(rescue);
   throw createRefusal(rescue, { ...decision, transports, gone, intact, changed });
 }

@@ -20,8 +20,13 @@ async function interruptAt(script: string): Promise<void> {
 }
 
 describe('an interrupted rescue', () => {
+  it('reads the survivor again if its data is still in place', async () => {
+    await interruptAt(STOP);
+    cluster.disks.set('pi1', { revision: 40 });
+    expect(await cluster.try('rescue lab --yes')).toMatchObject({ code: 0, snapshot: { revision: 40 } });
+  });
+
   it.each([
-    ['the member was stopped', STOP],
     ['its data was replaced', PLACE],
     ['it was started', START],
   ])('goes on without being told the lost hosts again, after %s', async (_, script) => {
