@@ -10,12 +10,15 @@ import { observeCluster, waitForQuorum } from '../../../src/health/wait.ts';
 import { DialError } from '../../../src/hosts/transport.ts';
 import type { Action } from '../../../src/plan/types.ts';
 import { findFreePorts } from '../../../src/sandbox/ports.ts';
-import type { ClusterState } from '../../../src/state/cluster.ts';
+import { ClusterState } from '../../../src/state/cluster.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { TestCluster } from '../../health/cluster.ts';
 import { findEtcd } from '../../setup/etcd.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
+import { Home } from '../../support/home.ts';
 import { listHosts } from '../test-hosts.ts';
+
+const home = new Home();
 
 const binary = (await findEtcd('3.5'))?.etcd;
 const { signal } = new AbortController();
@@ -91,7 +94,7 @@ describe.skipIf(binary === undefined)('three members and a learner', () => {
           ]),
         ),
         service: { start } as Partial<ServiceControl> as ServiceControl,
-        state: { journal: async () => {}, saveUnreadTrust: async () => {} } as Partial<ClusterState> as ClusterState,
+        state: new ClusterState(home.path, 'homelab'),
         touched: new Set(),
         operation: REPLAY,
         emit: () => {},
