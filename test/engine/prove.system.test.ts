@@ -31,6 +31,7 @@ describe.skipIf(binary === undefined)('verifyRun', () => {
       signal,
     };
     const state = {
+      folder: cluster.folder,
       read: async () => ({}),
       saveMemberIds: async () => undefined,
       clients: { read: async () => cluster.credentials, readRevoked: async () => undefined },
