@@ -103,6 +103,8 @@ export function answerCall(
   message: Buffer,
   trailers: object = { 'grpc-status': '0' },
 ): void {
+  // A client that was interrupted has canceled its call. etcd drops the answer too.
+  if (stream.destroyed || stream.closed) return;
   const prefix = Buffer.alloc(5);
   prefix.writeUInt32BE(message.length, 1);
   stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
