@@ -61,7 +61,13 @@ export async function testClient(
       test &&
       (async (later) => {
         const { interaction } = toOptions(later);
-        const installed = await installClientFiles(io, { test, host, access: {}, job: { ...later, interaction } });
+        const installed = await installClientFiles(io, {
+          test,
+          host,
+          access: {},
+          job: { ...later, interaction },
+          confirmIdentity: ({ facts, question }) => later.confirm(facts, question),
+        });
         if (installed === undefined) return undefined;
         const { change, sections } = installed;
         const hasEdits = isEditable(test) && Object.keys(change).length > 0;

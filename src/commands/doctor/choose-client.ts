@@ -1,35 +1,66 @@
-/** Chooses whose certificate `doctor --client --fix` installs. A fix never widens a client's rights. */
+/** Chooses whose certificate `doctor --client --fix` installs. A fix never widens a client's rights unasked. */
 import { WizardError } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
 import type { ClientTest } from '../../doctor/client/evidence.ts';
+import { findDoubt, type Identity } from '../../doctor/client/identity.ts';
+import { canIssue } from '../../features/handoff/issue-client.ts';
 import { hasLimitedClients, listClientsByRights } from '../../profile/client-access.ts';
 import type { Profile } from '../../profile/schema.ts';
+import type { LoadedProfile } from '../../profile/store.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 
+export interface ChosenClient {
+  name: string;
+  /** The profile has yet to get it. */
+  isNew: boolean;
+  identity: Identity;
+}
+
 /**
- * @param own the name for the program's own client, which the profile may not have yet
- * @returns undefined for the profile's first client
+ * @param own the name for the program's own client, which the profile may not have yet; undefined for a command of the user
  * @throws WizardError `bad-input` if clients have different rights, and nothing shows which one this is
  */
 export async function chooseClient(
-  { files: { certificate, key = certificate } }: ClientTest,
+  test: ClientTest,
   own: string | undefined,
-  profile: Profile,
+  loaded: LoadedProfile,
   state: ClusterState,
-): Promise<string | undefined> {
+): Promise<ChosenClient> {
+  const { profile } = loaded;
+  const { certificate: file } = test.files;
   const clients = listClientsByRights(profile).map(({ commonName }) => commonName);
-  const [leaf] = certificate?.certificates ?? [];
+  const [first = 'root'] = clients;
+  const [leaf] = file?.certificates ?? [];
   // Anyone can put a name into a certificate, so it counts only if it was issued here.
   const issued = (await state.clientLog.read()).find(({ fingerprint }) => fingerprint === leaf?.fingerprint);
-  const isRevoked = (await state.read()).resolved?.revoked?.some(({ serial }) => serial === leaf?.serial);
+  const isRevoked = (await state.read()).resolved?.revoked?.some(({ serial }) => serial === leaf?.serial) ?? false;
   const present = isRevoked ? undefined : clients.find((name) => name === issued?.client);
-  // A program is better off with its own certificate than with the wizard's.
-  if (!hasLimitedClients(profile)) return present === clients[0] ? own : (present ?? own);
-  const hasKey = !key?.denied && !key?.isWithheld && key?.key?.publicKey === leaf?.publicKey;
-  if (present !== undefined && (present !== 'root' || hasKey)) return present;
+  const doubt = leaf && findDoubt(test, { isOfCluster: issued !== undefined, isRevoked });
+  const isProved = present !== undefined && doubt === undefined;
+
+  const choose = (name: string): ChosenClient => {
+    const isNew = !clients.includes(name);
+    // The user who runs the doctor has all keys of the cluster anyway.
+    const isUser = own === undefined && !hasLimitedClients(profile);
+    const isEntitled = isProved ? [name, first].includes(present) : isUser || (leaf === undefined && isNew);
+    const identity: Identity = {
+      subject: `CN=${name}`,
+      rights: describeRights(profile, name),
+      ...(!isEntitled && { doubt: doubt ?? 'borrowed', file }),
+    };
+    return { name, isNew, identity };
+  };
+
+  if (!hasLimitedClients(profile)) {
+    // A program is better off with its own certificate than with the wizard's.
+    if (present !== undefined && present !== first) return choose(present);
+    return choose(own !== undefined && (clients.includes(own) || canIssue(loaded)) ? own : first);
+  }
+  if (present !== undefined && (present !== 'root' || isProved)) return choose(present);
   const claimed = clients.find((name) => name === (leaf?.commonName ?? leaf?.organization)) ?? own;
-  if (own !== undefined && claimed === own && clients.includes(own) && !isRevoked) return own;
+  if (own !== undefined && claimed === own && clients.includes(own) && !isRevoked) return choose(own);
   throw new WizardError('bad-input', t`Which client of ${profile.name} should this program connect as?`, {
     why: t`The clients have different permissions, and the program’s current files do not prove which one it is. Nothing was changed.`,
     next: [
@@ -41,4 +72,11 @@ export async function chooseClient(
         ),
     ],
   });
+}
+
+function describeRights({ name: cluster, certificates }: Profile, client: string): string {
+  const { access } = certificates.clients.find(({ commonName }) => commonName === client) ?? {};
+  if (access === undefined) return t`It can read and change every key in ${cluster}.`;
+  const prefixes = access.map(({ prefix, may }) => `${prefix} (${may})`);
+  return t`Its access to ${cluster} is limited to ${formatList(prefixes)}.`;
 }

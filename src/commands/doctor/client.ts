@@ -59,8 +59,6 @@ export interface ClientInspection extends Inspection {
   tests: ClientTest[];
   /** Finds all that a repair has to change. Call it while the host is connected. */
   listFixes(): Promise<ClientFixes | undefined>;
-  /** Whether a file on the client's host belongs to someone other than the login. */
-  isOfOtherUser(path: string): Promise<boolean>;
 }
 
 /** Of all connections together. Far more than a cluster has members. */
@@ -221,7 +219,6 @@ async function inspectOn(
         signal: options.signal,
         installed,
       }),
-    isOfOtherUser: async (path) => ((await host.findOwner(path)).owner ?? host.login) !== host.login,
   };
 }
 

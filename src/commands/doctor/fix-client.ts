@@ -1,17 +1,20 @@
 /** `doctor --client … --fix` on the command line. */
 
+import { resolve } from 'node:path';
 import { EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import type { IdentityQuestion } from '../../doctor/client/identity.ts';
 import { isEditable } from '../../doctor/gather/client-check/list-fixes.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { confirmAction } from '../../runner/confirm.ts';
 import { type ClientInspection, type ClientTarget, inspectClient } from './client.ts';
-import { canRepairClient } from './client-command.ts';
+import { canRepairClient, formatClientArguments } from './client-command.ts';
 import { createJob, offerUndo, printSections, toTexts } from './fix-endpoints.ts';
 import { type InspectOptions, toConnectHost } from './inspect.ts';
-import { findFixable, type Installed, installClientFiles } from './install-client.ts';
+import { findFixable, type Installed, type InstallRequest, installClientFiles } from './install-client.ts';
 import type { DoctorOptions } from './options.ts';
-import { repairClient } from './repair-client.ts';
+import { type ClientRepairResult, repairClient } from './repair-client.ts';
+import { explainIdentity } from './repair-notes.ts';
 import { printReport } from './report.ts';
 
 /** @returns 0 if the client works afterward, otherwise 5 */
@@ -28,7 +31,21 @@ export async function fixClient(
     return code;
   }
   io.err(`✗ ${before.diagnosis.findings[0]?.title}`);
-  const installed = await installSavedFiles(io, target, before, options);
+  const members = { ...given, ssh: [...given.ssh.slice(1), ...(given.member ?? [])] };
+  // The diagnosis stays the only JSON document on standard output, as released.
+  const steps = io.flags.json ? { ...io, out: io.err } : io;
+  const job = createJob(steps, t`Repair the client?`);
+  let refused: IdentityQuestion | undefined;
+  const confirmIdentity = async (asked: IdentityQuestion) => {
+    const isAgreed = isNamed(asked.path, given, target) || (await job.confirm?.(asked.facts, asked.question)) === true;
+    if (!isAgreed) refused = asked;
+    return isAgreed;
+  };
+  const installed = await installSavedFiles(io, target, before, { ...options, confirmIdentity });
+  if (refused !== undefined) {
+    const notes = explainIdentity(refused, { ...members, clientArguments: formatClientArguments(target) });
+    return printResult(io, { outcome: 'nothing', before, after: before, notes, undoId: undefined, isResolved: false });
+  }
   if (installed === 'declined') {
     io.err(t`Nothing was changed.`);
     return printReport(io, before);
@@ -36,20 +53,18 @@ export async function fixClient(
 
   if (installed !== undefined && !isEditable(installed.test)) return leaveEdits(io, target, installed, before, options);
 
-  const members = { ...given, ssh: [...given.ssh.slice(1), ...(given.member ?? [])] };
-  // The diagnosis stays the only JSON document on standard output, as released.
-  const steps = io.flags.json ? { ...io, out: io.err } : io;
-  const result = await repairClient(
-    io,
-    { ...target, installed: installed?.change },
-    members,
-    options,
-    createJob(steps, t`Repair the client?`),
-  );
+  const result = await repairClient(io, { ...target, installed: installed?.change }, members, options, job);
+  if (installed && (result.outcome === 'declined' || result.outcome === 'nothing'))
+    return leaveEdits(io, target, installed, before, options);
+  return printResult(io, result);
+}
+
+const isNamed = (path: string, { replace = [] }: DoctorOptions, { ssh }: ClientTarget): boolean =>
+  replace.some((each) => each === path || (ssh === undefined && resolve(each) === path));
+
+async function printResult(io: CommandIo, result: ClientRepairResult): Promise<number> {
   const { outcome, after, notes, undoId, isResolved } = result;
   const code = isResolved ? EXIT.ok : EXIT.findings;
-  if (installed && (outcome === 'declined' || outcome === 'nothing'))
-    return leaveEdits(io, target, installed, before, options);
   if (outcome === 'declined') io.err(t`Nothing was changed.`);
   if (io.flags.json) {
     const repair = { outcome, notes: toTexts([...notes, ...offerUndo(result)]), undoId };
@@ -67,7 +82,7 @@ async function installSavedFiles(
   io: CommandIo,
   target: ClientTarget,
   before: ClientInspection,
-  options: InspectOptions,
+  { confirmIdentity, ...options }: InspectOptions & Pick<InstallRequest, 'confirmIdentity'>,
 ) {
   const test = findFixable(before);
   if (test === undefined) return undefined;
@@ -76,7 +91,13 @@ async function installSavedFiles(
     for (const line of plan) io.err(line);
     return confirmAction(io, question);
   };
-  const installed = await installClientFiles(io, { test, host, access: options.access, job: { ...options, confirm } });
+  const installed = await installClientFiles(io, {
+    test,
+    host,
+    access: options.access,
+    job: { ...options, confirm },
+    confirmIdentity,
+  });
   return installed ? { ...installed, test } : 'declined';
 }
 

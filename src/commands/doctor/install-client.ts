@@ -1,11 +1,12 @@
 /** Installs the CA, certificate and key of a saved cluster for a client. The repair then edits its settings. */
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { DoctorJob } from '../../../components/features/doctor/services.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import type { ClientTest } from '../../doctor/client/evidence.ts';
+import { buildIdentityQuestion, describeRights, type IdentityQuestion } from '../../doctor/client/identity.ts';
 import { formatRestart } from '../../doctor/client/restart.ts';
 import { listFailures } from '../../doctor/client/run-checks.ts';
 import type { ClientChange } from '../../doctor/client/types.ts';
@@ -14,26 +15,17 @@ import { head, type ReportSection, text } from '../../doctor/report/sections.ts'
 import { writeBundle } from '../../features/certs/run.ts';
 import { findBundle } from '../../features/handoff/check.ts';
 import { installFiles } from '../../features/handoff/consumers.ts';
-import { canIssue, issueClient } from '../../features/handoff/issue-client.ts';
+import { issueClient } from '../../features/handoff/issue-client.ts';
 import { getInstallPlace, getOtherPlace, type InstallPlace } from '../../features/handoff/render/places.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import { verifyLikeGo } from '../../pki/verify.ts';
-import { type ClientFiles, type ConsumerKind, OWN_CLIENT } from '../../profile/handoffs.ts';
+import { type ClientFiles, OWN_CLIENT } from '../../profile/handoffs.ts';
 import { openProfile } from '../../profile/store.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { chooseClient } from './choose-client.ts';
 import type { ClientInspection } from './client.ts';
-
-/** The programs that have a hand-off of their own, by their id in the table of clients. */
-const HANDOFFS: Readonly<Record<string, ConsumerKind>> = {
-  patroni: 'patroni',
-  prometheus: 'prometheus',
-  k3s: 'k3s',
-  'kube-apiserver': 'kubeadm',
-  kubeadm: 'kubeadm',
-};
 
 /** Checks whose failure the right files cure. */
 const FILE_CHECKS = ['files', 'roles', 'key', 'protocol', 'chain', 'dates', 'client-certificate'];
@@ -61,24 +53,30 @@ function hasValidCertificate({ files: { certificate, key = certificate }, cluste
   return verdict.ok && key?.key?.publicKey === leaf.publicKey;
 }
 
-/** The Common Name for a program's own certificate. A command that the user runs takes the user's. */
-function nameOwnClient({ config: { program }, host = 'local' }: ClientTest): string | undefined {
-  const kind = HANDOFFS[program.id];
-  if (kind !== undefined) return OWN_CLIENT[kind];
-  if (program.id === 'other') return `client-${host.replace(/[^\w.-]/g, '-')}`.slice(0, 64);
-  return ['etcdctl', 'curl', 'wget'].includes(program.id) ? undefined : program.id;
+/** The Common Name for a program's own certificate. @returns undefined for a command of the user, on this computer */
+function nameOwnClient({ config: { program }, host }: ClientTest): string | undefined {
+  if (program.handoff !== undefined) return OWN_CLIENT[program.handoff];
+  if (program.isTool && host === undefined) return undefined;
+  if (program.id !== 'other' && !program.isTool) return program.id;
+  return `client-${(host ?? 'local').replace(/[^\w.-]/g, '-')}`.slice(0, 64);
 }
 
-function choosePlace({ config, service, files, account }: ClientTest, cluster: string, login?: string): InstallPlace {
-  const { id, limits, reload } = config.program;
-  const kind = HANDOFFS[id];
-  const own = kind && getInstallPlace(kind, cluster);
-  if (own && (service?.user === undefined || service.group === own.group)) return own;
-  const isUnknown = service === undefined && (reload === 'rerun' || id === 'other');
-  const owner = account.basis === 'guess' ? (files.key?.owner ?? login) : account.name;
-  const reader = isUnknown ? { owner } : { group: service?.group };
+/** @param client undefined if it gets only the CA */
+function choosePlace(test: ClientTest, cluster: string, client: string | undefined): InstallPlace {
+  const { config, service, files, place } = test;
+  const { id, limits, handoff } = config.program;
+  if (handoff !== undefined) {
+    const own = getInstallPlace(handoff, cluster);
+    // Another instance of the program may use the files there, and must stay who it is.
+    const isFree = client === undefined || client === OWN_CLIENT[handoff] || files.certificate?.path === own.files.cert;
+    if (isFree && (service?.user === undefined || service.group === own.group)) return own;
+  }
+  const access = service === undefined ? { owner: place.owner } : { group: service.group };
   const isCombined = limits.readsKeyFromCertificate === true && config.edit({ key: '/key.pem' }).length === 0;
-  return getOtherPlace(`${cluster}-${id}`, reader, isCombined);
+  // Up to 1.4.0, all clients of one kind shared a folder. Settings that cannot be edited still name it.
+  const former = getOtherPlace(`${cluster}-${id}`, access, isCombined);
+  if (files.key?.path === former.files.key && files.key.owner === former.owner) return former;
+  return getOtherPlace(`${cluster}-${basename(place.folder)}`, access, isCombined);
 }
 
 export interface InstallRequest {
@@ -87,6 +85,8 @@ export interface InstallRequest {
   host: ConnectHost | undefined;
   access: AccessOptions;
   job: Pick<DoctorJob, 'interaction' | 'signal' | 'confirm'>;
+  /** Asked before the plan, if the client has not proved who it is. `--yes` does not answer it. */
+  confirmIdentity(question: IdentityQuestion): Promise<boolean>;
 }
 
 export interface Installed {
@@ -100,19 +100,21 @@ export interface Installed {
 export async function installClientFiles(io: CommandIo, request: InstallRequest): Promise<Installed | undefined> {
   const { test, host, access, job } = request;
   const { name } = test.cluster;
-  const kind = HANDOFFS[test.config.program.id];
+  const kind = test.config.program.handoff;
   const isCaOnly = host !== undefined && hasValidCertificate(test);
   const loaded = await openProfile(io, name);
   const state = new ClusterState(io.paths.state, loaded.profile.name);
-  const own = isCaOnly ? undefined : await chooseClient(test, nameOwnClient(test), loaded.profile, state);
-  const isKnown = loaded.profile.certificates.clients.some(({ commonName }) => commonName === own);
-  const isNew = own !== undefined && !isKnown && canIssue(loaded);
-  if (isNew && !(await issueClient(io, loaded, { commonName: own }, request))) return undefined;
-  const { profile } = isNew ? await openProfile(io, name) : loaded;
-  const choice = { format: '', check: false, ...((isNew || isKnown) && { client: own }) };
+  const chosen = isCaOnly ? undefined : await chooseClient(test, nameOwnClient(test), loaded, state);
+  const question = chosen && buildIdentityQuestion(test, [chosen.identity]);
+  if (question && !(await request.confirmIdentity(question))) return undefined;
+  if (chosen?.isNew && !(await issueClient(io, loaded, { commonName: chosen.name }, request))) return undefined;
+  const { profile } = chosen?.isNew ? await openProfile(io, name) : loaded;
+  const choice = { format: '', check: false, ...(chosen && { client: chosen.name }) };
   const bundle = await findBundle(io, profile, quote(name), kind ?? 'etcdctl', choice);
   const { client } = bundle;
-  const rights = isCaOnly ? [] : [t`With these files, it can connect to ${profile.name} as client "${client}".`];
+  const rights = chosen
+    ? [t`With these files, it can connect to ${profile.name} as client "${client}".`, describeRights(chosen.identity)]
+    : [];
   if (host === undefined) {
     const out = join(io.environment.HOME ?? homedir(), `etcd-${profile.name}-${client}`);
     const files = { ca: join(out, 'ca.pem'), cert: join(out, `${client}.pem`), key: join(out, `${client}-key.pem`) };
@@ -121,7 +123,7 @@ export async function installClientFiles(io: CommandIo, request: InstallRequest)
     await writeBundle(io, name, { client, out, force: true });
     return describeChange(test, files, false);
   }
-  const place = choosePlace(test, profile.name, host.ssh.user);
+  const place = choosePlace(test, profile.name, chosen?.name);
   const plan: string[] = [];
   const { changed } = await installFiles(
     { ...io, signal: job.signal, err: (line) => void plan.push(line) },

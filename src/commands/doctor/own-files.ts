@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { t } from '../../base/language.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
+import type { RepairEvidence } from '../../doctor/repair/plan/failing.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { expandHome } from '../../state/paths.ts';
 import type { EndpointOptions } from './options.ts';
@@ -50,9 +51,13 @@ export async function gatherWithFiles(
 }
 
 /** A file of this computer may be named by another path than the one in its flag. */
-export function withReplaceable(evidence: Evidence, { replace = [] }: EndpointOptions): Evidence {
+export function withReplaceable(evidence: RepairEvidence, { replace = [] }: EndpointOptions): Evidence {
   if (replace.length === 0) return evidence;
-  const own = [evidence.client?.ca, evidence.client?.certificate].flatMap((file) => file?.path ?? []);
+  const test = evidence.failing?.test;
+  const ofProgram = test?.host === undefined ? [test?.file, test?.files.ca?.path, test?.files.certificate?.path] : [];
+  const own = [evidence.client?.ca?.path, evidence.client?.certificate?.path, ...ofProgram].flatMap(
+    (path) => path ?? [],
+  );
   const named = own.filter((path) => replace.some((each) => resolve(each) === resolve(path)));
   return { ...evidence, replaceable: [...replace, ...named] };
 }

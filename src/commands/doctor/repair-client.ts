@@ -4,8 +4,11 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { pause } from '../../base/parallel.ts';
 import { unique } from '../../base/unique.ts';
+import { isAcceptable } from '../../doctor/client/find-files.ts';
 import type { ClientFixes } from '../../doctor/client/fixes.ts';
+import { holdsKey } from '../../doctor/client/identity.ts';
 import { STAY_CONNECTED } from '../../doctor/gather/client-check/running.ts';
+import { findWriters } from '../../doctor/gather/client-check/writers.ts';
 import { CLIENT } from '../../doctor/queries.ts';
 import { isRepairable } from '../../doctor/repair/plan/causes.ts';
 import type { FailingClient } from '../../doctor/repair/plan/failing.ts';
@@ -71,7 +74,11 @@ export function repairClient(
     const after = hasRun ? await client.waitForProgram(result.given.restart === true) : before;
     const end = judge(before, after);
     const hint = end.isResolved || outcome === 'declined' ? [] : members.hint;
-    const notes = [...result.notes, ...hint, ...(hasRun ? describeEnd(after) : [])];
+    // With the members' logins, the question that the other notes end with may not come up.
+    const notes = [
+      ...(hasRun ? [...result.notes, ...hint] : [...hint, ...result.notes]),
+      ...(hasRun ? describeEnd(after) : []),
+    ];
     if (outcome === 'nothing' && !end.isResolved && notes.length === 0)
       notes.push(text(explainNoRepair(result.before.diagnosis)));
     return { outcome, undoId, ...end, notes };
@@ -161,17 +168,16 @@ class TestedClient implements ClientUnderRepair {
     const fixes = await this.findFixes();
     if (fixes === undefined) return undefined;
     const memberFaults = fixes.test.cluster ? [] : fixes.memberFaults.filter(({ id }) => isRepairable(id));
-    return { ...fixes, memberFaults, host: await this.#describeHost(fixes) };
+    const host = this.#describeHost(fixes);
+    const writers = host.name === CLIENT ? undefined : await findWriters(this.transport, fixes, this.#signal);
+    return { ...fixes, memberFaults, host, writers };
   }
 
   /** The user's own files on this computer need neither root nor a shell. */
-  async #describeHost({ test }: ClientFixes): Promise<FailingClient['host']> {
+  #describeHost({ test }: ClientFixes): FailingClient['host'] {
     const { host: name, label, login, privilege = 'sudo' } = this.transport;
     if (this.login !== '') return { name, host: label, login, facts: { privilege } };
-    const paths = [test.file, ...Object.values(test.files).map(({ path }) => path)].flatMap((path) => path ?? []);
-    const isOfOthers = await Promise.all(paths.map((path) => this.#latest?.isOfOtherUser(path)));
-    const needsRoot = test.service !== undefined || test.account.ids !== undefined || isOfOthers.includes(true);
-    if (!needsRoot || process.platform !== 'linux') return { name: CLIENT };
+    if (test.place.home !== undefined) return { name: CLIENT };
     return { name, host: label, facts: { privilege, isThisComputer: true } };
   }
 
@@ -187,10 +193,19 @@ class TestedClient implements ClientUnderRepair {
   }
 }
 
+/** With that list, the client may prove who it is, and the user need not be asked. */
+const needsRevocations = ({ fixes }: ClientFixes): boolean =>
+  fixes.some(({ test, probe, needs }) => {
+    const { certificate } = test.files;
+    if (!needs.certificate || needs.isAnonymous || certificate === undefined || probe === undefined) return false;
+    return isAcceptable(certificate, probe) && holdsKey(test);
+  });
+
 /** The members have the CA's certificate, often its key, and the list of revoked certificates. */
-function needsMembers({ test, fixes, memberFaults }: ClientFixes, { caKey = [] }: EndpointOptions): boolean {
+function needsMembers(all: ClientFixes, { caKey = [] }: EndpointOptions): boolean {
+  const { test, fixes, memberFaults } = all;
   if (test.cluster !== undefined) return false;
-  if (memberFaults.some(({ id }) => isRepairable(id))) return true;
+  if (memberFaults.some(({ id }) => isRepairable(id)) || needsRevocations(all)) return true;
   const cas = [...Object.values(test.files), ...test.nearby]
     .flatMap(({ certificates }) => certificates)
     .filter(({ isCa }) => isCa);
@@ -226,12 +241,14 @@ async function findMembers(fixes: ClientFixes, given: EndpointOptions, { transpo
   if (!isNeeded || hosts.length === 0) return { given, hint: none };
   const { user = /^(.+)@/.exec(login ? transport.label : '')?.[1], port } = transport.login?.ssh ?? {};
   const all = { ...given, ssh: hosts.map((address) => formatLogin({ address, ssh: { user, port } })) };
-  const reason =
-    fixes.memberFaults.length > 0
-      ? t`The fault is on a member.`
-      : t`The repair needs etcd’s CA, which the members have.`;
-  const isAgreed = await job.confirm?.([reason], t`Log in to ${formatList(all.ssh)}?`);
+  const isAgreed = await job.confirm?.([explainLogins(fixes)], t`Log in to ${formatList(all.ssh)}?`);
   return isAgreed ? { given: all, hint: none } : { given, hint: offerLogins(all) };
+}
+
+function explainLogins(fixes: ClientFixes): string {
+  if (fixes.memberFaults.length > 0) return t`The fault is on a member.`;
+  if (needsRevocations(fixes)) return t`Only the members know whether the client’s certificate was revoked.`;
+  return t`The repair needs etcd’s CA, which the members have.`;
 }
 
 const offerLogins = (given: EndpointOptions): ReportSection[] => [

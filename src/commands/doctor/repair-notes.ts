@@ -4,6 +4,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { formatList, formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
+import type { IdentityQuestion } from '../../doctor/client/identity.ts';
 import type { FileUser } from '../../doctor/evidence.ts';
 import { CLIENT } from '../../doctor/queries.ts';
 import { isValid, nameCertificate } from '../../doctor/repair/plan/certificates.ts';
@@ -50,10 +51,20 @@ export function explainMissingKey({ missingKeys }: Repair, given: EndpointOption
   ];
 }
 
+/** For a question that was declined, or that there was no user to answer. */
+export const explainIdentity = ({ facts, path }: IdentityQuestion, given: EndpointOptions): ReportSection[] => [
+  head('warn', t`The client was not repaired, because that needs your consent.`),
+  ...facts.map((each) => text(each)),
+  text(t`To agree:`),
+  command(repeatCommand({ ...given, replace: [...(given.replace ?? []), path], fix: true })),
+];
+
 /** Why the failing client needs more than this repair. */
 export function describeLeftOver({ program, cluster }: Repair, given: EndpointOptions): ReportSection[] {
   if (program === undefined) return [];
   const notes: ReportSection[] = program.obstacles.map((each) => text(cleanLine(each)));
+  const asked = program.consents.find((each) => each.asked)?.asked;
+  if (asked !== undefined) return explainIdentity(asked, given);
   if (!program.leavesEdits) return notes;
   const isPasted = cluster.evidence.failing?.test.file === undefined;
   notes.push(
@@ -87,7 +98,15 @@ export function describeClients(repair: Repair, { clients = [] }: EndpointsInspe
     notes.push(t`Every other client needs the new CA file: ${locateCaFile(changes)}`);
     if (known.length > 0) notes.push(t`These clients were found on the hosts: ${formatSome(known, MAX_NAMED)}`);
   }
-  return [...notes.map(toItem), ...describeKubeadm(repair)];
+  return [...[...notes, ...describeNewName(repair)].map(toItem), ...describeKubeadm(repair)];
+}
+
+/** The test of the client passes without any permission, so it cannot show that they are missing. */
+function describeNewName({ program }: Repair): string[] {
+  const issuance = program?.installations.findLast((each) => each.issuance)?.issuance;
+  if (issuance === undefined || issuance.previous !== undefined || !issuance.subject.startsWith('/CN=')) return [];
+  const name = issuance.subject.slice('/CN='.length);
+  return [t`The client’s new name is ${name}. If etcd has authentication on, add that user and grant it a role.`];
 }
 
 const toItem = (note: string): ReportSection => ({ ...quoted(cleanLine(note)), item: '-' });

@@ -1,4 +1,4 @@
-/** The questions before a repair replaces files that may not be this cluster's alone. `--replace` answers them. */
+/** The questions before a repair replaces files that may not be this cluster's alone, or gives a client an identity. `--replace` answers them. */
 
 import { cleanLine } from '../../base/clean.ts';
 import { formatList } from '../../base/format.ts';
@@ -17,6 +17,8 @@ interface Question {
 export const listQuestions = (consents: readonly HostConsent[]): Question[] =>
   [...groupBy(consents, ({ kind, path }) => (kind === 'unused' ? path : kind)).values()].map((group) => {
     const paths = unique(group.map(({ path }) => path));
+    const asked = group[0]?.asked;
+    if (asked !== undefined) return { ...asked, paths };
     const files = cleanLine(formatList(paths));
     const question = group[0]?.kind === 'unused' ? t`Reissue ${files}?` : t`Replace ${files}?`;
     return { facts: listFacts(group, files).map(cleanLine), question, paths };

@@ -21,13 +21,23 @@ export interface ClientAccount {
   ids?: { uid: string; gid: string; groups: string; group: string } | undefined;
 }
 
+/** Where a client's new files go. */
+export interface ClientPlace {
+  folder: string;
+  /** The account that gets a new key. */
+  owner: string;
+  /** The login's home folder, if the folder is in it and root is not needed. Otherwise only root can change the folder. */
+  home?: string;
+}
+
 export interface ClientTest {
   config: ClientConfig;
   /** Absent for this computer, and for settings that were pasted. */
   host?: string | undefined;
   file?: string | undefined;
-  /** The folder that relative paths start from, and where new files go. */
+  /** The folder that relative paths start from. */
   folder: string;
+  place: ClientPlace;
   /** The clock of the client's host, epoch milliseconds. */
   now: number;
   /** What comes before a command that needs root there: "sudo ". */

@@ -1,6 +1,6 @@
 /** What a check returns, and the parts that many fixes share. */
 
-import { posix } from 'node:path';
+import { posix, sep } from 'node:path';
 import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
 import type { CertificateInfo } from '../../pki/types.ts';
@@ -65,18 +65,26 @@ export const shortenName = (name: string): string => /(?:^|, ?)CN=((?:\\.|[^,])+
 export const hasUsage = ({ extendedKeyUsage: usages = [] }: CertificateInfo, usage: string): boolean =>
   usages.length === 0 || usages.includes(usage) || usages.includes('anyExtendedKeyUsage');
 
-/** A path for a new file beside the client's others, which overwrites none that was seen. */
-export function choosePath({ files, nearby, folder }: ClientTest, name: string): string {
-  const existing = [files.certificate, files.ca].find((file) => file?.exists && !isBlockedAtFolder(file));
-  // Keys do not belong among units and manifests. The CA file may be one that the same fix creates.
-  const beside = existing ?? (/\/(?:systemd\/system|manifests)\b/.test(folder) ? files.ca : undefined);
+export const isInside = (folder: string, path: string): boolean =>
+  path.startsWith(`${folder}/`) || path.startsWith(`${folder}${sep}`);
+
+/** A path for a new file in the client's own folder, which overwrites none that was seen. */
+export function choosePath({ files, nearby, place }: ClientTest, name: string): string {
   const { name: stem, ext } = posix.parse(name);
   const taken = new Set([...Object.values(files), ...nearby].flatMap(({ exists, path }) => (exists ? path : [])));
+  const separator = place.folder.startsWith('/') ? '/' : sep;
   for (let count = 1; ; count++) {
-    const path = posix.join(beside ? posix.dirname(beside.path) : folder, count > 1 ? `${stem}-${count}${ext}` : name);
+    const path = `${place.folder}${separator}${count > 1 ? `${stem}-${count}${ext}` : name}`;
     if (!taken.has(path)) return path;
   }
 }
+
+/** Unlike mkdir, it makes the folder readable whatever the umask is. */
+export const createFolder = ({ sudo, place }: ClientTest): string => `${sudo}install -d ${quote(place.folder)}`;
+
+/** @returns no command if they are created by the account that needs them */
+export const handOver = ({ sudo, place }: ClientTest, paths: string[]): string[] =>
+  place.home !== undefined || place.owner === 'root' ? [] : [`${sudo}${quoteAll(['chown', place.owner, ...paths])}`];
 
 /** A command with a redirection, which has to happen as root, too. */
 const runShell = ({ sudo }: ClientTest, script: string): string =>
@@ -86,19 +94,20 @@ const runShell = ({ sudo }: ClientTest, script: string): string =>
 export function combineCas(test: ClientTest, own: ClientFileEvidence, other: ClientFileEvidence, name: string) {
   const ca = choosePath(test, name);
   // Unlike cat, awk ends a last line that has no line break.
-  const commands = [runShell(test, `awk 1 ${quoteAll([own.path, other.path])} > ${quote(ca)}`)];
+  const commands = [createFolder(test), runShell(test, `awk 1 ${quoteAll([own.path, other.path])} > ${quote(ca)}`)];
   const certificates = [...own.certificates, ...other.certificates];
   return { commands, change: { ca }, plannedCa: { ...own, text: `${own.text}\n${other.text}`, certificates } };
 }
 
-/** Converts a file with openssl. Copying it first gives the result the original's owner and mode. */
+/** Converts a file with openssl, into a copy. Only the client's account can read that of a key. */
 export function convertFile(test: ClientTest, role: ClientFileRole, suffix: string, openssl: string[]) {
   const from = test.files[role]?.path ?? '';
   const to = choosePath(test, `${posix.parse(from).name}${suffix}.pem`);
-  const commands = [
-    ['cp', '-p', from, to],
+  const steps = [
+    ['install', '-m', role === 'key' ? '600' : '644', '/dev/null', to],
     ['openssl', ...openssl, '-in', from, '-out', to],
   ].map((each) => `${test.sudo}${quoteAll(each)}`);
+  const commands = [createFolder(test), ...steps, ...(role === 'key' ? handOver(test, [to]) : [])];
   if (role !== 'key' || test.config.key !== undefined || from !== test.files.certificate?.path)
     return { commands, change: { [role]: to } };
   // The program reads both from one file, and openssl has written only the key.

@@ -7,7 +7,7 @@ import type { VerifyProblem } from '../../pki/problems.ts';
 import type { CertificateInfo } from '../../pki/types.ts';
 import { verifyLikeGo } from '../../pki/verify.ts';
 import type { ClientFileEvidence, ClientTest, Probe } from './evidence.ts';
-import { choosePath, hasUsage, isPermitted, type Remedy, shortenName } from './failure.ts';
+import { choosePath, hasUsage, isInside, isPermitted, type Remedy, shortenName } from './failure.ts';
 import { describeIssuing } from './issue-certificate.ts';
 
 /** Verifies the chain that the server presents, without its name. */
@@ -97,12 +97,17 @@ function isFitForClient(test: ClientTest, probe: Probe, file: ClientFileEvidence
   return !isOfServer(leaf) && isValid && isAcceptable(file, probe) && !hasCaWithSameName(test, file);
 }
 
+/** An installer or an earlier repair made it for this very client. */
+export const isOwnPair = ({ config, place }: ClientTest, { path }: ClientFileEvidence): boolean =>
+  isInside(place.folder, path) || path === config.program.ownFiles?.certificate;
+
 export function provideCertificate(test: ClientTest, probe: Probe, { isAnonymous = false } = {}): Remedy {
   const own = test.files.certificate?.certificates[0]?.fingerprint;
   // The client keeps its identity if the certificate for its key is there.
   const fitsKey = ({ certificates }: ClientFileEvidence) =>
     Number(certificates[0]?.publicKey === test.files.key?.key?.publicKey);
-  const candidates = listUsable(test).toSorted((a, b) => fitsKey(b) - fitsKey(a));
+  const isOwn = (file: ClientFileEvidence) => Number(isOwnPair(test, file));
+  const candidates = listUsable(test).toSorted((a, b) => fitsKey(b) - fitsKey(a) || isOwn(b) - isOwn(a));
   const [pair] = candidates.flatMap((file) => {
     const [leaf] = file.certificates;
     const isOther = leaf?.fingerprint !== own && !(isAnonymous && leaf?.commonName);

@@ -26,6 +26,8 @@ export interface ClientFix {
   opened: string[];
   /** The files in `change` that the planner has to provide. */
   needs: { ca: boolean; certificate: boolean; isAnonymous: boolean };
+  /** It names the files that a saved cluster has just installed for this client. */
+  isInstalled?: boolean;
 }
 
 export interface ClientFixes {

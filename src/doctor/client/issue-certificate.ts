@@ -2,7 +2,8 @@
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
 import type { ClientTest, Probe } from './evidence.ts';
-import { choosePath, type Remedy, shortenName } from './failure.ts';
+import { choosePath, createFolder, handOver, type Remedy, shortenName } from './failure.ts';
+import { nameNewClient } from './identity.ts';
 
 export function describeIssuing(test: ClientTest, { port }: Probe, isAnonymous: boolean): Remedy {
   const { config, cluster, host, account, sudo } = test;
@@ -19,7 +20,7 @@ export function describeIssuing(test: ClientTest, { port }: Probe, isAnonymous: 
 
   const signer = findSigner(test, issuer);
   const request = certificate.replace(/\.pem$/, '.csr');
-  const subject = `/${isAnonymous ? 'O' : 'CN'}=${config.program.id === 'other' ? 'client' : config.program.id}`;
+  const subject = `/${isAnonymous ? 'O' : 'CN'}=${nameNewClient(test)}`;
   const created = quoteAll(['-subj', subject, '-keyout', key, '-out', request]);
   const signed = quoteAll([
     '-in',
@@ -32,11 +33,11 @@ export function describeIssuing(test: ClientTest, { port }: Probe, isAnonymous: 
     certificate,
   ]);
   const commands = [
+    createFolder(test),
     `${sudo}openssl req -newkey rsa:2048 -nodes ${created}`,
     `echo extendedKeyUsage=clientAuth | ${sudo}openssl x509 -req -days 365 -extfile /dev/stdin -CAcreateserial ${signed}`,
+    ...handOver(test, [key]),
   ];
-  if (account.name !== 'root' && (sudo !== '' || account.ids !== undefined))
-    commands.push(`${sudo}${quoteAll(['chown', account.name, certificate, key])}`);
   if (signer.key !== undefined) return { ...fix, commands };
   return { ...fix, commands, words: `${words} ${t`If the CA’s key is on another host, sign the request there.`}` };
 }

@@ -1,4 +1,5 @@
 /** A client's etcd settings, as read from its own configuration file or command line. */
+import type { ConsumerKind } from '../../profile/handoffs.ts';
 import type { CauseId } from '../causes/ids.ts';
 import type { Edit } from '../types.ts';
 
@@ -31,6 +32,12 @@ export interface ClientProgram {
   /** For sentences: "Patroni". */
   name: string;
   limits: ClientLimits;
+  /** A tool that people run by hand, such as etcdctl. */
+  isTool?: true;
+  /** The `handoff` command that connects it to a saved cluster. */
+  handoff?: ConsumerKind;
+  /** The files that an installer, such as kubeadm, creates for this program alone. */
+  ownFiles?: { ca: string; certificate: string; key: string };
   /** Its systemd unit and OpenRC service, if it usually runs as one. */
   service?: string;
   /** How a change takes effect: a restart of the service, by itself (a static pod), or the next run of the command. */

@@ -132,6 +132,9 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
   });
 
   it('undoes an edit with a plan that says where it applies', async () => {
+    // Outside its home folder, root's settings are repaired as the system's.
+    folder = mkdtempSync(join(home.path, 'client-'));
+    copy('ca.pem');
     copy('client.pem', 'client-key.pem');
     writeEtcdctl({ cacert: '' });
     const script = readFileSync(at('job.sh'), 'utf8');

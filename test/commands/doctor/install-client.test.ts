@@ -1,4 +1,4 @@
-/** Whose certificate `doctor --client --fix` hands out where clients are limited, on a fake cluster. */
+/** Whose certificate `doctor --client --fix` hands out on a fake cluster. */
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -15,22 +15,57 @@ async function forge(commonName: string): Promise<string> {
   return path;
 }
 
-it.each<[string, () => string | Promise<string>, number, string[]]>([
-  [
-    'a limited client’s certificate gets that client’s files',
-    () => cluster.state.clients.paths('dns').cert,
-    0,
-    ['etcd-lab-dns'],
-  ],
-  ['root’s certificate gets nothing', () => cluster.state.clients.paths('root').cert, 65, []],
-  ['another CA’s certificate for a known name gets nothing', () => forge('dns'), 65, []],
-  ['no certificate gets nothing', () => 'lost.pem', 65, []],
-])('a program without a key and with %s', async (_, findCertificate, code, written) => {
-  await cluster.configure(`certificates: { clients: ${CLIENTS} }`);
-  await cluster.expectRun('profile import lab.yaml --yes', 0, []);
-  const tls = `${await findCertificate()} lost-key.pem ${cluster.state.clients.paths('dns').ca}`;
+const listWritten = async () => (await readdir(cluster.path)).filter((name) => name.startsWith('etcd-'));
+
+/** CoreDNS on this computer, without a CA file that exists. */
+async function writeCorefile(certificate: string, key = 'lost-key.pem'): Promise<void> {
+  const tls = `${certificate} ${key} lost-ca.pem`;
   const corefile = `. {\n  etcd {\n    endpoint https://${ADDRESSES.pi1}:${PORTS.client}\n    tls ${tls}\n  }\n}\n`;
   await writeFile(join(cluster.path, 'Corefile'), corefile);
-  await cluster.expectRun('doctor --client Corefile --fix --yes', code, []);
-  expect((await readdir(cluster.path)).filter((name) => name.startsWith('etcd-'))).toEqual(written);
+}
+
+async function importProfile(clients: string): Promise<void> {
+  await cluster.configure(`certificates: { clients: ${clients} }`);
+  await cluster.expectRun('profile import lab.yaml --yes', 0, []);
+}
+
+const FIX = 'doctor --client Corefile --fix --yes';
+
+it.each<[string, () => string | Promise<string>]>([
+  ['root’s certificate', () => cluster.state.clients.paths('root').cert],
+  ['another CA’s certificate for a known name', () => forge('dns')],
+  ['no certificate', () => 'lost.pem'],
+])('where clients are limited, a program without a key and with %s gets nothing', async (_, findCertificate) => {
+  await importProfile(CLIENTS);
+  await writeCorefile(await findCertificate());
+  await cluster.expectRun(FIX, 65, []);
+  expect(await listWritten()).toEqual([]);
+});
+
+it('a program with a client’s certificate and key gets that client’s files', async () => {
+  await importProfile(CLIENTS);
+  const { cert, key } = cluster.state.clients.paths('dns');
+  await writeCorefile(cert, key);
+  await cluster.expectRun(FIX, 0, []);
+  expect(await listWritten()).toEqual(['etcd-lab-dns']);
+});
+
+it.each([CLIENTS, '[{ commonName: root }, { commonName: dns }]'])(
+  'a program with only a client’s certificate gets its files with --replace, not with --yes: %s',
+  async (clients) => {
+    await importProfile(clients);
+    const { cert } = cluster.state.clients.paths('dns');
+    await writeCorefile(cert);
+    await cluster.expectRun(FIX, 5, []);
+    expect(await listWritten()).toEqual([]);
+    await cluster.expectRun(`${FIX} --replace ${cert}`, 0, []);
+    expect(await listWritten()).toEqual(['etcd-lab-dns']);
+  },
+);
+
+it('a program with another CA’s certificate does not get a client of its own with --yes', async () => {
+  await importProfile('[{ commonName: root }, { commonName: dns }]');
+  await writeCorefile(await forge('root'));
+  await cluster.expectRun(FIX, 5, []);
+  expect(await listWritten()).toEqual([]);
 });

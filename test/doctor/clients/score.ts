@@ -139,11 +139,14 @@ export async function runRepair({ member, ...subject }: Case): Promise<string> {
   await copyFile(await certificates.findCa('root'), join(folder, 'ca.pem'));
   await copyFile(await certificates.findRootKey(), join(folder, 'ca-key.pem'));
   const args = ['--client', subject.file, '--fix', '--yes', '--ca-key', join(folder, 'ca-key.pem')];
-  const { code, out, err } = await runDoctor(args, { member, ...subject });
+  const first = await runDoctor(args, { member, ...subject });
+  // The owner knows this client, and agrees to the identity that the doctor asks about.
+  const [, asked] = /To agree:\s+etcd-wizard .* --replace (\S+)/.exec(first.out) ?? [];
+  const { code, out, err } = asked ? await runDoctor([...args, '--replace', asked], { member, ...subject }) : first;
   return `exit ${code}\n${err}${out}`;
 }
 
-/** `doctor --client … --fix` without a profile, with the CA's key and no spare files. */
+/** `doctor --client … --fix` without a profile, with the CA's key and no spare files, and with the owner's answers. */
 export async function scoreRepair(subject: Case, rerun: () => Promise<ClientRun>): Promise<RepairScore> {
   const got = await runRepair(subject);
   const { works, output } = await rerun();

@@ -15,6 +15,12 @@ import { checkKubeadm, checkPatroni, checkPrometheus } from './strict/yaml.ts';
 import { TOOLS } from './tools.ts';
 import { getChild, getText, type YamlNode, yamlMaps } from './yaml.ts';
 
+const KUBEADM_FILES = {
+  ca: '/etc/kubernetes/pki/etcd/ca.crt',
+  certificate: '/etc/kubernetes/pki/apiserver-etcd-client.crt',
+  key: '/etc/kubernetes/pki/apiserver-etcd-client.key',
+};
+
 const has = (map: YamlNode, ...paths: string[]): boolean => paths.some((path) => getChild(map, path) !== undefined);
 const withRules =
   (rules: Partial<Rules>, format: Format): Format =>
@@ -85,6 +91,7 @@ export const CLIENTS: readonly Client[] = [
   {
     program: {
       id: 'patroni',
+      handoff: 'patroni',
       name: 'Patroni',
       limits: { needsRoot: true, completesChain: true, readsKeyFromCertificate: true },
       service: 'patroni',
@@ -124,7 +131,15 @@ export const CLIENTS: readonly Client[] = [
     misplaced: /^etcd3\.|^PATRONI_ETCD3_|^(?:protocol|cacert|cert|key)$/,
   },
   {
-    program: { id: 'kube-apiserver', name: 'kube-apiserver', limits: {}, service: 'kube-apiserver', reload: 'restart' },
+    program: {
+      id: 'kube-apiserver',
+      name: 'kube-apiserver',
+      limits: {},
+      handoff: 'kubeadm',
+      ownFiles: KUBEADM_FILES,
+      service: 'kube-apiserver',
+      reload: 'restart',
+    },
     paths: ['/etc/kubernetes/manifests/kube-apiserver.yaml', '/etc/systemd/system/kube-apiserver.service'],
     marker: /^[ \t]*- +["']?--etcd-servers/m,
     formats: [
@@ -145,7 +160,14 @@ export const CLIENTS: readonly Client[] = [
     misplaced: /^--etcd-/,
   },
   {
-    program: { id: 'kubeadm', name: 'kubeadm', limits: {}, reload: 'rerun' },
+    program: {
+      id: 'kubeadm',
+      name: 'kubeadm',
+      limits: {},
+      handoff: 'kubeadm',
+      ownFiles: KUBEADM_FILES,
+      reload: 'rerun',
+    },
     paths: [],
     marker: /^kind: *ClusterConfiguration/m,
     formats: [
@@ -167,7 +189,7 @@ export const CLIENTS: readonly Client[] = [
     misplaced: /^external\./,
   },
   {
-    program: { id: 'k3s', name: 'K3s', limits: {}, service: 'k3s', reload: 'restart' },
+    program: { id: 'k3s', name: 'K3s', limits: {}, handoff: 'k3s', service: 'k3s', reload: 'restart' },
     paths: [
       '/etc/rancher/k3s/config.yaml',
       '/etc/rancher/k3s/config.yaml.d/*.yaml',
@@ -189,7 +211,14 @@ export const CLIENTS: readonly Client[] = [
     misplaced: /^(?:--|K3S_)?datastore|^etcd-(?:ca|cert|key)file$/i,
   },
   {
-    program: { id: 'prometheus', name: 'Prometheus', limits: {}, service: 'prometheus', reload: 'restart' },
+    program: {
+      id: 'prometheus',
+      name: 'Prometheus',
+      limits: {},
+      handoff: 'prometheus',
+      service: 'prometheus',
+      reload: 'restart',
+    },
     paths: ['/etc/prometheus/prometheus.yml'],
     marker: /^scrape_configs:/m,
     formats: [scrapeJobs],

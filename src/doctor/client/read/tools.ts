@@ -36,7 +36,7 @@ const PYTHON_NAMES = { ca: 'ca_cert', certificate: 'cert_cert', key: 'cert_key' 
 
 export const TOOLS: Client[] = [
   {
-    program: { id: 'etcdctl', name: 'etcdctl', limits: {}, reload: 'rerun' },
+    program: { id: 'etcdctl', name: 'etcdctl', limits: {}, isTool: true, reload: 'rerun' },
     paths: ['/etc/profile.d/etcdctl.sh', '/etc/etcdctl.env', '/etc/etcd/etcdctl.env'],
     formats: [
       commandLines(/etcdctl/, {
@@ -69,6 +69,7 @@ export const TOOLS: Client[] = [
     program: {
       id: 'curl',
       name: 'curl',
+      isTool: true,
       limits: { acceptsCommonName: true, completesChain: true, readsKeyFromCertificate: true },
       reload: 'rerun',
     },
@@ -94,6 +95,7 @@ export const TOOLS: Client[] = [
     program: {
       id: 'wget',
       name: 'wget',
+      isTool: true,
       limits: { acceptsCommonName: true, readsKeyFromCertificate: true },
       reload: 'rerun',
     },

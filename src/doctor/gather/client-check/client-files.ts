@@ -103,11 +103,14 @@ function listSettings(config: ClientConfig, role: ClientFileRole): ClientFile[] 
   ];
 }
 
-export async function readNearbyFiles(host: ClientHost, { files, folder, account }: ClientTest) {
-  const folders = unique([...Object.values(files).map((each) => getPathRules(host).dirname(each.path)), folder]);
-  const lists = await Promise.all(folders.map((each) => host.listFolder(each)));
+export async function readNearbyFiles(host: ClientHost, { config, files, folder, place, account }: ClientTest) {
+  const beside = Object.values(files).map((each) => getPathRules(host).dirname(each.path));
+  const lists = await Promise.all(unique([...beside, folder, place.folder]).map((each) => host.listFolder(each)));
   const others = lists
     .map((list) => list.filter((each) => PKI_FILE.test(each)))
     .flatMap((list) => (list.length > MAX_NEARBY ? [] : list));
-  return others.length === 0 ? [] : host.readFiles(others, account);
+  const own = Object.values(config.program.ownFiles ?? {}).filter((path) => !others.includes(path));
+  if (others.length + own.length === 0) return [];
+  const read = await host.readFiles([...others, ...own], account);
+  return read.filter(({ path, exists }) => exists || !own.includes(path));
 }

@@ -24,6 +24,8 @@ export interface ClientHost {
   name?: string;
   /** The user who runs the doctor, or logs in over SSH. */
   login: string;
+  /** The SSH login can become root. */
+  hasRoot?: boolean;
   workingFolder: string;
   now(): number;
   /** The prefix that a command needs to change files of this owner. */

@@ -9,6 +9,7 @@ import type { ClientConfig, ClientEndpoint } from '../../client/types.ts';
 import { findAccount } from './account.ts';
 import { getPathRules, type PlannedFiles, readClientFiles, readNearbyFiles } from './client-files.ts';
 import type { ClientHost } from './host.ts';
+import { findPlace } from './place.ts';
 import { findAlias, reprobeEndpoint } from './probe.ts';
 import { Prober } from './prober.ts';
 
@@ -47,13 +48,15 @@ export async function testClient({
     readSystemCas(host, config),
   ]);
   const probes = await probeAll(config.endpoints, (each) => prober.probe({ ...read, account }, each));
-  const sudo = host.getSudo((read.files.key ?? read.files.ca)?.owner);
+  const place = await findPlace(host, { ...read, file, service, account });
+  const sudo = host.getSudo(place.home === undefined ? 'root' : (read.files.key ?? read.files.ca)?.owner);
   const test: ClientTest = {
     ...read,
     gaps: [...read.gaps, ...gaps],
     host: host.name,
     file,
     folder,
+    place,
     now: host.now(),
     sudo,
     service,

@@ -108,7 +108,17 @@ function describeFix(group: FailureGroup, texts: ReadonlyMap<string, string>, gi
   if (files.length + commands.length + Object.keys(change).length === 0 && !isProvided) return undefined;
   // An undo could not take an ACL back.
   if (commands.some((each) => each.startsWith('setfacl '))) return undefined;
-  return { test, probe, words, change, files, commands, opened: listOpened(test, failure), needs };
+  return {
+    test,
+    probe,
+    words,
+    change,
+    files,
+    commands,
+    opened: listOpened(test, failure),
+    needs,
+    isInstalled: Boolean(given),
+  };
 }
 
 function listOpened({ files }: ClientTest, { id, fix }: Failure): string[] {

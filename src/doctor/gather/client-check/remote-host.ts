@@ -130,6 +130,7 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
   const host: ClientHost = {
     name: transport.host,
     login: getLogin(transport),
+    hasRoot: scripts.options.privileged === true && transport.privilege !== 'none',
     workingFolder,
     now: () => Date.now() + skewMs,
     getSudo: (owner) => (transport.label.startsWith(`${owner}@`) ? '' : (toRootCommands(transport, [''])[0] ?? '')),

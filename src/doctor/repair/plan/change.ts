@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
+import type { IdentityQuestion } from '../../client/identity.ts';
 import type { FileEvidence, FileRole, MemberEvidence } from '../../evidence.ts';
 import { FILE_FLAGS } from '../../files/flags.ts';
 import type { Finding } from '../../types.ts';
@@ -49,12 +50,17 @@ export interface Cluster {
 
 /** A change that is made only if the user asks for it. */
 export interface Consent {
-  /** `shared-ca`: other programs may use it. `foreign`: it may be another cluster's. `unused`: no program is known to use it. */
-  kind: 'shared-ca' | 'foreign' | 'unused';
+  /**
+   * `shared-ca`: other programs may use it. `foreign`: it may be another cluster's. `unused`: no program is known to use it.
+   * `identity`: a failing client has not proved that it is who it would become.
+   */
+  kind: 'shared-ca' | 'foreign' | 'unused' | 'identity';
   path: string;
   /** What the file holds. */
   subject: string;
   issuer?: string;
+  /** For `identity`. */
+  asked?: IdentityQuestion;
 }
 
 export interface CaMove {

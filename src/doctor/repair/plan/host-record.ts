@@ -9,7 +9,7 @@ import { quote } from '../../../base/quote.ts';
 import { unique, uniqueBy } from '../../../base/unique.ts';
 import type { MemberEvidence } from '../../evidence.ts';
 import type { Cluster, MemberChange } from './change.ts';
-import { asRoot, toWord } from './shell.ts';
+import { asAccount, asRoot, toWord } from './shell.ts';
 import { type HostUndo, OUTDATED, type Task } from './task.ts';
 
 export const locateBackups = ({ stamp }: Pick<Cluster, 'stamp'>): string => `/var/backups/etcd-fix-${stamp}`;
@@ -35,6 +35,8 @@ interface Targets {
   renewed?: readonly string[];
   /** Files and folders of which only the owner or mode changes. */
   opened?: readonly string[];
+  /** The accounts that read and write the replaced files, by path. Default: root. */
+  writers?: ReadonlyMap<string, string> | undefined;
 }
 
 interface GuardedStep {
@@ -113,7 +115,7 @@ export class HostRecord {
     return [`set -- ${files.map(({ path }) => toWord(path)).join(' ')}`, requireState(conditions)];
   }
 
-  #save({ replaced = [], created = [], renewed = [], opened = [] }: Targets): string[] {
+  #save({ replaced = [], created = [], renewed = [], opened = [], writers }: Targets): string[] {
     const script = this.#locateScript(this.#steps);
     const locateCopy = (path: string): string =>
       `${this.#folder}/${this.#steps}.${[...replaced, ...created].indexOf(path) + 1}-${posix.basename(path)}`;
@@ -128,6 +130,9 @@ export class HostRecord {
       // Writing into the file keeps its owner, a link to it, and a container's mount of it.
       ...replaced.map((path) => {
         const [copy, file] = [quote(locateCopy(path)), quote(path)];
+        const account = writers?.get(path) ?? 'root';
+        const [read, write] = [asAccount(account, `cat ${file}`), asAccount(account, `cat >${file}`)];
+        if (account !== 'root') return `cmp -s ${copy} ${file} || { ${read} >${copy}.undone; ${write} <${copy}; }`;
         return `cmp -s ${copy} ${file} || { cp -pL ${file} ${copy}.undone; cat ${copy} >${file}; }`;
       }),
       ...(renewed.length > 0 ? [`tar -xpf ${archive} -C /`] : []),
@@ -144,11 +149,21 @@ export class HostRecord {
     const existing = `$(${this.#asRoot(`ls -d ${renewed.map(toWord).join(' ')}`)} 2>/dev/null | cut -c 2-)`;
     return [
       this.#asRoot(`mkdir -p -m 700 ${this.#folder}`),
-      ...replaced.map((path) => this.#asRoot(`cp -aH ${toWord(path)} ${toWord(locateCopy(path))}`)),
+      ...replaced.flatMap((path) => this.#copy(path, locateCopy(path), writers?.get(path))),
       ...(renewed.length > 0 ? [this.#asRoot(`tar -chf ${archive} -C / ${existing}`)] : []),
       `printf "%s\\n" ${lines.map(toWord).join(' ')} ${append}`,
       ...opened.map(saveAccess),
       `echo ${toWord('mv $0 $0.done')} ${append}`,
+    ];
+  }
+
+  /** The undo hands the copy back to the account, so it must hold nothing that only root can read. */
+  #copy(path: string, copy: string, account = 'root'): string[] {
+    const [from, to] = [toWord(path), toWord(copy)];
+    if (account === 'root') return [this.#asRoot(`cp -aH ${from} ${to}`)];
+    return [
+      `${this.#asRoot(asAccount(account, `cat ${quote(path)}`))} | ${this.#asRoot(`tee ${to}`)} >/dev/null`,
+      this.#asRoot(`cmp -s ${from} ${to}`),
     ];
   }
 

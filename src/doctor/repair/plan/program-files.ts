@@ -4,8 +4,10 @@ import { t } from '../../../base/language.ts';
 import { uniqueBy } from '../../../base/unique.ts';
 import { parseCertificates } from '../../../pki/certificate.ts';
 import type { ClientTest, Probe } from '../../client/evidence.ts';
+import { isInside } from '../../client/failure.ts';
 import { hasReservedKey } from '../../client/find-files.ts';
 import type { ClientFix } from '../../client/fixes.ts';
+import { canReadKey, findDoubt, type Identity, type IdentityDoubt, nameNewClient } from '../../client/identity.ts';
 import type { FileEvidence } from '../../evidence.ts';
 import {
   findChain,
@@ -18,6 +20,7 @@ import {
   type StoredCertificate,
 } from './certificates.ts';
 import { canOverwrite, hasConsent, type MemberChange } from './change.ts';
+import { getWriter } from './failing.ts';
 import { describeCertificate } from './identity.ts';
 import { isRenewedElsewhere } from './ownership.ts';
 import { type Context, completeChain, type Requirements } from './requirements.ts';
@@ -34,16 +37,21 @@ export interface NewKey {
   isAppended?: true;
 }
 
-type Change = MemberChange & { keys: NewKey[] };
+type Change = MemberChange & { keys: NewKey[]; identities: Identity[] };
 
 /** `present`: the files that the settings name are repaired. `new`: the settings have to name others. */
 type Place = 'present' | 'new';
+
+/** A certificate that proves nothing does not choose the lifetime of its successor either. */
+const UNPROVED_DAYS = 365;
 
 const toNewFile = (path = ''): FileEvidence => ({ path, exists: false, certificates: [] });
 
 /** The handshake is no source of trust: it only picks among the CAs in the user's and the members' files. */
 function listServerCas({ port }: Probe, { evidence, now }: Context): StoredCertificate[] {
-  const [leaf, ...sent] = parseCertificates(port.chainPem ?? '').map((each) => ({
+  // A member that is down presents nothing.
+  if (!port.chainPem) return [];
+  const [leaf, ...sent] = parseCertificates(port.chainPem).map((each) => ({
     ...each,
     host: '',
     path: '',
@@ -77,7 +85,7 @@ export function provideCa(change: Change, fix: ClientFix, context: Context): Pla
   const file = test.files.ca;
   const held = readCertificates(file, change.member.name);
   const isOnlyFix = Object.keys(fix.change).length === 1;
-  if (file && isOnlyFix && held.length <= MAX_BUNDLE && mayUsePresent(change, file, held, context)) {
+  if (file && isOnlyFix && held.length <= MAX_BUNDLE && mayUsePresent(change, test, file, context)) {
     const kept = held.filter((each) => isValid(each, context.now) && !hasCa(needed, each));
     change.installations.push({ target: file, certificates: [...kept, ...needed], isOfClient: true });
     change.summary.push({ text: t`Add the CA ${names} to ${file.path}.` });
@@ -89,10 +97,25 @@ export function provideCa(change: Change, fix: ClientFix, context: Context): Pla
   return 'new';
 }
 
+/** The settings chose this path. Outside the user's home folder, it has to hold a certificate or key of the client. */
+function isWritable({ place }: ClientTest, file: FileEvidence, { evidence }: Context): boolean {
+  const { path, owner = '', certificates, key } = file;
+  if (file.unreadable !== undefined || getWriter(evidence.failing, path) === undefined) return false;
+  const isAtHome = place.home !== undefined && isInside(place.home, file.target ?? path);
+  if (isAtHome && !file.exists) return true;
+  const owners = place.home === undefined ? ['root', place.owner] : [place.owner];
+  // Windows names no owner.
+  const isOwn = owners.includes(owner) || (isAtHome && owner === '');
+  return isOwn && (isAtHome || certificates.length > 0 || key !== undefined);
+}
+
+const isReplaceable = (change: Change, test: ClientTest, file: FileEvidence, context: Context): boolean =>
+  canOverwrite(change, file, []) && isWritable(test, file, context);
+
 /** Settings that cannot be edited go on naming this file. */
-function mayUsePresent(change: Change, file: FileEvidence, [held]: StoredCertificate[], context: Context): boolean {
-  if (context.evidence.failing?.isEditable || file.unreadable !== undefined || isRenewedElsewhere(file)) return false;
-  if (!canOverwrite(change, file, [])) return false;
+function mayUsePresent(change: Change, test: ClientTest, file: FileEvidence, context: Context): boolean {
+  if (context.evidence.failing?.isEditable || !isReplaceable(change, test, file, context)) return false;
+  const [held] = readCertificates(file, change.member.name);
   if (held === undefined) return true;
   const { subject, issuer } = held.info;
   return hasConsent(change, { kind: 'foreign', path: file.path, subject, issuer }, context);
@@ -126,9 +149,23 @@ function hasOwnKey(test: ClientTest, { info }: StoredCertificate): boolean {
   return publicKey === info.publicKey && !isShared;
 }
 
+function checkIdentity(
+  test: ClientTest,
+  [leaf, ...rest]: readonly StoredCertificate[],
+  requirements: Requirements,
+  { evidence, changes }: Context,
+): IdentityDoubt | undefined {
+  const publicKey = leaf?.info.publicKey ?? test.files.key?.key?.publicKey;
+  if (isRevokedKey(evidence, publicKey) || test.cluster?.revoked?.includes(leaf?.info.serial ?? '')) return 'revoked';
+  if (leaf === undefined) return undefined;
+  const isOfCluster = completeChain(leaf, requirements, [...rest, ...listCas(evidence)]) !== undefined;
+  // Only a member shows the revocation list.
+  const isListRead = changes.length > 0 && !hasUnknownRevocations(evidence);
+  return findDoubt(test, { isOfCluster, isRevoked: isListRead ? false : undefined });
+}
+
 /** @returns undefined if no certificate can be issued */
 export function providePair(change: Change, fix: ClientFix, context: Context): Place | undefined {
-  const { evidence, now } = context;
   const { test, probe, needs } = fix;
   const requirements = probe && listRequirements(probe, context);
   if (requirements === undefined) {
@@ -136,29 +173,35 @@ export function providePair(change: Change, fix: ClientFix, context: Context): P
     return undefined;
   }
   const { certificate: file, key } = test.files;
-  const [leaf, ...rest] = readCertificates(file, change.member.name);
-  if (leaf && isRevokedKey(evidence, leaf.info.publicKey)) {
-    change.obstacles.push(t`${file?.path} was revoked, so the doctor issues no certificate in its place.`);
+  const held = readCertificates(file, change.member.name);
+  const [leaf] = held;
+  // etcd has just accepted the certificate that an anonymous one replaces.
+  const doubt = needs.isAnonymous ? undefined : checkIdentity(test, held, requirements, context);
+  if (doubt === 'revoked') {
+    change.identities.push({ subject: '', doubt });
+    change.obstacles.push(t`${(file ?? key)?.path} was revoked, so the doctor issues no certificate in its place.`);
     return undefined;
   }
-  const isOurs = leaf && completeChain(leaf, requirements, [...rest, ...listCas(evidence)]) !== undefined;
+  const isUsable = leaf && !leaf.info.isCa && !needs.isAnonymous && !(key && hasReservedKey(test, key));
+  const previous = isUsable ? leaf : undefined;
+  const isProved = previous !== undefined && doubt === undefined;
+  const isRenewal = isProved && !isValid(previous, context.now) && hasOwnKey(test, previous);
   const isOnlyFix = fix.change.ca === undefined && fix.change.scheme === undefined;
-  const isRenewal = Boolean(leaf && isOurs && !isValid(leaf, now) && !needs.isAnonymous && hasOwnKey(test, leaf));
-  const isPresent = isOnlyFix && (isRenewal ? isReplaceable(change, test) : mayReplacePair(change, test, context));
-  // Only a member shows whether the key was revoked.
-  const isKnownGood = context.changes.length > 0 && !hasUnknownRevocations(evidence);
-  const keepsKey = isPresent && isRenewal && isKnownGood;
+  const keepsKey = isOnlyFix && isRenewal && file !== undefined && isReplaceable(change, test, file, context);
+  const isPresent = keepsKey || (isOnlyFix && mayReplacePair(change, test, context));
 
   const target = isPresent && file ? file : toNewFile(fix.change.certificate);
   const name = `client-${change.installations.length + 1}`;
   const newKey = keepsKey ? undefined : placeKey(name, target, isPresent ? key : undefined, fix, context);
-  const previous =
-    leaf && !leaf.info.isCa && !needs.isAnonymous && !(key && hasReservedKey(test, key)) ? leaf : undefined;
   const keyFile = newKey ? toNewFile(newKey.path) : (key ?? target);
   const subject = { name, member: change.member, ports: [], key: keyFile, isNewKey: !keepsKey, previous };
   const issuance = describeCertificate(subject, requirements, context);
   if (!isRenewal) Object.assign(issuance, { names: [], usages: ['clientAuth'] });
-  if (previous === undefined) issuance.subject = nameClient(test, needs.isAnonymous);
+  // With authentication enabled, the Common Name is the user, and etcd's JSON gateway accepts none.
+  if (previous === undefined) issuance.subject = `/${needs.isAnonymous ? 'O' : 'CN'}=${nameNewClient(test)}`;
+  if (!isProved) issuance.days = Math.min(issuance.days, UNPROVED_DAYS);
+  if (!isProved && !needs.isAnonymous)
+    change.identities.push({ subject: previous?.info.subject ?? issuance.subject.slice(1), doubt, file });
 
   if (newKey) change.keys.push(newKey);
   change.installations.push({ target, issuance, certificates: issuance.chain, isOfClient: true });
@@ -171,14 +214,12 @@ export function providePair(change: Change, fix: ClientFix, context: Context): P
   return isPresent ? 'present' : 'new';
 }
 
-const isReplaceable = (change: Change, { files: { certificate } }: ClientTest): boolean =>
-  certificate !== undefined && certificate.unreadable === undefined && canOverwrite(change, certificate, []);
-
 function mayReplacePair(change: Change, test: ClientTest, context: Context): boolean {
   const { certificate, key } = test.files;
-  if (certificate === undefined || key === undefined || key.unreadable !== undefined) return false;
+  if (certificate === undefined || key === undefined) return false;
   if (hasReservedKey(test, key) || isRenewedElsewhere(key) || key.certificates.length > 0) return false;
-  return mayUsePresent(change, certificate, readCertificates(certificate, change.member.name), context);
+  if ((key.exists && !canReadKey(test)) || !isWritable(test, key, context)) return false;
+  return mayUsePresent(change, test, certificate, context);
 }
 
 function placeKey(
@@ -188,14 +229,10 @@ function placeKey(
   { change, test }: ClientFix,
   { stamp }: Context,
 ): NewKey {
-  if (present !== undefined) return { name, path: `${present.path}.${stamp}`, into: present };
+  if (present !== undefined) return { name, path: `${test.place.folder}/key.${stamp}`, into: present };
   const { limits } = test.config.program;
   if (limits.readsKeyBesideCertificate) return { name, path: `${certificate.path}.key` };
   const hasSetting = test.config.edit({ key: change.key }).length > 0 || !limits.readsKeyFromCertificate;
   if (change.key !== undefined && hasSetting) return { name, path: change.key };
   return { name, path: `${certificate.path}.${stamp}`, into: certificate, isAppended: true };
 }
-
-/** With authentication enabled, the Common Name is the user, and etcd's JSON gateway accepts none. */
-const nameClient = ({ config: { program } }: ClientTest, isAnonymous: boolean): string =>
-  `/${isAnonymous ? 'O' : 'CN'}=${program.id === 'other' ? 'client' : program.id}`;

@@ -2,16 +2,18 @@
 
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
 import { unique } from '../../../base/unique.ts';
 import type { FileEdits } from '../../client/fixes.ts';
 import { CLIENT } from '../../queries.ts';
 import type { Edit } from '../../types.ts';
 import type { Cluster } from './change.ts';
+import { getWriter } from './failing.ts';
 import { assemble, type Prepared } from './file-steps.ts';
 import { HostRecord, requireState } from './host-record.ts';
 import { getServiceUser } from './ownership.ts';
 import type { ProgramChange } from './program.ts';
-import { asRoot, inFolder, toWord } from './shell.ts';
+import { asAccount, asRoot, inFolder, toWord } from './shell.ts';
 import { type FileUndo, type Operation, type Step, withFallback } from './task.ts';
 
 export function listProgramSteps(change: ProgramChange, files: readonly Prepared[], cluster: Cluster): Step[] {
@@ -40,12 +42,13 @@ function installOnHost(change: ProgramChange, files: readonly Prepared[], cluste
     replaced: unique([...listPaths(true), ...edits.map(({ path }) => path)]),
     created: unique([...listPaths(false), ...created, ...keys.flatMap(({ path, into }) => (into ? [] : path))]),
     opened,
+    writers: cluster.evidence.failing?.writers,
   });
   const { task, results } = assemble(host, files, cluster);
   const root = (command: string) => asRoot(member, command.includes(' >') ? `sh -c ${toWord(command)}` : command);
   const installs = files.map(({ target }, index) => {
     const [from, to] = [inFolder(cluster, host, results[index] ?? ''), toWord(target.path)];
-    if (target.exists) return asRoot(member, `tee ${to} <${from} >/dev/null`);
+    if (target.exists) return `${runOn(target.path, 'tee', change, cluster)} <${from} >/dev/null`;
     const hasKey = keys.some(({ into }) => into === target);
     return asRoot(
       member,
@@ -55,8 +58,9 @@ function installOnHost(change: ProgramChange, files: readonly Prepared[], cluste
   const moves = keys.flatMap(({ path, into, isAppended }) => {
     if (into === undefined) return [];
     const [from, to] = [toWord(path), toWord(into.path)];
-    if (!into.exists && !isAppended) return root(`mv ${from} ${to}`);
-    return [root(`cat ${from} ${isAppended ? '>>' : '>'}${to}`), root(`rm ${from}`)];
+    if (isAppended) return [root(`cat ${from} >>${to}`), root(`rm ${from}`)];
+    if (!into.exists) return root(`mv ${from} ${to}`);
+    return [`${root(`cat ${from}`)} | ${runOn(into.path, 'tee', change, cluster)} >/dev/null`, root(`rm ${from}`)];
   });
   const edited = [...groupBy(edits, ({ path }) => path).values()];
   const conditions = edited
@@ -68,6 +72,10 @@ function installOnHost(change: ProgramChange, files: readonly Prepared[], cluste
   const report = { host, commands: [`echo ${toWord(t`The previous files of ${host} were put back.`)}`] };
   return { tasks: [task, ...withFallback([{ host, commands: changes }], [putBack, report])], undo: [undo] };
 }
+
+/** Runs a tool on an existing file, as the account that may write it. */
+const runOn = (path: string, tool: string, { member }: ProgramChange, { evidence }: Cluster): string =>
+  asRoot(member, asAccount(getWriter(evidence.failing, path), `${tool} ${quote(path)}`));
 
 const toPattern = (text: string): string =>
   text
@@ -91,9 +99,9 @@ function toExpression({ line, old, text }: Edit, { isCrlf }: FileEdits): string 
 }
 
 /** Writing into the file keeps its owner, mode and mounts. The draft lies elsewhere, because a kubelet would run one beside a manifest. */
-function rewrite(rounds: readonly FileEdits[], { member }: ProgramChange, cluster: Cluster): string[] {
-  const file = toWord(rounds[0]?.path ?? '');
-  const draft = inFolder(cluster, member.name, 'settings.edited');
+function rewrite(rounds: readonly FileEdits[], change: ProgramChange, cluster: Cluster): string[] {
+  const path = rounds[0]?.path ?? '';
+  const draft = inFolder(cluster, change.member.name, 'settings.edited');
   const filters = rounds.map((round) => {
     // Each of these goes in front of the previous one.
     const top = round.edits.filter(({ line }) => line === 0).toReversed();
@@ -101,9 +109,9 @@ function rewrite(rounds: readonly FileEdits[], { member }: ProgramChange, cluste
     return `sed ${ordered.map((edit) => `-e ${toWord(toExpression(edit, round))}`).join(' ')}`;
   });
   return [
-    `${asRoot(member, `cat ${file}`)} | ${filters.join(' | ')} >${draft}`,
+    `${runOn(path, 'cat', change, cluster)} | ${filters.join(' | ')} >${draft}`,
     `test -s ${draft}`,
-    asRoot(member, `tee ${file} <${draft} >/dev/null`),
+    `${runOn(path, 'tee', change, cluster)} <${draft} >/dev/null`,
   ];
 }
 

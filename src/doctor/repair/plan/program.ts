@@ -4,17 +4,21 @@ import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import { FILE_ROLES } from '../../client/evidence.ts';
 import type { ClientFix, FileEdits } from '../../client/fixes.ts';
+import type { Identity } from '../../client/identity.ts';
 import { formatRestart } from '../../client/restart.ts';
 import type { MemberEvidence } from '../../evidence.ts';
 import { createChange, type MemberChange } from './change.ts';
-import type { FailingClient } from './failing.ts';
+import { type FailingClient, getWriter } from './failing.ts';
 import { type NewKey, provideCa, providePair } from './program-files.ts';
+import { describeAccess, describeConsent, findGainedIdentity } from './program-identity.ts';
 import type { Context } from './requirements.ts';
 
 export interface ProgramChange extends MemberChange {
   /** For sentences: "Patroni". */
   title: string;
   keys: NewKey[];
+  /** Who it becomes, unless it has proved to be that already. The last one stays. */
+  identities: Identity[];
   /** In order. */
   edits: FileEdits[];
   /** The user has to change settings, because the doctor cannot. */
@@ -25,12 +29,22 @@ export interface ProgramChange extends MemberChange {
 
 /** The steps treat the client's host like that of a member without files. */
 function describeHost({ host, test }: FailingClient): MemberEvidence {
-  const { account, files } = test;
-  // Nothing names the account of this program, but it could read its key.
-  const user = account.basis === 'guess' ? (files.key?.owner ?? account.name) : account.name;
   const facts = host.facts as MemberEvidence['facts'];
-  const notRunning = { manager: '', said: '', user };
+  const notRunning = { manager: '', said: '', user: test.place.owner };
   return { ...host, facts, notRunning, settings: [], unknownSettings: [], files: {}, addresses: [] };
+}
+
+function startChange(failing: FailingClient): ProgramChange {
+  const { id, name } = failing.test.config.program;
+  return {
+    ...createChange(describeHost(failing), []),
+    title: id === 'other' ? t`the client` : name,
+    keys: [],
+    identities: [],
+    edits: [],
+    leavesEdits: false,
+    restart: undefined,
+  };
 }
 
 export function planProgram(context: Context): ProgramChange | undefined {
@@ -38,20 +52,20 @@ export function planProgram(context: Context): ProgramChange | undefined {
   if (failing === undefined) return undefined;
   const { config } = failing.test;
   const { id, name, reload } = config.program;
-  const change: ProgramChange = {
-    ...createChange(describeHost(failing), []),
-    title: id === 'other' ? t`the client` : name,
-    keys: [],
-    edits: [],
-    leavesEdits: false,
-    restart: undefined,
-  };
+  const change = startChange(failing);
   for (const fix of failing.fixes) {
     const rest = planFiles(change, fix, context);
     // The later edits build on this one.
     if (rest === undefined) break;
-    planSettings(change, rest, failing.isEditable);
+    planSettings(change, rest, failing);
   }
+  // A client that stays out keeps all of its settings, which may be right for another cluster.
+  if (change.identities.some(({ doubt }) => doubt === 'revoked'))
+    return { ...startChange(failing), obstacles: change.obstacles };
+  const consent = describeConsent(failing.test, change);
+  if (consent && !context.mayReplace(consent.path)) return { ...startChange(failing), consents: [consent] };
+  const identity = change.identities.at(-1);
+  if (identity !== undefined) change.losses.push(describeAccess(change.title, identity));
   if (change.summary.length === 0 && !failing.isStale) return change;
   if (reload === 'restart' && !change.leavesEdits)
     change.restart = formatRestart(
@@ -78,6 +92,9 @@ function planFiles(change: ProgramChange, fix: ClientFix, context: Context): Cli
   const { ca, certificate } = fix.needs;
   const places = [ca && provideCa(change, fix, context), certificate && providePair(change, fix, context)];
   if (places.includes(undefined)) return undefined;
+  if (fix.commands.length > 0 && !isSafeForRoot(change, fix, context)) return undefined;
+  const gained = certificate ? undefined : findGainedIdentity(fix);
+  if (gained !== undefined) change.identities.push(gained);
   if (fix.commands.length > 0) {
     const created = FILE_ROLES.flatMap((role) => fix.change[role] ?? []);
     change.commands.push(...fix.commands);
@@ -93,9 +110,28 @@ function planFiles(change: ProgramChange, fix: ClientFix, context: Context): Cli
   return places.includes('present') ? { ...fix, files: [], change: {} } : fix;
 }
 
-function planSettings(change: ProgramChange, fix: ClientFix, isEditable: boolean): void {
+/** root runs the commands, and would follow a link that another account has put in a file's place meanwhile. */
+function isSafeForRoot(change: ProgramChange, { test, opened, change: files }: ClientFix, context: Context): boolean {
+  const copied = Object.keys(files).length > 0 ? Object.values(test.files).filter(({ exists }) => exists) : [];
+  const exposed = [...opened, ...copied.map(({ path }) => path)].find(
+    (path) => getWriter(context.evidence.failing, path) !== 'root',
+  );
+  if (exposed !== undefined) change.obstacles.push(explainExposed(exposed));
+  return exposed === undefined;
+}
+
+const explainExposed = (path: string): string =>
+  t`Another account can replace ${path} with a link, so the doctor does not touch it as root. Make that change yourself.`;
+
+function planSettings(change: ProgramChange, fix: ClientFix, failing: FailingClient): void {
   if (fix.files.length === 0 && Object.keys(fix.change).length === 0) return;
-  if (!isEditable || fix.files.length === 0) {
+  if (!failing.isEditable || fix.files.length === 0) {
+    change.leavesEdits = true;
+    return;
+  }
+  const exposed = fix.files.find(({ path }) => getWriter(failing, path) === undefined);
+  if (exposed !== undefined) {
+    change.obstacles.push(explainExposed(exposed.path));
     change.leavesEdits = true;
     return;
   }

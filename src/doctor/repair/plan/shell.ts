@@ -29,6 +29,10 @@ export const findHost = (evidence: RepairEvidence, name: string): RepairHost | u
 export const asRoot = (host: RepairHost | undefined, command: string): string =>
   host?.facts === undefined ? command : toRootCommands(host.facts, [command]).join('');
 
+/** For root to run. BusyBox has su too. */
+export const asAccount = (account: string | undefined, command: string): string =>
+  account === undefined || account === 'root' ? command : `su -s /bin/sh -c ${quote(command)} ${quote(account)}`;
+
 export const nameFolder = ({ stamp }: Cluster): string => `etcd-fix-${stamp}`;
 export const locateFolder = (cluster: Cluster): string => `~/${nameFolder(cluster)}`;
 

@@ -2,7 +2,8 @@
 
 import type { KeyObject } from 'node:crypto';
 import { constants } from 'node:fs';
-import { copyFile, readFile, realpath, rename, stat, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readFile, realpath, rename, stat, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
 import { pause } from '../../../base/parallel.ts';
@@ -65,9 +66,9 @@ async function perform(operation: Operation, options: LocalTaskOptions): Promise
     case 'key':
       return write(operation.file, exportPrivateKey((await createKeyPair('rsa-2048')).privateKey));
     case 'create':
-      return writeFile(operation.path, read(operation.file), { flag: 'wx', mode: operation.mode }).then(
-        () => undefined,
-      );
+      await mkdir(dirname(operation.path), { recursive: true });
+      await writeFile(operation.path, read(operation.file), { flag: 'wx', mode: operation.mode });
+      return undefined;
     case 'edit':
       return editFile(operation);
     case 'shell':

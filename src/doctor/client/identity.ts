@@ -1,0 +1,113 @@
+/** Who a client is to etcd. Anyone can write a name into a certificate or a path into settings, so neither proves it. */
+
+import { cleanLine } from '../../base/clean.ts';
+import { formatStamp } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import type { ClientFileEvidence, ClientTest } from './evidence.ts';
+import { isPermitted, shortenName } from './failure.ts';
+
+/**
+ * Why a client may not be who its files say. `unchecked`: no revocation list was read.
+ * `borrowed`: the identity is not the one in its own certificate.
+ */
+export type IdentityDoubt = 'foreign' | 'revoked' | 'keyless' | 'unchecked' | 'borrowed';
+
+/** What the cluster knows about the client's certificate. */
+export interface CertificateStanding {
+  isOfCluster: boolean;
+  /** Undefined if that is not known. */
+  isRevoked: boolean | undefined;
+}
+
+/** The identity that a repair gives a client. */
+export interface Identity {
+  /** "CN=root" */
+  subject: string;
+  /** The user has to agree to it. */
+  doubt?: IdentityDoubt | undefined;
+  /** Of the certificate that the doubt is about. */
+  file?: ClientFileEvidence | undefined;
+  /** A sentence about what it can do, if more is known than its name. */
+  rights?: string | undefined;
+}
+
+export interface IdentityQuestion {
+  facts: string[];
+  question: string;
+  /** `--replace` with this value answers it. */
+  path: string;
+}
+
+/** Whether the client's account can read the key without any help from the repair. */
+export function canReadKey({ files: { key }, place }: ClientTest): boolean {
+  if (key === undefined || !key.exists || key.unreadable !== undefined) return false;
+  return isPermitted(key) || (key.isWithheld === true && key.owner === place.owner);
+}
+
+export function holdsKey(test: ClientTest): boolean {
+  const { certificate, key } = test.files;
+  const publicKey = certificate?.certificates[0]?.publicKey;
+  return publicKey !== undefined && publicKey === key?.key?.publicKey && canReadKey(test);
+}
+
+/** @returns undefined if the client has proved that it is the subject of its certificate */
+export function findDoubt(
+  test: ClientTest,
+  { isOfCluster, isRevoked }: CertificateStanding,
+): IdentityDoubt | undefined {
+  if (isRevoked) return 'revoked';
+  if (!isOfCluster) return 'foreign';
+  if (!holdsKey(test)) return 'keyless';
+  return isRevoked === undefined ? 'unchecked' : undefined;
+}
+
+/** The Common Name is etcd's user. With the time in it, no user has it yet. */
+export function nameNewClient({ config: { program }, now }: ClientTest): string {
+  const time = formatStamp(now).slice(0, -1).replace('T', '-');
+  return `${program.id === 'other' ? 'client' : program.id}-${time}`;
+}
+
+export function describeRights({ subject, rights }: Identity): string {
+  if (rights !== undefined) return rights;
+  if (shortenName(subject) === 'root') return t`That is etcd’s administrator, who can read and change everything.`;
+  return t`It can do whatever etcd allows that user. If authentication is off, it can read and change every key.`;
+}
+
+function describeDoubt({ place }: ClientTest, { doubt, file }: Identity): string[] {
+  const { path = '', certificates: [leaf] = [] } = file ?? {};
+  switch (doubt) {
+    case 'foreign':
+      return [
+        t`${path} comes from ${leaf?.issuer}, which is not this cluster’s CA.`,
+        t`If these files are for another cluster, decline.`,
+      ];
+    case 'revoked':
+      return [t`${path} was revoked. With a new certificate, the client gets in again.`];
+    case 'keyless':
+      return [t`The account ${place.owner} cannot use the key of ${path}, so it may be someone else’s certificate.`];
+    case 'unchecked':
+      return [t`The members’ revocation list was not read. If ${path} is on it, the client gets in again.`];
+    case 'borrowed':
+      return [t`Other programs or people may use the same identity.`];
+    default:
+      return [];
+  }
+}
+
+/** @param identities in the order in which the repair gives them @returns undefined if none is in doubt */
+export function buildIdentityQuestion(test: ClientTest, identities: readonly Identity[]): IdentityQuestion | undefined {
+  const last = identities.at(-1);
+  if (last === undefined || identities.every(({ doubt }) => doubt === undefined)) return undefined;
+  const { id, name } = test.config.program;
+  const client = id === 'other' ? t`the client` : name;
+  const facts = identities.flatMap((each) => [
+    t`The repair would let ${client} connect as ${each.subject}.`,
+    describeRights(each),
+    ...describeDoubt(test, each),
+  ]);
+  return {
+    facts: [...new Set(facts.map(cleanLine))],
+    question: cleanLine(t`Let ${client} connect as ${last.subject}?`),
+    path: test.files.certificate?.path ?? test.file ?? '-',
+  };
+}

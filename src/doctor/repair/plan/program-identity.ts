@@ -1,0 +1,52 @@
+/** Every way in which the repair of a client can change who it is to etcd: a new certificate, another pair, or access to a key. */
+
+import { cleanLine } from '../../../base/clean.ts';
+import { t } from '../../../base/language.ts';
+import type { ClientTest } from '../../client/evidence.ts';
+import { isOwnPair } from '../../client/find-files.ts';
+import type { ClientFix } from '../../client/fixes.ts';
+import { buildIdentityQuestion, canReadKey, describeRights, type Identity } from '../../client/identity.ts';
+import type { Consent, Loss, MemberChange } from './change.ts';
+
+/** For a fix that signs nothing. @returns undefined if the client stays who it is */
+export function findGainedIdentity(fix: ClientFix): Identity | undefined {
+  const { certificate: file } = fix.test.files;
+  if (!opensKey(fix)) return findBorrowedIdentity(fix);
+  return { subject: file?.certificates[0]?.subject ?? '?', doubt: 'keyless', file };
+}
+
+/** A folder may guard keys that are readable by themselves, and a converted copy of a key is the account's own. */
+function opensKey({ test, opened, commands, change }: ClientFix): boolean {
+  const publicFiles = Object.values(test.files).filter(({ key }) => key === undefined);
+  const isPublic = (path: string) => publicFiles.some((file) => (file.target ?? file.path) === path);
+  if (!opened.every(isPublic)) return true;
+  return commands.length > 0 && (change.key ?? change.certificate) !== undefined && !canReadKey(test);
+}
+
+function findBorrowedIdentity({ test, change, isInstalled }: ClientFix): Identity | undefined {
+  const own = Object.values(test.files);
+  const file = test.nearby.find(({ path }) => path === change.certificate);
+  const [leaf] = file?.certificates ?? [];
+  if (isInstalled || file === undefined || leaf === undefined || isOwnPair(test, file)) return undefined;
+  const isNamed = own.some(({ path, key }) => path === file.path || key?.publicKey === leaf.publicKey);
+  return isNamed ? undefined : { subject: leaf.subject, doubt: 'borrowed', file };
+}
+
+/** @returns undefined if the user need not be asked */
+export function describeConsent(
+  test: ClientTest,
+  { identities, consents }: Pick<MemberChange, 'consents'> & { identities: readonly Identity[] },
+): Consent | undefined {
+  const asked = buildIdentityQuestion(test, identities);
+  if (asked === undefined) return undefined;
+  const { path } = asked;
+  // One answer covers both, since --replace knows only the file.
+  if (consents.some((each) => each.path === path)) asked.facts.push(cleanLine(t`${path} and its key are replaced.`));
+  return { kind: 'identity', path, subject: identities.at(-1)?.subject ?? '', asked };
+}
+
+export const describeAccess = (title: string, identity: Identity): Loss => ({
+  id: 'client-access',
+  what: cleanLine(t`The repair lets ${title} connect as ${identity.subject}.`),
+  why: describeRights(identity),
+});
