@@ -46,7 +46,7 @@ export async function chooseClient(
     const isUser = own === undefined && !hasLimitedClients(profile);
     const isEntitled = isProved ? [name, first].includes(present) : isUser || (leaf === undefined && isNew);
     const identity: Identity = {
-      subject: `CN=${name}`,
+      name,
       rights: describeRights(profile, name),
       ...(!isEntitled && { doubt: doubt ?? 'borrowed', file }),
     };

@@ -3,8 +3,9 @@
 import { cleanLine } from '../../base/clean.ts';
 import { formatStamp } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import type { CertificateInfo } from '../../pki/types.ts';
 import type { ClientFileEvidence, ClientTest } from './evidence.ts';
-import { isPermitted, shortenName } from './failure.ts';
+import { isPermitted } from './failure.ts';
 
 /**
  * Why a client may not be who its files say. `unchecked`: no revocation list was read.
@@ -21,8 +22,8 @@ export interface CertificateStanding {
 
 /** The identity that a repair gives a client. */
 export interface Identity {
-  /** "CN=root" */
-  subject: string;
+  /** The Common Name, which etcd takes as the user. */
+  name: string;
   /** The user has to agree to it. */
   doubt?: IdentityDoubt | undefined;
   /** Of the certificate that the doubt is about. */
@@ -67,9 +68,11 @@ export function nameNewClient({ config: { program }, now }: ClientTest): string 
   return `${program.id === 'other' ? 'client' : program.id}-${time}`;
 }
 
-export function describeRights({ subject, rights }: Identity): string {
+export const nameSubject = (leaf: CertificateInfo | undefined): string => leaf?.commonName ?? leaf?.subject ?? '?';
+
+export function describeRights({ name, rights }: Identity): string {
   if (rights !== undefined) return rights;
-  if (shortenName(subject) === 'root') return t`That is etcd’s administrator, who can read and change everything.`;
+  if (name === 'root') return t`That is etcd’s administrator, who can read and change everything.`;
   return t`It can do whatever etcd allows that user. If authentication is off, it can read and change every key.`;
 }
 
@@ -101,13 +104,13 @@ export function buildIdentityQuestion(test: ClientTest, identities: readonly Ide
   const { id, name } = test.config.program;
   const client = id === 'other' ? t`the client` : name;
   const facts = identities.flatMap((each) => [
-    t`The repair would let ${client} connect as ${each.subject}.`,
+    t`The repair would let ${client} connect as "${each.name}".`,
     describeRights(each),
     ...describeDoubt(test, each),
   ]);
   return {
     facts: [...new Set(facts.map(cleanLine))],
-    question: cleanLine(t`Let ${client} connect as ${last.subject}?`),
+    question: cleanLine(t`Let ${client} connect as "${last.name}"?`),
     path: test.files.certificate?.path ?? test.file ?? '-',
   };
 }

@@ -54,11 +54,14 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
     await waitForQuorum(odd, wait);
   }, 60_000);
   afterAll(() => Promise.all([cluster.remove(), odd.remove(), endWorld(world)]));
-  beforeEach(() => {
-    folder = mkdtempSync(join(world.folder, 'client-'));
+  // For settings outside its home folder, root's new files would go to this machine's /etc.
+  beforeEach(() => startIn(home.path));
+
+  function startIn(parent: string): void {
+    folder = mkdtempSync(join(parent, 'client-'));
     chmodSync(folder, 0o755);
     copy('ca.pem');
-  });
+  }
 
   function writeEtcdctl(files: Record<string, string> = {}, endpoints = listUrls(cluster)): void {
     const named = Object.entries({ cacert: 'ca.pem', cert: 'client.pem', key: 'client-key.pem', ...files });
@@ -132,9 +135,6 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
   });
 
   it('undoes an edit with a plan that says where it applies', async () => {
-    // Outside its home folder, root's settings are repaired as the system's.
-    folder = mkdtempSync(join(home.path, 'client-'));
-    copy('ca.pem');
     copy('client.pem', 'client-key.pem');
     writeEtcdctl({ cacert: '' });
     const script = readFileSync(at('job.sh'), 'utf8');
@@ -167,6 +167,7 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
       ssh = ['--ssh', `pat@127.0.0.1:${port}`, '--accept-new-host-keys'];
     });
     beforeEach(() => {
+      startIn(world.folder);
       copy('client.pem', 'client-key.pem', 'server.pem', 'server-key.pem');
       for (const name of ['client-key.pem', 'server-key.pem']) chmodSync(at(name), 0o600);
     });

@@ -7,7 +7,14 @@ import type { ClientTest, Probe } from '../../client/evidence.ts';
 import { isInside } from '../../client/failure.ts';
 import { hasReservedKey } from '../../client/find-files.ts';
 import type { ClientFix } from '../../client/fixes.ts';
-import { canReadKey, findDoubt, type Identity, type IdentityDoubt, nameNewClient } from '../../client/identity.ts';
+import {
+  canReadKey,
+  findDoubt,
+  type Identity,
+  type IdentityDoubt,
+  nameNewClient,
+  nameSubject,
+} from '../../client/identity.ts';
 import type { FileEvidence } from '../../evidence.ts';
 import {
   findChain,
@@ -178,7 +185,7 @@ export function providePair(change: Change, fix: ClientFix, context: Context): P
   // etcd has just accepted the certificate that an anonymous one replaces.
   const doubt = needs.isAnonymous ? undefined : checkIdentity(test, held, requirements, context);
   if (doubt === 'revoked') {
-    change.identities.push({ subject: '', doubt });
+    change.identities.push({ name: nameSubject(leaf?.info), doubt });
     change.obstacles.push(t`${(file ?? key)?.path} was revoked, so the doctor issues no certificate in its place.`);
     return undefined;
   }
@@ -201,7 +208,7 @@ export function providePair(change: Change, fix: ClientFix, context: Context): P
   if (previous === undefined) issuance.subject = `/${needs.isAnonymous ? 'O' : 'CN'}=${nameNewClient(test)}`;
   if (!isProved) issuance.days = Math.min(issuance.days, UNPROVED_DAYS);
   if (!isProved && !needs.isAnonymous)
-    change.identities.push({ subject: previous?.info.subject ?? issuance.subject.slice(1), doubt, file });
+    change.identities.push({ name: previous ? nameSubject(previous.info) : nameNewClient(test), doubt, file });
 
   if (newKey) change.keys.push(newKey);
   change.installations.push({ target, issuance, certificates: issuance.chain, isOfClient: true });

@@ -5,14 +5,20 @@ import { t } from '../../../base/language.ts';
 import type { ClientTest } from '../../client/evidence.ts';
 import { isOwnPair } from '../../client/find-files.ts';
 import type { ClientFix } from '../../client/fixes.ts';
-import { buildIdentityQuestion, canReadKey, describeRights, type Identity } from '../../client/identity.ts';
+import {
+  buildIdentityQuestion,
+  canReadKey,
+  describeRights,
+  type Identity,
+  nameSubject,
+} from '../../client/identity.ts';
 import type { Consent, Loss, MemberChange } from './change.ts';
 
 /** For a fix that signs nothing. @returns undefined if the client stays who it is */
 export function findGainedIdentity(fix: ClientFix): Identity | undefined {
   const { certificate: file } = fix.test.files;
   if (!opensKey(fix)) return findBorrowedIdentity(fix);
-  return { subject: file?.certificates[0]?.subject ?? '?', doubt: 'keyless', file };
+  return { name: nameSubject(file?.certificates[0]), doubt: 'keyless', file };
 }
 
 /** A folder may guard keys that are readable by themselves, and a converted copy of a key is the account's own. */
@@ -29,7 +35,7 @@ function findBorrowedIdentity({ test, change, isInstalled }: ClientFix): Identit
   const [leaf] = file?.certificates ?? [];
   if (isInstalled || file === undefined || leaf === undefined || isOwnPair(test, file)) return undefined;
   const isNamed = own.some(({ path, key }) => path === file.path || key?.publicKey === leaf.publicKey);
-  return isNamed ? undefined : { subject: leaf.subject, doubt: 'borrowed', file };
+  return isNamed ? undefined : { name: nameSubject(leaf), doubt: 'borrowed', file };
 }
 
 /** @returns undefined if the user need not be asked */
@@ -42,11 +48,11 @@ export function describeConsent(
   const { path } = asked;
   // One answer covers both, since --replace knows only the file.
   if (consents.some((each) => each.path === path)) asked.facts.push(cleanLine(t`${path} and its key are replaced.`));
-  return { kind: 'identity', path, subject: identities.at(-1)?.subject ?? '', asked };
+  return { kind: 'identity', path, subject: identities.at(-1)?.name ?? '', asked };
 }
 
 export const describeAccess = (title: string, identity: Identity): Loss => ({
   id: 'client-access',
-  what: cleanLine(t`The repair lets ${title} connect as ${identity.subject}.`),
+  what: cleanLine(t`The repair lets ${title} connect as "${identity.name}".`),
   why: describeRights(identity),
 });
