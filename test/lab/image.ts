@@ -23,6 +23,7 @@ export const ETCD_VARIANTS = [
   'rpm',
   'alpine',
   'consumers',
+  'clients',
 ] as const;
 /**
  * What a host has of etcd when it boots:
@@ -31,6 +32,7 @@ export const ETCD_VARIANTS = [
  * `rpm`: nothing yet, on what stands in for Fedora: see rpm.ts.
  * `alpine`: nothing yet, on a real Alpine with OpenRC: see alpine.ts.
  * `consumers`: nothing, but the programs that hand-offs are for: see {@link CONSUMERS}.
+ * `clients`: the same, with nginx, HAProxy, curl and etcd 3.5's binaries. No service is enabled.
  * `raspberry-pi`: nothing yet, on a host like Raspberry Pi OS, which is always Debian 13: see raspberry-pi.ts.
  * `ubuntu`: nothing yet, on a host that resembles Ubuntu 26.04: see ubuntu.ts.
  */
@@ -86,16 +88,24 @@ ${GRANT_ACCESS}`;
 /** policy-rc.d keeps packages from starting anything in a chroot. */
 const NO_START = "printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod 755 /usr/sbin/policy-rc.d";
 
-/** Patroni with PostgreSQL, Prometheus and DNS servers; tests start those that they need. */
-const CONSUMERS = `set -e
+/** Installs packages without starting them. */
+const installPackages = (packages: string, afterward: string) => `set -e
 ${NO_START}
 export DEBIAN_FRONTEND=noninteractive
 apt-get -qq update
-apt-get -qq -y --no-install-recommends install patroni postgresql prometheus dnsmasq unbound bind9 bind9-utils bind9-dnsutils
-pg_dropcluster "$(ls /usr/lib/postgresql)" main
-systemctl -q disable patroni postgresql prometheus dnsmasq unbound named
+apt-get -qq -y --no-install-recommends install ${packages}
+${afterward}
 rm -rf /usr/sbin/policy-rc.d /var/lib/apt/lists/* /var/cache/apt/*.bin /var/cache/apt/archives/*.deb
 `;
+
+/** Patroni with PostgreSQL, Prometheus and DNS servers; tests start those that they need. */
+const CONSUMERS = installPackages(
+  'patroni postgresql prometheus dnsmasq unbound bind9 bind9-utils bind9-dnsutils',
+  `pg_dropcluster "$(ls /usr/lib/postgresql)" main
+systemctl -q disable patroni postgresql prometheus dnsmasq unbound named`,
+);
+
+const PROXIES = installPackages('nginx haproxy curl', 'systemctl -q disable nginx haproxy');
 
 /** Before the customisation. OpenRC is installed from the mirror: the network's settings are the machine's own. */
 const BEFORE: Record<Init, string> = {
@@ -204,6 +214,7 @@ export async function imageLayers(
   if (etcd === '3.4' || etcd === '3.5' || etcd === DEFAULT_ETCD) return [await binariesLayer(etcd, arch), base];
   if (etcd === 'rpm') return [await rpmLayer(base, release), base];
   if (etcd === 'consumers') return [await consumersLayer(base, release), base];
+  if (etcd === 'clients') return [await binariesLayer('3.5', arch), ...(await proxyLayers(base, release))];
   const repository = await aptRepository(release, arch);
   const disabled = { systemd: 'systemctl -q disable etcd.service', openrc: 'rc-update -q delete etcd default' };
   const disable = etcd === 'present' ? disabled[init] : ':';
@@ -315,6 +326,17 @@ function consumersLayer(base: string, release: Release): Promise<string> {
       await must('chroot', [root, 'sh', '-c', CONSUMERS], { timeoutMs: 600_000 });
     }),
   );
+}
+
+async function proxyLayers(base: string, release: Release): Promise<string[]> {
+  const below = [await consumersLayer(base, release), base];
+  const layer = await once(`layer-${release}-proxies`, { below, PROXIES }, (folder) =>
+    withLayer(below.join(':'), folder, async (root) => {
+      await copyFile('/etc/resolv.conf', join(root, 'etc/resolv.conf'));
+      await must('chroot', [root, 'sh', '-c', PROXIES], { timeoutMs: 600_000 });
+    }),
+  );
+  return [layer, ...below];
 }
 
 async function raspberryPiLayers(): Promise<string[]> {
