@@ -4,10 +4,17 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { pause } from '../../base/parallel.ts';
 import { unique } from '../../base/unique.ts';
+import type { ClientTest } from '../../doctor/client/evidence.ts';
 import { isAcceptable } from '../../doctor/client/find-files.ts';
 import type { ClientFixes } from '../../doctor/client/fixes.ts';
 import { holdsKey } from '../../doctor/client/identity.ts';
-import { STAY_CONNECTED } from '../../doctor/gather/client-check/running.ts';
+import {
+  adviseRestart,
+  chooseLoading,
+  explainNoRestart,
+  formatRestart,
+  formatStart,
+} from '../../doctor/client/restart.ts';
 import { findWriters } from '../../doctor/gather/client-check/writers.ts';
 import { CLIENT } from '../../doctor/queries.ts';
 import { isRepairable } from '../../doctor/repair/plan/causes.ts';
@@ -71,7 +78,9 @@ export function repairClient(
     }
     const { outcome, undoId } = result;
     const hasRun = outcome === 'repaired' || outcome === 'failed';
-    const after = hasRun ? await client.waitForProgram(result.given.restart === true) : before;
+    const wasRestarted =
+      outcome === 'repaired' && result.given.restart === true && chooseLoading(fixes.test) !== undefined;
+    const after = hasRun ? await client.waitForProgram(wasRestarted) : before;
     const end = judge(before, after);
     const hint = end.isResolved || outcome === 'declined' ? [] : members.hint;
     // With the members' logins, the question that the other notes end with may not come up.
@@ -87,13 +96,14 @@ export function repairClient(
 
 function judge(before: ClientInspection, after: ClientInspection) {
   const { findings, client } = after.diagnosis;
-  const isMissing = before !== after && isDisconnected(after) && after.tests[0]?.service !== undefined;
+  const { state = 'unused' } = after.tests[0]?.service ?? {};
+  const isMissing = before !== after && isDisconnected(after) && state !== 'unused';
   return { before, after, isResolved: findings.length === 0 && client !== undefined && !isMissing };
 }
 
-function isDisconnected({ diagnosis: { client } }: ClientInspection): boolean {
+function isDisconnected({ tests: [test], diagnosis: { client } }: ClientInspection): boolean {
   if (client?.process === undefined || client.process === 'connected') return false;
-  return client.process !== 'idle' || STAY_CONNECTED.includes(client.id);
+  return client.process !== 'idle' || test?.config.program.staysConnected === true;
 }
 
 const isStaticPod = (file = ''): boolean => file.includes('/manifests/');
@@ -116,18 +126,32 @@ function describeEnd(after: ClientInspection): ReportSection[] {
   const { name, reload } = test.config.program;
   if (client.process === 'connected') return [head('ok', t`${name} is connected to etcd.`)];
   if (reload === 'rerun') return [text(t`Run it again: its settings work now.`)];
+  if (test.service?.others.length) return [text(adviseRestart(test))];
   if (client.process === undefined)
     return [text(t`The doctor cannot see the running program. Restart it, so that it loads the changes.`)];
   if (!isDisconnected(after)) return [text(t`${name} has loaded the changes. It connects when it next needs etcd.`)];
   if (client.process === 'idle') return [head('warn', t`${name} has not connected to etcd yet. Check its log.`)];
-  if (test.service !== undefined)
+  return describeStopped(test);
+}
+
+function describeStopped(test: ClientTest): ReportSection[] {
+  const { config, file, service } = test;
+  const { name } = config.program;
+  const restart = formatRestart(test);
+  if (restart !== undefined)
+    return [head('warn', t`${name} is not running. Start it, and check its log if it fails:`), command(restart)];
+  if (service !== undefined)
     return [
-      head('warn', t`${name} is not running. Start it, and check its log if it fails:`),
-      command(test.service.restart),
+      head('warn', t`${service.name} uses this file, and is stopped.`),
+      { ...command(formatStart(service, file)), item: t`To start it:` },
     ];
-  if (isStaticPod(test.file))
+  if (isStaticPod(file))
     return [head('warn', t`${name} is not running yet. The kubelet starts it again within five minutes.`)];
-  return [head('warn', t`${name} is not running. Start it, and check its log if it fails.`)];
+  const reason = explainNoRestart(test);
+  return [
+    head('warn', t`No running ${name} was found that uses this file.`),
+    ...(reason === undefined ? [] : [text(t`No service uses it either, so nothing was restarted.`)]),
+  ];
 }
 
 class TestedClient implements ClientUnderRepair {

@@ -166,6 +166,8 @@ async function run(undo: Undo, { io, record, transports, client, job, signal }: 
 
 function adviseRestart({ program }: RepairRecord): ReportSection[] {
   if (program?.restart === undefined) return [];
+  if (program.service === undefined)
+    return [text(t`${program.title} keeps what it has loaded until you restart the service that uses these files.`)];
   return [
     text(t`${program.title} keeps what it has loaded until you restart it on its host:`),
     command(program.restart),

@@ -1,4 +1,5 @@
 /** What was measured with a client's own settings, on its host. */
+import type { InitName } from '../../base/facts.ts';
 import type { DialEvidence, FileEvidence } from '../evidence.ts';
 import type { ClientConfig, ClientEndpoint } from './types.ts';
 
@@ -30,6 +31,29 @@ export interface ClientPlace {
   home?: string;
 }
 
+export interface ClientService {
+  init: InitName;
+  /** As its manager takes it: "patroni@main.service" for systemd, "patroni" for OpenRC. */
+  name: string;
+  /**
+   * `failing`: it should run, but has crashed. `stopped`: it was stopped, or never started.
+   * `unused`: an instance that a template would have for this file, and that is neither started nor enabled.
+   */
+  state: 'running' | 'failing' | 'stopped' | 'unused';
+  /** Absent for root. */
+  user?: string | undefined;
+  group?: string | undefined;
+  /** The names of further services that use this file, and are not stopped. */
+  others: string[];
+  canReload: boolean;
+  /** Only for OpenRC. */
+  pidFile?: string | undefined;
+  /** The command with which root runs the program's own test of this service's configuration. */
+  test?: string | undefined;
+  /** What comes before a command that needs root: "sudo ". */
+  sudo: string;
+}
+
 export interface ClientTest {
   config: ClientConfig;
   /** Absent for this computer, and for settings that were pasted. */
@@ -42,8 +66,10 @@ export interface ClientTest {
   now: number;
   /** What comes before a command that needs root there: "sudo ". */
   sudo: string;
-  /** Set if the client runs as a service there. */
-  service?: { restart: string; reload?: string; user?: string; group?: string } | undefined;
+  /** Set if a service there is shown to use this file. */
+  service?: ClientService | undefined;
+  /** The main processes that are shown to use this file. */
+  pids?: number[] | undefined;
   account: ClientAccount;
   /** Sentences about what could not be checked. */
   gaps: string[];

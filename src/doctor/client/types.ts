@@ -24,6 +24,31 @@ export interface ClientLimits {
   readsKeyFromCertificate?: true;
   /** Has no setting for the key. If the certificate file has none, it reads that path with ".key" appended. */
   readsKeyBesideCertificate?: true;
+  /** Sends its certificate only if that is from a CA that the server asks for, as Java, GnuTLS and Go's default do. */
+  withholdsCertificate?: true;
+}
+
+/** How a process is started. */
+export interface CommandLine {
+  executable: string;
+  args: string[];
+  variables: Readonly<Record<string, string>>;
+}
+
+/** What shows that a process or a service runs a program with a certain file, and how it loads that file again. */
+export interface ClientDaemon {
+  /** Without their folder. */
+  executables: string[];
+  /** The configuration that a command loads. Paths may be relative to its working directory, and may have wildcards. */
+  listConfigs(command: CommandLine): string[];
+  /** A script for `sed -nE` that prints what a configuration includes, one path a line. */
+  includes?: string;
+  /** The program's own test of the configuration that this command loads. */
+  formatTest?(command: CommandLine): string[];
+  /** Its usual log, if that is not the journal. */
+  logFile?: string;
+  /** It can reload without a restart. A reload has worked if it starts new workers, or if it logs this message. */
+  reloadSign?: 'new-workers' | { message: string };
 }
 
 export interface ClientProgram {
@@ -32,8 +57,6 @@ export interface ClientProgram {
   /** For sentences: "Patroni". */
   name: string;
   limits: ClientLimits;
-  /** A tool that people run by hand, such as etcdctl. */
-  isTool?: true;
   /** The `handoff` command that connects it to a saved cluster. */
   handoff?: ConsumerKind;
   /** The files that an installer, such as kubeadm, creates for this program alone. */
@@ -42,6 +65,23 @@ export interface ClientProgram {
   service?: string;
   /** How a change takes effect: a restart of the service, by itself (a static pod), or the next run of the command. */
   reload: 'restart' | 'automatic' | 'rerun';
+  /** Absent for a command or a library. */
+  daemon?: ClientDaemon;
+  /** A sentence about what else its restart interrupts. */
+  restartEffect?: string;
+  /** It opens its files as root, unless its unit or container names a user. */
+  runsAsRoot?: true;
+  /** It always holds a connection. A proxy, for one, may connect only for a request. */
+  staysConnected?: true;
+  /** Users run it by hand, so a pasted text may show its options. */
+  isTool?: true;
+  /** Its container image has no certificates, so every one has to be mounted. */
+  hasBareImage?: true;
+  /**
+   * Recognizes its output in a pasted text. The lowest rank wins: K3s also prints what kube-apiserver does, and users run tools
+   * to test another client.
+   */
+  output?: { rank: number; wording: RegExp };
 }
 
 /** One value, and where it was read. */

@@ -1,27 +1,22 @@
 /** The table of clients. docs/diagnose-clients.md describes it for users. */
 
 import { t } from '../../../base/language.ts';
-import { commandLines, variables } from './commands.ts';
+import { listOptionValues } from '../command-line.ts';
+import type { CommandLine } from '../types.ts';
+import { variables } from './commands.ts';
 import { guessed } from './guess.ts';
-import { k3sSettings, patroniFolder, scrapeJobs } from './layers.ts';
+import { KUBERNETES } from './kubernetes.ts';
+import { patroniFolder, scrapeJobs } from './layers.ts';
 import { invalid, replace } from './notes.ts';
 import { PROXIES } from './proxies.ts';
-import { type Client, GO, OPENSSL, spell, toVariable } from './row.ts';
+import { type Client, GO, has, OPENSSL, spell, toVariable } from './row.ts';
 import { corefile } from './servers.ts';
 import type { Format, Rules } from './source.ts';
 import { checkCorefile } from './strict/directives.ts';
-import { checkApiServer } from './strict/flags.ts';
-import { checkKubeadm, checkPatroni, checkPrometheus } from './strict/yaml.ts';
+import { checkPatroni, checkPrometheus } from './strict/yaml.ts';
 import { TOOLS } from './tools.ts';
-import { getChild, getText, type YamlNode, yamlMaps } from './yaml.ts';
+import { getText, yamlMaps } from './yaml.ts';
 
-const KUBEADM_FILES = {
-  ca: '/etc/kubernetes/pki/etcd/ca.crt',
-  certificate: '/etc/kubernetes/pki/apiserver-etcd-client.crt',
-  key: '/etc/kubernetes/pki/apiserver-etcd-client.key',
-};
-
-const has = (map: YamlNode, ...paths: string[]): boolean => paths.some((path) => getChild(map, path) !== undefined);
 const withRules =
   (rules: Partial<Rules>, format: Format): Format =>
   (source) =>
@@ -87,6 +82,12 @@ const readCaFile =
       }),
     }));
 
+/** Distributions build it with another default. */
+function locatePrometheusConfig({ executable, args }: CommandLine): string {
+  const usual = executable === '/usr/bin/prometheus' ? '/etc/prometheus/prometheus.yml' : 'prometheus.yml';
+  return listOptionValues(args, '--config.file')[0] ?? usual;
+}
+
 export const CLIENTS: readonly Client[] = [
   {
     program: {
@@ -96,6 +97,13 @@ export const CLIENTS: readonly Client[] = [
       limits: { needsRoot: true, completesChain: true, readsKeyFromCertificate: true },
       service: 'patroni',
       reload: 'restart',
+      daemon: {
+        executables: ['patroni', 'patroni.py'],
+        listConfigs: ({ args }) => args.flatMap((path) => [path, `${path}/*.yml`, `${path}/*.yaml`]),
+      },
+      restartEffect: t`Its PostgreSQL restarts with it.`,
+      staysConnected: true,
+      output: { rank: 1, wording: /\bpatroni|Failed to get list of machines from|\bINFO: waiting on etcd/i },
     },
     paths: [
       '/etc/patroni/config.yml',
@@ -130,86 +138,7 @@ export const CLIENTS: readonly Client[] = [
     settings: patroniSettings('etcd3'),
     misplaced: /^etcd3\.|^PATRONI_ETCD3_|^(?:protocol|cacert|cert|key)$/,
   },
-  {
-    program: {
-      id: 'kube-apiserver',
-      name: 'kube-apiserver',
-      limits: {},
-      handoff: 'kubeadm',
-      ownFiles: KUBEADM_FILES,
-      service: 'kube-apiserver',
-      reload: 'restart',
-    },
-    paths: ['/etc/kubernetes/manifests/kube-apiserver.yaml', '/etc/systemd/system/kube-apiserver.service'],
-    marker: /^[ \t]*- +["']?--etcd-servers/m,
-    formats: [
-      commandLines(/--etcd-servers/, { word: /^--etcd-servers(?:=|$)/ }),
-      // Finds it if that flag is missing or misspelled.
-      (source) =>
-        source.isFile ? commandLines(/kube-apiserver/, { word: /^--etcd-(?:ca|cert)file(?:=|$)/ })(source) : [],
-    ],
-    check: checkApiServer,
-    needsPort: true,
-    ...GO,
-    settings: {
-      urls: ['--etcd-servers'],
-      ca: ['--etcd-cafile'],
-      certificate: ['--etcd-certfile'],
-      key: ['--etcd-keyfile'],
-    },
-    misplaced: /^--etcd-/,
-  },
-  {
-    program: {
-      id: 'kubeadm',
-      name: 'kubeadm',
-      limits: {},
-      handoff: 'kubeadm',
-      ownFiles: KUBEADM_FILES,
-      reload: 'rerun',
-    },
-    paths: [],
-    marker: /^kind: *ClusterConfiguration/m,
-    formats: [
-      yamlMaps(
-        /\bexternal"?:/,
-        (map) => map.key === 'etcd' && has(map, 'external.endpoints') && { container: undefined },
-      ),
-    ],
-    ...GO,
-    settings: {
-      urls: ['external.endpoints'],
-      ca: ['external.caFile'],
-      certificate: ['external.certFile'],
-      key: ['external.keyFile'],
-    },
-    check: checkKubeadm,
-    needsScheme: true,
-    needsPort: true,
-    misplaced: /^external\./,
-  },
-  {
-    program: { id: 'k3s', name: 'K3s', limits: {}, handoff: 'k3s', service: 'k3s', reload: 'restart' },
-    paths: [
-      '/etc/rancher/k3s/config.yaml',
-      '/etc/rancher/k3s/config.yaml.d/*.yaml',
-      '/etc/rancher/k3s/config.yaml.d/*.yml',
-      '/etc/systemd/system/k3s.service',
-      '/etc/systemd/system/k3s.service.env',
-      '/etc/rancher/k3s/*.env',
-    ],
-    marker: /^datastore-endpoint:/m,
-    formats: [k3sSettings],
-    needsScheme: true,
-    needsPort: true,
-    ...GO,
-    settings: spell({ urls: ['endpoint'], ca: ['cafile'], certificate: ['certfile'], key: ['keyfile'] }, (name) => [
-      `--datastore-${name}`,
-      `datastore-${name}`,
-      toVariable(`k3s-datastore-${name}`),
-    ]),
-    misplaced: /^(?:--|K3S_)?datastore|^etcd-(?:ca|cert|key)file$/i,
-  },
+  ...KUBERNETES,
   {
     program: {
       id: 'prometheus',
@@ -218,6 +147,17 @@ export const CLIENTS: readonly Client[] = [
       handoff: 'prometheus',
       service: 'prometheus',
       reload: 'restart',
+      daemon: {
+        executables: ['prometheus'],
+        listConfigs: (command) => [locatePrometheusConfig(command)],
+        includes: String.raw`/^scrape_config_files:/,/^[a-z]/s/^ *- +([^ #]+).*/\1/p`,
+        formatTest: (command) => [
+          command.executable.replace(/prometheus$/, 'promtool'),
+          ...['check', 'config', locatePrometheusConfig(command)],
+        ],
+        reloadSign: { message: 'Completed loading of configuration file' },
+      },
+      output: { rank: 5, wording: /"lastError"|\bscrape[ _](?:pool|manager)|\bGet \\?"https?:\S{1,260}\/metrics\b/ },
     },
     paths: ['/etc/prometheus/prometheus.yml'],
     marker: /^scrape_configs:/m,
@@ -256,6 +196,16 @@ export const CLIENTS: readonly Client[] = [
       limits: { ...OPENSSL, ignoresIpSans: true },
       service: 'apisix',
       reload: 'restart',
+      daemon: {
+        executables: ['apisix', 'openresty'],
+        // Its command writes an nginx.conf beside the configuration, and starts OpenResty with that.
+        listConfigs({ executable, args }) {
+          const given = listOptionValues(args, '-c', '--config');
+          if (executable.endsWith('openresty')) return given.map((path) => path.replace(/nginx\.conf$/, 'config.yaml'));
+          return given.length > 0 ? given : ['/usr/local/apisix/conf/config.yaml'];
+        },
+      },
+      output: { rank: 1, wording: /\bapisix\b|\[lua\] (?:v3|config_etcd|conf_server|health_check)\.lua/i },
     },
     paths: ['/usr/local/apisix/conf/config.yaml'],
     marker: /^(?:apisix|deployment):/m,
@@ -277,7 +227,19 @@ export const CLIENTS: readonly Client[] = [
     misplaced: /^(?:deployment\.)?etcd\.|ssl_trusted_certificate$/,
   },
   {
-    program: { id: 'cilium', name: 'Cilium', limits: {}, reload: 'restart' },
+    program: {
+      id: 'cilium',
+      name: 'Cilium',
+      limits: {},
+      reload: 'restart',
+      daemon: {
+        executables: ['cilium-agent', 'cilium-operator', 'cilium-operator-generic'],
+        listConfigs: ({ args }) => args.flatMap((word) => /\betcd\.config=([^,]+)/.exec(word)?.[1] ?? []),
+      },
+      runsAsRoot: true,
+      staysConnected: true,
+      output: { rank: 2, wording: /\bcilium-(?:agent|operator)\b|\bsubsys=kvstore\b/ },
+    },
     paths: ['/var/lib/etcd-config/etcd.config', '/etc/cilium/etcd.config'],
     marker: /^[ \t]*etcd-config:|^trusted-ca-file:/m,
     formats: [
@@ -304,7 +266,19 @@ export const CLIENTS: readonly Client[] = [
     misplaced: /^[\w-]+$/,
   },
   {
-    program: { id: 'coredns', name: 'CoreDNS', limits: {}, service: 'coredns', reload: 'restart' },
+    program: {
+      id: 'coredns',
+      name: 'CoreDNS',
+      limits: { withholdsCertificate: true },
+      service: 'coredns',
+      reload: 'restart',
+      daemon: {
+        executables: ['coredns'],
+        listConfigs: ({ args }) => [listOptionValues(args, '-conf', '--conf')[0] ?? 'Corefile'],
+        includes: String.raw`s/^[[:space:]]*import[[:space:]]+([^[:space:]]+).*/\1/p`,
+      },
+      output: { rank: 2, wording: /\bCoreDNS-\d|\bplugin\/(?:etcd|errors):|\bCorefile\b/ },
+    },
     paths: ['/etc/coredns/Corefile', '/etc/Corefile'],
     formats: [corefile],
     signature: /^[ \t]+endpoint +https?:\/\/[^\s;]+$/m,

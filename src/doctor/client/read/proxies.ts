@@ -1,8 +1,37 @@
 /** The rows of proxies that open their own TLS connection to etcd. */
 
+import { posix } from 'node:path';
+import { listOptionValues } from '../command-line.ts';
+import type { CommandLine } from '../types.ts';
 import { type Client, OPENSSL, spell } from './row.ts';
 import { haproxyConfig, nginxConfig } from './servers.ts';
 import { checkHaproxy, checkNginx } from './strict/directives.ts';
+
+/** A build from source has its configuration below the same prefix as its executable. */
+function locateNginxConfig({ executable, args }: CommandLine): string {
+  const isFromSource = /\/nginx\/sbin\/nginx$/.test(executable);
+  const [prefix = isFromSource ? posix.join(executable, '../..') : undefined] = listOptionValues(args, '-p');
+  const [path] = listOptionValues(args, '-c');
+  if (path?.startsWith('/')) return path;
+  if (path !== undefined || isFromSource) return posix.join(prefix ?? '/usr/share/nginx', path ?? 'conf/nginx.conf');
+  if (executable.endsWith('openresty')) return posix.join(prefix ?? '/usr/local/openresty/nginx', 'conf/nginx.conf');
+  return '/etc/nginx/nginx.conf';
+}
+
+function formatNginxTest({ executable, args }: CommandLine): string[] {
+  const paths = ['-p', '-c', '-e'].flatMap((option) =>
+    listOptionValues(args, option).flatMap((path) => [option, path]),
+  );
+  // A running nginx shows its arguments without their quotes. The usual directives do not matter for the test.
+  const [, given = ''] = /(?:^| )-g ?(.*;)/.exec(args.join(' ')) ?? [];
+  const directives = given.replace(/\b(?:daemon|master_process) +\w+ *;/g, '').trim();
+  return [executable, '-t', '-q', ...paths, ...(directives === '' ? [] : ['-g', directives])];
+}
+
+const listHaproxyConfigs = ({ args }: CommandLine): string[] => [
+  ...listOptionValues(args, '-f'),
+  ...(args.includes('--') ? args.slice(args.indexOf('--') + 1) : []),
+];
 
 export const PROXIES: Client[] = [
   {
@@ -12,6 +41,17 @@ export const PROXIES: Client[] = [
       limits: { ...OPENSSL, ignoresIpSans: true, needsCa: true },
       service: 'nginx',
       reload: 'restart',
+      daemon: {
+        executables: ['nginx', 'openresty'],
+        listConfigs: (command) => [locateNginxConfig(command)],
+        // A line may have several directives.
+        includes: String.raw`s/#.*//; y/;{}/\n\n\n/; /^[[:space:]]*include[[:space:]]/{ s/^[[:space:]]*include[[:space:]]+//; P; }; D`,
+        formatTest: formatNginxTest,
+        logFile: '/var/log/nginx/error.log',
+        reloadSign: 'new-workers',
+      },
+      runsAsRoot: true,
+      output: { rank: 4, wording: /\bnginx: \[|, upstream: "|\[emerg\] \d+#\d+: / },
     },
     paths: [
       '/etc/nginx/nginx.conf',
@@ -57,6 +97,18 @@ export const PROXIES: Client[] = [
       },
       service: 'haproxy',
       reload: 'restart',
+      daemon: {
+        executables: ['haproxy'],
+        listConfigs: (command) => listHaproxyConfigs(command).flatMap((path) => [path, `${path}/*.cfg`]),
+        formatTest: (command) => [
+          command.executable,
+          '-c',
+          ...listHaproxyConfigs(command).flatMap((path) => ['-f', path]),
+        ],
+        reloadSign: 'new-workers',
+      },
+      runsAsRoot: true,
+      output: { rank: 3, wording: /\bhaproxy\b|\bServer \S{1,200} is DOWN\b|has no server available/i },
     },
     paths: ['/etc/haproxy/haproxy.cfg', '/etc/haproxy/conf.d/*.cfg'],
     formats: [haproxyConfig],

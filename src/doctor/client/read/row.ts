@@ -1,6 +1,7 @@
 /** A row of the table of clients, and the parts that rows share. */
 import type { ClientLimits, ClientProgram } from '../types.ts';
 import type { Format, Rules } from './source.ts';
+import { getChild, type YamlNode } from './yaml.ts';
 
 export interface Client extends Rules {
   program: ClientProgram;
@@ -29,3 +30,6 @@ export const GO = {
 export const spell = (settings: Rules['settings'], forms: (name: string) => string[]): Rules['settings'] =>
   Object.fromEntries(Object.entries(settings).map(([role, names]) => [role, names.flatMap(forms)]));
 export const toVariable = (name: string): string => name.toUpperCase().replace(/[-.]/g, '_');
+
+export const has = (map: YamlNode, ...paths: string[]): boolean =>
+  paths.some((path) => getChild(map, path) !== undefined);

@@ -1,6 +1,6 @@
 /** The rows of command-line tools and libraries. */
 
-import type { ClientLimits } from '../types.ts';
+import type { ClientLimits, ClientProgram } from '../types.ts';
 import { commandLines, readCurl, readEtcdctl, readRequest, variables } from './commands.ts';
 import { guessed } from './guess.ts';
 import { type Client, GO, OPENSSL, spell, toVariable } from './row.ts';
@@ -25,8 +25,8 @@ const refineEtcdctl = readEtcdctl({
   ),
 });
 
-const library = (id: string, name: string, limits: ClientLimits, format: Format) => ({
-  program: { id, name, limits, reload: 'rerun' as const },
+const library = (id: string, name: string, limits: ClientLimits, format: Format, output?: ClientProgram['output']) => ({
+  program: { id, name, limits, reload: 'rerun' as const, ...(output && { output }) },
   paths: [],
   formats: [format],
   settings: {},
@@ -36,7 +36,14 @@ const PYTHON_NAMES = { ca: 'ca_cert', certificate: 'cert_cert', key: 'cert_key' 
 
 export const TOOLS: Client[] = [
   {
-    program: { id: 'etcdctl', name: 'etcdctl', limits: {}, isTool: true, reload: 'rerun' },
+    program: {
+      id: 'etcdctl',
+      name: 'etcdctl',
+      limits: {},
+      reload: 'rerun',
+      isTool: true,
+      output: { rank: 8, wording: /\betcdctl\b|^Error: +(?:context deadline exceeded|unhealthy cluster)/ },
+    },
     paths: ['/etc/profile.d/etcdctl.sh', '/etc/etcdctl.env', '/etc/etcd/etcdctl.env'],
     formats: [
       commandLines(/etcdctl/, {
@@ -69,9 +76,10 @@ export const TOOLS: Client[] = [
     program: {
       id: 'curl',
       name: 'curl',
-      isTool: true,
       limits: { acceptsCommonName: true, completesChain: true, readsKeyFromCertificate: true },
       reload: 'rerun',
+      isTool: true,
+      output: { rank: 9, wording: /(?:^|[$#] )curl[: ]/ },
     },
     paths: [],
     formats: [
@@ -95,9 +103,10 @@ export const TOOLS: Client[] = [
     program: {
       id: 'wget',
       name: 'wget',
-      isTool: true,
-      limits: { acceptsCommonName: true, readsKeyFromCertificate: true },
+      limits: { acceptsCommonName: true, readsKeyFromCertificate: true, withholdsCertificate: true },
       reload: 'rerun',
+      isTool: true,
+      output: { rank: 7, wording: /\bwget\b|^GnuTLS: |^Connecting to \S{1,300}.{0,600}\.\.\. connected/ },
     },
     paths: [],
     formats: [commandLines(/wget/, { word: /^(?:[^=\s]*\/)?wget$/, switches: /^--no-/, refine: readRequest })],
@@ -118,12 +127,13 @@ export const TOOLS: Client[] = [
     ...library(
       'jetcd',
       'jetcd',
-      { acceptsCommonName: true, needsPkcs8: true },
+      { acceptsCommonName: true, needsPkcs8: true, withholdsCertificate: true },
       guessed({
         marker: /\bjetcd\b|\bClient\s*\.builder\(\)\s*\.(?:endpoints|target)/,
         tls: /\.(sslContext)\((\w+(?:\(\))?\))?/,
         names: { ca: 'trustManager', certificate: 'keyManager', key: 'keyManager' },
       }),
+      { rank: 6, wording: /\bjetcd\b|\bio\.(?:grpc|netty)\.|\bjavax\.net\.ssl\./ },
     ),
     api: 'grpc',
     needsScheme: true,

@@ -1,13 +1,11 @@
 /** Decides with whose rights a client's certificates and keys are used. */
 import { t } from '../../../base/language.ts';
 import type { ClientAccount, ClientTest } from '../../client/evidence.ts';
-import type { ClientHost } from './host.ts';
+import type { ClientHost, ClientUse } from './host.ts';
 
-/** They open their files as root, unless their unit or container names a user. */
-const ROOT_PROGRAMS = ['k3s', 'kubeadm', 'kube-apiserver', 'cilium', 'nginx', 'haproxy'];
 const RUN_BY_ROOT = /^\/root\/|^\/etc\/(?:cron\.\w+ly|periodic)\/|\/systemd\/system\//;
 
-type Client = Pick<ClientTest, 'config' | 'file' | 'service'>;
+type Client = Pick<ClientTest, 'config' | 'file' | 'service'> & Pick<ClientUse, 'usualAccount'>;
 
 /** @param given the account, if the caller knows it */
 export async function findAccount(
@@ -38,13 +36,17 @@ export async function findScriptUser(host: ClientHost, file: string | undefined)
   return owner !== 'root' || isRunByRoot(file, mode) ? owner : host.login;
 }
 
-async function chooseUser(host: ClientHost, { config, file, service }: Client): Promise<Choice> {
+async function chooseUser(host: ClientHost, client: Client): Promise<Choice> {
+  const { config, file, service, usualAccount } = client;
   // A container may run beside a service of the same program.
   if (service?.user !== undefined && getName(config.user ?? service.user) === service.user)
     return { user: `${service.user}:${service.group ?? ''}`, basis: 'named' };
   const { owner = host.login, mode = 0o644 } = file === undefined ? {} : await host.findOwner(file);
   const { user, program } = config;
   const name = getName(user ?? 'root');
+  // A second configuration of a program is usually for the same account, unless another account has written it.
+  if (user === undefined && usualAccount !== undefined && ['root', getName(usualAccount)].includes(owner))
+    return { user: usualAccount, basis: 'named' };
   // The owner of a file chooses its key and its server, and must not gain another account's rights that way.
   if (!['root', host.login, name].includes(owner) && (await host.findIds(owner))?.uid !== name) {
     const gaps = name === 'root' ? [] : [t`Access was tested as ${owner}, who owns these settings, not as ${name}.`];
@@ -52,6 +54,6 @@ async function chooseUser(host: ClientHost, { config, file, service }: Client): 
   }
   if (user !== undefined) return { user, basis: 'named' };
   const isOfRoot = owner === 'root' && isRunByRoot(file, mode);
-  if (service !== undefined || isOfRoot || ROOT_PROGRAMS.includes(program.id)) return { user: 'root', basis: 'named' };
+  if (service !== undefined || isOfRoot || program.runsAsRoot) return { user: 'root', basis: 'named' };
   return { user: host.login, basis: program.reload === 'rerun' ? 'login' : 'guess' };
 }

@@ -1,6 +1,7 @@
 /** The host on which a client is tested: this computer, or one that SSH reaches. */
 import type { Duplex } from 'node:stream';
 import type { ClientAccount, ClientFileEvidence, ClientTest } from '../../client/evidence.ts';
+import type { ClientConfig } from '../../client/types.ts';
 
 export interface TlsRequest {
   host: string;
@@ -19,6 +20,12 @@ export interface Channel {
   readFailure(): Promise<string>;
 }
 
+/** What is shown to use a client's file. */
+export interface ClientUse extends Pick<ClientTest, 'service' | 'pids'> {
+  /** If no service does: "name:group" of the program's usual service. */
+  usualAccount?: string | undefined;
+}
+
 export interface ClientHost {
   /** Absent for this computer. */
   name?: string;
@@ -30,8 +37,8 @@ export interface ClientHost {
   now(): number;
   /** The prefix that a command needs to change files of this owner. */
   getSudo(owner: string | undefined): string;
-  /** @param instance of a systemd template, which is preferred if it was started */
-  findService(name: string, instance: string): Promise<ClientTest['service']>;
+  /** @param file absolute */
+  findUse(config: ClientConfig, file: string): Promise<ClientUse>;
   findOwner(path: string): Promise<{ owner?: string | undefined; mode?: number | undefined }>;
   /** @param user "name" or "name:group", also as numbers */
   findIds(user: string): Promise<ClientAccount['ids']>;

@@ -36,13 +36,8 @@ export async function testClient({
 }: ClientTestRequest): Promise<ClientTest> {
   const path = getPathRules(host);
   const folder = file === undefined ? host.workingFolder : path.dirname(file);
-  // A copy of the configuration somewhere else is not what the service reads.
-  const { service: serviceName } = config.program;
-  const service =
-    serviceName && /^\/(?:etc|usr|opt)\//.test(file ?? '')
-      ? await host.findService(serviceName, path.parse(file ?? '').name)
-      : undefined;
-  const { account, gaps } = await findAccount(host, { config, file, service }, user);
+  const use = file === undefined ? {} : await host.findUse(config, file);
+  const { account, gaps } = await findAccount(host, { config, file, ...use }, user);
   const [read, systemCas] = await Promise.all([
     readClientFiles(host, { config, folder, account }),
     readSystemCas(host, config),
@@ -59,7 +54,8 @@ export async function testClient({
     place,
     now: host.now(),
     sudo,
-    service,
+    service: use.service,
+    pids: use.pids,
     account,
     systemCas,
     probes,

@@ -18,7 +18,7 @@ import { type Channel, type ClientHost, DIAL_TIMEOUT_MS, SYSTEM_CA_FILES, type T
 export function createLocalHost(
   environment: NodeJS.ProcessEnv,
   /** Services and their users are looked up by the same scripts as on other hosts. */
-  scripts: Pick<ClientHost, 'findService' | 'findIds' | 'findValue' | 'readFiles'>,
+  scripts: Pick<ClientHost, 'findUse' | 'findIds' | 'findValue' | 'readFiles'>,
 ): ClientHost {
   const texts = new Map<string | undefined, string>();
   const isRoot = process.getuid?.() === 0;
@@ -30,7 +30,7 @@ export function createLocalHost(
     workingFolder: process.cwd(),
     now: Date.now,
     getSudo: (owner) => (isRoot || isWindows() || owner === undefined || owner === login ? '' : 'sudo '),
-    findService: async (...names) => (isLinux ? scripts.findService(...names) : undefined),
+    findUse: async (config, file) => (isLinux ? scripts.findUse(config, file) : {}),
     findOwner: async (path) => (isLinux ? (await readLocalFile(path)).evidence : {}),
     findIds: async (user) => (isLinux && user !== login ? scripts.findIds(user) : undefined),
     async findValue(name) {

@@ -4,27 +4,25 @@ import { isIP } from 'node:net';
 import { posix } from 'node:path';
 import { decodeText } from '../../../base/decode-text.ts';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
-import { isInitName } from '../../../base/facts.ts';
 import { t } from '../../../base/language.ts';
-import { quote } from '../../../base/quote.ts';
 import { type FactRecord, parseFactReport } from '../../../hosts/facts-lines.ts';
 import { dialFromHost, openPipe } from '../../../hosts/pipe.ts';
 import BOOT from '../../../hosts/scripts/boot.sh';
 import { scriptThenInput } from '../../../hosts/scripts/boot.ts';
 import { CLIENT_CONFIG_SCRIPT, LIST_FOLDER_SCRIPT, OWNER_SCRIPT } from '../../../hosts/scripts/client.ts';
 import CLIENT_ACCOUNT_SCRIPT from '../../../hosts/scripts/client-account.sh';
-import CLIENT_SERVICE_SCRIPT from '../../../hosts/scripts/client-service.sh';
 import TLS_PIPE_SCRIPT from '../../../hosts/scripts/client-tls-pipe.sh';
 import CLIENT_VALUE_SCRIPT from '../../../hosts/scripts/client-value.sh';
 import { DOCTOR_FILES_SCRIPT } from '../../../hosts/scripts/doctor-files.ts';
 import { toRootCommands } from '../../../hosts/service-commands.ts';
 import type { ExecOptions, Transport } from '../../../hosts/transport.ts';
-import { getInit } from '../../../runtimes/init.ts';
 import type { ClientAccount, ClientFileEvidence } from '../../client/evidence.ts';
+import type { ClientConfig } from '../../client/types.ts';
 import { buildKeyFile, buildPublicFile, FileReport } from '../host-files.ts';
 import { encodeQuestions, type HostQuestion } from '../host-questions.ts';
-import { type ClientHost, DIAL_TIMEOUT_MS, SYSTEM_CA_FILES, type TlsRequest } from './host.ts';
+import { type ClientHost, type ClientUse, DIAL_TIMEOUT_MS, SYSTEM_CA_FILES, type TlsRequest } from './host.ts';
 import { connectTls } from './local-host.ts';
+import { ServiceFinder } from './service.ts';
 
 const getLogin = ({ label }: Transport): string => /^(.*)@/.exec(label)?.[1] ?? '';
 
@@ -32,6 +30,7 @@ const getLogin = ({ label }: Transport): string => /^(.*)@/.exec(label)?.[1] ?? 
 export class HostScripts {
   readonly transport: Transport;
   readonly #signal: AbortSignal;
+  readonly #services = new ServiceFinder(this);
   #isPrivileged = true;
 
   constructor(transport: Transport, signal: AbortSignal) {
@@ -57,13 +56,8 @@ export class HostScripts {
     throw new WizardError('remote', t`The host inspection ended early`, { host: this.transport.host, why });
   }
 
-  async findService(name: string, instance: string): ReturnType<ClientHost['findService']> {
-    const records = await this.run(CLIENT_SERVICE_SCRIPT, { args: [name, instance] });
-    const [init, unit = name, user, group] = records.find(({ key }) => key === 'service')?.fields ?? [];
-    if (!isInitName(init)) return undefined;
-    const [restart = ''] = toRootCommands(this.transport, [getInit(init).start(quote(unit), 'restart')]);
-    const [reload] = init === 'systemd' ? toRootCommands(this.transport, ['systemctl daemon-reload']) : [];
-    return { restart, ...(reload && { reload }), ...(user && user !== 'root' && { user }), ...(group && { group }) };
+  findUse(config: ClientConfig, file: string): Promise<ClientUse> {
+    return this.#services.findUse(config, file);
   }
 
   async findIds(user: string): Promise<ClientAccount['ids']> {
@@ -134,7 +128,7 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
     workingFolder,
     now: () => Date.now() + skewMs,
     getSudo: (owner) => (transport.label.startsWith(`${owner}@`) ? '' : (toRootCommands(transport, [''])[0] ?? '')),
-    findService: (name, instance) => scripts.findService(name, instance),
+    findUse: (config, path) => scripts.findUse(config, path),
     async findOwner(path) {
       const { stdout } = await transport.exec(OWNER_SCRIPT, { ...scripts.options, args: [path] });
       const [mode = '', uid, name] = stdout.toString().trim().split(' ');

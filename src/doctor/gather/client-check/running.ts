@@ -4,7 +4,7 @@ import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import { parseAddress } from '../../../etcd-client/connect.ts';
 import type { ClientTest } from '../../client/evidence.ts';
-import { formatRestart } from '../../client/restart.ts';
+import { adviseRestart, chooseLoading, explainNoRestart, formatRestart } from '../../client/restart.ts';
 import type { ClientSummary, Finding } from '../../types.ts';
 import type { HostScripts } from './remote-host.ts';
 import RUNNING from './running.sh';
@@ -13,19 +13,18 @@ type Process = NonNullable<ClientSummary['process']>;
 
 const STATES: readonly Process[] = ['connected', 'stale', 'idle', 'stopped'];
 
-/** These always hold a connection. A proxy, for one, may connect only for a request. */
-export const STAY_CONNECTED: readonly string[] = ['patroni', 'kube-apiserver', 'k3s', 'cilium'];
-
 /** @returns undefined for a command, an unknown program, or if its processes cannot be seen */
 export async function inspectProcess(scripts: HostScripts, test: ClientTest): Promise<Process | undefined> {
-  const { config, file, files, service, probes } = test;
-  const { id, reload } = config.program;
-  if (reload === 'rerun' || id === 'other' || file === undefined) return undefined;
+  const { config, file, files, service, pids, probes } = test;
+  // One of several services may be connected while another is not.
+  if (pids === undefined || file === undefined || service?.others.length) return undefined;
   const ports = probes.map(({ endpoint }) =>
     parseAddress(endpoint.url).port.toString(16).toUpperCase().padStart(4, '0'),
   );
   const paths = [file, ...Object.values(files).map(({ path }) => path)].filter((path) => !path.includes('\n'));
-  const input = Buffer.from([id, service ? 'any' : 'named', unique(ports).join(' '), ...paths, ''].join('\n'));
+  const { reloadSign = '' } = config.program.daemon ?? {};
+  const signs = typeof reloadSign === 'object' ? ['', reloadSign.message] : [reloadSign, ''];
+  const input = Buffer.from([pids.join(' '), ...signs, unique(ports).join(' '), ...paths, ''].join('\n'));
   // Without root, another account's connections are hidden.
   if (!scripts.options.privileged) return undefined;
   const result = await scripts.transport.exec(RUNNING, { ...scripts.options, input }).catch(() => undefined);
@@ -44,6 +43,14 @@ export function describeStale(test: ClientTest): Finding {
     source: { ...(host && { host }), ...(file && { file }) },
     evidence: [t`Its files work, but they changed after it started, and it has no connection to etcd.`],
     explanation: t`Most programs read their settings and their CA file only at startup.`,
-    fix: { words: [t`Restart ${name}.`], commands: restart ? [restart] : [] },
+    fix: { words: [describeRemedy(test)], commands: restart ? [restart] : [] },
   };
+}
+
+function describeRemedy(test: ClientTest): string {
+  const { name } = test.config.program;
+  if (explainNoRestart(test) !== undefined) return adviseRestart(test);
+  const action = chooseLoading(test)?.kind === 'reload' ? t`Reload ${name}.` : t`Restart ${name}.`;
+  if (test.service?.test === undefined) return action;
+  return `${action} ${t`If its configuration test fails, correct that first.`}`;
 }

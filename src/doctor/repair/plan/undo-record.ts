@@ -31,6 +31,15 @@ const formerMember = z.object({
   healthyUrl: z.string().optional(),
 });
 
+const program = z.object({
+  title: z.string(),
+  ssh: z.string(),
+  scripts: texts,
+  restart: z.string().optional(),
+  /** The service that was shown to use its file. Absent up to 1.4.0, whose `restart` may be that of another instance. */
+  service: z.object({ name: z.string(), test: z.string().optional() }).optional(),
+});
+
 export const repairRecordSchema = z.object({
   format: z.literal(1),
   /** The time of its first diagnosis. */
@@ -58,7 +67,7 @@ export const repairRecordSchema = z.object({
     }),
   ),
   /** The failing client of `doctor --client`: its host's login ('' for this computer), and its undo scripts there, latest first. */
-  program: z.object({ title: z.string(), ssh: z.string(), scripts: texts, restart: z.string().optional() }).optional(),
+  program: program.optional(),
   /** The undo scripts of the steps that ran to their end, by login or under {@link PROGRAM}. Absent up to 1.4.0. */
   finished: z.record(z.string(), texts).optional(),
   /** The logins of members that have their previous files back, and have not been restarted since. */

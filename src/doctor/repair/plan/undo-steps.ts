@@ -8,6 +8,7 @@ import { CLIENT } from '../../queries.ts';
 import { type Cluster, NoStepsError } from './change.ts';
 import { runUndoScript } from './host-record.ts';
 import { describePresent } from './present.ts';
+import { listUndoCommands } from './program-undo.ts';
 import { formatHostCheck, retry, updatePeerUrls } from './requests.ts';
 import { CHECK_WAIT, START_WAIT } from './restart-steps.ts';
 import { listRestartCommands } from './service-commands.ts';
@@ -44,7 +45,7 @@ export class UndoSteps {
     const { program } = this.#record;
     if (program === undefined || scripts.length === 0) return [];
     const host = nameProgramHost(program);
-    const commands = scripts.map((path) => `sudo sh ${toWord(path)}`);
+    const commands = listUndoCommands(program, scripts);
     return [{ host, text: t`Put back the previous files of ${program.title}.`, tasks: [{ host, commands }] }];
   }
 

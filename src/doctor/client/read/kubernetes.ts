@@ -1,0 +1,124 @@
+/** The rows of the programs that keep a Kubernetes cluster's state in etcd. */
+
+import { listOptionValues } from '../command-line.ts';
+import { commandLines } from './commands.ts';
+import { K3S_CONFIG, k3sSettings } from './layers.ts';
+import { type Client, GO, has, spell, toVariable } from './row.ts';
+import { checkApiServer } from './strict/flags.ts';
+import { checkKubeadm } from './strict/yaml.ts';
+import { yamlMaps } from './yaml.ts';
+
+const KUBEADM_FILES = {
+  ca: '/etc/kubernetes/pki/etcd/ca.crt',
+  certificate: '/etc/kubernetes/pki/apiserver-etcd-client.crt',
+  key: '/etc/kubernetes/pki/apiserver-etcd-client.key',
+};
+
+export const KUBERNETES: Client[] = [
+  {
+    program: {
+      id: 'kube-apiserver',
+      name: 'kube-apiserver',
+      handoff: 'kubeadm',
+      ownFiles: KUBEADM_FILES,
+      limits: {},
+      service: 'kube-apiserver',
+      reload: 'restart',
+      daemon: { executables: ['kube-apiserver'], listConfigs: () => [] },
+      runsAsRoot: true,
+      staysConnected: true,
+      hasBareImage: true,
+      output: {
+        rank: 3,
+        wording: /(?<!\/)\bkube-apiserver\b|\/registry \[https?:|--etcd-servers\b|\boptions\.go:\d+\] external host/,
+      },
+    },
+    paths: ['/etc/kubernetes/manifests/kube-apiserver.yaml', '/etc/systemd/system/kube-apiserver.service'],
+    marker: /^[ \t]*- +["']?--etcd-servers/m,
+    formats: [
+      commandLines(/--etcd-servers/, { word: /^--etcd-servers(?:=|$)/ }),
+      // Finds it if that flag is missing or misspelled.
+      (source) =>
+        source.isFile ? commandLines(/kube-apiserver/, { word: /^--etcd-(?:ca|cert)file(?:=|$)/ })(source) : [],
+    ],
+    check: checkApiServer,
+    needsPort: true,
+    ...GO,
+    settings: {
+      urls: ['--etcd-servers'],
+      ca: ['--etcd-cafile'],
+      certificate: ['--etcd-certfile'],
+      key: ['--etcd-keyfile'],
+    },
+    misplaced: /^--etcd-/,
+  },
+  {
+    program: {
+      id: 'kubeadm',
+      name: 'kubeadm',
+      handoff: 'kubeadm',
+      ownFiles: KUBEADM_FILES,
+      limits: {},
+      reload: 'rerun',
+      runsAsRoot: true,
+    },
+    paths: [],
+    marker: /^kind: *ClusterConfiguration/m,
+    formats: [
+      yamlMaps(
+        /\bexternal"?:/,
+        (map) => map.key === 'etcd' && has(map, 'external.endpoints') && { container: undefined },
+      ),
+    ],
+    ...GO,
+    settings: {
+      urls: ['external.endpoints'],
+      ca: ['external.caFile'],
+      certificate: ['external.certFile'],
+      key: ['external.keyFile'],
+    },
+    check: checkKubeadm,
+    needsScheme: true,
+    needsPort: true,
+    misplaced: /^external\./,
+  },
+  {
+    program: {
+      id: 'k3s',
+      name: 'K3s',
+      handoff: 'k3s',
+      limits: {},
+      service: 'k3s',
+      reload: 'restart',
+      daemon: {
+        executables: ['k3s'],
+        listConfigs({ args, variables }) {
+          const [path = variables.K3S_CONFIG_FILE ?? K3S_CONFIG] = listOptionValues(args, '--config', '-c');
+          return args.includes('server') ? [path, `${path}.d/*.yml`, `${path}.d/*.yaml`] : [];
+        },
+      },
+      runsAsRoot: true,
+      staysConnected: true,
+      output: { rank: 2, wording: /datastore[-_]endpoint|\bkine\b/i },
+    },
+    paths: [
+      '/etc/rancher/k3s/config.yaml',
+      '/etc/rancher/k3s/config.yaml.d/*.yaml',
+      '/etc/rancher/k3s/config.yaml.d/*.yml',
+      '/etc/systemd/system/k3s.service',
+      '/etc/systemd/system/k3s.service.env',
+      '/etc/rancher/k3s/*.env',
+    ],
+    marker: /^datastore-endpoint:/m,
+    formats: [k3sSettings],
+    needsScheme: true,
+    needsPort: true,
+    ...GO,
+    settings: spell({ urls: ['endpoint'], ca: ['cafile'], certificate: ['certfile'], key: ['keyfile'] }, (name) => [
+      `--datastore-${name}`,
+      `datastore-${name}`,
+      toVariable(`k3s-datastore-${name}`),
+    ]),
+    misplaced: /^(?:--|K3S_)?datastore|^etcd-(?:ca|cert|key)file$/i,
+  },
+];

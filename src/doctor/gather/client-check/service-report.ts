@@ -1,0 +1,155 @@
+/** Parses what client-service.sh reports: the processes of a program, and the services that run it. */
+
+import { posix } from 'node:path';
+import { uniqueBy } from '../../../base/unique.ts';
+import { parseUnit } from '../../../hosts/discovery/systemd.ts';
+import type { FactRecord } from '../../../hosts/facts-lines.ts';
+import { findCommand } from '../../client/command-line.ts';
+import type { ClientService } from '../../client/evidence.ts';
+import type { CommandLine } from '../../client/types.ts';
+
+/** One way in which the program is started. */
+export interface Start {
+  command: CommandLine;
+  /** Absent if it is not known. */
+  folder: string | undefined;
+  /** Absent if the account exists only while the service runs. */
+  user: string | undefined;
+  /** Where the host sees the files of a container. Otherwise empty. */
+  root: string;
+}
+
+export interface Process extends Start {
+  pid: number;
+  parent: number;
+  hasShellAsParent: boolean;
+}
+
+export interface Candidate extends Omit<ClientService, 'others' | 'test' | 'sudo'> {
+  /** What its next start runs. Absent if that is a script. */
+  next: Start | undefined;
+  process: Process | undefined;
+  /** Its unit or init script, drop-ins and environment files. May have wildcards. */
+  ownFiles: string[];
+  /** The configuration that its init script names. */
+  named: string[];
+  /** 0 if it has no process. */
+  pid: number;
+}
+
+const SERVICE_NAME = /^\w[\w@:.\\-]*$/;
+
+export function parseProcesses(records: readonly FactRecord[], executables: readonly string[]): Process[] {
+  return records.flatMap(({ key, fields, data }) => {
+    if (key !== 'process') return [];
+    const command = findCommand(data.toString().split('\0').filter(Boolean), executables);
+    if (command === undefined) return [];
+    const [pid, parent, parentName = '', user, folder, root = ''] = fields;
+    const hasShellAsParent = /sh$/.test(parentName);
+    return {
+      command,
+      pid: Number(pid),
+      parent: Number(parent),
+      hasShellAsParent,
+      user,
+      folder: folder || undefined,
+      root,
+    };
+  });
+}
+
+export function parseServices(
+  records: readonly FactRecord[],
+  executables: readonly string[],
+  processes: readonly Process[],
+): Candidate[] {
+  const texts = new Map(
+    records.flatMap(({ key, fields, data }) => (key === 'text' ? [[fields[0], data.toString()]] : [])),
+  );
+  const services = records.flatMap((record) => {
+    if (record.key === 'systemd') return parseSystemd(record, texts, executables) ?? [];
+    return record.key === 'openrc' ? parseOpenrc(record, texts) : [];
+  });
+  return uniqueBy(services, ({ name }) => name)
+    .filter(({ name }) => SERVICE_NAME.test(name))
+    .map((service) => ({ ...service, process: findOwnProcess(service.pid, processes) }));
+}
+
+/** A start script may stay as the parent. Cron or a supervisor runs other programs too, so it is not this one's service. */
+function findOwnProcess(pid: number, processes: readonly Process[]): Process | undefined {
+  const children = processes.filter(({ parent, hasShellAsParent }) => parent === pid && hasShellAsParent);
+  return processes.find((each) => each.pid === pid) ?? (children.length === 1 ? children[0] : undefined);
+}
+
+type Texts = ReadonlyMap<string | undefined, string>;
+type Service = Omit<Candidate, 'process'>;
+
+function parseSystemd({ fields, data }: FactRecord, texts: Texts, executables: readonly string[]): Service | undefined {
+  const lines = data.toString().split('\n');
+  const list = (key: string) => lines.flatMap((line) => (line.startsWith(`${key}=`) ? line.slice(key.length + 1) : []));
+  const get = (key: string) => list(key)[0] ?? '';
+  // Such a unit runs the program only to test, signal or query it.
+  if (get('Type') === 'oneshot') return undefined;
+  const name = get('Id');
+  const paths = [get('FragmentPath'), ...get('DropInPaths').split(' ')].filter(Boolean);
+  const unit = paths.map((path) => ({ path, text: texts.get(path) ?? '' }));
+  const launch = parseUnit({ name, hostname: '', texts: unit, file: (path) => texts.get(path) });
+  const words = launch?.image === undefined ? (launch?.command.map(({ value }) => value) ?? []) : [];
+  const variables = Object.fromEntries(launch?.environment.map((each) => [each.name, each.value]) ?? []);
+  const command = findCommand(words, executables, variables);
+  const user = get('User') || 'root';
+  const folder = launch?.workingDirectory ?? '/';
+  const environmentFiles = list('EnvironmentFiles').map((value) => value.replace(/ \(ignore_errors=.*/, ''));
+  return {
+    init: 'systemd',
+    name,
+    state: readSystemdState(get),
+    user: user === 'root' ? undefined : user,
+    group: get('Group') || fields[0] || undefined,
+    canReload: get('CanReload') === 'yes',
+    pid: Number(get('MainPID')),
+    next: command && {
+      command,
+      folder: folder.startsWith('/') ? folder : undefined,
+      user: launch?.dynamicUser ? undefined : user,
+      root: '',
+    },
+    // systemd may not have loaded a new drop-in yet.
+    ownFiles: [...paths, ...environmentFiles, `/etc/systemd/system/${name}.d/*.conf`],
+    named: [],
+  };
+}
+
+function readSystemdState(get: (key: string) => string): ClientService['state'] {
+  const state = get('ActiveState');
+  if (state === 'active' || state === 'reloading') return 'running';
+  // A program that is killed because it takes too long to stop also leaves its unit failed.
+  if (state === 'activating' || (state === 'failed' && get('Result') !== 'timeout')) return 'failing';
+  return state === 'inactive' && get('Id').includes('@') && get('UnitFileState') !== 'enabled' ? 'unused' : 'stopped';
+}
+
+function parseOpenrc({ fields }: FactRecord, texts: Texts): Service {
+  const [name = '', started, pid, pidFile, user, group] = fields;
+  const ownFiles = [`/etc/init.d/${name}`, `/etc/conf.d/${name}`];
+  const [script = '', settings = ''] = ownFiles.map((path) => texts.get(path)?.replace(/#.*/g, ''));
+  const [defaults = [], chosen = []] = [script, settings].map(listConfigPaths);
+  const state = pid ? 'running' : 'failing';
+  return {
+    init: 'openrc',
+    name,
+    state: started ? state : 'stopped',
+    user: user && user !== 'root' ? user : undefined,
+    group: group || undefined,
+    canReload: /^\s*(?:[\w|-]*\|)?reload\s*[(|)]/m.test(script),
+    pid: started ? Number(pid) : 0,
+    pidFile,
+    next: undefined,
+    ownFiles,
+    named: chosen.length > 0 ? chosen : defaults,
+  };
+}
+
+function listConfigPaths(script: string): string[] {
+  const paths = script.match(/(?<![\w$}/.])\/[\w./@-]+/g) ?? [];
+  return paths.filter((path) => /\.(?:ya?ml|conf|cfg)$|^Corefile$/.test(posix.basename(path)));
+}

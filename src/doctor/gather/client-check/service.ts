@@ -1,0 +1,160 @@
+/** Finds the service and the processes that are shown to use a client's file. No other one is restarted or judged. */
+
+import { posix } from 'node:path';
+import { cleanLine } from '../../../base/clean.ts';
+import { quote, quoteAll } from '../../../base/quote.ts';
+import { unique } from '../../../base/unique.ts';
+import type { FactRecord } from '../../../hosts/facts-lines.ts';
+import BOOT from '../../../hosts/scripts/boot.sh';
+import { scriptThenInput } from '../../../hosts/scripts/boot.ts';
+import SERVICE_SCRIPT from '../../../hosts/scripts/client-service.sh';
+import USES_SCRIPT from '../../../hosts/scripts/client-uses.sh';
+import { toRootCommands } from '../../../hosts/service-commands.ts';
+import type { ExecOptions, Transport } from '../../../hosts/transport.ts';
+import { type ClientService, FILE_ROLES } from '../../client/evidence.ts';
+import type { ClientConfig, ClientDaemon, ClientProgram } from '../../client/types.ts';
+import type { ClientUse } from './host.ts';
+import { type Candidate, type Process, parseProcesses, parseServices, type Start } from './service-report.ts';
+
+interface Scripts {
+  readonly transport: Transport;
+  run(script: string, options: ExecOptions): Promise<FactRecord[]>;
+}
+
+interface Survey extends ClientUse {
+  processes: Process[];
+}
+
+const STATES: readonly ClientService['state'][] = ['running', 'failing', 'stopped', 'unused'];
+/** A copy of a configuration anywhere else says nothing about the account that runs the program. */
+const SYSTEM_FOLDER = /^\/(?:etc|usr|opt)\//;
+
+export class ServiceFinder {
+  readonly #scripts: Scripts;
+  /** One file may have many connections. */
+  readonly #surveys = new Map<string, Promise<Survey>>();
+
+  constructor(scripts: Scripts) {
+    this.#scripts = scripts;
+  }
+
+  async findUse(config: ClientConfig, file: string): Promise<ClientUse> {
+    const { program } = config;
+    if (program.daemon === undefined) return {};
+    const key = JSON.stringify([program.id, program.service, file]);
+    const survey = this.#surveys.get(key) ?? this.#survey(program, program.daemon, file);
+    this.#surveys.set(key, survey);
+    const { processes, ...use } = await survey;
+    if (use.service !== undefined || use.pids?.length) return use;
+    return { ...use, pids: processes.filter((each) => hasSameFiles(each, config)).map(({ pid }) => pid) };
+  }
+
+  async #survey({ service: usual = '' }: ClientProgram, daemon: ClientDaemon, file: string): Promise<Survey> {
+    const { executables } = daemon;
+    const records = await this.#run(SERVICE_SCRIPT, [executables.join('|'), usual, posix.parse(file).name]);
+    const processes = parseProcesses(records, executables);
+    const candidates = parseServices(records, executables, processes);
+    const starts = [...processes, ...candidates.flatMap(({ next }) => next ?? [])];
+    const used = await this.#listUsed(file, daemon, [
+      ...starts.flatMap((start) => listConfigs(start, daemon)),
+      ...candidates.flatMap(({ ownFiles, named }) => [...ownFiles, ...named].map(onHost)),
+    ]);
+    const loads = (start: Start) => listConfigs(start, daemon).some((path) => used.has(path));
+    const isAmong = (paths: readonly string[]) => paths.some((path) => used.has(onHost(path)));
+
+    const [first, ...others] = candidates
+      .filter((each) => usesFile(each, usual, { loads, isAmong }))
+      .toSorted((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state));
+    const pids = processes.filter(loads).map(({ pid }) => pid);
+    if (first === undefined) {
+      const { user, group = '' } = candidates.find(({ name }) => [usual, `${usual}.service`].includes(name)) ?? {};
+      return { processes, pids, usualAccount: user && SYSTEM_FOLDER.test(file) ? `${user}:${group}` : undefined };
+    }
+    const { init, name, state, user, group, canReload, pidFile, process, pid } = first;
+    const [sudo = ''] = toRootCommands(this.#scripts.transport, ['']);
+    const started = others.filter((each) => each.state === 'running' || each.state === 'failing');
+    const test = await this.#findTest(first.next ?? process, daemon);
+    return {
+      processes,
+      // The user may run the program by hand while its service is stopped.
+      pids: pid > 0 ? [process?.pid ?? pid] : pids,
+      service: {
+        init,
+        name,
+        state,
+        user,
+        group,
+        canReload,
+        pidFile,
+        sudo,
+        test,
+        others: started.map((each) => each.name),
+      },
+    };
+  }
+
+  /** @returns those of the paths that lead to the file */
+  async #listUsed(file: string, { includes = '' }: ClientDaemon, given: readonly string[]): Promise<Set<string>> {
+    const paths = unique(given).filter((path) => cleanLine(path) === path);
+    if (paths.length === 0) return new Set();
+    const records = await this.#run(USES_SCRIPT, [file, includes], `${paths.join('\n')}\n`);
+    return new Set(records.flatMap(({ key, fields }) => (key === 'uses' ? (paths[Number(fields[0])] ?? []) : [])));
+  }
+
+  /** The test runs with the service's rights: root must not run a program, or load a module, that another account chose. */
+  async #findTest(start: Start | undefined, daemon: ClientDaemon): Promise<string | undefined> {
+    if (start?.user === undefined || start.root !== '' || daemon.formatTest === undefined) return undefined;
+    const words = daemon.formatTest(start.command);
+    const [tool = ''] = words;
+    if (tool !== start.command.executable && !(await this.#isInstalled(tool))) return undefined;
+    const { user, folder = '/' } = start;
+    const script = folder === '/' ? quoteAll(words) : `cd ${quote(folder)} && ${quoteAll(words)}`;
+    let test = script;
+    if (user !== 'root') test = quoteAll(['su', '-s', '/bin/sh', '-c', script, '--', user]);
+    else if (folder !== '/') test = quoteAll(['sh', '-c', script]);
+    return cleanLine(test) === test ? test : undefined;
+  }
+
+  async #isInstalled(tool: string): Promise<boolean> {
+    const { code } = await this.#scripts.transport.exec('command -v "$1"', { args: [tool] });
+    return code === 0;
+  }
+
+  #run(script: string, args: readonly string[], input = ''): Promise<FactRecord[]> {
+    return this.#scripts.run(BOOT, { args: [...args], input: scriptThenInput(script, Buffer.from(input)) });
+  }
+}
+
+const onHost = (path: string): string => `:${path}`;
+
+/** In the form that client-uses.sh takes. */
+function listConfigs({ command, folder, root }: Start, daemon: ClientDaemon): string[] {
+  return daemon.listConfigs(command).flatMap((path) => {
+    if (folder === undefined && !path.startsWith('/')) return [];
+    return `${root}:${posix.resolve(folder ?? '/', path)}`;
+  });
+}
+
+interface FileTests {
+  loads(start: Start): boolean;
+  isAmong(paths: readonly string[]): boolean;
+}
+
+/** @param usual the name of the program's usual service */
+function usesFile(candidate: Candidate, usual: string, { loads, isAmong }: FileTests): boolean {
+  const { name, state, pid, next, process, ownFiles, named } = candidate;
+  if (state === 'running' && pid === 0) return false;
+  const starts = [next, process].filter((start) => start !== undefined);
+  // If the running process and the next start have different files, a restart would switch from one to the other.
+  if (starts.length > 0) return isAmong(ownFiles) || starts.every(loads);
+  // Only the name shows that the init script of a program without a process runs that program.
+  const isOfProgram = name === usual || name.startsWith(`${usual}.`);
+  return candidate.init === 'openrc' && pid === 0 && isOfProgram && isAmong([...ownFiles, ...named]);
+}
+
+/** A manifest or a script passes its settings as arguments, so the process does not name the file itself. */
+function hasSameFiles({ command }: Process, config: ClientConfig): boolean {
+  const values = command.args.map((word) => word.replace(/^-[\w.-]+=/, ''));
+  const files = FILE_ROLES.flatMap((role) => config[role]?.value ?? []);
+  return files.length > 0 && files.every((path) => values.includes(path));
+}

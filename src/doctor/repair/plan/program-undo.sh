@@ -1,0 +1,37 @@
+## Undoes the repair of a client, unless its previous files no longer pass the program's configuration test: the owner may have deleted
+## one that they name, or made another site use a new one. Arguments: the test; the file that exists if it passed before the repair;
+## what to say if the undo is taken back; and the undo scripts of host-record.ts, latest first.
+config_test=$1 mark=$2 refusal=$3
+shift 3
+run_scripts() { for script; do sh "$script" || return; done; }
+if [ ! -e "$mark" ] || ! sh -c "$config_test" >/dev/null 2>&1; then run_scripts "$@"; exit; fi
+
+## An undo script removes its checksums and renames itself.
+oldest_first=
+for script; do
+  oldest_first="$script $oldest_first"
+  mkdir -p "$script.redo" && cp -p "$script" "$script.redo/" || exit
+  cp -p "$script.sum" "$script.modes" "$script.redo/" 2>/dev/null
+done
+remove_drafts() { for script; do rm -r "$script.redo"; done; }
+run_scripts "$@" || exit
+if sh -c "$config_test"; then remove_drafts "$@"; exit; fi
+
+## The undo has kept the repair's files beside its own copies. The same script writes them back, and so does that with the same rights.
+for script in $oldest_first; do
+  folder=${script%/*} redo=$script.redo
+  for copy in "$folder"/[0-9]*; do
+    source=$copy
+    [ ! -e "$copy.undone" ] || source=$copy.undone
+    cp -p "$source" "$redo/${copy##*/}" || exit
+  done
+  sed -e 's/^test x$1 = xkeep || test ! -e \(.*\) || mv \1 \(.*\)/test ! -e \2 || mv \2 \1/' -e t \
+    -e '/^chown /d' -e "s|$folder/|$redo/|g" "$script.done" >"$redo/redo.sh" && sh "$redo/redo.sh" || exit
+  mv "$redo/${script##*/}"* "$folder/" && rm "$script.done" || exit
+  [ ! -e "$script.modes" ] || while read -r access path; do
+    chown "${access%:*}" "$path" && chmod "${access##*:}" "$path"
+  done <"$script.modes"
+done
+remove_drafts "$@"
+printf '%s\n' "$refusal"
+exit 1
