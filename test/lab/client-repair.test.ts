@@ -75,7 +75,7 @@ describe.skipIf((await findKubernetes()) === undefined)('the repair of a client'
     await agree();
     await screen.shows(/Enter: same as/);
     await screen.press('Enter');
-    await screen.shows(/Restart Patroni as the last step/, 60_000);
+    await screen.shows(/Restart Patroni \(patroni\.service\) as the last step/, 60_000);
     await agree();
     await screen.shows(/Press y to apply/, 60_000);
     await agree();

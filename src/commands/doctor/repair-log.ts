@@ -81,7 +81,9 @@ export class RepairLog {
         ...(isOfProgram ? undo.flatMap((each) => each.scripts) : []),
         ...(record.program?.scripts ?? []),
       ];
-      record.program = { title, ssh: this.#clientLogin, scripts, restart };
+      const { name, test } = evidence.failing?.test.service ?? {};
+      const service = name === undefined ? undefined : { name, test };
+      record.program = { title, ssh: this.#clientLogin, scripts, restart, service };
     }
     for (const each of isOfProgram ? [] : undo) {
       const stage = { ...each, id: `${stamp} ${each.id}`, login: findMember(evidence, each.host)?.host ?? '' };

@@ -10,6 +10,7 @@ import { EMPTY_EVIDENCE } from '../../doctor/diagnose-symptom.ts';
 import { nameCertificate } from '../../doctor/repair/plan/certificates.ts';
 import { NoStepsError } from '../../doctor/repair/plan/change.ts';
 import type { FailingClient } from '../../doctor/repair/plan/failing.ts';
+import { describeRestartQuestion } from '../../doctor/repair/plan/program-restart.ts';
 import { type HostConsent, listOpenConsents, planRepair, type Repair } from '../../doctor/repair/plan/repair.ts';
 import { toPlan } from '../../doctor/repair/plan/to-plan.ts';
 import { waitForEarlierTask } from '../../doctor/repair/run/host-task.ts';
@@ -300,13 +301,10 @@ class RepairSession {
   }
 
   /** @returns whether the user has just agreed */
-  async #askForRestart({ program }: Repair): Promise<boolean> {
-    if (program?.restart === undefined || this.#given.restart !== undefined) return false;
-    const { title } = program;
-    const restart = await this.#job.confirm?.(
-      [t`${title} loads the changes only when it starts.`],
-      t`Restart ${title} as the last step?`,
-    );
+  async #askForRestart({ program, cluster }: Repair): Promise<boolean> {
+    const asked = describeRestartQuestion(program, cluster.evidence);
+    if (asked === undefined || this.#given.restart !== undefined) return false;
+    const restart = await this.#job.confirm?.([asked.fact], asked.question);
     this.#given = { ...this.#given, restart: restart === true };
     return restart === true;
   }

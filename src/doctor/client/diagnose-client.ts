@@ -8,7 +8,7 @@ import type { Cause } from '../causes/types.ts';
 import type { ClientSummary, Diagnosis, Finding, FixTrial } from '../types.ts';
 import { type ClientTest, FILE_ROLES } from './evidence.ts';
 import { formatProbeAddress, type Remedy, ROLE_NAMES } from './failure.ts';
-import { formatRestart } from './restart.ts';
+import { adviseRestart, formatRestart } from './restart.ts';
 import { CHECKS, type FailureGroup, groupFailures, listOutcomes, type Outcome } from './run-checks.ts';
 import type { Trial } from './trial.ts';
 import type { ClientChange, ClientConfig } from './types.ts';
@@ -52,17 +52,19 @@ function createFinding(group: FailureGroup, causes: readonly Cause[], trial: Tri
   const { test, failure } = first;
   const { setting, isOnServer } = failure;
   const fix: Remedy = trial?.isHelpful === false ? withdrawEdits(failure.fix, trial.next) : failure.fix;
-  const { host, service, config } = test;
+  const { host, config } = test;
   const file = setting?.file ?? test.file;
   const tried = trial?.isHelpful ? trial.edits : [];
   const hasSeveralFiles = file !== test.file || tried.some((edit) => edit.file !== undefined);
   const edits = hasSeveralFiles ? tried.map((edit) => ({ ...edit, file: edit.file ?? test.file })) : tried;
   const isChanged = !isOnServer && (fix.change ?? fix.edits ?? fix.commands) !== undefined;
   const needsRestart = isChanged && config.program.reload === 'restart';
+  const edited = edits.map((edit) => edit.file);
+  const restart = needsRestart ? formatRestart(test, edited) : undefined;
   const words = [
     fix.words,
     ...(edits.length === 0 && fix.change ? [describeChange(fix.change)] : []),
-    ...(needsRestart && !service ? [t`Then restart ${config.program.name}.`] : []),
+    ...(needsRestart && restart === undefined ? [adviseRestart(test)] : []),
   ].join(' ');
   const source = {
     ...(host && { host }),
@@ -83,13 +85,7 @@ function createFinding(group: FailureGroup, causes: readonly Cause[], trial: Tri
         words: [cleanLine(words)],
         commands: (fix.commands ?? []).map(cleanLine),
         ...(trial?.isHelpful && { edits, trial: summarizeTrial(trial, config.program) }),
-        ...(needsRestart &&
-          service && {
-            restart: formatRestart(
-              test,
-              edits.map((edit) => edit.file),
-            ),
-          }),
+        ...(restart && { restart }),
       },
     },
   ];

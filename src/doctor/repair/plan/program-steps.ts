@@ -13,20 +13,19 @@ import { assemble, type Prepared } from './file-steps.ts';
 import { HostRecord, requireState } from './host-record.ts';
 import { getServiceUser } from './ownership.ts';
 import type { ProgramChange } from './program.ts';
+import { listProgramRestart, withConfigTest } from './program-restart.ts';
 import { asAccount, asRoot, inFolder, toWord } from './shell.ts';
 import { type FileUndo, type Operation, type Step, withFallback } from './task.ts';
 
 export function listProgramSteps(change: ProgramChange, files: readonly Prepared[], cluster: Cluster): Step[] {
-  const { member, summary, restart, title } = change;
+  const { member, summary } = change;
   const host = member.name;
   const steps: Step[] = [];
   if (summary.length > 0) {
     const install = host === CLIENT ? installHere(change, files, cluster) : installOnHost(change, files, cluster);
     steps.push({ ...install, host, text: summary.map(({ text }) => text).join(' '), isOfProgram: true });
   }
-  if (restart !== undefined && cluster.evidence.failing?.mayRestart)
-    steps.push({ host, text: t`Restart ${title}.`, tasks: [{ host, commands: [restart] }], isOfProgram: true });
-  return steps;
+  return [...steps, ...listProgramRestart(change, steps[0]?.undo ?? [], cluster.evidence)];
 }
 
 type Installing = Pick<Step, 'tasks' | 'undo' | 'files'>;
@@ -68,7 +67,8 @@ function installOnHost(change: ProgramChange, files: readonly Prepared[], cluste
     .map((each) => asRoot(member, each));
   task.commands.push(...(conditions.length > 0 ? [requireState(conditions)] : []), ...before);
   const rewrites = edited.flatMap((rounds) => rewrite(rounds, change, cluster));
-  const changes = [...installs, ...moves, ...commands.map(root), ...rewrites, ...after];
+  const writes = [...installs, ...moves, ...commands.map(root), ...rewrites];
+  const changes = [...withConfigTest(writes, undo, cluster.evidence), ...after];
   const report = { host, commands: [`echo ${toWord(t`The previous files of ${host} were put back.`)}`] };
   return { tasks: [task, ...withFallback([{ host, commands: changes }], [putBack, report])], undo: [undo] };
 }

@@ -5,12 +5,12 @@ import { unique } from '../../../base/unique.ts';
 import { FILE_ROLES } from '../../client/evidence.ts';
 import type { ClientFix, FileEdits } from '../../client/fixes.ts';
 import type { Identity } from '../../client/identity.ts';
-import { formatRestart } from '../../client/restart.ts';
 import type { MemberEvidence } from '../../evidence.ts';
 import { createChange, type MemberChange } from './change.ts';
 import { type FailingClient, getWriter } from './failing.ts';
 import { type NewKey, provideCa, providePair } from './program-files.ts';
 import { describeAccess, describeConsent, findGainedIdentity } from './program-identity.ts';
+import { planRestart } from './program-restart.ts';
 import type { Context } from './requirements.ts';
 
 export interface ProgramChange extends MemberChange {
@@ -51,7 +51,7 @@ export function planProgram(context: Context): ProgramChange | undefined {
   const { failing } = context.evidence;
   if (failing === undefined) return undefined;
   const { config } = failing.test;
-  const { id, name, reload } = config.program;
+  const { reload } = config.program;
   const change = startChange(failing);
   for (const fix of failing.fixes) {
     const rest = planFiles(change, fix, context);
@@ -67,17 +67,7 @@ export function planProgram(context: Context): ProgramChange | undefined {
   const identity = change.identities.at(-1);
   if (identity !== undefined) change.losses.push(describeAccess(change.title, identity));
   if (change.summary.length === 0 && !failing.isStale) return change;
-  if (reload === 'restart' && !change.leavesEdits)
-    change.restart = formatRestart(
-      failing.test,
-      change.edits.map(({ path }) => path),
-    );
-  if (change.restart !== undefined && failing.mayRestart)
-    change.losses.push({
-      id: 'client-restarts',
-      what: t`${name} is unavailable while it restarts.`,
-      why: id === 'patroni' ? t`Its PostgreSQL restarts with it.` : '',
-    });
+  planRestart(change, failing);
   if (reload === 'automatic' && change.edits.length > 0)
     change.losses.push({
       id: 'client-restarts',

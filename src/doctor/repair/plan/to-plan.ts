@@ -15,6 +15,7 @@ import type { Cluster, Issuance } from './change.ts';
 import type { RepairEvidence } from './failing.ts';
 import { locateBackups } from './host-record.ts';
 import { countDays } from './identity.ts';
+import { describeLoading } from './program-restart.ts';
 import type { Repair } from './repair.ts';
 import { type HostLoss, listEntries, listStarts } from './summary.ts';
 
@@ -131,7 +132,7 @@ function describeIssuance({ subject, signer, usages, days, previous }: Issuance,
   return t`${name}; issuer ${labelCa(evidence, signer)}; ${marked}; expires ${end}`;
 }
 
-function listNotes({ cluster, changes, steps }: Repair): PreflightFinding[] {
+function listNotes({ cluster, changes, steps, program }: Repair): PreflightFinding[] {
   const { started, restarted } = listStarts(changes, steps);
   const affected = [...started, ...restarted];
   const idle = cluster.evidence.members
@@ -139,6 +140,7 @@ function listNotes({ cluster, changes, steps }: Repair): PreflightFinding[] {
     .filter(({ name, process }) => process === undefined && !started.includes(name));
   const texts: Record<string, string | false> = {
     'no-restart': affected.length === 0 && t`No member is restarted.`,
+    'client-loading': describeLoading(program, cluster.evidence),
     'no-snapshot':
       affected.length > 0 &&
       steps.every(({ snapshot }) => !snapshot) &&
