@@ -4,17 +4,14 @@ import { t } from '../../base/language.ts';
 import type { RuleMatch } from '../causes/types.ts';
 import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import { recognizeClient } from '../log/client-program.ts';
+import { findProgram, recognizeClient } from '../log/client-program.ts';
 import { readTypedCommands } from '../log/typed-command.ts';
 
 export const CERTIFICATE_REQUIRED = /remote error: tls: certificate required/;
 export const NONE_PROVIDED = /tls: client didn't provide a certificate/;
 
-/** Java, GnuTLS and Go's default send a certificate only if it is from a CA that the server asks for. */
-export const WITHHOLDING: readonly (string | undefined)[] = ['coredns', 'jetcd', 'wget'];
-
 export const mayWithholdCertificate = (lines: readonly LogLine[]): boolean =>
-  WITHHOLDING.includes(recognizeClient(lines)?.id);
+  findProgram(recognizeClient(lines))?.limits.withholdsCertificate === true;
 
 export const ANSWER =
   /\betcdserver: \w|"(?:GET|POST|PUT|DELETE) \/\S{1,400} HTTP\/1\.[01]" [24]\d\d\b|^\{"(?:etcdserver|health|header|action|errorCode)":/;

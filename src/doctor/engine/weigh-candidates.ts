@@ -5,6 +5,7 @@ import type { CauseId } from '../causes/ids.ts';
 import type { Cause, Family, Remedy, RuleMatch } from '../causes/types.ts';
 import { ANSWER } from '../checks/client-tls.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
+import { findProgram } from '../log/client-program.ts';
 import { hasCa, hasCertificate, readTypedCommands } from '../log/typed-command.ts';
 import { isReachableAt, memoize, parseUrl, splitList, type UrlParts } from '../queries.ts';
 import { findCause } from './finding.ts';
@@ -112,13 +113,10 @@ function showFailed({ id, lines = [] }: Pick<RuleMatch, 'id' | 'lines'>): Shown 
   };
 }
 
-/** These are run by hand, so the text may show their options. */
-const TOOLS: readonly string[] = ['etcdctl', 'curl', 'wget'];
-
 function showCommands({ lines, program }: Evidence): Shown {
   const { isReachedWithCa, lacksCertificate } = readTypedCommands(lines);
   const isGiven = hasCertificate(lines);
-  const isTool = TOOLS.includes(program?.id ?? '');
+  const isTool = findProgram(program)?.isTool === true;
   const ca = isReachedWithCa || !isTool ? undefined : hasCa(lines);
   return {
     ...((isGiven || lacksCertificate) && {
@@ -209,7 +207,7 @@ export function weighCandidate(
 /** What a client's configuration shows without an error: likely where it contradicts itself, possible where it lacks a file. */
 export function weighSettings(evidence: Evidence, causes: readonly Cause[]): RuleMatch[] {
   const { clientSettings, program, lines } = evidence;
-  if (clientSettings === undefined || TOOLS.includes(program?.id ?? '') || lines.some(({ raw }) => ANSWER.test(raw)))
+  if (clientSettings === undefined || findProgram(program)?.isTool || lines.some(({ raw }) => ANSWER.test(raw)))
     return [];
   const found = Object.keys(LACKS)
     .flatMap((id) => findCause(causes, id) ?? [])

@@ -1,5 +1,5 @@
 import { t } from '../../../base/language.ts';
-import { CERTIFICATE_REQUIRED, NONE_PROVIDED, WITHHOLDING } from '../../checks/client-tls.ts';
+import { CERTIFICATE_REQUIRED, NONE_PROVIDED } from '../../checks/client-tls.ts';
 import { chainIsVerified, refusingMemberIsHealthy } from '../../checks/contradictions.ts';
 import { checkHandshakes, isShownByHandshakes } from '../../checks/handshake-causes.ts';
 import { hasAutoTls } from '../../checks/handshakes.ts';
@@ -15,6 +15,7 @@ import {
 } from '../../checks/printed-certificates.ts';
 import { detectOutdatedCa, findRefusedDials, isRefusedByCa } from '../../checks/trust.ts';
 import { quoteLine } from '../../engine/patterns.ts';
+import { findProgram } from '../../log/client-program.ts';
 import {
   CLIENT,
   findMemberAt,
@@ -30,7 +31,7 @@ import type { Cause, Check } from '../types.ts';
 import { isRefusedByMember, UNKNOWN_AUTHORITY } from './shared.ts';
 
 const detectWithheldCertificate: Check = ({ lines, program, clientSettings }) => {
-  if (clientSettings?.certificate === undefined || !WITHHOLDING.includes(program?.id)) return [];
+  if (clientSettings?.certificate === undefined || !findProgram(program)?.limits.withholdsCertificate) return [];
   const refused = lines.filter(
     ({ error, port }) => port !== 'peer' && (CERTIFICATE_REQUIRED.test(error) || NONE_PROVIDED.test(error)),
   );

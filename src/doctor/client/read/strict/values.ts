@@ -78,8 +78,7 @@ function checkMounts({ source, section, rules }: ConnectionSettings, config: Cli
     return { path, field: findField(section, rules.settings[role]), isOnHost: source.findRole?.(path) !== undefined };
   });
   const onHost = outside.filter(({ isOnHost }) => isOnHost);
-  // The image of kube-apiserver has no certificates.
-  const first = onHost[0] ?? (config.program.id === 'kube-apiserver' ? outside[0] : undefined);
+  const first = onHost[0] ?? (config.program.hasBareImage ? outside[0] : undefined);
   if (first?.field === undefined) return [];
   const splices =
     onHost.length > 0 ? container.mount(unique(onHost.map(({ path }) => posix.dirname(path)))) : undefined;
