@@ -41,7 +41,8 @@ async function find(id: string, file: string, ...records: string[]) {
     const { code, stdout } = await loopback('db1').exec(script, options);
     return { code, stdout: stdout.toString() };
   });
-  const config = { program: CLIENTS.find(({ program }) => program.id === id)?.program } as ClientConfig;
+  const program = CLIENTS.find((each) => each.program.id === id)?.program;
+  const config = { program, certificate: { value: '/pki/client.crt' } } as ClientConfig;
   const use = await new HostScripts(transport, new AbortController().signal).findUse(config, file);
   return { ...use, restart: formatRestart({ config, file, service: use.service }) };
 }
@@ -152,5 +153,11 @@ describe('the processes that count', () => {
   it('are those that name the file, if no unit does', async () => {
     const processes = [running(PATRONI), running(`/usr/bin/patroni ${OTHER}`, { pid: 200 })];
     expect(await find('patroni', OTHER, ...processes)).toMatchObject({ pids: [200], restart: undefined });
+  });
+
+  it('are those that have a manifest’s files as arguments', async () => {
+    const own = running('kube-apiserver --etcd-certfile=/pki/client.crt');
+    const other = running('kube-apiserver --etcd-certfile=/pki/other.crt', { pid: 200 });
+    expect((await find('kube-apiserver', put('manifest.yaml'), own, other)).pids).toEqual([100]);
   });
 });
