@@ -7,7 +7,7 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import type { ClientTest } from '../../doctor/client/evidence.ts';
 import { buildIdentityQuestion, describeRights, type IdentityQuestion } from '../../doctor/client/identity.ts';
-import { formatRestart } from '../../doctor/client/restart.ts';
+import { adviseRestart, formatRestart } from '../../doctor/client/restart.ts';
 import { listFailures } from '../../doctor/client/run-checks.ts';
 import type { ClientChange } from '../../doctor/client/types.ts';
 import { reportFileChange } from '../../doctor/report/render-fix.ts';
@@ -145,7 +145,7 @@ function describeChange(test: ClientTest, { ca, cert, key }: ClientFiles, isCaOn
   };
   const isDone = Object.keys(change).length === 0;
   const edits = isDone ? [] : config.edit(change);
-  const { name, reload } = config.program;
+  const { reload } = config.program;
   const place = cleanLine([host, file].filter((each) => each !== undefined).join(':'));
   const restart = reload === 'restart' ? formatRestart(test) : undefined;
   const step = file === undefined ? t`Now update the client’s settings:` : t`Now update ${place}:`;
@@ -154,7 +154,7 @@ function describeChange(test: ClientTest, { ca, cert, key }: ClientFiles, isCaOn
     text(isDone ? t`The client’s settings already point to them.` : step),
     ...(isDone || edits.length > 0 ? [] : Object.values(wanted).map((path) => text(path))),
     ...reportFileChange({ words: [], commands: [], edits, ...(restart && { restart }) }),
-    ...(reload === 'restart' && restart === undefined ? [text(t`Then restart ${name}.`)] : []),
+    ...(reload === 'restart' && restart === undefined ? [text(adviseRestart(test))] : []),
   ];
   return { change, sections };
 }
