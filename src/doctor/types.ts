@@ -60,6 +60,8 @@ export interface SelectedFix extends Instructions {
   /** Changes to the file in the finding's `source`, made after the commands have run. */
   edits?: Edit[];
   trial?: FixTrial;
+  /** What else the edits affect, or what they lack. `--fix` does not make them then. `words` has these sentences too. */
+  warnings?: string[];
   /** The whole fix in order. `words` sums it up, and `commands` lists its commands. */
   steps?: FixStep[];
   /** Files that `--fix` could repair, but only if the user agrees: they may not be this cluster's alone. */

@@ -59,11 +59,13 @@ function createFinding(group: FailureGroup, causes: readonly Cause[], trial: Tri
   const edits = hasSeveralFiles ? tried.map((edit) => ({ ...edit, file: edit.file ?? test.file })) : tried;
   const isChanged = !isOnServer && (fix.change ?? fix.edits ?? fix.commands) !== undefined;
   const needsRestart = isChanged && config.program.reload === 'restart';
+  const warnings = trial?.isHelpful ? (trial.warnings ?? []) : [];
   const edited = edits.map((edit) => edit.file);
   const restart = needsRestart ? formatRestart(test, edited) : undefined;
   const words = [
     fix.words,
     ...(edits.length === 0 && fix.change ? [describeChange(fix.change)] : []),
+    ...warnings,
     ...(needsRestart && restart === undefined ? [adviseRestart(test)] : []),
   ].join(' ');
   const source = {
@@ -84,6 +86,7 @@ function createFinding(group: FailureGroup, causes: readonly Cause[], trial: Tri
       fix: {
         words: [cleanLine(words)],
         commands: (fix.commands ?? []).map(cleanLine),
+        ...(warnings.length > 0 && { warnings }),
         ...(trial?.isHelpful && { edits, trial: summarizeTrial(trial, config.program) }),
         ...(restart && { restart }),
       },

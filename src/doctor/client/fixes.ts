@@ -21,6 +21,8 @@ export interface ClientFix {
   words: string;
   change: ClientChange;
   files: FileEdits[];
+  /** Why the edits in `files` are left to the user. */
+  warnings?: string[];
   /** For the client's host. They create the files in `change`, or give access to `opened`. */
   commands: string[];
   opened: string[];

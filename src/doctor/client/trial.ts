@@ -2,9 +2,10 @@
 import type { Edit, FixTrial } from '../types.ts';
 import { CHECKS, type FailureGroup, isConnected, type Outcome } from './run-checks.ts';
 
-export type Trial =
+export type Trial = { warnings?: string[] } & (
   | ({ isHelpful: true; edits: Edit[] } & FixTrial)
-  | { isHelpful: false; next?: string | undefined; isCertificateRefused?: boolean };
+  | { isHelpful: false; next?: string | undefined; isCertificateRefused?: boolean }
+);
 
 /** These checks stop at the first of several settings, so another failure in them is progress. */
 const STEPWISE = ['settings', 'files', 'roles'];

@@ -143,6 +143,17 @@ export interface ClientFault {
  */
 export type Doubt = 'access' | 'additions' | 'everything';
 
+/** A connection, command or container whose settings some edits change. */
+export interface Affected {
+  id: string;
+  /** It is the connection that was asked. */
+  isOwn: boolean;
+  /** For a list: "wiki (line 12)". */
+  name?: string;
+  /** In place of a name, for what the doctor cannot see. */
+  warning?: string;
+}
+
 export interface ClientConfig {
   program: ClientProgram;
   /** Empty only if `faults` or `unchecked` says why. */
@@ -185,4 +196,11 @@ export interface ClientConfig {
    * @returns [] if the program has no setting for it
    */
   edit(change: ClientChange): Edit[];
+  /** What these edits change, in all files that were read. */
+  listAffected(edits: readonly Edit[]): Affected[];
+  /** The paths that the user has to mount in its container for this change, because `edit` cannot. */
+  listMissingMounts(change: ClientChange): string[];
 }
+
+/** What the readers find, before the ways to change it are added. */
+export type ReadSettings = Omit<ClientConfig, 'edit' | 'listAffected' | 'listMissingMounts'>;

@@ -4,7 +4,8 @@ import { posix } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { readClientConfigs } from '../client/read/index.ts';
-import type { ClientChange, ClientConfig, ClientSetting } from '../client/types.ts';
+import type { ClientConfig, ClientSetting } from '../client/types.ts';
+import { listWarnings } from '../client/warnings.ts';
 import type { Evidence } from '../evidence.ts';
 import type { Edit, Finding } from '../types.ts';
 
@@ -48,9 +49,6 @@ function correct(id: string, config: ClientConfig): Correction | undefined {
     const words = t`Put the setting where ${program.name} reads it.`;
     return ignored[0] && { words, setting: ignored[0].setting, edits: ignored.flatMap(({ edits }) => edits) };
   };
-  // The program already reads a file from that folder, so it needs no new mount.
-  const add = (change: ClientChange): Edit[] =>
-    config.edit(change).filter(({ text }) => !(ca ?? certificate) || /etcd-(?:ca|client|client-key)\.pem/.test(text));
   const ofPeers = endpoints.filter(({ url }) => url.endsWith(':2380'));
   if (id === 'client-dials-peer-port')
     return {
@@ -70,14 +68,14 @@ function correct(id: string, config: ClientConfig): Correction | undefined {
     return (
       restore('ca') ?? {
         words: t`Copy etcd’s CA certificate to ${beside('etcd-ca.pem')}.`,
-        edits: add({ ca: beside('etcd-ca.pem') }),
+        edits: config.edit({ ca: beside('etcd-ca.pem') }),
       }
     );
   if (id === 'client-without-certificate' && certificate === undefined)
     return (
       restore('certificate', 'key') ?? {
         words: t`Give ${program.name} a client certificate and key from a CA that etcd trusts.`,
-        edits: add({ certificate: beside('etcd-client.pem'), key: beside('etcd-client-key.pem') }),
+        edits: config.edit({ certificate: beside('etcd-client.pem'), key: beside('etcd-client-key.pem') }),
       }
     );
   return undefined;
@@ -88,11 +86,12 @@ export function fitToConfig(finding: Finding, config: ClientConfig): Finding {
   const { words = '', edits = [], setting } = correct(finding.id, config) ?? {};
   if (edits.length === 0) return finding;
   const { name, reload } = config.program;
+  const restart = reload === 'restart' ? [t`Then restart ${name}.`] : [];
   return {
     ...finding,
     source: setting === undefined ? {} : { line: setting.line, text: cleanLine(setting.text) },
     fix: {
-      words: [cleanLine(reload === 'restart' ? `${words} ${t`Then restart ${name}.`}` : words)],
+      words: [cleanLine([words, ...listWarnings([config], edits), ...restart].join(' '))],
       commands: [],
       edits,
     },

@@ -67,6 +67,10 @@ const readCaFile =
   (source) =>
     format(source).map((section) => ({
       ...section,
+      shared: {
+        fields: section.fields.filter(({ key }) => key === APISIX_CA),
+        warning: t`APISIX’s plugins use this CA file too. Add the CAs that they need to it.`,
+      },
       fields: section.fields.map((field) => {
         const [value] = field.values;
         if (field.key !== APISIX_CA || value === undefined) return field;

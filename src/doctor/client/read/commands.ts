@@ -44,7 +44,7 @@ interface Program {
 }
 
 /** Commands that name a program without running it. */
-const MENTION = /^(?:echo|printf|which|type|hash|test|command -v|\[\[?) /;
+export const MENTION = /^(?:echo|printf|which|type|hash|test|command -v|\[\[?) /;
 
 function toSection(source: Source, command: ShellCommand, program: Program): Section | undefined {
   const index = command.words.findLastIndex(({ text }) => program.word.test(text));

@@ -2,9 +2,9 @@
 
 import { t } from '../../../base/language.ts';
 import { FILE_ROLES } from '../evidence.ts';
-import type { ClientConfig, ClientFile, ClientProgram, ClientSetting } from '../types.ts';
+import type { ClientConfig, ClientFile, ClientProgram, ClientSetting, ReadSettings } from '../types.ts';
 import { type ConfiguredAddress, changeAddresses, formatAddress, listAddresses } from './addresses.ts';
-import { type ConnectionSettings, chooseKey, join, planChange, setValues } from './edit.ts';
+import { type ConnectionSettings, chooseKey, join, setValues } from './edit.ts';
 import { followMounts, getFolder, joinPath } from './files.ts';
 import { reportNotes, unseen } from './notes.ts';
 import { guessRole } from './roles.ts';
@@ -192,7 +192,7 @@ const SERVICE_NAME = /^(?!localhost$)[\w-]+$|\.svc(?:\.|$)|\.docker\.internal$/;
 const LOOPBACK = /^(?:localhost$|127\.|\[::1\])/;
 
 export interface Candidate {
-  config: ClientConfig;
+  config: ReadSettings;
   connection: ConnectionSettings;
   /** False if neither port nor name points to etcd. */
   isEtcd: boolean;
@@ -239,7 +239,7 @@ export function readConnection(source: Source, program: ClientProgram, row: Rule
     ({ address }) => !section.obstacle && !(isIsolated && SERVICE_NAME.test(address.host)),
   );
   const { user, folder, container } = section;
-  const config: ClientConfig = {
+  const config: ReadSettings = {
     program,
     endpoints: [...new Map(reachable.map(({ endpoint }) => [endpoint.url, endpoint])).values()],
     api: rules.api,
@@ -255,7 +255,6 @@ export function readConnection(source: Source, program: ClientProgram, row: Rule
     ...(folder?.startsWith('/') && !container && !UNRESOLVED.test(folder) && { workingFolder: folder }),
     ignored: listIgnored(connection),
     assumptions: [...(section.assumptions ?? []), ...assumptions],
-    edit: (change) => toEdits(source, planChange(connection, change) ?? []),
   };
   const internal = targets
     .filter(({ address: { host } }) => isIsolated && (SERVICE_NAME.test(host) || LOOPBACK.test(host)))

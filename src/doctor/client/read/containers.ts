@@ -54,8 +54,12 @@ function readPodContainer(source: Source, spec: YamlNode, node: YamlNode): Manif
       host: host && [host, getText(each, 'subPath')].filter(Boolean).join('/'),
     };
   });
-  const mount = (folders: string[]) => {
-    const named = folders.map((path, index) => ({ name: `etcd-client-${volumes.size + index + 1}`, path }));
+  const mount = (paths: string[]) => {
+    // The pods of a template may run on hosts that do not have the files.
+    if (/^kind: *["']?(?:Deployment|\w+Set|\w*Job)\b/m.test(source.text)) return undefined;
+    const numbers = [...volumes.keys()].map((name) => Number(/^etcd-client-(\d{1,9})$/.exec(name ?? '')?.[1] ?? 0));
+    const first = Math.max(volumes.size, ...numbers) + 1;
+    const named = paths.map((path, index) => ({ name: `etcd-client-${first + index}`, path }));
     const inside = addYaml(source, node, {
       volumeMounts: named.map(({ name, path }) => ({ name, mountPath: path, readOnly: true })),
     });
@@ -126,7 +130,7 @@ function readService(source: Source, root: YamlNode, node: YamlNode): ManifestCo
     .flatMap((file) => listItems(readYaml(file).roots[0], 'services'))
     .find(({ key }) => key === node.key);
   if (override) notes.push(unseen(override.start, t`The doctor does not merge this file.`));
-  const mount = (folders: string[]) => addYaml(source, node, { volumes: folders.map((path) => `${path}:${path}:ro`) });
+  const mount = (paths: string[]) => addYaml(source, node, { volumes: paths.map((path) => `${path}:${path}:ro`) });
   return {
     node,
     notes,
@@ -214,7 +218,7 @@ export function readContainerCommand(source: Source, command: Launch & { words: 
     container: {
       mounts,
       ...(hasAllMounts && {
-        mount: (folders) => append(run, folders.map((path) => ` -v ${quote(`${path}:${path}:ro`)}`).join('')),
+        mount: (paths) => append(run, paths.map((path) => ` -v ${quote(`${path}:${path}:ro`)}`).join('')),
       }),
       hasOwnNetwork: isNew && findText({ fields }, ['--network', '--net']) !== 'host',
       folder: findText({ fields }, ['-w', '--workdir']),

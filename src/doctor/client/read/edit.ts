@@ -45,6 +45,7 @@ type Values = [role: keyof Rules['settings'], value: string][];
 export function setValues(
   { source, section, rules }: Pick<ConnectionSettings, 'source' | 'section' | 'rules'>,
   values: Values,
+  isNarrow = false,
 ): Splice[] | undefined {
   const splices: Splice[] = [];
   const [added, rewritten]: [SettingPair[], SettingPair[]] = [[], []];
@@ -58,13 +59,15 @@ export function setValues(
     if (!field && section.style === 'key' && findField(section, rules.settings[`${role as ClientFileRole}Data`]))
       return undefined;
     if (key !== undefined && section.rewrite?.keys.includes(key)) rewritten.push([key, text]);
+    else if (isNarrow && field?.isInherited) added.push([field.key, text]);
     else if (field && value && !isInline(value.text)) splices.push(replaceValue(source, field, value, text));
     else if (key !== undefined && field === undefined) added.push([key, text]);
     else return undefined;
   }
+  const add = (isNarrow && section.override) || section.add;
   return join([
     splices,
-    added.length > 0 ? section.add(added) : [],
+    added.length > 0 ? add(added) : [],
     rewritten.length > 0 ? section.rewrite?.write(rewritten) : [],
   ]);
 }
@@ -72,14 +75,10 @@ export function setValues(
 export const join = (parts: (Splice[] | undefined)[]): Splice[] | undefined =>
   parts.includes(undefined) ? undefined : parts.flatMap((part) => part ?? []);
 
-/** The paths as the program sees them, and the mounts that its container needs for them. */
-function placeFiles(
-  { section, rules, limits }: ConnectionSettings,
-  change: ClientChange,
-): { values: Values; mounts: Splice[] } | undefined {
+/** The paths as the program sees them. */
+function placeFiles({ section, rules, limits }: ConnectionSettings, change: ClientChange): Values {
   const { container } = section;
   const values: Values = [];
-  const folders: string[] = [];
   for (const role of FILE_ROLES) {
     const path = change[role];
     if (path === undefined) continue;
@@ -87,20 +86,51 @@ function placeFiles(
     if (role === 'key' && limits.readsKeyBesideCertificate && [certificate, `${certificate}.key`].includes(path))
       continue;
     const inside = container && followMounts(container.mounts, path, 'host');
-    const isCurrent = section.fields.some(({ values }) => values[0]?.text === path);
-    if (inside === undefined && !isCurrent && path.startsWith('/')) folders.push(posix.dirname(path));
     values.push([role, inside ?? path]);
   }
-  const mounts = folders.length > 0 && container?.mount ? container.mount(unique(folders)) : [];
-  return mounts && { values, mounts };
+  return values;
 }
 
-/** @returns undefined if the program has no setting for a part of the change */
-export function planChange(connection: ConnectionSettings, change: ClientChange): Splice[] | undefined {
+/** It holds the files of one client. Any other folder may hold other secrets. */
+const CLIENT_FOLDER = /^\/etc\/etcd-clients\/[^/]+$/;
+
+/** The files of the change that its container cannot see yet, or their folder if that is the client's own. */
+export function listNewMounts({ source, section }: ConnectionSettings, change: ClientChange): string[] {
+  const { container, fields } = section;
+  if (container === undefined) return [];
+  // An excerpt may lack the mounts, but its program can read the folders that it names.
+  const showsAccess = (named: string, path: string) =>
+    named === path || (source.knownOnly && posix.dirname(named) === posix.dirname(path));
+  const paths = FILE_ROLES.flatMap((role) => change[role] ?? [])
+    .filter((path) => path.startsWith('/') && followMounts(container.mounts, path, 'host') === undefined)
+    .filter((path) => !fields.some(({ values }) => showsAccess(values[0]?.text ?? '', path)));
+  return unique(paths.map((path) => (CLIENT_FOLDER.test(posix.dirname(path)) ? posix.dirname(path) : path)));
+}
+
+/** @returns undefined if the user has to add the mounts */
+export function planMounts(connection: ConnectionSettings, change: ClientChange): Splice[] | undefined {
+  const { container } = connection.section;
+  const paths = listNewMounts(connection, change);
+  if (container === undefined || paths.length === 0) return [];
+  // A mount within another one hides its files, or keeps the container from starting.
+  const isWithin = (path: string, folder: string) => `${path}/`.startsWith(posix.join(folder, '/'));
+  const overlaps = container.mounts.some(({ inside }) =>
+    paths.some((path) => inside !== '' && (isWithin(path, inside) || isWithin(inside, path))),
+  );
+  return overlaps ? undefined : container.mount?.(paths);
+}
+
+/**
+ * @param isNarrow overrides inherited settings instead of changing them
+ * @returns undefined if the program has no setting for a part of the change
+ */
+export function planChange(
+  connection: ConnectionSettings,
+  change: ClientChange,
+  isNarrow = false,
+): Splice[] | undefined {
   const { source, section, rules, targets } = connection;
-  const files = placeFiles(connection, change);
-  if (files === undefined) return undefined;
-  const { values } = files;
+  const values = placeFiles(connection, change);
   const { scheme, serverName, endpoint: moved } = change;
   if (serverName !== undefined) values.push(['serverName', serverName]);
   const changes = new Map<ConfiguredAddress, AddressChange>();
@@ -130,5 +160,5 @@ export function planChange(connection: ConnectionSettings, change: ClientChange)
       values.unshift([rules.settings.hosts?.includes(first.field.key) ? 'hosts' : 'urls', text]);
     return [];
   });
-  return join([...addresses, setValues(connection, values), files.mounts]);
+  return join([...addresses, setValues(connection, values, isNarrow), planMounts(connection, change) ?? []]);
 }

@@ -1,14 +1,17 @@
 /** Reads a client's etcd settings from its configuration file, command line or source code. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
-import type { ClientConfig, ClientProgram } from '../types.ts';
+import type { Edit } from '../../types.ts';
+import type { ClientChange, ClientConfig, ClientProgram, ReadSettings } from '../types.ts';
+import { listAffected } from './affected.ts';
 import { CLIENTS, describeOtherClient } from './clients.ts';
 import { type Candidate, readConnection } from './connection.ts';
 import { listContainers } from './containers.ts';
-import { join, planChange } from './edit.ts';
-import { applyLaunch, listLaunchedFiles } from './launch.ts';
+import { join, listNewMounts, planChange, planMounts } from './edit.ts';
+import { listLaunchedFiles, listSections } from './launch.ts';
 import { reportNotes, unclear } from './notes.ts';
 import type { Client } from './row.ts';
 import {
@@ -16,7 +19,6 @@ import {
   findField,
   getOwnText,
   locate,
-  MAX_CONNECTIONS,
   type ReadOptions,
   type Section,
   type Source,
@@ -38,34 +40,46 @@ function describeProgram({ program }: Client, { container }: Section): ClientPro
   return container.isPod ? { ...contained, reload: 'automatic' } : contained;
 }
 
-function readCandidates(source: Source, client: Client): Candidate[] {
-  for (const format of client.formats) {
-    const sections = format(source).slice(0, MAX_CONNECTIONS);
-    if (sections.length === 0) continue;
-    return sections
-      .map((section) => applyLaunch(source, section))
-      .map((section) => readConnection(source, describeProgram(client, section), client, section));
-  }
-  return [];
+const readCandidates = (source: Source, client: Client): Candidate[] =>
+  listSections(source, client).map((section) =>
+    readConnection(source, describeProgram(client, section), client, section),
+  );
+
+/** Shared settings are changed where they are, unless that affects something else. */
+function addEditing(config: ReadSettings, group: readonly Candidate[]): ClientConfig {
+  const own = group.map(({ connection }) => connection);
+  const plan = (change: ClientChange, isNarrow: boolean) => {
+    const splices = join(own.map((connection) => planChange(connection, change, isNarrow)));
+    return own[0] && splices ? toEdits(own[0].source, splices) : [];
+  };
+  const affectsOthers = (edits: Edit[]) => listAffected(own, edits).some(({ isOwn }) => !isOwn);
+  return {
+    ...config,
+    edit(change) {
+      const [direct, narrow] = [plan(change, false), plan(change, true)];
+      if (narrow.length === 0 || isDeepStrictEqual(direct, narrow)) return direct;
+      return affectsOthers(direct) ? narrow : direct;
+    },
+    listAffected: (edits) => listAffected(own, edits),
+    listMissingMounts: (change) =>
+      unique(own.flatMap((each) => (planMounts(each, change) ? [] : listNewMounts(each, change)))),
+  };
 }
 
 /** Servers of one backend with the same TLS settings are one connection. */
-function mergeGroups(source: Source, candidates: Candidate[]): ClientConfig[] {
+function mergeGroups(candidates: Candidate[]): ClientConfig[] {
   return [...groupBy(candidates, ({ connection }) => connection.section.group ?? connection).values()]
     .flatMap((group) => [
       ...groupBy(group, ({ config: c }) =>
         JSON.stringify([c.ca?.path, c.certificate?.path, c.scheme?.value, c.serverName?.value, c.verifies, c.api]),
       ).values(),
     ])
-    .map((group) => ({
-      ...(
-        (group.find(({ config }) => config.faults) ??
-          group.find(({ config }) => config.unchecked) ??
-          group[0]) as Candidate
-      ).config,
-      endpoints: group.flatMap(({ config }) => config.endpoints),
-      edit: (change) => toEdits(source, join(group.map(({ connection }) => planChange(connection, change))) ?? []),
-    }));
+    .map((group) => {
+      const lead =
+        group.find(({ config }) => config.faults) ?? group.find(({ config }) => config.unchecked) ?? group[0];
+      const endpoints = group.flatMap(({ config }) => config.endpoints);
+      return addEditing({ ...(lead as Candidate).config, endpoints }, group);
+    });
 }
 
 const isUsable = ({ config, connection }: Candidate): boolean =>
@@ -115,8 +129,8 @@ function markAlternatives(source: Source, candidates: Candidate[]): void {
 /** Connections that cannot be tested still count: with their faults, or as a gap of the others. */
 function combine(source: Source, candidates: Candidate[]): ClientConfig[] {
   markAlternatives(source, candidates);
-  const others = candidates.filter((each) => !isUsable(each)).map(({ config }) => config);
-  const [first, ...rest] = mergeGroups(source, candidates.filter(isUsable));
+  const others = candidates.filter((each) => !isUsable(each)).map((each) => addEditing(each.config, [each]));
+  const [first, ...rest] = mergeGroups(candidates.filter(isUsable));
   if (first === undefined) return others.filter(({ faults, unchecked }) => faults ?? unchecked);
   const unchecked = unique([first, ...others].flatMap((config) => config.unchecked ?? []));
   return [{ ...first, ...(unchecked.length > 0 && { unchecked }) }, ...rest, ...others.filter(({ faults }) => faults)];
@@ -125,8 +139,8 @@ function combine(source: Source, candidates: Candidate[]): ClientConfig[] {
 /** The faults of a program's file in which no connection was found. */
 function readFaults(source: Source, { defaultEndpoint: _, ...client }: Client): ClientConfig[] {
   const section: Section = { start: source.part.start, style: 'key', fields: [], add: () => undefined };
-  const { config } = readConnection(source, client.program, client, section);
-  return config.faults ? [config] : [];
+  const candidate = readConnection(source, client.program, client, section);
+  return candidate.config.faults ? [addEditing(candidate.config, [candidate])] : [];
 }
 
 /** The connections to etcd, or the reason why the text of a recognized client yields none. */
@@ -169,7 +183,7 @@ function readSource(source: Source): Reading {
     return program.reload === 'rerun' ? hasFiles || (hasOwnPort && usable.length === 1) : hasFiles && hasOwnPort;
   });
   for (const { config } of likely) config.assumptions.push(t`Assuming ${config.endpoints[0]?.url} is etcd.`);
-  if (likely.length > 0) return { configs: mergeGroups(source, likely) };
+  if (likely.length > 0) return { configs: mergeGroups(likely) };
   const owner = source.isFile ? CLIENTS.find(({ signature }) => signature?.test(text)) : undefined;
   if (owner !== undefined) return { configs: readFaults(source, owner) };
   // A guess would take the program's other connections for etcd.

@@ -2,7 +2,8 @@
 import { listContainers } from './containers.ts';
 import { followMounts, getFolder, joinPath, openFiles, openYamlFolder } from './files.ts';
 import { readCommands } from './manifests.ts';
-import { contains, type Launch, type Section, type Source } from './source.ts';
+import type { Client } from './row.ts';
+import { contains, type Launch, MAX_CONNECTIONS, type Section, type Source } from './source.ts';
 import { readUnit } from './unit.ts';
 
 const CONFIG_FILE = /^[\w./@-]*(?:\.(?:ya?ml|toml|json|hcl|ini|conf|cfg|config|sh)|Corefile)$/;
@@ -19,7 +20,7 @@ function findLaunch(source: Source, at: number): Launch | undefined {
   );
 }
 
-export function applyLaunch(source: Source, section: Section): Section {
+function applyLaunch(source: Source, section: Section): Section {
   const launch = section.launch ?? findLaunch(source, section.start);
   if (launch === undefined) return section;
   const fromFile = section.style === 'key' ? source.launch?.variables : undefined;
@@ -33,6 +34,15 @@ export function applyLaunch(source: Source, section: Section): Section {
     folder: launch.folder,
     notes: [...launch.notes, ...(section.notes ?? [])],
   };
+}
+
+/** All connections of this program, whether they go to etcd or not. */
+export function listSections(source: Source, { formats }: Client): Section[] {
+  for (const format of formats) {
+    const sections = format(source).slice(0, MAX_CONNECTIONS);
+    if (sections.length > 0) return sections.map((section) => applyLaunch(source, section));
+  }
+  return [];
 }
 
 /** The configuration files that a unit or a container passes to its program. */
@@ -53,8 +63,9 @@ export function listLaunchedFiles(source: Source): Source[] {
     // Patroni also takes a folder.
     const folder = /patroni$/.test(words.at(-2) ?? '') && files.length === 0 ? named.at(-1) : undefined;
     const [first] = folder === undefined ? [] : openYamlFolder(source, folder, []);
-    if (first) found.set(folder, { ...first, launch: { ...launch, mergesFolder: true } });
-    for (const file of files) if (file.part !== source.part) found.set(file.part.path, { ...file, launch });
+    if (first) found.set(folder, { ...first, launcher: source, launch: { ...launch, mergesFolder: true } });
+    for (const file of files)
+      if (file.part !== source.part) found.set(file.part.path, { ...file, launcher: source, launch });
   }
   return [...found.values()];
 }

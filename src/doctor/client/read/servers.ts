@@ -17,6 +17,7 @@ import {
   findField,
   findText,
   getIndent,
+  locate,
   type Rules,
   type Section,
   type SettingPair,
@@ -72,6 +73,9 @@ export const corefile: Format = (source) =>
 const describePassThrough = (): string =>
   t`This proxy uses TCP passthrough and has no TLS settings of its own. Check the client that connects through it.`;
 
+const describeOtherFiles = (): string =>
+  t`Parts of the configuration that the doctor has not read may use this setting too.`;
+
 /** A scheme setting in another spelling, such as `ssl` or `grpcs://`. */
 const toSchemeField = (
   field: Field,
@@ -116,8 +120,12 @@ function readNginxPass(
   // The table has the names of proxy_*; grpc_* has the same ones. $proxy_host is the default name.
   const fields: Field[] = inherited
     .filter((each) => getArguments(each)[0] !== '$proxy_host')
-    .map((each) => ({ ...each, key: each.key.replace(/^grpc_/, 'proxy_') }))
+    .map((each) => ({ ...each, key: each.key.replace(/^grpc_/, 'proxy_'), isInherited: each.parent !== pass.parent }))
     .map(dropPortFromName);
+  const isOutside = (field: Field) =>
+    field.isInherited || locate(source, field.start).file !== locate(source, pass.start).file;
+  const isWhole = parseDirectives(source).notes.length === 0 && /^(?:http|stream)$/.test(blocks[1]?.key ?? '');
+  const shared = { fields: isWhole ? [] : fields.filter(isOutside), warning: describeOtherFiles() };
   const start = target.start + Number(/["']/.test(source.text[target.start] ?? ''));
   const ssl = findField({ fields }, ['proxy_ssl']);
   const isTls = isStream ? getArguments(ssl)[0] === 'on' : prefix.endsWith('s://');
@@ -156,7 +164,12 @@ function readNginxPass(
     elsewhere: inherited.find(
       (each) => each.key === 'include' && !each.isFollowed && /ssl|tls|cert|etcd/.test(getArguments(each)[0] ?? ''),
     ),
-    add: (settings) => addDirectives(source, pass, settings.map(toRow)),
+    shared,
+    // nginx allows no TLS settings in an "if" or "limit_except" block.
+    add: (settings) =>
+      /^(?:if|limit_except)$/.test(pass.parent?.key ?? '')
+        ? undefined
+        : addDirectives(source, pass, settings.map(toRow)),
     obstacle: isStream && !isTls && !endsTls ? describePassThrough() : undefined,
     rules: {
       expectedName: address.replace(/:\d+$|[[\]]/g, ''),
@@ -294,14 +307,26 @@ export const haproxyConfig: Format = (source) => {
       lines: lines.filter(({ key }) => /^(?:mode|option|http-check)$/.test(key)).slice(-50),
       endsTls: bindsTls(own) || behindTls.has(name),
     };
+    const hasTemplate = own.some(({ key }) => key === 'server-template');
     let inherited: Field[] = [];
+    // A "defaults" section also applies to the files that HAProxy reads after this one.
+    let shared: Field[] = [];
     return lines.flatMap((line) => {
-      if (line.key === 'default-server') inherited = [...inherited, ...readServerOptions(line, bases)].slice(-50);
+      if (line.key === 'default-server') {
+        // A new name goes into verifyhost, which does not override an SNI.
+        const options = readServerOptions(line, bases).map((field) => ({
+          ...field,
+          isInherited: !field.key.endsWith('sni'),
+        }));
+        inherited = [...inherited, ...options].slice(-50);
+        if (hasTemplate || defaults.includes(line)) shared = [...shared, ...options].slice(-50);
+      }
       const section =
         line.key === 'server' ? readHaproxyServer(line, [...inherited, ...readServerOptions(line, bases)], proxy) : [];
       return [section].flat().map((each) => ({
         ...each,
         group: own,
+        shared: { fields: shared, warning: describeOtherFiles() },
         label: name ?? '',
         rules: { ...each.rules, verifies },
       }));

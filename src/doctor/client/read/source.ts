@@ -44,6 +44,8 @@ export interface Source extends ReadOptions {
   /** A program gets a file exactly as it is. Pasted text may be an excerpt, or damaged by copying. */
   isFile: boolean;
   launch?: Launch;
+  /** The unit, script or manifest that `launch` is from. */
+  launcher?: Source;
 }
 
 /** The program refuses something, or does not get it, or the doctor cannot see it. */
@@ -91,6 +93,8 @@ export interface Field extends TextRange {
   values: Value[];
   /** Counts only if the connection uses this field. */
   note?: Note | undefined;
+  /** It comes from an outer block or an anchor, and the connection can override it. */
+  isInherited?: boolean;
 }
 
 /** Replaces a span, or adds a line after the one that contains `after`. `context` is the part that the user is shown. */
@@ -157,7 +161,7 @@ export interface ClientMount {
 interface Container {
   mounts: ClientMount[];
   /** Adds mounts. Present if all of them are known. */
-  mount?(folders: string[]): Splice[] | undefined;
+  mount?(paths: string[]): Splice[] | undefined;
   isPod?: true;
   hasOwnNetwork?: boolean;
   folder?: string | undefined;
@@ -171,6 +175,10 @@ export interface Section {
   fields: Field[];
   /** @returns undefined if the settings cannot be added */
   add(settings: SettingPair[]): Splice[] | undefined;
+  /** Like `add`, but for this connection alone, also in place of inherited settings. Default: `add`. */
+  override?(settings: SettingPair[]): Splice[] | undefined;
+  /** Settings that also apply to connections that the doctor cannot see, and a sentence that says so. */
+  shared?: { fields: Field[]; warning: string };
   /** For settings that are written together, such as positional arguments. Takes the place of `add`. */
   rewrite?: { keys: string[]; write(settings: SettingPair[]): Splice[] | undefined };
   /** Where this connection differs from its row. */

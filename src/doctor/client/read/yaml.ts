@@ -11,6 +11,7 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { isNestedTooDeeply } from '../../../base/yaml-limits.ts';
+import { join } from './edit.ts';
 import {
   type Field,
   type Format,
@@ -23,6 +24,7 @@ import {
   type SettingPair,
   type Source,
   type Splice,
+  slice,
   type TextRange,
   type Value,
 } from './source.ts';
@@ -37,6 +39,10 @@ export interface YamlNode extends Field {
   children: YamlNode[];
   /** A key that the map has twice. */
   repeated?: YamlNode | undefined;
+  /** The `*name` that stands for it. */
+  alias?: TextRange;
+  /** Its map has it from a merge key. */
+  isMerged?: true;
 }
 
 /** Bounds the work that aliases can cause. */
@@ -128,15 +134,18 @@ function convert(source: Source, root: ParsedNode, offset: number, isInConfigMap
     const merged = merges
       .slice(0, 9)
       .reverse()
-      .flatMap(({ children }) => children.slice(0, 99));
+      .flatMap(({ children }) => children.slice(0, 99))
+      .map((child): YamlNode => ({ ...child, isMerged: true }));
     return [...new Map([...merged, ...own].map((child) => [child.key, child])).values()];
   };
   const visit = (node: ParsedNode | null, key: string, keyNode: ParsedNode | null): YamlNode => {
     const [at = 0, end = 0] = (node?.range ?? keyNode?.range ?? []).map((position) => position + offset);
     const place = { key, name: key, start: keyNode ? keyNode.range[0] + offset : at, end };
     const target = isAlias(node) ? anchors.get(node.source) : undefined;
-    if (target !== undefined)
-      return { ...target, ...place, ...(target.kind === 'scalar' && { start: target.start, end: target.end }) };
+    if (target !== undefined) {
+      const { start, end: last } = target.kind === 'scalar' ? target : place;
+      return { ...target, ...place, start, end: last, alias: { start: at, end } };
+    }
     const children = isMap(node)
       ? listChildren(node)
       : isSeq(node)
@@ -207,7 +216,9 @@ function flatten(node: YamlNode, prefix: string, depth: number, budget: { left: 
   return node.children.flatMap((child) => {
     if (--budget.left < 0 || depth < 0 || (node.kind === 'list' && child.kind === 'scalar')) return [];
     const key = [prefix, child.key].filter(Boolean).join('.');
-    return [{ ...child, key }, ...flatten(child, key, depth - 1, budget)];
+    const isInherited = Boolean(node.isInherited || child.alias || child.isMerged);
+    const field = { ...child, key, isInherited };
+    return [field, ...flatten(field, key, depth - 1, budget)];
   });
 }
 
@@ -251,6 +262,33 @@ export function addYaml(source: Source, node: YamlNode, data: object): Splice[] 
   return last && [...splices, { after: last.end - 1, text: toBlock(rest, getColumn(source, node.at)) }];
 }
 
+/** Like `addYaml`, but it leaves anchors as they are. @returns undefined if that would take a copy of one */
+function overrideYaml(source: Source, node: YamlNode, data: object): Splice[] | undefined {
+  const toFlow = (entries: object) => JSON.stringify(entries).slice(1, -1).replaceAll('":"', '": "');
+  if (node.isMerged) return undefined;
+  if (node.alias !== undefined) {
+    if (node.kind !== 'map' || Object.values(data).some((value) => typeof value === 'object')) return undefined;
+    return [{ ...node.alias, text: `{<<: ${slice(source, node.alias)}, ${toFlow(data)}}` }];
+  }
+  const parts: (Splice[] | undefined)[] = [];
+  const rest: Record<string, unknown> = {};
+  for (const [key, value] of Object.entries(data)) {
+    const child = getChild(node, key);
+    if (child !== undefined && typeof value === 'object') parts.push(overrideYaml(source, child, value));
+    else if (child?.alias && !child.isMerged) parts.push([{ ...child.alias, text: JSON.stringify(value) }]);
+    else rest[key] = value;
+  }
+  if (Object.keys(rest).length === 0) return join(parts);
+  const merge = getChild(node, '<<');
+  if (merge === undefined) return join([...parts, addYaml(source, node, rest)]);
+  // In Go's parser, a merge key overrides the keys before it.
+  const { start, end } = merge;
+  const added = node.isFlow
+    ? { start: end, end, text: `, ${toFlow(rest)}`, context: { start, end } }
+    : { after: end - 1, text: toBlock(rest, getColumn(source, start)) };
+  return join([...parts, [added]]);
+}
+
 function nest(settings: SettingPair[]): object {
   const root: Record<string, unknown> = {};
   for (const [path, value] of settings) {
@@ -284,6 +322,7 @@ export const yamlMaps =
         isYaml: true,
         fields: flatten({ ...map, children }, '', 3, { left: MAX_FIELDS }),
         add: (settings) => addYaml(source, map, nest(settings)),
+        override: (settings) => overrideYaml(source, map, nest(settings)),
         container: map.isInConfigMap ? { mounts: [] } : undefined,
         ...(match !== true && match),
       });

@@ -12,6 +12,7 @@ import { type FailureGroup, groupFailures, listOutcomes, mergeEdits } from '../.
 import type { ClientChange } from '../../client/types.ts';
 import type { Edit } from '../../types.ts';
 import { findAccount } from './account.ts';
+import { checkEdits, describeBroken, isSameCluster } from './check-edits.ts';
 import { readNearbyFiles } from './client-files.ts';
 import { retestClient } from './index.ts';
 import type { TrialRequest } from './try-fixes.ts';
@@ -41,12 +42,17 @@ export async function listFixes(
   while (result.fixes.length < MAX_FIXES) {
     const group = findNextGroup(tests, result, seen);
     const given = result.fixes.length === 0 ? listChanged(test, request.installed) : undefined;
-    const fix = group && describeFix(group, texts, given);
+    const chosen = chooseRemedies(group ?? [], result.fixes, given);
+    const fix = describeFix(chosen, texts);
     if (fix === undefined) break;
     result.fixes.push(fix);
+    const edits = mergeEdits(chosen);
+    const warnings = await checkEdits({ host: request.host, tests, texts, group: chosen, edits });
+    const before = tests;
     for (const { path, edits } of fix.files) texts.set(path, applyEdits(texts.get(path) ?? '', edits) ?? '');
     if (fix.opened.length > 0) tests = tests.map((each) => ({ ...each, account: { name: 'root', basis: 'named' } }));
     tests = await retest(request, tests, texts, result.fixes);
+    fix.warnings = warnings.length > 0 ? warnings : describeBroken(before, tests);
   }
   // The rights of root were only a stand-in for the access that a fix gives.
   for (const fix of result.fixes)
@@ -87,9 +93,19 @@ function listChanged({ config }: ClientTest, change: ClientChange = {}): Remedy 
   return config.edit(change).some(({ old, text }) => old !== text) ? { words: '', change } : undefined;
 }
 
-/** @param given takes the place of the group's own remedy */
-function describeFix(group: FailureGroup, texts: ReadonlyMap<string, string>, given?: Remedy): ClientFix | undefined {
+/**
+ * New files suit only one cluster, so the connections to another one wait for their own repair.
+ * @param given takes the place of the group's own remedy
+ */
+function chooseRemedies(group: FailureGroup, earlier: readonly ClientFix[], given?: Remedy): FailureGroup {
   const chosen = group.map((each) => ({ ...each, failure: { ...each.failure, fix: given ?? chooseRemedy(each) } }));
+  const served = earlier.find(({ needs }) => needs.ca || needs.certificate)?.test ?? chosen[0]?.test;
+  const hasNewFiles =
+    given !== undefined || chosen.some(({ failure: { fix } }) => fix.needsFiles || fix.commands?.length);
+  return hasNewFiles && served ? chosen.filter(({ test }) => isSameCluster(served, test)) : chosen;
+}
+
+function describeFix(chosen: FailureGroup, texts: ReadonlyMap<string, string>): ClientFix | undefined {
   const [first] = chosen;
   if (first === undefined) return undefined;
   const { test, probe, failure } = first;

@@ -8,6 +8,7 @@ import { judgeTrial, type Trial } from '../../client/trial.ts';
 import type { ClientConfig } from '../../client/types.ts';
 import type { Edit } from '../../types.ts';
 import { findAccount } from './account.ts';
+import { checkEdits } from './check-edits.ts';
 import type { PlannedFiles } from './client-files.ts';
 import type { ClientHost } from './host.ts';
 import { retestClient } from './index.ts';
@@ -71,7 +72,8 @@ async function tryFix(request: TrialRequest, group: FailureGroup, before: Outcom
     if (config.user !== original.config.user) changed.account = (await findAccount(host, changed, undefined)).account;
     return retestClient(host, changed, options);
   });
-  return judgeTrial(first, edits, { before, after: (await Promise.all(retests)).flatMap(listOutcomes) });
+  const trial = judgeTrial(first, edits, { before, after: (await Promise.all(retests)).flatMap(listOutcomes) });
+  return { ...trial, warnings: await checkEdits({ host, tests, texts, group, edits }) };
 }
 
 function listPlannedFiles(group: FailureGroup): PlannedFiles {

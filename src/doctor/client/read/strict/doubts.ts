@@ -1,7 +1,7 @@
 /** Constructs of a script that can affect a connection, and that the reader does not follow. */
 import { t } from '../../../../base/language.ts';
 import { FILE_ROLES } from '../../evidence.ts';
-import type { ClientConfig } from '../../types.ts';
+import type { ReadSettings } from '../../types.ts';
 import type { ConnectionSettings } from '../edit.ts';
 import { readCommands } from '../manifests.ts';
 import { toWords, unclear } from '../notes.ts';
@@ -122,7 +122,7 @@ function checkArguments(source: Source, words: Value[]): Note[] {
   });
 }
 
-export function listDoubts({ source, section, rules }: ConnectionSettings, config: ClientConfig): Note[] {
+export function listDoubts({ source, section, rules }: ConnectionSettings, config: ReadSettings): Note[] {
   // Without an endpoint nothing is tested, and other notes say why.
   if (section.isYaml || config.endpoints.length === 0) return [];
   const { outline } = readCommands(source);

@@ -1,5 +1,5 @@
 /** Everything that stands between a connection's settings and the program, the most basic first. */
-import type { ClientConfig } from '../../types.ts';
+import type { ReadSettings } from '../../types.ts';
 import type { ConnectionSettings } from '../edit.ts';
 import { unseen } from '../notes.ts';
 import { locate, type Note } from '../source.ts';
@@ -10,7 +10,7 @@ import { checkSandbox, checkUnitVariables } from './unit.ts';
 import { checkValues } from './values.ts';
 import { checkYaml } from './yaml.ts';
 
-export function listNotes(connection: ConnectionSettings, config: ClientConfig): Note[] {
+export function listNotes(connection: ConnectionSettings, config: ReadSettings): Note[] {
   const { source, section, rules } = connection;
   if (source.knownOnly) return [];
   const { notes = [], obstacle, isDynamic, start } = section;

@@ -1,7 +1,7 @@
 /** Where systemd differs from a shell: its rules for variables, and its sandbox. */
 import { t } from '../../../../base/language.ts';
 import { FILE_ROLES } from '../../evidence.ts';
-import type { ClientConfig, Doubt } from '../../types.ts';
+import type { Doubt, ReadSettings } from '../../types.ts';
 import type { ConnectionSettings } from '../edit.ts';
 import { joinPath } from '../files.ts';
 import { readCommands } from '../manifests.ts';
@@ -24,7 +24,7 @@ const SANDBOX: { directive: RegExp; paths?: RegExp; doubt?: Doubt }[] = [
   { directive: /^RestrictAddressFamilies=(?![^~]*AF_INET)/ },
 ];
 
-export function checkSandbox({ section: { launch, folder = '/' } }: ConnectionSettings, config: ClientConfig): Note[] {
+export function checkSandbox({ section: { launch, folder = '/' } }: ConnectionSettings, config: ReadSettings): Note[] {
   const files = FILE_ROLES.flatMap((role) => config[role]?.path ?? []).map((path) => joinPath(folder, path));
   const effective = new Map(launch?.directives?.map((each) => [each.name, each]));
   return [...effective.values()].flatMap(({ name, value, start }) => {

@@ -4,7 +4,7 @@ import { groupBy } from '../../../../base/group.ts';
 import { t } from '../../../../base/language.ts';
 import { unique } from '../../../../base/unique.ts';
 import { FILE_ROLES } from '../../evidence.ts';
-import type { ClientConfig } from '../../types.ts';
+import type { ReadSettings } from '../../types.ts';
 import {
   type AddressChange,
   type ConfiguredAddress,
@@ -43,7 +43,7 @@ function checkList({ source, rules }: ConnectionSettings, field: Field, value: V
   return [{ ...invalid(field), kind: listAddresses(field).length > 0 ? 'unseen' : 'refused' }];
 }
 
-function checkForm({ source, rules, targets }: ConnectionSettings, config: ClientConfig): Note[] {
+function checkForm({ source, rules, targets }: ConnectionSettings, config: ReadSettings): Note[] {
   const addresses = targets.map(({ address }) => address);
   const require = (part: 'port' | 'scheme', fact: string, change: AddressChange): Note[] => {
     const first = addresses.find((each) => each[part] === undefined);
@@ -67,7 +67,7 @@ function checkForm({ source, rules, targets }: ConnectionSettings, config: Clien
 const SYSTEM_CAS = /\/(?:ca-certificates\.crt|ca-bundle\.\w+|ssl\/cert\.pem)$/;
 
 /** A file that no volume covers may be in the image. If the host has it, a mount was forgotten. */
-function checkMounts({ source, section, rules }: ConnectionSettings, config: ClientConfig): Note[] {
+function checkMounts({ source, section, rules }: ConnectionSettings, config: ReadSettings): Note[] {
   const { container } = section;
   if (container?.mount === undefined) return [];
   const isCovered = (path: string) =>
@@ -99,7 +99,7 @@ function checkSettings(connection: ConnectionSettings, addressKeys: string[]): N
   });
 }
 
-export function checkValues(connection: ConnectionSettings, config: ClientConfig): Note[] {
+export function checkValues(connection: ConnectionSettings, config: ReadSettings): Note[] {
   const { source, section, rules } = connection;
   const keys = [...(rules.settings.urls ?? []), ...(rules.settings.hosts ?? [])];
   const last = findField(section, keys);

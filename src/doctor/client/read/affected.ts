@@ -1,0 +1,107 @@
+/** Finds out what edits change: it applies them in memory, reads the files again, and compares what each consumer receives. */
+import { posix } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { t } from '../../../base/language.ts';
+import type { Edit } from '../../types.ts';
+import { applyEdits } from '../apply-edits.ts';
+import type { Affected } from '../types.ts';
+import { listAnchorUsers } from './anchors.ts';
+import { type Consumer, listConsumers } from './consumers.ts';
+import { listContainers } from './containers.ts';
+import type { ConnectionSettings } from './edit.ts';
+import { getFolder } from './files.ts';
+import { listLaunchedFiles } from './launch.ts';
+import { readCommands } from './manifests.ts';
+import { contains, createSource, locate, type Source, slice } from './source.ts';
+import { isShellFile } from './strict/script.ts';
+import { readUnit } from './unit.ts';
+
+const listEditsOf = ({ start, path }: Source['part'], edits: readonly Edit[]): Edit[] =>
+  edits.filter(({ file }) => (file === undefined ? start === 0 : file === path));
+
+/** @returns undefined if the edits do not fit */
+function readEdited(source: Source, edits: readonly Edit[]): Source | undefined {
+  const launcher = source.launcher ?? source;
+  const files = new Map(launcher.files);
+  const texts = source.parts.map((part) => {
+    const own = listEditsOf(part, edits);
+    const text = own.length === 0 ? slice(source, part) : applyEdits(slice(source, part), own);
+    if (part.path !== undefined) files.set(part.path, { text });
+    return text;
+  });
+  if (texts.includes(undefined)) return undefined;
+  const edited = createSource(texts[0] ?? '', { ...launcher, files });
+  return launcher === source ? edited : listLaunchedFiles(edited).find(({ part }) => part.path === source.part.path);
+}
+
+/** Identifies consumers by the line that they have after the edits, and by their order in it. */
+function identify(source: Source, consumers: Consumer[], edits: readonly Edit[]): Map<string, Consumer> {
+  const counts = new Map<string, number>();
+  const entries = consumers.map((consumer) => {
+    const { line, file } = locate(source, consumer.at);
+    const added = edits.filter((edit) => edit.file === file && edit.old === undefined && edit.line < line);
+    const place = `${file} ${line + added.length} ${consumer.kind}`;
+    counts.set(place, (counts.get(place) ?? 0) + 1);
+    return [`${place} ${counts.get(place)}`, consumer] as const;
+  });
+  return new Map(entries);
+}
+
+function describe(source: Source, id: string, { at, kind, name, warning, isOwn }: Consumer): Affected {
+  if (warning !== undefined) return { id, isOwn, warning };
+  if (kind === 'container') return { id, isOwn, name: name ?? '' };
+  const { line, file } = locate(source, at);
+  return { id, isOwn, name: file === undefined ? t`${name} (line ${line})` : t`${name} (${file}, line ${line})` };
+}
+
+/** Nothing shows who else reads a file of variables, unless its name or place ties it to this client. */
+function listForeignFiles(source: Source, edits: readonly Edit[]): Affected[] {
+  const launcher = source.launcher ?? source;
+  const { path = '' } = launcher.part;
+  const unit = readUnit(launcher);
+  const containers = listContainers(launcher);
+  const { commands, variables } = readCommands(launcher);
+  const loaded = [...variables, ...[...containers, ...commands].flatMap((each) => each.variables)];
+  const isTied = (file: string) => {
+    if (unit !== undefined) return file.includes(posix.basename(path).replace(/@?\.service$/, ''));
+    return containers.length > 0 && !isShellFile(launcher) && file.startsWith(`${getFolder(launcher)}/`);
+  };
+  return source.parts
+    .filter((part) => part.start > 0 && part !== launcher.part && listEditsOf(part, edits).length > 0)
+    .filter((part) => !unit?.files.some((file) => file.part === part) && !isTied(part.path ?? ''))
+    .filter(
+      (part) => loaded.some(({ start }) => contains(part, start)) || (isShellFile(launcher) && part !== source.part),
+    )
+    .map(({ path: file = '' }) => ({
+      id: file,
+      isOwn: false,
+      warning: t`Other programs may read ${file} too. Check that before you edit it.`,
+    }));
+}
+
+/** @param own the sections of one connection */
+export function listAffected(own: readonly ConnectionSettings[], edits: readonly Edit[]): Affected[] {
+  const source = own[0]?.source;
+  if (source === undefined || edits.length === 0) return [];
+  const edited = readEdited(source, edits);
+  if (edited === undefined)
+    return [{ id: 'unreadable', isOwn: false, warning: t`The doctor cannot tell what else uses this setting.` }];
+  const before = identify(source, listConsumers(source, own), edits);
+  const after = identify(edited, listConsumers(edited, own), []);
+  const changed = [...before].filter(([id, { settings, mayVanish }]) =>
+    after.has(id) ? !isDeepStrictEqual(after.get(id)?.settings, settings) : !mayVanish,
+  );
+  const ofAnchors = source.parts.flatMap((part, index) => {
+    const editedPart = edited.parts[index];
+    if (editedPart === undefined || listEditsOf(part, edits).length === 0) return [];
+    // The containers of a manifest are known by identity, so its source must not be copied.
+    const open = (each: Source, wanted: Source['part']) =>
+      [each, each.launcher].find((one) => one?.part === wanted) ?? { ...each, part: wanted };
+    return listAnchorUsers(open(source, part), open(edited, editedPart), own);
+  });
+  return [
+    ...changed.map(([id, consumer]) => describe(source, id, consumer)),
+    ...ofAnchors,
+    ...listForeignFiles(source, edits),
+  ];
+}

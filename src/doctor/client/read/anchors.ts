@@ -1,0 +1,77 @@
+/** Finds the places of a YAML file that an edit reaches through an anchor. */
+import { groupBy } from '../../../base/group.ts';
+import { t } from '../../../base/language.ts';
+import type { Affected } from '../types.ts';
+import { nameContainer } from './consumers.ts';
+import { listContainers } from './containers.ts';
+import type { ConnectionSettings } from './edit.ts';
+import { getOwnText, type Source } from './source.ts';
+import { getChild, readYaml, type YamlNode } from './yaml.ts';
+
+/** Bounds the work that aliases can cause. */
+const MAX_NODES = 50_000;
+
+interface Place {
+  path: string;
+  /** Of its container, or else its top-level key. */
+  name: string;
+  /** Jobs are compared as connections. */
+  isInJob: boolean;
+  node: YamlNode;
+}
+
+/** All nodes, once for each path that leads to them. @returns undefined if there are too many */
+function listPlaces(source: Source): Place[] | undefined {
+  const containers = new Set(listContainers(source).map(({ node }) => node));
+  const places = readYaml(source).roots.map((node, index) => ({ path: `${index}`, name: '', isInJob: false, node }));
+  for (const parent of places) {
+    if (places.length > MAX_NODES) return undefined;
+    for (const [index, node] of parent.node.children.entries()) {
+      // Compose ignores its extensions, and merged keys are children of their own.
+      if (node.key === '<<' || (parent.name === '' && node.key.startsWith('x-'))) continue;
+      places.push({
+        path: `${parent.path}.${node.key || index}`,
+        name: containers.has(node) ? nameContainer(node) : parent.name || node.key,
+        isInJob: parent.isInJob || getChild(node, 'job_name') !== undefined,
+        node,
+      });
+    }
+  }
+  return places;
+}
+
+function listOwnPaths(source: Source, places: readonly Place[], own: readonly ConnectionSettings[]): string[] {
+  return own.flatMap(({ section, rules }) => {
+    const container = listContainers(source).find((each) => each.container === section.container);
+    if (container !== undefined) return places.filter(({ node }) => node === container.node).map(({ path }) => path);
+    const map = section.isYaml && places.findLast(({ node }) => node.kind === 'map' && node.start === section.start);
+    return map ? Object.values(rules.settings).flatMap((keys) => keys.map((key) => `${map.path}.${key}`)) : [];
+  });
+}
+
+/** The values that the other version lacks, in groups that are written only once but used several times. */
+function listSharedChanges(places: readonly Place[], others: readonly Place[]): Place[][] {
+  const values = new Map(others.map(({ path, node }) => [path, node.values[0]?.text]));
+  const changed = places.filter(
+    ({ path, node }) => node.kind === 'scalar' && values.get(path) !== node.values[0]?.text,
+  );
+  return [...groupBy(changed, ({ node }) => node.at).values()].filter((group) => group.length > 1);
+}
+
+/** @param before and `after` are the same file */
+export function listAnchorUsers(before: Source, after: Source, own: readonly ConnectionSettings[]): Affected[] {
+  if (!/[\s[{,]\*[\w-]/.test(getOwnText(before))) return [];
+  const [old, edited] = [listPlaces(before), listPlaces(after)];
+  if (old === undefined || edited === undefined)
+    return [{ id: 'aliases', isOwn: false, warning: t`The doctor cannot tell what else uses this setting.` }];
+  const ownPaths = listOwnPaths(before, old, own);
+  return [...listSharedChanges(old, edited), ...listSharedChanges(edited, old)].flatMap((group) => {
+    // The settings of an unknown program are read where they are written.
+    const written = ownPaths.length === 0 ? group.find(({ node }) => !node.alias && !node.isMerged) : undefined;
+    const isOwn = (place: Place) =>
+      place === written || ownPaths.some((path) => `${place.path}.`.startsWith(`${path}.`));
+    return group
+      .filter(({ isInJob }) => !isInJob)
+      .map((place) => ({ id: `${before.part.path} ${place.path}`, name: place.name, isOwn: isOwn(place) }));
+  });
+}

@@ -1,0 +1,138 @@
+/** Everything in a client's files that receives settings: connections to any server, commands and containers. */
+import { posix } from 'node:path';
+import { t } from '../../../base/language.ts';
+import { formatAddress, listAddresses } from './addresses.ts';
+import { CLIENTS } from './clients.ts';
+import { MENTION } from './commands.ts';
+import { listContainers } from './containers.ts';
+import type { ConnectionSettings } from './edit.ts';
+import { listSections } from './launch.ts';
+import { readCommands } from './manifests.ts';
+import type { ShellCommand } from './shell.ts';
+import { contains, type Field, findText, parseOnce, type Rules, type Section, type Source } from './source.ts';
+import { isShellFile } from './strict/script.ts';
+import { readUnit } from './unit.ts';
+import { getText, type YamlNode } from './yaml.ts';
+
+export interface Consumer {
+  /** With the line of `at`, it identifies the consumer before and after an edit. */
+  kind: string;
+  at: number;
+  name?: string;
+  warning?: string;
+  /** What it receives. It is only compared, and never shown. */
+  settings: unknown;
+  isOwn: boolean;
+  /** An edit of its own text gives it another `kind`, and is meant for it. */
+  mayVanish?: true;
+}
+
+type Own = readonly ConnectionSettings[];
+
+const toValues = (fields: readonly Field[]) => fields.map(({ key, values }) => [key, values.map(({ text }) => text)]);
+const isReceived = ({ note }: Field): boolean => note?.kind !== 'lost';
+
+const listAllSections = parseOnce((source) =>
+  CLIENTS.filter(({ isLibrary }) => !isLibrary).flatMap((client) =>
+    listSections(source, client).map((section) => ({ section, client })),
+  ),
+);
+
+/** Each address counts by itself, because one job can have targets that are not etcd. */
+function listTargets(section: Section, { settings }: Rules, own: Own): Consumer[] {
+  const { urls = [], hosts = [], ...roles } = settings;
+  const fields = section.fields.filter(isReceived);
+  const values = Object.values(roles).map((keys) => findText({ fields }, keys));
+  const { start: at, container, label } = section;
+  // Containers can share their lines through an anchor. Each has its own `mount` function.
+  const self = own.find((each) => each.section.start === at && each.section.container?.mount === container?.mount);
+  const isOwn = self !== undefined;
+  const named = section.fields.filter(({ key }) => urls.includes(key) || hosts.includes(key));
+  // Only a general HTTP client can have other servers among its addresses.
+  const addresses = named.flatMap(listAddresses).map((address): Consumer => {
+    const text = formatAddress(address);
+    const isEtcd = !self?.rules.isGeneral || self.targets.some((each) => formatAddress(each.address) === text);
+    const name = !isOwn && label && !section.words ? label : text;
+    return { kind: 'address', at, name, settings: [text, values], isOwn: isOwn && isEtcd };
+  });
+  const discovered = section.fields
+    .filter(({ key }) => /^(?!file_)\w+_sd_configs$/.test(key))
+    .map(({ key }) => ({ kind: key, at, name: isOwn ? key : label || key, settings: values, isOwn: false }));
+  if (addresses.length > 0) return [...addresses, ...discovered];
+  return [{ kind: 'connection', at, name: label ?? '', settings: [toValues(named), values], isOwn }];
+}
+
+function listConnections(source: Source, own: Own): Consumer[] {
+  return listAllSections(source).flatMap(({ section, client }) => {
+    const { start: at, shared } = section;
+    const targets = listTargets(section, { ...client, ...section.rules }, own).map((each) => ({
+      ...each,
+      name: each.name || client.program.name,
+    }));
+    if (shared === undefined) return targets;
+    return [
+      ...targets,
+      { kind: 'unseen', at, warning: shared.warning, settings: toValues(shared.fields), isOwn: false },
+    ];
+  });
+}
+
+const SCRIPT = /^\.{1,2}\/|\.(?:sh|bash|py)$/;
+
+/** Another script inherits the exported variables, and may well run the same program. */
+function runsScript({ words }: ShellCommand): boolean {
+  const [first = '', second = ''] = words.map(({ text }) => text);
+  return SCRIPT.test(first) || (/^(?:\S*\/)?(?:(?:ba|da)?sh|python3?|exec)$/.test(first) && SCRIPT.test(second));
+}
+
+/** The commands that are no connection of a known program. */
+function listCommands(source: Source, own: Own): Consumer[] {
+  const hasCommand = own.some(({ section }) => section.words !== undefined);
+  if (!hasCommand && !isShellFile(source) && readUnit(source) === undefined) return [];
+  const starts = listAllSections(source).flatMap(({ section }) => (section.words ? section.start : []));
+  const isConnection = ({ words }: ShellCommand) => words.some((word) => starts.some((at) => contains(word, at)));
+  const commands = readCommands(source).commands.filter(({ nesting }) => nesting !== 'stored');
+  return commands.flatMap((command): Consumer | [] => {
+    const { statement, words, variables, container } = command;
+    const written = statement?.words.join(' ') ?? '';
+    if (statement === undefined || MENTION.test(written)) return [];
+    const texts = words.map(({ text }) => text);
+    const inherits = container !== undefined || (hasCommand && runsScript(command));
+    const isOwn = own.some(
+      ({ section }) => section.launch === command || words.some((word) => contains(word, section.start)),
+    );
+    return {
+      kind: `command ${written}`,
+      at: statement.start,
+      name: /^[\w./-]{1,60}$/.test(texts[0] ?? '') ? posix.basename(texts[0] ?? '') : t`a command`,
+      settings: [texts, inherits ? toValues(variables.filter(isReceived)) : []],
+      isOwn: isOwn || isConnection(command),
+      mayVanish: true,
+    };
+  });
+}
+
+export const nameContainer = (node: YamlNode): string => node.key || (getText(node, 'name') ?? '');
+
+/** A container also receives the files that it mounts. */
+function listContainerSettings(source: Source, own: Own): Consumer[] {
+  const files = source.parts.filter((part) => part !== source.part);
+  const folder = posix.dirname(source.part.path ?? '');
+  return listContainers(source).map(({ node, variables, container }) => {
+    const mounted = files.filter(({ path = '' }) =>
+      container?.mounts.some(({ host }) => host === path || (host !== folder && host === posix.dirname(path))),
+    );
+    return {
+      kind: 'container',
+      at: node.start,
+      name: nameContainer(node),
+      settings: [toValues(variables), mounted.map(({ start, end }) => source.text.slice(start, end))],
+      isOwn: own.some(({ section }) => section.container === container),
+    };
+  });
+}
+
+export function listConsumers(source: Source, own: Own): Consumer[] {
+  const launcher = source.launcher ?? source;
+  return [...listConnections(source, own), ...listCommands(launcher, own), ...listContainerSettings(launcher, own)];
+}

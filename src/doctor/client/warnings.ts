@@ -1,0 +1,29 @@
+/** Says why edits of a client's settings must not be made without a look at the rest of its configuration. */
+import { cleanLine } from '../../base/clean.ts';
+import { formatSome } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
+import type { Edit } from '../types.ts';
+import type { ClientChange, ClientConfig } from './types.ts';
+
+const describeOthers = (names: readonly string[]): string =>
+  cleanLine(t`This edit would also affect ${formatSome(unique(names))}, so first give etcd its own settings.`);
+
+/**
+ * @param own the connections that the edits may change
+ * @returns sentences; none if the edits change nothing else
+ */
+export function listWarnings(own: readonly ClientConfig[], edits: readonly Edit[]): string[] {
+  const affected = own.flatMap((config) => config.listAffected(edits));
+  const intended = new Set(affected.filter(({ isOwn }) => isOwn).map(({ id }) => id));
+  const others = affected.filter(({ id }) => !intended.has(id));
+  const names = others.flatMap(({ name }) => name ?? []);
+  if (names.length > 0) return [describeOthers(names)];
+  return unique(others.flatMap(({ warning }) => warning ?? [])).map(cleanLine);
+}
+
+export function describeMounts(configs: readonly ClientConfig[], change: ClientChange = {}): string[] {
+  const paths = unique(configs.flatMap((config) => config.listMissingMounts(change)));
+  if (paths.length === 0) return [];
+  return [cleanLine(t`Also mount ${paths.join(', ')} in the container, read-only and at the same path.`)];
+}

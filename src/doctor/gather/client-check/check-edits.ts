@@ -1,0 +1,69 @@
+/** The guard of every edit of a client's settings. A repair makes no edit that gets a warning here. */
+
+import { cleanLine } from '../../../base/clean.ts';
+import { formatSome } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { unique, uniqueBy } from '../../../base/unique.ts';
+import type { ClientTest } from '../../client/evidence.ts';
+import { formatProbeAddress } from '../../client/failure.ts';
+import { type FailureGroup, isConnected, listOutcomes } from '../../client/run-checks.ts';
+import { describeMounts, listWarnings } from '../../client/warnings.ts';
+import type { Edit } from '../../types.ts';
+import type { ClientHost } from './host.ts';
+import { describeOtherUnits } from './other-units.ts';
+
+/** Without a connection, only the addresses and the issuer of the server's certificate tell clusters apart. */
+export function isSameCluster(one: ClientTest, other: ClientTest): boolean {
+  const listIssuers = ({ probes }: ClientTest) =>
+    probes.flatMap(
+      ({
+        port: {
+          chain: [leaf],
+        },
+      }) => (leaf ? `${leaf.issuer} ${leaf.authorityKeyId}` : []),
+    );
+  const listSigns = (test: ClientTest) => [...test.probes.map(formatProbeAddress), ...listIssuers(test)];
+  const signs = listSigns(one);
+  return one === other || listSigns(other).some((sign) => signs.includes(sign));
+}
+
+interface Proposal {
+  host: ClientHost;
+  /** Of all connections in the client's files. */
+  tests: readonly ClientTest[];
+  texts: ReadonlyMap<string, string>;
+  /** The failures that the edits correct. */
+  group: FailureGroup;
+  edits: readonly Edit[];
+}
+
+/** @returns sentences that say what else the edits affect, or what they lack */
+export async function checkEdits({ host, tests, texts, group, edits }: Proposal): Promise<string[]> {
+  const [first] = group;
+  if (first === undefined || edits.length === 0) return [];
+  // Another connection to this cluster may share the settings, unless it works with them as they are.
+  const isFailing = (test: ClientTest) => !listOutcomes(test).every(isConnected);
+  const related = tests.filter((test) => isSameCluster(first.test, test) && isFailing(test));
+  const own = [...group.map(({ test }) => test), ...related].map(({ config }) => config);
+  // Each outcome has its own copy of the configuration.
+  const warnings = listWarnings(
+    uniqueBy(own, ({ edit }) => edit),
+    edits,
+  );
+  const paths = unique(edits.map(({ file }) => file ?? first.test.file ?? ''));
+  return [
+    ...(warnings.length > 0 ? warnings : await describeOtherUnits(host, paths, texts)),
+    ...unique(group.flatMap(({ test, failure }) => describeMounts([test.config], failure.fix.change))),
+  ];
+}
+
+/** One setting serves all endpoints of a connection, so an edit for some of them can cut off the others. */
+export function describeBroken(before: readonly ClientTest[], after: readonly ClientTest[]): string[] {
+  const broken = before.flatMap((test, index) => {
+    const failing = (after[index] ? listOutcomes(after[index]) : []).filter(({ failure }) => failure);
+    return listOutcomes(test)
+      .flatMap((outcome) => (isConnected(outcome) && outcome.probe ? formatProbeAddress(outcome.probe) : []))
+      .filter((address) => failing.some(({ probe }) => probe && formatProbeAddress(probe) === address));
+  });
+  return broken.length > 0 ? [cleanLine(t`This edit would cut off ${formatSome(unique(broken))}.`)] : [];
+}
