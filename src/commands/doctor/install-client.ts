@@ -10,6 +10,7 @@ import { buildIdentityQuestion, describeRights, type IdentityQuestion } from '..
 import { adviseRestart, formatRestart } from '../../doctor/client/restart.ts';
 import { listFailures } from '../../doctor/client/run-checks.ts';
 import type { ClientChange } from '../../doctor/client/types.ts';
+import { describeMounts, listWarnings } from '../../doctor/client/warnings.ts';
 import { reportFileChange } from '../../doctor/report/render-fix.ts';
 import { head, type ReportSection, text } from '../../doctor/report/sections.ts';
 import { writeBundle } from '../../features/certs/run.ts';
@@ -153,6 +154,7 @@ function describeChange(test: ClientTest, { ca, cert, key }: ClientFiles, isCaOn
     head('ok', t`The files are installed.`),
     text(isDone ? t`The client’s settings already point to them.` : step),
     ...(isDone || edits.length > 0 ? [] : Object.values(wanted).map((path) => text(path))),
+    ...[...listWarnings([config], edits), ...describeMounts([config], change)].map((warning) => text(warning)),
     ...reportFileChange({ words: [], commands: [], edits, ...(restart && { restart }) }),
     ...(reload === 'restart' && restart === undefined ? [text(adviseRestart(test))] : []),
   ];

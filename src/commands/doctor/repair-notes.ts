@@ -12,6 +12,7 @@ import type { Installation, MemberChange } from '../../doctor/repair/plan/change
 import { listUsers } from '../../doctor/repair/plan/ownership.ts';
 import type { Repair } from '../../doctor/repair/plan/repair.ts';
 import { changesServerCa } from '../../doctor/repair/plan/summary.ts';
+import { reportWithheld } from '../../doctor/report/render-withheld.ts';
 import { command, head, quoted, type ReportSection, text } from '../../doctor/report/sections.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
 import { formatOnHost, toRootCommands } from '../../hosts/service-commands.ts';
@@ -66,6 +67,7 @@ export function describeLeftOver({ program, cluster }: Repair, given: EndpointOp
   const asked = program.consents.find((each) => each.asked)?.asked;
   if (asked !== undefined) return explainIdentity(asked, given);
   if (!program.leavesEdits) return notes;
+  if (program.withheld.length > 0) return [...notes, ...reportWithheld(program.withheld)];
   const isPasted = cluster.evidence.failing?.test.file === undefined;
   notes.push(
     text(

@@ -23,6 +23,8 @@ export interface ProgramChange extends MemberChange {
   edits: FileEdits[];
   /** The user has to change settings, because the doctor cannot. */
   leavesEdits: boolean;
+  /** The first fix whose edits are not safe to make, and all that build on it. */
+  withheld: ClientFix[];
   /** The command that makes it load the changes, if it needs one and that is known. */
   restart: string | undefined;
 }
@@ -43,6 +45,7 @@ function startChange(failing: FailingClient): ProgramChange {
     identities: [],
     edits: [],
     leavesEdits: false,
+    withheld: [],
     restart: undefined,
   };
 }
@@ -57,6 +60,8 @@ export function planProgram(context: Context): ProgramChange | undefined {
     const rest = planFiles(change, fix, context);
     // The later edits build on this one.
     if (rest === undefined) break;
+    // They also count the lines that it would have added. The next plan has them.
+    if (rest !== fix && fix.files.some(({ edits }) => edits.some(({ old }) => old === undefined))) break;
     planSettings(change, rest, failing);
   }
   // A client that stays out keeps all of its settings, which may be right for another cluster.
@@ -122,6 +127,11 @@ function planSettings(change: ProgramChange, fix: ClientFix, failing: FailingCli
   const exposed = fix.files.find(({ path }) => getWriter(failing, path) === undefined);
   if (exposed !== undefined) {
     change.obstacles.push(explainExposed(exposed.path));
+    change.leavesEdits = true;
+    return;
+  }
+  if (fix.warnings?.length || change.withheld.length > 0) {
+    change.withheld.push(fix);
     change.leavesEdits = true;
     return;
   }

@@ -1,0 +1,101 @@
+/** `doctor --client` with settings that etcd shares with something else, against fake servers. */
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Diagnosis } from '../../../src/doctor/types.ts';
+import { makeAuthority } from '../../health/cluster.ts';
+import { ADDRESSES, FakeCluster, PORTS } from '../../support/fake-cluster.ts';
+
+const home = new FakeCluster('built', { members: ['pi1'] });
+const [ours, theirs] = await Promise.all([makeAuthority(), makeAuthority('company')]);
+const at = (name: string) => join(home.path, name);
+
+/** "localhost" does not lead to it, so it can only be a server name. @returns the port */
+async function serve(authority: typeof ours, names: { ipAddresses?: string[]; dnsNames?: string[] } = {}) {
+  const leaf = await authority.issue({ role: 'server', ipAddresses: ['127.0.0.2'], ...names });
+  const server = createServer({ cert: leaf.certificatePem, key: leaf.keyPem }, (_, response) =>
+    response.end('{"etcdserver":"3.5.0","health":"true"}'),
+  );
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, '127.0.0.2'), 'listening');
+  return (server.address() as AddressInfo).port;
+}
+
+/** Diagnoses the file, and then repairs it. */
+async function repair(name: string, text: string) {
+  writeFileSync(at('ca.pem'), ours.caPem);
+  writeFileSync(at('company.pem'), theirs.caPem);
+  writeFileSync(at(name), text);
+  const { findings } = JSON.parse((await home.run(['doctor', '--client', at(name), '--json'])).stdout) as Diagnosis;
+  const { code, stdout, stderr } = await home.run(['doctor', '--client', at(name), '--fix', '--yes']);
+  const after = readFileSync(at(name), 'utf8');
+  return { fix: findings[0]?.fix, code, output: stderr + stdout, after, isEdited: after !== text };
+}
+
+const toJob = (name: string, targets: string, tls: string) =>
+  `- job_name: ${name}\n  scheme: https\n  tls_config: ${tls}\n  static_configs: [{targets: [${targets}]}]\n`;
+
+describe('an edit of shared settings', () => {
+  const toScript = (...ports: number[]) =>
+    [
+      '#!/bin/sh',
+      `TLS="--cacert ${at('company.pem')}"`,
+      ...ports.map((port) => `curl $TLS https://127.0.0.2:${port}/v2/keys\n`),
+    ].join('\n');
+
+  it('is made if only connections to the same cluster use them', async () => {
+    const result = await repair('job.sh', toScript(await serve(ours), await serve(ours)));
+    expect(result, result.output).toMatchObject({ code: 0, isEdited: true });
+    expect(result.fix?.warnings).toBeUndefined();
+  });
+
+  it('is not made if a second cluster works with them', async () => {
+    const other = await serve(theirs);
+    const result = await repair('job.sh', toScript(await serve(ours), other));
+    expect(result, result.output).toMatchObject({ code: 5, isEdited: false });
+    expect(result.output).toContain(`127.0.0.2:${other}`);
+  });
+
+  it('is printed with a warning, by the diagnosis and by the repair', async () => {
+    const etcd = toJob('etcd', `'127.0.0.2:${await serve(ours)}'`, '&tls {ca_file: company.pem}');
+    const result = await repair('prometheus.yml', `scrape_configs:\n${etcd}${toJob('node', 'web', '*tls')}`);
+    expect(result).toMatchObject({ code: 5, isEdited: false, fix: { warnings: [expect.stringContaining('node')] } });
+    expect(result.fix?.words.join()).toContain(result.fix?.warnings?.[0]);
+    expect(result.output).toMatch(/leaves this edit[\s\S]*node[\s\S]*ca\.pem/);
+  });
+
+  it.each([
+    ['is made if all targets have the new server name', ['localhost'], true],
+    ['is not made if it cuts off a target that works', [], false],
+  ])('%s', async (_, dnsNames, isEdited) => {
+    const named = { ipAddresses: [], dnsNames: ['localhost'] };
+    const ports = [await serve(ours, named), await serve(ours, named), await serve(ours, { dnsNames })];
+    const targets = ports.map((port) => `'127.0.0.2:${port}'`).join();
+    const result = await repair('prometheus.yml', `scrape_configs:\n${toJob('etcd', targets, '{ca_file: ca.pem}')}`);
+    expect(result.isEdited, result.output).toBe(isEdited);
+  });
+
+  it('gives the files of a saved cluster only to the connections to that cluster', async () => {
+    const saved = toJob('etcd', `'${ADDRESSES.pi1}:${PORTS.client}'`, '{ca_file: company.pem}');
+    const other = toJob(
+      'etcd-staging',
+      `'127.0.0.2:${await serve(await makeAuthority('staging'))}'`,
+      '{ca_file: company.pem}',
+    );
+    const result = await repair('prometheus.yml', `scrape_configs:\n${saved}${other}`);
+    expect(result.after, result.output).not.toContain(saved);
+    expect(result.after).toContain(other);
+  });
+
+  it.each([
+    ['run --network host', true],
+    ['exec', false],
+  ])('comes with its mount in "docker %s", or is left to the user', async (verb, isEdited) => {
+    const result = await repair('job.sh', `docker ${verb} tools curl https://127.0.0.2:${await serve(ours)}/v2/keys\n`);
+    expect(result.isEdited, result.output).toBe(isEdited);
+    expect(result.fix?.warnings).toEqual(isEdited ? undefined : [expect.stringContaining(at('ca.pem'))]);
+  });
+});
