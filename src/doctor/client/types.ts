@@ -148,7 +148,7 @@ export interface Affected {
   id: string;
   /** It is the connection that was asked. */
   isOwn: boolean;
-  /** For a list: "wiki (line 12)". */
+  /** For a list, in quotes and with its line. */
   name?: string;
   /** In place of a name, for what the doctor cannot see. */
   warning?: string;

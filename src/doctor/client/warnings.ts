@@ -7,7 +7,7 @@ import type { Edit } from '../types.ts';
 import type { ClientChange, ClientConfig } from './types.ts';
 
 const describeOthers = (names: readonly string[]): string =>
-  cleanLine(t`This edit would also affect ${formatSome(unique(names))}, so first give etcd its own settings.`);
+  cleanLine(t`This edit also affects ${formatSome(unique(names))}. First give the etcd connection its own settings.`);
 
 /**
  * @param own the connections that the edits may change

@@ -12,6 +12,7 @@ import type { ConnectionSettings } from './edit.ts';
 import { getFolder } from './files.ts';
 import { listLaunchedFiles } from './launch.ts';
 import { readCommands } from './manifests.ts';
+import { describeUnknownUsers } from './notes.ts';
 import { contains, createSource, locate, type Source, slice } from './source.ts';
 import { isShellFile } from './strict/script.ts';
 import { readUnit } from './unit.ts';
@@ -49,9 +50,9 @@ function identify(source: Source, consumers: Consumer[], edits: readonly Edit[])
 
 function describe(source: Source, id: string, { at, kind, name, warning, isOwn }: Consumer): Affected {
   if (warning !== undefined) return { id, isOwn, warning };
-  if (kind === 'container') return { id, isOwn, name: name ?? '' };
+  if (kind === 'container') return { id, isOwn, name: `"${name}"` };
   const { line, file } = locate(source, at);
-  return { id, isOwn, name: file === undefined ? t`${name} (line ${line})` : t`${name} (${file}, line ${line})` };
+  return { id, isOwn, name: file === undefined ? t`"${name}" (line ${line})` : t`"${name}" (${file}, line ${line})` };
 }
 
 /** Nothing shows who else reads a file of variables, unless its name or place ties it to this client. */
@@ -84,8 +85,7 @@ export function listAffected(own: readonly ConnectionSettings[], edits: readonly
   const source = own[0]?.source;
   if (source === undefined || edits.length === 0) return [];
   const edited = readEdited(source, edits);
-  if (edited === undefined)
-    return [{ id: 'unreadable', isOwn: false, warning: t`The doctor cannot tell what else uses this setting.` }];
+  if (edited === undefined) return [{ id: 'unreadable', isOwn: false, warning: describeUnknownUsers() }];
   const before = identify(source, listConsumers(source, own), edits);
   const after = identify(edited, listConsumers(edited, own), []);
   const changed = [...before].filter(([id, { settings, mayVanish }]) =>

@@ -1,10 +1,10 @@
 /** Finds the places of a YAML file that an edit reaches through an anchor. */
 import { groupBy } from '../../../base/group.ts';
-import { t } from '../../../base/language.ts';
 import type { Affected } from '../types.ts';
 import { nameContainer } from './consumers.ts';
 import { listContainers } from './containers.ts';
 import type { ConnectionSettings } from './edit.ts';
+import { describeUnknownUsers } from './notes.ts';
 import { getOwnText, type Source } from './source.ts';
 import { getChild, readYaml, type YamlNode } from './yaml.ts';
 
@@ -63,7 +63,7 @@ export function listAnchorUsers(before: Source, after: Source, own: readonly Con
   if (!/[\s[{,]\*[\w-]/.test(getOwnText(before))) return [];
   const [old, edited] = [listPlaces(before), listPlaces(after)];
   if (old === undefined || edited === undefined)
-    return [{ id: 'aliases', isOwn: false, warning: t`The doctor cannot tell what else uses this setting.` }];
+    return [{ id: 'aliases', isOwn: false, warning: describeUnknownUsers() }];
   const ownPaths = listOwnPaths(before, old, own);
   return [...listSharedChanges(old, edited), ...listSharedChanges(edited, old)].flatMap((group) => {
     // The settings of an unknown program are read where they are written.
@@ -72,6 +72,6 @@ export function listAnchorUsers(before: Source, after: Source, own: readonly Con
       place === written || ownPaths.some((path) => `${place.path}.`.startsWith(`${path}.`));
     return group
       .filter(({ isInJob }) => !isInJob)
-      .map((place) => ({ id: `${before.part.path} ${place.path}`, name: place.name, isOwn: isOwn(place) }));
+      .map((place) => ({ id: `${before.part.path} ${place.path}`, name: `"${place.name}"`, isOwn: isOwn(place) }));
   });
 }

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { formatAddress, listAddresses } from './addresses.ts';
-import { CLIENTS } from './clients.ts';
+import { CLIENTS, describeOtherClient } from './clients.ts';
 import { MENTION } from './commands.ts';
 import { listContainers } from './containers.ts';
 import type { ConnectionSettings } from './edit.ts';
@@ -10,6 +10,7 @@ import { listSections } from './launch.ts';
 import { readCommands } from './manifests.ts';
 import type { ShellCommand } from './shell.ts';
 import { contains, type Field, findText, parseOnce, type Rules, type Section, type Source } from './source.ts';
+import { findCommand } from './strict/doubts.ts';
 import { isShellFile } from './strict/script.ts';
 import { readUnit } from './unit.ts';
 import { getText, type YamlNode } from './yaml.ts';
@@ -23,7 +24,7 @@ export interface Consumer {
   /** What it receives. It is only compared, and never shown. */
   settings: unknown;
   isOwn: boolean;
-  /** An edit of its own text gives it another `kind`, and is meant for it. */
+  /** It may be missing after an edit of its own text, which is meant for it. */
   mayVanish?: true;
 }
 
@@ -63,17 +64,32 @@ function listTargets(section: Section, { settings }: Rules, own: Own): Consumer[
 }
 
 function listConnections(source: Source, own: Own): Consumer[] {
-  return listAllSections(source).flatMap(({ section, client }) => {
-    const { start: at, shared } = section;
-    const targets = listTargets(section, { ...client, ...section.rules }, own).map((each) => ({
+  return listAllSections(source).flatMap(({ section, client }) =>
+    listTargets(section, { ...client, ...section.rules }, own).map((each) => ({
       ...each,
       name: each.name || client.program.name,
-    }));
-    if (shared === undefined) return targets;
-    return [
-      ...targets,
-      { kind: 'unseen', at, warning: shared.warning, settings: toValues(shared.fields), isOwn: false },
-    ];
+    })),
+  );
+}
+
+const isGuessed = ({ source, section, targets }: ConnectionSettings): boolean =>
+  targets.length > 0 && listAllSections(source).every((each) => each.section.start !== section.start);
+
+/** What the readers know to exist, but cannot list. */
+function listUnseen(source: Source, own: Own): Consumer[] {
+  const sections = own.some(isGuessed)
+    ? listSections(source, describeOtherClient())
+    : listAllSections(source).map(({ section }) => section);
+  return sections.flatMap(({ start: at, shared }): Consumer | [] => {
+    if (shared === undefined) return [];
+    return {
+      kind: 'unseen',
+      at,
+      warning: shared.warning,
+      settings: toValues(shared.fields),
+      isOwn: false,
+      mayVanish: true,
+    };
   });
 }
 
@@ -85,12 +101,20 @@ function runsScript({ words }: ShellCommand): boolean {
   return SCRIPT.test(first) || (/^(?:\S*\/)?(?:(?:ba|da)?sh|python3?|exec)$/.test(first) && SCRIPT.test(second));
 }
 
-/** The commands that are no connection of a known program. */
+/** A variable can hold the start of a command, which each use continues, perhaps with another address. */
+function repeatsConnection(command: ShellCommand, { section, targets }: ConnectionSettings): boolean {
+  if (command === section.launch) return true;
+  const isEtcd = (text: string) => targets.some(({ address }) => text.includes(formatAddress(address, { scheme: '' })));
+  const namesOther = command.words.some(({ text }) => /https?:\/\/|:\d{4,5}\b/.test(text) && !isEtcd(text));
+  return !namesOther && command.words.some((word) => contains(word, section.start));
+}
+
+/** A command that is a connection counts as the client's own here, because `listConnections` compares it. */
 function listCommands(source: Source, own: Own): Consumer[] {
   const hasCommand = own.some(({ section }) => section.words !== undefined);
   if (!hasCommand && !isShellFile(source) && readUnit(source) === undefined) return [];
-  const starts = listAllSections(source).flatMap(({ section }) => (section.words ? section.start : []));
-  const isConnection = ({ words }: ShellCommand) => words.some((word) => starts.some((at) => contains(word, at)));
+  const sections = [...listAllSections(source), ...own].map(({ section }) => section);
+  const statements = new Set(sections.map((section) => section.words && findCommand(source, section)?.statement));
   const commands = readCommands(source).commands.filter(({ nesting }) => nesting !== 'stored');
   return commands.flatMap((command): Consumer | [] => {
     const { statement, words, variables, container } = command;
@@ -98,15 +122,12 @@ function listCommands(source: Source, own: Own): Consumer[] {
     if (statement === undefined || MENTION.test(written)) return [];
     const texts = words.map(({ text }) => text);
     const inherits = container !== undefined || (hasCommand && runsScript(command));
-    const isOwn = own.some(
-      ({ section }) => section.launch === command || words.some((word) => contains(word, section.start)),
-    );
     return {
       kind: `command ${written}`,
       at: statement.start,
       name: /^[\w./-]{1,60}$/.test(texts[0] ?? '') ? posix.basename(texts[0] ?? '') : t`a command`,
       settings: [texts, inherits ? toValues(variables.filter(isReceived)) : []],
-      isOwn: isOwn || isConnection(command),
+      isOwn: statements.has(statement) || own.some((each) => repeatsConnection(command, each)),
       mayVanish: true,
     };
   });
@@ -134,5 +155,10 @@ function listContainerSettings(source: Source, own: Own): Consumer[] {
 
 export function listConsumers(source: Source, own: Own): Consumer[] {
   const launcher = source.launcher ?? source;
-  return [...listConnections(source, own), ...listCommands(launcher, own), ...listContainerSettings(launcher, own)];
+  return [
+    ...listConnections(source, own),
+    ...listUnseen(source, own),
+    ...listCommands(launcher, own),
+    ...listContainerSettings(launcher, own),
+  ];
 }

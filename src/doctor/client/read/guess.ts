@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import type { ClientFileRole } from '../evidence.ts';
 import { ADDRESS, CERTIFICATE_FILE, type Literal, listLiterals, PAIR, PATH } from './literals.ts';
-import { lost, replace } from './notes.ts';
+import { describeUnknownUsers, lost, replace } from './notes.ts';
 import { ETCD_SERVER, isUnknownEndpoint, listEffective, listPassed } from './passed.ts';
 import { guessRole, splitName } from './roles.ts';
 import {
@@ -164,6 +164,12 @@ export const guessed =
     return guessSection(source, listEffective(source));
   };
 
+/** A file that is not named after etcd may also serve the other addresses in its block. */
+function listShared(related: Literal[], endpoints: Literal[], files: Literal[]): Literal[] {
+  const hasOthers = related.some((each) => ADDRESS.test(each.text) && !endpoints.includes(each));
+  return hasOthers ? files.filter((each) => !isAboutEtcd(each)) : [];
+}
+
 function guessSection(source: Source, literals: Literal[], library?: Library): Section[] {
   const endpoints = findEndpoints(literals, library !== undefined);
   const [first] = endpoints;
@@ -205,6 +211,7 @@ function guessSection(source: Source, literals: Literal[], library?: Library): S
     start: first.start,
     style: 'key',
     fields,
+    shared: { fields: listShared(related, endpoints, [...files.values()]), warning: describeUnknownUsers() },
     notes:
       isContradicted && files.size > 0
         ? toggle.values.map((value) =>

@@ -19,6 +19,9 @@ export const unclear = (at: number, fact: string, doubt: Doubt = 'everything'): 
   doubt,
 });
 
+export const describeUnknownUsers = (): string =>
+  t`The doctor cannot tell what else uses this setting. Check that before you change it.`;
+
 export const replace = ({ start, end }: TextRange, text: string): Splice[] => [{ start, end, text }];
 export const append = (word: TextRange, text: string): Splice[] => [
   { start: word.end, end: word.end, text, context: { start: word.start, end: word.end } },

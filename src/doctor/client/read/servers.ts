@@ -10,7 +10,7 @@ import {
   readDirectives,
   writeWord,
 } from './directives.ts';
-import { unseen } from './notes.ts';
+import { describeUnknownUsers, unseen } from './notes.ts';
 import {
   type Field,
   type Format,
@@ -28,6 +28,15 @@ import {
 
 /** The meaning of the arguments of CoreDNS's `tls`, by their number. */
 const TLS_ARGUMENTS = [[], ['CACERT'], ['CERT', 'KEY'], ['CERT', 'KEY', 'CACERT']];
+
+/** The directives of the snippets and files that other blocks import too. */
+function listSharedImports(source: Source, block: ConfigDirective): ConfigDirective[] {
+  const imports = readDirectives(source).filter(({ key }) => key === 'import');
+  const names = imports.filter(({ parent }) => parent === block).flatMap(getArguments);
+  if (!imports.some((each) => each.parent !== block && names.includes(getArguments(each)[0] ?? ''))) return [];
+  const { file } = locate(source, block.start);
+  return block.children.filter(({ parent, start }) => parent !== block || locate(source, start).file !== file);
+}
 
 export const corefile: Format = (source) =>
   (/^[ \t]*etcd\b.{0,999}\{/m.test(source.text) ? readDirectives(source) : []).flatMap((block): Section | [] => {
@@ -63,6 +72,7 @@ export const corefile: Format = (source) =>
       notes: parseDirectives(source).notes,
       style: 'key',
       fields: [...block.children, ...files],
+      shared: { fields: listSharedImports(source, block), warning: describeUnknownUsers() },
       add: (settings) => add(settings.map(([key, value]) => `${key} ${value}`)),
       rewrite: { keys: ['CERT', 'KEY', 'CACERT'], write },
       container: /^[ \t]*Corefile: *\|/m.test(source.text) ? { mounts: [] } : undefined,
@@ -72,9 +82,6 @@ export const corefile: Format = (source) =>
 
 const describePassThrough = (): string =>
   t`This proxy uses TCP passthrough and has no TLS settings of its own. Check the client that connects through it.`;
-
-const describeOtherFiles = (): string =>
-  t`Parts of the configuration that the doctor has not read may use this setting too.`;
 
 /** A scheme setting in another spelling, such as `ssl` or `grpcs://`. */
 const toSchemeField = (
@@ -125,7 +132,7 @@ function readNginxPass(
   const isOutside = (field: Field) =>
     field.isInherited || locate(source, field.start).file !== locate(source, pass.start).file;
   const isWhole = parseDirectives(source).notes.length === 0 && /^(?:http|stream)$/.test(blocks[1]?.key ?? '');
-  const shared = { fields: isWhole ? [] : fields.filter(isOutside), warning: describeOtherFiles() };
+  const shared = { fields: isWhole ? [] : fields.filter(isOutside), warning: describeUnknownUsers() };
   const start = target.start + Number(/["']/.test(source.text[target.start] ?? ''));
   const ssl = findField({ fields }, ['proxy_ssl']);
   const isTls = isStream ? getArguments(ssl)[0] === 'on' : prefix.endsWith('s://');
@@ -326,7 +333,7 @@ export const haproxyConfig: Format = (source) => {
       return [section].flat().map((each) => ({
         ...each,
         group: own,
-        shared: { fields: shared, warning: describeOtherFiles() },
+        shared: { fields: shared, warning: describeUnknownUsers() },
         label: name ?? '',
         rules: { ...each.rules, verifies },
       }));

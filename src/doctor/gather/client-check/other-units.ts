@@ -34,6 +34,6 @@ export async function describeOtherUnits(
     const readers = [...units].filter(([, text]) => loadsFile(text, file));
     const names = unique(readers.map(([path]) => posix.basename(path.replace(/\.d\/[^/]+$/, ''))));
     if (names.length < 2) return [];
-    return cleanLine(t`${formatSome(names)} all read ${file}, so first give this client its own copy.`);
+    return cleanLine(t`Several units read ${file}: ${formatSome(names)}. First give this client its own copy.`);
   });
 }
