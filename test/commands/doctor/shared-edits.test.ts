@@ -1,6 +1,6 @@
 /** `doctor --client` with settings that etcd shares with something else, against fake servers. */
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -14,25 +14,33 @@ const [ours, theirs] = await Promise.all([makeAuthority(), makeAuthority('compan
 const at = (name: string) => join(home.path, name);
 
 /** "localhost" does not lead to it, so it can only be a server name. @returns the port */
-async function serve(authority: typeof ours, names: { ipAddresses?: string[]; dnsNames?: string[] } = {}) {
+async function serve(
+  authority: typeof ours,
+  names: { ipAddresses?: string[]; dnsNames?: string[] } = {},
+  requestCert = false,
+) {
   const leaf = await authority.issue({ role: 'server', ipAddresses: ['127.0.0.2'], ...names });
-  const server = createServer({ cert: leaf.certificatePem, key: leaf.keyPem }, (_, response) =>
-    response.end('{"etcdserver":"3.5.0","health":"true"}'),
+  const server = createServer(
+    { cert: leaf.certificatePem, key: leaf.keyPem, ca: authority.caPem, requestCert },
+    (_, response) => response.end('{"etcdserver":"3.5.0","health":"true"}'),
   );
   onTestFinished(() => void server.close());
   await once(server.listen(0, '127.0.0.2'), 'listening');
   return (server.address() as AddressInfo).port;
 }
 
-/** Diagnoses the file, and then repairs it. */
-async function repair(name: string, text: string) {
+async function repair(name: string, text: string, ...flags: string[]) {
   writeFileSync(at('ca.pem'), ours.caPem);
   writeFileSync(at('company.pem'), theirs.caPem);
   writeFileSync(at(name), text);
-  const { findings } = JSON.parse((await home.run(['doctor', '--client', at(name), '--json'])).stdout) as Diagnosis;
-  const { code, stdout, stderr } = await home.run(['doctor', '--client', at(name), '--fix', '--yes']);
+  const { code, stdout, stderr } = await home.run(['doctor', '--client', at(name), '--fix', '--yes', ...flags]);
   const after = readFileSync(at(name), 'utf8');
-  return { fix: findings[0]?.fix, code, output: stderr + stdout, after, isEdited: after !== text };
+  return { code, output: stderr + stdout, after, isEdited: after !== text };
+}
+
+async function findFix(name: string) {
+  const { stdout } = await home.run(['doctor', '--client', at(name), '--json']);
+  return (JSON.parse(stdout) as Diagnosis).findings[0]?.fix;
 }
 
 const toJob = (name: string, targets: string, tls: string) =>
@@ -49,7 +57,6 @@ describe('an edit of shared settings', () => {
   it('is made if only connections to the same cluster use them', async () => {
     const result = await repair('job.sh', toScript(await serve(ours), await serve(ours)));
     expect(result, result.output).toMatchObject({ code: 0, isEdited: true });
-    expect(result.fix?.warnings).toBeUndefined();
   });
 
   it('is not made if a second cluster works with them', async () => {
@@ -59,11 +66,46 @@ describe('an edit of shared settings', () => {
     expect(result.output).toContain(`127.0.0.2:${other}`);
   });
 
+  it('is not made if a connection to the same cluster works with them', async () => {
+    const port = await serve(ours);
+    const result = await repair('job.sh', `${toScript(port)}curl -k $TLS https://127.0.0.2:${port}/v2/keys\n`);
+    expect(result, result.output).toMatchObject({ code: 5, isEdited: false });
+  });
+
+  it('is not made in an environment file that another unit loads', async () => {
+    const variables = `ETCD_URL=https://127.0.0.2:${await serve(ours)}/health\nETCD_CA_FILE=${at('company.pem')}\n`;
+    const unit = `[Service]\nEnvironmentFile=${at('store.env')}\nExecStart=/usr/bin/store\n`;
+    writeFileSync(at('store.service'), unit);
+    expect(await repair('store.env', variables)).toMatchObject({ isEdited: true });
+    writeFileSync(at('report.service'), unit);
+    expect(await repair('store.env', variables)).toMatchObject({ isEdited: false });
+  });
+
+  it('holds back the edits that build on it', async () => {
+    const port = await serve(ours, { dnsNames: ['localhost'] });
+    const result = await repair('config.yaml', `deployment:\n  etcd:\n    host: ['https://127.0.0.2:${port}']\n`);
+    expect(result).toMatchObject({ code: 5, isEdited: false, output: expect.stringContaining('sni: localhost') });
+  });
+
+  it('still fits the file after a certificate was renewed in place instead', async () => {
+    const { certificatePem, keyPem } = await ours.issue({ role: 'client' }, 200);
+    const files = { 'app.pem': certificatePem, 'app-key.pem': keyPem, 'ca.key': ours.caKeyPem };
+    for (const [name, text] of Object.entries(files)) writeFileSync(at(name), text);
+    onTestFinished(() => rmSync(at('ca.key')));
+    const port = await serve(ours, { ipAddresses: [], dnsNames: ['localhost'] }, true);
+    const node = toJob('node', 'web', '&tls {ca_file: ca.pem, cert_file: app.pem, key_file: app-key.pem}');
+    const etcd = toJob('etcd', `'127.0.0.2:${port}'`, '\n    <<: *tls');
+    const result = await repair('prometheus.yml', `scrape_configs:\n${node}${etcd}`, '--replace', at('app.pem'));
+    expect(result, result.output).toMatchObject({ code: 0, after: expect.stringContaining('server_name') });
+  });
+
   it('is printed with a warning, by the diagnosis and by the repair', async () => {
     const etcd = toJob('etcd', `'127.0.0.2:${await serve(ours)}'`, '&tls {ca_file: company.pem}');
     const result = await repair('prometheus.yml', `scrape_configs:\n${etcd}${toJob('node', 'web', '*tls')}`);
-    expect(result).toMatchObject({ code: 5, isEdited: false, fix: { warnings: [expect.stringContaining('node')] } });
-    expect(result.fix?.words.join()).toContain(result.fix?.warnings?.[0]);
+    expect(result).toMatchObject({ code: 5, isEdited: false });
+    const fix = await findFix('prometheus.yml');
+    expect(fix?.warnings).toEqual([expect.stringContaining('node')]);
+    expect(fix?.words.join()).toContain(fix?.warnings?.[0]);
     expect(result.output).toMatch(/leaves this edit[\s\S]*node[\s\S]*ca\.pem/);
   });
 
@@ -96,6 +138,6 @@ describe('an edit of shared settings', () => {
   ])('comes with its mount in "docker %s", or is left to the user', async (verb, isEdited) => {
     const result = await repair('job.sh', `docker ${verb} tools curl https://127.0.0.2:${await serve(ours)}/v2/keys\n`);
     expect(result.isEdited, result.output).toBe(isEdited);
-    expect(result.fix?.warnings).toEqual(isEdited ? undefined : [expect.stringContaining(at('ca.pem'))]);
+    expect((await findFix('job.sh'))?.warnings).toEqual(isEdited ? undefined : [expect.stringContaining(at('ca.pem'))]);
   });
 });

@@ -79,6 +79,8 @@ describe('a new CA file for etcd', () => {
     expect(after.ca?.path).toBe(CA);
     expect(after.faults).toBeUndefined();
     expect(text).toContain('old.pem');
+    // In Go's parser, a later merge key would win.
+    expect(text.lastIndexOf('<<')).toBeLessThan(text.indexOf(CA));
 
     const next = await edit(edited, { certificate: `${FOLDER}/client.pem` });
     expect(next).toMatchObject({

@@ -23,7 +23,11 @@ export async function describeOtherUnits(
   const files = paths.filter((path) => path !== '' && isEnvironment(texts.get(path)));
   if (files.length === 0) return [];
   const units = new Map(texts);
-  const listed = await host.listFolder(UNIT_FOLDERS[0] ?? '');
+  const beside = [...texts.keys()].filter((path) => path.endsWith('.service')).map((path) => posix.dirname(path));
+  // The folders of packages have hundreds of units.
+  const folders = unique([...UNIT_FOLDERS.slice(0, 1), ...beside.filter((each) => !UNIT_FOLDERS.includes(each))]);
+  const listed: string[] = [];
+  for (const folder of folders) listed.push(...(await host.listFolder(folder)));
   const found = listed.filter((path) => path.endsWith('.service'));
   // One at a time: sshd limits the sessions of a connection.
   for (const folder of listed.filter((path) => path.endsWith('.service.d')).slice(0, MAX_UNITS))
