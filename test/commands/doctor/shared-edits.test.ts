@@ -83,7 +83,8 @@ describe('an edit of shared settings', () => {
 
   it('holds back the edits that build on it', async () => {
     const port = await serve(ours, { dnsNames: ['localhost'] });
-    const result = await repair('config.yaml', `deployment:\n  etcd:\n    host: ['https://127.0.0.2:${port}']\n`);
+    const ssl = `apisix:\n  ssl:\n    ssl_trusted_certificate: ${at('company.pem')}\n`;
+    const result = await repair('config.yaml', `${ssl}deployment:\n  etcd:\n    host: ['https://127.0.0.2:${port}']\n`);
     expect(result).toMatchObject({ code: 5, isEdited: false, output: expect.stringContaining('sni: localhost') });
   });
 
