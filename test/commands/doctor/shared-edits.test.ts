@@ -98,6 +98,7 @@ describe('an edit of shared settings', () => {
     const etcd = toJob('etcd', `'127.0.0.2:${port}'`, '\n    <<: *tls');
     const result = await repair('prometheus.yml', `scrape_configs:\n${node}${etcd}`, '--replace', at('app.pem'));
     expect(result, result.output).toMatchObject({ code: 0, after: expect.stringContaining('server_name') });
+    expect(result.output).not.toContain('has changed since the diagnosis');
   });
 
   it('is printed with a warning, by the diagnosis and by the repair', async () => {
