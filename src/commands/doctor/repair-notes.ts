@@ -68,6 +68,7 @@ export function describeLeftOver({ program, cluster }: Repair, given: EndpointOp
   if (asked !== undefined) return explainIdentity(asked, given);
   if (!program.leavesEdits) return notes;
   if (program.withheld.length > 0) return [...notes, ...reportWithheld(program.withheld)];
+  if (notes.length > 0 && cluster.evidence.failing?.isEditable) return notes;
   const isPasted = cluster.evidence.failing?.test.file === undefined;
   notes.push(
     text(
