@@ -10,6 +10,7 @@ export interface Pair {
 }
 
 export interface Request {
+  /** Empty: no Common Name. */
   name: string;
   /** Absent: self-signed. */
   signer?: Pair | undefined;
@@ -33,7 +34,7 @@ default_md = sha256
 policy = p
 [p]
 organizationName = optional
-commonName = supplied
+commonName = optional
 [e]
 `;
 
@@ -60,7 +61,7 @@ export async function issue(
     'ca-key': signer?.key ?? own,
   };
   for (const [file, text] of Object.entries(files)) await writeFile(join(folder, file), text);
-  await openssl('req -new -key key -out request -subj', `/O=Attic's Lab, Inc./CN=${name}`);
+  await openssl('req -new -key key -out request -subj', `/O=Attic's Lab, Inc.${name && `/CN=${name}`}`);
   const dates = `-startdate ${inDays(-400)} -enddate ${inDays(isExpired ? -2 : 800)}`;
   const authority = `${signer ? '-cert ca' : '-selfsign'} -keyfile ca-key`;
   await openssl(`ca -batch -notext -config config -extensions e -in request -out issued ${dates} ${authority}`);
