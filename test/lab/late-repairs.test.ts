@@ -95,7 +95,7 @@ describe.concurrent('five minutes after the fault, doctor --fix', { timeout: 900
     await sleep(LATE_MS);
     expect(await hasNamespaces(cluster)).toBe(false);
 
-    const { code, output } = await fixClient(lab, { file: '/etc/kubernetes/manifests/kube-apiserver.yaml' }, host);
+    const { code, output } = await fixClient(lab, { file: '/etc/kubernetes/manifests/kube-apiserver.yaml' }, { host });
     expect(code, output).toBe(0);
     // The kubelet waits for up to five minutes before it starts a crashed pod again.
     await waitFor('the API server has stored a namespace', () => hasNamespaces(cluster), 330_000, 1000);

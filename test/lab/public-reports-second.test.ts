@@ -1,6 +1,7 @@
 /**
  * Ten more public reports, five of them a client's fault: the first search results with a known, distinct cause that can be rebuilt.
  * Where a report is silent, the lab's layout is assumed: one member under systemd, with the CA's key in its folder.
+ * The repair's questions are answered as the cluster's owner would answer them.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findKubernetes } from '../setup/kubernetes.ts';
@@ -9,6 +10,7 @@ import type { HandBuiltCluster } from './hand-built/cluster.ts';
 import {
   API_FILES,
   API_TLS,
+  answerAsOwner,
   buildMember,
   fixClient,
   PATRONI_FILES,
@@ -153,7 +155,9 @@ describe.skipIf((await findKubernetes()) === undefined)('doctor --fix', () => {
       const works = program?.works ?? (async () => (await cluster.etcdctl(lab.host(0), 'get kept')).stdout !== '');
       await sleep(4_000);
       expect(await works()).toBe(false);
-      const { output } = await (program ? fixClient(lab, program) : fixMember());
+      const { output } = await (program
+        ? fixClient(lab, program, { answers: answerAsOwner(lab, program) })
+        : fixMember());
       await expect.poll(works, { timeout: 40_000, interval: 500, message: output }).toBe(true);
     });
 });

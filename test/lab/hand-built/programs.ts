@@ -11,6 +11,8 @@ import type { Request } from './pki.ts';
 export interface Program {
   /** What the user gives to `doctor --client`. */
   file: string;
+  /** The certificate file that its settings name. */
+  certificate?: string | undefined;
   works(): Promise<boolean>;
 }
 
@@ -81,6 +83,7 @@ export async function startPatroni(lab: Lab, etcd: Record<string, string>, isInV
   await host.sh('systemctl start patroni');
   return {
     file: isInVariables ? '/etc/systemd/system/patroni.service' : '/etc/patroni/config.yml',
+    certificate: etcd.cert,
     works: async () => (await host.exec(`busybox wget -qO- http://${host.address}:8008/leader`)).code === 0,
   };
 }
@@ -117,12 +120,26 @@ export async function startApiServer(cluster: HandBuiltCluster, etcdFlags: reado
   ];
   await writeUnit(host, 'kube-apiserver', [['ExecStart=/usr/local/bin/kube-apiserver', ...flags].join(' \\\n  ')]);
   await host.sh('systemctl start kube-apiserver');
-  return { file: '/etc/systemd/system/kube-apiserver.service', works: () => hasNamespaces(cluster) };
+  return {
+    file: '/etc/systemd/system/kube-apiserver.service',
+    certificate: etcdFlags.find((flag) => flag.startsWith('--etcd-certfile='))?.split('=')[1],
+    works: () => hasNamespaces(cluster),
+  };
 }
 
+/** The owner allows a login to the member, and a new certificate in place of the program's. `--yes` answers neither. */
+export const answerAsOwner = (lab: Lab, { certificate }: Pick<Program, 'certificate'>): string[] => [
+  ...['--member', `pi@${lab.host(0).address}`],
+  ...(certificate === undefined ? [] : ['--replace', certificate]),
+];
+
 /** Runs the repair, and then the command with more logins or keys if it prints one. */
-export async function fixClient(lab: Lab, { file }: Pick<Program, 'file'>, host = lab.host(1)) {
-  let args = ['doctor', '--client', file, '--ssh', `pi@${host.address}`, '--fix', '--restart'];
+export async function fixClient(
+  lab: Lab,
+  { file }: Pick<Program, 'file'>,
+  { host = lab.host(1), answers = [] as string[] } = {},
+) {
+  let args = ['doctor', '--client', file, '--ssh', `pi@${host.address}`, ...answers, '--fix', '--restart'];
   let output = '';
   for (let runs = 1; ; runs++) {
     const { code, stdout, stderr } = await lab.run([...args, '--yes'], { timeoutMs: 300_000 });
