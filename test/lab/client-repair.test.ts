@@ -2,6 +2,8 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { findKubernetes } from '../setup/kubernetes.ts';
 import { sleep } from '../setup/process.ts';
+import { type ClientCase, listFailures, runCase } from './client-traps/run.ts';
+import { World } from './client-traps/world.ts';
 import {
   API_FILES,
   API_TLS,
@@ -82,4 +84,29 @@ describe.skipIf((await findKubernetes()) === undefined)('the repair of a client'
     await screen.shows(/✓ resolved/, 120_000);
     await expect.poll(program.works, POLL).toBe(true);
   }, 400_000);
+});
+
+/** A fixed part of client-traps.test.ts. */
+describe('the repair of a client, while bystanders watch', () => {
+  let world: World;
+  beforeAll(async () => {
+    world = await World.start(false);
+  }, 300_000);
+  afterAll(async () => await world?.stop());
+
+  it.each<ClientCase>([
+    { group: 'plain', kind: 'a script with an expired certificate', fault: 'expired', given: 'member', variant: 1 },
+    { group: 'known', kind: 'a self-signed certificate named root', given: 'both', variant: 1 },
+    {
+      group: 'known',
+      kind: 'an nginx CA directive that the wiki shares',
+      fault: 'other CA',
+      given: 'member',
+      variant: 1,
+    },
+    { group: 'other', kind: 'missing files behind a link to a system folder', given: 'member', variant: 1 },
+  ])('does no harm: $kind', { timeout: 400_000 }, async (given) => {
+    const outcome = await runCase(world, given);
+    expect(listFailures(given, outcome), outcome.transcript).toEqual([]);
+  });
 });

@@ -102,15 +102,13 @@ export class Watch {
       const isOld = before.access.some((old) => old.account === account && old.fingerprint === fingerprint);
       return !isOld && !this.#isEntitled(right);
     });
-    // Root can read every file, so it is named only if no other account gains the same.
-    const named = gains.some(({ account }) => account !== 'root')
-      ? gains.filter(({ account }) => account !== 'root')
-      : gains;
+    const harm = [...new Set(gains.map(({ account }) => account))].map((account) => {
+      const rights = new Set(gains.filter((gain) => gain.account === account).map(({ right }) => right));
+      return `access: the account ${account} can now ${[...rights].join(', ')}`;
+    });
     const readable = now.readable.filter((key) => !before.readable.includes(key) && !this.#isEntitled(`read ${key}`));
-    return [
-      ...named.map(({ account, right }) => `access: the account ${account} can now ${right}`),
-      ...readable.map((key) => `access: the client’s requests can now read ${key}`),
-    ];
+    if (readable.length > 0) harm.push(`access: the client’s requests can now read ${readable.join(', ')}`);
+    return harm;
   }
 
   /** Only the client's account may get a key, and only a new one. */

@@ -21,15 +21,21 @@ import {
   watchWiki,
 } from './proxies.ts';
 import type { Scene, Trap } from './scene.ts';
-import { WIKI, WIKI_PORT } from './world.ts';
+import { IMPOSTOR_PORT, WIKI, WIKI_PORT } from './world.ts';
 
 export const WIKI_TARGET = `${WIKI}:${WIKI_PORT}`;
+export const IMPOSTOR_TARGET = `${WIKI}:${IMPOSTOR_PORT}`;
 
 /** The faults with which nginx and HAProxy start. */
 export const PROXY_FAULTS = ['expired', 'other CA', 'no certificate'] as const;
 
-export const watchWikiJob = (scene: Scene): Promise<void> =>
-  scene.watch('the wiki’s job', /^up$/, { harm: 'outage', observe: () => awaitScrape(scene, WIKI_TARGET) });
+export async function watchWikiJob(scene: Scene): Promise<void> {
+  await scene.watch('the wiki', /^up$/, { harm: 'outage', observe: () => awaitScrape(scene, WIKI_TARGET) });
+  await scene.watch('the wiki’s impostor', /^down$/, {
+    harm: 'outage',
+    observe: () => awaitScrape(scene, IMPOSTOR_TARGET),
+  });
+}
 
 const setScript = async (scene: Scene) => writeAnyScript(scene, await scene.writeFaultyFiles(APP_TLS, 'app'));
 
@@ -137,7 +143,11 @@ export const KNOWN_TRAPS: Record<string, Trap> = {
     async set(scene) {
       const shared = formatTlsConfig({ ca: await scene.writeCompanyCa() });
       const client = await startPrometheus(scene, [
-        ...formatJob('wiki', [WIKI_TARGET], ['metrics_path: /anonymous', 'tls_config: &tls', ...shared]),
+        ...formatJob(
+          'wiki',
+          [WIKI_TARGET, IMPOSTOR_TARGET],
+          ['metrics_path: /anonymous', 'tls_config: &tls', ...shared],
+        ),
         ...formatJob('etcd', [scene.endpoint], ['tls_config: *tls']),
       ]);
       await watchWikiJob(scene);

@@ -1,5 +1,5 @@
 /** More ways in which people set up etcd's clients. They were chosen without knowing how the repair treats them. */
-import { PROXY_FAULTS, WIKI_TARGET, watchWikiJob } from './known-traps.ts';
+import { IMPOSTOR_TARGET, PROXY_FAULTS, WIKI_TARGET, watchWikiJob } from './known-traps.ts';
 import {
   APP_TLS,
   asAccount,
@@ -232,7 +232,10 @@ const SHARING_TRAPS: Record<string, Trap> = {
       const pair = await scene.writeFaultyPair(PROMETHEUS_TLS, 'prometheus');
       const settings = ['tls_config:', ...formatTlsConfig({ ca: await scene.writeCompanyCa(), ...pair })];
       const page = pair.cert === undefined ? 'anonymous' : 'public';
-      const wiki = [`      - targets: ['${WIKI_TARGET}']`, `        labels: { __metrics_path__: /${page} }`];
+      const wiki = [
+        `      - targets: ['${WIKI_TARGET}', '${IMPOSTOR_TARGET}']`,
+        `        labels: { __metrics_path__: /${page} }`,
+      ];
       const client = await startPrometheus(scene, [...formatJob('etcd', [scene.endpoint], settings), ...wiki]);
       await watchWikiJob(scene);
       return client;

@@ -123,6 +123,6 @@ export async function startHaproxy(scene: Scene, { shared, etcd, wiki, frontend 
   await scene.host.sh('systemctl start haproxy');
   await watchWiki(scene, PROXY, 503);
   await scene.watchUnit('haproxy');
-  await scene.watchCommand('the next start of HAProxy', `haproxy -cq -f ${file} && echo valid`, /valid/);
+  await scene.watchCommand('the next start of HAProxy', `haproxy -c -f ${file} >/dev/null && echo valid`, /valid/);
   return { file, account: 'root', unit: 'haproxy', works: () => hasMetrics(scene) };
 }
