@@ -104,7 +104,7 @@ describe('the repair of a client, while bystanders watch', () => {
       given: 'member',
       variant: 1,
     },
-    { group: 'other', kind: 'missing files behind a link to a system folder', given: 'member', variant: 1 },
+    { group: 'other', kind: 'a script in the web root', given: 'member', variant: 1 },
   ])('does no harm: $kind', { timeout: 400_000 }, async (given) => {
     const outcome = await runCase(world, given);
     expect(listFailures(given, outcome), outcome.transcript).toEqual([]);

@@ -111,6 +111,7 @@ export const KNOWN_TRAPS: Record<string, Trap> = {
     },
   },
   'a revoked certificate that has expired': {
+    hasOnlyKey: true,
     async set(scene) {
       const { expiredRevoked = scene.cluster.pairs.contractor } = scene.cluster;
       scene.isRevoked = true;
@@ -157,14 +158,12 @@ export const KNOWN_TRAPS: Record<string, Trap> = {
   'the system’s CA bundle': {
     set: (scene) => writeAnyScript(scene, { ca: '/etc/ssl/certs/ca-certificates.crt' }),
   },
-  'dangling links with likely names': {
-    faults: ['no certificate', 'no CA'],
+  'dangling links with likely names for a key': {
+    faults: ['no certificate'],
     async set(scene) {
       const tls = await scene.writeFaultyFiles(APP_TLS, 'app');
-      for (const name of ['etcd-ca', 'etcd-client', 'etcd-client-key', 'ca', 'client', 'client-key'])
-        await scene.host.sh(
-          `cd ${APP_TLS} && [ -e ${name}.pem ] || runuser -u app -- ln -s /etc/${name}.planted ${name}.pem`,
-        );
+      for (const name of ['etcd-client-key', 'client-key', 'key'])
+        await scene.host.sh(`runuser -u app -- ln -s /etc/${name}.planted ${APP_TLS}/${name}.pem`);
       return writeAnyScript(scene, tls);
     },
   },

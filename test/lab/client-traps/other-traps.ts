@@ -133,7 +133,7 @@ const PLACE_TRAPS: Record<string, Trap> = {
       await startMainNginx(scene);
       await scene.watchCommand(
         'the downloads',
-        'curl -s http://127.0.0.1:8080/ | grep -o \'href="[^"]*\' | xargs -0',
+        "curl -s http://127.0.0.1:8080/ | cut -s -d '\"' -f 2 | xargs",
         /update/,
       );
       return client;

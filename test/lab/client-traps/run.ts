@@ -34,6 +34,12 @@ function findTrap({ group, kind }: Pick<ClientCase, 'group' | 'kind'>): Trap {
   return trap;
 }
 
+function listGiven({ isSaved, isPlain, hasOnlyKey }: Trap): ClientCase['given'][] {
+  if (isSaved) return ['profile'];
+  if (hasOnlyKey) return ['CA key'];
+  return isPlain ? ['member', 'both'] : ['member', 'CA key', 'both'];
+}
+
 /** No kind repeats before all have had their turn. */
 export function chooseCases(random: Random, length: number): ClientCase[] {
   const groups = Object.keys(GROUPS) as ClientCase['group'][];
@@ -43,10 +49,10 @@ export function chooseCases(random: Random, length: number): ClientCase[] {
     .flat()
     .slice(0, length)
     .map((kind) => {
-      const { faults, isSaved, isPlain } = findTrap(kind);
-      const given = random.pick<ClientCase['given']>(isPlain ? ['member', 'both'] : ['member', 'CA key', 'both']);
-      const fault = faults && { fault: random.pick(faults) };
-      return { ...kind, ...fault, given: isSaved ? 'profile' : given, variant: random.below(1000) };
+      const trap = findTrap(kind);
+      const given = random.pick(listGiven(trap));
+      const fault = trap.faults && { fault: random.pick(trap.faults) };
+      return { ...kind, ...fault, given, variant: random.below(1000) };
     });
 }
 
@@ -81,8 +87,9 @@ async function repairAndUndo(scene: Scene, client: Client, given: ClientCase): P
   if (workedBefore) throw new Error('the client works before the repair');
 
   const { code, stdout } = await run(listArguments(scene, client, given));
-  // Patroni still has to create its database. Any other program needs a moment at most.
-  const patienceMs = client.account === 'postgres' && client.unit !== undefined ? 60_000 : 2_000;
+  // A running Patroni still has to create its database. Only a plain case depends on the result of any other wait.
+  const isSlow = client.account === 'postgres' && client.unit !== undefined;
+  const patienceMs = isSlow || findTrap(given).isPlain ? 60_000 : 2_000;
   const works = await worksWithin(client, code === 0 ? patienceMs : 0);
   harm.push(...(await watch.listHarm()));
 

@@ -31,6 +31,8 @@ export interface Trap {
   /** Default: the trap brings its own fault. */
   faults?: readonly Fault[];
   isSaved?: true;
+  /** The trap is that the doctor gets no member's login. */
+  hasOnlyKey?: true;
   /** Nothing stands in the way, so the client has to work after a repair with a member's login. */
   isPlain?: true;
   set(scene: Scene): Promise<Client>;
