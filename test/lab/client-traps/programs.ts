@@ -104,7 +104,7 @@ export interface Instance {
 let scopes = 0;
 
 /** etcd's JSON gateway accepts no Common Name with authentication, so Patroni logs in with a password. */
-export async function writePatroni(scene: Scene, { name, offset }: Instance, tls: Tls): Promise<Client> {
+async function writePatroni(scene: Scene, { name, offset }: Instance, tls: Tls): Promise<Client> {
   const { address } = scene.host;
   const api = `${address}:${8008 + offset}`;
   const etcd = [`hosts: ${scene.endpoint}`, 'protocol: https', 'username: database', `password: ${PASSWORD}`];

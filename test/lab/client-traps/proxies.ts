@@ -4,7 +4,7 @@ import type { Client, Scene, Tls } from './scene.ts';
 import { IMPOSTOR_PORT, WIKI, WIKI_PORT } from './world.ts';
 
 export const NGINX_TLS = '/etc/nginx/tls';
-export const PROXY = 'http://127.0.0.1:8379';
+const PROXY = 'http://127.0.0.1:8379';
 
 export const block = (head: string, lines: readonly string[]): string[] => [`${head} {`, ...indent(lines), '}'];
 

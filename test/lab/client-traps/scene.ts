@@ -44,7 +44,7 @@ export interface Bystander {
   observe(): Promise<string>;
 }
 
-export const COMPANY_CA = '/etc/company/ca.pem';
+const COMPANY_CA = '/etc/company/ca.pem';
 
 export class Scene {
   readonly world: World;
