@@ -9,9 +9,9 @@ import { isPermitted } from './failure.ts';
 
 /**
  * Why a client may not be who its files say. `unchecked`: no revocation list was read.
- * `borrowed`: the identity is not the one in its own certificate.
+ * `exposed`: every account can read its key. `borrowed`: the identity is not the one in its own certificate.
  */
-export type IdentityDoubt = 'foreign' | 'revoked' | 'keyless' | 'unchecked' | 'borrowed';
+export type IdentityDoubt = 'foreign' | 'revoked' | 'keyless' | 'exposed' | 'unchecked' | 'borrowed';
 
 /** What the cluster knows about the client's certificate. */
 export interface CertificateStanding {
@@ -51,6 +51,9 @@ export function holdsKey(test: ClientTest): boolean {
   return publicKey !== undefined && publicKey === key?.key?.publicKey && canReadKey(test);
 }
 
+/** Every account on the host may have a copy of such a key. */
+export const isExposed = (key: ClientFileEvidence | undefined): boolean => ((key?.mode ?? 0) & 0o004) !== 0;
+
 /** @returns undefined if the client has proved that it is the subject of its certificate */
 export function findDoubt(
   test: ClientTest,
@@ -59,6 +62,8 @@ export function findDoubt(
   if (isRevoked) return 'revoked';
   if (!isOfCluster) return 'foreign';
   if (!holdsKey(test)) return 'keyless';
+  const { key } = test.files;
+  if (isExposed(key) && test.place.home === undefined && key?.owner !== test.place.owner) return 'exposed';
   return isRevoked === undefined ? 'unchecked' : undefined;
 }
 
@@ -88,6 +93,8 @@ function describeDoubt({ place }: ClientTest, { doubt, file }: Identity): string
       return [t`${path} was revoked. With a new certificate, the client gets in again.`];
     case 'keyless':
       return [t`The account ${place.owner} cannot use the key of ${path}, so it may be someone else’s certificate.`];
+    case 'exposed':
+      return [t`Every account can read the key of ${path}, so it may be someone else’s certificate.`];
     case 'unchecked':
       return [t`The members’ revocation list was not read. If ${path} is on it, the client gets in again.`];
     case 'borrowed':

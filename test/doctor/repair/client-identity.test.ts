@@ -31,6 +31,7 @@ describe('the repair of a client', () => {
       'a key that only another account can read',
       ({ test }) => assign(test.files.key, { isWithheld: true, owner: 'bob' }),
     ],
+    ['root’s key that everyone can read', ({ test }) => assign(test.files.key, { mode: 0o644, owner: 'root' })],
     ['a key that it is denied', ({ test }) => assign(test.files.key, { denied: KEY })],
     ['a revocation list that was read only in part', ({ pi3 }) => revoke(pi3, '01', { isCut: true })],
     [

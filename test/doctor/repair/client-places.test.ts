@@ -17,6 +17,11 @@ describe('the repair of a client', () => {
       Object.values(NEW_FILES),
     ],
     [
+      'does not renew a key that every account can read',
+      ({ test }) => assign(test.files.key, { mode: 0o644 }),
+      Object.values(NEW_FILES),
+    ],
+    [
       'leaves a certificate alone that no account can safely write',
       ({ writers }) => writers.delete(CERTIFICATE),
       Object.values(NEW_FILES),

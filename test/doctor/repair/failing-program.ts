@@ -1,11 +1,11 @@
 /** The repair of a made-up program on db1 that runs as "app". Its evidence is a fake; the members are those of ../clusters. */
 import type { ClientFileEvidence, ClientTest } from '../../../src/doctor/client/evidence.ts';
 import type { ClientFix } from '../../../src/doctor/client/fixes.ts';
-import type { FailingClient } from '../../../src/doctor/repair/plan/failing.ts';
+import type { FailingClient, RepairEvidence } from '../../../src/doctor/repair/plan/failing.ts';
 import { planRepair } from '../../../src/doctor/repair/plan/repair.ts';
 import { OID } from '../../../src/pki/oids.ts';
 import type { Break } from '../clusters/break.ts';
-import { type Bench, fileOf, type Issue, NOW } from '../clusters/healthy.ts';
+import { fileOf, type Issue, NOW } from '../clusters/healthy.ts';
 import { EXPIRED, hasCaKey, inspect } from './plans.ts';
 
 export const SETTINGS = '/etc/app/app.conf';
@@ -15,7 +15,9 @@ export const NO_NEEDS = { ca: false, certificate: false, isAnonymous: false };
 export const FOLDER = '/etc/etcd-clients/app-0a1b2c3d';
 export const NEW_FILES = { certificate: `${FOLDER}/etcd-client.pem`, key: `${FOLDER}/etcd-client-key.pem` };
 
-export interface Scene extends Bench {
+type Members = Parameters<Break>[0];
+
+export interface Scene extends Members {
   test: ClientTest;
   fix: ClientFix;
   failing: FailingClient;
@@ -24,7 +26,7 @@ export interface Scene extends Bench {
   makePair(shape?: Issue, name?: string): Promise<Record<'certificate' | 'key', ClientFileEvidence>>;
 }
 
-function createScene(bench: Bench): Scene {
+function createScene(bench: Members): Scene {
   const program = { id: 'other', limits: {}, reload: 'rerun' };
   const test = {
     config: { program, edit: () => [{}] },
@@ -69,7 +71,8 @@ export async function planProgramRepair(change: (scene: Scene) => unknown, repla
     await change(scene);
   };
   const { evidence } = await inspect(hasCaKey, prepare);
-  const { program, steps, losses } = planRepair({ ...evidence, replaceable, failing: scene?.failing }, []);
+  const withProgram: RepairEvidence = { ...evidence, replaceable, failing: scene?.failing };
+  const { program, steps, losses } = planRepair(withProgram, []);
   const installations = program?.installations ?? [];
   return {
     program,

@@ -43,7 +43,7 @@ export async function testClient({
     readSystemCas(host, config),
   ]);
   const probes = await probeAll(config.endpoints, (each) => prober.probe({ ...read, account }, each));
-  const place = await findPlace(host, { ...read, file, service, account });
+  const place = await findPlace(host, { ...read, ...use, file, account });
   const sudo = host.getSudo(place.home === undefined ? 'root' : (read.files.key ?? read.files.ca)?.owner);
   const test: ClientTest = {
     ...read,

@@ -45,6 +45,7 @@ export async function listFixes(
     const chosen = chooseRemedies(group ?? [], result.fixes, given);
     const fix = describeFix(chosen, texts);
     if (fix === undefined) break;
+    fix.isInstalled = given !== undefined;
     result.fixes.push(fix);
     const edits = mergeEdits(chosen);
     const warnings = await checkEdits({ host: request.host, tests, texts, group: chosen, edits });
@@ -133,7 +134,6 @@ function describeFix(chosen: FailureGroup, texts: ReadonlyMap<string, string>): 
     commands,
     opened: listOpened(test, failure),
     needs,
-    isInstalled: Boolean(given),
   };
 }
 

@@ -12,6 +12,7 @@ import {
   findDoubt,
   type Identity,
   type IdentityDoubt,
+  isExposed,
   nameNewClient,
   nameSubject,
 } from '../../client/identity.ts';
@@ -194,7 +195,10 @@ export function providePair(change: Change, fix: ClientFix, context: Context): P
   const isProved = previous !== undefined && doubt === undefined;
   const isRenewal = isProved && !isValid(previous, context.now) && hasOwnKey(test, previous);
   const isOnlyFix = fix.change.ca === undefined && fix.change.scheme === undefined;
-  const keepsKey = isOnlyFix && isRenewal && file !== undefined && isReplaceable(change, test, file, context);
+  // A renewal admits every account that can read the key.
+  const isKeyPrivate = !isExposed(key);
+  const keepsKey =
+    isOnlyFix && isRenewal && isKeyPrivate && file !== undefined && isReplaceable(change, test, file, context);
   const isPresent = keepsKey || (isOnlyFix && mayReplacePair(change, test, context));
 
   const target = isPresent && file ? file : toNewFile(fix.change.certificate);
@@ -225,6 +229,8 @@ function mayReplacePair(change: Change, test: ClientTest, context: Context): boo
   const { certificate, key } = test.files;
   if (certificate === undefined || key === undefined) return false;
   if (hasReservedKey(test, key) || isRenewedElsewhere(key) || key.certificates.length > 0) return false;
+  // The new key would get the mode of the present one.
+  if (isExposed(key) && test.place.home === undefined) return false;
   if ((key.exists && !canReadKey(test)) || !isWritable(test, key, context)) return false;
   return mayUsePresent(change, test, certificate, context);
 }
