@@ -211,6 +211,8 @@ export class FakeCluster extends Home {
       for (const [path, file] of structuredClone(moment.files.get(name) ?? []))
         host.files.set(path, { ...file, ...(file.bytes && { bytes: Buffer.from(file.bytes) }) });
       Object.assign(host, { records: [], refusesLogins: false, network: Object.values(ADDRESSES) });
+      host.acceptsLogin = undefined;
+      host.connections = 0;
       host.answer = this.#pair ? () => ({}) : (request) => this.#answer(name, request);
     }
     if (this.#pair) for (const name of this.#members) await this.serve(name, this.#pair);

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import ssh2, { type ServerChannel } from 'ssh2';
+import ssh2, { type AuthContext, type ServerChannel } from 'ssh2';
 import { extract } from 'tar-stream';
 import { splitShellWords } from '../../src/base/shell-words.ts';
 import type { FactRecord } from '../../src/hosts/facts-lines.ts';
@@ -57,11 +57,20 @@ export class MemoryHost {
   readonly changes: string[] = [];
   port = 0;
   refusesLogins = false;
+  /** Absent: every login is accepted. */
+  acceptsLogin: ((context: AuthContext) => boolean) | undefined;
+  /** SSH connections so far, with or without a login. */
+  connections = 0;
   readonly #server = new ssh2.Server({ hostKeys: [HOST_KEY] }, (client) => {
+    this.connections++;
     client.on('error', () => undefined);
     // Nagle's algorithm would hold most answers back for 40 ms.
     (client as unknown as Pick<Socket, 'setNoDelay'>).setNoDelay(true);
-    client.on('authentication', (context) => (this.refusesLogins ? context.reject() : context.accept()));
+    client.on('authentication', (context) => {
+      if (this.refusesLogins) context.reject();
+      else if (this.acceptsLogin?.(context) === false) context.reject(['publickey', 'password']);
+      else context.accept();
+    });
     client.on('session', (accept) => {
       accept().on('exec', (open, _refuse, { command }) => void this.#run(open(), command));
     });
