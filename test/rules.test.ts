@@ -229,6 +229,24 @@ describe('who may import whom', () => {
     ).toEqual([]);
   });
 
+  it('opens every SSH connection behind the guard against withheld hosts', () => {
+    const listUsers = (pattern: RegExp) => sources.filter(({ text }) => pattern.test(text)).map(({ path }) => path);
+    // Each step toward a login has one caller, so all of them start in connect.ts.
+    expect(listUsers(/\bClient\(/).filter((path) => matches(path, ['src/hosts/']))).toEqual([
+      'src/hosts/connection.ts',
+    ]);
+    expect(listUsers(/(?<!function )\bopenConnection\(/)).toEqual(['src/hosts/bastions.ts']);
+    expect(listUsers(/\(\s*'(?:ssh|scp|sftp)',/).sort()).toEqual([
+      'src/hosts/ssh-config.ts',
+      'src/hosts/ssh-program.ts',
+    ]);
+    const entries = /new (?:BastionPool|SshTransport)\(|(?<!function )\bloginWithSsh\(/;
+    expect(listUsers(entries)).toEqual(['src/hosts/connect.ts']);
+    expect(listUsers(/await assertNotWithheld\(/)).toEqual(['src/hosts/connect.ts']);
+    // The compiler requires the list, and no caller may replace it with a shorter one.
+    expect(listUsers(/\blistWithheld\s*[:,}=]|\blistWithheld\(\) \{/)).toEqual(['src/runner/connect-options.ts']);
+  });
+
   it('JSON is printed by the one function that escapes it', () => {
     expect(complain(sources, ({ text }) => text.match(/\b(out|err|write)\([^;]*?JSON\.stringify\(/g) ?? [])).toEqual(
       [],

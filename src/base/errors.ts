@@ -36,6 +36,7 @@ const CODES = {
   'host-key-unknown': EXIT.failed,
   'host-key-changed': EXIT.failed,
   'host-key-revoked': EXIT.failed,
+  'host-withheld': EXIT.failed,
   authentication: EXIT.failed,
   privilege: EXIT.failed,
   timeout: EXIT.failed,

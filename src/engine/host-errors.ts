@@ -38,6 +38,7 @@ export function toUnreachableHost(host: string, error: WizardError): Unreachable
   const { code, message, step, why, next } = error;
   if (error instanceof OtherMemberError)
     return { host, what: message, reason: why ?? '', next: [], answersAs: error.owner };
+  if (code === 'host-withheld') return { host, what: message, reason: why ?? '', next: [...next], isWithheld: true };
   const changed = error instanceof ChangedKeyError && { changedKey: error.key };
   if (ANSWERED.includes(code)) return { host, what: message, reason: why ?? '', next: [...next], ...changed };
   // The finding already states that the host could not be reached.

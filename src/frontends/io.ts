@@ -10,7 +10,7 @@ import type { AcceptedSecrets } from '../hosts/prompter.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { RunContext } from '../plan/interaction.ts';
 import type { JournalKinds } from '../plan/journal-kinds.ts';
-import type { Profile } from '../profile/schema.ts';
+import type { Profile, ProfileHost } from '../profile/schema.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { ControllerPaths } from '../state/paths.ts';
 import type { RunEnd } from './run-types.ts';
@@ -83,6 +83,8 @@ export interface CommandIo {
   interactive: boolean;
   /** Secrets for the CA that were typed in the wizard; the following run uses them again. */
   remembered?: RememberedSecrets;
+  /** The host that the user has just called stolen. It gets no login, and is recorded as withheld once a plan is accepted. */
+  stolen?: { cluster: string; profileName: string; host: Pick<ProfileHost, 'name' | 'address' | 'ssh'> };
   /** Aborted by the first Ctrl-C, SIGTERM or SIGHUP. */
   signal: AbortSignal;
   /** Runs another command of this program with the same global flags. @returns its exit code */

@@ -277,9 +277,10 @@ function createOneKeyAgent(ssh2: Ssh2, identity: Identity): BaseAgent {
 }
 
 /** Puts a public key on a host. Windows has no ssh-copy-id. */
-function formatKeyCopy(key: string | undefined, port: number, login: string): string {
+export function formatKeyCopy(key: string | undefined, port: number, login: string, jump?: string): string {
+  const route = [...(jump === undefined ? [] : ['-o', `ProxyJump=${jump}`]), '-p', String(port)];
   if (!isPowerShell())
-    return `ssh-copy-id ${quoteAll([...(key === undefined ? [] : ['-i', `${key}.pub`]), '-p', String(port), login])}`;
+    return `ssh-copy-id ${quoteAll([...(key === undefined ? [] : ['-i', `${key}.pub`]), ...route, login])}`;
   const file = key === undefined ? '~\\.ssh\\id_ed25519.pub' : quoteForPowerShell(`${key}.pub`);
-  return `Get-Content ${file} | ssh -p ${port} ${quoteForPowerShell(login)} 'umask 77; mkdir -p .ssh; cat >>.ssh/authorized_keys'`;
+  return `Get-Content ${file} | ssh ${quoteAll(route)} ${quoteForPowerShell(login)} 'umask 77; mkdir -p .ssh; cat >>.ssh/authorized_keys'`;
 }

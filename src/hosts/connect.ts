@@ -17,6 +17,7 @@ import { SshTransport } from './ssh.ts';
 import type { ProgramLogin } from './ssh-program.ts';
 import { isOwnLogin, resolveTarget, type SshTarget, type TargetOptions } from './ssh-target.ts';
 import type { AnswerKeyOffer, ConnectQuestions, Transport } from './transport.ts';
+import { assertNotWithheld, type WithheldHost } from './withheld.ts';
 
 export interface ConnectOptions extends TargetOptions {
   questions: ConnectQuestions;
@@ -26,6 +27,8 @@ export interface ConnectOptions extends TargetOptions {
   environment: NodeJS.ProcessEnv;
   /** The wizard's own known_hosts file. The user's files are only read. */
   ownKnownHosts: string;
+  /** Hosts that a thief may have. They get no connection, not even as jump hosts. */
+  listWithheld(): Promise<readonly WithheldHost[]>;
   /** From the environment or a file; tried once on each host. */
   sudoPassword?: string;
   /** `questions` has the login password from the environment or a file. */
@@ -94,7 +97,7 @@ async function createConnector(options: ConnectOptions, members?: Promise<KnownM
   const { signal, onState: report = () => undefined, onEnd, sudoPassword, excludedKey } = options;
   // All hosts share one signal, which is no listener leak.
   if (signal) setMaxListeners(0, signal);
-  const ssh2 = await loadSsh2();
+  const [ssh2, withheld] = await Promise.all([loadSsh2(), options.listWithheld()]);
   const prompter = new PromptQueue(options.questions, signal, options.accepted);
   const session: Session = {
     ssh2,
@@ -170,6 +173,7 @@ async function createConnector(options: ConnectOptions, members?: Promise<KnownM
     const { name, address, ssh } = host;
     try {
       const target = await (resolving ?? resolveTarget(name, address, ssh, options));
+      await assertNotWithheld(host, target, withheld, options);
       report(name, 'connecting', `${target.user}@${target.hostname}`);
       if (!isOwnLogin(target, options)) return await openByAnyKey(host, target);
       const removals = await session.hostKeys.listForeignKeyRemovals(target);

@@ -39,7 +39,7 @@ export interface ControllerState {
   caPlace?: string;
   /** Ids of all members that the cluster was seen to have, hexadecimal. Snapshots are recognized by them. */
   memberIds?: string[];
-  /** Members that were missing when the CA was replaced after a theft. Only a person gives them keys again. */
+  /** Members that were reported stolen, or were missing after a theft. They get no login until a person lets them back in. */
   withheld?: string[];
   /** Epoch milliseconds of the last successful verification with all members; absent while changes are unverified. */
   provedAt?: number;

@@ -67,6 +67,8 @@ export interface UnreachableHost {
   changedKey?: ChangedHostKey;
   /** The member whose SSH key was presented at this host's address. */
   answersAs?: string;
+  /** It was not tried, because a thief may have it. */
+  isWithheld?: true;
 }
 
 export interface AuthorityFacts {

@@ -74,6 +74,7 @@ function describeUnreachable(cluster: ClusterView, name: string): Absence | unde
   if (found === undefined) return undefined;
   const what = found.what ?? t`${name} could not be reached.`;
   const why = [found.reason, describeConsequence(cluster)].filter(Boolean).join(' ');
+  if (found.isWithheld) return { what, why, remedy: found.next };
   const catchUp =
     input.allowed.renews === undefined
       ? formatCommand('doctor', profileArg, '--fix')

@@ -4,6 +4,7 @@ import { WizardError } from '../base/errors.ts';
 import type { CommandIo } from '../frontends/io.ts';
 import type { ConnectHost, ConnectOptions } from '../hosts/connect.ts';
 import type { Transport } from '../hosts/transport.ts';
+import { listWithheldHosts, type ProfileAtHand } from './withheld-hosts.ts';
 
 /** Flags of all commands that reach hosts or a CA. */
 export interface AccessOptions {
@@ -14,17 +15,22 @@ export interface AccessOptions {
   vaultCredentials?: string;
 }
 
-/** @param access flags; the app has none and prompts for unknown host keys */
+/**
+ * @param access flags; the app has none and prompts for unknown host keys
+ * @param run lets the advice for a withheld host name a profile that is not saved
+ */
 export const buildConnectOptions = (
-  io: Pick<CommandIo, 'environment' | 'paths' | 'secrets'>,
+  io: Pick<CommandIo, 'environment' | 'paths' | 'secrets' | 'stolen'>,
   questions: ConnectOptions['questions'],
   signal: AbortSignal,
   access: AccessOptions = {},
+  run?: ProfileAtHand,
 ): ConnectOptions => ({
   questions,
   acceptNewHostKeys: access.acceptNewHostKeys ?? false,
   environment: io.environment,
   ownKnownHosts: io.paths.knownHosts,
+  listWithheld: () => listWithheldHosts(io, run),
   sudoPassword: io.secrets.sudoPassword,
   isPasswordPreset: io.secrets.sshPassword !== undefined,
   accepted: io.secrets.accepted,

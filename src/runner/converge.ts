@@ -1,7 +1,6 @@
 /** Runs {@link converge} over SSH for `replay`, `plan`, `new` and the app. */
 
 import { hostname } from 'node:os';
-import { WizardError } from '../base/errors.ts';
 import { quote } from '../base/quote.ts';
 import { createCaSource } from '../ca/source.ts';
 import type { VaultSecrets } from '../ca/vault/secrets.ts';
@@ -11,7 +10,7 @@ import type { JobSecrets } from '../engine/options.ts';
 import { type ConvergeOptions, REPLAY } from '../engine/options.ts';
 import type { CommandIo, Secrets } from '../frontends/io.ts';
 import { getArchiveSource } from '../plan/archive.ts';
-import type { RunContext } from '../plan/interaction.ts';
+import type { Interaction, RunContext } from '../plan/interaction.ts';
 import { withSigningCa } from '../plan/rotation.ts';
 import type { Profile, ProfileFile } from '../profile/schema.ts';
 import { type LoadedProfile, ProfileStore } from '../profile/store.ts';
@@ -21,7 +20,7 @@ import { withLastSeen } from '../state/last-seen.ts';
 import { createRunId } from '../state/run-id.ts';
 import { readSecretFile } from '../state/secret-file.ts';
 import { type AccessOptions, buildConnectOptions } from './connect-options.ts';
-import { listStillWithheld, refuseWithheld } from './withheld-hosts.ts';
+import { recordWithheld } from './withheld-hosts.ts';
 
 /** A run as it is asked for: a replay, unless it names another operation. */
 export interface ConvergeRequest
@@ -53,7 +52,7 @@ export async function convergeOverSsh(
   const operation = (await request.operation?.open?.(state)) ?? request.operation ?? REPLAY;
   const profile = withSigningCa(request.profile.profile, await state.cas.rotation());
   const jobs = (await io.features?.loadJobs()) ?? [];
-  const connect = buildConnectOptions(io, interaction, signal, access);
+  const connect = buildConnectOptions(io, interaction, signal, access, request);
   const clientAccess = { io: { ...io, signal }, profile, profileName: request.profileName, state, connect };
   const clients = await io.features?.createClientUpdater(clientAccess, operation);
   const secrets: JobSecrets = {};
@@ -68,28 +67,26 @@ export async function convergeOverSsh(
           signal,
         })
       : undefined;
+  const { joining } = operation.allowed;
   const listMembers = async () => {
     const beforeMove = operation.allowed.peerUrls === 'profile' ? request.profile.file.hosts : undefined;
-    return withLastSeen(profile.hosts, await state.read(), beforeMove);
+    const members = withLastSeen(profile.hosts, await state.read(), beforeMove);
+    if (joining === undefined || (await connect.listWithheld()).every(({ name }) => name !== joining)) return members;
+    // The successor of a withheld host is another machine, so it must not be recognized by that host's address or key.
+    return members.map((host) => (host.name === joining ? { ...host, lastSeen: undefined } : host));
   };
-  const untouched: string[] = [];
-  const connectHosts: ConvergeOptions['connect'] = async () => {
-    const hosts = [...(await listMembers()), ...(operation.formerHost ? [operation.formerHost] : [])];
-    const { withheld = [] } = await state.read();
-    const refused = refuseWithheld(hosts, { withheld, operation, interaction, profileName: request.profileName });
-    const opened = await openTransports(
-      hosts.filter(({ name }) => !refused.has(name)),
-      {
-        ...buildConnectOptions(io, interaction, signal, access),
-        onState: (host, state, detail) => emit({ type: 'host', host, state, detail }),
-        onWait: (host, reason) => emit({ type: 'waiting', host, reason }),
-      },
-    );
-    const all = new Map([...opened, ...refused]);
-    untouched.push(...profile.hosts.map(({ name }) => name).filter((name) => all.get(name) instanceof WizardError));
-    return all;
+  const connectHosts: ConvergeOptions['connect'] = async () =>
+    openTransports([...(await listMembers()), ...(operation.formerHost ? [operation.formerHost] : [])], {
+      ...connect,
+      onState: (host, state, detail) => emit({ type: 'host', host, state, detail }),
+      onWait: (host, reason) => emit({ type: 'waiting', host, reason }),
+    });
+  const acceptPlan: Interaction['acceptPlan'] = async (plan, changed) => {
+    const isAccepted = await interaction.acceptPlan(plan, changed);
+    if (isAccepted) await recordWithheld(io, state, request.profile, joining);
+    return isAccepted;
   };
-  const result = await converge({
+  return converge({
     ...request,
     operation,
     profile,
@@ -106,6 +103,7 @@ export async function convergeOverSsh(
     takeOver: request.takeOver ?? [],
     state,
     ...run,
+    interaction: { ...interaction, acceptPlan },
     ...(archives && { archives }),
     jobs,
     clients,
@@ -134,8 +132,6 @@ export async function convergeOverSsh(
     record: (decided) => saveResolvedSettings(io, request, decided),
     now: Date.now,
   });
-  if ((await state.read()).withheld) await state.saveWithheld((hosts) => listStillWithheld(hosts, result, untouched));
-  return result;
 }
 
 /** An operation may have edited the profile in its request. */

@@ -48,10 +48,14 @@ export async function runStandalone<Options extends AccessOptions & { dryRun?: b
 export const withMembers = <T>(
   { hosts }: Profile,
   connect: ConnectOptions,
+  { emit }: RunContext,
   work: (members: Map<string, Transport>) => Promise<T>,
 ): Promise<T> =>
   withTransports(hosts, connect, (opened) => {
     const reached = [...opened].filter((entry): entry is [string, Transport] => !(entry[1] instanceof WizardError));
     if (reached.length === 0) throw [...opened.values()][0];
+    for (const each of opened.values()) {
+      if (each instanceof WizardError && each.code === 'host-withheld') emit({ type: 'note', text: each.message });
+    }
     return work(new Map(reached));
   });

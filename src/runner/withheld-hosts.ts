@@ -1,47 +1,71 @@
-/** Keeps runs away from hosts that a thief may have, until a person decides. */
+/** Which hosts get no login, and how a run changes that. `src/hosts/withheld.ts` refuses them. */
 
-import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
-import type { ConvergeResult } from '../engine/converge.ts';
-import type { Operation } from '../engine/options.ts';
-import type { Interaction } from '../plan/interaction.ts';
-import type { ProfileHost } from '../profile/schema.ts';
+import type { CommandIo } from '../frontends/io.ts';
+import type { WithheldHost } from '../hosts/withheld.ts';
+import type { LoadedProfile } from '../profile/store.ts';
+import type { ClusterState } from '../state/cluster.ts';
+import { listClusters, readWithheld, saveHostFile, type WithheldRecord } from '../state/withheld.ts';
 
-interface Run {
-  withheld: readonly string[];
-  operation: Operation;
-  interaction: Interaction;
+type WithheldIo = Pick<CommandIo, 'paths' | 'stolen'>;
+
+export interface ProfileAtHand {
+  profile: LoadedProfile;
+  /** As typed by the user. */
   profileName: string;
 }
 
-/** Even a login would hand over the sudo password. @returns an error for each host that must not be connected */
-export function refuseWithheld(hosts: readonly Pick<ProfileHost, 'name'>[], run: Run): Map<string, WizardError> {
-  const { withheld, operation, interaction } = run;
-  const profileArg = quote(run.profileName);
-  const isRefused = ({ name }: Pick<ProfileHost, 'name'>): boolean => {
-    if (!withheld.includes(name) || name === operation.allowed.joining) return false;
-    return !interaction.readsPlans || operation.distrustsClients === true || name === operation.formerHost?.name;
-  };
-  const refuse = (name: string) =>
-    new WizardError('authentication', t`${name} gets no keys, because it was missing after a theft.`, {
-      host: name,
-      next: [
-        t`If it was stolen, remove it:`,
-        `etcd-wizard member remove ${profileArg} ${name}`,
-        t`If it is yours, run this in a terminal, without --yes:`,
-        `etcd-wizard doctor ${profileArg} --fix`,
-      ],
-    });
-  return new Map(hosts.filter(isRefused).map(({ name }) => [name, refuse(name)]));
+/** Of every cluster on this computer, because the same host may be reached through another profile, or without one. */
+export async function listWithheldHosts(io: WithheldIo, run?: ProfileAtHand): Promise<WithheldHost[]> {
+  const clusters = await listClusters(io.paths);
+  const lists = clusters.map(async (cluster) => {
+    const own = run?.profile.profile.name === cluster ? run : undefined;
+    const records = await readWithheld(io.paths, cluster, own?.profile.profile.hosts);
+    return records.map((record) => describeRecord(record, own?.profileName));
+  });
+  const recorded = (await Promise.all(lists)).flat();
+  if (io.stolen === undefined) return recorded;
+  const { cluster, host, profileName } = io.stolen;
+  return [...recorded, describeRecord({ cluster, host, isSaved: true, isMember: true }, profileName)];
 }
 
-/** A host that a finished run has included was readmitted, replaced or removed. */
-export const listStillWithheld = (
-  withheld: readonly string[],
-  { outcome, skipped = [] }: ConvergeResult,
-  untouched: readonly string[],
-): string[] =>
-  outcome === 'healthy' || outcome === 'removed'
-    ? withheld.filter((name) => skipped.includes(name) || untouched.includes(name))
-    : [...withheld];
+function describeRecord(record: WithheldRecord, profileName: string | undefined): WithheldHost {
+  const { cluster, host, isSaved, isMember, file } = record;
+  const why = t`${host.name} of ${cluster} (${host.address}) was reported stolen, or was missing after a theft.`;
+  if (!isMember && file !== undefined) {
+    const next = [t`If you have it back, or another machine has its address, delete the record:`, `rm ${quote(file)}`];
+    return { ...host, isMember, why, next };
+  }
+  const profileArg = quote(profileName ?? (isSaved ? cluster : 'PROFILE_FILE'));
+  const next = [
+    t`If it was stolen, remove it:`,
+    `etcd-wizard member remove ${profileArg} ${host.name}`,
+    t`If it is yours, run this in a terminal, without --yes:`,
+    // Without --plain, the app would show a key for its own doctor, which lets no host back in.
+    `etcd-wizard doctor ${profileArg} --fix --plain`,
+  ];
+  return { ...host, isMember, why, next };
+}
+
+/**
+ * Call it as soon as a plan is accepted. Records the host that the user has called stolen, and the addresses of withheld hosts
+ * that are not among the members afterward.
+ * @param joining a new member, which may take the name of a withheld one
+ */
+export async function recordWithheld(
+  io: WithheldIo,
+  state: ClusterState,
+  { profile }: LoadedProfile,
+  joining: string | undefined,
+): Promise<void> {
+  const stays = (name: string) => name !== joining && profile.hosts.some((host) => host.name === name);
+  const records = await readWithheld(io.paths, profile.name);
+  const hosts = records.filter(({ file }) => file === undefined).map(({ host }) => host);
+  if (io.stolen) hosts.push(io.stolen.host);
+  if (hosts.length === 0) return;
+  for (const host of hosts) {
+    if (!stays(host.name)) await saveHostFile(io.paths, profile.name, host);
+  }
+  await state.saveWithheld((names) => [...names, ...hosts.map(({ name }) => name)].filter(stays));
+}

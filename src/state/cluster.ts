@@ -182,12 +182,12 @@ export class ClusterState {
     await this.#update((record) => ({ ...record, uninstall: command }));
   }
 
-  /** After the cluster was taken down on all hosts. The CA and the client certificates stay, for the next cluster of that name. */
+  /** After the cluster was taken down on all hosts. The CA, the client certificates and the withheld hosts stay, for its successor. */
   async forgetCluster(): Promise<void> {
     await this.cas.conclude();
     await this.clients.deleteProbe();
     await this.operations.end(() => true);
-    await this.#update(({ resolved: { token: _, ...resolved } = {} }) => ({ resolved }));
+    await this.#update(({ resolved: { token: _, ...resolved } = {}, withheld }) => ({ resolved, withheld }));
   }
 
   /** Records that the trusted CAs of a running member are replaced, or that it was started since. */

@@ -36,6 +36,7 @@ const options = (more: Partial<ConnectOptions> = {}): ConnectOptions => ({
   acceptNewHostKeys: true,
   environment: { HOME: home, USER: 'pat', PATH: at('bin') },
   ownKnownHosts: at('known_hosts'),
+  listWithheld: async () => [],
   onState: (name, state, detail) => void events.push(`${name} ${state}${state === 'failed' ? '' : ` ${detail}`}`),
   onWait: (name, reason) => void events.push(`${name} waits: ${reason}`),
   onEnd: (name) => void events.push(`${name} ended`),

@@ -243,6 +243,7 @@ async function show(title: string, each: Case): Promise<string> {
     // Without PATH there is no ssh program, which would try its own ways.
     environment: { HOME: folder, USER: 'pat', PATH: '' },
     ownKnownHosts: join(folder, 'known_hosts'),
+    listWithheld: async () => [],
     onState: (_host, state, detail) => seen.push(`${state}: ${detail}`),
     ...each.options,
   };

@@ -29,7 +29,7 @@ function open(ssh: SshSettings, knownHosts: string) {
   const environment = { HOME: home.path, USER: 'pat', PATH: home.path };
   return openTransport(
     { name: 'pi1', address, ssh },
-    { questions, acceptNewHostKeys: false, environment, ownKnownHosts },
+    { questions, acceptNewHostKeys: false, environment, ownKnownHosts, listWithheld: async () => [] },
   );
 }
 

@@ -68,6 +68,7 @@ export function makeWorld(): World {
       acceptNewHostKeys: true,
       environment: { HOME: home, USER: user, PATH: process.env.PATH },
       ownKnownHosts: join(folder, 'own', 'known_hosts'),
+      listWithheld: async () => [],
       ...changes,
     }),
     host: ({ port }, { name = 'pi1', ssh = {} } = {}) => ({

@@ -35,6 +35,7 @@ beforeAll(async () => {
       acceptNewHostKeys: true,
       environment: { HOME: home, PATH: process.env.PATH },
       ownKnownHosts: join(home, 'known_hosts'),
+      listWithheld: async () => [],
     },
   );
 });

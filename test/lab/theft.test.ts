@@ -98,6 +98,8 @@ async function canRead(thief: Controller): Promise<boolean> {
   return said.join().includes(LATER);
 }
 
+const countLogins = async (host: Host): Promise<number> => (await host.journal('ssh')).split('Accepted ').length - 1;
+
 async function writeLater(): Promise<void> {
   expect(await askMember(lab.host(0), `put later ${LATER}`)).toContain('OK');
 }
@@ -160,6 +162,41 @@ it('the SSH key works until a password has proved another login, and is not inst
   expect(await canUseKey(lab.host(0))).toBe(false);
 });
 
+it('the last key goes from both files, another file is named, and the printed commands add a key', {
+  timeout: 600_000,
+}, async () => {
+  const { password } = USERS.pi;
+  const [first, second] = [lab.host(0), lab.host(1)];
+  await first.sh(`cd /home/pi/.ssh; mv authorized_keys authorized_keys2; sed -i 's/ /\\t/' authorized_keys2`);
+  await second.sh('echo AuthorizedKeysFile .ssh/authorized_keys /etc/keys/%u >>/etc/ssh/sshd_config');
+  const shell = await Screen.shell(lab.controller, { columns: 100, env: { ETCD_WIZARD_SSH_PASSWORD: password } });
+  screen = shell;
+  await shell.type(`$EW ${STOLEN.join(' ')} --plain; echo "status $?"`);
+  for (const [question, answer] of [
+    [/What was stolen/, '1'],
+    [/None of these/, '1'],
+    [/Apply this plan/, 'n'],
+  ] as const) {
+    await shell.until(question, 90_000);
+    await shell.type(answer);
+  }
+  await shell.until(/status 0/);
+  const text = await shell.text();
+  expect(text).toMatch(/listed\s+on\s+pi2:[^.]*\/etc\/keys\/%u/);
+  for (const host of lab.hosts) expect((await lab.controller.ssh(host, 'pi', 'true')).code).not.toBe(0);
+
+  // OpenSSH ignores HOME, and this program answers its prompts.
+  const askpass = join(lab.controller.home, 'askpass');
+  await writeFile(askpass, `#!/bin/sh\ncase $1 in *assword*) echo ${password} ;; *) echo ;; esac\n`, { mode: 0o700 });
+  const alias = 'alias ssh-copy-id="ssh-copy-id -F none -o UserKnownHostsFile=.ssh/known_hosts"';
+  const commands = text.match(/^ +ssh-(?:keygen|copy-id) (?:.*\\\n)*.*/gm) ?? [];
+  expect(commands, text).toHaveLength(4);
+  const env = { SSH_ASKPASS: askpass, SSH_ASKPASS_REQUIRE: 'force' };
+  const added = await lab.controller.exec('sh', ['-ec', [alias, ...commands].join('\n')], { env });
+  expect(added.code, added.stderr).toBe(0);
+  expect(await lab.run(['plan', 'homelab'])).toMatchObject({ code: 0 });
+});
+
 it('a recovery kit opens nothing afterward', { timeout: 600_000 }, async () => {
   const thief = await openKit('thief');
   await writeLater();
@@ -177,7 +214,13 @@ it('a host is removed, and reads nothing when it is back in the network', { time
   expect(await askMember(lab.host(0), 'member list')).not.toContain('pi3');
 
   await switchOn(stolen);
+  const logins = await countLogins(stolen);
   await lab.run(TIMER);
+  for (const line of ['doctor --ssh pi@ADDRESS', 'member add homelab pi3 --address ADDRESS --yes']) {
+    const { stdout, stderr } = await lab.run(line.replace('ADDRESS', stolen.address).split(' '));
+    expect(stdout + stderr, line).toContain('gets no login');
+  }
+  expect(await countLogins(stolen)).toBe(logins);
   await writeLater();
   await sleep(5_000);
   expect(await canHostRead(stolen)).toBe(false);
@@ -191,16 +234,41 @@ it('without a terminal a host stays a member, and no unattended run lets it in',
   expect(await askMember(lab.host(0), 'member list')).toContain('pi3');
 
   await switchOn(stolen);
+  const logins = await countLogins(stolen);
   await writeLater();
   for (const args of [TIMER, ['replay', 'homelab', '--yes'], ['doctor', 'homelab', '--fix', '--yes']])
     expect((await lab.run(args)).code, args.join(' ')).not.toBe(0);
   await sleep(5_000);
   expect(await canHostRead(stolen)).toBe(false);
 
+  for (const line of [
+    'doctor homelab',
+    'certs list homelab',
+    'rescue homelab --yes',
+    'snapshot save homelab',
+    'snapshot list homelab',
+    'profile pull homelab --yes',
+    `doctor --ssh pi@${stolen.address}`,
+    `doctor --client /etc/hostname --ssh pi@${stolen.dnsName}`,
+  ]) {
+    const { stdout, stderr } = await lab.run(line.split(' '));
+    expect(stdout + stderr, line).toContain('gets no login');
+  }
+  expect(await lab.run(['health', 'homelab'])).toMatchObject({ code: 3 });
+  screen = await Screen.open(lab.controller, ['health', 'homelab', '--watch']);
+  await screen.shows(/pi3/);
+  await screen.press('Down', 'Down', 'l');
+  await screen.shows(/gets no login/);
+  await screen.close();
+  expect(await countLogins(stolen)).toBe(logins);
+
   // It was only unplugged, and its owner says so.
   screen = await Screen.open(lab.controller, ['doctor', 'homelab', '--fix', '--plain']);
-  await screen.until(/missing after a theft.*\[y\/N\]/s, 90_000);
+  await screen.until(/Let pi3 back in\?/);
+  await screen.type('y');
+  await screen.until(/Apply this plan\?/, 90_000);
   await screen.type('y');
   expect(await screen.exitCode(), await screen.text()).toBe(0);
   expect(await canHostRead(stolen)).toBe(true);
+  expect(await countLogins(stolen)).toBeGreaterThan(logins);
 });

@@ -20,6 +20,7 @@ import { diagnoseEvidence, type Inspection } from './diagnosis.ts';
 import { inspectProfile } from './inspect.ts';
 import { createInspectOptions } from './inspect-options.ts';
 import type { DoctorOptions } from './options.ts';
+import { offerReadmission } from './readmit.ts';
 import { fillProfileName, getExitCode, printReport } from './report.ts';
 
 /** Errors of runs that changed nothing or were interrupted. Inspecting again would be pointless. */
@@ -49,6 +50,7 @@ export async function fixProfile(
   loaded: LoadedProfile,
   options: DoctorOptions,
 ): Promise<number> {
+  await offerReadmission(io, loaded.profile, name);
   const look = await createInspectOptions(io, options);
   const patient: FixTarget = {
     isSaved: true,

@@ -34,9 +34,10 @@ import { inspectPrograms } from './inspect-programs.ts';
 import type { EndpointOptions } from './options.ts';
 import { withOwnCluster } from './own-cluster.ts';
 import { gatherWithFiles, getFiles, withReplaceable } from './own-files.ts';
+import { adviseOnWithheld } from './readmit.ts';
 import { findReturnedHosts } from './returned-hosts.ts';
 import { buildProfileScope, type InspectionScope } from './scope.ts';
-import { addWarnings, ONLY_SAMPLES, readWarningSources, SANDBOX } from './warnings.ts';
+import { addWarnings, ONLY_SAMPLES, readWarningSources, SANDBOX, warnOfWithheld } from './warnings.ts';
 
 export interface InspectOptions {
   access: AccessOptions;
@@ -93,7 +94,7 @@ export async function inspectProfile(
   const [evidence, programs, isBehind] = await withHosts(io, located, options, async (opened) => {
     const sources = here ? SANDBOX : readWarningSources(io, loaded, state, opened);
     const returned = findReturnedHosts({ profile, state }, opened, options.signal);
-    const warnings = returned.then((hosts) => hosts.warnings);
+    const warnings = returned.then((hosts) => [...warnOfWithheld(opened), ...hosts.warnings]);
     const gathered = await addWarnings(gather(io, what, located, opened, options), sources, warnings);
     gathered.returnedHosts = (await returned).running;
     const isBehind = !here && (await (await loadDiagnosis()).hasNewerCa(gathered, known, opened, options.signal));
@@ -124,7 +125,8 @@ export async function inspectProfile(
   const diagnosis = addNetworkRemedies(inspection.diagnosis, inspection.evidence, profile);
   // A measured client explains the members' complaints about it better than a guess from their logs.
   const hasProof = diagnosis.findings[0]?.certainty === 'proved';
-  const ofCluster = isBehind ? adviseOnNewerCa(diagnosis.findings, profile.name) : diagnosis.findings;
+  const advised = adviseOnWithheld(diagnosis.findings, known.withheld ?? [], profile.name);
+  const ofCluster = isBehind ? adviseOnNewerCa(advised, profile.name) : advised;
   const findings = hasProof ? [...ofCluster, ...programs.findings] : [...programs.findings, ...ofCluster];
   const kinds = io.features?.journalKinds;
   const [first] = listUnfinished(known, quote(profile.name), kinds);
@@ -170,7 +172,10 @@ export async function gatherEndpoints(
     gather(io, { source: 'endpoints', files, withoutClient }, located, opened, options),
   );
   const clients = await listClients(located.hosts, opened, options.signal);
-  return { evidence: withReplaceable(await addWarnings(evidence, ONLY_SAMPLES), given), clients };
+  return {
+    evidence: withReplaceable(await addWarnings(evidence, ONLY_SAMPLES, warnOfWithheld(opened)), given),
+    clients,
+  };
 }
 
 export async function diagnoseGathered(

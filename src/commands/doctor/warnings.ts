@@ -46,6 +46,15 @@ export async function readWarningSources(
   }
 }
 
+/** The short report shows only one of its gaps, and none of their next steps. */
+export function warnOfWithheld(opened: ReadonlyMap<string, Transport | WizardError>): string[] {
+  return [...opened.values()].flatMap((each) => {
+    if (!(each instanceof WizardError) || each.code !== 'host-withheld') return [];
+    // The last step lets the host back in.
+    return cleanLine([each.message, ...each.next.slice(-2)].join(' '));
+  });
+}
+
 export async function addWarnings(
   gathering: Evidence | Promise<Evidence>,
   sources: WarningSources | Promise<WarningSources>,

@@ -15,18 +15,22 @@ function failsEveryDial({ dials }: Evidence, name: string, fails: (dial: DialEvi
   return own.some(fails) && own.every((dial) => fails(dial) || dial.stage === 'dns');
 }
 
+/** SSH to a withheld host is never tried, so only its etcd ports show whether it is there. */
+const lacksSsh = (sshError: MemberEvidence['sshError']): boolean =>
+  sshError === 'connect' || sshError === 'host-withheld';
+
 /** Neither SSH nor any port of etcd responds, to this computer or to another member. */
 export const listOffHosts = (evidence: Evidence): string[] =>
   evidence.members.flatMap(({ name, sshError }) => {
     const isSilent = failsEveryDial(evidence, name, isUnanswered);
-    return sshError === 'connect' && isSilent ? name : [];
+    return lacksSsh(sshError) && isSilent ? name : [];
   });
 
 /** SSH fails, and etcd could not be tried: members may have names that only their hosts resolve. */
 export function listUndialedHosts(evidence: Evidence): string[] {
   if (evidence.source !== 'profile' || evidence.isNotSetUp) return [];
   return evidence.members.flatMap(({ name, sshError }) =>
-    sshError === 'connect' && failsEveryDial(evidence, name, ({ stage }) => stage === 'dns') ? name : [],
+    lacksSsh(sshError) && failsEveryDial(evidence, name, ({ stage }) => stage === 'dns') ? name : [],
   );
 }
 
@@ -34,12 +38,13 @@ export function listUndialedHosts(evidence: Evidence): string[] {
 export const listAbsentHosts = (evidence: Evidence): string[] =>
   evidence.members.flatMap(({ name, sshError }) => {
     const isClosed = failsEveryDial(evidence, name, (dial) => isRefused(dial) || isUnanswered(dial));
-    return (sshError === 'connect' && isClosed) || listUndialedHosts(evidence).includes(name) ? name : [];
+    return (lacksSsh(sshError) && isClosed) || listUndialedHosts(evidence).includes(name) ? name : [];
   });
 
 /** A fix leaves such a host out. */
 export const isSkipped = ({ sshError, isReinstalled }: MemberEvidence): boolean =>
-  isReinstalled === true || ['connect', 'host-key-changed', 'host-key-revoked'].includes(sshError ?? '');
+  isReinstalled === true ||
+  ['connect', 'host-withheld', 'host-key-changed', 'host-key-revoked'].includes(sshError ?? '');
 
 /** Members start only with a majority, and hosts that have swapped addresses stop every run. */
 export function canRepair({ members }: Evidence): boolean {

@@ -30,7 +30,7 @@ const adviseKit = (name: string): string[] => ['', t`Save a new recovery kit:`, 
 
 /** @returns 0, with `--dry-run` as `plan` */
 export async function rotateCa(given: CommandIo, name: string, options: RotateOptions): Promise<number> {
-  const io = await loadSecretFiles(given, options);
+  let io = await loadSecretFiles(given, options);
   const loaded = await openProfile(io, name);
   const wanted: NewCa = { loss: options.stolen ? 'stolen' : options.lost ? 'lost' : undefined };
   const { given: answers = {} } = options;
@@ -46,8 +46,11 @@ export async function rotateCa(given: CommandIo, name: string, options: RotateOp
     const access = { interaction: await createInteraction(io), signal: io.signal, access: options };
     return planRequest(io, await preparePhase(io, name, { ...wanted, allPhases: options.allPhases }, access), options);
   }
-  if (options.stolen) wanted.advice = await (await import('./theft/run.ts')).shutOutThief(io, name, options);
-  else if (options.lost) wanted.advice = adviseKit(name);
+  if (options.stolen) {
+    const precautions = await (await import('./theft/run.ts')).shutOutThief(io, name, options);
+    io = precautions.io;
+    wanted.advice = precautions.advice;
+  } else if (options.lost) wanted.advice = adviseKit(name);
   // Plain text keeps a phase's result above the next plan, which asks whether to continue.
   const isPlain = io.appRun === undefined && !(await canUseInk(io));
   const goesOn = options.allPhases === true || (canAsk(io) && isPlain);

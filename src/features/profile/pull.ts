@@ -43,7 +43,7 @@ export async function pullProfile(
     });
   const state = new ClusterState(io.paths.state, name);
   const connect = buildConnectOptions(io, run.interaction, run.signal, access);
-  const cluster = await withMembers(loaded.profile, connect, (members) =>
+  const cluster = await withMembers(loaded.profile, connect, run, (members) =>
     inspectCluster(io, loaded, state, members, run.signal),
   );
   const settings = readSettings(cluster, loaded.profile);

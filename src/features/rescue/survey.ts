@@ -49,7 +49,8 @@ export async function surveyHosts(
   const errors = new Map(
     [...opened].filter((entry): entry is [string, WizardError] => entry[1] instanceof WizardError),
   );
-  const silent = toUnreachableHosts(errors).map(({ host, what }) => {
+  const silent = toUnreachableHosts(errors).flatMap(({ host, what, isWithheld }) => {
+    if (isWithheld) return [];
     // A host that refuses the login is not gone, and may have the newest data.
     if (what !== undefined) throw errors.get(host);
     return host;
@@ -78,6 +79,9 @@ export async function surveyHosts(
         formatMoveCommand(quote(reference), listNewAddresses(silent)),
       ],
     });
+  const refusal = [...errors.values()].find(({ code }) => code === 'host-withheld');
+  if (!asks && refusal)
+    throw refusal.extend({ next: [t`To go on without it:`, formatCommand(rescue, survey.gone), ...refusal.next] });
   return survey;
 }
 

@@ -177,11 +177,11 @@ const notePackages = ({ profileArg }: ClusterView, views: readonly HostView[]): 
 
 /** Its member would keep running, or come back with its host. With no host at all there is nothing to do yet. */
 const warnOfUnreachable = ({ input: { unreachable }, profileArg, hosts }: ClusterView): Findings =>
-  unreachable.map(({ host, reason }) =>
+  unreachable.map(({ host, reason, next, isWithheld }) =>
     (hosts.length === 0 ? stop : warn)('unreachable', [host], {
       what: t`${host} could not be reached and is left unchanged.`,
       why: reason,
-      remedy: [t`Once it is back, run this again:`, `etcd-wizard uninstall ${profileArg}`],
+      remedy: [...(isWithheld ? next : []), t`Once it is back, run this again:`, `etcd-wizard uninstall ${profileArg}`],
     }),
   );
 

@@ -57,7 +57,6 @@ import { checkRelease, checkReleaseTable } from './release.ts';
 import { checkRoutes } from './routes.ts';
 import { checkFlags, checkInstallation, checkVersions } from './software.ts';
 import { checkUpgrades } from './upgrades.ts';
-import { checkWithheldHosts } from './withheld.ts';
 
 /** Embedded members are processes of the current user: they change nothing of this machine, and may run beside any other etcd. */
 const onHosts =
@@ -97,7 +96,6 @@ const CHECKS: readonly Check[] = [
   checkUnfinishedRemoval,
   checkUnfinishedOperations,
   checkLearners,
-  checkWithheldHosts,
   checkLogs,
   checkOtherClusters,
   checkRunningClusters,

@@ -58,11 +58,11 @@ export async function createTimerInteraction(io: CommandIo, name: string): Promi
   };
 }
 
-/** @returns hosts that do not answer @throws WizardError if one refuses the login or sudo */
+/** @returns hosts that do not answer or get no login @throws WizardError if one refuses the login or sudo */
 export async function tryHostLogins(io: CommandIo, { name, loaded, access }: LoginTarget): Promise<string[]> {
   const by = { interaction: await createTimerInteraction(io, name), signal: io.signal, access };
   const { failed } = await readCertificateTable(io, loaded.profile, by);
-  const refused = failed.find(({ error }) => !['connect', 'timeout'].includes(error.code));
+  const refused = failed.find(({ error }) => !['connect', 'timeout', 'host-withheld'].includes(error.code));
   if (refused) throw refused.error;
   return failed.map(({ host }) => host);
 }

@@ -1,11 +1,12 @@
-## Takes the public key $1 (its base64 text) out of the present user's authorized_keys. The previous file stays beside it, with the ending $2.
+## Takes the public key $1 (its base64 text) out of the present user's two default key files. Each previous file stays beside it, with the ending $2.
 set -eu
 umask 077
 cd
-file=.ssh/authorized_keys
-[ -f "$file" ] && grep -qF -- "$1" "$file" || exit 0
-cp -p -- "$file" "$file.$2"
-# This computer may have the same key, and a later password login would offer to install it (login-key.sh).
-printf '%s\n' "$1" >>.ssh/etcd-wizard-stolen-keys
-# Writing into the file keeps its owner, mode and SELinux label.
-grep -vF -- "$1" "$file.$2" >"$file" || [ $? -eq 1 ]
+for file in .ssh/authorized_keys .ssh/authorized_keys2; do
+  [ -f "$file" ] && grep -qF -- "$1" "$file" || continue
+  cp -p -- "$file" "$file.$2"
+  # This computer may have the same key, and a later password login would offer to install it (login-key.sh).
+  printf '%s\n' "$1" >>.ssh/etcd-wizard-stolen-keys
+  # Writing into the file keeps its owner, mode and SELinux label.
+  grep -vF -- "$1" "$file.$2" >"$file" || [ $? -eq 1 ]
+done

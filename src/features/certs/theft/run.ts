@@ -2,18 +2,21 @@
 
 import { cleanLine } from '../../../base/clean.ts';
 import { asWizardError } from '../../../base/errors.ts';
+import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
+import { unique, uniqueBy } from '../../../base/unique.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { createPrompter, type PromptChoice, type Prompter } from '../../../frontends/plain/prompter.ts';
+import { type ClientHost, listConsumerHosts, listConsumerKinds } from '../../../profile/consumers.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { openProfile } from '../../../profile/store.ts';
 import { canAsk } from '../../../runner/confirm.ts';
 import type { AccessOptions } from '../../../runner/connect-options.ts';
-import { ClusterState } from '../../../state/cluster.ts';
 import { membersOperation } from '../../members/operations.ts';
+import { adviseOnNewKey } from './new-key.ts';
 import { listSecrets, type Stolen } from './secrets.ts';
-import { listLoginKeys, removeLoginKey } from './ssh-key.ts';
+import { type KeyRemoval, listLoginKeys, removeLoginKey } from './ssh-key.ts';
 
 interface Theft {
   io: CommandIo;
@@ -22,20 +25,33 @@ interface Theft {
   access: AccessOptions;
 }
 
-/** Without a terminal it changes nothing. @returns what is left to do, for the result */
-export async function shutOutThief(io: CommandIo, reference: string, access: AccessOptions): Promise<string[]> {
-  const { profile } = await openProfile(io, reference);
-  const theft = { io, profile, reference, access };
-  const stolen = canAsk(io) ? await choose<Stolen>(io, t`What was stolen?`, KINDS) : undefined;
-  let steps = [
+interface Precautions {
+  /** For the rest of the command. It keeps away from a host that the user has chosen. */
+  io: CommandIo;
+  /** What is left to do, for the result. */
+  advice: string[];
+}
+
+/** Without a terminal it changes nothing. */
+export async function shutOutThief(given: CommandIo, reference: string, access: AccessOptions): Promise<Precautions> {
+  const { profile } = await openProfile(given, reference);
+  const stolen = canAsk(given) ? await choose<Stolen>(given, t`What was stolen?`, KINDS) : undefined;
+  const { io, advice } = await takePrecautions({ io: given, profile, reference, access }, stolen);
+  const secrets = listSecrets(profile, stolen, quote(reference));
+  return { io, advice: [...(advice.length > 0 ? ['', ...advice] : []), '', ...secrets] };
+}
+
+async function takePrecautions(theft: Theft, stolen: Stolen | undefined): Promise<Precautions> {
+  const { io, reference } = theft;
+  if (stolen === 'host') return removeHost(theft);
+  if (stolen === 'computer') return { io, advice: await closeLogin(theft) };
+  if (stolen === 'kit') return { io, advice: [] };
+  const advice = [
     ...adviseOnKey(theft, t`If a computer was stolen, its SSH key still opens the hosts.`),
     t`If a host was stolen, remove its member:`,
     `  etcd-wizard member remove ${quote(reference)} HOST`,
   ];
-  if (stolen === 'kit') steps = [];
-  if (stolen === 'computer') steps = await closeLogin(theft);
-  if (stolen === 'host') steps = await removeHost(theft);
-  return [...(steps.length > 0 ? ['', ...steps] : []), '', ...listSecrets(profile, stolen, quote(reference))];
+  return { io, advice };
 }
 
 const KINDS: PromptChoice[] = [
@@ -71,7 +87,7 @@ const choose = <Value extends string>(
   });
 
 const adviseOnKey = ({ reference }: Theft, reason: string): string[] => [
-  `${reason} ${t`Delete its line from ~/.ssh/authorized_keys on every host. Then replace the CA again, because the thief may have read the new keys:`}`,
+  `${reason} ${t`Delete its line on every host, from ~/.ssh/authorized_keys and any other file that sshd takes keys from. Then replace the CA again, because the thief may have read the new keys:`}`,
   `  etcd-wizard certs rotate-ca ${quote(reference)} --stolen`,
 ];
 
@@ -88,37 +104,68 @@ async function closeLogin(theft: Theft): Promise<string[]> {
     label: comment || t`no name`,
     detail: fingerprint,
   }));
-  const none = { value: 'none', label: t`None of these`, detail: t`it logged in with a password` };
+  const none = { value: 'none', label: t`None of these`, detail: t`it used a password, or a key from another file` };
   const chosen = await choose(io, t`These keys can log in to the hosts. Which one was on the stolen computer?`, [
     ...choices,
     none,
   ]);
   const key = keys.find(({ fingerprint }) => fingerprint === chosen);
-  if (key === undefined) return [];
+  if (key === undefined) return adviseOnKey(theft, t`If the stolen computer had an SSH key, it still opens the hosts.`);
   io.err(t`The key is removed only where this computer can log in without it.`);
-  const problems = await removeLoginKey(io, profile, access, key);
-  if (problems.length > 0) return adviseOnKey(theft, problems.join(' '));
-  io.err(t`The key was removed from every host, and this computer can still log in.`);
-  return [];
+  const removals = await removeLoginKey(io, profile, access, key);
+  const problems = listProblems(removals).join(' ');
+  const removed = removals.filter(({ isRemoved }) => isRemoved).map(({ host }) => host);
+  const newKey = await adviseOnNewKey(io, removed, key.blob);
+  // The hosts have changed already, and the result is not shown if the user declines the plan that follows.
+  io.err(problems || t`The key was removed from every host, and this computer can still log in.`);
+  for (const line of newKey) io.err(line);
+  return problems === '' ? newKey : [...newKey, ...adviseOnKey(theft, problems)];
 }
 
-async function removeHost(theft: Theft): Promise<string[]> {
-  const { io, profile, reference, access } = theft;
-  const choices = profile.hosts.map(({ name, address }) => ({ value: name, label: name, detail: address }));
-  const host = await choose(io, t`Which host?`, [
+function listProblems(removals: readonly KeyRemoval[]): string[] {
+  const problems = removals.flatMap(({ problem }) => problem ?? []);
+  const sources = unique(removals.flatMap(({ otherSources = [] }) => otherSources));
+  if (sources.length === 0) return problems;
+  const hosts = removals.filter(({ otherSources }) => otherSources?.length).map(({ host }) => host);
+  return [
+    ...problems,
+    t`The key may still be listed on ${formatList(hosts)}: sshd also takes keys from ${formatList(sources)}.`,
+  ];
+}
+
+/** The hosts that run a client, but no member. */
+function listClientHosts(profile: Profile): ClientHost[] {
+  const hosts = listConsumerKinds(profile).flatMap((kind) => listConsumerHosts(profile, kind));
+  const others = hosts.filter(({ address }) => profile.hosts.every((member) => member.address !== address));
+  return uniqueBy(others, ({ address }) => address);
+}
+
+async function removeHost(theft: Theft): Promise<Precautions> {
+  const { profile, reference, access } = theft;
+  const hosts = [...profile.hosts, ...listClientHosts(profile)];
+  const isMember = (name: string) => profile.hosts.some((each) => each.name === name);
+  const choices = hosts.map(({ name, address }) => ({
+    value: name,
+    label: name,
+    detail: isMember(name) ? address : t`a client’s host`,
+  }));
+  const chosen = await choose(theft.io, t`Which host?`, [
     ...choices,
-    { value: '-', label: t`None of these`, detail: t`a client’s host, or a former member` },
+    { value: '-', label: t`None of these`, detail: t`a host that is not in the profile` },
   ]);
-  if (host === '-') return [];
-  await new ClusterState(io.paths.state, profile.name).saveWithheld((hosts) => [...hosts, host]);
+  const host = hosts.find(({ name }) => name === chosen);
+  if (host === undefined) return { io: theft.io, advice: [] };
+  const io = { ...theft.io, stolen: { cluster: profile.name, profileName: reference, host } };
+  if (!isMember(chosen))
+    return { io, advice: [t`${chosen} gets no login from now on. Take it out of the profile’s consumers.`] };
   try {
-    const { outcome } = await membersOperation.perform(io, reference, { ...access, verb: 'remove', member: host });
-    if (outcome !== 'declined') return [];
+    const { outcome } = await membersOperation.perform(io, reference, { ...access, verb: 'remove', member: chosen });
+    if (outcome !== 'declined') return { io, advice: [] };
   } catch (thrown) {
     const { code, message } = asWizardError(thrown);
     if (code === 'interrupted' || code === 'bug') throw thrown;
     // The new CA keeps it out all the same.
     io.err(cleanLine(message));
   }
-  return adviseOnHost(theft, host);
+  return { io, advice: adviseOnHost(theft, chosen) };
 }

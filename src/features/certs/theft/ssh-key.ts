@@ -5,15 +5,18 @@ import { cleanLine } from '../../../base/clean.ts';
 import { WizardError } from '../../../base/errors.ts';
 import { formatStamp } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
-import { uniqueBy } from '../../../base/unique.ts';
+import { unique, uniqueBy } from '../../../base/unique.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { createInteraction } from '../../../frontends/run.ts';
 import type { Transport } from '../../../hosts/transport.ts';
 import type { Interaction } from '../../../plan/interaction.ts';
 import type { Profile, ProfileHost } from '../../../profile/schema.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../../runner/connect-options.ts';
+import KEY_SOURCES from './key-sources.sh';
+import READ_KEYS from './read-keys.sh';
 import REMOVE_KEY from './remove-key.sh';
 import REMOVE_KEY_EVERYWHERE from './remove-key-everywhere.sh';
+import RESTORE_KEY from './restore-key.sh';
 
 export interface LoginKey {
   /** In base64, as authorized_keys has it. */
@@ -22,7 +25,7 @@ export interface LoginKey {
   comment: string;
 }
 
-const KEY_LINE = /^(?!\s*#).*?(?:^|\s)(?:ssh|ecdsa|sk)-[\w@.-]+ (AAAA[A-Za-z0-9+/=]+)(.*)$/gm;
+const KEY_LINE = /^(?!\s*#).*?(?:^|\s)(?:ssh|ecdsa|sk)-[\w@.-]+[ \t]+(AAAA[A-Za-z0-9+/=]+)(.*)$/gm;
 
 async function withHosts<T>(
   io: CommandIo,
@@ -47,7 +50,7 @@ export async function listLoginKeys(io: CommandIo, { hosts }: Profile, access: A
   const texts = await withHosts(io, hosts, access, async (opened) => {
     if (opened instanceof WizardError) return '';
     const options = { signal: io.signal, label: t`read the SSH keys` };
-    return (await opened.exec('cd && head -c 1000000 .ssh/authorized_keys', options)).stdout.toString();
+    return (await opened.exec(READ_KEYS, options)).stdout.toString();
   });
   const keys = [...texts.join('\n').matchAll(KEY_LINE)].map(([, blob = '', comment = '']) => {
     const digest = createHash('sha256').update(Buffer.from(blob, 'base64')).digest('base64');
@@ -60,39 +63,69 @@ export async function listLoginKeys(io: CommandIo, { hosts }: Profile, access: A
   return uniqueBy(keys, ({ fingerprint }) => fingerprint);
 }
 
-/** Removes the key where a login without it works. @returns a sentence for each host that still has it */
-export async function removeLoginKey(
+export interface KeyRemoval {
+  host: ProfileHost;
+  /** From the account that this computer logs in to. */
+  isRemoved: boolean;
+  /** Why the key may still open the host. */
+  problem?: string;
+  /** Files and programs that sshd takes keys from, and that were not searched. */
+  otherSources?: string[];
+}
+
+/** Removes the key where a login without it works. */
+export function removeLoginKey(
   io: CommandIo,
   { hosts }: Profile,
   access: AccessOptions,
   { blob }: LoginKey,
-): Promise<string[]> {
+): Promise<KeyRemoval[]> {
   const ending = `before-${formatStamp(Date.now())}`;
   const hasOtherLogin = async (host: ProfileHost): Promise<boolean> => {
     const withoutKey = { ...access, excludedKey: blob };
     const [isOpen] = await withHosts(io, [host], withoutKey, async (opened) => !(opened instanceof WizardError));
     return isOpen === true;
   };
-  const problems = await withHosts(io, hosts, access, async (opened, host) => {
+  return withHosts(io, hosts, access, async (opened, host): Promise<KeyRemoval> => {
     const { name } = host;
-    if (opened instanceof WizardError) return t`${name} could not be reached, so it still has the key.`;
+    const keepKey = (problem: string) => ({ host, isRemoved: false, problem });
+    if (opened instanceof WizardError) {
+      if (opened.code === 'host-withheld') return keepKey(`${opened.message} ${t`It still has the key.`}`);
+      return keepKey(t`${name} could not be reached, so it still has the key.`);
+    }
     const onlyLogin = t`This computer has no other login to ${name}, so the key stays. Add a new key first, with ssh-keygen and ssh-copy-id.`;
-    if (!(await hasOtherLogin(host))) return onlyLogin;
+    if (!(await hasOtherLogin(host))) return keepKey(onlyLogin);
     const label = t`remove the SSH key`;
     if ((await opened.exec(REMOVE_KEY, { args: [blob, ending], label })).code !== 0)
-      return t`The key could not be removed on ${name}.`;
+      return keepKey(t`The key could not be removed on ${name}.`);
     // The ssh program cannot be told to skip a key, so check again. The first connection stays open to put the key back.
-    if (await hasOtherLogin(host).catch(() => false)) {
-      // The same key often opens root's account, too.
-      const options = { args: [REMOVE_KEY, blob, ending], label, privileged: true };
-      const result = await opened.exec(REMOVE_KEY_EVERYWHERE, options).catch(() => undefined);
-      return result?.code === 0 ? [] : t`The key may still open other accounts on ${name}.`;
+    if (!(await hasOtherLogin(host).catch(() => false))) {
+      await opened.exec(RESTORE_KEY, { args: [ending], label });
+      return keepKey(onlyLogin);
     }
-    await opened.exec('cd && cd .ssh && [ -f "authorized_keys.$1" ] && cat "authorized_keys.$1" >authorized_keys', {
-      args: [ending],
-      label,
-    });
-    return onlyLogin;
+    // The same key often opens root's account, too.
+    const options = { args: [REMOVE_KEY, blob, ending], label, privileged: true };
+    const result = await opened.exec(REMOVE_KEY_EVERYWHERE, options).catch(() => undefined);
+    if (result?.code !== 0)
+      return { host, isRemoved: true, problem: t`The key may still open other accounts on ${name}.` };
+    return { host, isRemoved: true, otherSources: await listOtherSources(opened) };
   });
-  return problems.flat();
+}
+
+const SEARCHED = /^(?:none|(?:%h\/|~\/)?\.ssh\/authorized_keys2?)$/;
+
+async function listOtherSources(transport: Transport): Promise<string[]> {
+  const options = { label: t`read the SSH keys`, privileged: true };
+  const result = await transport.exec(KEY_SOURCES, options).catch(() => undefined);
+  if (result?.code !== 0) return ['AuthorizedKeysFile'];
+  const sources: string[] = [];
+  for (const line of result.stdout.toString().split('\n')) {
+    const [keyword = '', ...values] = line
+      .replace(/#.*|"/g, '')
+      .trim()
+      .split(/[\s=]+/);
+    // The words after a program are its arguments.
+    sources.push(...(keyword.toLowerCase() === 'authorizedkeyscommand' ? values.slice(0, 1) : values));
+  }
+  return unique(sources.filter((source) => !SEARCHED.test(source)).map((source) => cleanLine(source.slice(0, 200))));
 }

@@ -101,7 +101,7 @@ export async function disconnect(
         const { profile: after } = await openProfile(io, name);
         const change = { state, profile: after, path: ['consumers', kind], version: io.version };
         // If no member can be reached, the next replay records it.
-        await withMembers(after, connect, (members) => recordField(members, change, run)).catch(() => undefined);
+        await withMembers(after, connect, run, (members) => recordField(members, change, run)).catch(() => undefined);
         return undefined;
       });
 

@@ -64,16 +64,20 @@ export function describeUpdates(all: readonly Inspection[]): PreflightFinding[] 
 }
 
 /** @param former the host of a member that leaves */
-export function warnOfFormerMember(
+export async function warnOfFormerMember(
   run: ClientAccess,
   copies: readonly Copy[],
   former: ClientHost | undefined,
-): PreflightFinding[] {
+): Promise<PreflightFinding[]> {
   const staying = copies.filter(({ host, isRevoked }) => host.address === former?.address && !isRevoked);
+  if (staying.length === 0) return [];
+  const isWithheld = (await run.connect.listWithheld()).some(({ address }) => address === former?.address);
   return staying.map(({ kind, host }) =>
     warn('client-stays', [host], {
       what: t`${former?.name} (${host.address}) stays a client, because ${CLIENT_TITLES[kind]} is connected there.`,
-      why: t`It keeps its access, and gets new certificates.`,
+      why: isWithheld
+        ? t`It gets no new files, but its certificate works until it is revoked or the CA is replaced.`
+        : t`It keeps its access, and gets new certificates.`,
       remedy: [t`To disconnect it:`, formatDisconnectCommand(run, kind, [host])],
     }),
   );

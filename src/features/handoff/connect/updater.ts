@@ -98,7 +98,7 @@ export class CopyUpdater implements ClientUpdater {
     const reached = profile.hosts.filter(({ name }) => !plan.skipped?.hosts.includes(name));
     this.#revoked = this.#copies.filter((copy) => isWithheld(options, reached, copy));
     const trusted = this.#copies.filter((copy) => !this.#revoked.includes(copy));
-    this.#warnings = warnOfFormerMember(this.#run, trusted, operation.formerHost);
+    this.#warnings = await warnOfFormerMember(this.#run, trusted, operation.formerHost);
     const findings = await this.#inspectAll(options, plan, trusted, known);
     this.#warnings.unshift(...warnRevoked(this.#run, this.#revoked));
     const all = this.#inspections;

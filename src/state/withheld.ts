@@ -1,0 +1,88 @@
+/**
+ * Hosts that a thief may have. `withheld` in cluster.json names such members. A client's host, and a member that leaves the
+ * profile, gets a file in `withheld/` with its address.
+ */
+
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isObject } from '../base/objects.ts';
+import { uniqueBy } from '../base/unique.ts';
+import type { ProfileHost } from '../profile/schema.ts';
+import { listFolder, readJson, writeJson } from './files.ts';
+import type { ControllerPaths } from './paths.ts';
+
+type Host = Pick<ProfileHost, 'name' | 'address' | 'ssh'>;
+
+export interface WithheldRecord {
+  cluster: string;
+  host: Host;
+  /** The cluster has a saved profile. */
+  isSaved: boolean;
+  isMember: boolean;
+  /** Absent if cluster.json has its name. */
+  file?: string;
+}
+
+const locate = (paths: ControllerPaths, cluster: string): string => join(paths.state, cluster, 'withheld');
+
+/** @param known the hosts of the profile at hand, for names that neither the saved nor the last applied profile has */
+export async function readWithheld(
+  paths: ControllerPaths,
+  cluster: string,
+  known: readonly Host[] = [],
+): Promise<WithheldRecord[]> {
+  const folder = join(paths.state, cluster);
+  // One cluster's damaged records must not block every other cluster. Its own commands report them.
+  const [record, files] = await Promise.all([
+    readJson(join(folder, 'cluster.json'), isObject).catch(() => undefined),
+    listFolder(locate(paths, cluster)).catch(() => []),
+  ]);
+  const names: unknown[] = Array.isArray(record?.withheld) ? record.withheld : [];
+  if (names.length === 0 && files.length === 0) return [];
+
+  const [{ openProfile }, { readLastApplied }, { hostSchema }, { hostOrIp }] = await Promise.all([
+    import('../profile/store.ts'),
+    import('./last-applied.ts'),
+    import('../profile/schema.ts'),
+    import('../profile/fields.ts'),
+  ]);
+  const saved = (await openProfile({ paths }, cluster).catch(() => undefined))?.profile.hosts;
+  const applied = (await readLastApplied({ folder }))?.profile.hosts ?? [];
+  const isSaved = saved !== undefined;
+  const records: WithheldRecord[] = [];
+  for (const name of names) {
+    const hasName = (host: Host) => host.name === name;
+    const recorded = [...(saved ?? []), ...applied].filter(hasName);
+    const hosts = uniqueBy(recorded.length > 0 ? recorded : known.filter(hasName), ({ address }) => address);
+    records.push(...hosts.map((host) => ({ cluster, host, isSaved, isMember: true })));
+  }
+  // A client's host is named after its address, which may be a DNS name.
+  const schema = hostSchema
+    .extend({ name: hostOrIp, address: hostOrIp })
+    .pick({ name: true, address: true, ssh: true });
+  for (const { name } of files) {
+    const file = join(locate(paths, cluster), name);
+    const host = schema.safeParse(await readJson(file, isObject).catch(() => undefined)).data;
+    if (host === undefined) continue;
+    const isMember = (saved ?? []).some((each) => each.name === host.name && each.address === host.address);
+    records.push({ cluster, host, isSaved, isMember, file });
+  }
+  return records;
+}
+
+export async function listClusters(paths: ControllerPaths): Promise<string[]> {
+  const entries = await listFolder(paths.state);
+  return entries.filter((entry) => !entry.isFile()).map(({ name }) => name);
+}
+
+export function saveHostFile(paths: ControllerPaths, cluster: string, { name, address, ssh }: Host): Promise<void> {
+  // Windows allows no colons in file names.
+  const file = `${name}-${address}.json`.replaceAll(':', '-');
+  return writeJson(join(locate(paths, cluster), file), { name, address, ssh }, 2);
+}
+
+export async function deleteFiles(records: readonly WithheldRecord[]): Promise<void> {
+  for (const { file } of records) {
+    if (file !== undefined) await rm(file, { force: true });
+  }
+}
