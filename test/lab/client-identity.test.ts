@@ -109,6 +109,27 @@ describe('the repair of a hand-built cluster’s client', { timeout: 300_000 }, 
     expect(await screen.text()).toMatch(/status 5/);
     expect(await host.read('/etc/decoy')).toBe(decoy);
   });
+
+  it('says that a new name has no permissions, and works after the printed commands', async () => {
+    const administer = async (command: string) =>
+      expect(await cluster.etcdctl(lab.host(0), command)).toMatchObject({ code: 0 });
+    for (const command of [
+      'user add root --no-password',
+      'user grant-role root root',
+      'auth enable',
+      'role add reader',
+    ])
+      await administer(command);
+    await administer('role grant-permission reader read kept');
+    await writeScript('');
+    const output = await runWizard(lab, `${fix} --yes`, 5);
+    expect(await works()).toBe(false);
+
+    for (const [, command = ''] of output.matchAll(/^ +etcdctl (user .*)$/gm))
+      await administer(command.replace('ROLE', 'reader'));
+    expect(await works()).toBe(true);
+    await runWizard(lab, `${fix} --yes`);
+  });
 });
 
 describe('the repair of a saved cluster’s client', { timeout: 300_000 }, () => {

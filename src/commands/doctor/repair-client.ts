@@ -26,6 +26,7 @@ import type { Transport } from '../../hosts/transport.ts';
 import { type ClientInspection, type ClientTarget, inspectOver, withClientHost } from './client.ts';
 import { formatClientArguments, formatClientLogin } from './client-command.ts';
 import { getUrlHost, type InspectOptions } from './inspect.ts';
+import { explainMissingUser, findMissingUser } from './new-user.ts';
 import { repeatCommand } from './next.ts';
 import type { EndpointOptions } from './options.ts';
 import { findOtherLogins } from './other-members.ts';
@@ -86,7 +87,7 @@ export function repairClient(
     // With the members' logins, the question that the other notes end with may not come up.
     const notes = [
       ...(hasRun ? [...result.notes, ...hint] : [...hint, ...result.notes]),
-      ...(hasRun ? describeEnd(after) : []),
+      ...(hasRun ? describeEnd(before, after) : []),
     ];
     if (outcome === 'nothing' && !end.isResolved && notes.length === 0)
       notes.push(text(explainNoRepair(result.before.diagnosis)));
@@ -98,7 +99,8 @@ function judge(before: ClientInspection, after: ClientInspection) {
   const { findings, client } = after.diagnosis;
   const { state = 'unused' } = after.tests[0]?.service ?? {};
   const isMissing = before !== after && isDisconnected(after) && state !== 'unused';
-  return { before, after, isResolved: findings.length === 0 && client !== undefined && !isMissing };
+  const lacksUser = findMissingUser(before.tests, after.tests) !== undefined;
+  return { before, after, isResolved: findings.length === 0 && client !== undefined && !isMissing && !lacksUser };
 }
 
 function isDisconnected({ tests: [test], diagnosis: { client } }: ClientInspection): boolean {
@@ -119,11 +121,13 @@ const isUndecided = ({ diagnosis: { findings } }: ClientInspection): boolean =>
   findings.length > 0 && findings.every(({ certainty }) => certainty === 'possible');
 
 /** Says how far the result was seen. */
-function describeEnd(after: ClientInspection): ReportSection[] {
+function describeEnd(before: ClientInspection, after: ClientInspection): ReportSection[] {
   const [test] = after.tests;
   const { findings, client } = after.diagnosis;
   if (test === undefined || client === undefined || findings.length > 0) return [];
   const { name, reload } = test.config.program;
+  const user = findMissingUser(before.tests, after.tests);
+  if (user !== undefined) return explainMissingUser(user);
   if (client.process === 'connected') return [head('ok', t`${name} is connected to etcd.`)];
   if (reload === 'rerun') return [text(t`Run it again: its settings work now.`)];
   if (test.service?.others.length) return [text(adviseRestart(test))];

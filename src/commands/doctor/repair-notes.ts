@@ -101,15 +101,7 @@ export function describeClients(repair: Repair, { clients = [] }: EndpointsInspe
     notes.push(t`Every other client needs the new CA file: ${locateCaFile(changes)}`);
     if (known.length > 0) notes.push(t`These clients were found on the hosts: ${formatSome(known, MAX_NAMED)}`);
   }
-  return [...[...notes, ...describeNewName(repair)].map(toItem), ...describeKubeadm(repair)];
-}
-
-/** The test of the client passes without any permission, so it cannot show that they are missing. */
-function describeNewName({ program }: Repair): string[] {
-  const issuance = program?.installations.findLast((each) => each.issuance)?.issuance;
-  if (issuance === undefined || issuance.previous !== undefined || !issuance.subject.startsWith('/CN=')) return [];
-  const name = issuance.subject.slice('/CN='.length);
-  return [t`The client’s new name is ${name}. If etcd has authentication on, add that user and grant it a role.`];
+  return [...notes.map(toItem), ...describeKubeadm(repair)];
 }
 
 const toItem = (note: string): ReportSection => ({ ...quoted(cleanLine(note)), item: '-' });

@@ -141,6 +141,9 @@ const DENIED_STATUSES = [7, 16, 401, 403];
 /** The gateway checks the allowed name on its own member, which always fails. */
 const REJECTS_OWN_MEMBER = /client certificate authentication failed/;
 
+export const isDenied = ({ answer }: Probe): boolean =>
+  answer?.kind === 'error' && DENIED_STATUSES.includes(answer.status) && IS_DENIED.test(answer.text);
+
 function explainLockedGateway({ config, cluster }: ClientTest): Failure {
   return {
     id: 'client-name-not-allowed',
@@ -180,7 +183,7 @@ export const checkRequest: ClientCheck = (test, probe) => {
   const { answer, port } = probe;
   if (answer === undefined) return 'skipped';
   const { status, text } = 'status' in answer ? answer : { status: 0, text: '' };
-  if (answer.kind === 'ok' || (DENIED_STATUSES.includes(status) && IS_DENIED.test(text))) return undefined;
+  if (answer.kind === 'ok' || isDenied(probe)) return undefined;
   // checkLimits reports it.
   if (REFUSES_COMMON_NAME.test(text) && isSecure(probe)) return undefined;
   if (api === 'gateway' && REJECTS_OWN_MEMBER.test(text)) return explainLockedGateway(test);
