@@ -103,11 +103,13 @@ export function combineCas(test: ClientTest, own: ClientFileEvidence, other: Cli
 export function convertFile(test: ClientTest, role: ClientFileRole, suffix: string, openssl: string[]) {
   const from = test.files[role]?.path ?? '';
   const to = choosePath(test, `${posix.parse(from).name}${suffix}.pem`);
-  const steps = [
-    ['install', '-m', role === 'key' ? '600' : '644', '/dev/null', to],
-    ['openssl', ...openssl, '-in', from, '-out', to],
-  ].map((each) => `${test.sudo}${quoteAll(each)}`);
-  const commands = [createFolder(test), ...steps, ...(role === 'key' ? handOver(test, [to]) : [])];
+  const run = (...words: string[]) => `${test.sudo}${quoteAll(words)}`;
+  const commands = [
+    // One line, so that the short report has room for all steps.
+    `${createFolder(test)} && ${run('install', '-m', role === 'key' ? '600' : '644', '/dev/null', to)}`,
+    run('openssl', ...openssl, '-in', from, '-out', to),
+    ...(role === 'key' ? handOver(test, [to]) : []),
+  ];
   if (role !== 'key' || test.config.key !== undefined || from !== test.files.certificate?.path)
     return { commands, change: { [role]: to } };
   // The program reads both from one file, and openssl has written only the key.
