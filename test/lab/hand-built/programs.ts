@@ -133,7 +133,7 @@ export const answerAsOwner = (lab: Lab, { certificate }: Pick<Program, 'certific
   ...(certificate === undefined ? [] : ['--replace', certificate]),
 ];
 
-/** Runs the repair, and then the command with more logins or keys if it prints one. */
+/** Runs the repair, and then the command with more logins or the owner's consent if it prints one. */
 export async function fixClient(
   lab: Lab,
   { file }: Pick<Program, 'file'>,
@@ -144,7 +144,7 @@ export async function fixClient(
   for (let runs = 1; ; runs++) {
     const { code, stdout, stderr } = await lab.run([...args, '--yes'], { timeoutMs: 300_000 });
     output += `$ ${args.join(' ')}\n${stderr}${stdout}exit code ${code}\n`;
-    const [, next] = /needs logins to the members:\s+etcd-wizard (.*)/.exec(stdout) ?? [];
+    const [, next] = /(?:needs logins to the members|To agree):\s+etcd-wizard (.*)/.exec(stdout) ?? [];
     if (next === undefined || runs === 2) return { code, output };
     args = next.split(' ');
   }
