@@ -68,6 +68,7 @@ describe('an edit of shared settings', () => {
 
   it('is not made if a connection to the same cluster works with them', async () => {
     const port = await serve(ours);
+    // With -k, the second command works although the shared CA file is wrong.
     const result = await repair('job.sh', `${toScript(port)}curl -k $TLS https://127.0.0.2:${port}/v2/keys\n`);
     expect(result, result.output).toMatchObject({ code: 5, isEdited: false });
   });

@@ -148,6 +148,7 @@ export class Scene {
   }
 
   watchUrl(name: string, url: string, status: number): Promise<void> {
+    // Only the status is watched, so the site's own certificate need not verify.
     return this.watchCommand(name, `curl -sk -m 10 -o /dev/null -w '%{http_code}' ${url}`, new RegExp(`^${status}$`));
   }
 

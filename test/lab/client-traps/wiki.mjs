@@ -13,5 +13,6 @@ function answer({ socket, url }, response) {
   response.end(isAllowed ? 'wiki 1\n' : 'forbidden\n');
 }
 
+// The handshake admits every client, because each path has its own rule for certificates.
 for (const [port, options] of Object.entries(JSON.parse(readFileSync(file, 'utf8'))))
   createServer({ ...options, requestCert: true, rejectUnauthorized: false }, answer).listen(Number(port), address);
