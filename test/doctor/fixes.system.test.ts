@@ -131,6 +131,20 @@ describe.each(VERSIONS)('with etcd %s', async (version) => {
       expect(await cluster.etcdctl('get', 'kept', '--print-value-only')).toContain('yes');
     });
 
+    it('frees a full database with commands that also run where etcdctl is set up', async () => {
+      const { settings, member } = await prepare(1);
+      await cluster.run(member.name, {
+        args: flagsOf({ ...(await settings(member)), 'quota-backend-bytes': '4000000' }),
+      });
+      await carryOut('while yes | head -c 1000000 | etcdctl put big; do :; done', {});
+      const [{ Status }] = JSON.parse(await cluster.etcdctl('endpoint', 'status', '-w', 'json'));
+
+      const [finding] = (await cluster.look()).diagnosis.findings;
+      for (const command of finding?.fix.commands ?? [])
+        await carryOut(command, { REVISION: String(Status.header.revision) });
+      expect(await cluster.etcdctl('put', 'small', 'value')).toContain('OK');
+    });
+
     it('tells a missing intermediate from a wrong CA without access to the host', async () => {
       const { own, settings, member } = await prepare(1);
       const issuer = await issueCa({ commonName: 'issuing CA', issuer: own.ca });

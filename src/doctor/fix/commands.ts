@@ -24,6 +24,7 @@ import { getMemberList } from '../queries.ts';
 import { listFileHosts } from '../report/locate-command.ts';
 import type { Diagnosis, Finding } from '../types.ts';
 import { findClientFiles } from './client-files.ts';
+import { type Slot, withClient } from './etcdctl-client.ts';
 
 const DOCKER =
   /\bdockerd?\[\d+\]: |\bdocker (?:ps|logs|version|info|inspect|exec)\b|\bdocker:\/\/|\bdocker_(?:service|sandbox|container)\.go|\b(?:on|using) Docker(?: version)?:? \d|\[preflight\].{0,80}\bdocker\b/i;
@@ -144,9 +145,6 @@ function namedFiles(
     ...(key !== undefined && { key }),
   };
 }
-
-/** Inserts a placeholder for a value, so that later replacements cannot match inside it or break its quotes. */
-type Slot = (value: string) => string;
 
 const SLOT = /\0(\d+)\0/g;
 
@@ -300,32 +298,4 @@ function onItsHost(command: string, { certainty, hosts }: Finding, member: Membe
   const { login = { address: host, ssh: {} }, facts } = member ?? {};
   const commands = bare === command ? [command] : toRootCommands({ privilege: facts?.privilege }, [bare]);
   return formatOnHost(login, commands, facts);
-}
-
-/** etcdctl refuses to take a snapshot from several endpoints. */
-function chooseSnapshotSource(members: Evidence['members']): Evidence['members'] {
-  const up = members.filter(({ sample, raised }) => sample && !sample.failedAt && !raised?.includes('CORRUPT'));
-  return (up.length > 0 ? up : members).slice(0, 1);
-}
-
-/** Adds endpoints and credentials to an etcdctl command; endpoints that it already has stay. */
-function withClient(command: string, { client, members }: Evidence, slot: Slot): string {
-  const rest = command.slice('etcdctl '.length);
-  const asked = rest.startsWith('snapshot save') ? chooseSnapshotSource(members) : members;
-  const endpoints = asked.flatMap(({ clientUrl }) => clientUrl ?? []);
-  const flag = (name: string, file: { path: string } | undefined): string[] =>
-    file === undefined || rest.includes(`${name} `) ? [] : [`${name}=${file.path}`];
-  const given = [
-    ...(endpoints.length > 0 && !rest.includes('--endpoints') ? [`--endpoints=${endpoints.join(',')}`] : []),
-    ...flag('--cacert', client?.ca),
-    ...flag('--cert', client?.certificate),
-    ...flag('--key', client?.key),
-  ];
-  const named = rest
-    .replace(/--cacert CA\b/, () => (client?.ca ? `--cacert ${slot(client.ca.path)}` : '--cacert CA'))
-    .replace(/--cert CERTIFICATE\b/, () =>
-      client?.certificate ? `--cert ${slot(client.certificate.path)}` : '--cert CERTIFICATE',
-    )
-    .replace(/--key KEY\b/, () => (client?.key ? `--key ${slot(client.key.path)}` : '--key KEY'));
-  return ['etcdctl', ...given.map(slot), named].join(' ');
 }

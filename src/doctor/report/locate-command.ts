@@ -11,7 +11,8 @@ import { CLIENT } from '../queries.ts';
 import type { Finding } from '../types.ts';
 
 /** Programs that reach the cluster over the network. */
-const REMOTE_TOOL = /^(?:[A-Z_]+=\S+ )*(?:etcdctl|kubectl|oc|helm|talosctl|kops|rke|curl|nc|ping|openssl s_client) /;
+const REMOTE_TOOL =
+  /^(?:env )?(?:[A-Z_]+=(?:'[^']*'|[^\s'])+ )*(?:etcdctl|kubectl|oc|helm|talosctl|kops|rke|curl|nc|ping|openssl s_client) /;
 
 type Hosts = Pick<Evidence, 'source' | 'members' | 'client'>;
 

@@ -20,7 +20,7 @@ const LOOKS = [
 
 /** What runs the rest of the line as another user, on another host or in a container. */
 const WRAPPER =
-  /^(?:sudo (?:-iu \S+ )?|[A-Z_]+=\S+ |ssh (?:-t )?\S+ |kubectl (?:-n \S+ )?exec .*? -- |oc -n \S+ rsh -c \S+ \S+ |(?:docker|podman|crictl) exec \S+ )+/;
+  /^(?:sudo (?:-iu \S+ )?|(?:env )?[A-Z_]+=\S* |ssh (?:-t )?\S+ |kubectl (?:-n \S+ )?exec .*? -- |oc -n \S+ rsh -c \S+ \S+ |(?:docker|podman|crictl) exec \S+ )+/;
 
 const SUBSTITUTION = /\$\(([^()]*)\)/g;
 

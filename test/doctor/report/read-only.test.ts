@@ -16,6 +16,7 @@ it.each([
   'openssl x509 -in CERTIFICATE-FILE -noout -text',
   'sudo crictl exec $(sudo crictl ps --name etcd -q) etcdctl member list',
   'ssh db2 systemctl cat etcd',
+  `env ETCDCTL_ENDPOINTS=https://pi1:2379 ETCDCTL_KEY='/my files/key.pem' etcdctl member list`,
 ])('%s only looks', (command) => expect(looksOnly(command)).toBe(true));
 
 it.each([
@@ -27,6 +28,7 @@ it.each([
   'journalctl -u etcd | sudo tee /etc/motd',
   'openssl x509 -in a.pem -out b.pem',
   'etcdctl member remove 8e9e05c52164694d',
+  'env ETCDCTL_ENDPOINTS=https://pi1:2379 etcdctl member remove 2a',
   'export ETCDCTL_API=3',
   'sudo mount /dev/sdb1 /var/lib/etcd',
   'sudo date -s 12:00',

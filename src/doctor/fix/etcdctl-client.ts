@@ -1,0 +1,55 @@
+/** Gives the catalog's etcdctl commands the cluster's endpoints and the client's files. */
+
+import { isPowerShell } from '../../base/system.ts';
+import type { Evidence } from '../evidence.ts';
+
+/** Inserts a placeholder for a value, so that later replacements cannot match inside it or break its quotes. */
+export type Slot = (value: string) => string;
+
+const CONNECTION_FLAG = / --(endpoints|cacert|cert|key)[= ](\S+)/g;
+
+/** etcdctl refuses to take a snapshot from several endpoints. */
+function chooseSnapshotSource(members: Evidence['members']): Evidence['members'] {
+  const up = members.filter(({ sample, raised }) => sample && !sample.failedAt && !raised?.includes('CORRUPT'));
+  return (up.length > 0 ? up : members).slice(0, 1);
+}
+
+/** Endpoints that the command already has stay. */
+function addFlags(command: string, { client, members }: Evidence, slot: Slot): string {
+  const rest = command.slice('etcdctl '.length);
+  const asked = rest.startsWith('snapshot save') ? chooseSnapshotSource(members) : members;
+  const endpoints = asked.flatMap(({ clientUrl }) => clientUrl ?? []);
+  const flag = (name: string, file: { path: string } | undefined): string[] =>
+    file === undefined || rest.includes(`${name} `) ? [] : [`${name}=${slot(file.path)}`];
+  const given = [
+    ...(endpoints.length > 0 && !rest.includes('--endpoints') ? [`--endpoints=${slot(endpoints.join(','))}`] : []),
+    ...flag('--cacert', client?.ca),
+    ...flag('--cert', client?.certificate),
+    ...flag('--key', client?.key),
+  ];
+  const named = rest
+    .replace(/--cacert CA\b/, () => (client?.ca ? `--cacert ${slot(client.ca.path)}` : '--cacert CA'))
+    .replace(/--cert CERTIFICATE\b/, () =>
+      client?.certificate ? `--cert ${slot(client.certificate.path)}` : '--cert CERTIFICATE',
+    )
+    .replace(/--key KEY\b/, () => (client?.key ? `--key ${slot(client.key.path)}` : '--key KEY'));
+  return ['etcdctl', ...given, named].join(' ');
+}
+
+/** etcdctl refuses a flag whose variable is set, as it is in the wizard's shell. A variable can be overridden. */
+function moveFlagsToVariables(command: string): string {
+  const flags = [...command.matchAll(CONNECTION_FLAG)];
+  if (flags.length === 0) return command;
+  const variables = flags.map(([, name = '', value]) => `ETCDCTL_${name.toUpperCase()}=${value}`);
+  return ['env', ...variables, command.replace(CONNECTION_FLAG, '')].join(' ');
+}
+
+/**
+ * After an inspection, the command runs on this computer, where etcdctl may be set up. It keeps its flags for a pasted text,
+ * which may come from a container without `env`, and in PowerShell, which cannot set variables for one command.
+ */
+export function withClient(command: string, evidence: Evidence, slot: Slot): string {
+  const withFlags = addFlags(command, evidence, slot);
+  if (evidence.source === 'lines' || isPowerShell()) return withFlags;
+  return moveFlagsToVariables(withFlags);
+}
