@@ -200,6 +200,10 @@ describe('an adopted cluster is left alone', () => {
     const world = adoptedWorld();
     for (const name of ALL) on(name, { etcd: { path: '/opt/etcd/etcd', version: '3.4.9' } })(world);
     expect(stopsOf(planCluster(world.input))).toBe('plain-http-version pi1,pi2,pi3');
+    const readAdvice = () => planCluster(world.input).findings.find(({ id }) => id === 'plain-http-version')?.remedy[0];
+    expect(readAdvice()).toContain('etcd.install: archive');
+    on('pi2', { packageArch: 'armhf' })(world);
+    expect(readAdvice()).not.toContain('etcd.install: archive');
     world.input.profile.etcd.plainHttp = undefined;
     expect(stopsOf(planCluster(world.input))).toBe('');
   });

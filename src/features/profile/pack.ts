@@ -141,6 +141,10 @@ export async function openPacked(
   if (packed === undefined)
     throw new WizardError('bad-input', t`${path} could not be opened.`, {
       why: t`The passphrase is wrong, or the file is damaged.`,
+      next: [
+        t`Try again. If the passphrase is lost, get the profile from a host that still has its data:`,
+        'etcd-wizard profile recover USER@HOST',
+      ],
     });
   const { profile, file } = readProfile(packed.profile, path);
   const { name } = profile;

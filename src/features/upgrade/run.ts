@@ -80,7 +80,9 @@ function toRelease(
             `etcd-wizard snapshot save ${quote(reference)}`,
             `etcd-wizard replay ${quote(reference)}`,
           ]
-        : [t`To switch to upstream etcd releases, set etcd.install to archive and set etcd.version in the profile.`],
+        : [
+            t`On 64-bit hosts, you can switch to official etcd releases: in the profile, set etcd.install to archive and set etcd.version.`,
+          ],
     });
   const edit = (file: ProfileFile) => withRelease(file, { to, archives: archive });
   const file = edit(loaded.file);

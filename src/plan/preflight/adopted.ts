@@ -9,6 +9,7 @@ import { isTrustUpdateOnly, listNoticeableChanges } from '../adopted.ts';
 import { type Findings, note, stop, warn } from '../finding.ts';
 import { renderMemberFiles } from '../member-files.ts';
 import { canChangePeerUrls } from '../peer-tls.ts';
+import { toUpgradeTarget } from '../upgrade-command.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import type { Check } from './check.ts';
 import { cannotMoveLearner } from './release.ts';
@@ -87,7 +88,8 @@ export function stopForAdopted(cluster: ClusterView, why: string, before = [t`Do
 }
 
 /** Checks the transition period in which clients move from http to https. */
-export const checkPlainClients: Check = ({ input, hosts, profileArg }) => {
+export const checkPlainClients: Check = (cluster) => {
+  const { input, hosts, profileArg } = cluster;
   if (!input.profile.etcd.plainHttp || (input.allowed.postpones && hosts.some(({ former }) => former))) return [];
   const old = hosts.filter(({ version }) => version !== undefined && !canServeBoth(version));
   const remove = t`remove plainHttp: true from the profile (under etcd)`;
@@ -96,7 +98,9 @@ export const checkPlainClients: Check = ({ input, hosts, profileArg }) => {
       what: t`etcd ${old[0]?.version} on ${formatList(old)} cannot serve TLS and non-TLS clients on the same port.`,
       why: t`This is supported since 3.4.25 and 3.5.8; earlier versions reject non-TLS clients once TLS is enabled.`,
       remedy: [
-        t`Upgrade in the same run: in the profile, replace etcd.program with etcd.install: archive and a newer version in etcd.archives.`,
+        toUpgradeTarget(cluster).packageOnlyHosts.length > 0
+          ? t`Install a newer etcd first, from a package or from source. Official etcd releases are 64-bit only.`
+          : t`Upgrade in the same run: in the profile, replace etcd.program with etcd.install: archive and a newer version in etcd.archives.`,
         t`Or switch all clients at the same time as the members: ${remove}, then run:`,
         `etcd-wizard replay ${profileArg}`,
       ],
