@@ -20,7 +20,7 @@ import {
   MAIL_SERVER,
   pythonLayer,
 } from './image.ts';
-import { findRelease, RELEASES, VERSION_1_4 } from './releases.ts';
+import { findRelease, RELEASES } from './releases.ts';
 import { removeStale } from './stale.ts';
 import { windowsDisk } from './windows.ts';
 
@@ -60,7 +60,7 @@ export async function setup(): Promise<void> {
   await findServer('nft');
   await findVault();
   await findNodeClient();
-  for (const commit of [...RELEASES, VERSION_1_4] as const) await findRelease(commit);
+  for (const commit of RELEASES) await findRelease(commit);
   if ((await findKubernetes()) === undefined)
     console.error('lab: Kubernetes could not be fetched with micromamba: static pods are not tested');
   else {

@@ -13,5 +13,7 @@ await testChanges({
   cf997bfa: [ROTATE_CA, UNINSTALL],
   '6eda1390': [ROTATE_CA],
   '9c78cbe7': [ROTATE_CA, RESTORE, UNINSTALL],
-  f9a41ad6: [RESTORE, UNINSTALL],
+  f9a41ad6: [ROTATE_CA, RESTORE, UNINSTALL],
+  // rescue-guards.test.ts has its rescues.
+  '53b894f8': [RESTORE, UNINSTALL],
 });

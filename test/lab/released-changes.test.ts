@@ -12,5 +12,5 @@ await testChanges({
     },
   ],
   cf997bfa: [RESTORE],
-  f9a41ad6: [ROTATE_CA],
+  '53b894f8': [ROTATE_CA],
 });

@@ -1,20 +1,20 @@
-/** 1.3.0 saved a script to undo its repair of a hand-built cluster. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+/** The present build undoes what released versions repaired on a hand-built cluster. */
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LAYOUTS } from './hand-built/layouts.ts';
 import { buildBroken, type Case, listDoctorArguments, runStep, startLab } from './hand-built/repair.ts';
 import type { Lab } from './lab.ts';
-import { findRelease, VERSION_1_3 } from './releases.ts';
+import { findRelease, VERSION_1_3, VERSION_1_4 } from './releases.ts';
 
-const cli = await findRelease(VERSION_1_3);
+const [version13, version14] = [await findRelease(VERSION_1_3), await findRelease(VERSION_1_4)];
 
-describe.skipIf(cli === undefined)('a repair by 1.3.0', () => {
+describe.skipIf(version13 === undefined || version14 === undefined)('a repair', { timeout: 400_000 }, () => {
   let lab: Lab;
-  beforeAll(async () => {
+  beforeEach(async () => {
     lab = await startLab(LAYOUTS.flags, 1);
   });
-  afterAll(async () => await lab?.stop());
+  afterEach(async () => await lab?.stop());
 
-  it('is undone by the script that "doctor --undo" names', async () => {
+  async function repairWith(cli: string | undefined) {
     const given: Case = { faults: [['expired', 'server']], caKey: 'hosts' };
     const cluster = await buildBroken(lab, LAYOUTS.flags, given);
     const read = () => lab.host(0).read(cluster.certificate('server'));
@@ -22,10 +22,21 @@ describe.skipIf(cli === undefined)('a repair by 1.3.0', () => {
     const repair = await lab.run([...listDoctorArguments(lab, given), '--fix', '--yes'], { cli });
     expect(repair, repair.stdout + repair.stderr).toMatchObject({ code: 0 });
     expect(await read()).not.toBe(before);
+    return { cluster, isUndone: async () => (await read()) === before };
+  }
 
+  it('by 1.3.0 is undone by the script that "doctor --undo" names', async () => {
+    const { cluster, isUndone } = await repairWith(version13);
     const { stderr } = await lab.run(['doctor', '--undo', '--yes']);
     const [command] = /\bsh \S+\.sh/.exec(stderr) ?? expect.fail(stderr);
     await runStep(cluster, command);
-    expect(await read()).toBe(before);
-  }, 400_000);
+    expect(await isUndone()).toBe(true);
+  });
+
+  it('by 1.4.0 is undone from its record', async () => {
+    const { isUndone } = await repairWith(version14);
+    const undo = await lab.run(['doctor', '--undo', '--yes']);
+    expect(undo, undo.stdout + undo.stderr).toMatchObject({ code: 0 });
+    expect(await isUndone()).toBe(true);
+  });
 });
