@@ -21,13 +21,13 @@ interface ReleaseTable {
 }
 
 export const RELEASE_TABLE: ReleaseTable = {
-  date: '2026-11-18',
+  date: '2027-01-01',
   lines: [
     { latest: '3.3.27', ended: '2021-10-15' },
     { latest: '3.4.45', ended: '2026-06-01' },
-    { latest: '3.5.36' },
-    { latest: '3.6.17' },
-    { latest: '3.7.4' },
+    { latest: '3.5.37' },
+    { latest: '3.6.18' },
+    { latest: '3.7.5' },
   ],
   image: '3.6.16',
 };

@@ -58,24 +58,24 @@ describe('findKnownFaults', () => {
 });
 
 describe('rateRelease', () => {
-  it.each(['3.5.36', '3.6.17', '3.7.1', '3.7.4', '3.8.0'])('finds nothing against %s', (version) => {
+  it.each(['3.5.37', '3.6.18', '3.7.1', '3.7.5', '3.8.0'])('finds nothing against %s', (version) => {
     expect(rateRelease(version)).toEqual({ version, faults: [], isRecommended: true });
   });
 
   it.each([
     ['3.2.1', '3.3.27'],
     ['3.3.27', '3.4.45'],
-    ['3.4.45', '3.5.36'],
-    ['3.5.16', '3.5.36'],
-    ['3.6.0', '3.6.17'],
-    ['3.7.0', '3.7.4'],
+    ['3.4.45', '3.5.37'],
+    ['3.5.16', '3.5.37'],
+    ['3.6.0', '3.6.18'],
+    ['3.7.0', '3.7.5'],
   ])('names a better release than %s: %s', (version, better) => {
     expect(rateRelease(version)).toMatchObject({ better, isRecommended: false });
   });
 
   it('counts a fault that concerns few clusters only where it is known to concern this one', () => {
     expect(rateRelease('3.5.35').isRecommended).toBe(true);
-    expect(rateRelease('3.5.35', { auth: true })).toMatchObject({ isRecommended: false, better: '3.5.36' });
+    expect(rateRelease('3.5.35', { auth: true })).toMatchObject({ isRecommended: false, better: '3.5.37' });
   });
 
   it('says since when a minor version gets no fixes', () => {

@@ -314,22 +314,22 @@ describe('listWaitReasons', () => {
 
 describe('the release that runs', () => {
   it('is named with its worst fault, the better release and the command that takes it', () => {
-    const { release, remarks, state } = evaluateHealth([up('m1'), up('m2', { version: '3.5.36' })], {
+    const { release, remarks, state } = evaluateHealth([up('m1'), up('m2', { version: '3.5.37' })], {
       now,
       upgradeTo: (version) => `etcd-wizard upgrade homelab --to ${version}`,
     });
     expect(release).toEqual({
       version: '3.5.16',
       text: 'etcd 3.5.16: A defrag can corrupt members while they catch up.',
-      better: '3.5.36',
-      command: 'etcd-wizard upgrade homelab --to 3.5.36',
+      better: '3.5.37',
+      command: 'etcd-wizard upgrade homelab --to 3.5.37',
     });
     expect(remarks).toEqual([expect.stringContaining('versions differ')]);
     expect(state).toBe('healthy');
   });
 
   it('is not mentioned if nothing speaks against it, or if it is no release', () => {
-    for (const version of ['3.5.36', '3.7.4', 'not decided', undefined])
+    for (const version of ['3.5.37', '3.7.5', 'not decided', undefined])
       expect(evaluateHealth([up('m1', { version })], { now }).release).toBeUndefined();
     expect(evaluateHealth([up('m1')], { now, isThrowaway: true }).release).toBeUndefined();
   });

@@ -106,7 +106,7 @@ describe('a known fault of the present release', () => {
     const planned = remove('3.6.2');
     expect(stopsOf(planned)).toBe('release-breaks-members pi1,pi2,pi3');
     expect(planned.findings[0]?.remedy).toEqual(
-      expect.arrayContaining(['etcd-wizard upgrade homelab --to 3.6.17', `${command} --despite-faults`]),
+      expect.arrayContaining(['etcd-wizard upgrade homelab --to 3.6.18', `${command} --despite-faults`]),
     );
     expect(stopsOf(remove('3.6.2', true))).toBe('');
     expect(stopsOf(remove('3.6.4'))).toBe('');

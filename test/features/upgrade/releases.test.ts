@@ -31,7 +31,7 @@ const archives = (folder: string, version: string) => ({
 
 it('offers packages by the oldest version that a member runs', async () => {
   expect(await offer('packaged', { install: 'package' }, { pi1: '3.5.33', pi2: '3.5.16' })).toEqual({
-    releases: ['3.5.36'],
+    releases: ['3.5.37'],
     problem: expect.stringContaining('etcd 3.5.16: '),
   });
 });
@@ -44,7 +44,7 @@ it('offers no official release if a host cannot run one', async () => {
 });
 
 it('offers only local archives that are there for each kind of processor', async () => {
-  for (const name of ['3.5.33-linux-amd64', '3.5.33-linux-arm64', '3.5.36-linux-amd64', '3.6.17-linux-amd64'])
+  for (const name of ['3.5.33-linux-amd64', '3.5.33-linux-arm64', '3.5.37-linux-amd64', '3.6.18-linux-amd64'])
     await writeFile(join(home.path, `etcd-v${name}.tar.gz`), '');
   expect(await offer('local', archives('~', '3.5.16'))).toEqual({
     present: '3.5.16',
@@ -55,7 +55,7 @@ it('offers only local archives that are there for each kind of processor', async
 
 it('offers packages to a profile whose archives are not used', async () => {
   const etcd = { ...archives('/srv', '3.4.9'), install: 'package' };
-  expect(await offer('unused', etcd, { pi1: '3.5.33' })).toEqual({ releases: ['3.5.36', '3.6.17'] });
+  expect(await offer('unused', etcd, { pi1: '3.5.33' })).toEqual({ releases: ['3.5.37', '3.6.18'] });
 });
 
 it('says which of etcd’s own releases bring the next minor version', async () => {
@@ -63,14 +63,14 @@ it('says which of etcd’s own releases bring the next minor version', async () 
   expect(await offer('remote', { install: 'archive', archives: [{ arch: 'arm64', url }] })).toEqual({
     present: '3.5.33',
     folder: undefined,
-    releases: ['3.5.36   bug fixes only (recommended)', '3.6.17   next minor version'],
+    releases: ['3.5.37   bug fixes only (recommended)', '3.6.18   next minor version'],
   });
 });
 
 it('offers patch releases that were published after this version of the wizard', async () => {
-  Object.assign(environment, await startMirror(['3.5.37', '3.6.18', '3.6.19', '3.7.5']));
-  expect(await offer('official', { install: 'archive', version: '3.5.36' })).toMatchObject({
-    releases: ['3.5.37   bug fixes only (recommended)', '3.6.19   next minor version'],
+  Object.assign(environment, await startMirror(['3.5.38', '3.6.19', '3.6.20', '3.7.6']));
+  expect(await offer('official', { install: 'archive', version: '3.5.37' })).toMatchObject({
+    releases: ['3.5.38   bug fixes only (recommended)', '3.6.20   next minor version'],
   });
 });
 

@@ -8,7 +8,7 @@ import { type FakeEnd, RequestHome, runAround } from '../request-home.ts';
 
 const home = new RequestHome();
 const ARCHIVE = 'etcd: { install: archive, version: "3.5.33" }';
-const TO = { to: '3.5.36' };
+const TO = { to: '3.5.37' };
 const build = async (more: string, options: UpgradeOptions) =>
   buildRequest(home.io(), await home.load(more), 'lab', options);
 const fail =
@@ -42,7 +42,7 @@ describe('an upgrade', () => {
       '',
       {},
       findNothing('3.5.1'),
-      [NONE_LATER, 'To use an upstream etcd release instead:', '  etcd-wizard upgrade lab --to 3.5.36'],
+      [NONE_LATER, 'To use an upstream etcd release instead:', '  etcd-wizard upgrade lab --to 3.5.37'],
     ],
   ])('%s ends with its summary', async (_, more, options, result, summary) => {
     expect((await runAround(await build(more, options), [result])).end).toMatchObject({ summary });
@@ -52,15 +52,15 @@ describe('an upgrade', () => {
 
   it.each<[string, string, UpgradeOptions, FakeEnd[], why: string, savedVersions: (string | undefined)[]]>([
     ['of packages that fails is not undone', '', {}, [fail('partly-applied')], 'It ended.', [undefined]],
-    ['that fails before any change is not undone', ARCHIVE, TO, [fail('start')], 'It ended.', ['3.5.36']],
-    ['that does not start is undone', ARCHIVE, TO, [fail('partly-applied'), putBack], UNDONE, ['3.5.36', '3.5.33']],
+    ['that fails before any change is not undone', ARCHIVE, TO, [fail('start')], 'It ended.', ['3.5.37']],
+    ['that does not start is undone', ARCHIVE, TO, [fail('partly-applied'), putBack], UNDONE, ['3.5.37', '3.5.33']],
     [
       'from packages returns to them',
       '',
       TO,
       [fail('partly-applied', 'files'), putBack],
       UNDONE,
-      ['3.5.36', undefined],
+      ['3.5.37', undefined],
     ],
     [
       'that cannot be undone says so',
@@ -68,7 +68,7 @@ describe('an upgrade', () => {
       TO,
       [fail('partly-applied'), fail('start')],
       'It ended. Could not roll back to the previous etcd version: pi2 does not start.',
-      ['3.5.36', '3.5.33'],
+      ['3.5.37', '3.5.33'],
     ],
   ])('%s', async (_, more, options, ends, why, savedVersions) => {
     const { requests, end } = await runAround(await build(more, options), ends);
@@ -117,11 +117,11 @@ describe('an upgrade', () => {
 });
 
 it.each([
-  ['', 'etcd: { install: archive, version: "3.5.36" }'],
+  ['', 'etcd: { install: archive, version: "3.5.37" }'],
   [
     'etcd: { install: archive, archives: [{ arch: arm64, path: ./etcd-v3.5.33-linux-arm64.tar.gz }] }',
-    '- {"arch":"arm64","path":"./etcd-v3.5.36-linux-arm64.tar.gz"}',
+    '- {"arch":"arm64","path":"./etcd-v3.5.37-linux-arm64.tar.gz"}',
   ],
 ])('names the line for a file of the user’s own with "%s"', (more, line) =>
-  home.expectAdvice('upgrade ./lab.yaml --to 3.5.36', more, line),
+  home.expectAdvice('upgrade ./lab.yaml --to 3.5.37', more, line),
 );
