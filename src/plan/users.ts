@@ -20,6 +20,7 @@ import { planAction } from './action.ts';
 import { findVersionChange } from './archive-actions.ts';
 import { checkClientCertificates } from './certificates.ts';
 import type { UnfinishedOperation } from './controller-state.ts';
+import { warnOfAuthentication, warnOfKubernetes } from './cut-off-clients.ts';
 import { stop, warn } from './finding.ts';
 import { listLeafSpecs } from './leaves.ts';
 import type { Check } from './preflight/check.ts';
@@ -102,7 +103,7 @@ export function planUsers(cluster: ClusterView): Action[] {
     why:
       change.switches === 'off'
         ? t`The profile no longer restricts any client.`
-        : t`${limited.join('; ')}. All other clients in the profile have full access.`,
+        : t`${limited.join('; ')}. The profile’s other clients are not limited to a key prefix.`,
     commands: change.steps.map(({ command }) => command),
     round: pauses && change.switches === 'off' ? 0 : 3,
   });
@@ -141,18 +142,25 @@ export const checkClientAccess: Check = (cluster) => {
               t`Then add access back to the profile.`,
             ],
     });
-  if (change.switches === undefined) return [];
+  // A new cluster has no clients yet, and the users in a snapshot are not known before it is restored.
+  const isLoss = cluster.state !== 'new' && !input.allowed.newToken;
+  const kubernetes = warnOfKubernetes(profile, isLoss);
+  if (change.switches === undefined) return kubernetes;
   const versions = unique(hosts.flatMap(({ version }) => version ?? []));
   const faults = versions.flatMap((version) => {
     const [fault] = findKnownFaults(version, { auth: true }).filter(({ needs }) => needs === 'auth');
     return fault ? [t`etcd ${version} does not always enforce the restrictions: ${fault.harm}`] : [];
   });
-  return warn('users-on', [], {
-    what: t`etcd will reject any client that is not listed in the profile.`,
-    why: [
-      t`Clients are identified by their certificate’s common name. The profile lists ${formatList(clients.map(({ commonName }) => commonName))}; the hosts’ own certificates keep working.`,
-      ...(patroni ? [t`Patroni needs its login first (handoff patroni).`] : []),
-      ...faults,
-    ].join(' '),
-  });
+  return [
+    kubernetes,
+    warnOfAuthentication(profile, isLoss),
+    warn('users-on', [], {
+      what: t`etcd will reject any client that is not listed in the profile.`,
+      why: [
+        t`etcd-wizard cannot know whether there are any. The profile lists ${formatList(clients.map(({ commonName }) => commonName))}; the hosts’ own certificates keep working.`,
+        ...faults,
+      ].join(' '),
+      ...(isLoss && { isLoss }),
+    }),
+  ];
 };

@@ -37,7 +37,7 @@ describe('clients with limited access', () => {
   it('are limited once the members of a new cluster run, and root comes first', () => {
     const world = newWorld(withClients(APP));
     const plan = planCluster(world.input);
-    expect(brief(plan.findings)).toBe('warn users-on');
+    expect(brief(plan.findings)).toBe('warn json-clients-refused; warn users-on');
     const { commands = [], why } = usersOf(world) ?? {};
     expect(plan.actions.at(-1)?.kind).toBe('users');
     expect(why).toContain('app can read and write /service/');
@@ -67,6 +67,31 @@ describe('clients with limited access', () => {
     expect(usersOf(world)).toBeUndefined();
   });
 
+  it('name the clients and programs that lose access when authentication is turned on, and only then', () => {
+    const listLosses = (world: World) =>
+      Object.fromEntries(
+        planCluster(world.input).findings.flatMap(({ id, what, isLoss }) => (isLoss ? [[id, what]] : [])),
+      );
+    const others = [{ commonName: 'my-app' }, { commonName: 'apisix', anonymous: true }];
+    const world = healthyWorld(withClients(...others, { commonName: 'k3s' }));
+    expect(listLosses(world)).toEqual({});
+
+    change(world, ...others, { commonName: 'k3s', access });
+    expect(listLosses(world)).toEqual({
+      'kubernetes-refused': expect.stringContaining('K3s'),
+      'json-clients-refused': expect.stringContaining('of root and my-app.'),
+      'password-required': expect.stringContaining('apisix'),
+      'users-on': expect.any(String),
+    });
+
+    // Authentication is on by now, and K3s gets the keys that it needs.
+    Object.assign(world.input.observed ?? {}, { users: obey(usersOf(world)?.commands ?? []) });
+    change(world, ...others, { commonName: 'k3s', access: [{ prefix: '/registry/', may: 'write' }] }, APP);
+    expect(usersOf(world)).toBeDefined();
+    expect(listLosses(world)).toEqual({});
+    expect(listLosses(newWorld(withClients(APP)))).toEqual({});
+  });
+
   it('are left alone while certificates are renewed', () => {
     const world = healthyWorld(withClients(APP));
     world.input.allowed = { renews: 'all' };
@@ -74,7 +99,8 @@ describe('clients with limited access', () => {
   });
 
   it('do not cut Patroni off', () => {
-    const stops = (world: World) => brief(planCluster(world.input).findings).replace('warn users-on', '');
+    const stops = (world: World) =>
+      brief(planCluster(world.input).findings.filter(({ severity }) => severity === 'stop'));
     expect(stops(newWorld(withClients(PATRONI)))).toBe('');
     expect(stops(newWorld(withClients(APP, { commonName: 'patroni' })))).toBe('stop patroni-refused');
     expect(stops(newWorld({ ...withClients(APP), consumers: ['patroni'] }))).toBe('stop patroni-refused');

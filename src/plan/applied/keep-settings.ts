@@ -1,9 +1,11 @@
 /** Plans a fix, a revocation, a renewal or a member change without applying the settings in which the profile differs. */
+
 import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { SNAPSHOTS } from '../../etcd/host-timers.ts';
 import type { Difference } from '../../profile/differences.ts';
 import type { Profile } from '../../profile/schema.ts';
+import { USER_WARNINGS } from '../cut-off-clients.ts';
 import { note, stop } from '../finding.ts';
 import type { JobPlan } from '../host-jobs.ts';
 import type { PlanInput } from '../input.ts';
@@ -102,7 +104,7 @@ export function planKeepingSettings(
     const field = `certificates.clients.${action.leaf.commonName}`;
     return !fields.includes(field) && !differs(`${field}.anonymous`);
   });
-  let findings = plan.findings.filter(({ id }) => id !== 'users-on');
+  let findings = plan.findings.filter(({ id }) => !USER_WARNINGS.includes(id));
   const text = describePending(fields, next);
   if (
     input.allowed.renews === undefined &&

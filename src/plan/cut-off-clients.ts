@@ -1,0 +1,59 @@
+/** Names the clients and programs that stop working when the profile limits a client to some keys. */
+import { formatList } from '../base/format.ts';
+import { t } from '../base/language.ts';
+import { CLIENT_TITLES, getOwnClient, listConnected } from '../profile/consumers.ts';
+import type { Profile } from '../profile/schema.ts';
+import { type Findings, warn } from './finding.ts';
+
+/** The ids of the warnings that come with a change of etcd's users. */
+export const USER_WARNINGS = ['users-on', 'json-clients-refused', 'password-required', 'kubernetes-refused'];
+
+/** These programs use gRPC or read only the metrics, and both still work with authentication. */
+const WITHOUT_GATEWAY = (['etcdctl', 'kubeadm', 'k3s', 'prometheus'] as const).map(getOwnClient);
+
+const KUBERNETES_PREFIX = '/registry/';
+
+/**
+ * With authentication on, the JSON gateway refuses every certificate that has a common name, even root's. A certificate
+ * without one identifies no user, so its client needs a password.
+ * @param isLoss the cluster serves these clients now
+ */
+export function warnOfAuthentication({ ca, certificates: { clients } }: Profile, isLoss: boolean): Findings {
+  const loss = isLoss && { isLoss };
+  const named = clients.flatMap(({ commonName, anonymous }) =>
+    anonymous || WITHOUT_GATEWAY.includes(commonName) ? [] : [commonName],
+  );
+  const unnamed = clients.flatMap(({ commonName, anonymous }) => (anonymous ? [commonName] : []));
+  // A required client name has closed the gateway already.
+  const hasGateway = ca.allowedNames.client === undefined;
+  return [
+    hasGateway &&
+      warn('json-clients-refused', [], {
+        what: t`curl and other JSON clients will be refused with the certificates of ${formatList(named)}.`,
+        why: t`A key prefix turns on authentication for the whole cluster. etcdctl and gRPC libraries keep working. etcd-wizard cannot know which of your programs use the JSON API.`,
+        ...loss,
+      }),
+    unnamed.map((client) =>
+      warn('password-required', [], {
+        what: t`${client} will be refused unless it logs in with its password.`,
+        why: t`Its certificate has no common name. The password is in clients/${client}.password in the cluster’s state folder.`,
+        ...loss,
+      }),
+    ),
+  ];
+}
+
+/** Kubernetes keeps all of its objects under one prefix. */
+export function warnOfKubernetes(profile: Profile, isLoss: boolean): Findings {
+  return (['kubeadm', 'k3s'] as const).map((kind) => {
+    const client = listConnected(profile).find((each) => each.kind === kind)?.client ?? getOwnClient(kind);
+    const { access } = profile.certificates.clients.find(({ commonName }) => commonName === client) ?? {};
+    if (access === undefined) return undefined;
+    if (access.some(({ prefix, may }) => may === 'write' && KUBERNETES_PREFIX.startsWith(prefix))) return undefined;
+    return warn('kubernetes-refused', [], {
+      what: t`${CLIENT_TITLES[kind]} will not work: its client "${client}" cannot write to ${KUBERNETES_PREFIX}.`,
+      why: t`Kubernetes keeps its objects there by default. Add that prefix to the client’s access in the profile.`,
+      ...(isLoss && { isLoss }),
+    });
+  });
+}
