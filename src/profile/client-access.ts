@@ -1,7 +1,7 @@
 /** Which clients have full access, and which are limited by the profile. */
 import { t } from '../base/language.ts';
 import { usesKubeadmLayout } from './kubeadm.ts';
-import type { Parsed, ReportProblem } from './schema.ts';
+import type { Parsed, ProfileFile, ReportProblem } from './schema.ts';
 
 type Client = Parsed['certificates']['clients'][number];
 type Clients = { certificates: { clients: readonly Client[] } };
@@ -15,6 +15,14 @@ export const listClientsByRights = ({ certificates: { clients } }: Clients): Cli
   const isLimited = ({ access, anonymous }: Client) => Number(access !== undefined || anonymous === true);
   return [...clients].sort((a, b) => isLimited(a) - isLimited(b));
 };
+
+/** The wizard asks only for the names of clients. This gives each of them the other fields that it has in `known`. */
+export function restoreClientFields(file: ProfileFile, known: readonly Client[] = []): ProfileFile {
+  const clients = file.certificates?.clients?.map(
+    (client) => known.find(({ commonName }) => commonName === client.commonName) ?? client,
+  );
+  return clients === undefined ? file : { ...file, certificates: { ...file.certificates, clients } };
+}
 
 /** Common names of the hosts' own client certificates (plan/leaves.ts). */
 const listHostNames = (parsed: Parsed): string[] => [

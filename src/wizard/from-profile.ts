@@ -20,6 +20,15 @@ export function buildAnswers(file: ProfileFile): ConvertedProfile {
   return { answers: { ...answers, caSeen: undefined }, dropped: findDroppedFields(file, answers) };
 }
 
+/** Answers cannot hold a client's limits, and with only its name it would get full access to the new cluster. */
+export function omitLimitedClients(file: ProfileFile): { file: ProfileFile; omitted: string[] } {
+  const all = file.certificates?.clients ?? [];
+  const omitted = all.flatMap(({ commonName, access }) => (access ? [commonName] : []));
+  if (omitted.length === 0) return { file, omitted };
+  const clients = all.filter(({ access }) => access === undefined);
+  return { file: { ...file, certificates: { ...file.certificates, clients } }, omitted };
+}
+
 /** The wizard learns from the certificate whether the CA has a chain; assume that it has one. */
 const ASSUMED_CA: CaFacts = { name: '', selfSigned: false, mayHaveBelow: true };
 
@@ -50,12 +59,16 @@ const TO_CONFIRM: readonly QuestionId[] = ['vaultAddress', 'vaultMount'];
 /** Settings without a question that suit any answers. Alerts and off-site copies are left out: they need secrets. */
 const CLONED_FIELDS = ['extraArgs', 'clientPort', 'peerPort', 'metricsUrl', 'dataDir', 'walDir'] as const;
 
-function pickClonedSettings({ name, etcd = {}, snapshots }: ProfileFile, dropped: readonly string[]): ProfilePart {
+function pickClonedSettings(file: ProfileFile, dropped: readonly string[]): ProfilePart {
+  const { name, etcd = {}, snapshots, certificates } = file;
+  const clients = certificates?.clients ?? [];
+  const hasClientFields = clients.some(({ access, anonymous }) => access !== undefined || anonymous);
   const isOwnFolder = (value: unknown) => typeof value === 'string' && value.split('/').includes(name);
   const fields = CLONED_FIELDS.filter((field) => dropped.includes(`etcd.${field}`) && !isOwnFolder(etcd[field]));
   const { copies: _copies, ...backups } = snapshots ?? {};
   return {
     etcd: Object.fromEntries(fields.map((field) => [field, etcd[field]])),
+    ...(hasClientFields && { certificates: { clients } }),
     // `snapshots: {}` turns daily backups on, but the wizard leaves out empty sections.
     ...(snapshots && { snapshots: { every: '1d', ...backups } }),
   };
@@ -147,8 +160,11 @@ function findDroppedFields(file: ProfileFile, answers: Answers): string[] {
   return [...new Set([...lost, ...(reached ? ['consumers[].hosts'] : [])])];
 }
 
-/** Reports `etcd.extraArgs` once instead of each of its flags. */
-const shortenField = (field: string): string => field.split('.').slice(0, 2).join('.');
+/** Reports `etcd.extraArgs` once instead of each of its flags. A client's name is kept, so its other fields are named. */
+function shortenField(field: string): string {
+  const depth = field.startsWith('certificates.clients[]') ? 3 : 2;
+  return field.split('.').slice(0, depth).join('.');
+}
 
 /** All values of a tree by path. */
 function flattenValues(value: unknown, path = ''): Map<string, unknown> {

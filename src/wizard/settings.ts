@@ -1,5 +1,6 @@
 /** The answers of a saved cluster, and what a change of them means for its profile. */
 import { isObject } from '../base/objects.ts';
+import { restoreClientFields } from '../profile/client-access.ts';
 import type { ProfileFile } from '../profile/schema.ts';
 import { addDefaults } from './defaults.ts';
 import { readFoundCa } from './found-ca.ts';
@@ -29,7 +30,8 @@ export function changeSettings(file: ProfileFile, before: Answers, after: Answer
     certificates: {},
     ...buildProfile({ ...answers, hosts: answers.hosts?.map((host) => ({ ...host, hasDataDisk: undefined })) }),
   });
-  const changed = change(file, build(before), build(after)) as ProfileFile;
+  const edited = change(file, build(before), build(after)) as ProfileFile;
+  const changed = edited === file ? file : restoreClientFields(edited, file.certificates?.clients);
   if (changed !== file && Object.keys(changed.certificates ?? {}).length === 0) delete changed.certificates;
   if (changed.consumers === undefined || changed.consumers === file.consumers) return changed;
   // The question knows only the programs, not their hosts.

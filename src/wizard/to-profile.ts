@@ -1,5 +1,6 @@
 /** Builds a profile from the wizard's answers. Each question writes its own part; untouched defaults are left out. */
 import { isObject } from '../base/objects.ts';
+import { restoreClientFields } from '../profile/client-access.ts';
 import type { ProfileFile } from '../profile/schema.ts';
 import { QUESTIONS } from './questions.ts';
 import type { Answers, Question } from './types.ts';
@@ -28,9 +29,10 @@ export function buildProfile(answers: Answers): ProfileFile {
   if (name === undefined || hosts.length === 0 || !hasCa)
     throw new RangeError('the wizard is not finished: the name, the hosts or the CA are missing');
   const parts = QUESTIONS.filter(({ when }) => when(answers)).map((question) => writeAnswer(question, answers));
-  return removeEmpty(
+  const file = removeEmpty(
     [{ schemaVersion: 1 }, chooseDataDir(answers), answers.cloned, ...parts].reduce<unknown>(merge, ORDER),
   ) as ProfileFile;
+  return restoreClientFields(file, answers.cloned?.certificates?.clients);
 }
 
 /** Outside /var/lib/etcd, which "kubeadm reset" empties on any host. */

@@ -191,6 +191,21 @@ describe('cloning a profile', () => {
     expect(buildCloneDraft(file).dropped).toEqual(dropped);
   });
 
+  it('keeps the limits of each client that it keeps', () => {
+    const [root, sensor, ...others] = [
+      { commonName: 'root' },
+      { commonName: 'sensor', access: [{ prefix: '/sensor/', may: 'write' as const }] },
+      { commonName: 'metrics', access: [] },
+      { commonName: 'patroni', anonymous: true },
+    ];
+    const file = { ...buildProfile(BASE), certificates: { clients: [root, sensor, ...others] } };
+    const { answers } = walk(file, { hosts }).state;
+    expect(buildProfile(answers).certificates?.clients).toEqual(file.certificates.clients);
+    expect(buildCloneDraft(file).dropped).toEqual([]);
+    const edited = buildProfile({ ...answers, clients: ['sensor', 'new', 'root'] });
+    expect(edited.certificates?.clients).toEqual([sensor, { commonName: 'new' }, root]);
+  });
+
   it('drops the "dedicated" CA use, which cannot hold for two clusters', () => {
     const ca = buildCloneDraft(buildProfile({ ...EXISTING, caUse: 'dedicated' })).draft;
     expect(ca.answers).toMatchObject({ caSource: 'existing', caFile: '~/ca.crt', caKey: '~/ca.key' });

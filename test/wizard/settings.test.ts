@@ -27,6 +27,15 @@ describe('the settings of a saved cluster', () => {
     expect({ ...changed, certificates: others }).toEqual({ ...file, certificates: former });
   });
 
+  it('keep the limits of the other clients when one is added', () => {
+    const clients = [{ commonName: 'root' }, { commonName: 'sensor', access: [] }];
+    const hosts = [{ name: 'pi1', address: '10.0.0.1' }];
+    const file: ProfileFile = { schemaVersion: 1, name: 'lab', hosts, certificates: { clients } };
+    const { answers } = openSettings(file);
+    const changed = changeSettings(file, answers, { ...answers, clients: ['root', 'sensor', 'app'] });
+    expect(changed.certificates?.clients).toEqual([...clients, { commonName: 'app' }]);
+  });
+
   it('keep fields that no question knows, also of hosts', () => {
     const file: ProfileFile = {
       schemaVersion: 1,

@@ -207,11 +207,14 @@ async function exportPacked(
 
 /** Answers for `new --answers`. Reports settings that no question covers. */
 async function formatAnswers(io: ProfileIo, { file }: LoadedProfile): Promise<string> {
-  const [{ buildAnswers }, { buildAnswersDocument }] = await Promise.all([
+  const [{ buildAnswers, omitLimitedClients }, { buildAnswersDocument }] = await Promise.all([
     import('../../wizard/from-profile.ts'),
     import('../../wizard/answers-document.ts'),
   ]);
-  const { answers, dropped } = buildAnswers(file);
+  const { file: unlimited, omitted } = omitLimitedClients(file);
+  const { answers, dropped } = buildAnswers(unlimited);
+  if (omitted.length > 0)
+    io.err(t`These clients are omitted because answers cannot hold their limits: ${omitted.join(', ')}`);
   if (dropped.length > 0) io.err(t`Omitted because no question covers them: ${dropped.map(cleanLine).join(', ')}`);
   return `# Answers for etcd-wizard: etcd-wizard new --answers FILE\n${stringify(buildAnswersDocument(answers))}`;
 }

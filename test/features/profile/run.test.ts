@@ -281,6 +281,16 @@ describe('commands for saved profiles', () => {
     expect(statSync(target).mode & 0o777).toBe(0o600);
   });
 
+  it('export --answers leaves out a limited client, which would get full access', async () => {
+    const { io, out, err } = surroundings();
+    const clients = '[{ commonName: root }, { commonName: app }, { commonName: sensor, access: [] }]';
+    const text = `schemaVersion: 1\nname: lab\nhosts: [{ name: a, address: 10.0.11.1 }]\ncertificates: { clients: ${clients} }`;
+    await profile.exportProfile(io, file(text), undefined, { answers: true });
+    expect(out.join('\n')).toMatch(/clients:\W+root\W+app\b/);
+    expect(out.join('\n')).not.toContain('sensor');
+    expect(err).toEqual([expect.stringContaining('sensor')]);
+  });
+
   it('export --answers names settings that no question asks for', async () => {
     const { io, err } = surroundings();
     await profile.exportProfile(
