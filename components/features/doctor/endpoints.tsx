@@ -23,12 +23,12 @@ export function DoctorEndpoints({ initial, known, onDiagnose, onBack }: DoctorEn
   const { columns } = useWindowSize();
   const [values, setValues] = useState(initial);
   const [isMissing, setMissing] = useState(false);
-  const fields = GUIDED_FIELDS.map(({ id, title, placeholder }) => ({
+  const fields = GUIDED_FIELDS.map(({ id, title, example }) => ({
     label: title,
     value: values[id],
     isEnough: id === 'ssh' && values.ssh.trim() !== '',
     isPath: id === 'cacert' || id === 'cert' || id === 'key',
-    placeholder: t`e.g. ${placeholder}`,
+    placeholder: t`e.g. ${example}`,
   }));
   const diagnose = () => {
     if (values.ssh.trim() !== '' || values.endpoints.trim() !== '') return onDiagnose(values);

@@ -16,37 +16,37 @@ import type { Plan } from '../../../src/plan/types.ts';
 export const ENDPOINT_FIELDS: readonly {
   id: keyof EndpointsTarget;
   title: string;
-  placeholder: string;
+  example: string;
   why: string;
 }[] = [
   {
     id: 'endpoints',
     title: t`Endpoints`,
-    placeholder: 'https://10.0.11.1:2379',
+    example: 'https://10.0.11.1:2379',
     why: t`Same as etcdctl’s --endpoints; separate with commas. Leave blank to read them from the hosts.`,
   },
   {
     id: 'cacert',
     title: t`CA file`,
-    placeholder: 'ca.pem',
+    example: 'ca.pem',
     why: t`etcdctl’s --cacert, if the file is on this computer.`,
   },
   {
     id: 'cert',
     title: t`Certificate`,
-    placeholder: 'client.pem',
+    example: 'client.pem',
     why: t`etcdctl’s --cert, if the file is on this computer. Needed only to check health and client access.`,
   },
   {
     id: 'key',
     title: t`Key`,
-    placeholder: 'client-key.pem',
+    example: 'client-key.pem',
     why: t`etcdctl’s --key. It never leaves this computer.`,
   },
   {
     id: 'ssh',
     title: 'SSH',
-    placeholder: 'pi@10.0.11.1 pi@10.0.21.1',
+    example: 'pi@10.0.11.1 pi@10.0.21.1',
     why: t`Type the SSH login of every member, or the names of saved members. The doctor reads their files, settings and logs. Nothing is changed.`,
   },
 ];

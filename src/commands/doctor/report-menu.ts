@@ -123,8 +123,8 @@ function createEndpointsMenu(tools: MenuTools, pasted?: DoctorReport) {
 
 async function askEndpoints({ io, prompter }: MenuTools, known: EndpointsTarget): Promise<EndpointsTarget> {
   const target = { ...known };
-  for (const { id, title, placeholder } of io.interactive ? GUIDED_FIELDS : ENDPOINT_FIELDS) {
-    const typed = await prompter.text(`${title} [${target[id] || t`none; e.g. ${placeholder}`}]: `);
+  for (const { id, title, example } of io.interactive ? GUIDED_FIELDS : ENDPOINT_FIELDS) {
+    const typed = await prompter.text(`${title} [${target[id] || t`none; e.g. ${example}`}]: `);
     if (typed !== '') target[id] = expandHome(typed, io.environment.HOME || undefined);
     const isEnough = io.interactive && id === 'ssh' && target.ssh !== '';
     if (isEnough && !(await prompter.confirm(t`Also enter endpoints and certificate files?`, false))) break;
