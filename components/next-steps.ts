@@ -5,7 +5,7 @@ import type { RunResult } from './services.ts';
 
 const STEPS: readonly (readonly [id: string, key: string, title: string])[] = [
   ['shell', 'e', t`open a shell with etcdctl ready to use`],
-  ['handoffs', 'p', t`connect a client: Kubernetes, K3s, Patroni, Prometheus`],
+  ['handoffs', 'p', t`connect a client: your own program, Kubernetes, …`],
   ['backups', 'b', t`schedule daily backups`],
   ['recovery-kit', 'k', t`save a recovery kit, in case this computer is lost`],
 ];

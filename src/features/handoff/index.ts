@@ -13,7 +13,7 @@ export const handoff: Feature = {
       position: 5,
       key: 'p',
       title: t`Connect a client`,
-      detail: t`etcdctl, Kubernetes, K3s, Patroni, Prometheus, DNS`,
+      detail: t`your own program, etcdctl, Kubernetes and others`,
       plain: (tools, name) => ({
         menu: {
           title: t`Client settings for ${name}`,
