@@ -85,7 +85,7 @@ const FIELDS = [
   {
     id: 'hosts',
     label: t`Host`,
-    placeholder: 'pi@10.0.11.1',
+    placeholder: t`e.g. ${'pi@10.0.11.1'}`,
     why: t`Any one of its hosts, as you would pass it to ssh. The rest are found in the member list. If their logins differ, type them all.`,
   },
   {

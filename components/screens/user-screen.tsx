@@ -15,15 +15,13 @@ export interface UserScreenProps {
   onCancel(): void;
 }
 
-const SUGGESTED = 'pi';
-
 export function UserScreen({ onDone, onCancel }: UserScreenProps): ReactNode {
   const { columns } = useWindowSize();
   const [user, setUser] = useState('');
   const [problem, setProblem] = useState<string>();
   const input = useTextInput({
     value: user,
-    placeholder: SUGGESTED,
+    proposal: 'pi',
     onChange: (text) => {
       setProblem(undefined);
       setUser(text);
@@ -31,7 +29,7 @@ export function UserScreen({ onDone, onCancel }: UserScreenProps): ReactNode {
     level: LEVEL.question,
   });
   const submit = () => {
-    const name = user.trim() || SUGGESTED;
+    const name = input.answer;
     const reason = validateSsh({ user: name });
     if (reason === undefined) onDone(name);
     else setProblem(reason);

@@ -4,13 +4,11 @@ import { useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { LEVEL, useBindings } from '../keys.tsx';
 import { bold, dim, fitWidth, line, notice, type Rows, renderPointer, width } from '../lines.ts';
-import { useTextInput } from './text-input.ts';
+import { type TextInputOptions, useTextInput } from './text-input.ts';
 
-export interface FormField {
+export interface FormField extends Pick<TextInputOptions, 'placeholder' | 'proposal'> {
   label: string;
   value: string;
-  /** Shown while the field is empty. */
-  placeholder: string;
   /** Tab completes a path on this computer. In an empty field it moves on. */
   isPath?: boolean;
   /** Enter ends the form here, since the fields below are optional. */
@@ -43,6 +41,7 @@ export function useForm(
     isPath,
     value: focused?.value ?? '',
     placeholder: focused?.placeholder,
+    proposal: focused?.proposal,
     onChange: (text) => onChange(index, text),
   });
   const goOn = () => {
@@ -61,7 +60,7 @@ export function useForm(
     { level: LEVEL.widget },
   );
   const labelCells = Math.max(0, ...fields.map(({ label }) => width(label))) + 2;
-  const lines = fields.map(({ label, value, placeholder, error, warning }, row) => [
+  const lines = fields.map(({ label, value, proposal = '', placeholder = proposal, error, warning }, row) => [
     line(
       ' ',
       renderPointer(row === index),

@@ -14,8 +14,10 @@ export interface TextInputOptions extends Pick<LayerOptions, 'active'> {
   onChange(text: string): void;
   /** Receives a paste of several lines; absent: line breaks become spaces. */
   onPasteLines?(text: string): void;
-  /** Shown while the field is empty. */
+  /** Shown while the field is empty: an instruction, or an example that begins with "e.g.". Never a bare value. */
   placeholder?: string;
+  /** Shown while the field is empty, and then its `answer`. */
+  proposal?: string | undefined;
   /** The text is a path on this computer, or a list of paths: Tab completes it. */
   isPath?: boolean;
   /** Replaces every character. */
@@ -27,7 +29,8 @@ export function useTextInput({
   value,
   onChange,
   onPasteLines,
-  placeholder = '',
+  proposal,
+  placeholder = proposal ?? '',
   isPath = false,
   mask,
   active = true,
@@ -69,8 +72,13 @@ export function useTextInput({
         label: describeField(state.current.text, placeholder, mask !== undefined),
       }),
     warning: state.current.warning,
+    /** What Enter takes. */
+    answer: getAnswer({ value, proposal }),
   };
 }
+
+export const getAnswer = ({ value, proposal = '' }: Pick<TextInputOptions, 'value' | 'proposal'>): string =>
+  value.trim() || proposal;
 
 /** For screen readers. Only reveals the length of a secret. */
 const describeField = (text: string, placeholder: string, secret: boolean): string =>

@@ -13,7 +13,7 @@ import { MenuScreen } from '../../screens/menu-screen.tsx';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import { useLoaded } from '../../use-loaded.ts';
 import { useForm } from '../../widgets/form.ts';
-import { describeAlerts, FINISH_SETUP, findWrongField, listWays, type Way } from './services.ts';
+import { describeAlerts, describeBlank, FINISH_SETUP, findWrongField, listWays, type Way } from './services.ts';
 
 export function NotifyPage(props: OperationPageProps): ReactNode {
   const { name, services, last, onBack } = props;
@@ -93,9 +93,10 @@ function WayForm({ name, way, onDone, onBack }: WayFormProps): ReactNode {
   };
   const form = useForm(
     way.fields.map((field, index) => ({
-      ...field,
+      label: field.label,
+      placeholder: describeBlank(field),
       value: values[index] ?? '',
-      ...(wrong === field.label && { warning: t`Expected format: ${field.placeholder}` }),
+      ...(wrong === field.label && { warning: t`Expected format: ${field.example}` }),
     })),
     {
       cells: columns,

@@ -10,7 +10,8 @@ import {
 export interface WayField {
   label: string;
   value: string;
-  placeholder: string;
+  /** Absent for the login, which may stay blank. */
+  example?: string;
 }
 
 export interface Way {
@@ -38,8 +39,8 @@ export function listWays(cluster: string, present?: NotifyDestination): Way[] {
       detail: t`via the free ntfy app; no account needed`,
       about: t`Subscribe to this topic in the ntfy app. Anyone who knows the name can read it, so the name is hard to guess.`,
       fields: [
-        { label: t`Topic`, value: topic ?? `${cluster}-${createSuffix()}`, placeholder: 'homelab-7f3a91c2d05e' },
-        { label: t`Server`, value: ntfy ?? 'https://ntfy.sh', placeholder: 'https://ntfy.sh' },
+        { label: t`Topic`, value: topic ?? `${cluster}-${createSuffix()}`, example: 'homelab-7f3a91c2d05e' },
+        { label: t`Server`, value: ntfy ?? 'https://ntfy.sh', example: 'https://ntfy.sh' },
       ],
       build: ([name = '', server = '']) => ({ to: `ntfy:${trimEnd(server)}/${name}` }),
     },
@@ -49,9 +50,9 @@ export function listWays(cluster: string, present?: NotifyDestination): Way[] {
       detail: t`via your email provider or your own server`,
       about: t`Without a login, the server must accept unauthenticated mail from the hosts. Many providers require an app password.`,
       fields: [
-        { label: t`To`, value: address ?? '', placeholder: 'you@example.org' },
-        { label: t`Mail server`, value: present?.server ?? '', placeholder: 'smtps://smtp.example.org' },
-        { label: t`Login`, value: present?.login ?? '', placeholder: t`leave blank if not required` },
+        { label: t`To`, value: address ?? '', example: 'you@example.org' },
+        { label: t`Mail server`, value: present?.server ?? '', example: 'smtps://smtp.example.org' },
+        { label: t`Login`, value: present?.login ?? '' },
       ],
       build: ([to = '', server = '', login = '']) => ({
         to: `mail:${to}`,
@@ -65,8 +66,8 @@ export function listWays(cluster: string, present?: NotifyDestination): Way[] {
       detail: t`to a room, such as one in Element`,
       about: t`The sending account must be in the room, and the room must be unencrypted. The room ID is in its settings, under Advanced.`,
       fields: [
-        { label: t`Server`, value: matrix ?? '', placeholder: 'https://matrix.example.org' },
-        { label: t`Room`, value: room ?? '', placeholder: '!ROOM:example.org' },
+        { label: t`Server`, value: matrix ?? '', example: 'https://matrix.example.org' },
+        { label: t`Room`, value: room ?? '', example: '!ROOM:example.org' },
       ],
       build: ([server = '', id = '']) => ({ to: `matrix:${trimEnd(server)}/${id}` }),
     },
@@ -83,11 +84,14 @@ export function listWays(cluster: string, present?: NotifyDestination): Way[] {
       title: t`Custom program`,
       detail: t`run by the hosts for each alert`,
       about: t`It must exist on every host. It runs as root, so only root may have write access.`,
-      fields: [{ label: t`Path`, value: program ?? '', placeholder: '/usr/local/bin/tell' }],
+      fields: [{ label: t`Path`, value: program ?? '', example: '/usr/local/bin/tell' }],
       build: ([path = '']) => ({ to: `command:${path}` }),
     },
   ];
 }
+
+export const describeBlank = ({ example }: WayField): string =>
+  example === undefined ? t`leave blank if not required` : t`e.g. ${example}`;
 
 const trimEnd = (url: string): string => url.replace(/\/+$/, '');
 
@@ -101,7 +105,7 @@ export function findWrongField({ fields, build }: Way, values: readonly string[]
   if (findService(to) !== undefined) return undefined;
   // Each value with the examples of the others.
   const isRight = (index: number) =>
-    findService(build(fields.map(({ placeholder }, at) => (at === index ? (values[at] ?? '') : placeholder))).to);
+    findService(build(fields.map(({ example = '' }, at) => (at === index ? (values[at] ?? '') : example))).to);
   return fields.find((_, index) => !isRight(index)) ?? fields[0];
 }
 

@@ -75,7 +75,7 @@ export function Certificates(props: CertificatesProps): ReactNode {
         title={line(bold(name), dim(t`   import certificates`))}
         description={t`Imports certificates signed by the external CA, in any format and order. To install them, choose Apply settings afterward.`}
         label={t`Files`}
-        placeholder="~/Downloads/pi1.cer, ~/Downloads/pi2.cer"
+        placeholder={t`e.g. ${'~/Downloads/pi1.cer, ~/Downloads/pi2.cer'}`}
         isPath
         proposals={[]}
         about={t`PEM, DER or PKCS#7. Each certificate is checked against its CSR. Nothing is changed on any host.`}

@@ -107,7 +107,15 @@ function HostChoice(props: ClientHostsProps & { profile: Profile }): ReactNode {
   };
   const common = { title, onCancel: () => setField(undefined) };
   if (field === 'host')
-    return <AddressField {...common} label={t`Host: `} verb={t`add host`} placeholder="pi@10.0.11.4" onAccept={add} />;
+    return (
+      <AddressField
+        {...common}
+        label={t`Host: `}
+        verb={t`add host`}
+        placeholder={t`e.g. ${'pi@10.0.11.4'}`}
+        onAccept={add}
+      />
+    );
   if (field === 'endpoint') return <EndpointField {...props} {...common} operation={connect} />;
   const nameCells = Math.max(...hosts.map(width)) + 3;
   const about = t`Installs a client’s certificate and settings on its hosts, and keeps them up to date. Nothing changes until you review the plan.`;
@@ -153,7 +161,7 @@ function EndpointField({
       {...{ title, onCancel }}
       label={`${t`Control plane address`}: `}
       verb={t`show plan`}
-      placeholder="k8s.home:6443"
+      placeholder={t`e.g. ${'k8s.home:6443'}`}
       initial={proposeControlPlaneEndpoint(profile, splitHosts(operation.hosts)[0] ?? '')}
       about={t`Nodes and kubectl reach Kubernetes at one address. With a load balancer or a DNS name, it survives the loss of a host. If you have neither, keep the first host’s address.`}
       onAccept={accept}

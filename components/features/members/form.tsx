@@ -76,7 +76,7 @@ export function MemberForm({ profile, member, services, prompts, onDone, onCance
   const title = former === undefined ? t`   add a member` : t`   replace ${former.name}`;
   const { field, warning } = useTextInput({
     value: text,
-    placeholder: 'pi@10.0.11.4',
+    placeholder: t`e.g. ${'pi@10.0.11.4'}`,
     onChange: change,
     active: !unnamed,
   });

@@ -17,7 +17,7 @@ export function CopiesPage({ name, services, message, last, onOperate, onBack }:
       title={line(bold(name), dim(t`   off-site copies`))}
       description={t`The hosts send encrypted copies of their snapshots to another location, so you can restore the data even if all hosts are lost.`}
       label={t`Location`}
-      placeholder="backup@nas.home:/srv/etcd"
+      placeholder={t`e.g. ${'backup@nas.home:/srv/etcd'}`}
       proposals={
         to === undefined
           ? []

@@ -189,7 +189,7 @@ function useHostField({ state, dispatch, services, hosts, setRow }: HostListProp
     value: typed,
     active,
     isPath,
-    placeholder: hosts.length === 0 ? 'pi@10.0.11.1' : t`another host, or press Enter when done`,
+    placeholder: hosts.length === 0 ? t`e.g. ${'pi@10.0.11.1'}` : t`another host, or press Enter when done`,
     onChange: (text) => dispatch({ type: 'type', text }),
     // A corrected list replaces what was refused.
     onPasteLines: (text) => add(typed === '' || state.error !== undefined ? text : `${typed} ${text}`),

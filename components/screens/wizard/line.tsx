@@ -15,14 +15,14 @@ export function LineQuestion(props: QuestionProps): ReactNode {
     state.typed[question.id] ?? (state.answered.includes(question.id) ? question.format(state.answers) : '');
   const input = useTextInput({
     value,
-    placeholder: standard,
+    proposal: standard,
     isPath: question.isPath,
     onChange: (text) => dispatch({ type: 'type', text }),
   });
   useBindings({
     keys: ['enter'],
     hint: value !== '' || standard === '' ? t`next` : width(standard) > 30 ? t`accept` : t`use ${standard}`,
-    run: () => dispatch({ type: 'next', text: value.trim() === '' ? standard : value.trim() }),
+    run: () => dispatch({ type: 'next', text: input.answer }),
   });
   const field = line(' ', renderPointer(true), input.field(columns - 4));
   return <QuestionFrame {...props} lines={[field, renderBelow(props, columns, input.warning)]} />;

@@ -1,4 +1,4 @@
-import { describeAlerts, FINISH_SETUP, listWays } from '../../../components/features/alerts/services.ts';
+import { describeAlerts, describeBlank, FINISH_SETUP, listWays } from '../../../components/features/alerts/services.ts';
 import { t } from '../../base/language.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { alertsOperation } from './operations.ts';
@@ -19,8 +19,10 @@ export async function notifyWithPrompts({ io, services, prompter }: MenuTools, n
   const way = ways.find(({ service }) => service === chosen);
   if (way?.about) prompter.printText(way.about);
   const values: string[] = [];
-  for (const { label, value, placeholder } of way?.fields ?? [])
-    values.push((await prompter.text(`${label} ${value ? `[${value}]` : `(${placeholder})`}: `)) || value);
+  for (const field of way?.fields ?? []) {
+    const hint = field.value ? `[${field.value}]` : `(${describeBlank(field)})`;
+    values.push((await prompter.text(`${field.label} ${hint}: `)) || field.value);
+  }
   // Anything else is read as the command reads it.
   const options = way?.build(values) ?? (chosen === end.value ? { off: true } : { to: chosen });
   await alertsOperation.run(io, name, options);

@@ -15,7 +15,7 @@ it('the menu asks for the parts of an address, and checks it as the command does
   await expectMenu(
     cluster,
     lines,
-    'Mail server (smtps://smtp.example.org):',
+    'Mail server (e.g. smtps://smtp.example.org):',
     '--server: expected',
     '--to: expected ntfy:',
   );
