@@ -140,7 +140,9 @@ async function explainPaste(io: CommandIo, text: string, known: ClusterTarget): 
   const saved = await listSavedClusters(io);
   const [named = findByAddress(text, saved)] = suggest.findSavedClusters(evidence, saved);
   const profile = 'profile' in known ? known.profile : named;
-  const report = buildAnswer(io, t`Pasted text`, explained, { next: suggestNextSteps(explained, saved), profile });
+  const { blameLimits } = await import('../../doctor/report/limited-cluster.ts');
+  const answer = blameLimits(explained, saved, profile);
+  const report = buildAnswer(io, t`Pasted text`, answer, { next: suggestNextSteps(explained, saved), profile });
   const endpoints = suggest.suggestEndpoints(evidence);
   const inspectable = profile !== undefined ? { profile } : endpoints.endpoints === '' ? known : endpoints;
   const { program } = evidence;

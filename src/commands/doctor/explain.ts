@@ -112,9 +112,13 @@ export async function listSavedClusters(io: Pick<CommandIo, 'paths'>): Promise<S
   const store = new ProfileStore(io.paths.config);
   const usable = (await store.list()).filter(({ problem }) => problem === undefined);
   return Promise.all(
-    usable.map(async ({ name }) => ({
-      name,
-      addresses: (await store.load(name)).profile.hosts.flatMap(({ address, dnsNames }) => [address, ...dnsNames]),
-    })),
+    usable.map(async ({ name }) => {
+      const { hosts, certificates } = (await store.load(name)).profile;
+      return {
+        name,
+        addresses: hosts.flatMap(({ address, dnsNames }) => [address, ...dnsNames]),
+        limitedClients: certificates.clients.flatMap(({ commonName, access }) => (access ? commonName : [])),
+      };
+    }),
   );
 }

@@ -197,9 +197,11 @@ async function explainLog(io: CommandIo, options: DoctorOptions): Promise<number
   const { explainInput, listSavedClusters } = await import('./explain.ts');
   const { nameCluster, printReport } = await import('./report.ts');
   const steps = await import('../../doctor/report/next-step.ts');
-  const explained = await explainInput(io, explain, explainFile);
-  const { evidence, diagnosis, text } = explained;
+  const { blameLimits } = await import('../../doctor/report/limited-cluster.ts');
+  const read = await explainInput(io, explain, explainFile);
   const saved = await listSavedClusters(io);
+  const explained = blameLimits(read, saved);
+  const { evidence, diagnosis, text } = explained;
   const next = steps.suggestNextSteps(explained, saved);
   const repairCommand = steps.suggestRepair(explained, saved);
   const checkCommand = steps.suggestCheck(evidence, saved);

@@ -7,6 +7,8 @@ import { readClientFiles } from '../log/typed-command.ts';
 export interface SavedCluster {
   name: string;
   addresses: readonly string[];
+  /** The clients that its profile limits to a key prefix. */
+  limitedClients?: readonly string[];
 }
 
 /** A cluster without a profile. Fields hold the typed text; '' if empty. */

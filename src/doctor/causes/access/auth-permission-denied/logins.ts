@@ -108,7 +108,7 @@ export const detectSingleKeyRole: Check = inPastedText(({ lines }) => {
 });
 
 /** Messages of etcd, and of APISIX, which uses the gateway. */
-const COMMON_NAME_AT_GATEWAY =
+export const COMMON_NAME_AT_GATEWAY =
   /CommonName of client sending a request against gateway|client-cert-auth"? cannot be used with gRPC-gateway/;
 /** etcd's log line for it, which is harmless if the request has a login. */
 const IGNORED = /ignoring common name in gRPC-gateway proxy request/;
