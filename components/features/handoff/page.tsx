@@ -32,7 +32,7 @@ export function Handoffs(props: PageProps): ReactNode {
       HANDOFF_TARGETS.findIndex(({ kind }) => kind === before?.program),
     ),
   );
-  const [view, setView] = useState<'list' | 'hosts' | 'text' | 'other'>(before ? 'hosts' : 'list');
+  const [view, setView] = useState<'list' | 'hosts' | 'text' | 'other' | 'limited'>(before ? 'hosts' : 'list');
   const profile = useLoaded(() => services.loadProfile(name)).value?.profile;
   const consumer = HANDOFF_TARGETS[chosen];
   const clients = HANDOFF_TARGETS.filter(({ kind }) => kind !== 'dns');
@@ -40,12 +40,18 @@ export function Handoffs(props: PageProps): ReactNode {
     setChosen(index);
     setView('hosts');
   };
-  const openOther = () => {
+  const openOther = (form: 'other' | 'limited') => {
     setChosen(clients.length);
-    setView('other');
+    setView(form);
   };
-  useBindings(view === 'list' && { keys: ['n'], hint: t`DNS records`, run: () => open(clients.length) });
-  if (view === 'other') return <AnotherProgram {...props} onBack={() => setView('list')} />;
+  useBindings(
+    view === 'list' && [
+      { keys: ['n'], hint: t`DNS records`, run: () => open(clients.length) },
+      { keys: ['x'], help: t`connect a program that is limited to a key prefix`, run: () => openOther('limited') },
+    ],
+  );
+  if (view === 'other' || view === 'limited')
+    return <AnotherProgram {...props} isLimited={view === 'limited'} onBack={() => setView('list')} />;
   if (view === 'hosts' && consumer !== undefined && consumer.kind !== 'dns')
     return (
       <ClientHosts
@@ -73,7 +79,11 @@ export function Handoffs(props: PageProps): ReactNode {
           detail: (profile && describeConnection(profile, target.kind)) ?? target.detail,
           run: () => open(index),
         })),
-        { title: t`Another program`, detail: t`a certificate for your own code, or any tool`, run: openOther },
+        {
+          title: t`Another program`,
+          detail: t`a certificate for your own code, or any tool`,
+          run: () => openOther('other'),
+        },
       ]}
       initial={chosen}
       about={t`Installs a client’s certificate and settings on its hosts, and keeps them up to date. Nothing changes until you review the plan.`}

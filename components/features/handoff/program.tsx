@@ -8,27 +8,41 @@ import { KEYS } from '../../common-keys.ts';
 import type { PageProps } from '../../feature.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
-import { BLANK, bold, dim, type Line, line, ok, paragraph, renderCommand } from '../../lines.ts';
+import { BLANK, bold, dim, type Line, line, ok, paragraph, renderCommand, width } from '../../lines.ts';
 import { ErrorScreen } from '../../screens/message-screens.tsx';
 import { TextPage } from '../../screens/text-page.tsx';
-import { useForm } from '../../widgets/form.ts';
+import { type FormField, useForm } from '../../widgets/form.ts';
+import { getAnswer } from '../../widgets/text-input.ts';
 import { DoctorRun } from '../doctor/run.tsx';
-import { describeProgramFiles, type ProgramFiles } from './targets.ts';
+import { PROPOSED_CLIENT, type ProgramFiles, proposePrefix } from './targets.ts';
 
 type Stage = { at: 'form' } | { at: 'run' } | { at: 'failed'; error: unknown } | { at: 'done'; result: ProgramFiles };
 
-type AnotherProgramProps = Pick<PageProps, 'name' | 'services' | 'prompts' | 'onBack'>;
+interface AnotherProgramProps extends Pick<PageProps, 'name' | 'services' | 'prompts' | 'onBack'> {
+  /** Also asks for a key prefix. It affects the whole cluster, so the usual form leaves it out. */
+  isLimited: boolean;
+}
 
-export function AnotherProgram({ name, services, prompts, onBack }: AnotherProgramProps): ReactNode {
-  const [values, setValues] = useState(['', '', '']);
+/** The typed text, by field. */
+type Values = Record<'client' | 'prefix' | 'place', string>;
+
+export function AnotherProgram({ name, services, prompts, isLimited, onBack }: AnotherProgramProps): ReactNode {
+  const [values, setValues] = useState<Values>({ client: '', prefix: '', place: '' });
   const [stage, setStage] = useState<Stage>({ at: 'form' });
   const title = line(bold(name), dim(t`   connect another program`));
+  const fields = listFields(values, isLimited);
   const showForm = () => setStage({ at: 'form' });
   if (stage.at === 'form')
-    return <ProgramForm {...{ title, values, onBack }} onChange={setValues} onEnd={() => setStage({ at: 'run' })} />;
+    return (
+      <ProgramForm
+        {...{ title, fields, onBack }}
+        onChange={(id, text) => setValues({ ...values, [id]: text })}
+        onEnd={() => setStage({ at: 'run' })}
+      />
+    );
   if (stage.at === 'failed') return <ErrorScreen error={stage.error} onBack={showForm} />;
   if (stage.at === 'done') return <ProgramResult {...{ title, onBack }} result={stage.result} />;
-  const [client = '', prefix, place = ''] = values.map((each) => each.trim());
+  const { client = '', prefix, place = '' } = Object.fromEntries(fields.map((each) => [each.id, getAnswer(each)]));
   const request = { client, prefix, ...(isFolder(place) ? { out: place } : { host: place }) };
   return (
     <DoctorRun
@@ -45,65 +59,83 @@ export function AnotherProgram({ name, services, prompts, onBack }: AnotherProgr
 
 const isFolder = (place: string): boolean => /^[~.]|[/\\]/.test(place);
 
+interface ProgramField extends FormField {
+  id: keyof Values;
+  about: string;
+}
+
+function listFields(values: Values, isLimited: boolean): ProgramField[] {
+  const client = getAnswer({ value: values.client, proposal: PROPOSED_CLIENT });
+  const error = t`Expected ${t`a client name of letters, digits, ".", "_", "-", ":", "@"`}.`;
+  const name: ProgramField = {
+    id: 'client',
+    label: t`Name`,
+    value: values.client,
+    proposal: PROPOSED_CLIENT,
+    about: t`The program gets a certificate of its own, which you can revoke without locking out the others.`,
+    ...(!CLIENT_NAME.test(client) && { error }),
+  };
+  const prefix: ProgramField = {
+    id: 'prefix',
+    label: t`Key prefix`,
+    value: values.prefix,
+    proposal: proposePrefix(client),
+    about: t`The program can use only the keys with this prefix. This turns on authentication for the whole cluster, so curl and other JSON clients stop working.`,
+  };
+  const place: ProgramField = {
+    id: 'place',
+    label: t`Files go to`,
+    value: values.place,
+    proposal: `./etcd-${client}`,
+    about: t`A folder on this computer, or the program’s host: a member or user@host.`,
+  };
+  return isLimited ? [name, prefix, place] : [name, place];
+}
+
 interface ProgramFormProps {
   title: Line;
-  values: string[];
-  onChange(values: string[]): void;
+  fields: readonly ProgramField[];
+  onChange(id: keyof Values, text: string): void;
   onEnd(): void;
   onBack(): void;
 }
 
-function ProgramForm({ title, values, onChange, onEnd, onBack }: ProgramFormProps): ReactNode {
+function ProgramForm({ title, fields, onChange, onEnd, onBack }: ProgramFormProps): ReactNode {
   const { columns } = useWindowSize();
-  const [isTried, setTried] = useState(false);
-  const [client = '', prefix = '', place = ''] = values;
-  const isValid = CLIENT_NAME.test(client.trim());
-  const error = t`Expected ${t`a client name of letters, digits, ".", "_", "-", ":", "@"`}.`;
-  const { lines, index, setIndex } = useForm(
-    [
-      {
-        label: t`Name`,
-        value: client,
-        placeholder: 'my-app',
-        ...(!isValid && (isTried || client !== '') && { error }),
-      },
-      { label: t`Key prefix`, value: prefix, placeholder: t`all keys` },
-      { label: t`Files go to`, value: place, placeholder: `./etcd-${client.trim() || 'my-app'}` },
-    ],
-    {
-      cells: columns,
-      verb: t`show plan`,
-      onChange: (at, text) => onChange(values.with(at, text)),
-      onEnd() {
-        setTried(true);
-        if (isValid) onEnd();
-        else setIndex(0);
-      },
-    },
-  );
+  const { lines, index } = useForm(fields, {
+    cells: columns,
+    verb: t`show plan`,
+    onChange: (at, text) => onChange(fields[at]?.id ?? 'client', text),
+    onEnd,
+  });
   useBindings({ keys: [KEYS.back], hint: t`back`, run: onBack });
-  const about = [
-    t`The program gets a certificate of its own, which you can revoke without locking out the others.`,
-    t`Optional, such as /my-app/. A prefix turns on etcd’s users, after which curl and other JSON clients need a password.`,
-    t`A folder on this computer, or the program’s host: a member or user@host.`,
-  ][index];
-  return <Frame title={title} body={[lines, BLANK, paragraph(about ?? '', columns - 2, { indent: 1, role: 'dim' })]} />;
+  const about = paragraph(fields[index]?.about ?? '', columns - 2, { indent: 1, role: 'dim' });
+  return <Frame title={title} body={[lines, BLANK, about]} />;
 }
 
+/** A small window shows the top, so the command comes before the notes. Only a warning comes before it. */
 function ProgramResult({ title, result, onBack }: { title: Line; result: ProgramFiles; onBack(): void }): ReactNode {
   const { columns } = useWindowSize();
+  const { files, host, endpoints, notes, caNotes = [], isRootMissing } = result;
+  const toParagraph = (text: string) => paragraph(text, columns - 2, { indent: 1 });
+  const caRows = caNotes.map((text) => (text.startsWith(' ') ? renderCommand(text, columns) : toParagraph(text)));
+  const heading = host === undefined ? t`CA, certificate and key:` : t`CA, certificate and key on ${host}:`;
+  const list = endpoints.join(',');
+  const values = (texts: readonly string[]) => texts.map((text) => ({ text: `  ${text}` }));
   return (
     <TextPage
       title={title}
       body={[
-        line(' ', ok(t`✓ Saved.`)),
-        describeProgramFiles(result).map((text) => {
-          if (text.startsWith(' ')) return { text: ` ${text}` };
-          return text === '' ? BLANK : paragraph(text, columns - 2, { indent: 1 });
-        }),
-        BLANK,
+        isRootMissing && [caRows, BLANK],
+        line(' ', ok(t`✓ Saved.`), ' ', heading),
+        values([files.ca, files.cert, files.key]),
         line(' ', t`Try it:`),
         renderCommand(`  ${result.testCommand}`, columns),
+        BLANK,
+        line(' ', t`Endpoints:`),
+        values(width(list) + 2 <= columns ? [list] : endpoints),
+        toParagraph(notes.join(' ')),
+        !isRootMissing && caRows,
       ]}
       keys={{ keys: [KEYS.back, 'enter', 'q'], hint: t`back`, run: onBack }}
       about={t`What was saved, and where.`}

@@ -104,6 +104,10 @@ export interface ProgramRequest {
   out?: string | undefined;
 }
 
+/** What Enter takes when a program's name and key prefix are asked for. */
+export const PROPOSED_CLIENT = 'my-app';
+export const proposePrefix = (client: string): string => `/${client}/`;
+
 export interface ProgramFiles {
   files: ClientFiles;
   /** Absent for this computer. */
@@ -112,16 +116,7 @@ export interface ProgramFiles {
   notes: string[];
   /** What the CA file makes the program trust. An indented line is a command. */
   caNotes?: string[];
+  /** The CA file lacks its root, so most programs reject it although the test command works. */
+  isRootMissing?: true;
   testCommand: string;
 }
-
-/** Indented lines are values to copy. */
-export const describeProgramFiles = ({ files, host, endpoints, notes, caNotes = [] }: ProgramFiles): string[] => [
-  host === undefined ? t`CA, certificate and key:` : t`CA, certificate and key on ${host}:`,
-  ...[files.ca, files.cert, files.key].map((path) => `  ${path}`),
-  t`Endpoints:`,
-  `  ${endpoints.join(',')}`,
-  '',
-  notes.join(' '),
-  ...(caNotes.length > 0 ? ['', ...caNotes] : []),
-];

@@ -1,6 +1,11 @@
 /** Hand-offs in the plain-text menu. */
 
-import { FORMAT_DESCRIPTIONS, HANDOFF_TARGETS } from '../../../components/features/handoff/targets.ts';
+import {
+  FORMAT_DESCRIPTIONS,
+  HANDOFF_TARGETS,
+  PROPOSED_CLIENT,
+  proposePrefix,
+} from '../../../components/features/handoff/targets.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { Menu, PlainMenuEntry } from '../../frontends/plain/menu.ts';
@@ -50,28 +55,28 @@ function buildConnectMenu({ io, services, prompter }: MenuTools, name: string): 
     const { profile } = await services.loadProfile(name);
     const known = listConsumerHosts(profile, program);
     const usual = (known.length > 0 ? known : profile.hosts).map((host) => host.name).join(',');
-    const typed = (await prompter.text(t`Hosts (members or user@host) [${usual}]`)).trim();
+    const typed = (await prompter.text(`${t`Hosts (members or user@host) [${usual}]`}: `)).trim();
     if (typed === BACK) return;
     const hosts = typed || usual;
     const controlPlaneEndpoint = program === 'kubeadm' ? await askEndpoint(prompter, profile, hosts) : undefined;
     if (controlPlaneEndpoint !== BACK) await connectOperation.run(io, name, { program, hosts, controlPlaneEndpoint });
   };
-  const connectOther = async () => {
-    const answers: string[] = [];
-    for (const question of [t`Name`, t`Key prefix (blank for all keys)`, t`Its host (blank for this computer)`]) {
-      const typed = (await prompter.text(question)).trim();
-      if (typed === BACK) return;
-      answers.push(typed);
-    }
-    const [client = '', prefix, host] = answers;
-    await (await import('./program.ts')).runProgramHandoff(io, name, { client, prefix, host });
+  const ask = async (label: string, proposal: string) => (await prompter.text(`${label} [${proposal}]: `)) || proposal;
+  const connectOther = async (isLimited: boolean) => {
+    const client = await ask(t`Name`, PROPOSED_CLIENT);
+    if (client === BACK) return;
+    const prefix = isLimited ? await ask(t`Key prefix`, proposePrefix(client)) : undefined;
+    if (prefix === BACK) return;
+    const host = await prompter.text(`${t`Its host (blank for this computer)`}: `);
+    if (host !== BACK) await (await import('./program.ts')).runProgramHandoff(io, name, { client, prefix, host });
   };
   const programs = HANDOFFS.filter((kind) => kind !== 'dns');
   return {
     title: t`What will use the cluster?`,
     entries: () => [
       ...programs.map((program) => ({ label: program, run: () => connect(program) })),
-      { label: 'program', detail: t`a certificate for your own code, or any tool`, run: connectOther },
+      { label: 'program', detail: t`a certificate for your own code, or any tool`, run: () => connectOther(false) },
+      { label: 'limited', detail: t`connect a program that is limited to a key prefix`, run: () => connectOther(true) },
     ],
   };
 }

@@ -1,10 +1,6 @@
 /** `handoff program`: gives any program a client certificate of its own, on this computer or on a host. */
 
-import {
-  describeProgramFiles,
-  type ProgramFiles,
-  type ProgramRequest,
-} from '../../../components/features/handoff/targets.ts';
+import type { ProgramFiles, ProgramRequest } from '../../../components/features/handoff/targets.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
@@ -63,7 +59,11 @@ export async function connectProgram(
   const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
   const state = new ClusterState(io.paths.state, profile.name);
   const ca = await buildProgramCa(state, (await state.cas.read('client'))?.certificatePem ?? '');
-  return { ...files, endpoints, notes: listNotes(profile, client), caNotes: formatProgramCa(ca) };
+  const caFacts = {
+    caNotes: formatProgramCa(ca),
+    ...(ca.finding?.severity === 'warn' && { isRootMissing: true as const }),
+  };
+  return { ...files, endpoints, notes: listNotes(profile, client), ...caFacts };
 }
 
 /** A client that exists keeps its rights, because other programs may use it. */
@@ -135,12 +135,27 @@ function listNotes(profile: Profile, client: string): string[] {
   const prefixes = access?.map(({ prefix }) => prefix).join(', ');
   return [
     prefixes ? t`It can use the keys that begin with ${prefixes}.` : t`It can read and write all keys.`,
+    // etcdctl's health check reads the key "health", and counts a refusal as a healthy answer.
+    ...(prefixes ? [t`The test may log "permission denied" for another key; "is healthy" means that it passed.`] : []),
     ...(hasLimitedClients(profile)
       ? [t`With limited clients, etcd accepts this certificate only over gRPC, not from curl or other JSON clients.`]
       : []),
     t`After a CA rotation, repeat this to update the files.`,
   ];
 }
+
+const formatResult = ({ files, host, endpoints, notes, caNotes = [], testCommand }: ProgramFiles): string[] => [
+  host === undefined ? t`CA, certificate and key:` : t`CA, certificate and key on ${host}:`,
+  ...[files.ca, files.cert, files.key].map((path) => `  ${path}`),
+  t`Endpoints:`,
+  `  ${endpoints.join(',')}`,
+  '',
+  notes.join(' '),
+  ...(caNotes.length > 0 ? ['', ...caNotes] : []),
+  '',
+  t`Try it:`,
+  `  ${testCommand}`,
+];
 
 export async function runProgramHandoff(
   given: CommandIo,
@@ -157,6 +172,6 @@ export async function runProgramHandoff(
   const result = await connectProgram(io, name, options, { access: options, job });
   if (result === undefined) return reportDeclined(io);
   if (io.flags.json) io.out(formatJsonLine(result));
-  else for (const line of [...describeProgramFiles(result), '', t`Try it:`, `  ${result.testCommand}`]) io.out(line);
+  else for (const line of formatResult(result)) io.out(line);
   return EXIT.ok;
 }

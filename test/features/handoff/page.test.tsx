@@ -116,7 +116,7 @@ test('connects K3s on the chosen members and on another host', async () => {
 test('"Another program" asks for a name, and ends with the files and a command', async () => {
   const files = { ca: '/etc/app/ca.pem', cert: '/etc/app/client.pem', key: '/etc/app/client-key.pem' };
   const testCommand = `ssh -t pi@app1 'curl --cacert ${files.ca} --cert ${files.cert} --key ${files.key} https://pi1:2379/health'`;
-  const notes = ['It can use the keys that begin with /app/.'];
+  const notes = ['It can read and write all keys.'];
   const connectProgram = vi.fn(async () => ({
     files,
     host: 'app1',
@@ -127,9 +127,21 @@ test('"Another program" asks for a name, and ends with the files and a command',
   const screen = await openCluster({ cluster: { connectProgram } }, 'p');
   await screen.shows('Another program');
   await screen.press(...Array(5).fill(KEY.down), KEY.enter);
-  await screen.matchesSnapshot('Key prefix');
-  await screen.press('app', KEY.enter, '/app/', KEY.enter, 'pi@app1', KEY.enter);
+  await screen.matchesSnapshot('Files go to');
+  await screen.press('app', KEY.enter, 'pi@app1', KEY.enter);
   await screen.matchesSnapshot('Try it:');
-  const request = { client: 'app', prefix: '/app/', host: 'pi@app1' };
+  const request = { client: 'app', host: 'pi@app1' };
+  expect(connectProgram).toHaveBeenCalledWith('homelab', request, expect.anything());
+});
+
+test.each([
+  ['the usual form', [KEY.up, KEY.enter, KEY.enter, KEY.enter], {}],
+  ['the form with a key prefix', ['x', KEY.enter, KEY.enter, KEY.enter], { prefix: '/my-app/' }],
+])('Enter takes every proposed value in %s', async (_, keys, limit) => {
+  const connectProgram = vi.fn(async () => undefined);
+  const screen = await openCluster({ cluster: { connectProgram } }, 'p');
+  await screen.shows('Another program');
+  await screen.press(...keys);
+  const request = { client: 'my-app', out: './etcd-my-app', ...limit };
   expect(connectProgram).toHaveBeenCalledWith('homelab', request, expect.anything());
 });

@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { expectMenu } from '../../support/app.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 
 const cluster = new FakeCluster('built');
@@ -14,6 +15,30 @@ it('adds a client, writes its files, and does the same when it runs again', asyn
   expect(new X509Certificate(certificate).subject).toContain('CN=my-app');
   await cluster.expectRun(command, 0, []);
   expect(await readFile(join(cluster.path, 'files/my-app.pem'), 'utf8')).toBe(certificate);
+});
+
+it('takes the proposed name and prefix in the plain menu, and names the clients that the prefix cuts off', async () => {
+  const lines = ['5', 'connect', 'limited', '', '', '', 'n', '<', '<'];
+  await expectMenu(cluster, lines, 'my-app can read and write /my-app/', 'certificates of root and my-app');
+});
+
+it('offers curl as the test on a host only while no client is limited', async () => {
+  const getTest = async (...options: string[]) => {
+    const { stdout } = await cluster.run(['handoff', 'program', 'lab', '--host', 'pi1', '--yes', '--json', ...options]);
+    return JSON.parse(stdout.trim().split('\n').at(-1) ?? '').testCommand;
+  };
+  expect(await getTest('--client', 'my-app')).toContain('curl');
+  expect(await getTest('--client', 'sensor', '--prefix', '/sensor/')).toContain('etcdctl');
+});
+
+it('blames a pasted refusal of the JSON gateway on the key prefix, only if a client has one', async () => {
+  const error = 'CommonName of client sending a request against gateway will be ignored and not used as expected';
+  const explain = async () => (await cluster.run(['doctor', '--explain', error])).stdout;
+  expect(await explain()).toContain('without a Common Name');
+  await cluster.configure('certificates: { clients: [{ commonName: root }, { commonName: sensor, access: [] }] }');
+  const answer = await explain();
+  expect(answer).toContain('limits sensor to a key prefix');
+  expect(answer).not.toContain('without a Common Name');
 });
 
 it.each([

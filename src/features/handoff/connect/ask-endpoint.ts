@@ -11,5 +11,5 @@ export async function askEndpoint(prompter: Prompter, profile: Profile, hosts: s
   prompter.printText(
     t`Nodes and kubectl reach Kubernetes at one address. With a load balancer or a DNS name, it survives the loss of a host. If you have neither, keep the first host’s address.`,
   );
-  return (await prompter.text(`${t`Control plane address`} [${usual}]`)).trim() || usual;
+  return (await prompter.text(`${t`Control plane address`} [${usual}]: `)).trim() || usual;
 }
