@@ -17,7 +17,7 @@ import { readMemberAccess } from '../../state/cluster.ts';
 import type { ConvergeOptions } from '../options.ts';
 import { storeRevocations, verifyRevocation } from './revocation.ts';
 import { verifyPhase } from './rotation.ts';
-import { formatSummary } from './summary.ts';
+import { formatSummary, type SummaryLength } from './summary.ts';
 
 /** How long a cluster may be without a leader before that counts as a failure: ten times etcd’s default election timeout. */
 const ELECTION_MS = 10_000;
@@ -108,12 +108,8 @@ export async function verifyRun(
     await verifyPhase(options, transports);
     return [t`${profile.name} has quorum. Verified: ${formatList(members)}.`];
   }
-  // Details of the verification would bury the result of an operation that is not about certificates.
-  const isBrief = options.operation.headline !== undefined && renews === undefined;
-  // The checks are listed once, when this computer first verifies the cluster.
-  const length = (await state.read()).provedAt === undefined ? 'full' : 'routine';
   return [
-    ...formatSummary(profile, proof, readOnly, isBrief ? 'brief' : length),
+    ...formatSummary(profile, proof, readOnly, await chooseLength(options)),
     ...(await verifyPhase(options, transports)),
     ...(await verifyRevocation(options, transports)),
     ...(off.length > 0
@@ -122,6 +118,14 @@ export async function verifyRun(
         ]
       : []),
   ];
+}
+
+async function chooseLength({ operation, state }: ConvergeOptions): Promise<SummaryLength> {
+  if (operation.allowed.renews !== undefined) return 'renewal';
+  // Details of the verification would bury the result of an operation that is not about certificates.
+  if (operation.headline !== undefined) return 'brief';
+  // The checks are listed once, after the setup.
+  return (await state.read()).bootstrappedAt === undefined ? 'full' : 'routine';
 }
 
 /** @throws WizardError `state` where no client bundle is on this machine */

@@ -5,17 +5,21 @@ import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import { describeClusterState } from '../../health/status.ts';
 import type { Proof } from '../../health/verify-cluster.ts';
+import { isExpiryNear } from '../../pki/expiry.ts';
 import type { Profile } from '../../profile/schema.ts';
 
 /**
- * @param readOnly the run had nothing to do, so nothing was written
- * @param length `brief`: only the state of the cluster, and what could not be checked. `routine`: without the list of checks
+ * `full` lists the checks. `renewal` leaves them out. `routine` also leaves out the expiry, unless it is near. `brief` has only
+ * the state of the cluster, and what could not be checked.
  */
+export type SummaryLength = 'full' | 'renewal' | 'routine' | 'brief';
+
+/** @param readOnly the run had nothing to do, so nothing was written */
 export function formatSummary(
   profile: Profile,
   { health, results, routes }: Proof,
   readOnly: boolean,
-  length: 'brief' | 'routine' | 'full' = 'full',
+  length: SummaryLength = 'full',
 ): string[] {
   const handshakes = results.filter(({ what, outcome }) => what === 'handshake' && outcome === 'ok').length;
   const peers = results.filter(({ what, outcome }) => what === 'peer' && outcome === 'ok').length;
@@ -24,6 +28,10 @@ export function formatSummary(
   const detours = Object.entries(routes).filter(([, route]) => route !== 'directly');
   const each = health.members.some(({ role }) => role === 'learner') ? t`each voting member` : t`each member`;
   const days = health.members.flatMap(({ daysLeft }) => daysLeft ?? []);
+  const expiresSoon = health.members.some(
+    ({ daysLeft, isShortLived }) => daysLeft !== undefined && isExpiryNear(daysLeft, isShortLived),
+  );
+  const showsExpiry = days.length > 0 && (length !== 'routine' || expiresSoon);
   const versions = [...new Set(health.members.flatMap(({ sample }) => sample.version ?? []))];
   const state = t`${describeClusterState(profile.name, health.state)}: ${health.quorum}${health.leader ? t`, leader ${health.leader}` : ''}${versions.length > 0 ? t`, etcd ${formatList(versions)}` : ''}.`;
   const gaps = listUnchecked(
@@ -37,7 +45,7 @@ export function formatSummary(
     ...(length === 'full' ? [checks] : []),
     ...detours.map(([name, route]) => t`${name} was reached ${route}: this computer has no route to it.`),
     ...gaps,
-    ...(days.length > 0 ? [t`The first certificate expires in ${formatDays(Math.min(...days))}.`] : []),
+    ...(showsExpiry ? [t`The first certificate expires in ${formatDays(Math.min(...days))}.`] : []),
   ];
 }
 
