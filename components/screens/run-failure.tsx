@@ -93,23 +93,32 @@ export function useRunFailure(
     };
   const { rows, bindings } = useFailure(result?.error, cells, { retry, archive });
   if (result === undefined || !RETRYABLE.includes(result.outcome)) return { rows: [] };
+  const mayChange = canChange === true && isUnchanged;
+  const goesBack = mayChange && result.outcome === 'failed';
+  const leaveKeys = goesBack ? ['s', 'q'] : [KEYS.back, 'q'];
   return {
     rows: result.error === undefined ? renderSummary(result.summary, cells) : rows,
     bindings: [
       archive,
       retry,
       bindings,
-      canChange &&
-        isUnchanged && {
-          keys: [KEYS.edit],
-          hint: t`settings`,
-          help: t`change the name, DNS names, etcd version and more`,
-          run: () => onDone(result, 'review'),
-        },
+      mayChange && {
+        keys: [KEYS.edit],
+        hint: t`settings`,
+        help: t`change the name, DNS names, etcd version and more`,
+        run: () => onDone(result, 'review'),
+      },
+      // As on the plan, whose place this screen takes.
+      goesBack && {
+        keys: [KEYS.back],
+        hint: t`back`,
+        help: t`back to the questions; answers are kept`,
+        run: () => onDone(result, 'caSource'),
+      },
       {
         // Enter never leaves an unfinished run.
-        keys: retry ? [KEYS.back, 'q'] : ['enter', 'q', KEYS.back],
-        hint: t`exit`,
+        keys: retry ? leaveKeys : ['enter', ...leaveKeys],
+        hint: goesBack ? t`save only` : t`close`,
         run: () => onDone(result),
       },
     ],

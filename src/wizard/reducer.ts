@@ -37,6 +37,8 @@ export function startWizard(context: WizardContext = { takenNames: [] }, draft?:
   const { answered, typed, current, editing = false, proposal, ...kept } = draft ?? fresh;
   // The CA on this machine and access to etcd's releases are checked again at each start.
   const { caHere: _then, downloadProblem: _before, newestRelease: _older, ...before } = kept.answers;
+  // The user may have installed a missing kubelet in the meantime.
+  if (before.hosts) before.hosts = before.hosts.map(({ hasKubelet: _found, ...host }) => host);
   const answers = context.caHere === undefined ? before : { ...before, caHere: context.caHere };
   const known = isAsked(findQuestion(current), answers) ? current : first;
   return {

@@ -214,9 +214,18 @@ describe('the plan of a new cluster', () => {
     await shows('Settings');
     await press(KEY.enter);
     await shows('pi1 cannot be reached.');
-    await shows('⏎ check again   c settings   esc exit');
+    await shows('⏎ check again   c settings   esc back   s save only');
     await press('c');
     await shows('Settings');
+  });
+
+  test('goes back to the questions from a refusal, as from the plan', async () => {
+    const { shows, press } = app({ refuse: 'pi1 cannot be reached.' });
+    await shows('Settings');
+    await press(KEY.enter);
+    await shows('pi1 cannot be reached.');
+    await press(KEY.escape);
+    await shows('Which CA signs the certificates');
   });
 
   test('can be resumed, but not with other answers, after actions were started', async () => {

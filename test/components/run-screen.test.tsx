@@ -148,7 +148,7 @@ describe('a finished run', () => {
   test('does not offer to resume if the caller does not support it', async () => {
     const run = await startRun();
     run.end('failed', ['That was it.']);
-    await run.shows('⏎ exit');
+    await run.shows('⏎ close');
     expect(run.text()).not.toContain('resume');
   });
 });

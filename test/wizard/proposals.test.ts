@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { fillWizard } from '../../src/wizard/answers-file.ts';
 import { parsePresetAnswers } from '../../src/wizard/preset-answers.ts';
 import { QUESTIONS } from '../../src/wizard/questions.ts';
-import { getQuestion, reduce, startWizard } from '../../src/wizard/reducer.ts';
-import { openSettings } from '../../src/wizard/settings.ts';
+import { getQuestion, reduce, startWizard, toDraft } from '../../src/wizard/reducer.ts';
+import { FIXED, openSettings } from '../../src/wizard/settings.ts';
 import { buildProfile } from '../../src/wizard/to-profile.ts';
 import type { HostAnswer, WizardState } from '../../src/wizard/types.ts';
 import { walk } from './walk.ts';
@@ -70,6 +70,25 @@ describe('the guided wizard', () => {
   it('names the hosts without a kubelet at the topology', () => {
     const state = walk({}, { state: probe(add(THREE), [{ hasKubelet: true }, { hasKubelet: false }]), to: 'topology' });
     expect(getQuestion(state).choices?.(state.answers)[1]?.detail).toMatch(/kubelet.* on pi2\.$/);
+  });
+
+  it('refuses the stacked topology only while a kubelet is known to be missing', () => {
+    const at = (hasKubelet: boolean) => walk({}, { state: probe(add(THREE), [{ hasKubelet }]), to: 'topology' });
+    const choose = (state: WizardState, text = 'stacked') => reduce(state, { type: 'next', text });
+    const missing = at(false);
+    expect(choose(missing)).toMatchObject({ current: 'topology', error: expect.stringContaining('pi1') });
+    expect(choose(missing, 'external').current).toBe('caSource');
+    expect(choose(at(true)).current).toBe('caSource');
+    const resumed = startWizard(missing.context, toDraft(choose(missing)));
+    expect(choose(resumed).current).toBe('caSource');
+    for (const context of [{ fixed: FIXED }, { isPiped: true }])
+      expect(choose({ ...missing, context: { ...missing.context, ...context } }).error).toBeUndefined();
+  });
+
+  it('refuses static pods while a kubelet is missing', () => {
+    const state = reduce(probe(add(THREE), [{ hasKubelet: false }]), { type: 'edit', id: 'runtime' });
+    expect(reduce(state, { type: 'next', text: 'static-pod' }).error).toContain('pi1');
+    expect(reduce(state, { type: 'next', text: 'auto' }).error).toBeUndefined();
   });
 
   it('derives allowed names from the default cluster name', () => {

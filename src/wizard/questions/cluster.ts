@@ -32,9 +32,22 @@ function pickFreeClusterName(taken: readonly string[]): string {
 export const getClusterName = ({ name }: Answers, context?: WizardContext): string =>
   name ?? pickFreeClusterName(context?.takenNames ?? []);
 
-function describeMissingKubelet({ hosts = [] }: Answers): string | undefined {
-  const names = hosts.filter(({ hasKubelet }) => hasKubelet === false).map(({ name }) => name);
+/** A host that has not been checked may have a kubelet. */
+const listWithoutKubelet = ({ hosts = [] }: Answers): string[] =>
+  hosts.filter(({ hasKubelet }) => hasKubelet === false).map(({ name }) => name);
+
+function describeMissingKubelet(answers: Answers): string | undefined {
+  const names = listWithoutKubelet(answers);
   return names.length === 0 ? undefined : t`Needs kubeadm’s kubelet, which is missing on ${formatSome(names)}.`;
+}
+
+/** The plan would refuse these hosts, but only after the remaining questions. */
+function requireKubelet(answers: Answers, { fixed, isPiped }: WizardContext): string | undefined {
+  // A saved cluster cannot choose again, and a script would give its next answer to this question.
+  if (fixed?.includes('topology') || isPiped) return undefined;
+  const names = listWithoutKubelet(answers);
+  if (names.length === 0) return undefined;
+  return t`Choose the other option, or quit and install the kubelet on ${formatSome(names)}. Your answers are saved, so you can resume here.`;
 }
 
 export const CLUSTER: readonly QuestionEntry[] = [
@@ -85,6 +98,7 @@ export const CLUSTER: readonly QuestionEntry[] = [
         ...illustrateStacked(answers),
       },
     ],
+    validate: (text, answers, context) => (text === 'stacked' ? requireKubelet(answers, context) : undefined),
     toProfile: ({ topology = 'external' }) => ({ topology, ...(topology === 'stacked' && { runtime: 'static-pod' }) }),
     fromProfile: ({ topology = 'external' }) => ({ topology }),
   },
@@ -113,6 +127,7 @@ export const CLUSTER: readonly QuestionEntry[] = [
         failure: t`The kubelet restarts etcd if it stops. If the kubelet or container runtime does not start, neither does etcd.`,
       },
     ],
+    validate: (text, answers, context) => (text === 'static-pod' ? requireKubelet(answers, context) : undefined),
     profileField: 'runtime',
   },
   {
