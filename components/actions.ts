@@ -66,7 +66,7 @@ export const MAIN_ACTIONS: readonly (readonly [id: string, hint: string])[] = [
   ['backups', t`backups`],
   ['members', t`members`],
   ['settings', t`settings`],
-  ['upgrade', t`upgrade`],
+  ['replay', t`apply`],
 ];
 
 /** The first level of a cluster's menu, in this order. */

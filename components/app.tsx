@@ -36,7 +36,7 @@ function route(app: Router, next: Destination): void {
   if (next.to === 'back') openPage(app, app.page, next.message);
   else if (next.to === 'home') openPage(app, undefined, next.message);
   else if (next.to === 'page') openPage(app, next.page);
-  else if (next.to === 'health') openHealth(app, next.name, next);
+  else if (next.to === 'health') openHealth(app, next.name);
   else if (next.to === 'run') openRun(app, next.name, next.options);
   else if (next.to === 'doctor') openDoctor(app, next.start, next);
   else if (next.to === 'wizard') openWizard(app, next.draft && withDraft(app.services, next.draft));

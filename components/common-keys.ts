@@ -6,11 +6,18 @@ export const KEYS = {
   edit: 'c',
   /** A text field. */
   clear: 'ctrl-u',
-  /** Those that the doctor suggests, the log of those that have run, or a member's log. */
-  commands: 'l',
+  /** Of a member, or of the commands that have run. */
+  log: 'l',
+  /** Those that the doctor suggests. */
+  listCommands: '$',
   /** A command on the screen. */
   copy: 'C',
   /** An unfinished operation. */
   resume: 'F',
   help: '?',
 } as const;
+
+/** Like `--verbose`. */
+export const EVIDENCE_KEY = 'v';
+/** The small letter moves up, as in vi. */
+export const KIT_KEY = 'K';

@@ -33,7 +33,7 @@ export function useFailure(
     return binding ? renderKey(binding) : step;
   });
   const unlisted = archive !== undefined && !error.next.includes(archive) && own.archive;
-  const output = error.evidence.length > 0 && renderKey({ keys: [KEYS.commands], help: t`show the raw output` });
+  const output = error.evidence.length > 0 && renderKey({ keys: [KEYS.log], help: t`show the raw output` });
   return {
     rows: renderError(
       error,

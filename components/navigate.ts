@@ -11,7 +11,7 @@ export type Destination =
   | { to: 'back'; message?: string | undefined }
   | { to: 'home'; message?: string | undefined }
   | { to: 'page'; page: OpenPage }
-  | { to: 'health'; name: string; leaveAfter?: boolean }
+  | { to: 'health'; name: string }
   | { to: 'error'; error: unknown; returnsTo: OpenPage }
   | { to: 'run'; name: string; options?: RunOptions }
   | { to: 'doctor'; start: DoctorStart; pane?: Pane | undefined; leaveAfter?: boolean }
@@ -113,7 +113,7 @@ export function followRun(name: string, options: RunOptions, { outcome }: RunRes
   const returnsToPage = renew !== undefined || ['rotate-ca', 'revoke', 'members'].includes(operation?.kind ?? '');
   const hasLeftPage = leaveAfter || operation?.kind === 'settings' || operation?.kind === 'connect';
   if (!returnsToPage && (outcome === 'healthy' || (outcome === 'nothing-to-do' && hasLeftPage)))
-    return { to: 'health', name, leaveAfter };
+    return { to: 'health', name };
   if (outcome === 'saved' && operation?.kind === 'recovery-kit') return { to: 'health', name };
   if (outcome === 'removed') return { to: 'home' };
   if (outcome !== 'declined') return { to: 'back' };

@@ -1,5 +1,6 @@
 /** What the screen offers after the first run of a cluster. */
 import { t } from '../src/base/language.ts';
+import { KIT_KEY } from './common-keys.ts';
 import type { NextStep } from './screens/run-success.ts';
 import type { RunResult } from './services.ts';
 
@@ -7,7 +8,7 @@ const STEPS: readonly (readonly [id: string, key: string, title: string])[] = [
   ['shell', 'e', t`open a shell with etcdctl ready to use`],
   ['handoffs', 'p', t`connect a client: Kubernetes, K3s, Patroni, Prometheus`],
   ['backups', 'b', t`schedule daily backups`],
-  ['recovery-kit', 'k', t`save a recovery kit, in case this computer is lost`],
+  ['recovery-kit', KIT_KEY, t`save a recovery kit, in case this computer is lost`],
 ];
 
 /** In place of a timer that could not be set up. */

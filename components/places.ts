@@ -35,7 +35,6 @@ export interface OpenPage {
 /** An open health pane. For the embedded cluster, the doctor and runs return to it. */
 export interface Pane {
   source: HealthSource;
-  leaveAfter: boolean;
   /** The practice fault of the embedded cluster is shown. */
   isFaultRevealed?: boolean;
   isFaultFixed?: boolean;

@@ -7,11 +7,7 @@ import type { Router } from '../router.tsx';
 import { HealthPane } from '../screens/health-pane.tsx';
 import { LoadingScreen } from '../screens/message-screens.tsx';
 
-export function openHealth(
-  app: Router,
-  name: string,
-  { leaveAfter = false, message, member }: Partial<Pane> = {},
-): void {
+export function openHealth(app: Router, name: string, { message, member }: Partial<Pane> = {}): void {
   app.memory.open(name);
   app.page = undefined;
   const loading: Place = { screen: <LoadingScreen name={name} onBack={() => app.goBack()} /> };
@@ -21,12 +17,12 @@ export function openHealth(
     if (app.place !== loading) return source.close();
     app.memory.unopened.delete(name);
     app.page = { name, isLive: true };
-    showPane(app, name, { source, leaveAfter, message, member });
+    showPane(app, name, { source, message, member });
   }, app.showError);
 }
 
 function showPane(app: Router, profile: string, pane: Pane): void {
-  const { source, leaveAfter } = pane;
+  const { source } = pane;
   const closeThen = (next: () => void) => () => {
     source.close();
     next();
@@ -39,9 +35,8 @@ function showPane(app: Router, profile: string, pane: Pane): void {
       message={pane.message}
       member={pane.member}
       interval={app.options.interval ?? 1000}
-      isLast={leaveAfter}
-      onHome={leaveAfter ? closeThen(() => app.open({ to: 'home' })) : undefined}
-      onQuit={closeThen(() => (leaveAfter ? app.exit() : app.open({ to: 'home' })))}
+      onHome={closeThen(() => app.open({ to: 'home' }))}
+      onQuit={closeThen(() => app.exit())}
       onDiagnose={closeThen(() => app.openAction('diagnose', profile))}
       onPaste={(text) => closeThen(() => app.open({ to: 'doctor', start: { at: 'text', text, profile } }))()}
       onAction={(action) => closeThen(() => app.openAction(action, profile))()}

@@ -15,13 +15,14 @@ import { LoadingScreen } from '../screens/message-screens.tsx';
 import { SandboxPane } from '../screens/sandbox-pane.tsx';
 
 const STOPPED = t`Stopped; nothing is left running.`;
+const STOPPING = t`Stopping the members on this computer; nothing is left behind.`;
 
 export function startEmbedded(app: Router, { members, leaveAfter, fault }: Extract<Destination, { to: 'try' }>): void {
   const { services, prompts } = app;
   const { signal } = app.options;
   const stop = new AbortController();
   const onReady = (source: HealthSource) => {
-    if (!stop.signal.aborted) return showSandbox(app, { source, leaveAfter, isFaultRevealed: source.tried?.announced });
+    if (!stop.signal.aborted) return showSandbox(app, { source, isFaultRevealed: source.tried?.announced });
     // The cluster started just as it was being stopped.
     source.close();
     if (signal.aborted) app.exit();
@@ -36,19 +37,19 @@ export function startEmbedded(app: Router, { members, leaveAfter, fault }: Extra
 }
 
 export function showSandbox(app: Router, { message, ...pane }: Pane): void {
-  const { source, leaveAfter, isFaultRevealed = false, isFaultFixed = false } = pane;
+  const { source, isFaultRevealed = false, isFaultFixed = false } = pane;
   const sandbox = source.tried;
   if (sandbox === undefined) throw new Error(t`the sandbox is no longer running`);
   const screen = (
     <SandboxPane
       {...{ source, sandbox, message, isFaultRevealed, isFaultFixed }}
       interval={app.options.interval ?? 1000}
-      isLast={leaveAfter}
       onReveal={() => showSandbox(app, { ...pane, isFaultRevealed: true })}
       onShell={() => app.open({ to: 'terminal', aside: { run: 'sandbox', pane } })}
       onPractice={() => chooseFault(app, pane, sandbox)}
       onDiagnose={() => app.open({ to: 'doctor', start: { at: 'look', target: { embedded: source.title } }, pane })}
-      onQuit={() => confirmStop(app, pane)}
+      onHome={() => confirmStop(app, pane, () => app.open({ to: 'home', message: STOPPING }))}
+      onQuit={() => confirmStop(app, pane, () => app.exit())}
     />
   );
   app.show({ screen, pane });
@@ -84,12 +85,11 @@ function inject(app: Router, pane: Pane, sandbox: Sandbox, id: string | undefine
   );
 }
 
-function confirmStop(app: Router, pane: Pane): void {
+function confirmStop(app: Router, pane: Pane, leave: () => void): void {
   const onAnswer = (agreed: boolean) => {
     if (!agreed) return showSandbox(app, pane);
     pane.source.close();
-    if (pane.leaveAfter) app.exit();
-    else app.open({ to: 'home', message: t`Stopping the members on this computer; nothing is left behind.` });
+    leave();
   };
   const screen = (
     <ConfirmScreen

@@ -6,7 +6,7 @@ import type { Nested } from '../../src/base/nested.ts';
 import type { ClusterHealth, HealthSource } from '../../src/health/types.ts';
 import { useIsScreenReaderEnabled, useWindowSize } from '../../src/terminal/ink.ts';
 import { type ClusterAction, MAIN_ACTIONS, RESUME_BINDING, UPGRADE_KEY } from '../actions.ts';
-import { KEYS } from '../common-keys.ts';
+import { KEYS, KIT_KEY } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, useBindings } from '../keys.tsx';
 import type { Rows } from '../lines.ts';
@@ -33,10 +33,9 @@ export interface HealthPaneProps {
   member?: number | undefined;
   /** Polling interval in milliseconds. */
   interval: number;
+  /** Leaves the program. */
   onQuit(): void;
-  /** `onQuit` leaves the app instead of going back. */
-  isLast?: boolean;
-  /** Esc opens the home screen while `onQuit` leaves the app. Absent: Esc quits, too. */
+  /** Absent outside the app. */
   onHome?: (() => void) | undefined;
   /** Opens the doctor; absent if there is none. */
   onDiagnose?: (() => void) | undefined;
@@ -55,7 +54,7 @@ export interface HealthPaneProps {
 }
 
 export function HealthPane(props: HealthPaneProps): ReactNode {
-  const { source, interval, onQuit, isLast = true, onHome, onDiagnose, onPaste, onAction } = props;
+  const { source, interval, onQuit, onHome, onDiagnose, onPaste, onAction } = props;
   const { columns, rows } = useWindowSize();
   // Screen readers would read the panels across, line by line.
   const isLarge = !useIsScreenReaderEnabled() && fitsDashboard(columns, rows);
@@ -104,11 +103,8 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
         help: t`the home screen, with your saved clusters`,
         run: onHome,
       },
-    {
-      keys: isOpen ? ['q'] : isLast ? ['q', KEYS.back] : [KEYS.back, 'q'],
-      hint: isLast ? t`quit` : t`back`,
-      run: () => leave(onQuit),
-    },
+    // As on the home screen, Esc never quits, so that pressing it once too often is harmless.
+    { keys: ['q'], hint: t`quit`, run: () => leave(onQuit) },
   ]);
   if (log.page !== undefined) return log.page;
   const view: HealthView = {
@@ -176,7 +172,7 @@ function useMemberLog({ followLog }: HealthSource, selected: string | undefined)
   if (name !== undefined)
     return { page: <MemberLog name={name} follow={followLog} onBack={() => setName(undefined)} /> };
   const help = t`the selected member’s log, live`;
-  return { binding: { keys: [KEYS.commands], hint: t`log`, help, run: () => setName(selected) } };
+  return { binding: { keys: [KEYS.log], hint: t`log`, help, run: () => setName(selected) } };
 }
 
 /**
@@ -194,6 +190,7 @@ function buildActionBindings(actions: readonly ClusterAction[], run: (id: string
     ...MAIN_ACTIONS.flatMap(([id, hint], index) => toBinding(id, index < hinted ? hint : undefined)),
     { keys: ['o'], hint: t`more`, help: t`all actions for this cluster`, run: () => run('more') },
     ...others.flatMap(({ id }) => toBinding(id)),
+    { keys: [KIT_KEY], help: t`save a new recovery kit`, run: () => run('recovery-kit') },
   ];
 }
 

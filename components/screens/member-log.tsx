@@ -56,7 +56,7 @@ export function MemberLog({ name, follow, onBack }: MemberLogProps): ReactNode {
     [
       progress.at === 'ended' && { keys: [KEYS.checkAgain], hint: t`reconnect`, run: reconnect },
       { keys: ['/'], hint: t`filter`, help: t`show only the lines that contain a text`, run: () => setTyping(true) },
-      { keys: [KEYS.back, KEYS.commands, 'q'], hint: t`back`, run: onBack },
+      { keys: [KEYS.back, KEYS.log, 'q'], hint: t`back`, run: onBack },
     ],
     { level: LEVEL.question, modal: true, active: !isTyping && prompt === undefined },
   );

@@ -31,7 +31,7 @@ export function ErrorScreen({ error: thrown, onBack }: { error: unknown; onBack(
     isOutputShown && { keys: [KEYS.back], help: t`close the log`, run: () => showOutput(false) },
     bindings,
     error.evidence.length > 0 && {
-      keys: [KEYS.commands],
+      keys: [KEYS.log],
       hint: isOutputShown ? t`error` : t`log`,
       help: t`show the raw output`,
       run: () => showOutput(!isOutputShown),

@@ -82,7 +82,7 @@ export function RunScreen(props: RunScreenProps): ReactNode {
         ],
       result !== undefined && (failure.bindings ?? [commands.bindings, buildResultBindings(props, result)]),
       {
-        keys: [KEYS.commands],
+        keys: [KEYS.log],
         hint: isLogShown ? t`hosts` : t`log`,
         help: t`the exact commands and their output`,
         run: () => showLog(!isLogShown),

@@ -23,7 +23,7 @@ export function SandboxPane(props: SandboxPaneProps): ReactNode {
   const { columns } = useWindowSize();
   const practice = isFaultRevealed
     ? t`Injected fault: ${fault}`
-    : t`Practice: one fault was injected. Press d to diagnose it, t to reveal it.`;
+    : t`Practice: one fault was injected. Press d to diagnose it, R to reveal it.`;
   const status = isFaultFixed ? t`Fixed. The fault was: ${fault}` : practice;
   const hasFault = fault !== undefined && !isFaultFixed;
   return (
@@ -34,7 +34,7 @@ export function SandboxPane(props: SandboxPaneProps): ReactNode {
       about={describeAccess(sandbox).join('. ')}
       keys={[
         hasFault &&
-          !isFaultRevealed && { keys: ['t'], hint: t`reveal`, help: t`show the injected fault`, run: onReveal },
+          !isFaultRevealed && { keys: ['R'], hint: t`reveal`, help: t`show the injected fault`, run: onReveal },
         { keys: ['e'], hint: t`shell`, help: t`open a shell with etcdctl ready to use`, run: onShell },
         faults.length > 0 && {
           keys: ['!'],

@@ -82,9 +82,9 @@ describe('setting up a cluster', () => {
     expect(onExit).not.toHaveBeenCalled();
   });
 
-  test('offers the recovery kit on k', async () => {
+  test('offers the recovery kit on K', async () => {
     const { press, shows } = await setUp();
-    await press('k');
+    await press('K');
     await shows('Recovery kit for homelab');
   });
 
@@ -397,8 +397,7 @@ describe('the end of a run', () => {
   const back = { to: 'back' };
   const health = { to: 'health', name: 'homelab' };
   test.each<[string, RunResult['outcome'], RunOptions, object]>([
-    ['health after a success', 'healthy', {}, { ...health, leaveAfter: false }],
-    ['health after a success, and out of the app from there', 'healthy', { leaveAfter: true }, { leaveAfter: true }],
+    ['health after a success', 'healthy', {}, health],
     ['back if a replay had nothing to do', 'nothing-to-do', {}, back],
     ['health if the new cluster was there already', 'nothing-to-do', { leaveAfter: true }, health],
     ['health if settings were there already', 'nothing-to-do', { operation: { kind: 'settings' } as never }, health],

@@ -121,9 +121,9 @@ describe('the health pane', () => {
 
   test('offers the main actions of a saved cluster', async () => {
     const onAction = vi.fn();
-    const pane = openPane({ onAction, actions: CLUSTER_MENU, isLast: false });
+    const pane = openPane({ onAction, actions: CLUSTER_MENU });
     await pane.fits('o more');
-    expect(pane.words()).toContain('e shell p clients b backups m members c settings u upgrade o more');
+    expect(pane.words()).toContain('e shell p clients b backups m members c settings a apply o more');
     await pane.press('o');
     expect(onAction).toHaveBeenCalledWith('more');
   });

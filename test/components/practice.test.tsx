@@ -25,8 +25,8 @@ async function openPractice(diagnose: DoctorServices['diagnose'] = async () => f
   return { screen, onExit: screen.onExit, isClosed: () => source.closed };
 }
 
-async function stopCluster({ press, shows }: Pick<ReturnType<typeof drawApp>, 'press' | 'shows'>): Promise<void> {
-  await press('q');
+async function stopCluster({ press, shows }: Pick<ReturnType<typeof drawApp>, 'press' | 'shows'>, key = 'q'): Promise<void> {
+  await press(key);
   await shows('y stop and delete');
   await press('y');
 }
@@ -38,17 +38,17 @@ describe('the practice cluster', () => {
     await press(KEY.down, KEY.enter);
     await matchesSnapshot('pi1');
     await shows('3 of 3 up');
-    await stopCluster({ press, shows });
+    await stopCluster({ press, shows }, KEY.escape);
     await shows('❯ Try it here');
     await shows('nothing is left behind');
   });
 
-  test('hides the injected fault until the user presses t', async () => {
+  test('hides the injected fault until the user presses R', async () => {
     const { screen } = await openPractice();
     await screen.matchesSnapshot(HIDDEN_FAULT);
-    await screen.press('t');
+    await screen.press('R');
     await screen.shows(FAULT);
-    expect(screen.text()).not.toContain('t reveal');
+    expect(screen.text()).not.toContain('R reveal');
   });
 
   test('shows the fault from the start if requested and does not repeat it on exit', async () => {
@@ -64,7 +64,7 @@ describe('the practice cluster', () => {
   ])('reports no problems only if the fault is fixed: %s', async (isFaultFixed, text) => {
     const sample = async () => fakeHealth([fakeMember('m1')]);
     const source = { title: TITLE, sample, close() {}, tried: fakeSandbox({ fault: FAULT }) };
-    const pane = { source, leaveAfter: true, isFaultFixed };
+    const pane = { source, isFaultFixed };
     await drawApp(fakeServices({ pace: 1 }), { start: 'sandbox', pane }).shows(text);
   });
 

@@ -30,7 +30,7 @@ export async function expectWorkingShell(screen: Screen): Promise<void> {
   await screen.type(examples.join(' && '));
   await screen.until(/started[\s\S]*^OK\s+greeting\s+hello/m);
   await screen.type('exit');
-  await screen.shows(/● healthy[\s\S]*esc back/);
+  await screen.shows(/● healthy[\s\S]*esc home/);
   await screen.press('Escape');
   await screen.shows(/New cluster[\s\S]*q quit/);
 }

@@ -28,7 +28,7 @@ export function DoctorCommands({ report, onBack }: { report: DoctorReport; onBac
         help: t`saves all steps as one script, to read and run later`,
         run: () => setForm({}),
       },
-      { keys: [KEYS.back, KEYS.commands, 'enter', 'q'], hint: t`back`, run: onBack },
+      { keys: [KEYS.back, KEYS.listCommands, 'enter', 'q'], hint: t`back`, run: onBack },
     ],
     { active: form === undefined },
   );

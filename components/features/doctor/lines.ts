@@ -8,6 +8,7 @@ import { listNewFindings } from '../../../src/doctor/new-findings.ts';
 import type { Check, Checks } from '../../../src/doctor/progress.ts';
 import type { Matrix, MatrixCell } from '../../../src/doctor/report/matrix.ts';
 import { type Emphasis, fixText, type ReportSection } from '../../../src/doctor/report/sections.ts';
+import { EVIDENCE_KEY } from '../../common-keys.ts';
 import {
   BLANK,
   bad,
@@ -64,7 +65,7 @@ export function renderSections(passages: readonly ReportSection[], cells: number
       return renderHeading(passage, cells);
     }
     if (passage.kind === 'more')
-      return paragraph(t`${passage.text}: press e`, cells - 2, { indent: INDENT, role: 'dim' });
+      return paragraph(t`${passage.text}: press ${EVIDENCE_KEY}`, cells - 2, { indent: INDENT, role: 'dim' });
     const { label } = passage;
     const indent = INDENT + (label === undefined ? 0 : LABEL);
     const named = label !== undefined && label !== before;

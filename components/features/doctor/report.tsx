@@ -7,7 +7,7 @@ import { countWarnings } from '../../../src/doctor/report/render-warnings.ts';
 import { describeUsualRepair, type ReportSection } from '../../../src/doctor/report/sections.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { RESUME_BINDING } from '../../actions.ts';
-import { KEYS } from '../../common-keys.ts';
+import { EVIDENCE_KEY, KEYS } from '../../common-keys.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
 import { accent, BLANK, bold, dim, line, paragraph, type Rows } from '../../lines.ts';
@@ -75,13 +75,13 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
         run: onTestClient,
       },
       report.details !== report.summary && {
-        keys: ['e'],
+        keys: [EVIDENCE_KEY],
         hint: all ? t`less` : t`all evidence`,
         help: t`all evidence and every explanation`,
         run: () => setAll(!all),
       },
       report.commands.length > 0 && {
-        keys: [KEYS.commands],
+        keys: [KEYS.listCommands],
         hint: t`commands`,
         help: t`only the commands, for easy copying`,
         run: () => setCommands(true),

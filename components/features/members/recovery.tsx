@@ -4,6 +4,7 @@ import type { ReactNode } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { describeProblem, type Recovery } from '../../../src/plan/recovery.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { EVIDENCE_KEY } from '../../common-keys.ts';
 import { BLANK, bold, line, notice, paragraph, type Rows } from '../../lines.ts';
 import type { Destination } from '../../navigate.ts';
 import type { AppOperation } from '../../operations.ts';
@@ -63,7 +64,7 @@ export function RecoveryScreen(props: RecoveryScreenProps): ReactNode {
     const next = followChoice(name, choice);
     return { ...choice, run: () => (next === undefined ? onRetry() : onOpen(next)) };
   });
-  const evidence = onEvidence && { key: 'e', title: t`Show all evidence`, detail: t`the full report`, run: onEvidence };
+  const evidence = onEvidence && { key: EVIDENCE_KEY, title: t`Show all evidence`, detail: t`the full report`, run: onEvidence };
   return (
     <MenuScreen
       title={line(bold(name))}

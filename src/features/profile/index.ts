@@ -1,12 +1,12 @@
 /** Shows, edits, imports, exports and deletes saved profiles. */
 
 import type { AppStep } from '../../../components/actions.ts';
-import { KEYS } from '../../../components/common-keys.ts';
+import { KEYS, KIT_KEY } from '../../../components/common-keys.ts';
 import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
 import { defineProfileCommands } from './command.ts';
 
-const NEW_KIT: AppStep = { title: t`save a new recovery kit`, page: 'recovery-kit', after: ['success'] };
+const NEW_KIT: AppStep = { title: t`save a new recovery kit`, key: KIT_KEY, page: 'recovery-kit', after: ['success'] };
 
 export const profile: Feature = {
   commands: { profile: defineProfileCommands },

@@ -15,7 +15,7 @@ export const replay: Feature = {
       position: 2,
       key: 'a',
       title: t`Apply settings`,
-      detail: t`update the hosts to match; shows the plan first`,
+      detail: t`replay the profile; shows the plan first`,
       steps: {
         'handoff dns': (args) =>
           args.join(' ') === '--install-hosts'

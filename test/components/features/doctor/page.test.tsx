@@ -231,10 +231,10 @@ describe('the doctor’s report', () => {
   test('shows finding, evidence and fix, and toggles all details and the matrix on e', async () => {
     const screen = await report({ fix: { profile: 'homelab' } });
     await screen.matchesSnapshot('A peer certificate');
-    await screen.press('e');
+    await screen.press('v');
     await screen.matchesSnapshot('Everything that was seen');
-    await screen.press('e');
-    await screen.shows('e all evidence');
+    await screen.press('v');
+    await screen.shows('v all evidence');
   });
 
   test.each([
@@ -250,7 +250,7 @@ describe('the doctor’s report', () => {
 
   test('shows complete commands from the first column on l', async () => {
     const screen = await report();
-    await screen.press('l');
+    await screen.press('$');
     await screen.shows('Commands');
     const rows = screen.lines();
     expect(rows).toContain('etcd-wizard replay homelab');
@@ -279,7 +279,7 @@ describe('the doctor’s report', () => {
     const diagnose = async () => fakeReport({ findings: [], matrices: [{ ...matrix, cells }] });
     const screen = show({ services: { diagnose }, start: { ...DIAGNOSIS, before: fakeReport() } });
     await screen.shows('✓ resolved: pi3: A peer certificate');
-    await screen.press('e');
+    await screen.press('v');
     await screen.matchesSnapshot('resolved: pi3');
   });
 });

@@ -85,7 +85,7 @@ test('the commands screen saves a script, and asks again if the file exists', as
     return `/home/pat/${path}`;
   };
   const { screen } = await show({ saveScript });
-  await screen.press('l', 's');
+  await screen.press('$', 's');
   await screen.shows('etcd-repair.sh');
   await screen.press(KEY.enter);
   await screen.shows('It already exists.');
