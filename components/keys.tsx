@@ -96,8 +96,9 @@ export class KeyMap {
   #active(): Layer[] {
     const sorted = this.#layers.toSorted((a, b) => b.level - a.level);
     const modal = sorted.find((layer) => layer.modal);
-    // Keys of the app, such as Ctrl-C, work during any prompt.
-    return modal === undefined ? sorted : sorted.filter(({ level }) => level >= modal.level || level <= LEVEL.app);
+    if (modal === undefined) return sorted;
+    // Scrolling and the help work during any question. All other keys belong to the screen that it covers.
+    return sorted.filter(({ level }) => level >= modal.level || level === LEVEL.app || level === LEVEL.help);
   }
 
   /** While a text field is active, letters are text. */

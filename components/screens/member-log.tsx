@@ -40,7 +40,8 @@ export function MemberLog({ name, follow, onBack }: MemberLogProps): ReactNode {
     setFilter(text);
     setHeld(undefined);
   };
-  const { field } = useTextInput({ value: filter, onChange: changeFilter, active: isTyping && prompt === undefined });
+  const typing = { level: LEVEL.question, active: isTyping && prompt === undefined };
+  const { field } = useTextInput({ value: filter, onChange: changeFilter, ...typing });
   const clearFilter = () => {
     changeFilter('');
     setTyping(false);
@@ -50,7 +51,7 @@ export function MemberLog({ name, follow, onBack }: MemberLogProps): ReactNode {
       { keys: ['enter'], hint: t`done`, run: () => setTyping(false) },
       { keys: [KEYS.back], hint: t`clear`, run: clearFilter },
     ],
-    { level: LEVEL.widget, active: isTyping && prompt === undefined },
+    { ...typing, modal: true },
   );
   useBindings(
     [

@@ -23,14 +23,16 @@ export interface MenuScreenProps {
   tail?: Rows;
   message?: string;
   about: string;
+  /** Footer hint of Enter. */
+  verb?: string;
   onSelect?(index: number): void;
   onBack(): void;
 }
 
 export function MenuScreen(props: MenuScreenProps): ReactNode {
-  const { entries, initial, onSelect, onBack, ...frame } = props;
+  const { entries, initial, verb = t`open`, onSelect, onBack, ...frame } = props;
   const { columns } = useWindowSize();
-  const [index] = useSelect({ count: entries.length, initial, verb: t`open`, onChoose: (at) => entries[at]?.run() });
+  const [index] = useSelect({ count: entries.length, initial, verb, onChoose: (at) => entries[at]?.run() });
   onSelect?.(index);
   useBindings([
     entries.map(

@@ -26,6 +26,7 @@ export function DoctorQuestion(props: DoctorQuestionProps): ReactNode {
       ])}
       entries={choices.map(({ label, detail }, at) => ({ title: label, detail, run: () => onChoose(at) }))}
       about={t`The doctor checks the cluster first. If its members work, it connects to etcd from the client’s host, with the client’s own settings. Nothing changes until you confirm a plan.`}
+      verb={t`choose`}
       {...{ initial, onBack }}
     />
   );

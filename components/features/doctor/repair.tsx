@@ -62,7 +62,7 @@ export function DoctorRepair(props: DoctorRepairProps): ReactNode {
   );
   if (prompt !== undefined) return <PromptScreen prompt={prompt} consent={{ isForAll: true }} />;
   if (confirmation !== undefined)
-    return <PlanConfirmation key={confirmation.question} {...confirmation} title={t`Before the plan`} yes={t`yes`} />;
+    return <PlanConfirmation key={confirmation.question} {...confirmation} title={t`Before the plan`} />;
   if (keyQuestion !== undefined)
     return (
       <DoctorPaste

@@ -65,10 +65,7 @@ export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
     const changeUser = onUser && ((user: string) => onUser(user, listConnected(checks)));
     return <PromptScreen prompt={question} consent={{ isForAll: true }} onUser={changeUser} />;
   }
-  if (confirmation !== undefined) {
-    const yes = confirmation.title === undefined ? t`install` : t`yes`;
-    return <PlanConfirmation key={confirmation.question} yes={yes} {...confirmation} />;
-  }
+  if (confirmation !== undefined) return <PlanConfirmation key={confirmation.question} {...confirmation} />;
   if (choice !== undefined)
     return (
       <DoctorQuestion
@@ -107,15 +104,12 @@ export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
   );
 }
 
-interface PlanProps extends Confirmation {
-  /** Footer hint. */
-  yes: string;
-}
-
-export function PlanConfirmation({ plan, question, yes, title = t`Plan`, answer }: PlanProps): ReactNode {
+export function PlanConfirmation({ plan, question, title, answer }: Confirmation): ReactNode {
   const { columns } = useWindowSize();
   const lines = plan.flatMap((each) => paragraph(each.trim(), columns - 5, each.startsWith(' ') ? { indent: 2 } : {}));
-  return <ConfirmScreen what={[lines]} {...{ title, question, yes }} isLong onAnswer={answer} />;
+  // The work goes on after either answer to a question that is not about a plan.
+  const labels = title === undefined ? { title: t`Plan`, yes: t`install` } : { title, yes: t`yes`, no: t`no` };
+  return <ConfirmScreen what={[lines]} question={question} {...labels} isLong onAnswer={answer} />;
 }
 
 const listConnected = (checks: Checks): string[] =>
