@@ -8,7 +8,7 @@ import { formatReleaseWarning } from '../../src/health/warnings.ts';
 import { isExpiryNear } from '../../src/pki/expiry.ts';
 import { formatUnfinished } from '../../src/plan/unfinished.ts';
 import { formatBytes, formatMillis } from '../../src/terminal/units.ts';
-import { KEYS } from '../common-keys.ts';
+import { KEYS, KIT_KEY } from '../common-keys.ts';
 import {
   BLANK,
   bad,
@@ -45,8 +45,8 @@ export interface HealthView {
   chosen: number;
   /** Opens the page that upgrades etcd. */
   upgradeKey?: string | undefined;
-  /** A key finishes the first unfinished operation. */
-  canResume?: boolean;
+  /** Keys finish the first unfinished operation and save a recovery kit, so warnings name them instead of commands. */
+  hasActions?: boolean;
   /** Local time of the last sample. */
   time: string;
   cells: number;
@@ -186,10 +186,16 @@ function generalize({ sample: { error, failedAt, failure } }: MemberHealth, text
   return text;
 }
 
-function renderWarnings(health: ClusterHealth, { cells, hasFault, canResume }: HealthView): Rows {
+const OUTDATED_PACK = {
+  kit: t`The recovery kit is out of date. Press ${KIT_KEY} to save a new one.`,
+  export: t`Your export is out of date. Press ${KIT_KEY} to save a recovery kit.`,
+};
+
+function renderWarnings(health: ClusterHealth, { cells, hasFault, hasActions }: HealthView): Rows {
   const { members, remarks, state, release } = health;
-  const resumable = canResume ? health.unfinished?.[0] : undefined;
+  const resumable = hasActions ? health.unfinished?.[0] : undefined;
   const others = resumable ? remarks.filter((each) => each !== formatUnfinished(resumable)) : remarks;
+  const pack = hasActions ? health.outdatedPack : undefined;
   const say = (severity: 'bad' | 'warn', text: string) => notice(severity, text, cells - 1, cells < NARROW ? 1 : 3);
   const ofMembers = members.flatMap((member) =>
     listWarnings(member)
@@ -204,7 +210,9 @@ function renderWarnings(health: ClusterHealth, { cells, hasFault, canResume }: H
       const text = alike.length === 1 ? alike[0]?.text : shared;
       return say(alike.every(({ up }) => up) ? 'warn' : 'bad', `${names}: ${text}`);
     }),
-    others.map((text) => say(state === 'no-quorum' ? 'bad' : 'warn', text)),
+    others.map((text) =>
+      text === pack?.remark ? say('warn', OUTDATED_PACK[pack.kind]) : say(state === 'no-quorum' ? 'bad' : 'warn', text),
+    ),
   ]);
   const isFine =
     release === undefined && remarks.length === 0 && members.every((member) => listWarnings(member).length === 0);

@@ -114,7 +114,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     paused,
     chosen: isFinal ? -1 : chosen,
     upgradeKey: onAction && UPGRADE_KEY,
-    canResume: onAction !== undefined,
+    hasActions: onAction !== undefined,
     time: member === undefined ? '' : formatTimeOfDay(member.sample.at),
     cells: columns,
     hasFault: props.hasFault,

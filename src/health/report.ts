@@ -15,6 +15,8 @@ import type {
   Sample,
 } from './types.ts';
 
+type Records = Pick<HealthContext, 'unfinished' | 'warnings'> & Pick<ClusterHealth, 'outdatedPack'>;
+
 export interface ReportOptions
   extends Pick<
     HealthContext,
@@ -26,7 +28,7 @@ export interface ReportOptions
   /** Keeps the size that the largest database has in use. @returns all that is known, the latest last */
   recordSize?: (bytes: number) => Promise<readonly SizeRecord[]>;
   /** What this computer's records add to a report. Called with each sample. */
-  readRecords?: () => Promise<Pick<HealthContext, 'unfinished' | 'warnings'>>;
+  readRecords?: () => Promise<Records>;
   /** Set if the profile limits clients, which takes etcd's authentication: the command that enables it. */
   enableLimits?: string;
 }
@@ -41,7 +43,7 @@ export interface Observation {
   plainPorts?: readonly string[] | undefined;
 }
 
-export interface Extras extends Pick<HealthContext, 'unfinished' | 'warnings'> {
+export interface Extras extends Records {
   features: FeatureHealth[];
 }
 
@@ -54,7 +56,7 @@ export async function readExtras({ featureChecks = [], readRecords }: ReportOpti
 export async function buildHealthReport(
   options: ReportOptions,
   { samples, members, usesAuth, plainPorts = [] }: Observation,
-  { features, unfinished = [], warnings = [] }: Extras,
+  { features, unfinished = [], warnings = [], outdatedPack }: Extras,
 ): Promise<ClusterHealth> {
   const { expected, enableLimits } = options;
   const limitsOff = [
@@ -62,7 +64,7 @@ export async function buildHealthReport(
     ...(unfinished.length === 0 ? [t`To enable them: ${enableLimits}`] : []),
   ].join(' ');
   const used = Math.max(...samples.flatMap(({ dbInUseBytes }) => dbInUseBytes ?? []));
-  return evaluateHealth(samples, {
+  const health = evaluateHealth(samples, {
     now: Date.now(),
     expected,
     known: members,
@@ -79,6 +81,7 @@ export async function buildHealthReport(
     unfinished,
     warnings: enableLimits !== undefined && usesAuth === false ? [limitsOff, ...warnings] : warnings,
   });
+  return outdatedPack ? { ...health, outdatedPack } : health;
 }
 
 function listPlainPeers(probed: readonly string[], members: readonly EtcdMember[] = []): Map<string, PlainPeer> {

@@ -90,6 +90,8 @@ export interface ClusterHealth {
   remarks: string[];
   /** Operations that were started from this computer and have not finished. Absent if there are none. */
   unfinished?: readonly Unfinished[];
+  /** The newest recovery kit or export lacks something that a recovery needs. `remark` is also among the remarks. */
+  outdatedPack?: { kind: 'kit' | 'export'; remark: string };
   /** The first certificate to expire of those that this computer installed for clients. */
   clientExpiry?: { name: string; daysLeft: number; isShortLived: boolean } | undefined;
   /** Automatic renewal by this computer. Absent without a profile. */

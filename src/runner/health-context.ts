@@ -41,10 +41,11 @@ export async function loadHealthContext(io: CommandIo, cluster: Cluster): Promis
 
 async function readRecords(io: CommandIo, { state, profile, profileArg }: Cluster) {
   const outdated = await describeOutdatedPack(state, profile, profileArg);
-  return {
-    unfinished: listUnfinished(await state.read(), profileArg, io.features?.journalKinds),
-    warnings: outdated ? [outdated.join(' ')] : [],
-  };
+  const unfinished = listUnfinished(await state.read(), profileArg, io.features?.journalKinds);
+  // The run that adds a client suggests a new kit, but a recovery does not depend on it.
+  if (!outdated?.lacksEssentials) return { unfinished };
+  const remark = `${outdated.text} ${outdated.command}`;
+  return { unfinished, warnings: [remark], outdatedPack: { kind: outdated.kind, remark } };
 }
 
 /** Only a run in another window changes these files, and reading them with each sample takes longer than the sample’s own work. */

@@ -38,7 +38,7 @@ export async function startRequest(
   const end = await (request.around?.(converge, run) ?? converge(request, run));
   const advice = end.outcome === 'healthy' ? await adviseNewPack(io, request) : undefined;
   if (advice === undefined || end.summary.some((line) => line.includes(' --with-state'))) return end;
-  const [text, command] = advice;
+  const { text, command } = advice;
   return { ...end, summary: [...end.summary, '', text, `  ${command}`] };
 }
 
@@ -52,7 +52,7 @@ function withCaEnd(result: ConvergeResult): ConvergeResult {
 async function adviseNewPack(
   io: CommandIo,
   { profile, profileName, operation }: OperationRequest,
-): Promise<[text: string, command: string] | undefined> {
+): Promise<{ text: string; command: string } | undefined> {
   const state = new ClusterState(io.paths.state, profile.profile.name);
   const profileArg = quote(profileName);
   // The run may have changed the stored profile.
@@ -60,7 +60,7 @@ async function adviseNewPack(
     return describeOutdatedPack(state, (await openProfile(io, profileName)).profile, profileArg);
   // Earlier versions kept no record of their packs.
   return operation?.journal?.kind === 'revocation'
-    ? [t`If you keep a recovery kit, save a new one:`, formatKitCommand(profileArg)]
+    ? { text: t`If you keep a recovery kit, save a new one:`, command: formatKitCommand(profileArg) }
     : undefined;
 }
 

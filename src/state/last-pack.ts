@@ -12,14 +12,19 @@ import { K3S_TOKEN } from './clients.ts';
 import type { ClusterState } from './cluster.ts';
 import { readJson, writeJson } from './files.ts';
 
-interface LastPack {
+interface Digests {
+  digest: string;
+  /** Of all but the clients with full access. Absent in records of 1.4.0 and earlier. */
+  essentials?: string;
+}
+
+interface LastPack extends Digests {
   /** Epoch milliseconds. */
   at: number;
-  digest: string;
   /** This computer got the cluster from that pack. */
   isImported?: true;
   /** A later pack does not bring it up to date. */
-  kit?: { at: number; digest: string; folder: string };
+  kit?: Digests & { at: number; folder: string };
 }
 
 const isLastPack = (value: unknown): value is LastPack =>
@@ -32,7 +37,7 @@ export const readLastPack = (state: ClusterState): Promise<LastPack | undefined>
   readJson(getPath(state), isLastPack).catch(() => undefined);
 
 /** Excludes what a restore recreates (the members' certificates) and what only grows (logs). */
-async function computeDigest(state: ClusterState, profile: Profile): Promise<string> {
+async function computeDigests(state: ClusterState, profile: Profile): Promise<Required<Digests>> {
   const [{ ca, clients, resolved }, ...secrets] = await Promise.all([
     state.read(),
     state.copies.read(),
@@ -40,7 +45,18 @@ async function computeDigest(state: ClusterState, profile: Profile): Promise<str
   ]);
   const revoked = resolved?.revoked?.map(({ serial }) => serial) ?? [];
   const tokens = await state.clients.listPasswords(K3S_TOKEN);
-  return sha256(JSON.stringify([profile, ca, Object.values(clients).sort(), revoked, secrets, ...tokens]));
+  const hash = (settings: object, certificates: unknown[]) =>
+    sha256(JSON.stringify([settings, ca, certificates, revoked, secrets, ...tokens]));
+  return {
+    digest: hash(profile, Object.values(clients).sort()),
+    essentials: hash(omitOrdinaryClients(profile), [clients.root]),
+  };
+}
+
+/** Such clients keep working after a recovery, since their certificates are from the same CA. A limit would be lost. */
+function omitOrdinaryClients({ consumers: _connected, certificates, ...settings }: Profile): object {
+  const clients = certificates.clients.filter(({ access }) => access !== undefined);
+  return { ...settings, certificates: { ...certificates, clients } };
 }
 
 /** @param how `kitFolder`: a snapshot lies beside the pack there */
@@ -50,7 +66,7 @@ export async function recordPack(
   how: { isImported?: true; kitFolder?: string | undefined } = {},
 ) {
   const { isImported, kitFolder: folder } = how;
-  const now = { at: Date.now(), digest: await computeDigest(state, profile) };
+  const now = { at: Date.now(), ...(await computeDigests(state, profile)) };
   const kit = folder === undefined ? (await readLastPack(state))?.kit : { ...now, folder };
   await writeJson(getPath(state), { ...now, isImported, kit });
 }
@@ -58,19 +74,32 @@ export async function recordPack(
 export const formatKitCommand = (profileArg: string, folder?: string): string =>
   nameProgram(`etcd-wizard snapshot save ${profileArg} --with-state${folder ? ` --to ${quote(folder)}` : ''}`);
 
-/** @returns a sentence and its command; undefined if the newest kit, or without one the newest pack, is up to date */
+export interface OutdatedPack {
+  kind: 'kit' | 'export';
+  /** A sentence that leads to the command. */
+  text: string;
+  command: string;
+  /** False if only clients with full access have changed. */
+  lacksEssentials: boolean;
+}
+
+/** @returns undefined if the newest kit, or without one the newest pack, is up to date */
 export async function describeOutdatedPack(
   state: ClusterState,
   profile: Profile,
   profileArg: string,
-): Promise<[text: string, command: string] | undefined> {
+): Promise<OutdatedPack | undefined> {
   const pack = await readLastPack(state);
-  if (pack === undefined || (pack.kit ?? pack).digest === (await computeDigest(state, profile))) return undefined;
-  if (pack.kit)
-    return [
-      t`The recovery kit from ${formatMoment(pack.kit.at)} is out of date. Save a new one:`,
-      formatKitCommand(profileArg, pack.kit.folder),
-    ];
+  if (pack === undefined) return undefined;
+  const saved = pack.kit ?? pack;
+  const now = await computeDigests(state, profile);
+  if (saved.digest === now.digest) return undefined;
+  const lacksEssentials = saved.essentials !== now.essentials;
+  if (pack.kit) {
+    const text = t`The recovery kit from ${formatMoment(pack.kit.at)} is out of date. Save a new one:`;
+    return { kind: 'kit', text, command: formatKitCommand(profileArg, pack.kit.folder), lacksEssentials };
+  }
+  const text = t`The export from ${formatMoment(pack.at)} is out of date. Make a new one:`;
   const command = nameProgram(`etcd-wizard profile export ${profileArg} --with-state`);
-  return [t`The export from ${formatMoment(pack.at)} is out of date. Make a new one:`, command];
+  return { kind: 'export', text, command, lacksEssentials };
 }
