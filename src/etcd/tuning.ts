@@ -76,6 +76,10 @@ export function adviseOnTiming(measured: Latencies, present: Timing | undefined)
   ];
 }
 
+/** @param fsyncMs 99th percentile by member, milliseconds */
+export const listSlowDisks = (fsyncMs: ReadonlyMap<string, number>): [name: string, ms: number][] =>
+  [...fsyncMs].filter(([, each]) => each > FSYNC_LIMIT_MS).sort(([, a], [, b]) => b - a);
+
 /**
  * One message for all slow disks of a cluster.
  * @param fsyncMs 99th percentile by member, milliseconds
@@ -85,7 +89,7 @@ export function adviseOnDisks(
   fsyncMs: ReadonlyMap<string, number>,
   { roundTripMs, present }: { roundTripMs?: number; present?: Timing },
 ): string[] {
-  const slow = [...fsyncMs].filter(([, each]) => each > FSYNC_LIMIT_MS).sort(([, a], [, b]) => b - a);
+  const slow = listSlowDisks(fsyncMs);
   if (slow.length === 0) return [];
   const worst = slow[0]?.[1];
   const times = slow.map(([name, each]) => `${name} ${each.toFixed(0)} ms`).join(', ');
