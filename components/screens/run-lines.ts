@@ -162,8 +162,8 @@ function renderActivity({ host, activity = { text: '', since: 0 } }: HostRow, na
   );
 }
 
-export const renderNotes = ({ progress, cells }: RunView): Rows =>
-  progress.notes.slice(-4).map((note) =>
+export const renderNotes = ({ progress, cells }: RunView, notes = progress.notes): Rows =>
+  notes.slice(-4).map((note) =>
     note.split('\n').map((text, row) => {
       if (row === 0) return paragraph(text, cells - 4, { role: 'dim', indent: 3, mark: '·' });
       if (/^ /.test(text) && isShellCommand(text)) return renderCommand(nameProgram(text.trim()), cells, 7, 'dim');

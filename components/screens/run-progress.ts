@@ -50,6 +50,8 @@ export class RunProgress {
   readonly hosts: HostRow[] = [];
   readonly log: LogEntry[] = [];
   readonly notes: string[] = [];
+  /** Short forms of long notes, by their text. */
+  readonly briefs = new Map<string, string>();
   /** The latest result of each check: the verification is repeated after an election. */
   readonly proofs = new Map<string, Proof>();
   plan: Plan | undefined;
@@ -87,12 +89,14 @@ export class RunProgress {
         break;
       case 'note':
         this.notes.push(event.text);
+        if (event.brief !== undefined) this.briefs.set(event.text, event.brief);
         if (event.transient) this.#transientNotes.push(event.text);
         else this.preface = event.text;
         break;
       case 'finished':
         this.#logTransientNotes();
         this.#finish(event.outcome);
+        this.#logLongNotes();
     }
   }
 
@@ -141,6 +145,12 @@ export class RunProgress {
       this.notes.splice(this.notes.indexOf(line), 1);
       this.#addToLog({ host: 'controller', stream: 'stdout', line });
     }
+  }
+
+  /** The log opens at its end, where the user then finds them. */
+  #logLongNotes(): void {
+    for (const text of this.briefs.keys())
+      for (const line of text.split('\n')) this.#addToLog({ host: 'controller', stream: 'stdout', line });
   }
 
   #applyPlan(plan: Plan): void {

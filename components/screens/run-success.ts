@@ -1,5 +1,7 @@
 /** A run that succeeded: what it achieved, and what to do next. */
 
+import { t } from '../../src/base/language.ts';
+import { KEYS } from '../common-keys.ts';
 import type { Binding } from '../keys.tsx';
 import { accent, BLANK, bold, line, notice, paragraph, type Rows, toText } from '../lines.ts';
 import type { RunResult } from '../services.ts';
@@ -34,6 +36,13 @@ export function renderSuccess(
       ? [BLANK, next.map(({ key, title }) => line('   ', accent(key), '  ', title))]
       : renderSummary(details, view.cells, keys),
     next.length > 0 && renderProof(view),
-    view.progress.notes.length > 0 && [BLANK, renderNotes(view)],
+    view.progress.notes.length > 0 && [BLANK, renderNotes(view, shortenNotes(view))],
   ];
+}
+
+function shortenNotes({ progress }: RunView): string[] {
+  return progress.notes.map((text) => {
+    const brief = progress.briefs.get(text);
+    return brief === undefined ? text : t`${brief} Press ${KEYS.log} for details.`;
+  });
 }

@@ -46,6 +46,8 @@ export type RunEvent =
   | {
       type: 'note';
       text: string;
+      /** Replaces a long text on the app's result screen, whose log then has the text. */
+      brief?: string;
       /** Reports a download, and is out of date once the run has a plan or a result. */
       transient?: true;
     }

@@ -68,6 +68,16 @@ describe('the run screen', () => {
     expect(run.onDone).toHaveBeenCalled();
   });
 
+  test('shortens a long note on its result, and has all of it in the log', async () => {
+    const run = await startRun();
+    run.emit({ type: 'note', text: 'Add this:\n  heartbeat-interval: 150', brief: 'Slow disk.' });
+    run.end('healthy', ['homelab is healthy.']);
+    await run.shows('Slow disk. Press l');
+    expect(run.text()).not.toContain('heartbeat-interval');
+    await run.press('l');
+    await run.shows('heartbeat-interval: 150');
+  });
+
   test('keeps a failure and the stop prompt visible in every window', async () => {
     const run = await startRun();
     run.emit(

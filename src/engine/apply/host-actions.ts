@@ -1,8 +1,9 @@
 /** Actions that run a single constant script on a host. */
 import { posix } from 'node:path';
+import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
-import { adviseOnDisks, parseTiming } from '../../etcd/tuning.ts';
+import { adviseOnDisks, listSlowDisks, parseTiming } from '../../etcd/tuning.ts';
 import { putBundle } from '../../hosts/bundle.ts';
 import { measureFsync } from '../../hosts/disk.ts';
 import type { ActionOf, TextFile } from '../../plan/types.ts';
@@ -95,5 +96,8 @@ export async function measureDisk(context: ApplyContext, action: ActionOf<'measu
     roundTripMs: action.roundTripMs,
     present: parseTiming(extraArgs['heartbeat-interval'], extraArgs['election-timeout']),
   });
-  if (lines.length > 0) context.emit({ type: 'note', text: lines.join('\n') });
+  if (lines.length === 0) return;
+  const slow = listSlowDisks(measured).map(([name]) => name);
+  const brief = t`Slow disk on ${formatSome(slow.toSorted())}; an SSD would help.`;
+  context.emit({ type: 'note', text: lines.join('\n'), brief });
 }
