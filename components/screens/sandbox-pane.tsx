@@ -35,7 +35,12 @@ export function SandboxPane(props: SandboxPaneProps): ReactNode {
       keys={[
         hasFault &&
           !isFaultRevealed && { keys: ['R'], hint: t`reveal`, help: t`show the injected fault`, run: onReveal },
-        { keys: ['e'], hint: t`shell`, help: t`open a shell with etcdctl ready to use`, run: onShell },
+        {
+          keys: ['e'],
+          hint: t`shell`,
+          help: `${t`Open a shell`}: ${t`with etcdctl set up for this cluster`}`,
+          run: onShell,
+        },
         faults.length > 0 && {
           keys: ['!'],
           hint: t`break it`,

@@ -28,7 +28,11 @@ async function openAfterSetup(doctor = fakeDoctor()) {
 }
 
 const openSaved = () =>
-  drawApp({ ...fakeServices({ pace: 1, profiles: [HOMELAB] }), openHealth }, { start: 'cluster', name: 'homelab' }, SIZE);
+  drawApp(
+    { ...fakeServices({ pace: 1, profiles: [HOMELAB] }), openHealth },
+    { start: 'cluster', name: 'homelab' },
+    SIZE,
+  );
 
 function openSandbox() {
   const source = Object.assign(livingSource(), { tried: fakeSandbox({ fault: 'm3 is stopped.' }) });
@@ -71,6 +75,13 @@ test.each([
   await screen.shows('a apply');
   await screen.press('q');
   expect(screen.onExit).toHaveBeenCalledOnce();
+});
+
+test('the dashboard’s keys are not listed under the filter of a log', async () => {
+  const screen = openSaved();
+  await screen.shows('l log');
+  await screen.press('l', '/');
+  expect(screen.lines().at(-1)?.trim()).toBe('⏎ done   esc clear');
 });
 
 test('a paste on the dashboard after the setup goes to the doctor, with that cluster', async () => {

@@ -106,7 +106,8 @@ test('stays compact for screen readers, and if the members leave no room for pan
 
 test('names the key for an outdated recovery kit, and its command only outside the app', async () => {
   const remark = 'The kit is out of date: etcd-wizard snapshot save homelab --with-state';
-  const sample = async () => fakeHealth([fakeMember('pi1')], { remarks: [remark], outdatedPack: { kind: 'kit', remark } });
+  const sample = async () =>
+    fakeHealth([fakeMember('pi1')], { remarks: [remark], outdatedPack: { kind: 'kit', remark } });
   await openDashboard({ sample }, { isInApp: false }).shows('--with-state');
   const openHealth = async () => ({ ...livingSource(), sample });
   const screen = await openCluster({ services: { openHealth } }, 'h');

@@ -123,7 +123,7 @@ describe('the home screen', () => {
     await screen.shows('⏎ open');
     await screen.press(KEY.enter);
     await screen.shows('leader pi2');
-    await screen.press('q');
+    await screen.press(KEY.escape);
     await screen.shows('❯ homelab');
     await screen.press(KEY.up, KEY.enter);
     await screen.shows('not applied yet');

@@ -25,7 +25,10 @@ async function openPractice(diagnose: DoctorServices['diagnose'] = async () => f
   return { screen, onExit: screen.onExit, isClosed: () => source.closed };
 }
 
-async function stopCluster({ press, shows }: Pick<ReturnType<typeof drawApp>, 'press' | 'shows'>, key = 'q'): Promise<void> {
+async function stopCluster(
+  { press, shows }: Pick<ReturnType<typeof drawApp>, 'press' | 'shows'>,
+  key = 'q',
+): Promise<void> {
   await press(key);
   await shows('y stop and delete');
   await press('y');

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { formatSummary } from '../../src/engine/verify/summary.ts';
 import type { Proof } from '../../src/health/verify-cluster.ts';
 import type { Profile } from '../../src/profile/schema.ts';
+import { fakeHealth, fakeMember } from '../terminal/fixtures/health.ts';
 
 describe('the summary of the connection checks', () => {
   const NAMES = ['pi1', 'pi2', 'pi3'];
@@ -35,6 +36,18 @@ describe('the summary of the connection checks', () => {
       '9 TLS handshakes with the client certificate from this computer and the hosts',
     );
     expect(summary(() => 'ok')).not.toContain('Not checked');
+  });
+
+  it.each([
+    ['routine', 7300, false],
+    ['routine', 10, true],
+    ['renewal', 7300, true],
+    ['full', 7300, true],
+  ] as const)('of length %s names an expiry in %d days: %s', (length, daysLeft, isNamed) => {
+    const health = fakeHealth([fakeMember('pi1', { daysLeft })]);
+    const proof = { ok: true, problems: [], routes: {}, results: [], health };
+    const lines = formatSummary({ name: 'lab', hosts: [] } as unknown as Profile, proof, true, length);
+    expect(lines.join().includes('expires')).toBe(isNamed);
   });
 
   it('says in one line that no host could dial the others', () => {

@@ -15,7 +15,7 @@ const TIMEOUT_MS = 180_000;
 
 /** What the window shows, and the keys that answer it. */
 const ANSWERS: [RegExp, string][] = [
-  [/y they match|y it matches|y apply|y install/, 'y'],
+  [/y they match|y it matches|y apply|y yes/, 'y'],
   [/^ sudo password for pat.*|^\? .*password for pat.*:/m, `${USERS.pat.password}\r`],
   [/^\? .*passphrase for the file/im, `${PASSPHRASE}\r`],
   [/^\? Confirm passphrase/m, `${PASSPHRASE}\r`],

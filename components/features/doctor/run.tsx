@@ -104,12 +104,11 @@ export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
   );
 }
 
-export function PlanConfirmation({ plan, question, title, answer }: Confirmation): ReactNode {
+export function PlanConfirmation({ plan, question, title = t`Plan`, answer }: Confirmation): ReactNode {
   const { columns } = useWindowSize();
   const lines = plan.flatMap((each) => paragraph(each.trim(), columns - 5, each.startsWith(' ') ? { indent: 2 } : {}));
-  // The work goes on after either answer to a question that is not about a plan.
-  const labels = title === undefined ? { title: t`Plan`, yes: t`install` } : { title, yes: t`yes`, no: t`no` };
-  return <ConfirmScreen what={[lines]} question={question} {...labels} isLong onAnswer={answer} />;
+  // The question may be about anything, such as a login or a file to overwrite, and the work may go on after a no.
+  return <ConfirmScreen what={[lines]} {...{ title, question }} yes={t`yes`} no={t`no`} isLong onAnswer={answer} />;
 }
 
 const listConnected = (checks: Checks): string[] =>

@@ -64,7 +64,12 @@ export function RecoveryScreen(props: RecoveryScreenProps): ReactNode {
     const next = followChoice(name, choice);
     return { ...choice, run: () => (next === undefined ? onRetry() : onOpen(next)) };
   });
-  const evidence = onEvidence && { key: EVIDENCE_KEY, title: t`Show all evidence`, detail: t`the full report`, run: onEvidence };
+  const evidence = onEvidence && {
+    key: EVIDENCE_KEY,
+    title: t`Show all evidence`,
+    detail: t`the full report`,
+    run: onEvidence,
+  };
   return (
     <MenuScreen
       title={line(bold(name))}

@@ -164,6 +164,7 @@ describe('the CA check', () => {
     const screen = draw(tree);
     const { shows, press, text } = screen;
     await shows(words);
+    expect(screen.lines().at(-1)?.trim()).toBe('⏎ continue   esc skip');
     await press('hunter2');
     expect(text()).toContain('•••••••');
     expect(text()).not.toContain('hunter2');

@@ -228,7 +228,7 @@ describe('the doctor’s report', () => {
     return screen;
   }
 
-  test('shows finding, evidence and fix, and toggles all details and the matrix on e', async () => {
+  test('shows finding, evidence and fix, and toggles all details and the matrix on v', async () => {
     const screen = await report({ fix: { profile: 'homelab' } });
     await screen.matchesSnapshot('A peer certificate');
     await screen.press('v');
