@@ -242,7 +242,9 @@ export function renderLog(log: readonly LogEntry[], cells: number): Line[] {
     const text = toShownText(entry.line);
     const [mark, style] = LOG_STYLES[entry.stream];
     // No character is wider than two cells, so short lines need no measuring.
-    const parts = text.length <= room / 2 ? [text] : wrap(text, room);
+    const fits = text.length <= room / 2 || width(text) <= room;
+    // Wrapping would drop the indent, which matters in YAML.
+    const parts = fits ? [text] : wrap(text, room);
     return parts.map((part, row) =>
       line(
         ' ',

@@ -209,7 +209,8 @@ describe('replay of a running cluster', () => {
     const [trees, running] = [await readFileTrees(), await pids()];
     const renewed = await replay('--yes');
     expect(renewed, renewed.stderr).toMatchObject({ code: 0 });
-    expect(renewed.stdout).toContain('The first certificate expires in 5 years.');
+    const health = await lab.run(['health', profile, '--once', '--json']);
+    expect(JSON.parse(health.stdout).daysLeft).toBeGreaterThan(1800);
     expect((await readFileTrees()).map((tree, index) => tree === trees[index])).toEqual([false, true, true]);
     expect(await pids()).toEqual(running);
     await expectNothingToDo();
