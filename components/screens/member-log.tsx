@@ -40,7 +40,8 @@ export function MemberLog({ name, follow, onBack }: MemberLogProps): ReactNode {
     setFilter(text);
     setHeld(undefined);
   };
-  const { field } = useTextInput({ value: filter, onChange: changeFilter, active: isTyping && prompt === undefined });
+  const typing = { level: LEVEL.question, active: isTyping && prompt === undefined };
+  const { field } = useTextInput({ value: filter, onChange: changeFilter, ...typing });
   const clearFilter = () => {
     changeFilter('');
     setTyping(false);
@@ -50,13 +51,13 @@ export function MemberLog({ name, follow, onBack }: MemberLogProps): ReactNode {
       { keys: ['enter'], hint: t`done`, run: () => setTyping(false) },
       { keys: [KEYS.back], hint: t`clear`, run: clearFilter },
     ],
-    { level: LEVEL.widget, active: isTyping && prompt === undefined },
+    { ...typing, modal: true },
   );
   useBindings(
     [
       progress.at === 'ended' && { keys: [KEYS.checkAgain], hint: t`reconnect`, run: reconnect },
       { keys: ['/'], hint: t`filter`, help: t`show only the lines that contain a text`, run: () => setTyping(true) },
-      { keys: [KEYS.back, KEYS.commands, 'q'], hint: t`back`, run: onBack },
+      { keys: [KEYS.back, KEYS.log, 'q'], hint: t`back`, run: onBack },
     ],
     { level: LEVEL.question, modal: true, active: !isTyping && prompt === undefined },
   );

@@ -162,8 +162,8 @@ function renderActivity({ host, activity = { text: '', since: 0 } }: HostRow, na
   );
 }
 
-export const renderNotes = ({ progress, cells }: RunView): Rows =>
-  progress.notes.slice(-4).map((note) =>
+export const renderNotes = ({ progress, cells }: RunView, notes = progress.notes): Rows =>
+  notes.slice(-4).map((note) =>
     note.split('\n').map((text, row) => {
       if (row === 0) return paragraph(text, cells - 4, { role: 'dim', indent: 3, mark: '·' });
       if (/^ /.test(text) && isShellCommand(text)) return renderCommand(nameProgram(text.trim()), cells, 7, 'dim');
@@ -242,7 +242,9 @@ export function renderLog(log: readonly LogEntry[], cells: number): Line[] {
     const text = toShownText(entry.line);
     const [mark, style] = LOG_STYLES[entry.stream];
     // No character is wider than two cells, so short lines need no measuring.
-    const parts = text.length <= room / 2 ? [text] : wrap(text, room);
+    const fits = text.length <= room / 2 || width(text) <= room;
+    // Wrapping would drop the indent, which matters in YAML.
+    const parts = fits ? [text] : wrap(text, room);
     return parts.map((part, row) =>
       line(
         ' ',

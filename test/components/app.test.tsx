@@ -82,9 +82,9 @@ describe('setting up a cluster', () => {
     expect(onExit).not.toHaveBeenCalled();
   });
 
-  test('offers the recovery kit on k', async () => {
+  test('offers the recovery kit on K', async () => {
     const { press, shows } = await setUp();
-    await press('k');
+    await press('K');
     await shows('Recovery kit for homelab');
   });
 
@@ -214,9 +214,18 @@ describe('the plan of a new cluster', () => {
     await shows('Settings');
     await press(KEY.enter);
     await shows('pi1 cannot be reached.');
-    await shows('⏎ check again   c settings   esc exit');
+    await shows('⏎ check again   c settings   esc back   s save only');
     await press('c');
     await shows('Settings');
+  });
+
+  test('goes back to the questions from a refusal, as from the plan', async () => {
+    const { shows, press } = app({ refuse: 'pi1 cannot be reached.' });
+    await shows('Settings');
+    await press(KEY.enter);
+    await shows('pi1 cannot be reached.');
+    await press(KEY.escape);
+    await shows('Which CA signs the certificates');
   });
 
   test('can be resumed, but not with other answers, after actions were started', async () => {
@@ -388,8 +397,7 @@ describe('the end of a run', () => {
   const back = { to: 'back' };
   const health = { to: 'health', name: 'homelab' };
   test.each<[string, RunResult['outcome'], RunOptions, object]>([
-    ['health after a success', 'healthy', {}, { ...health, leaveAfter: false }],
-    ['health after a success, and out of the app from there', 'healthy', { leaveAfter: true }, { leaveAfter: true }],
+    ['health after a success', 'healthy', {}, health],
     ['back if a replay had nothing to do', 'nothing-to-do', {}, back],
     ['health if the new cluster was there already', 'nothing-to-do', { leaveAfter: true }, health],
     ['health if settings were there already', 'nothing-to-do', { operation: { kind: 'settings' } as never }, health],
