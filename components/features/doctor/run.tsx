@@ -147,6 +147,7 @@ export function useJob<Result>({ run, prompts, onDone, onFailed }: JobProps<Resu
           if (isShown) setConfirmation({ plan, question, title, answer });
           else answer(false);
         }).finally(() => isShown && setConfirmation(undefined)),
+      confirmPlan: async (plan, changed) => isShown && prompts.interaction.acceptPlan(plan, changed),
       choose: (question) =>
         new Promise<string | undefined>((answer) => {
           stop.signal.addEventListener('abort', () => answer(undefined));

@@ -130,6 +130,8 @@ export interface DoctorJob {
   say(text: string): void;
   /** @param title of a question that is not about a plan */
   confirm(plan: readonly string[], question: string, title?: string): Promise<boolean>;
+  /** Shows the plan screen. Absent in plain text, where `confirm` prints the plan. */
+  confirmPlan?: Interaction['acceptPlan'];
   /** Absent if the user cannot be asked. @returns the label; undefined if the user chose none */
   choose?: ((question: JobQuestion) => Promise<string | undefined>) | undefined;
 }

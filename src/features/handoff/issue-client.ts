@@ -19,9 +19,9 @@ export const canIssue = ({ profile, stored }: LoadedProfile): boolean =>
   profile.ca.allowedNames.client === undefined &&
   (profile.ca.source === 'self-signed' || profile.ca.existing?.keyFile !== undefined);
 
-export type PlanJob = Pick<DoctorJob, 'interaction' | 'signal' | 'confirm'>;
+export type PlanJob = Pick<DoctorJob, 'interaction' | 'signal' | 'confirm' | 'confirmPlan'>;
 
-/** Runs an operation as part of other work, which shows the plan as text. @returns false if the plan was declined */
+/** Runs an operation as part of other work. @param question follows the plan in plain text @returns false if it was declined */
 export async function runInJob(
   io: CommandIo,
   request: OperationRequest,
@@ -30,7 +30,7 @@ export async function runInJob(
 ): Promise<boolean> {
   const interaction: Interaction = {
     ...job.interaction,
-    acceptPlan: (plan) => job.confirm(formatPlan(plan), question),
+    acceptPlan: job.confirmPlan ?? ((plan) => job.confirm(formatPlan(plan), question)),
   };
   const run = { interaction, signal: job.signal, emit: () => undefined };
   return (await startRequest(io, request, access, run)).outcome !== 'declined';
