@@ -72,7 +72,7 @@ function Members({
   const chosen = hosts[index]?.name;
   useBindings(
     [
-      { keys: ['a'], hint: t`add`, help: t`add a host; the other members keep running`, run: () => setForm({}) },
+      { keys: ['a'], hint: t`add`, help: t`add a host; shows the plan first`, run: () => setForm({}) },
       chosen !== undefined && {
         keys: ['n'],
         hint: t`replace`,
@@ -122,7 +122,7 @@ function Members({
         ),
       ]}
       message={message}
-      about={t`A member is one etcd instance. All writes go through the leader; if it fails, the rest elect a new one, as long as more than half of all members are up. You can add or replace a member at any time while the rest keep running. A learner replicates data but cannot vote yet.`}
+      about={t`A member is one etcd instance. All writes go through the leader; if it fails, the rest elect a new one, as long as more than half of all members are up. You can add or replace a member while the cluster has quorum. A learner replicates data but cannot vote yet.`}
     />
   );
 }
