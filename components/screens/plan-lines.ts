@@ -1,4 +1,4 @@
-/** Renders a plan: what stops it, then its steps, then warnings and notes, whose reasons and remedies open on request. */
+/** Renders a plan: what stops it, then its steps, then warnings and notes, and last its losses. Remedies open on request. */
 
 import { formatCount } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
@@ -6,8 +6,9 @@ import { flatten } from '../../src/base/nested.ts';
 import { unique } from '../../src/base/unique.ts';
 import { formatChange } from '../../src/plan/applied/changes.ts';
 import type { PreflightFinding } from '../../src/plan/finding.ts';
-import { formatPlace, groupByPhase, groupSimilarActions, listDetails, selectFindings } from '../../src/plan/groups.ts';
+import { formatPlace, groupByPhase, groupSimilarActions, listDetails } from '../../src/plan/groups.ts';
 import type { PlanChange } from '../../src/plan/interaction.ts';
+import { splitPlan } from '../../src/plan/losses.ts';
 import { issuesCertificates, isVerified, PHASE_NAMES, VERIFICATION } from '../../src/plan/phases.ts';
 import type { formatActionDiff } from '../../src/plan/render.ts';
 import { describePhase } from '../../src/plan/rotation-title.ts';
@@ -34,6 +35,7 @@ import {
   warn,
   width,
 } from '../lines.ts';
+import { fitLosses } from './plan-losses.ts';
 
 /** A function of plan/render.ts, which is loaded when the user first opens details. */
 export type FormatDetails = typeof formatActionDiff;
@@ -56,30 +58,51 @@ export interface PlanRows {
   steps: PlanEntry[];
   warnings: PlanEntry[];
   notes: PlanEntry[];
+  /** They stand beside the confirmation, the gravest first. */
+  losses: PlanEntry[];
+  /** How many more there are. They come first in `steps`. */
+  moreLosses: number;
+  /** Set if the steps push warnings out of sight. */
+  hidesWarnings: boolean;
 }
 
 /** Blank and pointer before each entry. */
 const POINTER_CELLS = 3;
 const MAX_HOST_CELLS = 24;
 
-/** @param rows the height in which the steps of a new cluster have to fit */
+/** @param rows the height that the list and the losses share */
 export function renderPlan(plan: Plan, cells: number, rows: number): PlanRows {
-  const shown = selectFindings(plan.findings);
-  const of = (wanted: PreflightFinding['severity']) => shown.filter(({ severity }) => severity === wanted);
+  const parts = splitPlan(plan);
+  const of = (wanted: PreflightFinding['severity']) => parts.findings.filter(({ severity }) => severity === wanted);
   const stops = of('stop');
-  const changes = (plan.changes ?? []).map((change): PlanEntry => {
+  const warnings = of('warn').map((finding) => foldFinding(finding, cells));
+  const changes = parts.changes.map((change): PlanEntry => {
     const render = (wide: number) =>
       notice(change.loss ? 'warn' : 'note', formatChange(change), wide - POINTER_CELLS - 1, 0);
     return { lines: render(cells), details: render };
   });
-  const steps = plan.state === 'new' && !plan.removal ? renderSetup(plan, cells, rows) : renderChanges(plan, cells);
+  const allLosses = parts.losses.map((loss) => foldFinding({ ...loss, severity: 'warn' }, cells));
+  // One row may have to count the warnings.
+  const fitted = fitLosses(parts.losses, cells - POINTER_CELLS - 1, warnings.length > 0 ? rows - 1 : rows);
+  const losses = allLosses.slice(0, fitted.length).map((entry, index) => ({ ...entry, lines: fitted[index] ?? [] }));
+  const moreLosses = allLosses.slice(fitted.length);
+  const room = rows - countRows(losses) - (moreLosses.length > 0 ? 1 : 0);
+  const actions = plan.state === 'new' && !plan.removal ? renderSetup(plan, cells, room) : renderChanges(plan, cells);
+  const steps = [...moreLosses, ...changes, ...actions];
+  const notes = of('note').map((finding) => foldFinding(finding, cells));
   return {
     stops: stops.length > 0 && [stops.map((finding) => renderFinding(finding, cells)), BLANK],
-    steps: [...(plan.losses ?? []).map((loss) => foldFinding(loss, cells)), ...changes, ...steps],
-    warnings: of('warn').map((finding) => foldFinding(finding, cells)),
-    notes: of('note').map((finding) => foldFinding(finding, cells)),
+    steps,
+    warnings,
+    notes,
+    losses,
+    moreLosses: moreLosses.length,
+    // A blank line precedes the warnings, and the last row of a list that scrolls counts the rest.
+    hidesWarnings: warnings.length > 0 && countRows([...steps, ...warnings]) + (notes.length > 0 ? 2 : 1) > room,
   };
 }
+
+const countRows = (entries: readonly PlanEntry[]): number => entries.flatMap(({ lines }) => lines).length;
 
 const SEVERITIES = { stop: 'bad', warn: 'warn', note: 'note' } as const;
 
@@ -88,10 +111,7 @@ function foldFinding(finding: PreflightFinding, cells: number): PlanEntry {
   const { severity, what, hosts } = finding;
   const room = cells - POINTER_CELLS - 1;
   const details = (wide: number) => flatten(renderFinding(finding, wide));
-  if (severity === 'warn') {
-    const consequence = finding.isLoss ? paragraph(finding.why, room, { indent: 2 }) : [];
-    return { lines: [...notice('warn', what, room, 0), ...consequence], details };
-  }
+  if (severity === 'warn') return { lines: notice('warn', what, room, 0), details };
   const [whole = BLANK] = notice(SEVERITIES[severity], what, Number.POSITIVE_INFINITY, 0);
   const names = ` (${hosts.join(', ')})`;
   const end = what.slice(0, -1).endsWith(names) && width(names) < room / 2 ? names : '';
@@ -137,7 +157,7 @@ function renderSetup(plan: Plan, cells: number, rows: number): PlanEntry[] {
       });
     });
   const whole = render(false);
-  return whole.flatMap(({ lines }) => lines).length <= rows ? whole : render(true);
+  return countRows(whole) <= rows ? whole : render(true);
 }
 
 const explainVerification = (cells: number): Line[] =>
@@ -212,7 +232,11 @@ function renderGroup({ label, title: words, actions }: Group, hostCells: number,
   const titles = paragraph(words, room);
   const end = line(titles.at(-1), '   ', count);
   if (count !== undefined) titles.splice(-1, 1, ...(width(end) <= room ? [end] : [line(titles.at(-1)), line(count)]));
-  titles.push(...listDetails(actions).flatMap((each) => paragraph(each, room - 2, { indent: 2, role: 'dim' })));
+  // Only the reason of a step for etcd's users says which client may do what.
+  const rights = actions.flatMap((action) => (action.kind === 'users' && !action.pauses ? action.why : []));
+  titles.push(
+    ...[...rights, ...listDetails(actions)].flatMap((each) => paragraph(each, room - 2, { indent: 2, role: 'dim' })),
+  );
   const head: PlanEntry = {
     lines: titles.map((title, row) => line(fitWidth(span(row === 0 ? label : ''), hostCells), '  ', title)),
     details: showDetails(actions),

@@ -10,12 +10,12 @@ import type { QuestionId } from '../../src/wizard/types.ts';
 import { KEYS } from '../common-keys.ts';
 import { Frame, getBodyRows } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
-import { accent, BLANK, bold, dim, type Line, line, notice, type Rows, renderPointer, warn } from '../lines.ts';
+import { accent, BLANK, bold, dim, type Line, line, type Rows, renderPointer, warn } from '../lines.ts';
 import type { Prompt } from '../prompt-queue.ts';
 import { renderSteps } from '../steps.ts';
 import { useReadingDelay } from '../widgets/reading-delay.ts';
 import { useSelect } from '../widgets/select.ts';
-import { type FormatDetails, type PlanEntry, renderPlan, renderPlanState } from './plan-lines.ts';
+import { type FormatDetails, type PlanEntry, type PlanRows, renderPlan, renderPlanState } from './plan-lines.ts';
 import { renderSummary } from './run-failure.tsx';
 
 /** The title names at most this many hosts. */
@@ -35,8 +35,10 @@ export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNo
   const readable = useReadingDelay();
   // The confirmation and the step bar take two rows each.
   const room = getBodyRows(rows) - (onChange === undefined ? 2 : 4);
-  const { stops, steps, warnings, notes } = renderPlan(plan, columns, room);
-  const entries = [...steps, ...warnings, ...notes];
+  const rendered = renderPlan(plan, columns, room);
+  const { stops, steps, warnings, notes, losses, moreLosses } = rendered;
+  const listed = [...steps, ...warnings, ...notes];
+  const entries = [...listed, ...losses];
   const { details, open, close } = useDetails();
   const [chosen, choose] = useSelect({
     count: entries.length,
@@ -114,16 +116,17 @@ export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNo
         note !== undefined && [renderSummary(note.split('\n'), columns), BLANK],
         stops,
         plan.actions.length === 0 && line('   ', dim(t`nothing to do`)),
-        entries.map(({ lines }, index) => [
+        listed.map((entry, index) => [
           index === steps.length && index > 0 && BLANK,
-          lines.map((each, row) => line(' ', renderPointer(index === chosen && row === 0), each)),
+          renderEntry(entry, index === chosen),
         ]),
       ]}
       startsAtTop={chosen === 0}
       tail={[
         BLANK,
-        chosen < steps.length && renderHiddenWarnings(steps, warnings, room),
-        renderLosses(plan, columns, rows),
+        losses.map((entry, index) => renderEntry(entry, listed.length + index === chosen)),
+        moreLosses > 0 && line('   ', warn(t`▲ ${moreLosses} more at the top of the list`)),
+        chosen < steps.length && renderHiddenWarnings(rendered),
         isBlocked ? line(' ', warn(t`Fix this first.`)) : readable ? renderConfirmation(plan) : line(),
       ]}
       about={t`These steps, and only these, will run in this order. Nothing has been applied yet. Press Enter to see the exact commands, a file’s diff or what to do about a warning.`}
@@ -131,25 +134,18 @@ export function PlanScreen({ prompt, onChange, note }: PlanScreenProps): ReactNo
   );
 }
 
-/** A long list of steps pushes the warnings out of sight, and nobody should confirm without seeing them. */
-function renderHiddenWarnings(steps: readonly PlanEntry[], warnings: readonly PlanEntry[], room: number): Rows {
-  const [first] = warnings;
-  if (first === undefined || [...steps, ...warnings].flatMap(({ lines }) => lines).length + 1 <= room) return [];
-  return [
-    first.lines.map((each) => line(' ', each)),
-    warnings.length > 1 &&
-      line(' ', warn(t`▲ ${formatCount(warnings.length, 'warning')} in all, listed below the steps`)),
-  ];
-}
+const renderEntry = ({ lines }: PlanEntry, isChosen: boolean): Rows =>
+  lines.map((each, row) => line(' ', renderPointer(isChosen && row === 0), each));
 
-/** The list scrolls, so what the plan takes away also stays beside the confirmation. A low window has room for the worst one. */
-function renderLosses({ losses = [] }: Plan, cells: number, rows: number): Rows {
-  const shown = losses.slice(0, rows < 24 ? 1 : 2);
-  const rest = losses.length - shown.length;
-  return shown.map(({ what }, index) => {
-    const more = rest > 0 && index === shown.length - 1 ? ` ${t`(and ${rest} more at the top)`}` : '';
-    return notice('warn', `${what}${more}`, cells - 2);
-  });
+/** Nobody should confirm without knowing of the warnings. Beside losses they are only counted, so as not to distract. */
+function renderHiddenWarnings({ hidesWarnings, warnings, losses }: PlanRows): Rows {
+  if (!hidesWarnings) return [];
+  const count = formatCount(warnings.length, 'warning');
+  if (losses.length > 0) return line('   ', warn(t`▲ ${count} below the steps`));
+  return [
+    warnings[0]?.lines.map((each) => line('   ', each)),
+    warnings.length > 1 && line('   ', warn(t`▲ ${count} in all, listed below the steps`)),
+  ];
 }
 
 /** `details` is defined while an entry is open. Its formatter is loaded on first use, to keep startup fast. */

@@ -25,5 +25,6 @@ export function noteCompaction({ input, hosts }: ClusterView, actions: readonly 
   return note('auto-compaction', views, {
     what: t`From now on, old revisions of keys are deleted after an hour on ${formatList(views)}.`,
     why: t`Until now they were kept forever unless a client compacted them, so the database grew until etcd rejected writes. To keep more history, set auto-compaction-retention under etcd.extraArgs in the profile, for example to 24h; "0" keeps everything.`,
+    isLoss: true,
   });
 }

@@ -12,7 +12,7 @@ export interface PreflightFinding {
   remedy: string[];
   /** A warning of an earlier plan, which the user has accepted. Only JSON and `--diff` repeat it. */
   isAccepted?: true;
-  /** It warns of a loss in this run, so having accepted it before does not hide it. */
+  /** A loss in this run. It stands beside the confirmation, even if it was accepted before. `losses.ts` ranks its id. */
   isLoss?: true;
   /** Part of the profile is not in effect, even after this run. */
   isUnmet?: true;

@@ -68,6 +68,7 @@ function warnOfUnknownKeys(
       t`If the CSRs are already being signed, continue on the computer that created them:`,
       `etcd-wizard replay ${profileArg}`,
     ],
+    isLoss: true,
   });
 }
 

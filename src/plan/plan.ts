@@ -143,6 +143,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
       notePeerTls(cluster, actions),
       arranged?.findings,
       warnOfOutage(cluster, actions),
+      warnOfPausedUsers(actions),
       noteCompaction(cluster, actions),
       noteRevocation(cluster, actions),
       noteRenewals(cluster),
@@ -280,6 +281,16 @@ export function warnOfOutage(
       voters.length === 1
         ? t`Its only member is restarted.`
         : t`With two members, quorum needs both; with three, one could restart without downtime.`,
+    isLoss: true,
+  });
+}
+
+function warnOfPausedUsers(actions: readonly Action[]): Findings {
+  if (!actions.some((action) => action.kind === 'users' && action.pauses)) return [];
+  return warn('users-paused', [], {
+    what: t`Until all members are upgraded, every client can read and write everything.`,
+    why: '',
+    isLoss: true,
   });
 }
 

@@ -10,7 +10,8 @@ import type { LeafSpec } from '../pki/types.ts';
 import { formatChange } from './applied/changes.ts';
 import type { PreflightFinding } from './finding.ts';
 import { listUnmet } from './finding.ts';
-import { formatPlace, groupByPhase, groupSimilarActions, listDetails, selectFindings } from './groups.ts';
+import { formatPlace, groupByPhase, groupSimilarActions, listDetails } from './groups.ts';
+import { splitPlan } from './losses.ts';
 import { isVerified, PHASE_NAMES, VERIFICATION } from './phases.ts';
 import { describePhase } from './rotation-title.ts';
 import type { Action, FileChange, Plan } from './types.ts';
@@ -20,17 +21,17 @@ const SEVERITY: Record<PreflightFinding['severity'], string> = { stop: t`STOP`, 
 const SEVERITIES = ['stop', 'warn', 'note'] as const;
 
 /**
- * The actions, with hosts that do the same on one line, then warnings, then notes.
+ * The actions, with hosts that do the same on one line, then warnings and notes. The losses come last, beside the confirmation.
  * @param diff adds the changes of every action, file by file, and the warnings that were accepted before
  */
 export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}): string[] {
   const stops = plan.findings.filter(({ severity }) => severity === 'stop').length;
-  const shown = selectFindings(plan.findings, diff);
-  const findings = SEVERITIES.flatMap((severity) => shown.filter((each) => each.severity === severity))
+  const parts = splitPlan(plan, diff);
+  const findings = SEVERITIES.flatMap((severity) => parts.findings.filter((each) => each.severity === severity))
     .flatMap(formatFinding)
     .map(cleanLine);
   const end = (words: string) => [...findings, cleanLine(`${plan.cluster}: ${words}`)];
-  const changes = (plan.changes ?? []).map((each) => cleanLine(`${each.loss ? '▲' : '·'} ${formatChange(each)}`));
+  const changes = parts.changes.map((each) => cleanLine(`${each.loss ? '▲' : '·'} ${formatChange(each)}`));
   if (changes.length > 0) changes.push('');
   if (stops > 0)
     return [
@@ -51,15 +52,12 @@ export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}
             : t`nothing to do, the hosts match the profile.`,
     );
   const phase = describePhase(plan);
-  const { losses = [] } = plan;
+  const remarks = [...findings, ...parts.losses.flatMap(formatFinding).map(cleanLine)];
   return [
     t`Plan for ${phase === undefined ? plan.cluster : `${plan.cluster} (${phase})`}: not applied yet`,
-    ...losses.flatMap(({ what, why }) => [`▲ ${what}`, ...(why === '' ? [] : [`  ${why}`])]),
-    ...(losses.length > 0 ? [''] : []),
     ...changes,
     ...formatSteps(plan).map(cleanLine),
-    ...(findings.length > 0 ? ['', ...findings] : []),
-    ...losses.map(({ what }) => `${SEVERITY.warn}: ${what}`),
+    ...(remarks.length > 0 ? ['', ...remarks] : []),
     ...(diff ? plan.actions.flatMap((action) => ['', ...formatActionDiff(action)]) : []),
   ];
 }
@@ -201,7 +199,7 @@ const formatOwner = (owner?: string, group?: string): string =>
 export const toPlanJson = ({ cluster, state, actions, findings, resolved, waiting, changes }: Plan) => ({
   cluster,
   state,
-  ...(changes && { changes }),
+  ...(changes && { changes: changes.map(({ path: _, ...change }) => change) }),
   actions: actions.map(({ column: _, ...action }) => action),
   findings: findings.map(({ recovery: _, ...finding }) => finding),
   resolved,

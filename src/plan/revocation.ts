@@ -153,6 +153,7 @@ export function noteRevocation(cluster: ClusterView, actions: readonly Action[])
       warn('certificates-revoked', hosts, {
         what: t`From now on, ${formatList(hosts, t`rejects`, t`reject`)} the revoked certificates${clients.length > 0 ? t` of ${formatList(clients)}` : ''}.`,
         why: t`Members are restarted one at a time, because only a restart closes open connections.`,
+        isLoss: true,
       }),
     isKept &&
       warn('revocation-waits', [], {

@@ -148,14 +148,22 @@ export const checkRotation: Check = (cluster) => {
           ],
     });
   if (input.state.beginsPhase && atOnce)
-    return warn('rotation-at-once', [], {
-      what: t`All members of ${input.profile.name} get the new CA at once and restart together: the cluster is unavailable for ${estimateOutage(cluster)}.`,
-      why: t`There is no period in which both CAs are trusted, because the old one can no longer be trusted or used.`,
-      remedy: [
-        t`Afterward, every external client needs its new files; the old ones are rejected:`,
-        ...listExports(input.profile, profileArg),
-      ],
-    });
+    return [
+      warn('rotation-at-once', [], {
+        what: t`All members of ${input.profile.name} get the new CA at once and restart together: the cluster is unavailable for ${estimateOutage(cluster)}.`,
+        why: t`There is no period in which both CAs are trusted, because the old one can no longer be trusted or used.`,
+        remedy: [
+          t`Afterward, every external client needs its new files; the old ones are rejected:`,
+          ...listExports(input.profile, profileArg),
+        ],
+        isLoss: true,
+      }),
+      warn('rotation-clients', [], {
+        what: t`From now on, members reject clients that still have a certificate from the old CA.`,
+        why: '',
+        isLoss: true,
+      }),
+    ];
   if (input.state.beginsPhase) {
     const before = ROTATION_PHASES[ROTATION_PHASES.indexOf(phase) - 1];
     if (before === undefined) return [];
@@ -166,6 +174,7 @@ export const checkRotation: Check = (cluster) => {
           : t`From now on, members reject clients that still have a certificate from the old CA.`,
       why: t`This starts ${formatPhase(phase)} of the CA rotation. You can postpone it for days.`,
       remedy: listClientNeeds(input.profile, before, profileArg),
+      isLoss: true,
     });
   }
   return note('rotation', [], {

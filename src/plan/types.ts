@@ -15,7 +15,7 @@ export interface Plan {
   findings: PreflightFinding[];
   /** Empty: nothing to do. The final verification belongs to every run and is not listed. */
   actions: Action[];
-  /** What a repair takes away. It is shown before the actions, and again beside the confirmation. */
+  /** What a repair takes away. `splitPlan` adds the findings and changes that are losses. */
   losses?: PreflightFinding[];
   /** The settings that change, losses first. In a plan that is blocked as outdated, those that would be undone. */
   changes?: SettingChange[];
@@ -44,6 +44,8 @@ export interface Plan {
 export interface SettingChange {
   /** Hosts, clients and consumers by name: `hosts.pi1.zone`. */
   field: string;
+  /** The parts of `field`, whose names may contain dots. Not part of the JSON. */
+  path: readonly string[];
   /** Null if the field is absent. */
   from: unknown;
   to: unknown;

@@ -51,6 +51,34 @@ describe('the plan screen', () => {
     await plan(undefined, undefined, { state: 'running', findings }).shows('Its API stops.');
   });
 
+  test('counts the losses that a small window has no room for, and opens each of them', async () => {
+    const findings = ['restart-outage', 'one', 'two', 'three', 'four', 'five', 'cluster-ends'].map((id) =>
+      warn(id, [], { what: `Loss ${id} ${'is long '.repeat(6)}.`, why: '', remedy: [`Avoid ${id}.`], isLoss: true }),
+    );
+    const screen = plan({ columns: 60, rows: 20 }, undefined, { state: 'running', findings });
+    await screen.shows('Press y to apply');
+    expect(screen.words()).toMatch(
+      /❯ ▲ Loss four .* Loss cluster-ends .* Loss three .* 3 more at the top of the list Press y/,
+    );
+    await screen.press(KEY.end);
+    expect(screen.text()).toContain('❯ ▲ Loss three');
+    await screen.press(KEY.up, KEY.enter);
+    await screen.shows('Avoid two.');
+  });
+
+  test('keeps the confirmation below a loss that is taller than the window', async () => {
+    const findings = [warn('unsafe-start', [], { what: 'It changes. '.repeat(200), why: '', isLoss: true })];
+    await plan(undefined, undefined, { state: 'running', findings }).fits('Press y to apply');
+  });
+
+  test('only counts the hidden warnings beside a loss', async () => {
+    const { actions } = fakePlan(Array.from({ length: 30 }, (_, index) => `host${index}`));
+    const findings = [...warnings, warn('cluster-ends', [], { what: 'It ends.', why: '', isLoss: true })];
+    const screen = plan(undefined, undefined, { state: 'running', actions, findings });
+    await screen.fits('▲ 1 warning below the steps');
+    expect(screen.text()).not.toContain('slow card');
+  });
+
   test('accepts y only after time to read, also for fifty hosts', async () => {
     const screen = plan(undefined, undefined, fakePlan(Array.from({ length: 50 }, (_, index) => `host${index}`)));
     await screen.press('y');
@@ -215,8 +243,8 @@ test.each(Object.entries(SITUATIONS))(
       [60, 20],
       [120, 100],
     ] as const) {
-      const { stops, steps, warnings, notes } = renderPlan(plan, cells, rows);
-      const folded = [...warnings, ...notes];
+      const { stops, steps, warnings, notes, losses } = renderPlan(plan, cells, rows);
+      const folded = [...warnings, ...notes, ...losses];
       expectWithin([stops, [...steps, ...folded].map(({ lines }) => lines)], cells);
       const opened = joinRows([stops, folded.map(({ details }) => details(1000, formatActionDiff))]);
       for (const { what } of plan.findings) expect(opened).toContain(what);

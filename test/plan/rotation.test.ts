@@ -173,7 +173,9 @@ it('replaces a CA that members do not trust only if a user reads the plan, and t
   begin(world, rotation);
   expect(stopsOf(planCluster(world.input))).toContain('ca-mismatch');
   begin(world, { ...rotation, phase: 'removal', atOnce: true });
-  expect(brief(planCluster(world.input).findings)).toBe('warn ca-of-other-machine pi1,pi2,pi3; warn rotation-at-once');
+  expect(brief(planCluster(world.input).findings)).toBe(
+    'warn ca-of-other-machine pi1,pi2,pi3; warn rotation-at-once; warn rotation-clients',
+  );
 });
 
 it('tells the old CA from the new one where one of them signed the other', () => {

@@ -9,7 +9,7 @@ import { isWorthDefragmenting } from '../../health/database-size.ts';
 import type { ClusterHealth, MemberHealth } from '../../health/types.ts';
 import { listWaitReasons } from '../../health/wait.ts';
 import { planAction } from '../../plan/action.ts';
-import { type Findings, flattenFindings, stop, warn } from '../../plan/finding.ts';
+import { type Findings, flattenFindings, note, stop, warn } from '../../plan/finding.ts';
 import type { Plan } from '../../plan/types.ts';
 import { checkDiskSpace } from './disk.ts';
 
@@ -18,6 +18,12 @@ import { checkDiskSpace } from './disk.ts';
  * it they read everything again, all at once.
  */
 const KEPT_CHANGES = 10_000;
+
+const HISTORY_DELETED = note('history-deleted', [], {
+  what: t`Old revisions are deleted permanently. Current values are kept.`,
+  why: '',
+  isLoss: true,
+});
 
 export interface SpaceInput {
   /** The cluster's name, or its first endpoint. */
@@ -84,7 +90,7 @@ export function planSpace(input: SpaceInput, isCompacted: boolean): Plan {
   const place = health.leader ?? members[0]?.name ?? '';
   return {
     ...base,
-    findings,
+    findings: compacts ? [...findings, HISTORY_DELETED] : findings,
     actions: [
       ...(compacts
         ? planAction('mend', place, {
@@ -176,6 +182,7 @@ function warnOfOutage({ total }: ClusterHealth, members: readonly MemberHealth[]
         total === 1
           ? t`It has only one member.`
           : t`With two members, both are needed for quorum; with three, one can be down without an outage.`,
+      isLoss: true,
     },
   );
 }

@@ -145,6 +145,7 @@ function describeOutage({ hosts, input: { profile }, profileArg }: ClusterView):
     warn('drill-outage', hosts, {
       what: t`The cluster will be unavailable for ${estimateOutage({ hosts })} while its only member restarts.`,
       why: t`Clients get errors or have to wait during that time.`,
+      isLoss: true,
     })
   );
 }
@@ -154,6 +155,7 @@ const noteControlPlane = ({ hosts, input: { profile } }: ClusterView): Findings 
   note('drill-control-plane', hosts, {
     what: t`The Kubernetes API server on each of these hosts is unavailable while its etcd is stopped.`,
     why: t`It uses only the local member. Pods keep running, and the API servers on the other hosts stay available.`,
+    isLoss: true,
   });
 
 const noteMissingSnapshots = ({ hosts, input: { profile }, profileArg }: ClusterView): Findings =>

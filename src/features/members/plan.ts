@@ -142,7 +142,7 @@ function describe({ input: { observed, retired }, leaving }: ClusterView, change
             t`During the change, ${describeQuorum(left)}; afterward, ${describeQuorum(after)}.`,
           ];
   return [
-    note('member-change', [name], { what, why }),
+    note('member-change', [name], { what, why, ...(joins === undefined && { isLoss: true }) }),
     retires !== undefined &&
       retired === undefined &&
       warn('former-host-off', [retires], {
@@ -160,6 +160,7 @@ function describe({ input: { observed, retired }, leaving }: ClusterView, change
       warn('replaces-healthy', [name], {
         what: t`${leaving.name} is working but will be replaced anyway.`,
         why: t`Its data is moved aside, and it resyncs from the other members.`,
+        isLoss: true,
       }),
   ];
 }

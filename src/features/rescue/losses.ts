@@ -15,8 +15,12 @@ export function describeLosses({ record, answering, findings }: Salvage): Findin
   return [
     gone.length > 0 &&
       warn('hosts-left-out', [], {
-        what: t`${formatList(gone)} will be removed from the cluster and the profile.`,
-        why: t`If these hosts are only off, decline and turn them on: no data is lost that way.`,
+        // The advice is part of the loss, because a small window leaves out the reasons.
+        what: [
+          t`${formatList(gone)} will be removed from the cluster and the profile.`,
+          t`If these hosts are only off, decline and turn them on: no data is lost that way.`,
+        ].join(' '),
+        why: '',
         isLoss: true,
       }),
     survivorRevision === undefined

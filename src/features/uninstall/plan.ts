@@ -194,6 +194,7 @@ function warnOfEnd({ input: { profile }, serves, profileArg }: ClusterView, ours
     remedy: serves
       ? [t`To save the data to a single file before you confirm:`, `etcd-wizard snapshot save ${profileArg}`]
       : [],
+    isLoss: true,
   });
 }
 

@@ -1,9 +1,11 @@
 /** Describes the differences between two profiles, and what each takes away. */
 import { formatCount, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { isObject } from '../../base/objects.ts';
 import { nameProgram } from '../../base/program-name.ts';
 import { quote } from '../../base/quote.ts';
 import { hasLimitedClients } from '../../profile/client-access.ts';
+import { listConsumerHosts, listConsumerKinds } from '../../profile/consumers.ts';
 import type { Difference } from '../../profile/differences.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { SettingChange } from '../types.ts';
@@ -18,7 +20,7 @@ export interface LossContext {
   isValid(client: string): boolean;
 }
 
-type DescribeLoss = (change: Difference, context: LossContext) => string | false;
+type DescribeLoss = (change: Difference, context: LossContext, all: readonly Difference[]) => string | false;
 
 const listRemoved = ({ from, to }: Difference): string[] => {
   const toNames = (list: unknown) => (Array.isArray(list) ? list.map((each) => each?.address ?? each) : []);
@@ -45,9 +47,23 @@ const describeClient: DescribeLoss = ({ path: [, , client = ''], to }, { profile
 const describeNames: DescribeLoss = (change) =>
   listRemoved(change).length > 0 && t`clients can no longer connect to ${formatList(listRemoved(change))}`;
 
-const describeConsumer: DescribeLoss = (change) =>
-  (listRemoved(change).length > 0 || (change.to === undefined && JSON.stringify(change.from).includes('true'))) &&
-  t`the installed files stay valid, but are no longer renewed`;
+/** A member that leaves stays a client under its address. */
+function staysConnected(
+  member: string,
+  kind: string | undefined,
+  profile: Profile,
+  all: readonly Difference[],
+): boolean {
+  const former = all.find(({ path }) => path.length === 2 && path[0] === 'hosts' && path[1] === member)?.from;
+  const hosts = listConsumerKinds(profile).flatMap((each) => (each === kind ? listConsumerHosts(profile, each) : []));
+  return isObject(former) && hosts.some(({ address }) => address === former.address);
+}
+
+const describeConsumer: DescribeLoss = (change, { profile }, all) => {
+  const dropped = listRemoved(change).filter((name) => !staysConnected(name, change.path[1], profile, all));
+  const isTurnedOff = change.to === undefined && JSON.stringify(change.from).includes('true');
+  return (dropped.length > 0 || isTurnedOff) && t`the installed files stay valid, but are no longer renewed`;
+};
 
 /** Only what is lost needs words. Any other field is shown by its old and new value. A star stands for a name. */
 const LOSSES: Readonly<Record<string, DescribeLoss>> = {
@@ -76,7 +92,7 @@ const LOSSES: Readonly<Record<string, DescribeLoss>> = {
   'consumers.*.*': describeConsumer,
 };
 
-const matches = (pattern: string, { path }: Difference): boolean => {
+export const matchesField = (pattern: string, { path }: Pick<Difference, 'path'>): boolean => {
   const keys = pattern.split('.');
   return keys.length === path.length && keys.every((key, index) => key === '*' || key === path[index]);
 };
@@ -84,9 +100,10 @@ const matches = (pattern: string, { path }: Difference): boolean => {
 /** Losses come first. @param context absent: only the values are described */
 export function describeChanges(differences: readonly Difference[], context?: LossContext): SettingChange[] {
   const changes = differences.map((each): SettingChange => {
-    const [, describe] = Object.entries(LOSSES).find(([pattern]) => matches(pattern, each)) ?? [];
-    const loss = context && describe?.(each, context);
-    return { field: each.path.join('.'), from: each.from ?? null, to: each.to ?? null, ...(loss && { loss }) };
+    const [, describe] = Object.entries(LOSSES).find(([pattern]) => matchesField(pattern, each)) ?? [];
+    const loss = context && describe?.(each, context, differences);
+    const { path, from, to } = each;
+    return { field: path.join('.'), path, from: from ?? null, to: to ?? null, ...(loss && { loss }) };
   });
   return changes.sort((one, other) => Number(other.loss !== undefined) - Number(one.loss !== undefined));
 }

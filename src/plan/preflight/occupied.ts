@@ -68,6 +68,7 @@ export const checkForeignEtcd: Check = (cluster) => {
         return warn('take-over', [name], {
           what: t`The etcd${other === undefined ? '' : t` of the cluster ${other}`} on ${name} (${label(service)}, data in ${data}) will be stopped.`,
           why: t`You passed this host to --take-over. Its data is kept.`,
+          isLoss: true,
         });
       // Another check reports all hosts of that cluster together.
       if (other !== undefined) return [];
@@ -142,6 +143,7 @@ export const checkLeftoverData: Check = (cluster) =>
       return warn('left-over-data', [name], {
         what,
         why: t`You passed this host to --take-over: the directory is moved aside, not deleted.`,
+        isLoss: true,
       });
     return stop('left-over-data', [name], {
       what,

@@ -182,5 +182,6 @@ function checkAllowedChange(cluster: ClusterView, members: Members, { from, to }
           ]
         : []),
     ],
+    isLoss: true,
   });
 }

@@ -50,7 +50,10 @@ describe('the plan to free space', () => {
     ['leaves a database alone that has little to give', { dbInUseBytes: 1.4 * GB }, true, ''],
     ['leaves a small database alone', { dbBytes: 9e6, dbInUseBytes: 1e6 }, false, ''],
   ])('%s', (_, changes, isCompacted, steps) =>
-    expect(plan(changes, undefined, isCompacted)).toEqual({ steps, findings: '' }),
+    expect(plan(changes, undefined, isCompacted)).toEqual({
+      steps,
+      findings: steps.startsWith('compact') ? 'note history-deleted' : '',
+    }),
   );
 
   it.each<[string, Partial<Sample>, string[] | undefined, string]>([
@@ -65,7 +68,11 @@ describe('the plan to free space', () => {
 
   it.each([
     ['stops', true, 'stop disk-space m2; note disk-space-unknown m1'],
-    ['only warns while a compaction may lower the need', false, 'warn disk-space m2; note disk-space-unknown m1'],
+    [
+      'only warns while a compaction may lower the need',
+      false,
+      'warn disk-space m2; note disk-space-unknown m1; note history-deleted',
+    ],
   ])('with too little disk space %s', (_, isCompacted, findings) => {
     const freeBytes = new Map(Object.entries({ m2: 0.25 * GB, m3: 0.3 * GB }));
     expect(brief(planSpace({ ...inputOf({}), freeBytes }, isCompacted).findings)).toBe(findings);

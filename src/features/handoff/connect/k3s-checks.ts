@@ -83,6 +83,7 @@ function checkData({ host, found, facts, isNew }: ProgramHost): Findings {
     return warn('k3s-was-connected', [host], {
       what: t`K3s on ${host.name} was connected to an etcd before.`,
       why: t`It gets the objects that this cluster has now. If there are none, it starts as an empty cluster.`,
+      isLoss: true,
     });
   }
   // A server that the user has already moved to this cluster keeps its unused SQLite file.

@@ -41,6 +41,7 @@ export function planKeys({ cluster, chosen, owners, replacedFile, skipped = [] }
     resolved: { token: '', versions: {} },
     findings: flattenFindings([
       skipped.length > 0 && describeSkipped(skipped),
+      changed.length > 0 && warnOfOverwriting(changed, replacedFile),
       written.length > 0 && [warnOfOwners(owners), explainKubernetes(written), explainLeases(ended)],
     ]),
     actions: [
@@ -64,6 +65,13 @@ export function planKeys({ cluster, chosen, owners, replacedFile, skipped = [] }
     ],
   };
 }
+
+const warnOfOverwriting = (changed: readonly ChosenKey[], replacedFile: string): Findings =>
+  warn('keys-overwritten', [], {
+    what: t`This overwrites the current values of ${formatCount(changed.length, 'key')}: ${describeSome(changed)}.`,
+    why: t`You can restore them from this file: ${replacedFile}`,
+    isLoss: true,
+  });
 
 export const describeSkipped = (names: readonly string[]) =>
   warn('stale-keys', [], {

@@ -54,6 +54,7 @@ export function checkRevocations(
           ...skip,
           ...(exports.length > 0 ? [t`Otherwise, give each client its new certificate afterward:`, ...exports] : []),
         ],
+        isLoss: true,
       }),
   ];
 }

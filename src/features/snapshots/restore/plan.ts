@@ -11,6 +11,7 @@ import { getQuorum, listMembers } from '../../../etcd/members.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
 import { canBumpRevision } from '../../../etcd/versions.ts';
 import { planAction } from '../../../plan/action.ts';
+import type { RescueRecord } from '../../../plan/controller-state.ts';
 import { type Findings, note, stop, warn } from '../../../plan/finding.ts';
 import type { OperationPlan } from '../../../plan/operation.ts';
 import type { Action, ActionKind } from '../../../plan/types.ts';
@@ -43,6 +44,8 @@ export interface RestoreInput {
   storageVersion?: string;
   /** Absent if the user chose to skip them. */
   revocations?: SnapshotRevocations;
+  /** Set if the restore is part of a rescue. */
+  rescue?: RescueRecord;
   /** Former members that take no part. */
   leftOut?: LostHost[];
   /** How many members the cluster had, including those that are left out. */
@@ -156,6 +159,8 @@ function describe(cluster: ClusterView, restore: RestoreInput): Findings {
     (serves ? warn : note)('snapshot-restore', replaced, {
       what: t`All members are restored to revision ${revision}${moment}.`,
       why: t`Every change acknowledged after that is lost${later === undefined ? '' : t`: ${formatCount(later, 'revision')} so far`}. The current data is moved aside on each host, not deleted.`,
+      // The rescue of a cluster that is down says more exactly what is lost.
+      ...((serves || restore.rescue === undefined) && { isLoss: true }),
     }),
     restore.programFindings,
     revisionUse === undefined &&

@@ -1,0 +1,43 @@
+/** Decides which changed settings a plan states in its own words, so that their fields need not be shown. */
+import type { ActionKind, Plan, SettingChange } from '../types.ts';
+import { matchesField } from './changes.ts';
+
+interface Statement {
+  /** A star stands for a name. */
+  fields: string[];
+  /** Only if the field is new. */
+  isAdded?: true;
+  /** One of these steps or findings states the change. */
+  actions: ActionKind[];
+  findings?: string[];
+}
+
+/** Any other field is shown with its old and new value, because a step such as "write etcd.conf" does not explain it. */
+const STATEMENTS: readonly Statement[] = [
+  // Programs follow the members on which they run.
+  {
+    fields: ['hosts.*', 'consumers.*.members', 'consumers.*.hosts'],
+    actions: ['member-add', 'member-remove'],
+    findings: ['hosts-left-out'],
+  },
+  {
+    fields: ['hosts.*.address', 'hosts.*.peerPort', 'etcd.peerPort', 'addressing'],
+    actions: ['member-add', 'member-update', 'member-swap'],
+  },
+  { fields: ['certificates.clients.*'], isAdded: true, actions: ['issue-client', 'import-client'] },
+  { fields: ['consumers', 'consumers.*', 'consumers.*.members', 'consumers.*.hosts'], actions: ['client-files'] },
+  { fields: ['etcd.install', 'etcd.archives', 'etcd.version'], actions: ['send-archive', 'switch-etcd'] },
+  { fields: ['snapshots', 'snapshots.every', 'snapshots.copies', 'snapshots.copies.to'], actions: ['host-snapshots'] },
+  { fields: ['notify', 'notify.to'], actions: ['host-notify'] },
+  { fields: ['ca.vault.renewOnHosts'], actions: ['host-renewal'] },
+];
+
+export function isStatedBySteps(change: SettingChange, plan: Plan): boolean {
+  return STATEMENTS.some(({ fields, isAdded, actions, findings = [] }) => {
+    if (!fields.some((field) => matchesField(field, change))) return false;
+    if (isAdded && change.from !== null) return false;
+    return (
+      plan.actions.some(({ kind }) => actions.includes(kind)) || plan.findings.some(({ id }) => findings.includes(id))
+    );
+  });
+}

@@ -1,0 +1,63 @@
+/** What a plan takes away. Every front end shows these findings beside the confirmation, and nowhere else. */
+import { t } from '../base/language.ts';
+import { formatChange } from './applied/changes.ts';
+import { isStatedBySteps } from './applied/stated.ts';
+import { type PreflightFinding, warn } from './finding.ts';
+import { selectFindings } from './groups.ts';
+import type { Plan, SettingChange } from './types.ts';
+
+/** Stands for every loss that has no rank of its own. */
+const OTHERS = '*';
+
+/** Finding ids, the gravest first. */
+const GRAVITY = [
+  // Data is lost.
+  ...['cluster-ends', 'starts-empty', 'last-writes', 'backup-ahead', 'snapshot-restore', 'keys-overwritten'],
+  ...['log-unusable', 'data-unread', 'hosts-left-out', 'second-cluster', 'patroni-election', 'k3s-was-connected'],
+  ...['take-over', 'left-over-data'],
+  // Clients stay locked out.
+  ...['faults-return', 'clients-need-ca', 'ca-dropped', 'http-closed', 'issuer-changed', 'rotation-clients'],
+  ...['certificates-revoked', 'snapshot-revocations', 'client-removal'],
+  OTHERS,
+  // An outage ends by itself.
+  ...['rotation-at-once', 'restart-outage', 'drill-outage', 'defragmentation-outage', 'drill-control-plane'],
+  ...['client-restore', 'client-outage', 'client-restarts'],
+  // Clients keep working.
+  ...['member-change', 'replaces-healthy', 'upgrade', 'history-deleted', 'auto-compaction', 'host-skipped'],
+];
+
+const getRank = ({ id }: PreflightFinding): number => GRAVITY.indexOf(GRAVITY.includes(id) ? id : OTHERS);
+
+export interface PlanParts {
+  /** The gravest first. */
+  losses: PreflightFinding[];
+  /** Changed settings that are no loss, and that no step states. */
+  changes: SettingChange[];
+  /** Findings that are no loss. */
+  findings: PreflightFinding[];
+}
+
+/** @param withAccepted includes the warnings that the user has accepted with an earlier plan */
+export function splitPlan(plan: Plan, withAccepted = false): PlanParts {
+  const { changes = [] } = plan;
+  const findings = selectFindings(plan.findings, withAccepted);
+  // A plan that does nothing takes nothing away. If it is blocked, its changes explain why.
+  if (plan.actions.length === 0) return { losses: [], changes, findings };
+  const losses = [
+    ...(plan.losses ?? []),
+    ...findings.filter(({ isLoss }) => isLoss),
+    ...changes.filter(({ loss }) => loss !== undefined).map(describeSettingLoss),
+  ];
+  return {
+    losses: losses.toSorted((one, other) => getRank(one) - getRank(other)),
+    changes: changes.filter((change) => change.loss === undefined && !isStatedBySteps(change, plan)),
+    findings: findings.filter(({ isLoss }) => !isLoss),
+  };
+}
+
+/** The old values of a section that is removed as a whole, such as the alerts, add nothing to its loss. */
+function describeSettingLoss(change: SettingChange): PreflightFinding {
+  const isSectionRemoved = change.path.length === 1 && change.to === null;
+  const what = isSectionRemoved ? t`This plan ${change.loss}.` : formatChange(change);
+  return warn('setting-changed', [], { what, why: '', isLoss: true });
+}
