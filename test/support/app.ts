@@ -5,11 +5,21 @@ import { asWizardError } from '../../src/base/errors.ts';
 import { checkOperation, operate } from '../../src/commands/app/operate.ts';
 import { AcceptedSecrets } from '../../src/hosts/prompter.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
+import type { Plan } from '../../src/plan/types.ts';
 import { CAUTIOUS, fakeIo } from '../commands/app/fake-io.ts';
 import { type CommandOptions, type Home, typing } from './home.ts';
 
+interface Answers {
+  accepts?: boolean;
+  /** Called with each plan that the user has to confirm. */
+  onPlan?(plan: Plan): void;
+  /** Whether the user types the cluster's name. Default: as `accepts`. */
+  typesName?: boolean;
+}
+
 /** Starts an operation on `lab` as a screen does. @returns the steps of its plan, and its outcome or its error */
-export async function operateInApp(home: Home, operation: AppOperation, { accepts = false } = {}) {
+export async function operateInApp(home: Home, operation: AppOperation, answers: Answers = {}) {
+  const { accepts = false, typesName = accepts, onPlan } = answers;
   const io = fakeIo(home.path, { PATH: process.env.PATH ?? '' }, { secrets: { accepted: new AcceptedSecrets() } });
   const steps: string[] = [];
   const emit = (event: RunEvent) => {
@@ -17,8 +27,11 @@ export async function operateInApp(home: Home, operation: AppOperation, { accept
   };
   const interaction = {
     ...CAUTIOUS,
-    acceptPlan: async () => accepts,
-    typeName: async () => accepts,
+    async acceptPlan(plan: Plan) {
+      onPlan?.(plan);
+      return accepts;
+    },
+    typeName: async () => typesName,
     readsPlans: true as const,
   };
   try {
