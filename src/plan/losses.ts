@@ -18,6 +18,7 @@ const GRAVITY = [
   // Clients stay locked out.
   ...['faults-return', 'clients-need-ca', 'ca-dropped', 'http-closed', 'issuer-changed', 'rotation-clients'],
   ...['certificates-revoked', 'snapshot-revocations', 'client-removal'],
+  ...['kubernetes-refused', 'json-clients-refused', 'password-required', 'users-on'],
   OTHERS,
   // An outage ends by itself.
   ...['rotation-at-once', 'restart-outage', 'drill-outage', 'defragmentation-outage', 'drill-control-plane'],
