@@ -36,7 +36,7 @@ test('a text field announces its value or example, and a multi-select its checke
   const screen = read(app());
   await screen.shows('New cluster');
   await screen.press('n');
-  await screen.shows('textbox: empty; hint: pi@10.0.11.1');
+  await screen.shows('textbox: empty; hint: e.g. pi@10.0.11.1');
   await screen.press('10.0.11.2');
   await screen.shows('textbox: 10.0.11.2');
   await screen.press(KEY.enter);

@@ -30,7 +30,7 @@ const ENTER = '\r';
 /** What each screen is recognized by, and what a newcomer does there, in the order of the way. */
 const SCREENS: readonly [name: string, shows: RegExp, act: (newcomer: Newcomer) => string[]][] = [
   ['home', /^(?![\s\S]*Loading)[\s\S]*❯ New cluster/, () => [ENTER]],
-  ['hosts', /Which hosts will run etcd\?[\s\S]*❯ \+ pi@/, ({ hosts }) => [hosts, ENTER]],
+  ['hosts', /Which hosts will run etcd\?[\s\S]*❯ \+ e\.g\. pi@/, ({ hosts }) => [hosts, ENTER]],
   // Every host says what it is or waits for.
   ['hosts', /^(?![\s\S]*connecting)[\s\S]*❯ \+ another host/, () => [ENTER]],
   ['host keys', /y (they match|it matches)/, () => ['y']],

@@ -88,13 +88,13 @@ it('names typed endpoints in the title, and has no run that fixes them', async (
   const target = { endpoints: `${first}, ${second},`, cacert, cert, key, ssh };
   const report = await open().diagnose(target, CAUTIOUS, () => {}, signal);
   expect([report.fix, report.opens, report.inspection?.evidence.source]).toEqual([undefined, undefined, 'endpoints']);
-  expect(outline(report).replaceAll(/--endpoints=.* --key=\S+/g, 'FLAGS')).toMatchInlineSnapshot(`
+  expect(outline(report).replaceAll(/ETCDCTL_ENDPOINTS=.* ETCDCTL_KEY=\S+/g, 'VARIABLES')).toMatchInlineSnapshot(`
     "10.0.11.1:2379, 10.0.11.2:2379: quota-exceeded (proved)
     The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (read-only, on this computer)
-      etcdctl FLAGS endpoint status -w json
+      env VARIABLES etcdctl endpoint status -w json
     The database has reached its quota, so etcd rejects writes (NOSPACE alarm) (makes changes, on this computer)
-      etcdctl FLAGS --command-timeout=60s defrag --cluster
-      etcdctl FLAGS alarm disarm"
+      env VARIABLES etcdctl --command-timeout=60s defrag --cluster
+      env VARIABLES etcdctl alarm disarm"
   `);
 });
 
