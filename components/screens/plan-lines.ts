@@ -285,11 +285,12 @@ const renderDetails = (texts: readonly string[], cells: number): Line[] =>
 const STATES = { new: t`new cluster`, running: t`running cluster`, stopped: t`stopped cluster` } as const;
 
 function describePurpose(plan: Plan): string {
-  const { removal, actions, state } = plan;
+  const { removal, actions, findings, state } = plan;
   if (removal) return t`cluster removal`;
-  return actions.some(({ kind }) => kind === 'snapshot-place')
-    ? t`snapshot restore`
-    : (describePhase(plan) ?? STATES[state]);
+  if (actions.some(({ kind }) => kind === 'snapshot-place')) return t`snapshot restore`;
+  // A rotation at once treats a running cluster as stopped, because it restarts all members together.
+  if (findings.some(({ id }) => id === 'rotation-at-once')) return t`CA rotation`;
+  return describePhase(plan) ?? STATES[state];
 }
 
 /** Warns if the hosts have changed since the plan was first shown. */

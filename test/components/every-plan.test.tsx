@@ -100,6 +100,10 @@ const CASES: Record<string, Case> = {
   resume: { prepare: start({ kind: 'resume' }, () => cluster.interrupt('restart lab --yes', 'pi3', START)) },
   pull: { prepare: start({ kind: 'pull' }, changeElsewhere), fields: ['certificates.extraSans'] },
   'settings: a client': { prepare: start(addClient({ commonName: 'my.app' })) },
+  'settings: the first key prefix': {
+    prepare: start(addClient({ commonName: 'sensor', access: [{ prefix: '/sensor/', may: 'write' }] })),
+    losses: ['json-clients-refused', 'users-on'],
+  },
   upgrade: { prepare: start({ kind: 'upgrade' }, offerUpgrade) },
   'members: add': {
     prepare: start(
@@ -209,6 +213,11 @@ it.each(Object.entries(CASES))('%s', async (name, each) => {
     const fields = plan.changes?.map(({ field }) => field).filter((field) => new RegExp(`[·▲] ${field}`).test(text));
     expect(fields ?? [], text).toEqual(each.fields ?? []);
   }
+});
+
+it('a rotation at once does not call a running cluster stopped', async () => {
+  const { standard } = await drawPlan(await makePlan('rotate-ca', CASES['rotate-ca: at once'] ?? expect.fail()));
+  expect(standard.text).toContain('Plan for lab   CA rotation;');
 });
 
 it('a client that is added as part of other work gets the plan screen, not a text', async () => {

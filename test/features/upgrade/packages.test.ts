@@ -84,6 +84,7 @@ describe('an upgrade of packages', () => {
     expect(stopsOf(plan)).toBe('');
     const ids = plan.actions.map(({ id }) => id);
     expect([ids[0], ids.at(-1)]).toEqual(['users:pause', 'users']);
+    expect(plan.findings).toContainEqual(expect.objectContaining({ id: 'users-paused', isLoss: true }));
     expect(plan.actions[0]?.commands).toEqual(['etcdctl auth disable']);
     expect(plan.actions.at(-1)?.commands).toContain('etcdctl auth enable');
     // The profile limits no client any more.
