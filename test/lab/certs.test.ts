@@ -209,7 +209,7 @@ describe('certificates of a running cluster', () => {
       await screen.shows(/Folder: \.\/homelab-root/);
       await screen.press('Enter');
       await screen.shows(/✓ Saved\.[\s\S]*Only you can read root-key\.pem \(0600\)/);
-      await screen.press('Enter', 'q', 'q');
+      await screen.press('Enter', 'q', 'q', 'q');
       await screen.until(/^status 0$/m);
     } finally {
       await screen.close();

@@ -161,6 +161,8 @@ it('blames a member for its own fault, and nothing else, from a line that runs i
   timeout: 200_000,
 }, async () => {
   const host = lab.host(0);
+  // The doctor would report the connections that the member rejected in earlier tests.
+  await host.sh('journalctl --rotate && sleep 2 && journalctl --vacuum-time=1s');
   const files = '--cacert /in/container/ca.pem --cert /in/container/a.pem --key /in/container/a.key';
   const line = `docker-compose exec etcd1 etcdctl ${files} --endpoints https://${host.address}:2379 endpoint health`;
   const place = { host, file: '/home/pi/Makefile' };

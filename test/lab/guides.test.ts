@@ -91,17 +91,15 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
   });
 
   it('fix a member’s certificate', async () => {
-    await run(read('fix-tls', 'Start with the error')[0], 5);
     await lab.host(2).sh(`cd /etc/etcd/ssl
 openssl req -x509 -key server-key.pem -subj /CN=other -addext subjectAltName=IP:${lab.host(2).address} -out server.pem
 systemctl restart etcd`);
-    const [, fix, repair] = read('fix-tls', 'Check and repair');
     // The wizard built this cluster, so the doctor leaves the repair to its profile.
     await run('etcd-wizard certs export homelab --client root --out .');
-    const answer = await run(`${repair} --cacert ca.pem --cert root.pem --key root-key.pem`, 5);
+    const answer = await run(read('repair', 'Repair a cluster that you built yourself')[0], 5);
     expect(answer).toMatch(/✗ .*self-signed/);
     expect(answer).toMatch(/^ +etcd-wizard doctor homelab$/m);
-    await run(fix);
+    await run(read('fix-tls', 'Fix a TLS error')[0]);
     await expectGreeting(lab.host(2));
   });
 
@@ -111,12 +109,12 @@ systemctl restart etcd`);
     await host.write(script, `#!/bin/sh\netcdctl --endpoints https://${host.address}:2379 get greeting\n`, {
       mode: 0o755,
     });
-    await screen.type(`${read('fix-tls', 'Watch the logs')[0]}; echo "status $?"`);
+    await screen.type('etcd-wizard doctor homelab --watch; echo "status $?"');
     await answerUntil(screen, /Run your client now/);
     await host.exec(script);
     await answerUntil(screen, /^status 5$/m);
 
-    await run(read('fix-tls', 'Check and repair')[0]);
+    await run(`etcd-wizard doctor --client ${script} --ssh pat@${host.address} --fix`);
     expect(await host.sh(`su - pat -c ${script}`)).toContain('hello');
   });
 
