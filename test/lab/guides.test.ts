@@ -90,16 +90,16 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     await run(check);
   });
 
-  it('fix a member’s certificate', async () => {
+  it.each([
+    ['fix-tls', 'Fix a TLS error'],
+    // The wizard built this cluster, so the doctor hands this repair over to its profile.
+    ['repair', 'Repair a cluster that you built yourself'],
+  ])('fix a member’s certificate with the command of %s', async (page, heading) => {
+    await run('etcd-wizard certs export homelab --client root --out . --force');
     await lab.host(2).sh(`cd /etc/etcd/ssl
 openssl req -x509 -key server-key.pem -subj /CN=other -addext subjectAltName=IP:${lab.host(2).address} -out server.pem
 systemctl restart etcd`);
-    // The wizard built this cluster, so the doctor leaves the repair to its profile.
-    await run('etcd-wizard certs export homelab --client root --out .');
-    const answer = await run(read('repair', 'Repair a cluster that you built yourself')[0], 5);
-    expect(answer).toMatch(/✗ .*self-signed/);
-    expect(answer).toMatch(/^ +etcd-wizard doctor homelab$/m);
-    await run(read('fix-tls', 'Fix a TLS error')[0]);
+    expect(await run(read(page, heading)[0])).toMatch(/✗ .*self-signed/);
     await expectGreeting(lab.host(2));
   });
 
