@@ -1,4 +1,4 @@
-/** A reader of the manual, who types its commands into a terminal and agrees to every prompt. */
+/** A reader of the manual, who types its commands into a terminal and agrees to every prompt of their task. */
 import { readFileSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -20,6 +20,7 @@ const ANSWERS: [RegExp, string][] = [
   [/^\? .*passphrase for the file/im, `${PASSPHRASE}\r`],
   [/^\? Confirm passphrase/m, `${PASSPHRASE}\r`],
   [/type the cluster name, homelab/, 'homelab\r'],
+  [/^\? Check a program that uses etcd, too\?.*/m, 'n\r'],
   [/.*[[(]y\/n[\])]$/i, 'y\r'],
 ];
 
