@@ -5,6 +5,7 @@ import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import type { CauseId } from '../causes/ids.ts';
+import { explainLimitedGateway } from '../limited-gateway.ts';
 import { acceptsCommonName, describeDates, findServerDateFault, isVerified, provideName } from './check-server.ts';
 import type { ClientFileEvidence, ClientTest, Probe } from './evidence.ts';
 import {
@@ -300,13 +301,10 @@ function explainCommonName(test: ClientTest, probe: Probe): Failure {
     id: 'auth-permission-denied' as const,
     title: t`etcd’s JSON gateway rejects ${config.program.name}’s certificate`,
   };
-  // Such a cluster knows its users by their certificates, so another certificate would not help.
-  if (cluster?.limitedClients?.length && !config.hasLogin)
-    return {
-      ...failure,
-      fact: t`${cluster.name} limits ${formatSome(cluster.limitedClients)} to a key prefix. That turns on authentication, and the gateway then accepts no certificate as a login.`,
-      fix: { words: t`Use etcdctl or a gRPC library, or remove "access" from the profile’s clients and replay it.` },
-    };
+  if (cluster?.limitedClients?.length && !config.hasLogin) {
+    const { reason, advice } = explainLimitedGateway(cluster.name, cluster.limitedClients);
+    return { ...failure, fact: reason, fix: { words: advice } };
+  }
   const fix = provideCertificate(test, probe, { isAnonymous: true });
   return {
     ...failure,

@@ -1,14 +1,13 @@
 /** Corrects the answer to the JSON gateway's refusal if the saved cluster limits a client to a key prefix. */
 
-import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { COMMON_NAME_AT_GATEWAY } from '../causes/access/auth-permission-denied/logins.ts';
 import type { Evidence } from '../evidence.ts';
+import { explainLimitedGateway } from '../limited-gateway.ts';
 import type { Diagnosis, Finding } from '../types.ts';
 import { chooseSavedCluster } from './next-step.ts';
 import type { SavedCluster } from './suggest-commands.ts';
 
-/** Such a cluster knows its users by their certificates, so the usual advice, one without a common name, would not help. */
 export function blameLimits<Explained extends { evidence: Evidence; diagnosis: Diagnosis }>(
   explained: Explained,
   saved: readonly SavedCluster[],
@@ -19,8 +18,7 @@ export function blameLimits<Explained extends { evidence: Evidence; diagnosis: D
   // Patroni has no other API, so it does need such a certificate.
   if (!cluster?.limitedClients?.length || evidence.program?.id === 'patroni') return explained;
   if (!evidence.lines.some(({ raw }) => COMMON_NAME_AT_GATEWAY.test(raw))) return explained;
-  const reason = t`${cluster.name} limits ${formatSome(cluster.limitedClients)} to a key prefix. That turns on authentication, and the gateway then accepts no certificate as a login.`;
-  const advice = t`Use etcdctl or a gRPC library, or remove "access" from the profile’s clients and replay it.`;
+  const { reason, advice } = explainLimitedGateway(cluster.name, cluster.limitedClients);
   const correct = (finding: Finding): Finding => ({
     ...finding,
     title: t`A key prefix in ${cluster.name} locks out curl and other JSON clients`,
