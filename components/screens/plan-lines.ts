@@ -287,6 +287,8 @@ const STATES = { new: t`new cluster`, running: t`running cluster`, stopped: t`st
 function describePurpose(plan: Plan): string {
   const { removal, actions, findings, state } = plan;
   if (removal) return t`cluster removal`;
+  // A rescue has the steps of a restore, and always one of these losses.
+  if (findings.some(({ id }) => id === 'last-writes' || id === 'backup-ahead')) return t`rescue`;
   if (actions.some(({ kind }) => kind === 'snapshot-place')) return t`snapshot restore`;
   // A rotation at once treats a running cluster as stopped, because it restarts all members together.
   if (findings.some(({ id }) => id === 'rotation-at-once')) return t`CA rotation`;

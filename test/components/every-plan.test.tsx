@@ -215,9 +215,18 @@ it.each(Object.entries(CASES))('%s', async (name, each) => {
   }
 });
 
-it('a rotation at once does not call a running cluster stopped', async () => {
-  const { standard } = await drawPlan(await makePlan('rotate-ca', CASES['rotate-ca: at once'] ?? expect.fail()));
-  expect(standard.text).toContain('Plan for lab   CA rotation;');
+it.each([
+  ['rotate-ca: at once', 'CA rotation'],
+  ['rescue', 'rescue'],
+  ['restore', 'snapshot restore'],
+])('the heading of %s says what the user asked for', async (name, purpose) => {
+  const { standard } = await drawPlan(await makePlan(name, CASES[name] ?? expect.fail()));
+  expect(standard.text).toContain(`Plan for lab   ${purpose};`);
+});
+
+it('the first backups say how many are kept, because their settings are not shown', async () => {
+  const { standard } = await drawPlan(await makePlan('copies', CASES.copies ?? expect.fail()));
+  expect(standard.text).toMatch(/newest 7\b[\s\S]*newest 30\b/);
 });
 
 it('a client that is added as part of other work gets the plan screen, not a text', async () => {

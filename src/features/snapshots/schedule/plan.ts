@@ -85,6 +85,12 @@ function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
         : stale.length > 0 || !isSetUp(last)
           ? (explainUpdate(stale, last) ?? t`Enabled in the profile (snapshots).`)
           : (copies ?? t`Its timer is stopped or disabled.`),
+    details: [
+      t`Each host keeps the newest ${snapshots.keep}.`,
+      ...(snapshots.copies && copiedTo !== undefined
+        ? [t`The newest ${snapshots.copies.keep} off-site copies are kept.`]
+        : []),
+    ],
     commands: [...(stale.length > 0 ? [`# ${formatList(stale.map(({ path }) => path))}`] : []), ...wanted.start],
     files: wanted.files,
     start: wanted.start,
