@@ -134,6 +134,22 @@ test('"Another program" asks for a name, and ends with the files and a command',
   expect(connectProgram).toHaveBeenCalledWith('homelab', request, expect.anything());
 });
 
+test('"Another program" leads with the step for a missing root CA, also in a small window', async () => {
+  const result = {
+    files: { ca: '/etc/app/ca.pem', cert: '/etc/app/client.pem', key: '/etc/app/client-key.pem' },
+    endpoints: ['https://pi1:2379'],
+    notes: [],
+    testCommand: 'etcdctl endpoint health',
+    caNotes: ['▲ The root CA is not known.', '  awk 1 root.pem >> chain.pem'],
+    isRootMissing: true as const,
+  };
+  const screen = await openCluster({ cluster: { connectProgram: async () => result } }, 'p');
+  await screen.shows('Another program');
+  await screen.press(KEY.up, KEY.enter, KEY.enter, KEY.enter);
+  await screen.fits('awk 1 root.pem');
+  expect(screen.text()).toMatch(/root\.pem.*Saved/s);
+});
+
 test.each([
   ['the usual form', [KEY.up, KEY.enter, KEY.enter, KEY.enter], {}],
   ['the form with a key prefix', ['x', KEY.enter, KEY.enter, KEY.enter], { prefix: '/my-app/' }],
