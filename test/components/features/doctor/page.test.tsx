@@ -248,7 +248,7 @@ describe('the doctor’s report', () => {
     expect(screen.text()).not.toContain('f fix it');
   });
 
-  test('shows complete commands from the first column on l', async () => {
+  test('shows complete commands from the first column on $', async () => {
     const screen = await report();
     await screen.press('$');
     await screen.shows('Commands');
