@@ -229,6 +229,11 @@ it('the first backups say how many are kept, because their settings are not show
   expect(standard.text).toMatch(/newest 7\b[\s\S]*newest 30\b/);
 });
 
+it('a pull warns of what the profile would newly reach, without the padding of a table', async () => {
+  const { findings } = await makePlan('pull', CASES.pull ?? expect.fail());
+  expect(findings).toMatchObject([{ id: 'profile-reach', what: expect.stringMatching(/\S etcd\.home$/) }]);
+});
+
 it('a client that is added as part of other work gets the plan screen, not a text', async () => {
   const plans: Plan[] = [];
   const io = fakeIo(cluster.path, { PATH: process.env.PATH ?? '' }, { secrets: { accepted: new AcceptedSecrets() } });

@@ -124,11 +124,14 @@ const withDefaultLists = ({ file, profile }: LoadedProfile): ProfileFile => ({
 /** Root on a member can write anything into its record, so the user sees what an import would show. */
 function warnOfSource(record: FoundRecord, loaded: LoadedProfile, profile: Profile): Findings {
   const before = listReach(loaded);
-  const added = listReach({ ...loaded, profile }).filter((line) => !before.includes(line));
+  const added = listReach({ ...loaded, profile })
+    .filter((line) => !before.includes(line))
+    // The lines are rows of a table, and a sentence needs a colon in place of the label's padding.
+    .map((line) => line.trim().replace(/ {2,}/, ': '));
   const why = t`This comes from the hosts. Pull it only if you know who changed it.`;
   return [
     !record.isAgreed &&
       warn('record-disputed', record.hosts, { what: t`Most members do not have these changes.`, why }),
-    added.map((line) => warn('profile-reach', [], { what: t`New in the profile: ${line.trim()}`, why })),
+    added.map((line) => warn('profile-reach', [], { what: t`New in the profile: ${line}`, why })),
   ];
 }
