@@ -115,7 +115,7 @@ describe('programs that use the cluster', () => {
       await host().sh(`su postgres -c 'patronictl -c ${PATRONI} list'`);
     });
 
-    it('is found by the doctor with a wrong CA, and connects after --fix', async () => {
+    it('is found by the doctor with a wrong CA, and connects after --fix with consent', async () => {
       const file = '/etc/patroni/other.yml';
       const { etcd3, ...config } = parse(await host().read(PATRONI));
       await host().sh('openssl req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=Old -out /etc/ssl/old.pem');
@@ -127,8 +127,14 @@ describe('programs that use the cluster', () => {
       expect(next).toContain(`etcd-wizard doctor --client ${file} --ssh ${login}`);
 
       const check = ['doctor', profile, '--client', file, '--ssh', login];
-      const fixed = await lab.run([...check, '--fix', '--yes']);
-      expect(fixed.code, fixed.stderr).toBe(0);
+      // Nothing in this file proves that it belongs to the client "patroni", so --yes is not enough.
+      const broken = await host().read(file);
+      const refused = await lab.run([...check, '--fix', '--yes']);
+      expect(refused.code, refused.stdout).toBe(5);
+      expect(await host().read(file)).toBe(broken);
+
+      const [, consent = ''] = /etcd-wizard (doctor .* --replace .*)/.exec(refused.stdout) ?? [];
+      await run(...consent.split(' '), '--yes');
       expect(await host().sh('stat -c %a /etc/patroni/etcd-homelab/client-key.pem')).toBe('640\n');
       await run(...check);
       expect(await host().sh(`su postgres -c 'patronictl -c ${file} list'`)).toContain('db1');
