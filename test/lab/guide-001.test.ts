@@ -213,14 +213,15 @@ describe.skipIf(!hasKubelet)('guide 001 with an existing CA', () => {
     expect(await run('replay', profile)).toContain('nothing to do');
   });
 
-  it('reports why etcd exits at once and keeps the other members running', async () => {
+  it('reports why etcd exits at once, and gives the member its previous settings back', async () => {
     const right = await readFile(profile, 'utf8');
     await writeFile(profile, right.replace('4294967296', '4294967296, auto-compaction-retention: sometimes'));
     const failed = await lab.run(['replay', profile, '--yes']);
     expect(failed, failed.stdout + failed.stderr).toMatchObject({ code: 4 });
     expect(failed.stderr).toMatch(/has an invalid value.*infra\d: .*error parsing CompactionRetention/);
     expect(failed.stderr).not.toContain('Show the help');
-    expect((await lab.run(['health', profile, '--once'])).code).toBe(3);
+    for (const host of lab.hosts) expect(await host.read(MANIFEST)).not.toContain('sometimes');
+    expect(await run('health', profile, '--once')).toContain('3 of 3 up');
     await writeFile(profile, right);
     expect(await run('replay', profile, '--yes')).toContain('3 of 3 up');
     expect(await run('replay', profile)).toContain('nothing to do');

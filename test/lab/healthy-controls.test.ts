@@ -100,7 +100,8 @@ describe('plan, health and doctor agree that a cluster is well', () => {
       ),
     );
     await third.sh('rm -r /var/lib/etcd/*/member');
-    expect(await replay()).toContain('through each voting member');
+    // Only the voting members count.
+    expect(await replay()).toContain('homelab is healthy: 2 of 2 up');
     const { members: found } = await expectAllWell(lab, profile);
     expect(found.map(({ role }) => role).sort()).toEqual(['follower', 'leader', 'learner']);
     await etcdctl(`member promote ${await findId()}`);
