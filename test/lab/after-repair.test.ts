@@ -89,7 +89,10 @@ describe('a single member', { timeout: 400_000 }, () => {
     await inject(await build(), 'expired CA');
     await setDropIn('ProtectSystem=strict');
     expect(await expectExit(lab, formatFix(lab), 5)).toMatch(/read-only/);
-    await lab.host(0).sh(`rm -r ${DROP_INS}; systemctl daemon-reload`);
+    // Otherwise systemd's next attempt would race with the doctor.
+    await lab.host(0).sh(`systemctl stop etcd; rm -r ${DROP_INS}; systemctl daemon-reload`);
+    expect(await expectExit(lab, formatFix(lab), 5)).toContain('its disk is writable');
+    await lab.host(0).sh('systemctl restart etcd');
     await expectExit(lab, formatFix(lab), 0);
     expect(await writer.listLost()).toEqual([]);
   });

@@ -1,6 +1,20 @@
 /** Inspected clusters: the host. */
 import { down, factsOf, failDials } from './break.ts';
-import { all, type ClusterCase, crashed, crashesWithDataDir, has, hasPart, hasUnit, WITHOUT_SSH } from './changes.ts';
+import {
+  all,
+  type ClusterCase,
+  crashed,
+  crashesWithDataDir,
+  has,
+  hasPart,
+  hasUnit,
+  logs,
+  WITHOUT_SSH,
+} from './changes.ts';
+
+const COULD_NOT_WRITE = logs(
+  'discovery failed: cannot access data directory: open /var/lib/etcd/.touch: read-only file system',
+);
 
 export const MACHINE: ClusterCase[] = [
   ['proved disk-full', 'free space but no inodes', crashesWithDataDir({ freeBytes: 5e9, freeFiles: 0 })],
@@ -14,6 +28,21 @@ export const MACHINE: ClusterCase[] = [
     }),
   ],
   ['proved disk-error', 'a read-only mount of the data directory', crashesWithDataDir({ readOnly: true })],
+  [
+    'proved disk-error',
+    'etcd logged that it is read-only',
+    all(crashesWithDataDir({ readOnly: true }), COULD_NOT_WRITE),
+  ],
+  ['likely disk-error', 'the same line, but the disk is writable', all(crashed, COULD_NOT_WRITE)],
+  [
+    'proved disk-error',
+    'the same line, and a disk that is writable again after errors',
+    all(
+      crashed,
+      COULD_NOT_WRITE,
+      logs('EXT4-fs error (device mmcblk0p2): ext4_journal_check_start: Detected aborted journal'),
+    ),
+  ],
   ['proved fd-limit', 'a limit too low to start', all(crashed, hasUnit('LimitNOFILE=100:200'))],
   ['proved fd-limit', '900 of 1024 files are open', hasPart('process', { openFiles: { used: 900, limit: 1024 } })],
   ['proved fd-limit', '60 of 200 files are open', hasPart('process', { openFiles: { used: 60, limit: 200 } })],

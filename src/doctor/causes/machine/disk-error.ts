@@ -2,17 +2,56 @@ import { t } from '../../../base/language.ts';
 import { anyCaseOf } from '../../any-of.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import { WITHOUT_DATA_DIR } from '../../checks/units.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { MemberEvidence } from '../../evidence.ts';
 import { isOnUnfitFileSystem, LACKS_RENAME } from '../../log/system-errors.ts';
 import { detectSystemError } from '../file/shared.ts';
-import { type Cause, DOWN, ifOthersHealthy, type Remedy } from '../types.ts';
+import { type Cause, DOWN, ifContainer, ifOthersHealthy, type Remedy } from '../types.ts';
 import { findMount } from './shared.ts';
+
+const DISK_ERROR = anyCaseOf([
+  'input/output error',
+  'read-only file system',
+  'EXT4-fs error',
+  'I/O error, dev',
+  'Buffer I/O error',
+  'remounting filesystem read-only',
+  'structure needs cleaning',
+  'SIGBUS',
+  'bus error',
+  /mmc\d: .{0,60}error/,
+  /stale (?:NFS )?file handle/,
+]);
+
+const isReadOnly = (member: MemberEvidence): boolean =>
+  findMount(member)?.readOnly === true || member.dataDir?.readOnly === true;
 
 /** The kernel made the file system read-only after errors, or it was mounted read-only. */
 const detectDiskError = forEachMember((member) => {
+  if (!isReadOnly(member)) return undefined;
   const { name, dataDir } = member;
   const mount = findMount(member);
-  if (mount?.readOnly !== true && dataDir?.readOnly !== true) return undefined;
   return t`On ${name}, the file system of ${dataDir?.path}${mount ? ` (${mount.source})` : ''} is read-only.`;
+});
+
+/** A sandbox causes the same error as a failed disk, and the log keeps it after the sandbox is gone. */
+const detectWritableDisk = forEachMember((member, { lines }) => {
+  const { name, dataDir, notRunning } = member;
+  if (notRunning === undefined || dataDir?.exists !== true || isReadOnly(member)) return undefined;
+  const errors = lines.filter(({ host, raw }) => host === name && DISK_ERROR.test(raw));
+  const refused = errors.filter(({ raw }) => raw.includes(dataDir.path) && raw.includes('read-only file system'));
+  // Any other error, such as the kernel's, points to a disk that has failed and was mounted again.
+  if (refused.length === 0 || refused.length < errors.length) return undefined;
+  return {
+    title: t`The data directory was read-only for etcd, but its disk is writable`,
+    text: refused.map(quoteLine),
+    lines: refused,
+    instructions: [
+      t`Start etcd. If it fails in the same way, its service makes the directory read-only, for example with DynamicUser or BindReadOnlyPaths.`,
+      ifContainer(t`In a container, check that the volume is not mounted with :ro.`),
+    ],
+    commands: [({ restart }) => restart],
+  };
 });
 
 /** RFC 8446, 6.2. etcd sends it if it cannot read its certificate, which it does for every handshake. */
@@ -55,19 +94,7 @@ export const diskError: Cause = {
       commands: [({ settings }) => settings, 'findmnt -T {folder}', ({ restart }) => restart],
     },
     {
-      match: anyCaseOf([
-        'input/output error',
-        'read-only file system',
-        'EXT4-fs error',
-        'I/O error, dev',
-        'Buffer I/O error',
-        'remounting filesystem read-only',
-        'structure needs cleaning',
-        'SIGBUS',
-        'bus error',
-        /mmc\d: .{0,60}error/,
-        /stale (?:NFS )?file handle/,
-      ]),
+      match: DISK_ERROR,
       certainty: 'proved',
       // In a container, systemd gets this error for control groups and continues. Without settings, etcd writes to its
       // working directory. A "sink" is a log file, which a unit's sandbox may forbid.
@@ -76,6 +103,7 @@ export const diskError: Cause = {
   ],
   checks: [
     detectDiskError,
+    detectWritableDisk,
     detectFailedRoot,
     detectSystemError(
       /The media is write protected|because of an I\/O device error|Data error \(cyclic redundancy check\)|The (?:device|parameter) is (?:not ready|incorrect)|\bfile too large\b/i,
