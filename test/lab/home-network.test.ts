@@ -19,7 +19,8 @@ describe('on a home network', { timeout: 400_000 }, () => {
     const screen = await Screen.shell(lab.controller, { rows: 50 });
     try {
       await screen.type('$EW');
-      await screen.shows(/❯ homelab/);
+      // Enter leads to the setup only after the first check of the cluster.
+      await screen.shows(/❯ homelab.*not set up yet/);
       await screen.press('Enter');
       await reach(screen, /3 problems block[\s\S]*check again/);
       expect(await pasteCommands(lab, await screen.visible())).toBe(3);
