@@ -169,9 +169,12 @@ function expectByProfile({ id }: Fault, diagnosis: Diagnosis): void {
   }
 }
 
-/** The finding says itself whether a run of this program mends it. */
-const isMendable = ({ id }: Fault, { diagnosis }: Inspection): boolean =>
-  !MANUAL.includes(id) && OF_PROFILE[id] !== 'nothing' && diagnosis.findings[0]?.fix.by !== undefined;
+/** The finding itself says whether a run of this program fixes it, except that a sandbox cannot replace its CA. */
+function isMendable({ id }: Fault, { diagnosis }: Inspection): boolean {
+  if (MANUAL.includes(id) || OF_PROFILE[id] === 'nothing') return false;
+  const by = diagnosis.findings[0]?.fix.by;
+  return by !== undefined && by !== 'new-ca';
+}
 
 /** By `doctor PROFILE --fix`. */
 async function mended(lab: FaultLab, looked: Inspection): Promise<boolean> {
