@@ -74,6 +74,21 @@ export const PROTOCOL: ClusterCase[] = [
   ],
   [
     'proved peer-dials-client-port',
+    'the same with a client port other than 2379',
+    ({ evidence, pi2 }) => {
+      const url = 'https://10.0.20.12:12379';
+      set(pi2, 'listen-client-urls', url);
+      set(pi2, 'advertise-client-urls', url);
+      relist(evidence, 'pi2', { clientUrls: [url], peerUrls: [url] });
+    },
+  ],
+  [
+    'proved client-dials-peer-port',
+    'a client URL with the peers’ port',
+    ({ evidence }) => relist(evidence, 'pi2', { clientUrls: ['https://10.0.20.12:2380'] }),
+  ],
+  [
+    'proved peer-dials-client-port',
     'client port and peer port are swapped',
     ({ evidence, pi3 }) => {
       const [client, peer] = ['listen-client-urls', 'listen-peer-urls'].map((flag) => getSettingValue(pi3, flag));

@@ -2,7 +2,7 @@ import { t } from '../../../base/language.ts';
 import { checkDials } from '../../checks/dials.ts';
 import { hasReleaseBefore } from '../../checks/releases.ts';
 import { ifText } from '../../log/whole-text.ts';
-import { getMemberList } from '../../queries.ts';
+import { findMember, getMemberList, getSettingUrls } from '../../queries.ts';
 import type { Cause, Check } from '../types.ts';
 
 const DIAL_CLIENT_PORT = t`Connect to port 2379 (as set in --listen-client-urls) with https.`;
@@ -10,8 +10,12 @@ const DIAL_CLIENT_PORT = t`Connect to port 2379 (as set in --listen-client-urls)
 /** Clients that fetch the member list (Patroni, etcdctl 2) then dial that port intermittently. */
 const detectAdvertisedPeerPort: Check = (evidence) =>
   getMemberList(evidence).flatMap(({ name, clientUrls, peerUrls }) => {
+    const member = findMember(evidence, name);
+    const listened = member === undefined ? [] : getSettingUrls(member, 'listen-client-urls');
+    const clientPorts = [2379, 4001, ...listened.map(({ port }) => port)];
+    const hasClientPort = (url: string) => clientPorts.some((port) => url.endsWith(`:${port}`));
     // If that is the client port, the peer URL is wrong instead.
-    const url = clientUrls.find((each) => peerUrls.includes(each) && !/:(?:2379|4001)$/.test(each));
+    const url = clientUrls.find((each) => peerUrls.includes(each) && !hasClientPort(each));
     if (url === undefined) return [];
     return {
       title: t`{host} sends clients to its peer port`,
