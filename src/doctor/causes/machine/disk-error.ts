@@ -34,7 +34,7 @@ const detectDiskError = forEachMember((member) => {
   return t`On ${name}, the file system of ${dataDir?.path}${mount ? ` (${mount.source})` : ''} is read-only.`;
 });
 
-/** A sandbox causes the same error as a failed disk, and the log keeps it after the sandbox is gone. */
+/** A unit can make the directory read-only for etcd alone. That error is the same as on a failed disk, and stays in the log. */
 const detectWritableDisk = forEachMember((member, { lines }) => {
   const { name, dataDir, notRunning } = member;
   if (notRunning === undefined || dataDir?.exists !== true || isReadOnly(member)) return undefined;
