@@ -43,6 +43,16 @@ export const MACHINE: ClusterCase[] = [
       logs('EXT4-fs error (device mmcblk0p2): ext4_journal_check_start: Detected aborted journal'),
     ),
   ],
+  [
+    'proved disk-error, proved already-bootstrapped',
+    'the same line, and no data directory to check',
+    all(crashesWithDataDir({ exists: false }), COULD_NOT_WRITE),
+  ],
+  [
+    'proved disk-error',
+    'the same line from a member that still runs',
+    all(hasPart('sample', { healthy: false }), COULD_NOT_WRITE),
+  ],
   ['proved fd-limit', 'a limit too low to start', all(crashed, hasUnit('LimitNOFILE=100:200'))],
   ['proved fd-limit', '900 of 1024 files are open', hasPart('process', { openFiles: { used: 900, limit: 1024 } })],
   ['proved fd-limit', '60 of 200 files are open', hasPart('process', { openFiles: { used: 60, limit: 200 } })],
