@@ -50,6 +50,12 @@ it('restores a dead host’s card on new hosts that have no etcd yet', { timeout
   await run('snapshot', 'restore', 'homelab', card, '--over', 'homelab');
   expect(await askMember(lab.host(0), 'get kept/0')).toContain('kept/0');
 
+  // A file that cannot be read is named, and the host does not keep the part that it received.
+  await mkdir(join(card, 'var/lib/etcd/homelab/member/wal/f-f.wal'));
+  const refused = await lab.run(['snapshot', 'restore', 'homelab', card, '--over', 'homelab', '--yes'], options);
+  expect(refused).toMatchObject({ code: 65, stderr: expect.stringContaining('f-f.wal') });
+  await expect.poll(() => lab.host(0).sh('ls -A /var/tmp'), { timeout: 10_000 }).not.toContain('.etcd-wizard-disk');
+
   // The database alone has what etcd had flushed.
   await askMember(lab.host(0), 'del kept/ --prefix');
   await must('cp', [join(card, 'var/lib/etcd/homelab/member/snap/db'), lab.controller.home]);

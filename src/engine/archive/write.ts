@@ -1,4 +1,3 @@
-import { createReadStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
@@ -14,14 +13,21 @@ export async function buildTarGz(files: ReadonlyMap<string, string>, at: number)
   return promisify(gzip)(Buffer.concat(chunks));
 }
 
+export interface StreamedFile {
+  name: string;
+  size: number;
+  read(): AsyncIterable<Buffer>;
+}
+
 /** Streams files as a tar archive, with little memory however large they are. */
-export async function* streamTar(
-  files: readonly { name: string; path: string; size: number }[],
-): AsyncGenerator<Buffer> {
+export async function* streamTar(files: readonly StreamedFile[]): AsyncGenerator<Buffer> {
   const archive = pack();
   const fill = async () => {
-    for (const { name, path, size } of files)
-      await pipeline(createReadStream(path), archive.entry({ name, size, mode: 0o600 }));
+    for (const { name, size, read } of files) {
+      // This throws if the receiver has stopped, so it comes before the file is opened.
+      const entry = archive.entry({ name, size, mode: 0o600 });
+      await pipeline(read(), entry);
+    }
     archive.finalize();
   };
   fill().catch((error: Error) => archive.destroy(error));

@@ -21,7 +21,7 @@ import { chooseCopyPath, publishCopy, type Taken } from '../file/copy.ts';
 import { assertOwnData } from '../file/own-data.ts';
 import { explainSnapshotError, inspectSnapshotFile, readFileContent, readFileParts } from '../file/read.ts';
 import { formatRestoreCommand, type RestoreConsents } from '../restore/command-line.ts';
-import type { CopiedData } from './copied-data.ts';
+import { type CopiedData, CopiedFileError, describeRestoreWithoutLog, readCopiedFile } from './copied-data.ts';
 import { describeLostLog, explainUnread, openDisk } from './read-disk.ts';
 
 export interface Conversion {
@@ -93,7 +93,8 @@ async function applyLog(data: CopiedData, conversion: Conversion): Promise<Taken
   const { io, loaded, options, run } = conversion;
   if (!options.dryRun && !(await installEtcd(data, conversion))) return undefined;
   const { profile } = loaded;
-  const upload = { bytes: data.files.reduce((sum, { size }) => sum + size, 0), open: () => streamTar(data.files) };
+  const files = data.files.map((file) => ({ ...file, read: () => readCopiedFile(file) }));
+  const upload = { bytes: files.reduce((sum, { size }) => sum + size, 0), open: () => streamTar(files) };
   return withTransports(
     profile.hosts,
     buildConnectOptions(io, run.interaction, run.signal, options),
@@ -107,12 +108,13 @@ async function applyLog(data: CopiedData, conversion: Conversion): Promise<Taken
             await openDisk({ transport, profile, upload }, { folder: resolve(), folderOption: 'cd' }, run.signal)
           ).save();
         } catch (thrown) {
+          if (thrown instanceof CopiedFileError) throw thrown;
           reasons.push(explainUnread(host, thrown));
         }
       }
       throw new WizardError('bad-input', t`No host could read this data directory.`, {
         why: reasons.join(' '),
-        next: [t`To go on without its log, copy only the file member/snap/db to another folder, and restore that.`],
+        next: [describeRestoreWithoutLog()],
       });
     },
   );

@@ -5,16 +5,59 @@ import { basename, dirname, join } from 'node:path';
 import { getErrorCode, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { quoteAll } from '../../../base/quote.ts';
+import { explainFileError } from '../../../base/regular-file.ts';
 import { isDatabaseSize } from '../../../etcd/snapshot-file.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { getLayout } from '../../../runtimes/index.ts';
+import { readFileParts } from '../file/read.ts';
+
+interface CopiedFile {
+  name: string;
+  path: string;
+  size: number;
+}
 
 export interface CopiedData {
   /** What the user named. */
   path: string;
   database: string;
   /** With its log and etcd's other files, by their names in a data directory. Empty if there is no log. */
-  files: { name: string; path: string; size: number }[];
+  files: CopiedFile[];
+}
+
+export const describeRestoreWithoutLog = (): string =>
+  t`To go on without its log, copy only the file member/snap/db to another folder, and restore that.`;
+
+/** The fault is on this computer, so no other host can help. */
+export class CopiedFileError extends WizardError {
+  constructor(path: string, why: string) {
+    const next = basename(path) === 'db' ? [] : [describeRestoreWithoutLog()];
+    super('bad-input', t`${path} could not be read.`, { why, next });
+  }
+}
+
+/** @throws CopiedFileError */
+async function readSize(path: string): Promise<number> {
+  try {
+    return (await stat(path)).size;
+  } catch (cause) {
+    throw new CopiedFileError(path, explainFileError(cause).why);
+  }
+}
+
+/** @throws CopiedFileError */
+export async function* readCopiedFile({ path, size }: CopiedFile): AsyncGenerator<Buffer> {
+  let bytes = 0;
+  try {
+    yield* readFileParts(path, (sent) => (bytes = sent));
+  } catch (cause) {
+    throw new CopiedFileError(path, explainFileError(cause).why);
+  }
+  if (bytes !== size)
+    throw new CopiedFileError(
+      path,
+      t`Its size has changed. If it is still being copied or written, wait until that ends.`,
+    );
 }
 
 async function findFile(path: string) {
@@ -56,7 +99,7 @@ async function describe(path: string, database: string, logs: readonly string[])
   const list = async (folder: string, as: string, pattern: RegExp) => {
     const names = (await readdir(folder).catch((): string[] => [])).filter((name) => pattern.test(name));
     const paths = names.map((name) => ({ name: `member/${as}/${name}`, path: join(folder, name) }));
-    return Promise.all(paths.map(async (each) => ({ ...each, size: (await stat(each.path)).size })));
+    return Promise.all(paths.map(async (each) => ({ ...each, size: await readSize(each.path) })));
   };
   const folder = dirname(database);
   const all = await Promise.all([join(folder, '../wal'), ...logs].map((each) => list(each, 'wal', /^[\da-f-]+\.wal$/)));

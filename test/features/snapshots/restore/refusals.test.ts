@@ -1,7 +1,9 @@
 /** What `snapshot restore` refuses, each beside its nearest harmless case, on a fake cluster. */
-import { mkdir, readdir, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
+import { readCopiedFile } from '../../../../src/features/snapshots/disk/copied-data.ts';
 import { readRevocations } from '../../../../src/features/snapshots/restore/revocations.ts';
 import { inspectCertificate } from '../../../../src/pki/certificate.ts';
 import { identifyAuthority, REVOKED_KEY } from '../../../../src/plan/revocation.ts';
@@ -127,6 +129,28 @@ describe('data from a member’s disk', () => {
     it('is accepted if one host can', async () => {
       await prepare('pi3');
       await expectPlan('card --over lab');
+    });
+
+    const LOG = 'card/member/wal/0-1.wal';
+
+    it.each([
+      ['opened', (path: string) => symlink('lost', path)],
+      ['read', (path: string) => mkdir(path)],
+    ])('is refused with the name of a file that cannot be %s', async (_, damage) => {
+      await prepare('pi3');
+      await damage(join(cluster.path, LOG));
+      const { pi1 } = cluster.hosts;
+      const { answer } = pi1;
+      // Like a real host, the fake waits for the whole upload.
+      pi1.answer = (request) => (request.script.includes('@status') ? new Promise(() => undefined) : answer(request));
+      await cluster.expectRun(`${RESTORE} card --over lab --yes --json`, 65, ['"bad-input"', LOG]);
+      expect(await listSnapshots()).toEqual([]);
+    });
+
+    it.each([2, 4])('is refused if a file no longer has the %d bytes that were announced', async (size) => {
+      await write(LOG, Buffer.from('log'));
+      const parts = readCopiedFile({ name: 'log', path: join(cluster.path, LOG), size });
+      await expect(buffer(parts)).rejects.toMatchObject({ code: 'bad-input' });
     });
   });
 });
