@@ -128,9 +128,9 @@ async function openOnce(target: SshTarget, session: Session, route: Route, trace
       finish();
       client.destroy();
       socket.destroy();
-      // Waits for an open prompt and for the accepted host key to be saved: the next attempt needs both.
-      if (signal?.aborted) reject(error);
-      else void Promise.allSettled([openPrompt, hostKey.whenRecorded()]).then(() => reject(error));
+      // The next attempt needs the accepted host key and the answer to an open prompt. A later run needs only the key.
+      const pending = signal?.aborted ? [hostKey.whenRecorded()] : [hostKey.whenRecorded(), openPrompt];
+      void Promise.allSettled(pending).then(() => reject(error));
     };
     const hostKey = createHostKeyCheck(target, session.hostKeys, pauseTimeout, fail);
     signal?.addEventListener('abort', onAbort, { once: true });

@@ -1,6 +1,7 @@
 /** What a connection does at each event of a fake SSH client, on a fake socket. */
 
 import { EventEmitter } from 'node:events';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Duplex } from 'node:stream';
 import ssh2, { type ConnectConfig } from 'ssh2';
@@ -125,4 +126,16 @@ it('an interruption does not wait for an open prompt', async () => {
   const type = () => new Promise<string>(() => controller.abort());
   const { open } = prepare((client) => client.askMethod().then(client.askMethod), type, controller.signal);
   expect(await open()).toMatchObject({ code: 'interrupted' });
+});
+
+it('an interruption waits until an accepted host key is saved', async () => {
+  rmSync(knownHosts, { force: true });
+  const controller = new AbortController();
+  const serve = async (client: FakeClient) => {
+    await client.verify(KEY);
+    client.emit('handshake');
+    controller.abort();
+  };
+  expect(await prepare(serve, undefined, controller.signal).open()).toMatchObject({ code: 'interrupted' });
+  expect(readFileSync(knownHosts, 'utf8')).toContain(KEY.toString('base64'));
 });
