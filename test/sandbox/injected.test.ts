@@ -24,6 +24,7 @@ import { leafSpec } from '../pki/certificates.ts';
 
 /** It pauses the process of a member. */
 const NEEDS_PROCESS = 'silent-port';
+const QUOTA_BYTES = 300_000;
 
 const folder = createFolder();
 const root = join(folder, 'run');
@@ -75,14 +76,14 @@ async function prepare(): Promise<void> {
   }
 }
 
-/** Answers in the place of the first member, whose database is full at the third key. */
+/** Answers in the place of the first member, whose database is full at the third large key. */
 async function startGateway(): Promise<void> {
   const { cert, key } = getLayout(profile, members[0] ?? expect.unreachable(), embedded).certificates.server;
   const answer = { members: members.map(({ name }) => ({ name, ID: `id-of-${name}` })) };
   const server = createServer({ cert: readFileSync(cert), key: readFileSync(key) }, async (request, response) => {
     const call = `asks ${request.url} ${await text(request)}`;
-    calls.push(call.length > 200 ? `${call.slice(0, 70)}…` : call);
-    const isFull = calls.filter((each) => each.includes('/kv/put')).length > 2;
+    calls.push(call);
+    const isFull = calls.join('').length > QUOTA_BYTES;
     response.writeHead(isFull ? 500 : 200).end(JSON.stringify(answer));
   });
   await new Promise<void>((resolve) => server.listen(members[0]?.clientPort, '127.0.0.1', resolve));

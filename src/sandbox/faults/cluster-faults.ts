@@ -102,6 +102,11 @@ export const CLUSTER_FAULTS: FaultTable = {
   },
   'member-data-lost': {
     description: t`m3 lost its data and starts as a member of the existing cluster.`,
+    // In a cluster without writes, etcd's panic is the same as for a log that lost only its end.
+    async inject(cluster) {
+      for (let index = 0; index < 10; index++)
+        await cluster.callGateway('/v3/kv/put', { key: btoa('fill/0'), value: btoa(`${index}`) });
+    },
     isDataLost: true,
     settings: { 'initial-cluster-state': 'existing' },
   },

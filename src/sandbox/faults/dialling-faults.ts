@@ -103,6 +103,8 @@ export const DIALLING_FAULTS: FaultTable = {
   },
   'member-down:two': {
     description: t`m2 and m3 are stopped, so the cluster has no quorum.`,
+    // m1 logs its failed elections before it logs the refused connections.
+    settleSeconds: 6,
     inject: (cluster) => cluster.stop(...cluster.members.slice(1)),
   },
   'wrong-port': {

@@ -47,7 +47,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   'certificate-malformed': 'certificate-not-pem',
   'peer-without-server-auth': 'peer-without-client-auth',
   'wal-damaged': 'database-damaged',
-  'member-data-lost': 'database-damaged',
+  'member-data-lost': 'already-bootstrapped',
 };
 
 /** The id of the cause that the fault is an example of. */
