@@ -143,14 +143,19 @@ describe('data from a member’s disk', () => {
       const { answer } = pi1;
       // Like a real host, the fake waits for the whole upload.
       pi1.answer = (request) => (request.script.includes('@status') ? new Promise(() => undefined) : answer(request));
-      await cluster.expectRun(`${RESTORE} card --over lab --yes --json`, 65, ['"bad-input"', LOG]);
+      const shown = await cluster.expectRun(`${RESTORE} card --over lab --yes --json`, 65, ['"bad-input"', LOG]);
+      // No other host is tried.
+      expect(shown).not.toContain('"type":"waiting","host":"pi2"');
       expect(await listSnapshots()).toEqual([]);
     });
 
-    it.each([2, 4])('is refused if a file no longer has the %d bytes that were announced', async (size) => {
-      await write(LOG, Buffer.from('log'));
-      const parts = readCopiedFile({ name: 'log', path: join(cluster.path, LOG), size });
-      await expect(buffer(parts)).rejects.toMatchObject({ code: 'bad-input' });
+    it.each([
+      ['log', 'grown', LOG, 2, [expect.stringContaining('member/snap/db')]],
+      ['database', 'shrunk', 'card/member/snap/db', 4, []],
+    ])('is refused if its %s has %s, with advice that can work', async (_file, _change, name, size, next) => {
+      await write(name, Buffer.from('abc'));
+      const parts = readCopiedFile({ name, path: join(cluster.path, name), size });
+      await expect(buffer(parts)).rejects.toMatchObject({ code: 'bad-input', next });
     });
   });
 });
