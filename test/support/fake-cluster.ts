@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, vi } from 'vitest';
+import { beforeAll, beforeEach, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { groupBy } from '../../src/base/group.ts';
 import { parseEnvironmentFile } from '../../src/etcd/environment-file.ts';
@@ -114,7 +114,10 @@ export class FakeCluster extends Home {
       await this.#return(this.#checkpoint);
     });
     beforeEach(() => this.#return(this.#checkpoint));
-    afterAll(() => Promise.all([this.etcd.stop(), ...NAMES.map((name) => this.hosts[name].stop())]));
+  }
+
+  protected override async stopServers(): Promise<void> {
+    await Promise.all([this.etcd.stop(), ...NAMES.map((name) => this.hosts[name].stop())]);
   }
 
   /**

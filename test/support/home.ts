@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect } from 'vitest';
 import { runCommandLine } from '../../src/cli.ts';
 import { guardEnvironment, must, type Result, type RunOptions, run } from '../setup/process.ts';
 import { formatTranscript, nameValues, sortByHost } from './transcript.ts';
@@ -26,6 +27,9 @@ export const typing = (...lines: string[]): CommandOptions => ({ isTyped: true, 
 /** One command at a time: the working directory and the environment belong to the process. */
 let previous: Promise<unknown> = Promise.resolve();
 
+/** How long an interrupted command may take to end. Less than vitest allows for a hook. */
+const INTERRUPTION_MS = 5_000;
+
 /** A home for this test file, removed afterwards. Commands run in this process: starting a new one takes longer than most commands. */
 export class Home {
   readonly path = mkdtempSync(join(tmpdir(), 'etcd-wizard-cli-'));
@@ -37,10 +41,37 @@ export class Home {
   messages = '';
   /** Where a command changes something. */
   protected readonly place: string = 'on the hosts';
+  #command: { args: readonly string[]; interruption: AbortController } | undefined;
 
   constructor() {
-    afterAll(() => rmSync(this.path, { recursive: true, force: true }));
+    afterEach(() => this.assertNoCommandRuns());
+    afterAll(async () => {
+      await this.assertNoCommandRuns().finally(() => this.stopServers());
+      // Not after a failure: it may still be the working directory, without which later files cannot load Ink.
+      rmSync(this.path, { recursive: true, force: true });
+    });
   }
+
+  /**
+   * Vitest's timeouts do not stop a command, and do not say where it was stuck.
+   * @throws Error with what a running command was waiting for, after interrupting it
+   */
+  async assertNoCommandRuns(): Promise<void> {
+    if (this.#command === undefined) return;
+    const { args, interruption } = this.#command;
+    const report = [
+      `"${args.join(' ')}" was still running.`,
+      `Active resources: ${process.getActiveResourcesInfo().join(', ')}`,
+      'Its last messages:',
+      ...this.messages.trimEnd().split('\n').slice(-8),
+    ];
+    interruption.abort();
+    await Promise.race([previous, setTimeout(INTERRUPTION_MS, undefined, { ref: false })]);
+    throw new Error(report.join('\n'));
+  }
+
+  /** Runs after the file's last command has ended. */
+  protected async stopServers(): Promise<void> {}
 
   /** A test finds the same then, whatever ran before it. @param names of files and folders there; default: all */
   clear(...names: string[]): void {
@@ -129,6 +160,8 @@ export class Home {
     const { folder, environment } = { folder: process.cwd(), environment: { ...process.env } };
     process.chdir(options.cwd ?? this.path);
     setEnvironment({ ...guardEnvironment(), ...this.environment(options) });
+    const interruption = new AbortController();
+    this.#command = { args, interruption };
     try {
       const code = await runCommandLine({
         argv: args,
@@ -136,13 +169,14 @@ export class Home {
         stdin: stdin as never,
         stdout: stdout as never,
         stderr: stderr as never,
-        signal: options.signal ?? new AbortController().signal,
+        signal: options.signal ? AbortSignal.any([options.signal, interruption.signal]) : interruption.signal,
       });
       stdout.end();
       stderr.end();
       const [out, err] = await outputs;
       return { code, signal: null, stdout: out, stderr: err, elapsedMs: performance.now() - begun };
     } finally {
+      this.#command = undefined;
       process.chdir(folder);
       setEnvironment(environment);
     }
