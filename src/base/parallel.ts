@@ -1,4 +1,4 @@
-/** Work on several hosts at once, and interruptible pauses. */
+/** Work on several hosts at once, interruptible pauses, and timeouts. */
 
 import { createInterruptedError, WizardError } from './errors.ts';
 
@@ -73,6 +73,14 @@ export async function unlessAborted<T>(work: Promise<T>, signal?: AbortSignal): 
   } finally {
     signal.removeEventListener('abort', abort);
   }
+}
+
+/** A signal that aborts with the given one, or after `ms` milliseconds. */
+export function withTimeout(signal: AbortSignal, ms: number): AbortSignal {
+  const timeout = AbortSignal.timeout(ms);
+  // Without a listener of its own, Node 20 may garbage-collect the timeout, which then never fires.
+  timeout.addEventListener('abort', () => undefined);
+  return AbortSignal.any([signal, timeout]);
 }
 
 export type Queue = <T>(task: () => Promise<T>) => Promise<T>;

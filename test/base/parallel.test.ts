@@ -1,6 +1,10 @@
+import { once } from 'node:events';
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
-import { forEachHost, pause, unlessAborted } from '../../src/base/parallel.ts';
+import { forEachHost, pause, unlessAborted, withTimeout } from '../../src/base/parallel.ts';
 
 const never = new Promise<never>(() => undefined);
 
@@ -66,5 +70,27 @@ describe('an interruption', () => {
     controller.abort(new Error('stopped'));
     await expect(waiting).rejects.toThrow('stopped');
     await expect(unlessAborted(Promise.resolve(3), controller.signal)).rejects.toThrow('stopped');
+  });
+});
+
+describe('withTimeout', () => {
+  it('times out although the garbage collector has run', async () => {
+    setFlagsFromString('--expose-gc');
+    const collectGarbage: () => void = runInNewContext('gc');
+    const signal = withTimeout(new AbortController().signal, 200);
+    const aborted = once(signal, 'abort');
+    // A weak reference keeps its target until the current task ends.
+    await setImmediate();
+    collectGarbage();
+    await aborted;
+    expect(signal.reason).toMatchObject({ name: 'TimeoutError' });
+  });
+
+  it('aborts with the given signal, and not before', () => {
+    const user = new AbortController();
+    const signal = withTimeout(user.signal, 60_000);
+    expect(signal.aborted).toBe(false);
+    user.abort('interrupted');
+    expect(signal.reason).toBe('interrupted');
   });
 });

@@ -1,4 +1,5 @@
 /** Looks for patch releases of etcd that were published after this version of the wizard. */
+import { withTimeout } from '../../base/parallel.ts';
 import { getMinorVersion } from '../../etcd/versions.ts';
 import { RELEASES_URL } from '../../profile/releases.ts';
 import { fetchText, findDownloadProblem, toMirror } from './download.ts';
@@ -21,7 +22,7 @@ const TIMEOUT_MS = 5_000;
  * @returns the newest patch release of the same minor version; `known` if there is no later one, or no answer
  */
 export async function findNewestRelease(known: string, options: LookupOptions): Promise<string> {
-  const signal = AbortSignal.any([options.signal, AbortSignal.timeout(TIMEOUT_MS)]);
+  const signal = withTimeout(options.signal, TIMEOUT_MS);
   let newest = known;
   for (;;) {
     const patch = Number(newest.split('.')[2]);

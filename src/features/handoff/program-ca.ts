@@ -6,6 +6,7 @@
 import { WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { withTimeout } from '../../base/parallel.ts';
 import { quote } from '../../base/quote.ts';
 import { type Certificate, parseChain, toCertificatePem } from '../../pki/certificate.ts';
 import { orderChain } from '../../pki/chain-order.ts';
@@ -83,8 +84,7 @@ export async function fetchMissingRoot(profile: Profile, state: ClusterState, si
     import('../../ca/vault/issuer.ts'),
     import('../../ca/vault/path.ts'),
   ]);
-  const limited = AbortSignal.any([signal, AbortSignal.timeout(VAULT_TIMEOUT_MS)]);
-  const client = new VaultClient(vault, { signal: limited, now: Date.now });
+  const client = new VaultClient(vault, { signal: withTimeout(signal, VAULT_TIMEOUT_MS), now: Date.now });
   try {
     const { above } = await readIssuer(client, fillMount(vault.mount, profile.hosts[0]?.name), 'default');
     const { chain, missing } = orderChain(rootless, [...known, ...above], Date.now());

@@ -3,6 +3,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
+import { withTimeout } from '../../../base/parallel.ts';
 import { parseSnapshotName } from '../../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import type { Profile } from '../../../profile/schema.ts';
@@ -68,7 +69,7 @@ export function findBackups(io: CommandIo, request: BackupRequest, copiesMs?: nu
 }
 
 async function findCopies(io: CommandIo, request: BackupRequest, limitMs: number | undefined): Promise<Copies> {
-  const signal = limitMs === undefined ? io.signal : AbortSignal.any([io.signal, AbortSignal.timeout(limitMs)]);
+  const signal = limitMs === undefined ? io.signal : withTimeout(io.signal, limitMs);
   try {
     return { names: await listCopies({ ...io, signal }, request) };
   } catch (thrown) {
