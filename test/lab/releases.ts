@@ -31,7 +31,12 @@ export async function findRelease(commit: ReleaseCommit): Promise<string | undef
   const built = await once('release', commit, async (folder) => {
     await must('sh', ['-c', 'git archive "$0" | tar -x -C "$1"', commit, folder], { cwd: root });
     await must('npm', ['ci', '--ignore-scripts'], { cwd: folder, timeoutMs: 600_000 });
-    await must(process.execPath, ['scripts/build.mjs'], { cwd: folder, timeoutMs: 600_000 });
+    const build = () => must(process.execPath, ['scripts/build.mjs'], { cwd: folder, timeoutMs: 600_000 });
+    await build().catch((error: Error) => {
+      // An early release's build needs a new ed25519 key, and its ssh2 makes a malformed one about once in 200 times.
+      if (!error.message.includes('Malformed OpenSSH private key')) throw error;
+      return build();
+    });
     await rm(join(folder, 'node_modules'), { recursive: true });
   });
   return join(built, 'dist/cli.js');
