@@ -45,6 +45,17 @@ async function readSize(path: string): Promise<number> {
   }
 }
 
+/** @returns no names if there is no such folder @throws CopiedFileError */
+async function listFolder(path: string): Promise<string[]> {
+  try {
+    return await readdir(path);
+  } catch (cause) {
+    const code = getErrorCode(cause);
+    if (code === 'ENOENT' || code === 'ENOTDIR') return [];
+    throw new CopiedFileError(path, explainFileError(cause).why);
+  }
+}
+
 /** @throws CopiedFileError */
 export async function* readCopiedFile({ path, size }: CopiedFile): AsyncGenerator<Buffer> {
   let bytes = 0;
@@ -97,7 +108,7 @@ export async function findCopiedData(path: string, profile: Profile): Promise<Co
 
 async function describe(path: string, database: string, logs: readonly string[]): Promise<CopiedData> {
   const list = async (folder: string, as: string, pattern: RegExp) => {
-    const names = (await readdir(folder).catch((): string[] => [])).filter((name) => pattern.test(name));
+    const names = (await listFolder(folder)).filter((name) => pattern.test(name));
     const paths = names.map((name) => ({ name: `member/${as}/${name}`, path: join(folder, name) }));
     return Promise.all(paths.map(async (each) => ({ ...each, size: await readSize(each.path) })));
   };

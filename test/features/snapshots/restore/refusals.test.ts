@@ -149,6 +149,16 @@ describe('data from a member’s disk', () => {
       expect(await listSnapshots()).toEqual([]);
     });
 
+    it('is refused if the log’s folder cannot be listed, and accepted after the advice', async () => {
+      await write('card/member/snap/db', readDatabase());
+      // Unlike a missing permission, a loop also stops root.
+      await symlink('wal', join(cluster.path, 'card/member/wal'));
+      await cluster.expectRun(`${RESTORE} card --over lab --yes --json`, 65, ['"bad-input"', 'card/member/wal']);
+      expect(await listSnapshots()).toEqual([]);
+      await write('other/db', readDatabase());
+      await expectPlan('other/db --over lab');
+    });
+
     it.each([
       ['log', 'grown', LOG, 2, [expect.stringContaining('member/snap/db')]],
       ['database', 'shrunk', 'card/member/snap/db', 4, []],
