@@ -151,7 +151,7 @@ function provideCa(
   installations.push({ target, certificates: content, isShared: isShared(target), spares });
   let text = t`Install the renewed CA ${name} as ${target.path}. Every client needs it as its new CA file.`;
   if (move && isMoving(cluster, ca)) text = t`Add the CA ${labelCa(evidence, move.successor)} to ${target.path}.`;
-  else if (isCurrent) text = t`Install the CA ${name} that the rest of the cluster uses as ${target.path}.`;
+  else if (isCurrent) text = t`Install the cluster’s CA ${name} as ${target.path}.`;
   change.summary.push({ text });
   return target;
 }
