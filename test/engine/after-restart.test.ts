@@ -10,6 +10,8 @@ import { archive, elf, sumOf, usual } from './archive/fixtures.ts';
 const CONF = '/etc/etcd/etcd.conf';
 const REASON = 'unknown unit d in duration 7d';
 const WEEK = 'etcd: { extraArgs: { auto-compaction-retention: 7d } }';
+/** The whole line, because the cluster's random token may contain "7d", too. */
+const WEEK_SETTING = /^ETCD_AUTO_COMPACTION_RETENTION="7d"$/m;
 
 /** @param effect runs in place of the host's start if it returns an answer */
 function onStart(cluster: FakeCluster, name: Name, effect: () => Promise<{ code: number } | undefined> | undefined) {
@@ -92,15 +94,15 @@ describe('three members', () => {
   ])('go back to the previous settings after a failure that %s', async (_, code) => {
     const [before, record] = [readConf('pi2'), cluster.hosts.pi2.files.get(RECORD_FILE)?.text];
     await cluster.configure(WEEK);
-    const starts = refuseStarts(cluster, 'pi2', /7d/, code);
+    const starts = refuseStarts(cluster, 'pi2', WEEK_SETTING, code);
     if (code === 0) hurryDeadlines(300);
     const error = await fail(cluster, 'replay lab');
     expect(error).toMatchObject({ exitCode: 4, host: 'pi2', step: 'start', why: expect.stringContaining(REASON) });
     expect(error.why).toContain('etcd.extraArgs');
     expect(error.next).toContain('etcd-wizard profile edit lab');
-    expect(starts).toEqual([expect.stringContaining('7d'), before]);
+    expect(starts).toEqual([expect.stringMatching(WEEK_SETTING), before]);
     expect([readConf('pi2'), cluster.etcd.isRunning('pi2')]).toEqual([before, true]);
-    expect(readConf('pi3')).not.toContain('7d');
+    expect(readConf('pi3')).not.toMatch(WEEK_SETTING);
     expect(cluster.hosts.pi2.files.get(RECORD_FILE)?.text).toBe(record);
     expect((await cluster.state.read()).provedAt).toBeUndefined();
   });
@@ -111,7 +113,7 @@ describe('three members', () => {
     const { answer } = cluster.hosts.pi2;
     const starts = refuseStarts(cluster, 'pi2', /./);
     expect((await fail(cluster, 'replay lab')).why).toContain('does not return with those either');
-    expect(starts).toEqual([expect.stringContaining('7d'), before]);
+    expect(starts).toEqual([expect.stringMatching(WEEK_SETTING), before]);
     cluster.hosts.pi2.answer = answer;
     await cluster.configure();
     await cluster.expectRun('replay lab --yes', 0, 'lab is healthy');
@@ -125,12 +127,12 @@ describe('three members', () => {
       return undefined;
     });
     expect(await fail(cluster, 'replay lab')).toMatchObject({ exitCode: 4, host: 'pi3' });
-    expect([starts.length, readConf('pi2')]).toEqual([1, expect.stringContaining('7d')]);
+    expect([starts.length, readConf('pi2')]).toEqual([1, expect.stringMatching(WEEK_SETTING)]);
   });
 
   it('are finished by a replay after an interruption on the way back', async () => {
     await cluster.configure(WEEK);
-    refuseStarts(cluster, 'pi2', /7d/);
+    refuseStarts(cluster, 'pi2', WEEK_SETTING);
     expect(await cluster.interrupt('replay lab --yes', 'pi2', START)).toContain('--- exit 130');
     await cluster.configure();
     await cluster.expectRun('replay lab --yes', 0, 'lab is healthy');
@@ -188,7 +190,7 @@ describe('a member that does not start with a new etcd and new settings', () => 
     await cluster.configure(WEEK);
     cluster.candidate = version;
     cluster.refresh();
-    const starts = refuseStarts(cluster, 'pi1', /7d/);
+    const starts = refuseStarts(cluster, 'pi1', WEEK_SETTING);
     const { why } = await fail(cluster, 'upgrade lab');
     expect([starts.length, why.includes('minor version')], why).toEqual([count, count === 1]);
   });
