@@ -20,6 +20,7 @@ import { readMemberAccess } from '../state/cluster.ts';
 import { countBackups } from './applied-record.ts';
 import { type Gathered, gather, inspectFormerHost, pickMembers } from './gather.ts';
 import { isFinishedBy } from './journal.ts';
+import { withLosses } from './losses.ts';
 import type { ConvergeOptions } from './options.ts';
 import { isRevokedKeyOutdated } from './verify/revocation.ts';
 
@@ -93,7 +94,8 @@ export async function createPlanner(
     if (reading.plan.skipped) absent = unreachable;
     const history = await withBackupCounts(options, transports, reading.plan);
     if (history !== options.history) reading.plan = planWithHistory(reading.input, operation.plan, history);
-    return withRevokedKey(options, transports, await completePlan({ ...options, history }, source, reading));
+    const whole = await completePlan({ ...options, history }, source, reading);
+    return withLosses(options, connected, reading.input, await withRevokedKey(options, transports, whole));
   };
   let last: { at: number; plan: Plan } | undefined;
   return async (locks) => {

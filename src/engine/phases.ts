@@ -1,0 +1,258 @@
+/** The phases of a run with open connections: plan, confirm, lock, plan again, apply, verify. */
+
+import { asWizardError } from '../base/errors.ts';
+import { t } from '../base/language.ts';
+import { quote } from '../base/quote.ts';
+import type { CaSource } from '../ca/types.ts';
+import { listMembers } from '../etcd/members.ts';
+import { announceRelease, type HeldLock } from '../hosts/lock.ts';
+import type { Transport } from '../hosts/transport.ts';
+import type { CertificateAuthority } from '../pki/types.ts';
+import { canServeWithoutTls, listAdoptedUrls } from '../plan/adopted.ts';
+import { planRecord } from '../plan/applied/index.ts';
+import { isSamePlan } from '../plan/compare-plans.ts';
+import { listUnmet } from '../plan/finding.ts';
+import type { PlanChange } from '../plan/interaction.ts';
+import type { Plan, Waiting } from '../plan/types.ts';
+import { recordApplied, recordUnchanged } from './applied-record.ts';
+import { addProgress, assertNoStop, createUnfinishedError } from './failures.ts';
+import { pickMembers } from './gather.ts';
+import { endOperations } from './journal.ts';
+import { withLocks } from './locks.ts';
+import { type ApplyContext, type ConvergeOptions, REPLAY } from './options.ts';
+import { describeSkipped, isVerifiable, toPartialRepair } from './partial-repair.ts';
+import { performAction } from './perform.ts';
+import type { PlanNow } from './planner.ts';
+import { announceReading, readChangedHosts, recordHealthy } from './record-healthy.ts';
+import { conclude, recordDecisions } from './record-run.ts';
+import { toSummary } from './summary.ts';
+import { requireMemberAccess, verifyRun } from './verify/run.ts';
+
+export interface ConvergeResult {
+  outcome: 'healthy' | 'removed' | 'nothing-to-do' | 'declined';
+  plan: Plan;
+  summary: string[];
+  /** Hosts that a finished repair has left out. */
+  skipped?: string[] | undefined;
+}
+
+/** Result with one set of connections. Signing by an external CA may take days, so the run reconnects afterwards. */
+export type RoundResult = ConvergeResult | { outcome: 'waiting'; waiting: Waiting };
+
+/** A run with open connections. */
+interface Run {
+  options: ConvergeOptions;
+  /** Connections to the members and, during a removal, to the former member's host. */
+  transports: ReadonlyMap<string, Transport>;
+  members: ReadonlyMap<string, Transport>;
+  source: CaSource;
+  planNow: PlanNow;
+  stamp: string;
+}
+
+export async function runPhases(whole: Run): Promise<RoundResult> {
+  const plan = await makePlan(whole);
+  const run = withoutSkipped(whole, plan);
+  const { options, transports } = run;
+  showPlan(options, plan);
+  noteUnusedPassphrase(options, plan);
+  if (options.dryRun) return { outcome: 'declined', plan, summary: [] };
+  if (plan.actions.length === 0)
+    return plan.waiting ? { outcome: 'waiting', waiting: plan.waiting } : verifyUnchanged(run, plan);
+  if (!(await confirm(options, plan))) return { outcome: 'declined', plan, summary: [t`Nothing was changed.`] };
+  const touched = new Set<string>();
+  try {
+    return await withLocks({ ...options, transports }, async (signal, guarded, locks) => {
+      // Another run may have changed the hosts before the lock was taken.
+      const current = await makePlan(run, locks);
+      if (!isSamePlan(plan, current) && !(await confirmAgain(options, current, true)))
+        return { outcome: 'declined', plan: current, summary: [t`Nothing was changed.`] };
+      const locked = withoutSkipped({ ...run, options: { ...options, signal }, transports: guarded }, current);
+      const applied = await apply(locked, current, touched);
+      return 'outcome' in applied ? applied : verify(locked, applied);
+    });
+  } catch (thrown) {
+    throw addProgress(asWizardError(thrown), touched, options);
+  }
+}
+
+/** A skipped host is not locked, changed or verified. */
+function withoutSkipped(run: Run, { skipped }: Plan): Run {
+  if (skipped === undefined) return run;
+  const keep = (all: Run['transports']) => new Map([...all].filter(([name]) => !skipped.hosts.includes(name)));
+  const options = { ...run.options, operation: toPartialRepair(run.options, skipped.hosts) };
+  return { ...run, options, transports: keep(run.transports), members: keep(run.members) };
+}
+
+async function makePlan({ options, planNow, members }: Run, locks?: readonly HeldLock[]): Promise<Plan> {
+  const own = await options.state.acceptedWarnings.mark(await planNow(locks));
+  if (own.waiting || own.unfinished || isStopped(own)) return own;
+  const plan = (await options.clients?.extendPlan(options, own, members)) ?? own;
+  if (plan.actions.length > 0 || isStopped(plan)) return plan;
+  if (plan.applied?.isChanged && options.operation === REPLAY) return { ...plan, actions: planRecord() };
+  return { ...plan, changes: undefined };
+}
+
+const isStopped = ({ findings }: Plan): boolean => findings.some(({ severity }) => severity === 'stop');
+
+/** @throws WizardError `preflight` if a finding stops the plan */
+function showPlan(options: ConvergeOptions, plan: Plan): void {
+  options.emit({ type: 'plan', plan });
+  assertNoStop(plan, options);
+}
+
+function noteUnusedPassphrase({ newCaPassphrase, profile, emit }: ConvergeOptions, plan: Plan): void {
+  if (newCaPassphrase !== undefined && !plan.unfinished && !plan.actions.some(({ kind }) => kind === 'mint-ca'))
+    emit({ type: 'note', text: t`${profile.name} already has a CA: --encrypt-ca has no effect on its key.` });
+}
+
+async function confirm({ interaction, state }: ConvergeOptions, plan: Plan): Promise<boolean> {
+  if (!(await interaction.acceptPlan(plan, false))) return false;
+  if (interaction.readsPlans) await state.acceptedWarnings.add(plan.findings);
+  return true;
+}
+
+function confirmAgain(options: ConvergeOptions, plan: Plan, change: PlanChange): Promise<boolean> {
+  showPlan(options, plan);
+  return options.interaction.acceptPlan(plan, change);
+}
+
+/** Results of applying the plan that the verification needs. */
+interface Applied extends Pick<ApplyContext, 'plan' | 'peerCredentials'> {
+  formerUrls: readonly string[];
+}
+
+/**
+ * Applies the plan. If it has only preliminary steps, the remaining ones are planned, confirmed and applied afterward.
+ * @param run its `transports` refuse commands once the lock is lost
+ */
+async function apply(run: Run, first: Plan, touched: Set<string>): Promise<Applied | ConvergeResult> {
+  const { options, source, stamp, transports } = run;
+  await begin(run, first);
+  const { applyPlan } = await import('./apply/run.ts');
+  const known = await options.state.read();
+  let authority: Promise<CertificateAuthority> | undefined;
+  const context: Omit<ApplyContext, 'plan'> = {
+    ...options,
+    profileArg: quote(options.profileName),
+    transports,
+    source,
+    authority: () => {
+      authority ??= source.open();
+      return authority;
+    },
+    credentials: async () => (await requireMemberAccess(options.profile, options.state)).credentials,
+    stamp,
+    peerCredentials: new Map(),
+    plain: canServeWithoutTls(known),
+    touched,
+    started: new Set(),
+  };
+  let plan = first;
+  if (plan.unfinished) {
+    await applyPlan({ ...context, plan });
+    plan = await makePlan(run);
+    if (plan.unfinished) throw createUnfinishedError(plan);
+    // An empty second plan needs no confirmation, but a blocked one, which is also empty, must be shown.
+    if ((isStopped(plan) || plan.actions.length > 0) && !(await confirmAgain(options, plan, 'continued')))
+      return { outcome: 'declined', plan, summary: [t`The first plan was applied; nothing else was changed.`] };
+    await begin(run, plan);
+  }
+  const actions = plan.actions.filter(({ kind }) => kind !== 'client-files' && kind !== 'record-settings');
+  const members = pickMembers(options.profile, transports);
+  // Even if this run is interrupted, no other computer may take the new CA away.
+  if (actions.some(({ kind }) => kind === 'rotate-ca')) await recordApplied(options, members, plan);
+  await applyPlan({ ...context, plan: { ...plan, actions } });
+  await options.clients?.apply(options, plan, stamp, touched);
+  if (!plan.waiting && !plan.removal) {
+    await announceReading(run.members);
+    for (const transport of run.members.values()) announceRelease(transport);
+  }
+  const record = async () => void (await recordApplied(options, members, plan));
+  const recording = plan.actions.find(({ kind }) => kind === 'record-settings');
+  if (!plan.waiting) await (recording ? performAction(recording, options, record) : record());
+  const formerUrls = options.operation.formerUrls ?? listAdoptedUrls(known);
+  return { plan, peerCredentials: context.peerCredentials, formerUrls };
+}
+
+/** Runs under the lock, so that two concurrent runs cannot record different cluster tokens. */
+async function begin({ options, members }: Run, plan: Plan): Promise<void> {
+  await options.operation.begin?.(options, members);
+  await options.clients?.begin?.();
+  await recordDecisions(options, plan);
+  await options.state.forgetProof();
+}
+
+async function verify({ options, members, stamp }: Run, applied: Applied): Promise<RoundResult> {
+  const { plan, peerCredentials, formerUrls } = applied;
+  if (plan.removal) {
+    const clients = (await options.clients?.conclude(options, plan)) ?? [];
+    return { outcome: 'removed', plan, summary: [...(await conclude(options, plan, stamp)), ...clients] };
+  }
+  const { waiting } = plan;
+  // Writing CSRs does not change the cluster, so there is nothing to verify.
+  if (waiting && plan.actions.every(({ kind }) => ['request', 'adopt-ca', 'rotate-ca'].includes(kind)))
+    return { outcome: 'waiting', waiting };
+  if (!waiting) await options.operation.beforeVerification?.(options, plan);
+  // Rerunning such an operation would repeat every step. Close it now, so that a failed verification needs only a replay.
+  if (!waiting && options.operation.beginsAnew) await endOperations(options);
+  const reading = readChangedHosts(options, members);
+  const verifying = isVerifiable(plan) ? verifyRun(options, members, false, peerCredentials, reading) : [];
+  const [summary, changed] = await Promise.all([verifying, reading]);
+  if (isVerifiable(plan)) await recordHealthy(options, changed);
+  if (waiting) {
+    options.emit({ type: 'note', text: summary.join('\n') });
+    return { outcome: 'waiting', waiting };
+  }
+  const concluded = await conclude(options, plan, stamp);
+  await options.state.journal({ at: new Date(options.now()).toISOString(), action: 'proof', state: 'done' });
+  const advice = await adviseClients(options, members, formerUrls);
+  const headline = options.operation.headline?.(plan);
+  const clients = (await options.clients?.conclude(options, plan)) ?? [];
+  const skipped = describeSkipped(plan, options);
+  const details = [...summary, ...skipped, ...describeUnmet(plan), ...clients, ...advice, ...concluded];
+  return { outcome: 'healthy', plan, summary: headline ? [headline, ...details] : details };
+}
+
+/** A plan without actions needs neither a confirmation nor a lock. */
+async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Promise<ConvergeResult> {
+  const unmet = [...describeSkipped(plan, options), ...describeUnmet(plan)];
+  const usual =
+    listUnmet(plan).length > 0 || plan.keepsSettings || plan.skipped
+      ? t`Nothing was changed.`
+      : t`Nothing to do: the hosts match the profile.`;
+  const { unchangedHeadline = usual } = options.operation;
+  await options.operation.beforeVerification?.(options, plan);
+  const headline = typeof unchangedHeadline === 'string' ? unchangedHeadline : unchangedHeadline(plan);
+  const summary = plan.removal ? [] : [headline];
+  if (!plan.removal && isVerifiable(plan)) summary.push(...(await verifyRun(options, members, true)));
+  // The run that applied the plan may have been killed before it recorded the result.
+  await recordDecisions(options, plan);
+  await recordUnchanged(options, members, plan);
+  const concluded = await conclude(options, plan, stamp);
+  const clients = (await options.clients?.conclude(options, plan)) ?? [];
+  return {
+    outcome: 'nothing-to-do',
+    plan,
+    summary: plan.removal ? [...concluded, ...clients] : [...summary, ...unmet, ...clients, ...concluded],
+  };
+}
+
+/** The clients' own summary repeats their warnings. */
+const describeUnmet = (plan: Plan): string[] =>
+  toSummary(listUnmet(plan).filter(({ id }) => !id.startsWith('client-')));
+
+/** After a change of members, or from http to https, their clients may have old endpoints. */
+async function adviseClients(
+  { profile, state, operation }: ConvergeOptions,
+  members: ReadonlyMap<string, Transport>,
+  formerUrls: readonly string[],
+): Promise<string[]> {
+  if (formerUrls.length === 0) return [];
+  // The URL of a member that was down when the cluster was adopted is unknown, not new.
+  const urls = listMembers(profile).map(({ clientUrl }) => clientUrl);
+  if (operation.formerUrls === undefined && formerUrls.every((url) => urls.includes(url))) return [];
+  const { listClientAdvice } = await import('./client-settings.ts');
+  const { credentials } = await requireMemberAccess(profile, state);
+  return listClientAdvice(members, formerUrls, listMembers(profile), credentials.caPem === '');
+}
