@@ -31,36 +31,55 @@ export const listOwnerSamples = (layout: Layout): (string | undefined)[] => [
 /** @returns the repair, and why a running member is restarted for it */
 export function planOwners(view: HostView): { actions: Action[]; restart: string[] } {
   const { name, facts, isOurs, service } = view;
-  const [wrong] = listWrongOwners(view);
+  if (!belongsToEtcdUser(view)) return { actions: [], restart: [] };
+  const inUse = listWrongDataOwners(view);
+  const [wrong] = [...inUse, ...listWrongVersionOwners(view)];
   if (wrong === undefined) return { actions: [], restart: [] };
-  const folders = listOwnedFolders(view);
-  // A process with the former IDs would lose its files halfway, and create more under those IDs.
-  const stop = isOurs && service?.exists ? [getInit(facts.init).start(service.name, 'stop')] : [];
+  // A process with the former IDs would lose its files halfway, and create more under those IDs. Certificates are only read, at each handshake.
+  const needsStop = inUse.length > 0 || !runsAsEtcd(view);
+  const folders = listOwnedFolders(view).filter(({ scope }) => needsStop || scope === 'versions');
+  const stop = needsStop && isOurs && service?.exists ? [getInit(facts.init).start(service.name, 'stop')] : [];
   const actions = planAction('mend', name, {
     id: `owners:${name}`,
-    title: t`give the member’s files and data back to the etcd user`,
-    why: t`${wrong.path} is owned by ${wrong.owner}:${wrong.group}. The member is stopped while the owners are corrected.`,
+    title: needsStop
+      ? t`give the member’s files and data back to the etcd user`
+      : t`give the member’s certificates back to the etcd user`,
+    why: needsStop
+      ? t`${wrong.path} is owned by ${wrong.owner}:${wrong.group}. The member is stopped while the owners are corrected.`
+      : t`${wrong.path} is owned by ${wrong.owner}:${wrong.group}.`,
     commands: [...stop, ...folders.flatMap(listCommands)],
     owners: { stop, folders },
   });
-  return { actions, restart: [t`its files change owner`] };
+  return { actions, restart: needsStop ? [t`its files change owner`] : [] };
 }
 
-function listWrongOwners(view: HostView): FileFact[] {
-  const { layout, facts, runtime, isOurs, returns, former } = view;
-  // A pod runs as root, and an adopted member's data changes owner with its conversion.
-  if (layout.kind === 'embedded' || runtime.runsImage || former !== undefined || !(isOurs || returns)) return [];
-  const find = (paths: readonly (string | undefined)[]) =>
-    paths.flatMap((path) => facts.files[path ?? ''] ?? []).filter(({ unreadable }) => !unreadable);
-  const data = isOurs ? find(listDataSamples(layout)) : [];
-  const log = find([layout.openrc?.logFile]);
-  const versions = find([getVersionsFolder(layout), getVersionLink(layout)]);
+/** A pod runs as root, and an adopted member's data changes owner with its conversion. */
+const belongsToEtcdUser = ({ layout, runtime, isOurs, returns, former }: HostView): boolean =>
+  layout.kind !== 'embedded' && !runtime.runsImage && former === undefined && (isOurs || returns);
+
+const findFiles = ({ facts }: HostView, paths: readonly (string | undefined)[]): FileFact[] =>
+  paths.flatMap((path) => facts.files[path ?? ''] ?? []).filter(({ unreadable }) => !unreadable);
+
+function listWrongDataOwners(view: HostView): FileFact[] {
+  const { layout, isOurs } = view;
+  const data = isOurs ? findFiles(view, listDataSamples(layout)) : [];
+  const log = findFiles(view, [layout.openrc?.logFile]);
   return [
     // The repair follows no links, so it could never change what lies behind one.
     ...[data, log].flatMap((files) => (files.some(({ target }) => target) ? [] : files.filter(isOfAnotherUser))),
-    ...versions.filter((folder) => folder.kind === 'folder' && isTakenOver(folder)),
     ...listClosedHome(view),
   ];
+}
+
+function listWrongVersionOwners(view: HostView): FileFact[] {
+  const versions = findFiles(view, [getVersionsFolder(view.layout), getVersionLink(view.layout)]);
+  return versions.filter((folder) => folder.kind === 'folder' && isTakenOver(folder));
+}
+
+/** Only such a process can read the corrected files. Its data shows which group it runs with. */
+function runsAsEtcd(view: HostView): boolean {
+  if (view.process?.user !== 'etcd') return false;
+  return findFiles(view, listDataSamples(view.layout)).every(({ group }) => group === 'etcd');
 }
 
 const isOfAnotherUser = ({ owner }: FileFact): boolean => owner !== 'etcd';
