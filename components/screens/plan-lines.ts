@@ -292,7 +292,7 @@ function describePurpose(plan: Plan): string {
   if (actions.some(({ kind }) => kind === 'snapshot-place')) return t`snapshot restore`;
   // A rotation at once treats a running cluster as stopped, because it restarts all members together.
   if (findings.some(({ id }) => id === 'rotation-at-once')) return t`CA rotation`;
-  return describePhase(plan) ?? STATES[state];
+  return describePhase(plan) ?? (plan.isUnresponsive ? t`unresponsive cluster` : STATES[state]);
 }
 
 /** Warns if the hosts have changed since the plan was first shown. */

@@ -14,7 +14,7 @@ const GRAVITY = [
   // Data is lost.
   ...['cluster-ends', 'starts-empty', 'last-writes', 'backup-ahead', 'snapshot-restore', 'keys-overwritten'],
   ...['log-unusable', 'data-unread', 'hosts-left-out', 'second-cluster', 'patroni-election', 'k3s-was-connected'],
-  ...['take-over', 'left-over-data'],
+  ...['take-over', 'former-member-stopped', 'left-over-data'],
   // Clients stay locked out.
   ...['faults-return', 'clients-need-ca', 'ca-dropped', 'http-closed', 'issuer-changed', 'rotation-clients'],
   ...['certificates-revoked', 'snapshot-revocations', 'client-removal'],

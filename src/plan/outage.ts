@@ -1,6 +1,58 @@
+/** States the outages that follow from a plan's actions. Pure. */
+import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
+import { type Findings, flattenFindings, note, warn } from './finding.ts';
+import { findOutage, listPresentVoters, type Outage, runsReplacedMember } from './safety/find-outage.ts';
+import type { Action, Plan } from './types.ts';
 import type { ClusterView } from './view.ts';
 
 /** Before the kubelet of a Kubernetes node starts etcd, it waits out two requests to the API server, which hangs without etcd. */
 export const estimateOutage = ({ hosts }: Pick<ClusterView, 'hosts'>): string =>
   hosts.some((view) => view.isControlPlane || view.runtime.isShared(view)) ? t`one to two minutes` : t`a few seconds`;
+
+/** The losses that say that the cluster will be unavailable. A plan needs only one of them. */
+const OUTAGES = ['restart-outage', 'rotation-at-once', 'drill-outage', 'cluster-ends'];
+
+export function withOutages(cluster: ClusterView, plan: Plan): Plan {
+  const { actions, findings } = plan;
+  const isStated = findings.some(({ id, isLoss }) => isLoss && OUTAGES.includes(id));
+  const outages = [!isStated && warnOfOutage(cluster, actions), noteFormerMembers(cluster, actions)];
+  return { ...plan, findings: flattenFindings([findings, outages]) };
+}
+
+export function warnOfOutage(cluster: ClusterView, actions: readonly Action[]): Findings {
+  const outage = findOutage(cluster, actions);
+  if (outage === undefined) return [];
+  const { hosts, isPermanent } = outage;
+  return warn('restart-outage', hosts, {
+    what: isPermanent
+      ? t`The cluster will be unavailable once etcd is stopped on ${formatList(hosts)}.`
+      : t`The cluster will be unavailable for ${estimateOutage(cluster)} while ${formatList(hosts, t`restarts`, t`restart`)}.`,
+    why: explain(cluster, outage),
+    isLoss: true,
+  });
+}
+
+function explain({ serves }: ClusterView, { size, isTogether, isPermanent }: Outage): string {
+  if (!serves) return t`etcd is running, and may still be serving clients that are already connected.`;
+  if (isPermanent || isTogether || size > 2) return t`Clients get errors or have to wait during that time.`;
+  if (size === 1) return t`Its only member is restarted.`;
+  return t`With two members, quorum needs both; with three, one could restart without downtime.`;
+}
+
+/**
+ * Hosts that a rescue left out may serve as a second cluster. A note, because a removed member exits and is started again all the time,
+ * and a warning that comes and goes would invalidate an accepted plan.
+ */
+function noteFormerMembers(cluster: ClusterView, actions: readonly Action[]): Findings {
+  const voters = listPresentVoters(cluster);
+  const stopped = cluster.hosts
+    .filter((view) => runsReplacedMember(view) && !voters.includes(view.name))
+    .filter(({ name }) => actions.some(({ kind, host }) => kind === 'stop-foreign' && host === name));
+  if (stopped.length === 0) return [];
+  return note('former-member-stopped', stopped, {
+    what: t`The old etcd on ${formatList(stopped)} will be stopped, which disconnects any client that still uses it.`,
+    why: '',
+    isLoss: true,
+  });
+}

@@ -3,7 +3,6 @@
 import { formatDays, formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { uniqueBy } from '../base/unique.ts';
-import { findListed, listMembers } from '../etcd/members.ts';
 import { countDaysLeft, isRenewalDue } from '../pki/expiry.ts';
 import type { LeafSpec } from '../pki/types.ts';
 import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
@@ -19,7 +18,7 @@ import { flattenFindings, note, warn } from './finding.ts';
 import { planHostActions, planInstallation } from './host-actions.ts';
 import type { PlanInput } from './input.ts';
 import type { OperationPlan } from './operation.ts';
-import { estimateOutage } from './outage.ts';
+import { withOutages } from './outage.ts';
 import { warnOfOverrides } from './overrides.ts';
 import { notePeerTls, orderFirstRound, planSecondRound } from './peer-tls.ts';
 import { noteWaiting, planRequests, type RequestPlan } from './plan-requests.ts';
@@ -29,6 +28,7 @@ import { planRaftSnapshot } from './raft-snapshot.ts';
 import { canNeedRequests } from './requests.ts';
 import { listRevoked, noteRevocation } from './revocation.ts';
 import { planPhase } from './rotation-phases.ts';
+import { hasRunningMajority } from './safety/find-outage.ts';
 import { checkNextStarts } from './safety/next-start.ts';
 import { refuseIfUnsafe } from './safety/refuse.ts';
 import { summarizeSkipped } from './skipped-hosts.ts';
@@ -36,6 +36,8 @@ import type { Action, Plan } from './types.ts';
 import { toUpgradeTarget } from './upgrade-command.ts';
 import { planUsers } from './users.ts';
 import { buildClusterView, type ClusterView, type HostView, isRunning } from './view.ts';
+
+export { warnOfOutage } from './outage.ts';
 
 /**
  * Plans how to bring the hosts to the profile's state. A `stop` finding means no actions. Otherwise the controller comes first, then
@@ -50,7 +52,7 @@ export function planCluster(input: PlanInput, operation: OperationPlan = {}): Pl
     findings: [...plan.findings, ...(input.skipped ?? [])],
   });
   const followsProfile = !operation.replace && input.allowed.renews === undefined;
-  return withFallbacks(cluster, checkNextStarts(cluster, safe, { followsProfile }));
+  return withOutages(cluster, withFallbacks(cluster, checkNextStarts(cluster, safe, { followsProfile })));
 }
 
 function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationPlan): Plan {
@@ -80,6 +82,7 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
     resolved,
     ...(formerPorts && { formerPorts }),
     ...(isDegraded && { down }),
+    ...(!cluster.serves && hasRunningMajority(cluster) && { isUnresponsive: true as const }),
   };
   if (operation.replace) return { ...base, ...operation.replace(cluster) };
   const findings = preflight(cluster, operation.check);
@@ -142,7 +145,6 @@ function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationP
       findings,
       notePeerTls(cluster, actions),
       arranged?.findings,
-      warnOfOutage(cluster, actions),
       warnOfPausedUsers(actions),
       noteCompaction(cluster, actions),
       noteRevocation(cluster, actions),
@@ -260,28 +262,6 @@ function notePackageLists(views: readonly HostView[]): PreflightFinding {
   return note('package-lists', views, {
     what: t`The etcd version for ${formatList(views)} is not known yet: the package manager has no package lists.`,
     why: t`The lists are fetched and etcd is installed first. The remaining steps depend on its version, so they are planned and shown afterward.`,
-  });
-}
-
-/** With one or two members a restart interrupts the quorum. */
-export function warnOfOutage(
-  { input: { profile, observed }, hosts }: ClusterView,
-  actions: readonly Action[],
-): Findings {
-  const restarts = actions.filter((action) => action.kind === 'restart' && action.wasRunning);
-  const restarted = [...new Set(restarts.map(({ host }) => host))];
-  // Counts the profile's hosts, since unreachable ones have a member, too.
-  const learners = observed?.members.filter(({ isLearner }) => isLearner) ?? [];
-  const isPromoted = (name: string) => actions.some(({ kind, host }) => kind === 'member-promote' && host === name);
-  const voters = listMembers(profile).filter((member) => !findListed(learners, member) || isPromoted(member.name));
-  if (voters.length > 2 || restarted.length === 0) return [];
-  return warn('restart-outage', restarted, {
-    what: t`The cluster will be unavailable for ${estimateOutage({ hosts })} while ${formatList(restarted, t`restarts`, t`restart`)}.`,
-    why:
-      voters.length === 1
-        ? t`Its only member is restarted.`
-        : t`With two members, quorum needs both; with three, one could restart without downtime.`,
-    isLoss: true,
   });
 }
 

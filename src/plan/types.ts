@@ -12,6 +12,8 @@ export interface Plan {
   cluster: string;
   /** new: nothing of it exists. running: it has a quorum. stopped: members exist, but too few run. */
   state: 'new' | 'running' | 'stopped';
+  /** Most members of a `stopped` cluster run, but none serves this computer. */
+  isUnresponsive?: true;
   findings: PreflightFinding[];
   /** Empty: nothing to do. The final verification belongs to every run and is not listed. */
   actions: Action[];

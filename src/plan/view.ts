@@ -59,6 +59,8 @@ export interface ClusterView {
   profileArg: string;
   hosts: HostView[];
   state: Plan['state'];
+  /** The cluster as it answers now. `input.observed` leaves out what the run removes or replaces. */
+  present?: ObservedCluster;
   /** The member that leaves, as long as the cluster lists it. */
   leaving?: EtcdMember;
   /** Members serve, even if their data is to be replaced. */
@@ -104,6 +106,7 @@ export function buildClusterView(whole: PlanInput): ClusterView {
     profileArg: quote(input.profileName ?? profile.name),
     hosts,
     state: getClusterState(input, hosts),
+    present: observed,
     leaving,
     serves: isServing(given),
     allServe: observed?.members.every(({ name }) => observed.serving.includes(name)) === true,

@@ -133,7 +133,7 @@ const CASES: Record<string, Case> = {
   revoke: { prepare: start({ kind: 'revoke', client: 'root' }), losses: ['certificates-revoked'] },
   restore: {
     prepare: async () => ({ kind: 'restore', file: await saveSnapshot() }),
-    losses: ['snapshot-restore'],
+    losses: ['snapshot-restore', 'restart-outage'],
   },
   'restore-keys': {
     prepare: async () => ({ kind: 'restore-keys', file: await saveSnapshot(), keys: ['app/color'], prefixes: [] }),

@@ -21,14 +21,14 @@ export interface Hazard {
   members: ModelMember[];
 }
 
-type Planned = Pick<Plan, 'actions' | 'findings' | 'removal'>;
+type Planned = Pick<Plan, 'actions' | 'removal'>;
 
 /** A cluster without a quorum has none to lose. An uninstall and a restore stop the cluster on purpose. */
-export function findHazard(cluster: ClusterView, { actions, findings, removal }: Planned): Hazard | undefined {
+export function findHazard(cluster: ClusterView, { actions, removal }: Planned): Hazard | undefined {
   if (actions.length === 0 || !cluster.serves || removal || cluster.input.allowed.newToken) return undefined;
-  const isOutageDeclared = findings.some(({ id }) => id === 'restart-outage');
   const refused = listRefusedSources(cluster);
   let members = buildModel(cluster);
+  const staysSmall = listVoters(actions.reduce(applyAction, members)).length <= 2;
   // Hosts without a restart change at the same time, so a step counts only if it makes things worse.
   for (const turn of listRounds(actions).flatMap(([, round]) => listTurns(round))) {
     const { host, steps, start } = turn;
@@ -39,7 +39,7 @@ export function findHazard(cluster: ClusterView, { actions, findings, removal }:
     const [was, is] = [find(members), find(after)];
     const report = (kind: Hazard['kind']): Hazard => ({ kind, action, members });
 
-    if (isRestart(turn) && !canSpare(members, host, isOutageDeclared)) return report('quorum');
+    if (isRestart(turn) && !canSpare(members, host, staysSmall)) return report('quorum');
     if (hasQuorum(members) && !hasQuorum(after)) return report('quorum');
     if (was && is) {
       if (locksOutClients(is) && !locksOutClients(was)) return report('certificate');
@@ -60,10 +60,10 @@ function hasQuorum(members: readonly ModelMember[], without?: string): boolean {
   return voters.filter(({ isUp, name }) => isUp && name !== without).length >= getQuorum(voters.length);
 }
 
-/** With one or two members every restart interrupts the quorum, and the plan has to say so. */
-function canSpare(members: readonly ModelMember[], host: string, isOutageDeclared: boolean): boolean {
+/** With one or two members every restart interrupts the quorum. A cluster that grows to three can restart them afterward. */
+function canSpare(members: readonly ModelMember[], host: string, staysSmall: boolean): boolean {
   if (hasQuorum(members, host)) return true;
-  return isOutageDeclared && listVoters(members).every(({ isUp, name }) => isUp || name === host);
+  return staysSmall && listVoters(members).every(({ isUp, name }) => isUp || name === host);
 }
 
 function locksOutClients({ isUp, server, endpoints }: ModelMember): boolean {

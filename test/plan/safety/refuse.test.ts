@@ -51,14 +51,6 @@ describe('a faulty planner changes nothing when it', () => {
     expect(stopsOf(planOperation(world, undefined))).toBe('');
   });
 
-  it('restarts one of two members without announcing the outage', () => {
-    const { world } = new ChangingWorld(2);
-    const { actions } = planOperation(world, { allowed: {}, plan: RESTART });
-    expect(actions).toHaveLength(2);
-    const silent = { replace: () => ({ actions, findings: [] }) };
-    expectRefusal(planOperation(world, { allowed: {}, plan: silent }), 'unsafe-plan pi2');
-  });
-
   it('adds a member that is older than the cluster', () => {
     const operation = createMemberChange(replacement);
     const unchecked = { ...operation, plan: { arrange: operation.plan?.arrange } };
@@ -116,4 +108,15 @@ it('a member keeps the certificate for its old DNS name until its turn', () => {
   expect(planMemberUpdate(world).actions.map(({ id }) => id)).toEqual(
     ['pi2', 'pi3', 'pi1'].flatMap((name) => [`member-update:${name}`, `files:${name}`, `restart:${name}`]),
   );
+});
+
+it('announces the outage for a planner that silently restarts one of two members', () => {
+  const { world } = new ChangingWorld(2);
+  const { actions } = planOperation(world, { allowed: {}, plan: RESTART });
+  expect(actions).toHaveLength(2);
+  const silent = { replace: () => ({ actions, findings: [] }) };
+  expect(planOperation(world, { allowed: {}, plan: silent })).toMatchObject({
+    actions,
+    findings: [{ id: 'restart-outage', isLoss: true }],
+  });
 });

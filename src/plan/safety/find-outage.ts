@@ -1,0 +1,114 @@
+/** Walks a plan over the running processes, to find the members whose stop interrupts the quorum. Pure. */
+
+import { unique } from '../../base/unique.ts';
+import { findListed, formatMemberId, getQuorum } from '../../etcd/members.ts';
+import { isStart, listRounds, listTurns } from '../rounds.ts';
+import type { Action } from '../types.ts';
+import { type ClusterView, type HostView, isRunning } from '../view.ts';
+
+export interface Outage {
+  hosts: string[];
+  /** The number of voting members at that time. */
+  size: number;
+  /** Several members are down at once. */
+  isTogether: boolean;
+  /** The plan starts none of them again. */
+  isPermanent: boolean;
+}
+
+export function findOutage(cluster: ClusterView, actions: readonly Action[]): Outage | undefined {
+  const voters = new Set(listPresentVoters(cluster));
+  const running = new Set(listRunning(cluster));
+  const unseen = listUnseen(cluster);
+  const hosts: string[] = [];
+  let size = 0;
+  let isTogether = false;
+  for (const batch of listBatches(cluster, actions)) {
+    for (const { kind, host } of batch) {
+      if (kind === 'member-remove') voters.delete(host);
+      if (kind === 'member-promote') voters.add(host);
+    }
+    const mayServe = isQuorum(voters, [...running, ...unseen]);
+    const stopped = unique(batch.flatMap(listStopped)).filter((name) => running.has(name) && voters.has(name));
+    for (const name of stopped) running.delete(name);
+    if (mayServe && stopped.length > 0 && !isQuorum(voters, [...running])) {
+      hosts.push(...stopped);
+      size = voters.size;
+      isTogether ||= stopped.length > 1;
+    }
+    for (const name of batch.flatMap(listStarted)) running.add(name);
+  }
+  if (hosts.length === 0) return undefined;
+  return { hosts: unique(hosts), size, isTogether, isPermanent: hosts.every((name) => !running.has(name)) };
+}
+
+export const hasRunningMajority = (cluster: ClusterView): boolean =>
+  isQuorum(new Set(listPresentVoters(cluster)), listRunning(cluster));
+
+const isQuorum = (voters: ReadonlySet<string>, names: readonly string[]): boolean =>
+  [...voters].filter((name) => names.includes(name)).length >= getQuorum(voters.size);
+
+/** The voting members before the run. The profile has those after it. */
+export function listPresentVoters({ present, hosts, input: { profile } }: ClusterView): string[] {
+  if (present !== undefined && present.members.length > 0) {
+    const voters = present.members.filter(({ isLearner }) => !isLearner);
+    return voters.map((entry) => {
+      const view = hosts.find(({ member, newcomer }) => !newcomer && findListed(voters, member) === entry);
+      return view?.name ?? (entry.name || formatMemberId(entry.id));
+    });
+  }
+  const configured = hosts
+    .filter(({ configuredCluster }) => configuredCluster === profile.name)
+    .flatMap(({ current }) => current?.ETCD_INITIAL_CLUSTER?.split(',') ?? [])
+    .map((entry) => entry.replace(/=.*/, ''));
+  return configured.length > 0 ? unique(configured) : profile.hosts.map(({ name }) => name);
+}
+
+/** A process that refuses new connections still serves those that are open. */
+const listRunning = ({ present, hosts }: ClusterView): string[] => [
+  ...(present?.serving ?? []),
+  ...hosts.filter((view) => isRunning(view) || runsReplacedMember(view)).map(({ name }) => name),
+];
+
+/** To the rest of the plan, a member whose data is replaced is a foreign etcd. */
+export const runsReplacedMember = ({ returns, foreign, layout }: HostView): boolean =>
+  returns && foreign.some(({ dataDir }) => dataDir === layout.dataDir);
+
+/** If no member answers, a host that was not inspected may complete a quorum, but cannot be relied on to keep one. */
+function listUnseen({ present, hosts, input: { profile } }: ClusterView): string[] {
+  if (present !== undefined) return [];
+  return profile.hosts.map(({ name }) => name).filter((name) => hosts.every((view) => view.name !== name));
+}
+
+/** The actions that run at the same time. Unless the engine sees a quorum, it applies the first round on all hosts at once. */
+function listBatches({ state }: ClusterView, actions: readonly Action[]): Action[][] {
+  return listRounds(actions).flatMap(([round, all]) => {
+    if (state !== 'running' && round === 1) return [all];
+    const turns = listTurns(all);
+    return [
+      turns.flatMap(({ steps, start }) => (start ? [] : steps)),
+      ...turns.flatMap(({ steps, start }) => (start ? [[...steps, start]] : [])),
+    ];
+  });
+}
+
+const listStarted = (action: Action): string[] => (isStart(action) ? [action.host] : (action.starts ?? []));
+
+const listStopped = (action: Action): string[] => (stopsMember(action) ? [action.host] : (action.starts ?? []));
+
+function stopsMember(action: Action): boolean {
+  switch (action.kind) {
+    case 'restart':
+      return true;
+    case 'stop-foreign':
+      return action.id.startsWith('stop-member:');
+    case 'old-address':
+      return action.stops === true;
+    case 'files':
+      return action.whileStopped === true;
+    case 'mend':
+      return action.owners !== undefined && action.owners.stop.length > 0;
+    default:
+      return false;
+  }
+}

@@ -1,0 +1,59 @@
+/** Outages follow from a plan's actions and the running processes. The hosts are fakes. */
+import { describe, expect, it } from 'vitest';
+import { planStart } from '../../src/plan/host-actions.ts';
+import { splitPlan } from '../../src/plan/losses.ts';
+import type { OperationPlan } from '../../src/plan/operation.ts';
+import { planCluster } from '../../src/plan/plan.ts';
+import { healthyWorld, stopMember, type World } from './fixtures.ts';
+
+/** An operation that declares nothing. */
+const restart = (...names: string[]): OperationPlan => ({
+  replace: (cluster) => ({
+    findings: [],
+    actions: cluster.hosts
+      .filter(({ name }) => names.includes(name))
+      .flatMap((view) => planStart(cluster, view, { restart: ['a test'] })),
+  }),
+});
+
+const listLosses = ({ input }: World, operation?: OperationPlan) =>
+  splitPlan(planCluster(input, operation)).losses.map(({ id, hosts }) => `${id} ${hosts}`);
+
+function createSilentWorld(...stopped: string[]): World {
+  const world = healthyWorld();
+  for (const name of stopped) stopMember(world, name);
+  world.input.observed = undefined;
+  return world;
+}
+
+describe('a plan', () => {
+  it('has no outage if members restart one at a time', () => {
+    expect(listLosses(healthyWorld(), restart('pi1', 'pi2', 'pi3'))).toEqual([]);
+  });
+
+  it.each([
+    ['a majority', [], ['pi1', 'pi2'], ['restart-outage pi1,pi2']],
+    ['a minority', [], ['pi1'], []],
+    ['one of the last two', ['pi3'], ['pi1', 'pi3'], ['restart-outage pi1']],
+    ['the last one', ['pi2', 'pi3'], ['pi1', 'pi2', 'pi3'], []],
+  ])('counts running members that do not answer when it restarts %s', (_name, stopped, restarted, losses) => {
+    expect(listLosses(createSilentWorld(...stopped), restart(...restarted))).toEqual(losses);
+  });
+
+  it('allows for a member on a host that was not inspected', () => {
+    const world = createSilentWorld('pi2');
+    world.input.facts.pop();
+    expect(listLosses(world, restart('pi1'))).toEqual(['restart-outage pi1']);
+  });
+
+  it('has an outage if it replaces the data of running members', () => {
+    const world = createSilentWorld();
+    world.input.allowed = { newToken: 'new-token' };
+    expect(listLosses(world)).toEqual(['restart-outage pi1,pi2,pi3']);
+  });
+
+  it('tells a cluster that does not answer from one that is stopped', () => {
+    expect(planCluster(createSilentWorld().input)).toMatchObject({ state: 'stopped', isUnresponsive: true });
+    expect(planCluster(createSilentWorld('pi1', 'pi2').input).isUnresponsive).toBeUndefined();
+  });
+});
