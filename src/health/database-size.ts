@@ -2,14 +2,7 @@
 
 import { DAY_MS, HOUR_MS } from '../base/time.ts';
 
-/** etcd's own limit if `quota-backend-bytes` is 0 or not set (storage/quota.go). */
-const DEFAULT_QUOTA_BYTES = 2 * 2 ** 30;
-
-/** @returns undefined if etcd has no limit, or the value is no number */
-export function getQuota({ 'quota-backend-bytes': value = 0 }: Readonly<Record<string, unknown>>): number | undefined {
-  const bytes = Number(value);
-  return bytes === 0 ? DEFAULT_QUOTA_BYTES : bytes > 0 ? bytes : undefined;
-}
+export { getQuota } from '../etcd/quota.ts';
 
 /** Bytes in use in the largest database. */
 export interface SizeRecord {

@@ -115,8 +115,12 @@ export const observeCluster = (
       const leader = samples.find(({ memberId, leaderId }) => memberId !== undefined && memberId === leaderId);
       const viaSsh = samples.filter((sample) => sample.viaSsh && sample.reachable).map(({ endpoint }) => endpoint.name);
       const versions = samples.flatMap(({ endpoint, version }) => (version ? [[endpoint.name, version]] : []));
+      const databases = samples.flatMap(({ endpoint, dbBytes }) =>
+        dbBytes ? { member: endpoint.name, bytes: dbBytes } : [],
+      );
       return {
         ...list,
+        ...(databases.length > 0 && { databases }),
         ...(versions.length > 0 && { versions: Object.fromEntries(versions) }),
         serving: samples.filter(({ quorumRead }) => quorumRead).map(({ endpoint }) => endpoint.name),
         ...(viaSsh.length > 0 && { viaSsh }),

@@ -2,7 +2,9 @@
 
 import { getMinorVersion } from '../etcd/versions.ts';
 import { findVersionChange } from './archive-actions.ts';
-import { getRound } from './rounds.ts';
+import { checkQuota } from './quota.ts';
+import { planRecordedSettings } from './recorded-settings.ts';
+import { getRound, isStart, type StartAction } from './rounds.ts';
 import { listWrites } from './safety/host-files.ts';
 import { listStartProblems } from './safety/start-problems.ts';
 import type { Action, ActionOf, FileChange, Plan } from './types.ts';
@@ -10,14 +12,15 @@ import type { ClusterView, HostView } from './view.ts';
 
 declare module './types.ts' {
   interface Plan {
-    /** By the id of a restart. */
+    /** By the id of a start. */
     fallbacks?: Record<string, Fallback>;
   }
 }
 
-/** All but the first are reasons not to go back. */
-export type Fallback =
-  | 'previous-settings'
+/** What to write before the second start, or the reason not to go back. */
+export type Fallback = ActionOf<'files'>[] | Obstacle;
+
+export type Obstacle =
   | 'nothing-written'
   | 'same-settings'
   | 'was-down'
@@ -38,63 +41,82 @@ const CHANGES_IDENTITY: ReadonlySet<Action['kind']> = new Set([
 export function withFallbacks(cluster: ClusterView, plan: Plan): Plan {
   const fallbacks = plan.actions.flatMap((action, index) => {
     const view = cluster.hosts.find(({ name }) => name === action.host);
-    if (action.kind !== 'restart' || view === undefined) return [];
+    if (!isStart(action) || view === undefined || plan.state === 'new') return [];
     const earlier = plan.actions.slice(0, index).filter(({ host }) => host === action.host);
-    const hasServed = action.wasRunning && !plan.down?.includes(action.host);
-    return [[action.id, chooseFallback(cluster, view, { restart: action, earlier, hasServed })] as const];
+    const wasRunning = action.kind === 'restart' && action.wasRunning;
+    const hasServed = wasRunning && plan.state === 'running' && !plan.down?.includes(action.host);
+    return [[action.id, chooseFallback(cluster, view, { start: action, earlier, hasServed })] as const];
   });
-  return fallbacks.length > 0 ? { ...plan, fallbacks: Object.fromEntries(fallbacks) } : plan;
+  return checkQuota(cluster, fallbacks.length > 0 ? { ...plan, fallbacks: Object.fromEntries(fallbacks) } : plan);
 }
 
 /** The configuration and the service's files. Certificates, trusted CAs and revocations never go backward. */
-export const listChangedSettings = (actions: readonly Action[]): FileChange[] =>
+const listChangedSettings = (actions: readonly Action[]): FileChange[] =>
   listWrites(actions).filter(({ content, before }) => content.kind === 'text' && content.text !== before);
 
-interface PlannedRestart {
-  restart: ActionOf<'restart'>;
+interface PlannedStart {
+  start: StartAction;
   /** The host's actions before it. */
   earlier: readonly Action[];
   hasServed: boolean;
 }
 
-function chooseFallback(
-  cluster: ClusterView,
-  view: HostView,
-  { restart, earlier, hasServed }: PlannedRestart,
-): Fallback {
+function chooseFallback(cluster: ClusterView, view: HostView, { start, earlier, hasServed }: PlannedStart): Fallback {
   const { allowed, state } = cluster.input;
   const upgrade = findVersionChange(view);
   if (upgrade && getMinorVersion(upgrade.from) !== getMinorVersion(upgrade.to)) return 'new-version';
   if (allowed.newToken !== undefined || view.former || earlier.some(({ kind }) => CHANGES_IDENTITY.has(kind)))
     return 'new-identity';
 
-  const turn = earlier.filter((action) => getRound(action) === getRound(restart));
+  const turn = earlier.filter((action) => getRound(action) === getRound(start));
   const settings = listChangedSettings(turn);
-  if (settings.length === 0) return listWrites(turn).length > 0 || upgrade ? 'same-settings' : 'nothing-written';
-  if (!hasServed) return 'was-down';
-  if (state.rotation !== undefined || settings.some((file) => beginsRevocations(view, file))) return 'new-trust';
-  const isComplete = settings.every(({ before }) => before !== undefined);
-  return isComplete && !hasOwnProblem(cluster, view, earlier, settings) ? 'previous-settings' : 'unsafe-settings';
+  // The files of a member that does not serve may be the very ones that it failed with.
+  const hasOwnFiles = hasServed && settings.length > 0;
+  const writes = hasOwnFiles ? turn.flatMap(reverseSettings) : planRecordedSettings(cluster, view, earlier);
+  if (writes.length === 0) {
+    if (settings.length > 0) return 'was-down';
+    return listWrites(turn).length > 0 || upgrade ? 'same-settings' : 'nothing-written';
+  }
+  if (state.rotation !== undefined || listWrites(writes).some((file) => endsRevocations(view, file)))
+    return 'new-trust';
+  if (hasOwnFiles && settings.some(({ before }) => before === undefined)) return 'unsafe-settings';
+  return hasOwnProblem(cluster, view, earlier, writes) ? 'unsafe-settings' : writes;
+}
+
+function reverseSettings(action: Action): ActionOf<'files'>[] {
+  if (action.kind !== 'files') return [];
+  const files = listChangedSettings([action]).map(({ before = '', content, ...file }) => ({
+    ...file,
+    content: { kind: 'text' as const, text: before },
+    before: content.kind === 'text' ? content.text : undefined,
+  }));
+  const { versioned, whileStopped, expiredKeys, ...rest } = action;
+  return [{ ...rest, files, leaves: [], folders: [], enable: false }];
 }
 
 /** Without that setting, etcd would admit the revoked certificates. */
-const beginsRevocations = ({ layout: { revocations } }: HostView, { content, before = '' }: FileChange): boolean =>
-  content.kind === 'text' && content.text.includes(revocations) && !before.includes(revocations);
+const endsRevocations = ({ layout: { revocations } }: HostView, { content, before = '' }: FileChange): boolean =>
+  content.kind === 'text' && before.includes(revocations) && !content.text.includes(revocations);
 
 /** The files on the host need not be the ones that the member runs with: an edit such as force-new-cluster may be waiting in them. */
 function hasOwnProblem(
   cluster: ClusterView,
   view: HostView,
   earlier: readonly Action[],
-  settings: readonly FileChange[],
+  writes: readonly Action[],
 ): boolean {
   const listProblems = (after: readonly Action[]) =>
     listStartProblems(cluster, view, { after, isUpgradePlanned: true, addsMembers: false }).map(
       ({ kind, setting }) => `${kind} ${setting?.flag}`,
     );
-  const withoutSettings = earlier.map((action) =>
-    action.kind === 'files' ? { ...action, files: action.files.filter((file) => !settings.includes(file)) } : action,
+  // Written files count as intended, so those that the host already has are checked as unwritten.
+  const undone = listWrites(writes).filter(
+    ({ path, content }) => content.kind === 'text' && content.text === view.facts.files[path]?.content,
+  );
+  const isWritten = ({ path }: FileChange) => undone.every((file) => file.path !== path);
+  const afterward = [...earlier, ...writes].map((action) =>
+    action.kind === 'files' ? { ...action, files: action.files.filter(isWritten) } : action,
   );
   const accepted = listProblems(earlier);
-  return listProblems(withoutSettings).some((problem) => !accepted.includes(problem));
+  return listProblems(afterward).some((problem) => !accepted.includes(problem));
 }

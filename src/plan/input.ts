@@ -119,6 +119,8 @@ export interface ObservedCluster {
   viaSsh?: string[];
   /** The etcd that each member runs, by name. */
   versions?: Record<string, string>;
+  /** The sizes that etcd compares with its quota. */
+  databases?: { member: string; bytes: number }[];
   /** Member name of the leader, which is restarted last. */
   leader?: string;
   /** Minor version whose format the data of all members has; absent before etcd 3.6. After `etcdctl downgrade enable` it is an older one. */

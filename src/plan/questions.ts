@@ -25,6 +25,7 @@ import { type JobPlan, listJobFiles, listJobSecrets } from './host-jobs.ts';
 import { listToolPaths } from './host-packages.ts';
 import { listOwnerSamples } from './owners.ts';
 import { GUARD_FILE } from './package-guard.ts';
+import { getDatabasePath } from './quota.ts';
 import { getVersionLink, listReplacedFolders } from './replaced-keys.ts';
 import { canNeedRequests, getPendingKeyPath } from './requests.ts';
 
@@ -88,7 +89,8 @@ function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: reado
       ...(onHost ? listToolPaths(profile, jobs) : []),
       ...(fromArchive ? [CURRENT, ...PROGRAMS.map(getProgramLink)] : []),
       ...(onHost ? each((layout) => [getVersionLink(layout)]) : []),
-      ...(needsProgram ? [GUARD_FILE, ...each(listOwnerSamples)] : []),
+      // The samples include the database, whose size is compared with the quota.
+      ...(needsProgram ? [GUARD_FILE, ...each(listOwnerSamples)] : each((layout) => [getDatabasePath(layout)])),
     ],
     ...(onHost && { replaced: each((layout) => listReplacedFolders(layout, profile.name)) }),
     secrets: each((layout) => [

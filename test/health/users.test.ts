@@ -46,6 +46,13 @@ it.each<[string, Replies, object | undefined]>([
 ])('an observed cluster has %s', async (_, replies, expected) => {
   const { url } = await startFakeEtcd({ ...REPLIES, ...replies });
   expect(await observeCluster({ members: [{ name: 'a', clientUrl: url }], credentials: { caPem: '' } })).toEqual(
-    expected && { clusterId: '0', members: [], leader: 'a', versions: { a: '3.5.16' }, ...expected },
+    expected && {
+      clusterId: '0',
+      members: [],
+      leader: 'a',
+      versions: { a: '3.5.16' },
+      databases: [{ member: 'a', bytes: 1 }],
+      ...expected,
+    },
   );
 });

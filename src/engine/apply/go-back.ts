@@ -5,8 +5,9 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { COMPARISON } from '../../etcd/member-state.ts';
 import { sampleCluster } from '../../health/wait.ts';
-import { type Fallback, listChangedSettings } from '../../plan/fallback.ts';
-import type { StartAction, Turn } from '../../plan/rounds.ts';
+import type { Obstacle } from '../../plan/fallback.ts';
+import type { StartAction } from '../../plan/rounds.ts';
+import type { ActionOf } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
 import { showDefinition } from '../verify/same-data.ts';
 import { putFiles } from './files.ts';
@@ -15,7 +16,7 @@ import { getHealthTarget } from './start.ts';
 /** With any other error, the member may be fine, or its host out of reach. */
 const FAILED_STARTS: readonly ErrorCode[] = ['start', 'timeout', 'quorum'];
 
-const describeObstacle = (fallback: Exclude<Fallback, 'previous-settings'>): string =>
+const describeObstacle = (obstacle: Obstacle): string =>
   ({
     'nothing-written': t`This run changed none of its files, so there is nothing to put back.`,
     'same-settings': t`This run changed none of its settings, so there are none to put back.`,
@@ -24,41 +25,61 @@ const describeObstacle = (fallback: Exclude<Fallback, 'previous-settings'>): str
     'new-identity': t`Its previous files were not put back: they no longer match its data or its place in the cluster.`,
     'new-trust': t`Its previous files were not put back: they could admit certificates that must be refused.`,
     'unsafe-settings': t`Its previous files were not put back: they were missing, or not safe to start it with.`,
-  })[fallback];
+  })[obstacle];
 
 /**
  * The run fails either way, so nothing records the new settings as applied.
- * @param start starts the member and waits for it
+ * @param actions of one member, or of all that need each other for a quorum
+ * @param start starts the members and waits for them
  * @throws WizardError of the failed start, with what became of the member
  */
 export async function startOrGoBack(
   context: ApplyContext,
-  turn: Turn & { start: StartAction },
-  start: (action: StartAction) => Promise<void>,
+  actions: readonly StartAction[],
+  start: (actions: readonly StartAction[]) => Promise<void>,
 ): Promise<void> {
   try {
-    await start(turn.start);
+    await start(actions);
   } catch (thrown) {
     const error = asWizardError(thrown);
-    const fallback = context.plan.fallbacks?.[turn.start.id];
-    if (fallback === undefined || !FAILED_STARTS.includes(error.code) || (await hasReturned(context, turn.host)))
-      throw error;
-    // A pod's previous manifest also names its previous release.
-    const startAgain = () => start({ ...turn.start, version: undefined });
-    if (fallback === 'previous-settings') throw await goBack(context, turn, startAgain, error);
-    const next = fallback === 'nothing-written' ? [...error.next, ...adviseOnDefinition(context, turn)] : error.next;
-    throw addOutcome(error, describeObstacle(fallback), next);
+    const { fallbacks } = context.plan;
+    if (fallbacks === undefined || !FAILED_STARTS.includes(error.code)) throw error;
+    const failed = await listFailed(context, actions);
+    const first = failed.find(({ host }) => host === error.host) ?? failed[0];
+    const fallback = first && fallbacks[first.id];
+    if (first === undefined || fallback === undefined) throw error;
+    if (typeof fallback === 'string') throw explainObstacle(context, first, fallback, error);
+    const writes = failed.map(({ id }) => fallbacks[id]).flatMap((each) => (Array.isArray(each) ? each : []));
+    throw await goBack(context, { host: first.host, writes }, () => start(failed.map(toSecondStart)), error);
   }
 }
 
+/** The service manager may still be retrying the first start. A pod's previous manifest also names its previous release. */
+const toSecondStart = (action: StartAction): StartAction => ({
+  ...action,
+  kind: 'restart',
+  wasRunning: false,
+  version: undefined,
+});
+
 /** The wait may have failed because of another member. */
-async function hasReturned(context: ApplyContext, host: string): Promise<boolean> {
+async function listFailed(context: ApplyContext, actions: readonly StartAction[]): Promise<StartAction[]> {
   const target = await getHealthTarget(context);
-  const { members } = await sampleCluster({ ...target, members: target.members.filter(({ name }) => name === host) });
-  return members.some(({ sample }) => sample.quorumRead);
+  const started = target.members.filter(({ name }) => actions.some(({ host }) => host === name));
+  const { members } = await sampleCluster({ ...target, members: started });
+  return actions.filter(
+    ({ host }) => !members.some(({ sample }) => sample.endpoint.name === host && sample.quorumRead),
+  );
 }
 
-function adviseOnDefinition({ profile, transports, embedded }: ApplyContext, { host }: Turn): string[] {
+function explainObstacle(context: ApplyContext, { kind, host }: StartAction, obstacle: Obstacle, error: WizardError) {
+  // A cluster that was stopped has no working state to return to.
+  if (kind === 'start') return error;
+  const advice = obstacle === 'nothing-written' ? adviseOnDefinition(context, host) : [];
+  return addOutcome(error, describeObstacle(obstacle), [...error.next, ...advice]);
+}
+
+function adviseOnDefinition({ profile, transports, embedded }: ApplyContext, host: string): string[] {
   if (embedded) return [];
   return [t`Check how the host starts etcd, and correct that:`, ...showDefinition(profile, transports.get(host))];
 }
@@ -66,20 +87,14 @@ function adviseOnDefinition({ profile, transports, embedded }: ApplyContext, { h
 /** @param error has etcd's reason, which the next start would push out of the log */
 async function goBack(
   context: ApplyContext,
-  turn: Turn,
+  { host, writes }: { host: string; writes: readonly ActionOf<'files'>[] },
   start: () => Promise<void>,
   error: WizardError,
 ): Promise<WizardError> {
-  const { host, steps } = turn;
-  context.emit({ type: 'waiting', host, reason: t`did not return: putting its previous settings back` });
-  for (const action of steps.filter((each) => each.kind === 'files')) {
-    const files = listChangedSettings([action]).map(({ before = '', ...file }) => ({
-      ...file,
-      content: { kind: 'text' as const, text: before },
-    }));
-    const { versioned, whileStopped, expiredKeys, ...rest } = action;
+  for (const action of writes) {
+    context.emit({ type: 'waiting', host: action.host, reason: t`did not return: putting its previous settings back` });
     try {
-      await putFiles(context, { ...rest, files, leaves: [], folders: [], enable: false });
+      await putFiles(context, action);
     } catch (thrown) {
       return explainSecondFailure(error, thrown, t`Its previous settings could not be put back.`, error.next);
     }
@@ -88,7 +103,7 @@ async function goBack(
     await start();
   } catch (thrown) {
     const text = t`Its previous settings were put back, but it does not return with those either.`;
-    return explainSecondFailure(error, thrown, text, [...error.next, ...adviseOnDefinition(context, turn)]);
+    return explainSecondFailure(error, thrown, text, [...error.next, ...adviseOnDefinition(context, host)]);
   }
   const fields = context.plan.changes?.map(({ field }) => field) ?? [];
   const kept =

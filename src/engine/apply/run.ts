@@ -88,7 +88,8 @@ async function applyRound(context: ApplyContext, all: readonly Action[]): Promis
         await startPrepared(context, listStarts(prepared), perform);
       throw thrown;
     }
-    if (together.length > 0) await startTogether(context, together, perform, before);
+    if (together.length > 0)
+      await startOrGoBack(context, together, (starts) => startTogether(context, starts, perform, before));
     return;
   }
   // To keep the quorum, hosts with a restart follow one by one with health checks between; the others run at once.
@@ -108,8 +109,8 @@ async function applyRound(context: ApplyContext, all: readonly Action[]): Promis
     await prepareHost(turn);
     const later = turns.slice(index + 1).map((each) => each.host);
     const excused = later.filter((name) => context.plan.down?.includes(name));
-    const startOnce = (action: StartAction) => startMember(context, action, before, excused);
-    await perform(context, start, () => startOrGoBack(context, { ...turn, start }, startOnce));
+    const startOnce = ([action = start]: readonly StartAction[]) => startMember(context, action, before, excused);
+    await perform(context, start, () => startOrGoBack(context, [start], startOnce));
   }
 }
 

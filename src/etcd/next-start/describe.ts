@@ -93,6 +93,21 @@ export function describeNextStart({ launch, files, readText, programs }: LaunchS
   };
 }
 
+/** For a setting that is not guarded. @returns undefined if the files do not set it */
+export function readNextSetting(
+  flag: string,
+  { launch, readText }: Pick<LaunchSources, 'launch' | 'readText'>,
+  version: string | undefined,
+): string | undefined {
+  const { settings } = resolveSettings({
+    args: getEtcdArguments(launch.command) ?? [],
+    environment: launch.environment,
+    version,
+    configFile: (path) => readText(locatePath(path, launch)),
+  });
+  return settings.find((each) => each.flag === flag)?.value;
+}
+
 /** Start times are known to about a second, and file times in whole seconds. */
 const CLOCK_MS = 2000;
 

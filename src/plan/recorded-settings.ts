@@ -1,0 +1,48 @@
+/** The settings that a member last worked with, for a run that cannot take them from the host's files. Pure. */
+
+import type { Profile } from '../profile/schema.ts';
+import { findRecord } from './applied/record.ts';
+import { buildFilesAction } from './host-actions.ts';
+import { renderMemberFiles } from './member-files.ts';
+import { readHostTexts } from './safety/host-files.ts';
+import type { Action, ActionOf, FileChange } from './types.ts';
+import type { ClusterView, HostView } from './view.ts';
+
+/** Takes only the free-form settings, which etcd may refuse. Addresses, trust and the version stay as they are now. */
+function withRecordedSettings(profile: Profile, recorded: Profile): Profile {
+  const { extraArgs, metricsUrl } = recorded.etcd;
+  const hosts = profile.hosts.map((host) => {
+    const before = recorded.hosts.find(({ name }) => name === host.name) ?? host;
+    return { ...host, metricsUrl: before.metricsUrl };
+  });
+  return { ...profile, hosts, etcd: { ...profile.etcd, extraArgs, metricsUrl } };
+}
+
+/**
+ * An interrupted run has replaced the member's files, but not the members' record, which is written after the last start.
+ * @param earlier the host's actions before its start
+ * @returns nothing if the member starts with the recorded settings anyway
+ */
+export function planRecordedSettings(
+  cluster: ClusterView,
+  view: HostView,
+  earlier: readonly Action[],
+): ActionOf<'files'>[] {
+  const { input } = cluster;
+  const record = findRecord(input.facts);
+  if (!record?.isAgreed || record.profile.name !== input.profile.name) return [];
+  const wanted = renderMemberFiles(cluster, view).files;
+  const texts = readHostTexts(view, earlier);
+  // Other files are an intermediate stage of an operation, or the owner's own edit.
+  if (wanted.some(({ path, text }) => texts.read(path)?.text !== text)) return [];
+
+  const profile = withRecordedSettings(input.profile, record.profile);
+  const host = profile.hosts.find(({ name }) => name === view.name) ?? view.host;
+  const recorded = renderMemberFiles({ ...cluster, input: { ...input, profile } }, { ...view, host }).files;
+  const files = recorded.flatMap(({ path, text, owned }): FileChange[] => {
+    const before = texts.read(path)?.text;
+    return before === text ? [] : [{ path, content: { kind: 'text', text }, ...owned, change: 'replace', before }];
+  });
+  const actions = buildFilesAction(view, { files, reasons: files.map(({ path }) => path) });
+  return actions.filter((action) => action.kind === 'files');
+}
