@@ -26,6 +26,7 @@ import type { PlanNow } from './planner.ts';
 import { announceReading, readChangedHosts, recordHealthy } from './record-healthy.ts';
 import { conclude, recordDecisions } from './record-run.ts';
 import { toSummary } from './summary.ts';
+import { DATA_DIFFERS, finishComparison, settleEarlierRestart, withEarlierRestart } from './verify/earlier-restart.ts';
 import { requireMemberAccess, verifyRun } from './verify/run.ts';
 
 export interface ConvergeResult {
@@ -85,7 +86,8 @@ function withoutSkipped(run: Run, { skipped }: Plan): Run {
 }
 
 async function makePlan({ options, planNow, members }: Run, locks?: readonly HeldLock[]): Promise<Plan> {
-  const own = await options.state.acceptedWarnings.mark(await planNow(locks));
+  const compared = await withEarlierRestart(options, members, await planNow(locks));
+  const own = await options.state.acceptedWarnings.mark(compared);
   if (own.waiting || own.unfinished || isStopped(own)) return own;
   const plan = (await options.clients?.extendPlan(options, own, members)) ?? own;
   if (plan.actions.length > 0 || isStopped(plan)) return plan;
@@ -180,6 +182,7 @@ async function begin({ options, members }: Run, plan: Plan): Promise<void> {
   await options.operation.begin?.(options, members);
   await options.clients?.begin?.();
   await recordDecisions(options, plan);
+  await settleEarlierRestart(options, plan);
   await options.state.forgetProof();
 }
 
@@ -197,9 +200,14 @@ async function verify({ options, members, stamp }: Run, applied: Applied): Promi
   // Rerunning such an operation would repeat every step. Close it now, so that a failed verification needs only a replay.
   if (!waiting && options.operation.beginsAnew) await endOperations(options);
   const reading = readChangedHosts(options, members);
-  const verifying = isVerifiable(plan) ? verifyRun(options, members, false, peerCredentials, reading) : [];
+  const verifying: Promise<string[]> | string[] = isVerifiable(plan)
+    ? verifyRun(options, members, false, peerCredentials, reading)
+    : [];
   const [summary, changed] = await Promise.all([verifying, reading]);
-  if (isVerifiable(plan)) await recordHealthy(options, changed);
+  if (isVerifiable(plan)) {
+    summary.push(...(await finishComparison(options, members, plan)));
+    await recordHealthy(options, changed);
+  }
   if (waiting) {
     options.emit({ type: 'note', text: summary.join('\n') });
     return { outcome: 'waiting', waiting };
@@ -216,7 +224,8 @@ async function verify({ options, members, stamp }: Run, applied: Applied): Promi
 
 /** A plan without actions needs neither a confirmation nor a lock. */
 async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Promise<ConvergeResult> {
-  const unmet = [...describeSkipped(plan, options), ...describeUnmet(plan)];
+  const differences = plan.findings.filter(({ id }) => id === DATA_DIFFERS);
+  const unmet = [...describeSkipped(plan, options), ...describeUnmet(plan), ...toSummary(differences)];
   const usual =
     listUnmet(plan).length > 0 || plan.keepsSettings || plan.skipped
       ? t`Nothing was changed.`
@@ -226,6 +235,8 @@ async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Pr
   const headline = typeof unchangedHeadline === 'string' ? unchangedHeadline : unchangedHeadline(plan);
   const summary = plan.removal ? [] : [headline];
   if (!plan.removal && isVerifiable(plan)) summary.push(...(await verifyRun(options, members, true)));
+  // A scheduled renewal with nothing due must not use up the warning.
+  if (differences.length === 0 || options.operation === REPLAY) await settleEarlierRestart(options, plan);
   // The run that applied the plan may have been killed before it recorded the result.
   await recordDecisions(options, plan);
   await recordUnchanged(options, members, plan);

@@ -6,48 +6,7 @@ import { RECORD_FILE } from '../../src/plan/applied/record.ts';
 import { FakeCluster, type Name, PORTS, START } from '../support/fake-cluster.ts';
 import { hurryDeadlines } from '../support/fast.ts';
 import { archive, elf, sumOf, usual } from './archive/fixtures.ts';
-
-const CONF = '/etc/etcd/etcd.conf';
-const REASON = 'unknown unit d in duration 7d';
-const WEEK = 'etcd: { extraArgs: { auto-compaction-retention: 7d } }';
-/** The whole line, because the cluster's random token may contain "7d", too. */
-const WEEK_SETTING = /^ETCD_AUTO_COMPACTION_RETENTION="7d"$/m;
-
-/** @param effect runs in place of the host's start if it returns an answer */
-function onStart(cluster: FakeCluster, name: Name, effect: () => Promise<{ code: number } | undefined> | undefined) {
-  const host = cluster.hosts[name];
-  const { answer } = host;
-  const starts: string[] = [];
-  host.answer = async (request) => {
-    if (request.script.includes('journalctl')) return { stdout: `{"level":"fatal","msg":"${REASON}"}\n` };
-    if (!request.script.includes(START)) return answer(request);
-    starts.push(host.files.get(CONF)?.text ?? '');
-    return (await effect()) ?? answer(request);
-  };
-  return starts;
-}
-
-/** @param code of the service manager @returns the configuration of each start */
-const refuseStarts = (cluster: FakeCluster, name: Name, pattern: RegExp, code = 1) =>
-  onStart(cluster, name, async () => {
-    if (!pattern.test(cluster.hosts[name].files.get(CONF)?.text ?? '')) return undefined;
-    await cluster.etcd.halt(name);
-    cluster.refresh();
-    return { code };
-  });
-
-const setRevisionAtStart = (cluster: FakeCluster, name: Name, choose: () => number) =>
-  onStart(cluster, name, () => {
-    cluster.etcd.revision = choose();
-    return undefined;
-  });
-
-async function fail(cluster: FakeCluster, line: string) {
-  const { code, stdout, stderr } = await cluster.run([...line.split(' '), '--yes', '--json']);
-  const lines = `${stdout}${stderr}`.split('\n').filter((each) => each.includes('"error":{'));
-  expect(lines, stdout + stderr).toHaveLength(1);
-  return { exitCode: code, ...JSON.parse(lines[0] ?? '').error };
-}
+import { CONF, fail, onStart, REASON, refuseStarts, setRevisionAtStart, WEEK, WEEK_SETTING } from './fake-starts.ts';
 
 describe('three members', () => {
   const cluster = new FakeCluster('built');
@@ -141,16 +100,25 @@ describe('three members', () => {
   it.each<[string, string, string, () => Promise<unknown>]>([
     ['the run wrote no file', 'restart lab', 'nothing to put back', async () => undefined],
     [
-      'the member was down before',
+      'the member was down before, and only one member has a record',
       'replay lab',
       'not working before',
       async () => {
         await cluster.configure(WEEK);
         await cluster.etcd.halt('pi2');
+        for (const name of ['pi1', 'pi3'] as const) cluster.hosts[name].files.delete(RECORD_FILE);
       },
     ],
     ['the previous settings admit a revoked client', 'certs revoke lab root', 'must be refused', async () => undefined],
-    ['the CA is being replaced', 'certs rotate-ca lab', 'must be refused', () => cluster.configure(WEEK)],
+    [
+      'the CA is being replaced',
+      'replay lab',
+      'must be refused',
+      async () => {
+        await cluster.interrupt('certs rotate-ca lab --yes', 'pi2', START);
+        await cluster.configure(WEEK);
+      },
+    ],
     ['only trusted CAs changed', 'certs rotate-ca lab', 'none to put back', async () => undefined],
     [
       'its peer URL has changed',
@@ -177,6 +145,7 @@ describe('three members', () => {
     expect(error).toMatchObject({ exitCode: 4, host: 'pi2', why: expect.stringContaining(sentence) });
     expect(error.why).toContain(REASON);
     expect([starts.length, readConf('pi2')]).toEqual([1, starts[0]]);
+    expect(cluster.hosts.pi2.files.get(RECORD_FILE)?.text).not.toContain('"7d"');
   });
 });
 
@@ -188,41 +157,34 @@ describe('a member that does not start with a new etcd and new settings', () => 
     ['does not go back after a minor version', '3.10.0', 1],
   ])('%s', async (_, version, count) => {
     await cluster.configure(WEEK);
-    cluster.candidate = version;
+    cluster.installed.set('pi1', version);
     cluster.refresh();
     const starts = refuseStarts(cluster, 'pi1', WEEK_SETTING);
-    const { why } = await fail(cluster, 'upgrade lab');
+    const { why } = await fail(cluster, 'replay lab');
     expect([starts.length, why.includes('minor version')], why).toEqual([count, count === 1]);
+  });
+
+  it('may come back with its previous release, as a static pod does', async () => {
+    await cluster.configure(WEEK);
+    cluster.installed.set('pi1', '3.9.2');
+    cluster.refresh();
+    // Only the second start gets this far.
+    onStart(cluster, 'pi1', () => void cluster.installed.delete('pi1'));
+    refuseStarts(cluster, 'pi1', WEEK_SETTING);
+    expect((await fail(cluster, 'replay lab')).next).toContain('etcd-wizard profile edit lab');
+    expect(cluster.etcd.versionOf('pi1')).toBe('3.9.1');
   });
 });
 
 describe('a single member that comes back empty', () => {
   const cluster = new FakeCluster('built', { members: ['pi1'] });
 
-  it('is stopped by every run until its data is back', async () => {
-    let revision = 1;
-    setRevisionAtStart(cluster, 'pi1', () => revision);
-    for (const line of ['restart lab', 'replay lab', 'restart lab']) {
-      const error = await fail(cluster, line);
-      expect(error, line).toMatchObject({ exitCode: 4, step: 'compare', why: expect.stringContaining('from 9 to 1') });
-      expect(error.next).toContain('etcd-wizard snapshot restore lab FILE');
-      expect(cluster.etcd.isRunning('pi1')).toBe(false);
-    }
-    revision = 9;
-    await cluster.expectRun('replay lab --yes', 0, 'lab is healthy');
-  });
-
-  it('fails the next replay if the run was interrupted before it could compare', async () => {
+  it('is stopped by the run that restarted it', async () => {
     setRevisionAtStart(cluster, 'pi1', () => 1);
-    expect(await cluster.interrupt('restart lab --yes', 'pi1', START)).toContain('--- exit 130');
-    await expect.poll(() => cluster.etcd.isRunning('pi1')).toBe(true);
-    expect(await fail(cluster, 'replay lab')).toMatchObject({ exitCode: 1, step: 'compare' });
-    expect(cluster.etcd.isRunning('pi1')).toBe(true);
-    cluster.etcd.revision = 9;
-    await cluster.expectRun('replay lab --yes', 0, 'Nothing to do');
-    // The comparison is over: a later restore by hand is no concern of a replay.
-    cluster.etcd.revision = 1;
-    await cluster.expectRun('replay lab --yes', 0, 'Nothing to do');
+    const error = await fail(cluster, 'restart lab');
+    expect(error).toMatchObject({ exitCode: 4, step: 'compare', why: expect.stringContaining('from 9 to 1') });
+    expect(error.next).toContain('etcd-wizard snapshot restore lab FILE');
+    expect(cluster.etcd.isRunning('pi1')).toBe(false);
   });
 
   it('is not started again by the rollback of an upgrade', async () => {

@@ -95,7 +95,7 @@ describe('a single member under systemd', { timeout: 400_000 }, () => {
     const kept = await writer.listAcknowledged();
     expect(await expectExit(lab, 'restart homelab --yes', 4)).toContain('came back without its data');
     await expectExit(lab, 'health homelab --once', 1);
-    await expectExit(lab, 'replay homelab --yes', 4);
+    expect(await expectExit(lab, 'plan homelab --json', 2)).toContain('"data-unverified"');
     await removeDropIn();
     await expectExit(lab, 'restart homelab --yes', 0);
     expect(await writer.listLost(kept)).toEqual([]);
@@ -109,7 +109,7 @@ describe('a single member under systemd', { timeout: 400_000 }, () => {
     const output = await expectExit(lab, 'restart homelab --yes', 4);
     expect(output).toContain('etcd-wizard snapshot restore homelab FILE');
     await removeDropIn();
-    await expectExit(lab, 'replay homelab --yes', 4);
+    expect(await expectExit(lab, 'replay homelab --yes', 0)).toMatch(/revision\s+fell/);
     await expectExit(lab, `snapshot restore homelab ${file} --over homelab --yes`, 0);
     expect(await writer.listLost(kept)).toEqual([]);
     await expectExit(lab, 'restart homelab --yes', 0);
@@ -118,10 +118,10 @@ describe('a single member under systemd', { timeout: 400_000 }, () => {
   it('keeps its data with a quota below its size, and accepts writes after the printed steps', async () => {
     const { lab, writer } = cluster;
     await setDropIn('Environment=ETCD_QUOTA_BACKEND_BYTES=8192');
-    expect(await expectExit(lab, 'restart homelab --yes', 4)).toContain('etcd-wizard doctor homelab');
+    expect(await expectExit(lab, 'restart homelab --yes', 4)).toContain('etcd will reject all writes');
     expect(await expectExit(lab, 'doctor homelab', 5)).toContain('quota');
     await removeDropIn();
-    await expectExit(lab, 'restart homelab --yes', 4);
+    expect(await expectExit(lab, 'restart homelab --yes', 4)).toContain('etcd-wizard defrag homelab');
     await expectExit(lab, 'defrag homelab --yes', 0);
     await expectExit(lab, 'replay homelab --yes', 0);
     expect(await writer.listLost()).toEqual([]);

@@ -13,12 +13,7 @@ import {
 import type { Link } from '../../health/link.ts';
 import { readMemberState, readMemberStates } from '../../health/member-state.ts';
 import type { ClusterTarget } from '../../health/wait.ts';
-import {
-  type BeforeRestart,
-  forgetBeforeRestart,
-  readBeforeRestart,
-  saveBeforeRestart,
-} from '../../state/before-restart.ts';
+import { forgetBeforeRestart, saveBeforeRestart } from '../../state/before-restart.ts';
 import type { ApplyContext } from '../options.ts';
 import { createDifferenceError } from '../verify/same-data.ts';
 import { getTransport } from './context.ts';
@@ -29,7 +24,7 @@ export type Baselines = ReadonlyMap<string, Baseline>;
 /** etcd transfers its leadership and closes its database. The unit allows a minute for that. */
 const STOP_MS = 90_000;
 
-/** Call it before any step that may stop these members. */
+/** Call it before any step that may stop these members. Only what they say now counts, since a difference stops them. */
 export async function readBaselines(
   { plan, operation, profile, state, signal }: ApplyContext,
   hosts: readonly string[],
@@ -41,21 +36,10 @@ export async function readBaselines(
     return new Map();
   }
   const states = await readMemberStates(await getTarget(), signal);
-  const earlier = await readBeforeRestart(state);
-  const baselines = new Map<string, Baseline>();
-  for (const host of hosts) {
-    const present = findBaseline(host, states, profile.hosts.length);
-    baselines.set(host, earlier ? preferEarlier(earlier, present) : present);
-  }
+  const baselines = new Map(hosts.map((host) => [host, findBaseline(host, states, profile.hosts.length)]));
   const [{ clusterId, revision } = {}] = baselines.values();
   if (clusterId !== undefined && revision !== undefined) await saveBeforeRestart(state, { clusterId, revision });
   return baselines;
-}
-
-/** The members may be stopped, or running with the wrong data, since a restart whose comparison did not pass. */
-function preferEarlier(earlier: BeforeRestart, present: Baseline): Baseline {
-  if (present.clusterId !== earlier.clusterId) return earlier;
-  return { ...present, revision: Math.max(earlier.revision, present.revision ?? 0) };
 }
 
 /**

@@ -11,12 +11,12 @@ import type { Transport } from '../../hosts/transport.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
 import { dialsFromOwnAddress } from '../../plan/peer-sources.ts';
 import type { Profile } from '../../profile/schema.ts';
-import { readBeforeRestart } from '../../state/before-restart.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { readMemberAccess } from '../../state/cluster.ts';
 import type { ConvergeOptions } from '../options.ts';
 import { storeRevocations, verifyRevocation } from './revocation.ts';
 import { verifyPhase } from './rotation.ts';
+import { adviseOnSpace } from './space.ts';
 import { formatSummary, type SummaryLength } from './summary.ts';
 
 /** How long a cluster may be without a leader before that counts as a failure: ten times etcd’s default election timeout. */
@@ -69,11 +69,6 @@ export async function verifyRun(
     );
     proof = await verify();
   }
-  const before = await readBeforeRestart(state);
-  if (before !== undefined && proof.ok) {
-    const { verifySameData } = await import('./same-data.ts');
-    await verifySameData(options, { members, credentials, transports }, before);
-  }
   if (!proof.ok) {
     // Only the log of a member that refuses another one has the reason.
     const refusing = proof.results.filter(({ what, outcome }) => what === 'peer' && outcome === 'failed');
@@ -84,12 +79,14 @@ export async function verifyRun(
       await readMemberLogs({ transports, service: options.service }, hosts),
       quote(options.profileName),
     );
+    const name = quote(options.profileName);
     throw new WizardError('proof', t`${profile.name} did not pass the final verification.`, {
       step: 'proof',
       why: [...proof.problems, ...meaning.map(({ sentence }) => sentence)].join(' '),
       next: [
         ...new Set(meaning.flatMap(({ next }) => next)),
-        ...['health', 'doctor', 'replay'].map((command) => `etcd-wizard ${command} ${quote(options.profileName)}`),
+        ...(adviseOnSpace(options, proof.health) ?? [`etcd-wizard health ${name}`, `etcd-wizard doctor ${name}`]),
+        `etcd-wizard replay ${name}`,
       ],
     });
   }

@@ -3,13 +3,18 @@
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
-import { COMPARISON, type Difference, describeReturn, hasOtherData, listDifferences } from '../../etcd/member-state.ts';
-import { readMemberStates } from '../../health/member-state.ts';
-import type { ClusterTarget } from '../../health/wait.ts';
+import {
+  COMPARISON,
+  type Difference,
+  describeReturn,
+  hasOtherData,
+  listDifferences,
+  type MemberState,
+} from '../../etcd/member-state.ts';
 import { formatOnHost, toRootCommands } from '../../hosts/service-commands.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { Profile } from '../../profile/schema.ts';
-import { type BeforeRestart, forgetBeforeRestart } from '../../state/before-restart.ts';
+import type { BeforeRestart } from '../../state/before-restart.ts';
 import { findServiceManager } from '../apply/member-service.ts';
 import type { ConvergeOptions } from '../options.ts';
 
@@ -54,20 +59,17 @@ export function createDifferenceError(
   return new WizardError('proof', describeReturn(host, differences), { host, step: COMPARISON, why, next });
 }
 
-/** Finishes the comparison that an earlier run could not, or that failed. @throws WizardError `proof` */
-export async function verifySameData(
-  options: ConvergeOptions,
-  target: ClusterTarget,
+/** For members that could not be compared right after their start. @throws WizardError `proof` */
+export function assertSameData(
+  run: Run,
+  transports: ReadonlyMap<string, Transport>,
   before: BeforeRestart,
-): Promise<void> {
-  for (const state of await readMemberStates(target, options.signal)) {
+  states: readonly MemberState[],
+): void {
+  for (const state of states) {
     const differences = listDifferences(before, state);
     if (differences.length === 0) continue;
-    const member = { host: state.name, transport: target.transports?.get(state.name) };
-    const outcome = t`This happened at an earlier restart, and clients can use the wrong data now.`;
-    const error = createDifferenceError(options, member, differences, outcome);
-    const restart = [t`To start it again:`, `etcd-wizard restart ${quote(options.profileName)}`];
-    throw error.extend({ next: [...error.next, ...restart] });
+    const member = { host: state.name, transport: transports.get(state.name) };
+    throw createDifferenceError(run, member, differences, t`Clients can use the wrong data until you stop etcd.`);
   }
-  await forgetBeforeRestart(options.state);
 }
