@@ -26,6 +26,21 @@ describe('an interrupted rescue', () => {
     expect(await cluster.try('rescue lab --yes')).toMatchObject({ code: 0, snapshot: { revision: 40 } });
   });
 
+  it('keeps its snapshot if only some survivors still have their own data', async () => {
+    const command = 'rescue lab --without pi3 --over lab --yes';
+    await cluster.stopMembers('pi1', 'pi2');
+    await cluster.switchOff('pi3');
+    cluster.disks.set('pi1', { revision: 40 }).set('pi2', { revision: 20 });
+    cluster.failures.set('pi2', ' is there already');
+    expect(await cluster.try(command)).toMatchObject({ code: 4, snapshot: { revision: 40 } });
+    // The move on pi2 has failed. pi1 has the restored data.
+    cluster.aside.delete('pi2');
+    expect([...cluster.aside.keys()]).toEqual(['pi1']);
+    expect([...cluster.data]).toEqual(expect.arrayContaining(['pi1', 'pi2']));
+    expect(await cluster.try(command)).toMatchObject({ code: 0, snapshot: undefined });
+    expect(await cluster.listRescued()).toEqual([expect.stringContaining('-r40-')]);
+  });
+
   it.each([
     ['its data was replaced', PLACE],
     ['it was started', START],
