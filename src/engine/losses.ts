@@ -1,14 +1,32 @@
-/** The last stage of every plan. */
+/** The last stage of every plan: reads the data that its actions set aside. */
 import type { Transport } from '../hosts/transport.ts';
+import { listDataToRead, withDataLosses } from '../plan/data-losses.ts';
 import type { PlanInput } from '../plan/input.ts';
 import type { Plan } from '../plan/types.ts';
 import type { ConvergeOptions } from './options.ts';
 
 export async function withLosses(
-  _options: ConvergeOptions,
-  _connected: ReadonlyMap<string, Transport>,
-  _input: PlanInput,
+  { operation, state, signal }: ConvergeOptions,
+  connected: ReadonlyMap<string, Transport>,
+  input: PlanInput,
   plan: Plan,
 ): Promise<Plan> {
-  return plan;
+  const { restored, leftOut = [] } = operation.plan ?? {};
+  const moves = listDataToRead(input, plan, restored);
+  if (plan.actions.length === 0 || moves.length + leftOut.length === 0) return plan;
+  const [{ readDatabase }, { readLostHosts }] = await Promise.all([
+    import('./read-database.ts'),
+    import('../state/lost-hosts.ts'),
+  ]);
+  const readings = await Promise.all(
+    moves.map(({ host, from }) => {
+      const transport = connected.get(host);
+      return transport && readDatabase(transport, from, signal);
+    }),
+  );
+  return withDataLosses(input, plan, {
+    readings: [...readings.filter((each) => each !== undefined), ...leftOut],
+    restored,
+    earlier: (await readLostHosts(state)).flatMap((host) => host.restored ?? []),
+  });
 }

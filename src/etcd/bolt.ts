@@ -53,12 +53,15 @@ export class BoltFile {
   readonly #root: number;
   /** What the file must have at least. */
   readonly bytes: number;
+  /** The number of its last transaction. */
+  readonly transaction: number;
 
-  private constructor(read: ReadAt, pageBytes: number, root: number, pages: number) {
+  private constructor(read: ReadAt, pageBytes: number, meta: Buffer) {
     this.#read = read;
     this.#pageBytes = pageBytes;
-    this.#root = root;
-    this.bytes = pages * pageBytes;
+    this.#root = toNumber(meta, 16);
+    this.bytes = toNumber(meta, 40) * pageBytes;
+    this.transaction = toNumber(meta, 48);
   }
 
   /** @throws BoltError for any other file */
@@ -70,7 +73,11 @@ export class BoltFile {
     const pageBytes = meta.readUInt32LE(8);
     if (meta.readUInt32LE(4) !== VERSION || pageBytes < 512 || pageBytes > MAX_PAGE_BYTES)
       throw new BoltError(t`Its format is not recognized.`);
-    return new BoltFile(read, pageBytes, toNumber(meta, 16), toNumber(meta, 40));
+    // Transactions write the two meta pages in turn. Only in a snapshot is the first one always the newer.
+    const second = await read(pageBytes + HEADER_BYTES, 64);
+    const isNewer =
+      second.length === 64 && second.readUInt32LE() === MAGIC && toNumber(second, 48) > toNumber(meta, 48);
+    return new BoltFile(read, pageBytes, isNewer ? second : meta);
   }
 
   /** All entries of a small bucket, in order; empty if there is no such bucket. @throws BoltError */

@@ -11,8 +11,19 @@ const OTHERS = '*';
 
 /** Finding ids, the gravest first. */
 const GRAVITY = [
+  // The losses can be avoided.
+  'start-instead',
   // Data is lost.
-  ...['cluster-ends', 'starts-empty', 'last-writes', 'backup-ahead', 'snapshot-restore', 'keys-overwritten'],
+  ...[
+    'cluster-ends',
+    'starts-empty',
+    'newer-data',
+    'last-writes',
+    'backup-ahead',
+    'snapshot-restore',
+    'keys-overwritten',
+  ],
+  'separate-data',
   ...['log-unusable', 'data-unread', 'hosts-left-out', 'second-cluster', 'patroni-election', 'k3s-was-connected'],
   ...['take-over', 'former-member-stopped', 'left-over-data'],
   // Clients stay locked out.

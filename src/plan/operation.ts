@@ -1,3 +1,4 @@
+import type { DataReading, RestoredData } from './data-losses.ts';
 import type { PreflightFinding } from './finding.ts';
 import type { Check } from './preflight/check.ts';
 import type { Action, Plan } from './types.ts';
@@ -7,6 +8,10 @@ type Planned = Pick<Plan, 'actions'> & Partial<Plan>;
 
 /** What an operation plans beside a replay, or in its place. Pure. */
 export interface OperationPlan {
+  /** The data that replaces the cluster's. */
+  restored?: RestoredData | undefined;
+  /** Data that it gives up without an action, on hosts that take no part. */
+  leftOut?: readonly DataReading[];
   /** Its own findings. */
   check?: Check;
   /** Steps that remove what stops the plan. Everything else is planned after them. */

@@ -26,8 +26,8 @@ export function describeProblem({ problem, hosts }: Pick<Recovery, 'problem' | '
   if (problem === 'moved') return t`These hosts have new addresses: ${names}`;
   if (problem === 'returned')
     return isOne
-      ? t`${names} is no longer a member, but runs etcd with the old data`
-      : t`${names} are no longer members, but run etcd with the old data`;
+      ? t`${names} is no longer a member, but runs etcd with its own data`
+      : t`${names} are no longer members, but run etcd with their own data`;
   if (problem === 'data-lost') return isOne ? t`${names} has lost its data` : t`${names} have lost their data`;
   return isOne ? t`${names} looks reinstalled` : t`These hosts look reinstalled: ${names}`;
 }

@@ -18,6 +18,11 @@ const schema = z.array(
       .custom<ProfileFile['hosts'][number]>((value) => hostSchema.safeParse(value).success)
       .optional()
       .catch(undefined),
+    /** The data that the cluster went on with. */
+    restored: z
+      .object({ revision: z.number(), memberIds: z.array(z.string()) })
+      .optional()
+      .catch(undefined),
     /** Epoch milliseconds. */
     since: z.number().optional(),
   }),

@@ -2,6 +2,7 @@
 
 import { SWITCH_SCRIPT } from '../../src/engine/apply/archive.ts';
 import SEND_SCRIPT from '../../src/engine/apply/archive-send.sh';
+import READ_DATABASE from '../../src/engine/read-database.sh';
 import {
   CURRENT,
   getChecksumFile,
@@ -107,6 +108,10 @@ export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScr
       return '@stopped\n@started\n';
     },
   ],
+  [
+    READ_DATABASE,
+    (name, args) => (cluster.data.has(name) ? printBlocks(cluster.etcd.formatSnapshot(), args) : { code: 72 }),
+  ],
   [DISK_SCRIPT, () => 'copied, 0.002 s\n'.repeat(9)],
   ['"missing $missing"', () => `version ${VERSION}\nfolder /var/tmp\n`],
   [
@@ -128,6 +133,12 @@ export const listScripts = (cluster: Cluster, { start, note }: Members): FakeScr
   ['starts_at_boot', () => undefined],
   ['journalctl', () => undefined],
 ];
+
+/** What read-database.sh prints of this file. */
+export function printBlocks(file: Buffer, [, size, ...blocks]: readonly string[]): { stdout: Buffer } {
+  const bytes = Number(size);
+  return { stdout: Buffer.concat(blocks.map((block) => Buffer.concat([file.subarray(Number(block) * bytes)], bytes))) };
+}
 
 function switchRelease(cluster: Cluster, name: Name, release: string): void {
   const { changes, files } = cluster.hosts[name];

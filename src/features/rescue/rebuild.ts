@@ -21,6 +21,7 @@ import { createToken, prepareRestore } from '../snapshots/restore/run.ts';
 import { formatCommand } from './command-line.ts';
 import type { Rescue } from './context.ts';
 import type { Interrupted } from './interrupted.ts';
+import { readLeftOut } from './left-out.ts';
 import { describeLosses } from './losses.ts';
 import type { Salvage } from './salvage.ts';
 
@@ -44,10 +45,12 @@ export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: C
   };
   const restore = createRestore(await prepareRequest(rescue, rebuild));
   const losses = describeLosses(rebuild.salvage);
+  // The survey has already tried the other missing hosts.
+  const leftOut = await readLeftOut(rescue, [...(options.without ?? []), ...(rebuild.interrupted?.gone ?? [])]);
   const build = (ca: ProfileFile['ca'], phase?: Operation): ConvergeRequest => {
     const operation: Operation = {
       ...restore,
-      plan: { ...restore.plan, check: (cluster) => [losses, restore.plan?.check?.(cluster)] },
+      plan: { ...restore.plan, leftOut, check: (cluster) => [losses, restore.plan?.check?.(cluster)] },
       steps: { ...restore.steps, ...phase?.steps },
       async open(opened) {
         await phase?.open?.(opened);
@@ -88,7 +91,8 @@ async function prepareRequest(rescue: Rescue, { salvage, interrupted }: Rebuild)
     .filter(({ name }) => record.gone.includes(name))
     .map((host) => {
       const { name, address } = host;
-      return { name, address, login: formatLogin(host), entry: file.hosts.find((each) => each.name === name) };
+      const entry = file.hosts.find((each) => each.name === name);
+      return { name, address, login: formatLogin(host), entry, restored: prepared.point };
     });
   return {
     ...prepared,

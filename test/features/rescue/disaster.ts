@@ -4,11 +4,13 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { beforeEach, onTestFinished } from 'vitest';
+import READ_DATABASE from '../../../src/engine/read-database.sh';
 import { formatSnapshotName } from '../../../src/etcd/snapshot-file.ts';
 import SURVEY from '../../../src/features/rescue/survey.sh';
 import type { PreflightFinding } from '../../../src/plan/finding.ts';
+import { splitPlan } from '../../../src/plan/losses.ts';
 import { ADDRESSES, FakeCluster, type Name, PORTS } from '../../support/fake-cluster.ts';
-import { NAMES, VERSION } from '../../support/fake-scripts.ts';
+import { NAMES, printBlocks, VERSION } from '../../support/fake-scripts.ts';
 import { MemoryEtcd } from '../../support/memory-etcd.ts';
 import type { Answer } from '../../support/memory-host.ts';
 
@@ -24,6 +26,8 @@ export interface Outcome {
   code: number | null;
   /** Of the last plan. */
   findings: string[];
+  /** Its losses, in the order in which they are shown. */
+  losses: PreflightFinding[];
   /** The commands that an error recommends. */
   next: string[];
   /** The `snapshot` event. */
@@ -62,9 +66,10 @@ export class Disaster extends FakeCluster {
       if (script.includes(' is there already')) this.aside.set(name, [...aside, args[1]?.split('.before-')[1] ?? '']);
       if (script === SURVEY)
         return { stdout: [this.data.has(name) ? 'data' : '', ...aside.map((each) => `aside ${each}`)].join('\n') };
-      if (!script.includes('@status')) return answer(request);
+      if (!script.includes('@status') && script !== READ_DATABASE) return answer(request);
       const disk = this.data.has(name) ? (this.disks.get(name) ?? { revision: this.etcd.revision }) : { code: 72 };
       if (!('revision' in disk)) return disk;
+      if (script === READ_DATABASE) return printBlocks(this.formatData(disk), args);
       const status = [{ Status: { header: { revision: disk.revision }, raftIndex: 9, version: VERSION } }];
       return { stderr: `@status ${JSON.stringify(status)}\n`, stdout: this.formatData(disk) };
     };
@@ -138,6 +143,7 @@ export class Disaster extends FakeCluster {
     return {
       code,
       findings: plan?.findings.map(({ id }: PreflightFinding) => id) ?? [],
+      losses: plan ? splitPlan({ ...plan, changes: [] }).losses : [],
       next: error?.next.flatMap((each: string) => /^etcd-wizard (.*)/.exec(each)?.[1] ?? []) ?? [],
       snapshot: documents.find(({ type }) => type === 'snapshot'),
       changed,

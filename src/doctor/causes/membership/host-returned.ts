@@ -12,8 +12,8 @@ const detectReturnedHosts: Check = ({ returnedHosts }) => {
     hosts,
     isDecisive: true,
     title: describeProblem({ problem: 'returned', hosts }),
-    text: t`etcd on ${formatList(hosts)} still has this cluster’s certificates and the data from before the restore or rescue.`,
-    instructions: t`Stop the old etcd and add the host again. Its data is moved aside, not deleted:`,
+    text: t`etcd on ${formatList(hosts)} still has this cluster’s certificates, and may have accepted writes that this cluster lacks.`,
+    instructions: t`Stop the old etcd and add the host again. The plan first shows whether its data is newer; that data is moved aside, not deleted:`,
     commands: [`etcd-wizard member add PROFILE ${additions.join(' ')}`],
   };
 };

@@ -12,6 +12,7 @@ import { formatMoment } from '../../../etcd/snapshot-file.ts';
 import { canBumpRevision } from '../../../etcd/versions.ts';
 import { planAction } from '../../../plan/action.ts';
 import type { RescueRecord } from '../../../plan/controller-state.ts';
+import type { RestorePoint } from '../../../plan/data-losses.ts';
 import { type Findings, note, stop, warn } from '../../../plan/finding.ts';
 import type { OperationPlan } from '../../../plan/operation.ts';
 import type { Action, ActionKind } from '../../../plan/types.ts';
@@ -30,6 +31,8 @@ export interface RestoreInput {
   file: string;
   /** The snapshot's latest revision. */
   revision: number;
+  /** What the data on the hosts is compared with. */
+  point?: RestorePoint;
   /** When it was taken, epoch milliseconds; absent if the file name does not have it. */
   at?: number;
   /** Identifies the new cluster, and its data on each host. */
@@ -59,6 +62,7 @@ export interface RestoreInput {
 }
 
 export const planRestore = (restore: RestoreInput): OperationPlan => ({
+  restored: restore.point && { ...restore.point, isCompared: restore.present !== undefined },
   check: (cluster) => [
     checkStorageVersion(cluster, restore.storageVersion, restore.command),
     describe(cluster, restore),

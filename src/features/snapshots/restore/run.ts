@@ -12,6 +12,7 @@ import type { CommandIo } from '../../../frontends/io.ts';
 import { createInteraction, runWithFrontend } from '../../../frontends/run.ts';
 import { DECLINED } from '../../../frontends/run-types.ts';
 import { stripBrackets } from '../../../pki/hostname.ts';
+import { toRestorePoint } from '../../../plan/data-losses.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
 import type { Plan } from '../../../plan/types.ts';
 import type { Profile } from '../../../profile/schema.ts';
@@ -129,6 +130,7 @@ export async function prepareRestore(
     memberIds: found.members.map(({ id }) => id),
     ...prepared,
     revision: found.revision,
+    point: toRestorePoint(found),
     storageVersion: found.storageVersion,
     ...(at !== undefined && { at }),
     token: interrupted?.token ?? createToken(profile),
@@ -199,11 +201,12 @@ const describeLoss = (name: string, { revision, at }: RestoreRequest): string =>
   t`${name} is working. A restore resets its data to revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}: every later change is lost.`;
 
 /** Members in the snapshot that the profile no longer has. */
-function listLeftOut({ members }: SnapshotContent, { hosts }: Profile): LostHost[] {
+function listLeftOut(content: SnapshotContent, { hosts }: Profile): LostHost[] {
   // A restore with etcd 3.4 leaves the earlier members in the database, under the same names.
-  return uniqueBy(members, ({ name }) => name).flatMap(({ name, peerUrls: [url = ''] }) => {
+  return uniqueBy(content.members, ({ name }) => name).flatMap(({ name, peerUrls: [url = ''] }) => {
     const address = URL.canParse(url) ? stripBrackets(new URL(url).hostname) : undefined;
-    return address === undefined || hosts.some((host) => host.name === name) ? [] : { name, address };
+    if (address === undefined || hosts.some((host) => host.name === name)) return [];
+    return { name, address, restored: toRestorePoint(content) };
   });
 }
 
