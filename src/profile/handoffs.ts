@@ -48,6 +48,8 @@ export interface HandoffInput<Kind extends HandoffKind = HandoffKind> {
   password?: { text: string; path: string };
   /** The client's files are on the consumer's hosts. */
   isInstalled?: boolean;
+  /** Absent if etcd was not asked, or did not answer. */
+  hasKubernetesData?: boolean | undefined;
   /** Also DNS records from address to name. */
   ptr?: boolean;
 }

@@ -27,8 +27,10 @@ import {
 } from './check.ts';
 import { askEndpoint } from './connect/ask-endpoint.ts';
 import { listEndpoints, recordInstall } from './connect/copies.ts';
+import { hasKubernetesData } from './connect/kubernetes.ts';
 import { connectOperation } from './connect/operation.ts';
 import type { ConnectOptions } from './connect/run.ts';
+import { listKeysAsClient } from './connect/secrets.ts';
 import type { InstallResult } from './consumers.ts';
 import { renderDns } from './render/dns.ts';
 import { renderEtcdctl } from './render/etcdctl.ts';
@@ -175,6 +177,7 @@ async function renderHandoff(
   const hasLogin =
     kind === 'patroni' && profile.certificates.clients.some((each) => each.commonName === client && each.anonymous);
   const recorded = Object.values(resolved?.versions ?? {}).sort(compareVersions)[0];
+  const listKeys = async (prefix: string) => credentials && listKeysAsClient(io, profile, credentials, prefix);
   const rendered = (RENDER[kind] as (input: HandoffInput) => Rendered)({
     profile,
     profileArg,
@@ -188,6 +191,7 @@ async function renderHandoff(
       password: { text: await state.clients.readPassword(client), path: state.clients.getPasswordPath(client) },
     }),
     isInstalled: install,
+    hasKubernetesData: kind === 'kubeadm' && checked?.answered ? await hasKubernetesData({ listKeys }) : undefined,
   });
   if (isPlain) return { ...rendered, checked, checkNotes: checked && formatMetricsCheck(t`here`, checked) };
   return { ...rendered, bundle, checked, checkNotes: check ? formatCheck(bundle, profileArg, checked) : [] };

@@ -1,21 +1,18 @@
 /** Connects the control plane that kubeadm creates. */
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
-import { formatOnHost, toRootCommands } from '../../../hosts/service-commands.ts';
 import { type Findings, stop, warn } from '../../../plan/finding.ts';
 import { findControlPlaneEndpoint } from '../../../profile/consumers.ts';
-import { usesStaticPods } from '../../../profile/kubeadm.ts';
 import { getLayout } from '../../../runtimes/index.ts';
-import { IGNORE_STATIC_POD, listResetCommands, listResetNotes, renderKubeadm } from '../render/kubeadm.ts';
-import { KUBERNETES_DATA, KUBERNETES_EFFECTS } from './kubernetes.ts';
+import { listResetCommands, listResetNotes, renderKubeadm } from '../render/kubeadm.ts';
+import { getConfigFile, hasJoined, isAddressOf, listKubeadmSteps } from './kubeadm-steps.ts';
+import { hasKubernetesData, KUBERNETES_DATA, KUBERNETES_EFFECTS } from './kubernetes.ts';
 import { formatAsRoot, type Program, type ProgramHost, type ProgramInput, withHeader } from './program.ts';
-
-const getFile = ({ profile }: ProgramInput): string => `/etc/kubernetes/etcd-${profile.name}.yaml`;
 
 export const kubeadm: Program = {
   script: String.raw`[ ! -e /etc/kubernetes/manifests/kube-apiserver.yaml ] || printf 'joined\tyes\n'`,
   listSettings: (input) => [
-    { path: getFile(input), content: withHeader(renderKubeadm({ ...input, format: 'v1beta4' }).content) },
+    { path: getConfigFile(input), content: withHeader(renderKubeadm({ ...input, format: 'v1beta4' }).content) },
   ],
   settingsPattern: '/etc/kubernetes/etcd-*.yaml',
   effects: KUBERNETES_EFFECTS,
@@ -27,22 +24,8 @@ export const kubeadm: Program = {
     return profile.hosts.map((host) => ({ host, caFile: getLayout(profile, host).trust.client }));
   },
   check: ({ input }, all) => [checkVersion(input), warnOfReset(input), checkSharedAddress(input, all)],
-  listNextSteps(hosts) {
-    const address = findControlPlaneEndpoint(hosts[0].input.profile);
-    const first = hosts.find(hasJoined) ?? hosts.find((each) => isAddressOf(each, address)) ?? hosts[0];
-    const others = hosts.filter((each) => each !== first && !hasJoined(each));
-    const lines: string[] = [];
-    if (!hasJoined(first)) {
-      const init = `kubeadm init --config ${getFile(first.input)} --upload-certs${formatIgnored([first])}`;
-      lines.push(t`Create the Kubernetes cluster (kubeadm 1.31 or later):`, `  ${formatAsRoot(first, init)}`);
-    }
-    if (others.length > 0 && address !== undefined)
-      lines.push(
-        t`To join ${formatList(others.map(({ host }) => host))}, run this and paste its output there:`,
-        `  ${formatJoinRequest(first, others)}`,
-      );
-    return lines;
-  },
+  hasData: hasKubernetesData,
+  listNextSteps: listKubeadmSteps,
   checkRemoval(members) {
     const nodes = members.filter((view) => view.isControlPlane || view.runtime.isShared(view));
     if (nodes.length === 0) return [];
@@ -56,27 +39,6 @@ export const kubeadm: Program = {
     });
   },
 };
-
-const hasJoined = ({ found }: ProgramHost): boolean => found.has('joined');
-
-const isAddressOf = ({ host }: ProgramHost, endpoint = ''): boolean =>
-  endpoint.replace(/:\d+$/, '').replace(/[[\]]/g, '') === host.address;
-
-function formatIgnored(hosts: readonly ProgramHost[]): string {
-  const hasPod = ({ host, input: { profile } }: ProgramHost) =>
-    usesStaticPods(profile) && profile.hosts.some(({ address }) => address === host.address);
-  return hosts.some(hasPod) ? ` ${IGNORE_STATIC_POD}` : '';
-}
-
-/** The join command that `kubeadm init` prints expires after two hours, and installs the etcd certificates of that time. */
-function formatJoinRequest({ host, facts, input }: ProgramHost, others: readonly ProgramHost[]): string {
-  const [upload, token] = toRootCommands(facts, [
-    `kubeadm init phase upload-certs --upload-certs --config ${getFile(input)}`,
-    'kubeadm token create --print-join-command',
-  ]);
-  const [join] = toRootCommands(facts, [`$join --control-plane --certificate-key $key${formatIgnored(others)}`]);
-  return formatOnHost(host, [`key=$(${upload} | tail -n 1)`, `join=$(${token})`, `echo ${join}`], facts);
-}
 
 function checkVersion(input: ProgramInput): Findings {
   const { warning } = renderKubeadm({ ...input, format: 'v1beta4' });

@@ -2,9 +2,14 @@
 import { t } from '../../../base/language.ts';
 import { listConsumerKinds } from '../../../profile/consumers.ts';
 import { usesStaticPods } from '../../../profile/kubeadm.ts';
-import type { Program, ProgramData } from './program.ts';
+import type { Program, ProgramData, SecretAccess } from './program.ts';
 
 const SYSTEM_NAMESPACE = '/registry/namespaces/kube-system';
+
+/** @returns undefined if etcd cannot be asked */
+export async function hasKubernetesData({ listKeys }: Pick<SecretAccess, 'listKeys'>): Promise<boolean | undefined> {
+  return (await listKeys(SYSTEM_NAMESPACE))?.includes(SYSTEM_NAMESPACE);
+}
 
 export const KUBERNETES_EFFECTS: Program['effects'] = {
   outage: t`Pods keep running. The Kubernetes API is down until etcd is back, and can take two more minutes to recover.`,

@@ -28,6 +28,15 @@ export interface ProgramHost {
   isNew: boolean;
 }
 
+/** What a run has seen of the program as a whole. */
+export interface ProgramState {
+  /** Every host that was inspected. */
+  all: readonly ProgramHost[];
+  unreached: readonly ClientHost[];
+  /** The answer of the program's `hasData`. */
+  hasData: boolean | undefined;
+}
+
 /** What a plan does to the whole cluster. */
 export type ClusterEvent = 'outage' | 'restore' | 'removal';
 
@@ -94,7 +103,9 @@ export interface Program {
   /** Ids of its warnings that keep it from starting. */
   requirements?: readonly string[];
   /** What the user does to make the program use the settings. Commands are indented. */
-  listNextSteps(hosts: readonly [ProgramHost, ...ProgramHost[]]): string[];
+  listNextSteps(hosts: readonly [ProgramHost, ...ProgramHost[]], state?: ProgramState): string[];
+  /** Whether etcd holds its data; undefined if etcd cannot be asked. */
+  hasData?(access: SecretAccess): Promise<boolean | undefined>;
   /** What the running program needs after its settings have changed on these hosts. */
   describeUpdate?(hosts: readonly ProgramHost[]): Findings;
   /** What happens to the program, in whole sentences. Without `disconnect`, `removal` also applies to a disconnect. */

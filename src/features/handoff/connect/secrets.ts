@@ -1,6 +1,9 @@
 /** Lets programs check their shared secrets against the cluster's data. */
 import { quote } from '../../../base/quote.ts';
+import { listMembers } from '../../../etcd/members.ts';
 import type { ClientAccess, CommandIo } from '../../../frontends/io.ts';
+import type { ClusterTarget } from '../../../health/wait.ts';
+import type { TlsCredentials } from '../../../pki/types.ts';
 import { listConnected } from '../../../profile/consumers.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { ClusterState } from '../../../state/cluster.ts';
@@ -23,11 +26,29 @@ export const createSecretAccess = (run: Run, data: 'cluster' | ProgramKeys | und
 
 async function listClusterKeys({ io, profile, profileName }: Run, prefix: string): Promise<string[]> {
   const { withSavedTarget } = await import('../../../runner/saved-target.ts');
+  return withSavedTarget(io, profile, profileName, (target) => readKeys(target, prefix));
+}
+
+/** An exported bundle also works on a computer without the cluster's state. @returns undefined if the cluster cannot be asked */
+export async function listKeysAsClient(
+  io: CommandIo,
+  profile: Profile,
+  credentials: Required<TlsCredentials>,
+  prefix: string,
+): Promise<string[] | undefined> {
+  const { SshTunnels } = await import('../../../runner/ssh-tunnels.ts');
+  const tunnels = new SshTunnels(io, profile);
+  const members = listMembers(profile);
+  const dialers = new Map(members.map((member) => [member.name, tunnels.dialer(member)]));
+  return readKeys({ members, credentials, dialers }, prefix)
+    .catch(() => undefined)
+    .finally(() => tunnels.close());
+}
+
+async function readKeys(target: ClusterTarget, prefix: string): Promise<string[]> {
   const { askWithQuorum } = await import('../../../health/wait.ts');
   const end = Buffer.from(`${prefix}\xff`, 'latin1');
-  const { keys } = await withSavedTarget(io, profile, profileName, (target) =>
-    askWithQuorum(target, (client) => client.readRange(Buffer.from(prefix), end, MAX_KEYS)),
-  );
+  const { keys } = await askWithQuorum(target, (client) => client.readRange(Buffer.from(prefix), end, MAX_KEYS));
   return keys.map(({ key }) => key.toString('latin1'));
 }
 

@@ -13,7 +13,7 @@ import type { RemoteFile, Transport } from '../../../hosts/transport.ts';
 import type { ControllerState } from '../../../plan/controller-state.ts';
 import { flattenFindings, type PreflightFinding } from '../../../plan/finding.ts';
 import type { Plan } from '../../../plan/types.ts';
-import type { ClientKind } from '../../../profile/consumers.ts';
+import type { ClientHost, ClientKind } from '../../../profile/consumers.ts';
 import type { InstalledClient } from '../../../state/installed-clients.ts';
 import { listReaderPlaces, type ReaderPlace } from './ca-readers.ts';
 import { ClientConnections } from './connections.ts';
@@ -40,7 +40,7 @@ import {
   warnOutdated,
   warnRevoked,
 } from './plan.ts';
-import type { ClusterEvent, ProgramKeys, SecretPlan } from './program.ts';
+import type { ClusterEvent, ProgramKeys, ProgramState, SecretPlan } from './program.ts';
 import { PROGRAMS } from './programs.ts';
 import { Restarts } from './restarts.ts';
 import { createSecretAccess } from './secrets.ts';
@@ -205,15 +205,15 @@ export class CopyUpdater implements ClientUpdater {
   }
 
   #checkRestore(keys: ProgramKeys = new Map()): PreflightFinding[] {
-    const checks = groupByProgram(this.#inspections).map(({ kind, program, hosts }) => {
-      const unreached = this.#copies.filter((copy) => copy.kind === kind && !hosts.some((each) => each.copy === copy));
-      return program.checkRestore?.(
-        hosts,
-        unreached.map(({ host }) => host),
-        keys,
-      );
-    });
+    const checks = groupByProgram(this.#inspections).map(({ kind, program, hosts }) =>
+      program.checkRestore?.(hosts, this.#listUnreached(kind), keys),
+    );
     return flattenFindings(checks);
+  }
+
+  #listUnreached(kind: ClientKind): ClientHost[] {
+    const reached = this.#inspections.map(({ copy }) => copy);
+    return this.#copies.filter((copy) => copy.kind === kind && !reached.includes(copy)).map(({ host }) => host);
   }
 
   /** A replay that finishes an interrupted run must withhold the same keys. */
@@ -322,15 +322,20 @@ export class CopyUpdater implements ClientUpdater {
     // New settings and a new CA need only one restart.
     const restarts = uniqueBy([...describeUpdates(all), ...this.#restarts.listWarnings()], ({ remedy }) => `${remedy}`);
     lines.push(...toSummary([...this.#warnings, ...restarts]), ...this.#notes);
-    for (const { program, hosts } of groupByProgram(all)) {
+    for (const { kind, program, hosts } of groupByProgram(all)) {
       const [first, ...rest] = hosts.filter((each) => each.isNew || asked.includes(each));
       const steps = [
-        ...(first ? program.listNextSteps([first, ...rest]) : []),
+        ...(first ? program.listNextSteps([first, ...rest], await this.#readState(kind, hosts)) : []),
         ...((restores && program.listStepsAfterRestore?.(hosts, restores)) ?? []),
       ];
       if (steps.length > 0) lines.push('', ...steps);
     }
     return lines.map((line) => cleanLine(line));
+  }
+
+  async #readState(kind: ClientKind, all: readonly Inspection[]): Promise<ProgramState> {
+    const hasData = await PROGRAMS[kind].hasData?.(createSecretAccess(this.#run, 'cluster'));
+    return { all, unreached: this.#listUnreached(kind), hasData };
   }
 
   close(): Promise<void> {

@@ -1,6 +1,5 @@
 /** An etcd outside of kubeadm's hands: its configuration, the API server's flags, and what kubeadm wants of the etcd. */
 
-import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { t } from '../../../base/language.ts';
 import { compareVersions, KUBEADM_MINIMUM } from '../../../etcd/versions.ts';
@@ -10,10 +9,9 @@ import type { HandoffInput, Rendered } from '../../../profile/handoffs.ts';
 import { usesStaticPods } from '../../../profile/kubeadm.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 import type { Layout } from '../../../runtimes/layout.ts';
-import { MANIFESTS } from '../../../runtimes/static-pod/layout.ts';
+import { formatInit, IGNORE_STATIC_POD, listJoinNotes } from './kubeadm-start.ts';
 import { getInstallPlace, listFileNotes } from './places.ts';
 
-const MANIFEST = posix.join(MANIFESTS, 'etcd.yaml');
 /** Where kubeadm's own etcd has its data. */
 const KUBEADM_DATA = '/var/lib/etcd';
 
@@ -58,7 +56,8 @@ export function renderKubeadm(input: HandoffInput<'kubeadm'>): Rendered {
       // Nor does "check-expiration" list them (phases/certs/renewal/manager.go).
       t`"kubeadm certs renew" skips the certificates for an external etcd. To renew them: etcd-wizard certs renew ${input.profileArg}`,
       ...copies,
-      ...(isStacked ? listStackedNotes(input) : ['  sudo kubeadm init --config kubeadm.yaml --upload-certs']),
+      ...(isStacked ? listStackedNotes(input) : []),
+      ...listStartNotes(input),
       ...listResetNotes(input),
     ],
   };
@@ -86,18 +85,22 @@ function checkKubeadmMinimum(input: HandoffInput): Pick<Rendered, 'notes' | 'war
   };
 }
 
-/**
- * What kubeadm's preflight/checks.go reports on the host of a static pod member: with etcd.external it skips etcd's ports and data
- * directory, but checks every manifest.
- */
-export const IGNORE_STATIC_POD = `--ignore-preflight-errors=FileAvailable-${MANIFEST.replaceAll('/', '-')},Port-10250`;
+function listStartNotes({ profile, profileArg, hasKubernetesData: hasData }: HandoffInput): string[] {
+  const isStacked = profile.topology === 'stacked';
+  const start = { file: 'kubeadm.yaml', flags: isStacked ? ` ${IGNORE_STATIC_POD}` : '', hasData };
+  const init = formatInit(start);
+  if (init === undefined) return listJoinNotes(start, `etcd-wizard handoff kubeadm ${profileArg}`);
+  if (!isStacked) return [`  sudo ${init}`];
+  return [
+    t`Run this on the first host, then follow its instructions on the others; do not ignore any other errors:`,
+    `  sudo ${init}`,
+    `  sudo kubeadm join … --control-plane${start.flags}`,
+  ];
+}
 
 const listStackedNotes = ({ profileArg }: HandoffInput): string[] => [
   t`The members run as static pods on these same hosts, so kubeadm will find a running kubelet and a manifest that it did not write.`,
   t`If etcd-wizard 1.1 or earlier set up the cluster, update it first: etcd-wizard replay ${profileArg}`,
-  t`Run this on the first host, then follow its instructions on the others; do not ignore any other errors:`,
-  `  sudo kubeadm init --config kubeadm.yaml --upload-certs ${IGNORE_STATIC_POD}`,
-  `  sudo kubeadm join … --control-plane ${IGNORE_STATIC_POD}`,
 ];
 
 /**

@@ -25,5 +25,6 @@ export const inputWith = (profile: Profile = profileWith()) => ({
   profileArg: './homelab.yaml',
   endpoints: ['https://10.0.11.1:2379', 'https://[fd00::31]:2379'],
   client: 'root',
+  hasKubernetesData: false,
   files: { ca: 'ca.pem', cert: 'root.pem', key: 'root.pem' },
 });

@@ -1,0 +1,103 @@
+/** The commands that create kubeadm's control plane, or add hosts to it. */
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
+import { formatOnHost, toRootCommands } from '../../../hosts/service-commands.ts';
+import { type ClientHost, findControlPlaneEndpoint, listConsumerHosts } from '../../../profile/consumers.ts';
+import { usesStaticPods } from '../../../profile/kubeadm.ts';
+import { formatInit, IGNORE_STATIC_POD, listJoinCommands, listJoinNotes } from '../render/kubeadm-start.ts';
+import { formatAsRoot, type ProgramHost, type ProgramInput, type ProgramState } from './program.ts';
+
+export const getConfigFile = ({ profile }: ProgramInput): string => `/etc/kubernetes/etcd-${profile.name}.yaml`;
+
+export const hasJoined = ({ found }: ProgramHost): boolean => found.has('joined');
+
+export function isAddressOf({ host, input }: ProgramHost, endpoint = ''): boolean {
+  const names = input.profile.hosts.find(({ address }) => address === host.address)?.dnsNames ?? [];
+  return [host.address, ...names].includes(endpoint.replace(/:\d+$/, '').replace(/[[\]]/g, ''));
+}
+
+export function listKubeadmSteps(hosts: readonly ProgramHost[], state?: ProgramState): string[] {
+  const { all = hosts, unreached = [], hasData } = state ?? {};
+  const joining = hosts.filter((each) => !hasJoined(each));
+  const [next] = joining;
+  if (next === undefined) return [];
+  const { input } = next;
+  const address = findControlPlaneEndpoint(input.profile);
+  const joined = all.find(hasJoined);
+  if (joined !== undefined) return [...listAddressNotes(all, address), ...listJoinSteps(joined, joining)];
+
+  const first = all.find((each) => isAddressOf(each, address)) ?? next;
+  const init = formatInit({ file: getConfigFile(input), flags: formatIgnored([first]), hasData });
+  if (init === undefined) return listStepsWithoutHost(next, joining, unreached, hasData);
+  const others = all.filter((each) => each !== first);
+  return [
+    t`Create the Kubernetes cluster (kubeadm 1.31 or later):`,
+    `  ${formatAsRoot(first, init)}`,
+    ...(others.length > 0 && address !== undefined ? listJoinSteps(first, others) : []),
+  ];
+}
+
+/** None of the inspected hosts runs Kubernetes, but another one may. */
+function listStepsWithoutHost(
+  { input }: ProgramHost,
+  joining: readonly ProgramHost[],
+  unreached: readonly ClientHost[],
+  hasData: boolean | undefined,
+): string[] {
+  const names = listConsumerHosts(input.profile, 'kubeadm').map(({ name }) => name);
+  const again = `etcd-wizard handoff kubeadm ${input.profileArg} --hosts ${quote(names.join(','))}`;
+  const notes = listJoinNotes({ file: getConfigFile(input), flags: formatIgnored(joining), hasData }, again);
+  if (unreached.length === 0) return notes;
+  return [t`Kubernetes may run on ${formatList(unreached)}, which could not be inspected.`, ...notes];
+}
+
+function listAddressNotes(all: readonly ProgramHost[], address: string | undefined): string[] {
+  if (address === undefined) return [t`Without a shared address, no second control plane host can join.`];
+  if (all.some((each) => isAddressOf(each, address))) return [];
+  return [t`A host can join only while the Kubernetes API responds at ${address}.`];
+}
+
+function formatIgnored(hosts: readonly ProgramHost[]): string {
+  const hasPod = ({ host, input: { profile } }: ProgramHost) =>
+    usesStaticPods(profile) && profile.hosts.some(({ address }) => address === host.address);
+  return hosts.some(hasPod) ? ` ${IGNORE_STATIC_POD}` : '';
+}
+
+function listJoinSteps({ host, facts, input }: ProgramHost, joining: readonly ProgramHost[]): string[] {
+  const [sudo = ''] = toRootCommands(facts, ['']);
+  const describe = (hosts: readonly ProgramHost[], list: typeof listJoinCommands): string[] => {
+    if (hosts.length === 0) return [];
+    const commands = list({ file: getConfigFile(input), flags: formatIgnored(hosts) }, sudo);
+    return [
+      t`To join ${formatList(hosts.map((each) => each.host))}, run this and paste its output there:`,
+      `  ${formatOnHost(host, commands, facts)}`,
+    ];
+  };
+  const withAddress = joining.filter((each) => isAddressOf(each, findControlPlaneEndpoint(input.profile)));
+  const others = joining.filter((each) => !withAddress.includes(each));
+  return [...describe(withAddress, listDirectJoinCommands), ...describe(others, listJoinCommands)];
+}
+
+const ADMIN_COPY = '/etc/kubernetes/admin-direct.conf';
+const DISCOVERY = '/etc/kubernetes/discovery.conf';
+
+/**
+ * The shared address is down until the host that has it joins, so these commands use the API server of the host that runs them.
+ * Discovery by token would switch to the shared address; a discovery file keeps its own.
+ */
+const listDirectJoinCommands: typeof listJoinCommands = ({ file, flags }, sudo) => {
+  const discovery = String.raw`clusters:\n- cluster:\n    server: $api\n    certificate-authority-data: $ca\n`;
+  const join = `kubeadm join --discovery-file ${DISCOVERY} --tls-bootstrap-token $token --control-plane --certificate-key $key${flags}`;
+  return [
+    `api=$(${sudo}grep -o "https://.*" /etc/kubernetes/scheduler.conf)`,
+    `ca=$(${sudo}base64 -w 0 /etc/kubernetes/pki/ca.crt)`,
+    `${sudo}install -m 600 /etc/kubernetes/admin.conf ${ADMIN_COPY}`,
+    `${sudo}sed -i "s|https://.*|$api|" ${ADMIN_COPY}`,
+    `key=$(${sudo}kubeadm init phase upload-certs --upload-certs --config ${file} --kubeconfig ${ADMIN_COPY} | tail -n 1)`,
+    `token=$(${sudo}kubeadm token create --kubeconfig ${ADMIN_COPY})`,
+    `${sudo}rm ${ADMIN_COPY}`,
+    `conf=$(printf "${discovery}" | base64 -w 0)`,
+    String.raw`printf "%s\n" "printf %s $conf | base64 -d | ${sudo}tee ${DISCOVERY} >/dev/null && ${sudo}${join}"`,
+  ];
+};

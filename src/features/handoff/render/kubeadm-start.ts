@@ -1,0 +1,55 @@
+/** Whether a control plane host gets `kubeadm init` or the join. */
+
+import { posix } from 'node:path';
+import { t } from '../../../base/language.ts';
+import { MANIFESTS } from '../../../runtimes/static-pod/layout.ts';
+
+const MANIFEST = posix.join(MANIFESTS, 'etcd.yaml');
+
+/**
+ * What kubeadm's preflight/checks.go reports on the host of a static pod member: with etcd.external it skips etcd's ports and data
+ * directory, but checks every manifest.
+ */
+export const IGNORE_STATIC_POD = `--ignore-preflight-errors=FileAvailable-${MANIFEST.replaceAll('/', '-')},Port-10250`;
+
+interface KubeadmStart {
+  /** The ClusterConfiguration. */
+  file: string;
+  /** Each with a space before it. */
+  flags: string;
+  /** Whether etcd holds Kubernetes' data. Absent if it was not asked, or did not answer. */
+  hasData?: boolean | undefined;
+}
+
+/**
+ * A second init gives a running cluster another CA, and overwrites its configuration.
+ * @returns undefined unless etcd is known to hold no Kubernetes cluster
+ */
+export const formatInit = ({ file, flags, hasData }: KubeadmStart): string | undefined =>
+  hasData === false ? `kubeadm init --config ${file} --upload-certs${flags}` : undefined;
+
+/** The join command that `kubeadm init` prints expires after two hours, and installs the etcd certificates of that time. */
+export const listJoinCommands = ({ file, flags }: KubeadmStart, sudo: string): string[] => [
+  `key=$(${sudo}kubeadm init phase upload-certs --upload-certs --config ${file} | tail -n 1)`,
+  `join=$(${sudo}kubeadm token create --print-join-command)`,
+  `echo ${sudo}$join --control-plane --certificate-key $key${flags}`,
+];
+
+/** In place of the init, if no control plane host is known. @param again the command that asks etcd again */
+export function listJoinNotes(start: KubeadmStart, again: string): string[] {
+  const join = [
+    t`To add a host, run this on a control plane host that has ${start.file}, and paste its output on the new one:`,
+    `  ${listJoinCommands(start, 'sudo ').join(' && ')}`,
+  ];
+  if (start.hasData)
+    return [
+      t`etcd already holds a Kubernetes cluster. Creating another one would break it.`,
+      ...join,
+      t`If no control plane host is left, restore Kubernetes’ own keys and manifests in /etc/kubernetes from a backup.`,
+    ];
+  return [
+    t`etcd was not checked for an existing Kubernetes cluster. To create one, run this while etcd is up:`,
+    `  ${again}`,
+    ...join,
+  ];
+}
