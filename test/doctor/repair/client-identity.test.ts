@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { buildIdentityQuestion } from '../../../src/doctor/client/identity.ts';
 import { assign } from '../clusters/changes.ts';
 import { DAY, fileOf, NOW } from '../clusters/healthy.ts';
 import { CERTIFICATE, FOLDER, KEY, NO_NEEDS, planProgramRepair, type Scene, SETTINGS } from './failing-program.ts';
@@ -54,6 +55,16 @@ describe('the repair of a client', () => {
       expect(written.filter((path) => !path.startsWith(FOLDER))).toEqual([]);
       expect(losses).toEqual(['client-access']);
     });
+  });
+
+  it('asks about an identity that is in doubt, although a proved one follows it', async () => {
+    const questions: unknown[] = [];
+    await planProgramRepair(({ test }) => {
+      const proved = { name: 'app', doubt: undefined };
+      for (const doubt of ['keyless', undefined] as const)
+        questions.push(buildIdentityQuestion(test, [{ name: 'root', doubt }, proved])?.path);
+    });
+    expect(questions).toEqual([CERTIFICATE, undefined]);
   });
 
   it('does not take the consent to another file for an answer', async () => {

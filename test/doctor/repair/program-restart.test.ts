@@ -13,6 +13,7 @@ import { listProgramRestart, withConfigTest } from '../../../src/doctor/repair/p
 import { listUndoCommands } from '../../../src/doctor/repair/plan/program-undo.ts';
 import { OUTDATED } from '../../../src/doctor/repair/plan/task.ts';
 import { run } from '../../setup/process.ts';
+import { planProgramRepair } from './failing-program.ts';
 
 let folder: string;
 const at = (name: string) => join(folder, name);
@@ -52,6 +53,20 @@ function describeClient(id: string, more: Partial<ClientService> = {}): RepairEv
   const test = { config, file: at('config'), service: { ...service, test: TEST, ...more } };
   return { failing: { test, mayRestart: true } } as unknown as RepairEvidence;
 }
+
+it.each([
+  ['restarts a client whose settings it has corrected', true],
+  ['does not restart a client while edits are left to the user', false],
+])('a repair %s', async (_, isEditable) => {
+  const { commands, losses } = await planProgramRepair(({ test, failing }) => {
+    const patroni = describeClient('patroni').failing?.test;
+    Object.assign(test, { files: {}, service: patroni?.service, config: { ...test.config, ...patroni?.config } });
+    Object.assign(failing, { isEditable, mayRestart: true });
+  });
+  expect(commands).not.toEqual([]);
+  expect(commands.some((each) => each.includes('systemctl restart'))).toBe(isEditable);
+  expect(losses.includes('client-restarts')).toBe(isEditable);
+});
 
 describe.skipIf(process.platform !== 'linux')('the last step of a client’s repair', () => {
   async function load(id: string, config: string, more: Partial<ClientService> = {}) {

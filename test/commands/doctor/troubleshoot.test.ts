@@ -1,0 +1,47 @@
+/** How `doctor --fix` hands over between a client and the members of a fake cluster. */
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { ADDRESSES, FakeCluster, type Name, PORTS } from '../../support/fake-cluster.ts';
+import { typing } from '../../support/home.ts';
+
+const cluster = new FakeCluster('built');
+
+async function writeClient(member: Name): Promise<void> {
+  const { ca, cert, key } = cluster.state.clients.paths('root');
+  const line = `etcdctl --endpoints https://${ADDRESSES[member]}:${PORTS.client} --cacert ${ca} --cert ${cert} --key ${key} get a`;
+  await writeFile(join(cluster.path, 'job.sh'), `${line}\n`);
+}
+
+describe('with a stopped member', () => {
+  beforeEach(async () => {
+    await cluster.etcd.halt('pi2');
+    cluster.refresh();
+  });
+
+  it('a script’s --yes for a client does not repair the cluster', async () => {
+    await writeClient('pi2');
+    await cluster.expectRun('doctor lab --client job.sh --fix --yes', 5, 'etcd-wizard doctor lab --fix');
+    expect([cluster.etcd.isRunning('pi2'), cluster.hosts.pi2.connections]).toEqual([false, 0]);
+  });
+
+  it('a user goes on from the client to the members', async () => {
+    await writeClient('pi2');
+    await cluster.expectRun('doctor lab --client job.sh --fix', 5, 'Plan for lab', typing('n'));
+  });
+});
+
+it.each([
+  [0, 'sound', false],
+  [5, 'still faulty', true],
+])('exits with %i after a working client if the members are %s', async (code, _, isStopped) => {
+  await writeClient('pi1');
+  if (isStopped) await cluster.etcd.halt('pi2');
+  cluster.refresh();
+  await cluster.expectRun(
+    `doctor --explain 'dial tcp ${ADDRESSES.pi2}:${PORTS.client}: connect: connection refused'`,
+    code,
+    'Tested https:',
+    typing('y', ...(isStopped ? ['n', 'y'] : []), '1', '', './job.sh'),
+  );
+});
