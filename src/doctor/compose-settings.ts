@@ -3,6 +3,7 @@
 import { groupBy } from '../base/group.ts';
 import { uniqueBy } from '../base/unique.ts';
 import { toVariableName } from '../etcd/setting.ts';
+import type { ComposeService } from '../hosts/discovery/types.ts';
 import type { ComposePlace } from './container-evidence.ts';
 import type { MemberEvidence } from './evidence.ts';
 import { findSetting } from './queries.ts';
@@ -10,6 +11,18 @@ import type { Edit } from './types.ts';
 
 /** They stand for a setting in an `EditTemplate`, and need no quotes in YAML or a shell. */
 export const MARKERS = { flag: 'wizard-flag', variable: 'WIZARD_VARIABLE', value: 'wizard_value' };
+
+/** The doctor checks the project with the same words that it prints. */
+export function listComposeWords({ command, project, folder, files }: ComposeService): string[] {
+  return [
+    ...command.split(' '),
+    '--project-directory',
+    folder,
+    '-p',
+    project,
+    ...files.flatMap((file) => ['-f', file]),
+  ];
+}
 
 /** The file lists the variable, but the container did not get a value for it. */
 export function findUnsetVariable(member: MemberEvidence, flag: string): ComposePlace | undefined {

@@ -47,6 +47,27 @@ export interface ComposeEvidence extends ComposeService {
   addition?: EditTemplate | undefined;
   /** Its files take values from the shell or from another file. */
   hasVariables: boolean;
+  /** Absent if Compose could not be asked. */
+  recreation?: Recreation | undefined;
+}
+
+/** The container that a member has, and the one that Compose would create now. */
+export interface Recreation {
+  present: StartState;
+  next: StartState;
+  /** `name`: as the service has it now. */
+  image: { name: string; presentId: string; isSame: boolean };
+  /** A folder of the host that the new container would not have in the same place. */
+  movedMount?: string | undefined;
+  /** The container may have a write-ahead log outside its mounts. */
+  hasOwnLog: boolean;
+}
+
+export interface StartState {
+  /** The guarded ones, by flag. Paths are those of the host. */
+  settings: Record<string, string>;
+  user: string;
+  version?: string | undefined;
 }
 
 export interface ComposePlace extends EditTemplate {

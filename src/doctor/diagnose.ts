@@ -20,6 +20,7 @@ import { weighSettings } from './engine/weigh-candidates.ts';
 import type { Evidence } from './evidence.ts';
 import { evaluateSituation } from './fix/needs.ts';
 import { selectFix } from './fix/select.ts';
+import { withholdStarts } from './fix/withhold-starts.ts';
 import { rejectsClient } from './queries.ts';
 import type { Diagnosis, Finding } from './types.ts';
 
@@ -68,10 +69,10 @@ function createFindingBuilder(evidence: Evidence, symptoms: readonly RuleMatch[]
   const logsLostQuorum = symptoms.some(({ id }) => id === 'no-quorum' || id === 'publish-timeout');
   return (cause, matches, certainty) => {
     const hosts = matches.flatMap((match) => match.hosts);
-    const member = evidence.members.find(({ name }) => hosts.includes(name)) ?? evidence;
+    const members = evidence.members.filter(({ name }) => hosts.includes(name));
     const remedy = matches.find((match) => match.remedy !== undefined)?.remedy;
-    const fix = selectFix(cause, member, evaluateSituation(evidence, matches, logsLostQuorum), remedy);
-    const finding = createFinding({ ...cause, ...fix }, matches, certainty);
+    const fix = selectFix(cause, members[0] ?? evidence, evaluateSituation(evidence, matches, logsLostQuorum), remedy);
+    const finding = createFinding({ ...cause, ...withholdStarts(fix, members, evidence) }, matches, certainty);
     const isOnlyLogged =
       evidence.source !== 'lines' &&
       matches.length > 0 &&

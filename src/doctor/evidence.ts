@@ -213,6 +213,8 @@ export interface MemberEvidence extends WithoutService {
     readOnly?: boolean;
     /** The running etcd has another database open than the one in this directory. */
     isNotInUse?: true | undefined;
+    /** Read only for a pasted command. A cluster that never had a leader has no version. */
+    writtenBy?: { user: string; version: string | undefined };
     /** Size of the database file. */
     dbBytes?: number;
     /** Path that the service user cannot access or write, with mode and owner. */

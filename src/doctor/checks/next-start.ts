@@ -22,7 +22,7 @@ export const listStartProblems = (evidence: Evidence, member: MemberEvidence): S
 export const listStartWarnings = (evidence: Evidence, member: MemberEvidence): StartProblem[] =>
   checkNextStart(evidence, member).filter((problem) => !isStop(problem));
 
-function checkNextStart(evidence: Evidence, member: MemberEvidence): StartProblem[] {
+export function checkNextStart(evidence: Evidence, member: MemberEvidence): StartProblem[] {
   const { nextStart, process, sample } = member;
   if (nextStart === undefined) return [];
   const { next, copies = [], running } = nextStart;
@@ -32,18 +32,28 @@ function checkNextStart(evidence: Evidence, member: MemberEvidence): StartProble
     running: running && { ...running, ...(running.settings ? {} : observeSettings(evidence, member)), version },
     planned: [...others, ...(process ? [] : readLastStart(evidence, member))],
     data: describeData(evidence, member),
-    isAlone: evidence.members.length === 1 && listKnownMembers(evidence).length === 1,
+    isAlone: isAlone(evidence),
   };
   return sortProblems([next, ...copies].flatMap((each) => findStartProblems(each, expectations)));
 }
 
+/** What forbids a printed start. A setting that etcd refuses does not, since that is what a printed fix corrects. */
+export const findHarm = (problems: readonly StartProblem[]): string | undefined =>
+  problems.find((each) => each.isOfUser || (isStop(each) && each.kind !== 'refused'))?.text;
+
 /** @returns a further sentence, or '' if an edit of the named file is all that it takes */
-export function adviseOnStart({ variable, isOnlyRunning }: StartProblem, member: MemberEvidence): string {
+export function adviseOnStart(
+  { variable, isOnlyRunning }: StartProblem,
+  member: MemberEvidence,
+  evidence: Evidence,
+): string {
   const { name } = member;
   if (variable !== undefined)
     return t`On ${name}, run "sudo systemctl unset-environment ${variable}", and remove it from DefaultEnvironment= in system.conf if it is there.`;
   const { reload, restart } = describeService(member);
   if (!isOnlyRunning || restart === '') return '';
+  const harm = findHarm(checkNextStart(evidence, member).filter((each) => !each.isOnlyRunning));
+  if (harm !== undefined) return harm;
   const command = reload === '' ? restart : `${reload} && ${restart}`;
   return t`Make sure that nothing on ${name} sets it anymore. Only then, run "${command}" there.`;
 }
@@ -57,8 +67,11 @@ export const warnOfNextStarts = (evidence: Evidence): string[] =>
     const advice = isStop(first)
       ? t`Correct that before etcd or its host restarts.`
       : t`If you did not intend that, correct it before etcd or its host restarts.`;
-    return cleanLine(`${member.name}: ${first.text} ${advice} ${adviseOnStart(first, member)}`.trimEnd());
+    return cleanLine(`${member.name}: ${first.text} ${advice} ${adviseOnStart(first, member, evidence)}`.trimEnd());
   });
+
+export const isAlone = (evidence: Evidence): boolean =>
+  evidence.members.length === 1 && listKnownMembers(evidence).length === 1;
 
 /** Without a client certificate, the peer ports or the logs may still list them. */
 function listKnownMembers(evidence: Evidence): readonly unknown[] {
@@ -70,7 +83,7 @@ function listKnownMembers(evidence: Evidence): readonly unknown[] {
   return lists.find(({ length }) => length > 0) ?? [];
 }
 
-function describeData(evidence: Evidence, member: MemberEvidence): Expectations['data'] {
+export function describeData(evidence: Evidence, member: MemberEvidence): Expectations['data'] {
   const { dataDir } = member;
   if (dataDir === undefined) return undefined;
   const { path, hasWal, isNotInUse } = dataDir;

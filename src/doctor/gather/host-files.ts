@@ -158,6 +158,7 @@ export function buildDataDir(found: FileReport, path: string): NonNullable<Membe
   const [blocks = '', fsType] = found.all('room', path)[0] ?? [];
   const [size = 0, free = Number.NaN, files = 0, freeFiles] = blocks.split(' ').map(Number);
   const [alien, alienOwner = ''] = found.all('alien', path)[0] ?? [];
+  const [user, version] = found.all('writer', path)[0] ?? [];
   const [database] = found.all('space', path)[0] ?? [];
   return {
     path,
@@ -170,6 +171,7 @@ export function buildDataDir(found: FileReport, path: string): NonNullable<Membe
     fsType: fsType || undefined,
     readOnly: found.has('readonly', path) || undefined,
     isNotInUse: found.has('otherdatabase', path) || undefined,
+    ...(user && user !== 'UNKNOWN' && { writtenBy: { user, version: version ? `${version}.0` : undefined } }),
     dbBytes: Number(database) || undefined,
     denied,
     alien: alien === undefined ? undefined : { path: alien, owner: alienOwner },

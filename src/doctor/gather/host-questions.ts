@@ -88,6 +88,9 @@ function listFileQuestions(etcd: EtcdInstance): HostQuestion[] {
   );
   const folders = ['data-dir', 'wal-dir'].flatMap((flag) => locateSetting(etcd, flag) ?? []);
   const all = [...files, ...folders.map((place) => asked('data', place))];
+  const data = locateSetting(etcd, 'data-dir');
+  // Nothing else shows how a stopped member without a service has run.
+  if (data && !etcd.process && !etcd.manager) all.push(['writer', data.path]);
   return uniqueBy(all, (each) => each.join('\t'));
 }
 

@@ -33,6 +33,7 @@ import {
   type MemberFile,
 } from './host-questions.ts';
 import { DEFAULT_QUESTIONS } from './lookups.ts';
+import { describeManualStart } from './manual-start.ts';
 import { buildMemberEvidence, describeOther } from './member-evidence.ts';
 import { readNextStart } from './next-start.ts';
 import { findPastedMember, markAsPasted, type PastedText } from './pasted-member.ts';
@@ -173,9 +174,13 @@ async function gatherMember(
     member.clientUrl ??= first('advertise-client-urls');
     member.peerUrl ??= first('initial-advertise-peer-urls');
     Object.assign(member, buildMemberEvidence(etcd, others), { nextStart: readNextStart(etcd, found) });
+    member.manualStart = describeManualStart(etcd, found.programs);
     const service = etcd.manager?.container?.compose;
-    if (service && member.container && needsResources)
+    if (service && member.container && needsResources) {
       member.container.compose = (await import('./compose-files.ts')).readComposeFiles(service, found);
+      const { readRecreation } = await import('./recreation.ts');
+      member.container.compose.recreation = await readRecreation(transport, etcd, signal);
+    }
     const seen = await inspectFiles(transport, listQuestions({ etcd, found, others, needsResources }), signal);
     Object.assign(member, buildFiles(etcd, seen, gap));
     if (start) markAsPasted(member, start);

@@ -1,5 +1,6 @@
 /** How a member is started that no service starts. */
 
+import type { ProgramFact } from '../../base/facts.ts';
 import type { EtcdInstance } from '../../hosts/discovery/instances.ts';
 
 /** The part of a member's evidence that replaces its service manager. */
@@ -15,15 +16,23 @@ export interface ManualStart {
   /** Absent if unknown. */
   user?: string | undefined;
   directory?: string | undefined;
+  /** The text names no directory, but its TLS files are in this one. */
+  isDirectoryAssumed?: true;
+  /** Of the program that is on the disk now. */
+  version?: string | undefined;
   /** The value of ETCD_UNSUPPORTED_ARCH, without which etcd does not start on some processors. */
   arch?: string | undefined;
 }
 
 /** @returns undefined unless a running etcd belongs to no service or container */
-export function describeManualStart({ process, manager, container }: EtcdInstance): ManualStart | undefined {
+export function describeManualStart(
+  { process, manager, container }: EtcdInstance,
+  programs: readonly ProgramFact[],
+): ManualStart | undefined {
   if (process === undefined || manager !== undefined || container !== undefined) return undefined;
   // Its variables, and so some of its settings, are unknown.
   if (process.isEnvironmentHidden || process.exe === undefined) return undefined;
   const arch = process.environment.ETCD_UNSUPPORTED_ARCH;
-  return { program: process.exe, user: process.user, directory: process.cwd, arch };
+  const version = programs.find(({ path }) => path === process.exe)?.version;
+  return { program: process.exe, version, user: process.user, directory: process.cwd, arch };
 }

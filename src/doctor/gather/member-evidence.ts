@@ -3,7 +3,6 @@
 import { type EtcdInstance, getSetting } from '../../hosts/discovery/instances.ts';
 import type { EtcdService } from '../../hosts/discovery/types.ts';
 import type { MemberEvidence } from '../evidence.ts';
-import { describeManualStart } from './manual-start.ts';
 
 /** Process or stop reason, and settings. Files and data need a second script. */
 export function buildMemberEvidence(etcd: EtcdInstance, all: readonly EtcdInstance[]): Partial<MemberEvidence> {
@@ -16,7 +15,6 @@ export function buildMemberEvidence(etcd: EtcdInstance, all: readonly EtcdInstan
     settings,
     unknownSettings: unknown,
     manager: kind && { kind, name, logFile: manager?.launch.logFiles[0] },
-    manualStart: describeManualStart(etcd),
     process: process && {
       pid: process.pid,
       user: process.user,

@@ -61,7 +61,10 @@ export async function findPastedMember(pasted: PastedText, context: HostContext)
   // A shell starts in the home folder.
   const directory = remote.host.workingFolder;
   const atHome = paths.map((path) => posix.resolve(directory, path));
-  if (await hasAnyFile(remote, atHome)) return createMember({ ...start, directory }, context);
+  if (await hasAnyFile(remote, atHome)) {
+    const member = await createMember({ ...start, directory }, context);
+    return { ...member, start: { ...member.start, isDirectoryAssumed: true } };
+  }
   gap(t`the pasted settings, because their paths are relative: paste them again below a line "cd FOLDER"`);
   return undefined;
 }
@@ -114,7 +117,7 @@ async function createMember(start: PastedStart, context: HostContext): Promise<P
   return {
     etcd: createInstance(start, { file, version }),
     found: { ...found, findText: (wanted, inside) => (wanted === file?.path ? file : found.findText(wanted, inside)) },
-    start: { program, user, directory, arch: variables.ETCD_UNSUPPORTED_ARCH },
+    start: { program, version, user, directory, arch: variables.ETCD_UNSUPPORTED_ARCH },
   };
 }
 
@@ -151,10 +154,14 @@ function toFlags(yaml: string): string[] {
 
 /** Call it once the member's files and data are known. */
 export function markAsPasted(member: MemberEvidence, start: ManualStart): void {
-  const { dataDir, files } = member;
-  // Only their owner is sure to have access to the data and the key.
-  const owner = dataDir?.hasWal ? dataDir.owner : (files['server-key'] ?? files['peer-key'])?.owner;
-  const user = start.user ?? (owner === 'UNKNOWN' ? undefined : owner) ?? 'root';
-  member.manualStart = { ...start, user };
-  member.notRunning = { manager: BY_HAND, said: '', user };
+  const { dataDir, files, facts } = member;
+  const { owner = facts?.user } = files['server-key'] ?? files['peer-key'] ?? {};
+  // A first start without sudo is the login's, unless the key suggests another account.
+  const firstUser = owner === facts?.user ? owner : undefined;
+  const user = start.user ?? (dataDir?.hasWal ? dataDir.writtenBy?.user : firstUser);
+  // The account's PATH may have another etcd than the one whose version is known.
+  const program = dataDir?.hasWal && start.program === 'etcd' ? (facts?.etcd?.path ?? 'etcd') : start.program;
+  member.manualStart = { ...start, program, user };
+  // New files need an owner even if the account is unknown.
+  member.notRunning = { manager: BY_HAND, said: '', user: user ?? (owner === 'UNKNOWN' ? 'root' : owner) };
 }

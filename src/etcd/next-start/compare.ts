@@ -27,6 +27,8 @@ export interface StartProblem {
   variable?: string | undefined;
   /** Only the running process shows it. */
   isOnlyRunning?: true;
+  /** Another account would run etcd. */
+  isOfUser?: true;
 }
 
 export interface Expectations {
@@ -186,5 +188,6 @@ function checkUser({ user }: NextStart, expected: readonly ExpectedStart[]): Sta
   const known = expected.flatMap((each) => each.user ?? []);
   const [before] = known;
   if (user === undefined || before === undefined || known.includes(user.value)) return [];
-  return [{ kind: 'identity', from: user.from, text: describeChange(t`etcd’s user`, before, user.value, user.from) }];
+  const text = describeChange(t`etcd’s user`, before, user.value, user.from);
+  return [{ kind: 'identity', from: user.from, text, isOfUser: true }];
 }

@@ -139,7 +139,7 @@ export function describeRunning(
 }
 
 /** A container's path that is not mounted gets a prefix, so that it equals no path of the host. */
-function locatePath(path: string, launch: Pick<LaunchConfig, 'workingDirectory' | 'mounts'>): string {
+export function locatePath(path: string, launch: Pick<LaunchConfig, 'workingDirectory' | 'mounts'>): string {
   if (path === '' || /[$`]/.test(path)) return path;
   const whole = posix.resolve('/', launch.workingDirectory ?? '', path);
   if (launch.mounts === undefined) return whole;

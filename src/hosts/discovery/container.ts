@@ -26,8 +26,6 @@ export function parseContainer(fields: readonly string[], answer: string): EtcdS
   const command = [field('Path'), ...toArray(getField(about, 'Args')).map(toText)];
   const image = field('Image');
   if (!runsEtcd(command, image)) return [];
-  const from = 'the container’s command';
-  const own = command.map((value) => ({ value, from }));
   const name = field('Name').replace(/^\//, '');
   const exitCode = Number(field('ExitCode')) || 0;
   const status = field('Status');
@@ -40,10 +38,7 @@ export function parseContainer(fields: readonly string[], answer: string): EtcdS
   );
   const network = parseNetwork(about);
   const launch: LaunchConfig = {
-    // Images with etcd as entry point pass their flags on.
-    command: getEtcdArguments(own)
-      ? own
-      : [{ value: 'etcd', from }, ...own.filter(({ value }) => value.startsWith('-'))],
+    command: toEtcdCommand(command, 'the container’s command'),
     environment: variables.flatMap((each) => {
       const [, variable, value = ''] = /^([^=]+)=([\s\S]*)$/.exec(toText(each)) ?? [];
       return variable === undefined ? [] : [{ name: variable, value, from: 'the container’s environment' }];
@@ -87,6 +82,12 @@ export function parseContainer(fields: readonly string[], answer: string): EtcdS
       mainPid: Number(field('Pid')) || undefined,
     },
   ];
+}
+
+/** Images with etcd as entry point pass their flags on. */
+export function toEtcdCommand(words: readonly string[], from: string): LaunchConfig['command'] {
+  const own = words.map((value) => ({ value, from }));
+  return getEtcdArguments(own) ? own : [{ value: 'etcd', from }, ...own.filter(({ value }) => value.startsWith('-'))];
 }
 
 /** Undefined if it shares the network of the host or another container. */

@@ -1,6 +1,6 @@
 ## `etcd_process`: reports the process of the folder $dir.
 
-texts=
+texts= running_programs=
 # text PATH [INSIDE [PLACE]]: adds a file to read, by its path in that process or container.
 text() {
   case $NL$texts$NL in *"$NL$1$TAB${3:-$1}$TAB$2$NL"*) ;; *) texts="$texts$NL$1$TAB${3:-$1}$TAB$2" ;; esac
@@ -84,6 +84,8 @@ etcd_process() {
       [ -z "$asked_discover" ] || [ -n "$container" ] || [ ! -x "$exe" ] || read_version "$exe"
       [ -z "$version" ] || known_exe=$exe known_version=$version ;;
   esac
+  # The next start runs the file that has this path now.
+  [ -z "$asked_discover" ] || [ -n "$container" ] || running_programs=$running_programs$NL$exe
   { environment=$(tr '\000' '\n' <"$dir/environ"); } 2>/dev/null
   told=$(
     output=

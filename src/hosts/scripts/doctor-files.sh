@@ -134,6 +134,15 @@ data_folder() {
   find "$place/member" -xdev ! -user "$user" 2>/dev/null |
     if read -r entry; then say alien "$path" "$path${entry#"$place"}" "$(stat -c '%U' "$entry")"; fi
 }
+# data_writer: the account and the etcd version that wrote the data in $path. Free pages of the database may have older versions.
+data_writer() {
+  database=$path/member/snap/db
+  [ -f "$database" ] && [ -r "$database" ] || return 0
+  versions=$(tr -cs 'A-Za-z0-9.' '\n' <"$database" | briefly grep -oE 'clusterVersion3\.[0-9]+')
+  # 1: the cluster has never had a leader.
+  [ $? -le 1 ] || return 0
+  say writer "$path" "$(stat -L -c %U "$database")" "$(printf '%s\n' "$versions" | sed 's/^clusterVersion//' | sort -t. -k2,2n | tail -n 1)"
+}
 
 # Logs: their end, packed.
 packed() { tail -c @LOG@ | gzip -c | base64; }
@@ -233,6 +242,7 @@ for question in $questions; do
     users) find_users ;;
     tool) say tool "$path" "$(command -v "$path" || command -v "$inside/$path")" ;;
     data) data_folder ;;
+    writer) data_writer ;;
     journal) unit_log "$path" "$inside" ;;
     log) file_log "$path" ;;
     container) container_log "$path" "$inside" "$from" ;;

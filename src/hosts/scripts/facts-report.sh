@@ -231,6 +231,8 @@ answers=$(
   IFS=$NL
   for path in $launch_programs; do report_program "$path"; done
   IFS=$NL
+  for path in $running_programs; do has_line "$launch_programs" "$path" || report_program "$path"; done
+  IFS=$NL
   for name in $asked_names; do IFS=' '; resolve "$name" & done
   IFS=$NL
   for name in ${hosts_template:+$asked_names}; do IFS=' '; resolve_in_dns "$name" & done

@@ -8,6 +8,7 @@ import { discover, text } from '../../hosts/discovery/report.ts';
 import { type Break, replaceCertificate, set } from '../clusters/break.ts';
 import { all, assign, crashed, hasPart } from '../clusters/changes.ts';
 import { fileOf } from '../clusters/healthy.ts';
+import { askFakeCompose, type Project } from './fake-compose.ts';
 import { hasCaKey, inspect, plan, trustsOtherCa } from './plans.ts';
 import { createRecord, LOGINS, SCRIPT } from './records.ts';
 
@@ -17,9 +18,10 @@ const SERVICE = { project: 'kv', service: 'etcd', folder: '/srv/kv', files: [FIL
 /** @param settings the service's lines, from line 4 on */
 const inCompose =
   (...settings: string[]): Break =>
-  ({ pi2 }) => {
+  async ({ pi2 }) => {
     const content = ['services:', '  etcd:', '    image: etcd', ...settings.map((line) => `    ${line}`)].join('\n');
     const compose = readComposeFiles(SERVICE, discover(text(FILE, content, 'compose')));
+    compose.recreation = await askFakeCompose();
     const mounts = [{ hostPath: pi2.dataDir?.path ?? '', containerPath: '/data' }];
     assign(pi2, { container: { name: 'kv-etcd-1', tool: 'docker', compose, mounts }, manager: { kind: 'container' } });
     for (const file of Object.values(pi2.files)) file.inside = { path: file.path, mounted: true };
@@ -60,6 +62,57 @@ describe('a variable without a value', () => {
     const fix = await findFix(unset, hasPart('dataDir', { path: '/default.etcd' }));
     expect(fix?.edits).toHaveLength(1);
     expect(fix?.restart).toBeUndefined();
+  });
+});
+
+describe('the command that recreates a container', () => {
+  const findFor = (project: Project) =>
+    findFix(lacksPeerFiles, inCompose('environment:', '  - ETCD_PEER_AUTO_TLS'), async ({ pi2 }) =>
+      assign(pi2.container?.compose, { recreation: await askFakeCompose(project) }),
+    );
+  const named = { Type: 'volume', Name: 'kv_data' };
+  const withFlag = (flag: string) => ({ service: { command: ['etcd', flag] } });
+
+  it.each<[string, Project]>([
+    ['nothing has changed', {}],
+    [
+      'Compose 1 describes it',
+      { service: { command: 'etcd --client-cert-auth', volumes: ['/var/lib/etcd:/data:rw'] } },
+    ],
+    ['it keeps its named volume', { mount: named, service: { volumes: ['data:/data'] } }],
+    ['it keeps its anonymous volume', { mount: named, service: { volumes: ['/data'] } }],
+    ['its image has a second name', { service: { image: 'etcd:current' } }],
+    ['it gets a patch release', { tag: 'etcd:v3.5.9', service: { image: 'etcd:v3.5.21' }, image: { Id: 'new' } }],
+  ])('is printed if %s', async (_, project) => {
+    expect((await findFor(project))?.restart).toContain(' up -d ');
+  });
+
+  it.each<[string, Project, string]>([
+    ['another image has its tag', { image: { Id: 'new' } }, 'etcd:latest'],
+    ['its image is gone', { image: null }, 'etcd:latest'],
+    ['Compose would pull first', { service: { pull_policy: 'always' } }, 'etcd:latest'],
+    [
+      'it gets a minor release',
+      { tag: 'etcd:v3.5.9', service: { image: 'etcd:v3.6.1' }, image: { Id: 'new' } },
+      '3.6.1',
+    ],
+    ['its folder was edited', { service: { volumes: ['/srv/new:/data'] } }, '/srv/new'],
+    ['its volume was renamed', { mount: named, service: { volumes: ['other:/data'] } }, 'kv_other'],
+    ['its volume was removed', { service: { volumes: [] } }, 'container:/data'],
+    ['its data directory was edited', withFlag('--data-dir=/data/new'), '/var/lib/etcd/new'],
+    ['it would drop the other members', withFlag('--force-new-cluster'), 'force-new-cluster'],
+    ['it would admit every client', withFlag('--client-cert-auth=false'), 'client-cert-auth'],
+    ['it gets another account', { service: { user: '1001' } }, '1001'],
+    ['Compose fails', { code: 1 }, '.env'],
+  ])('gives way to the corrected line and the doubt if %s', async (_, project, doubt) => {
+    const fix = await findFor(project);
+    expect([fix?.edits?.length, fix?.restart, fix?.commands]).toEqual([1, undefined, []]);
+    expect(fix?.words[0]).toContain(doubt);
+  });
+
+  it('is checked without keeping the project’s secrets', async () => {
+    const recreation = await askFakeCompose({ service: { environment: { ETCD_ROOT_PASSWORD: 'sesame' } } });
+    expect(JSON.stringify(recreation)).not.toContain('sesame');
   });
 });
 

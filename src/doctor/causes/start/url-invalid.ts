@@ -137,8 +137,11 @@ const detectQuotedValue: Check = inPastedText(({ lines }) => {
     text: [...quoted.slice(0, 2), ...refused.slice(0, 2)].map(quoteLine),
     values: { setting },
     lines: refused,
-    instructions: t`Remove the quotes, or put them around the whole entry: - "ETCD_NAME=etcd0". Do not use quotes at all in an --env-file. Then recreate the container: a restart keeps the old variables.`,
-    commands: ['sudo docker compose up -d --force-recreate'],
+    instructions: [
+      t`Remove the quotes, or put them around the whole entry: - "ETCD_NAME=etcd0". Do not use quotes at all in an --env-file. Then recreate the container: a restart keeps the old variables.`,
+      t`First make sure that etcd’s data is in a volume, and that the volume and the image stay the same.`,
+    ],
+    commands: [],
   };
 });
 

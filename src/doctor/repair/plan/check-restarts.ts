@@ -76,7 +76,7 @@ export function checkRestarts(restarted: readonly MemberChange[], cluster: Clust
   for (const { member, files } of restarted) {
     const [problem] = listStartProblems(evidence, member);
     if (problem !== undefined) {
-      const advice = adviseOnStart(problem, member) || t`Correct that first.`;
+      const advice = adviseOnStart(problem, member, evidence) || t`Correct that first.`;
       throw new HarmfulRepairError(
         t`The repair has to start ${member.name}, which is not safe. ${problem.text} ${advice}`,
       );

@@ -6,8 +6,9 @@ import { t } from '../../../base/language.ts';
 import { unique } from '../../../base/unique.ts';
 import { getQuorum } from '../../../etcd/members.ts';
 import { formatOnHost } from '../../../hosts/service-commands.ts';
-import { combineEdits, editCompose, findUnsetVariable } from '../../compose-settings.ts';
-import type { MemberEvidence } from '../../evidence.ts';
+import { findStartDoubt } from '../../checks/printed-start.ts';
+import { combineEdits, editCompose, findUnsetVariable, listComposeWords } from '../../compose-settings.ts';
+import type { Evidence, MemberEvidence } from '../../evidence.ts';
 import { getSettingUrls, isSettingGiven } from '../../queries.ts';
 import type { Edit, Finding, SelectedFix } from '../../types.ts';
 import { isRepairable } from './causes.ts';
@@ -58,7 +59,7 @@ function canInstallAhead({ member, installations, commands }: MemberChange): boo
  * needed, or if they cannot be separated from the rest
  * @throws ComposeEditsError if only the edits are left
  */
-export function separateComposeEdits(changes: readonly MemberChange[]): MemberChange[] | undefined {
+export function separateComposeEdits(changes: readonly MemberChange[], evidence: Evidence): MemberChange[] | undefined {
   const edited = changes.filter(needsEdits);
   if (edited.length === 0 || changes.some(({ registration }) => registration !== undefined)) return undefined;
   // Each host has its own file, and its members' turn. Stopped members come first, so that there is a quorum to keep.
@@ -68,7 +69,7 @@ export function separateComposeEdits(changes: readonly MemberChange[]): MemberCh
   if (edits === undefined) return undefined;
   if (changes.every(({ installations, commands }) => installations.length + commands.length === 0)) {
     const names = edited.map(({ member }) => member.name);
-    throw new ComposeEditsError(describeEdits(onHost, edits, changes), names);
+    throw new ComposeEditsError(describeEdits(onHost, edits, changes, evidence), names);
   }
   if (!changes.every(canInstallAhead)) return undefined;
   edited[0]?.summary.push({ text: t`Then show the lines to change in the Compose file.` });
@@ -83,35 +84,33 @@ function listEdits(changes: readonly MemberChange[]): Edit[] | undefined {
   return combineEdits(all.flatMap((each) => each ?? []));
 }
 
-/** A new container starts without the files that the previous one wrote outside its mounts. */
-function wouldLoseData({ container, dataDir }: MemberEvidence): boolean {
-  const isMounted = container?.mounts?.some(({ hostPath }) => `${dataDir?.path}/`.startsWith(`${hostPath}/`));
-  return dataDir?.hasWal !== false && !isMounted;
-}
-
 function formatRecreation(member: MemberEvidence): string {
   const { container: { compose, owner } = {}, login, facts } = member;
   if (compose === undefined || login === undefined) return '';
-  const { command, project, folder, files, service } = compose;
-  const words = ['--project-directory', folder, '-p', project, ...files.flatMap((file) => ['-f', file])];
-  const up = [...command.split(' '), ...words, 'up', '-d', '--no-deps', service].map(toWord).join(' ');
+  const up = [...listComposeWords(compose), 'up', '-d', '--no-deps', compose.service].map(toWord).join(' ');
   return formatOnHost(login, [owner === undefined ? asRoot(member, up) : `sudo -iu ${toWord(owner)} ${up}`], facts);
 }
 
 /** @param onHost those whose files are edited now @param all of every member */
-function describeEdits(onHost: readonly MemberChange[], edits: Edit[], all: readonly MemberChange[]): SelectedFix {
+function describeEdits(
+  onHost: readonly MemberChange[],
+  edits: Edit[],
+  all: readonly MemberChange[],
+  evidence: Evidence,
+): SelectedFix {
   const members = onHost.map(({ member }) => member);
   const stopped = members.filter(({ process }) => process === undefined);
   const recreated = stopped.length > 0 ? stopped : members.slice(0, 1);
   const names = cleanLine(formatList(recreated));
   const words = edits.length > 0 ? onHost.slice(0, 1).flatMap(describeUnsetVariables) : [];
+  const doubts = recreated.flatMap((member) => findStartDoubt(evidence, member, 'recreation') ?? []);
+  if (doubts.length > 0) {
+    words.push(t`Correct the Compose file, and run the doctor again for the command.`);
+    return { words: [...doubts, ...words], commands: [], edits };
+  }
   if (edits.length > 0) words.push(t`Correct the Compose file, and recreate the container of ${names}.`);
   else words.push(t`The Compose file is correct, but the container of ${names} is older. Recreate it.`);
 
-  if (recreated.some(wouldLoseData)) {
-    words.push(t`That would delete etcd’s data, which is not in a volume. Move the data to one first.`);
-    return { words, commands: [], edits };
-  }
   // A container that has never run has no data, and the check of restarts refuses a start that would do harm.
   const losses = onHost.flatMap((change) => change.losses).filter(({ id }) => id !== 'starts-empty');
   words.push(...unique(losses.map(({ what }) => cleanLine(what))));

@@ -6,7 +6,8 @@ import { quote } from '../../../base/quote.ts';
 import { hasSecret } from '../../../base/secrets/hide.ts';
 import type { EffectiveSetting } from '../../../etcd/effective-settings.ts';
 import { toVariableName } from '../../../etcd/setting.ts';
-import type { MemberEvidence } from '../../evidence.ts';
+import { findStartDoubt } from '../../checks/printed-start.ts';
+import type { Evidence, MemberEvidence } from '../../evidence.ts';
 import type { MemberChange } from './change.ts';
 import { editSettings } from './edit-settings.ts';
 import type { FileSteps } from './file-steps.ts';
@@ -27,11 +28,12 @@ export function listManualSteps(
   restarted: readonly MemberChange[],
   records: ReadonlyMap<MemberChange, HostRecord>,
   files: FileSteps,
+  evidence: Evidence,
 ): Step[] {
   const prepare = (change: MemberChange) => [...files.install('restart', change), ...editFile(change, records)];
   // Members that are down come first, since they add to the quorum.
   const stoppedFirst = restarted.toSorted((a, b) => Number(isRunning(a)) - Number(isRunning(b)));
-  return [...restarted.flatMap(prepare), ...stoppedFirst.map((each) => describeStart(each, restarted))];
+  return [...restarted.flatMap(prepare), ...stoppedFirst.map((each) => describeStart(each, restarted, evidence))];
 }
 
 const isRunning = ({ member }: MemberChange): boolean => member.process !== undefined;
@@ -46,20 +48,26 @@ function editFile(change: MemberChange, records: ReadonlyMap<MemberChange, HostR
   return [{ host, text: sentences.join(' '), tasks, undo: [undo] }];
 }
 
-function describeStart({ member, settings }: MemberChange, all: readonly MemberChange[]): Step {
+function describeStart({ member, settings }: MemberChange, all: readonly MemberChange[], evidence: Evidence): Step {
   const { name, process, configFile } = member;
   const changed = configFile ? [] : [...settings].map(([flag, value]) => `--${flag}=${value}`);
+  const correction = changed.length > 0 && t`etcd on ${name} needs ${changed.join(' ')}.`;
+  const doubt = findStartDoubt(evidence, member, 'by-hand');
+  if (doubt !== undefined) {
+    const text = [correction, doubt].filter(Boolean).join(' ');
+    return { host: name, text, tasks: [], manualStart: { summary: text, command: undefined } };
+  }
   const line = formatStartCommand(member, settings);
   // A line with a placeholder for its secret would not start etcd.
   const isPrintable = !hasSecret(line) && cleanLine(line) === line;
   const sentences = [
-    changed.length > 0 && t`etcd on ${name} needs ${changed.join(' ')}.`,
+    correction,
     process !== undefined && t`It was started by hand, so stop it yourself: it is process ${String(process.pid)}.`,
     process !== undefined && all.length > 1 && t`Restart one member at a time, and wait until it is healthy.`,
     isPrintable ? t`Start etcd on ${name} with this command:` : t`Start etcd on ${name} with your own command.`,
   ];
   const text = sentences.filter(Boolean).join(' ');
-  const summary = [sentences[0], t`You start etcd on ${name} yourself.`].filter(Boolean).join(' ');
+  const summary = [correction, t`You start etcd on ${name} yourself.`].filter(Boolean).join(' ');
   return { host: name, text, tasks: [], manualStart: { summary, command: isPrintable ? line : undefined } };
 }
 

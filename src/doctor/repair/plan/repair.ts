@@ -112,7 +112,7 @@ function planMembers(unmoved: Cluster): Repair {
     checkClients(own, { ...cluster, authorities, changes: members }),
   ];
   for (const { member, losses } of members) losses.push(...checked.flatMap((each) => each.get(member) ?? []));
-  const ahead = separateComposeEdits(members);
+  const ahead = separateComposeEdits(members, cluster.evidence);
   return ahead
     ? writeSteps({ ...planned, members: ahead }, undefined, cluster)
     : writeSteps(planned, restarted, cluster);
@@ -130,7 +130,7 @@ function writeSteps(planned: Planned, restarted: readonly MemberChange[] | undef
   const installs = changes.flatMap((change) => files.install('first', change));
   const listRestarts = (stopping: readonly MemberChange[]) =>
     leavesStarts(members, stopping)
-      ? listManualSteps(stopping, records, files)
+      ? listManualSteps(stopping, records, files, cluster.evidence)
       : listRestartSteps({ changes: members, restarted: stopping, records, files, cluster });
   const restarts = restarted ? listRestarts(restarted) : [];
   const snapshot = restarts.some((step) => step.restarts) ? planSnapshot(members, cluster) : undefined;

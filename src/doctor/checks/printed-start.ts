@@ -1,0 +1,94 @@
+/** The guard of every start command that the doctor prints for an inspected member. Nothing checks the member after such a start. */
+
+import { cleanLine } from '../../base/clean.ts';
+import { t } from '../../base/language.ts';
+import { findStartProblems } from '../../etcd/next-start/compare.ts';
+import type { StartState } from '../container-evidence.ts';
+import type { Evidence, MemberEvidence } from '../evidence.ts';
+import { getSettingValue } from '../queries.ts';
+import { checkNextStart, describeData, findHarm, isAlone } from './next-start.ts';
+
+/** `service`: by its unit, or in the container that it has. `recreation`: in a new container. */
+type StartKind = 'service' | 'recreation' | 'by-hand';
+
+/** @returns why the command must not be printed; undefined if etcd keeps its data directory, account and version */
+export function findStartDoubt(evidence: Evidence, member: MemberEvidence, kind: StartKind): string | undefined {
+  const doubt = CHECKS[kind](evidence, member);
+  return doubt && cleanLine(`${t`Do not start or restart ${member.name} yet.`} ${doubt}`);
+}
+
+type Check = (evidence: Evidence, member: MemberEvidence) => string | undefined;
+
+interface Comparison {
+  present: StartState;
+  next: StartState;
+  /** What decides the next start. */
+  from: string;
+}
+
+function compareStarts(evidence: Evidence, member: MemberEvidence, { present, next, from }: Comparison) {
+  const start = {
+    settings: Object.entries(next.settings).map(([flag, value]) => ({ flag, value, from, kind: 'flag' as const })),
+    isIncomplete: false,
+    program: { value: from, from, version: next.version },
+    user: { value: next.user, from },
+    refusals: [],
+    latestFile: from,
+  };
+  const planned = [{ ...present, user: [present.user] }];
+  return findHarm(
+    findStartProblems(start, { planned, data: describeData(evidence, member), isAlone: isAlone(evidence) }),
+  );
+}
+
+const checkRecreation: Check = (evidence, member) => {
+  const { container, dataDir, process } = member;
+  const { recreation, files = [] } = container?.compose ?? {};
+  if (recreation === undefined)
+    return t`Compose could not show the new container’s volumes and image. If the project needs variables, put them in its .env file.`;
+  const { present, next, image, movedMount, hasOwnLog } = recreation;
+  const folders = [present, next].flatMap(({ settings }) => [settings['data-dir'] ?? '', settings['wal-dir'] ?? '']);
+  if (dataDir === undefined || folders.some((path) => /[$`]/.test(path))) return t`Its data directory was not checked.`;
+
+  // A new container starts without the files that the previous one wrote outside its mounts.
+  const isMounted = container?.mounts?.some(({ hostPath }) => `${dataDir.path}/`.startsWith(`${hostPath}/`));
+  const isInside = !isMounted || present.settings['wal-dir']?.startsWith('container:');
+  if (isInside && (dataDir.hasWal || hasOwnLog || process !== undefined))
+    return t`A new container would delete etcd’s data, which is not in a volume. Move the data to one first.`;
+  if (!image.isSame && (present.version === undefined || next.version === undefined))
+    return t`${image.name} may now be another etcd version, and an upgrade cannot be undone. To keep the version, tag the present image ${image.presentId} as etcd:current, and use that in the service without a pull_policy.`;
+  const harm = compareStarts(evidence, member, { present, next, from: files.join(', ') });
+  // The data may be where only the image's entry point knows.
+  if (harm === undefined && !dataDir.hasWal && movedMount !== undefined)
+    return t`A new container would not mount ${movedMount}, which may hold etcd’s data.`;
+  return harm;
+};
+
+const checkManualStart: Check = (evidence, member) => {
+  const { manualStart, dataDir, process } = member;
+  const { program = 'etcd', user, version, directory, isDirectoryAssumed } = manualStart ?? {};
+  const relative = ['data-dir', 'wal-dir']
+    .map((flag) => getSettingValue(member, flag))
+    .find((path) => /^[^/]/.test(path));
+  if (relative !== undefined && (directory === undefined || (isDirectoryAssumed && !dataDir?.hasWal)))
+    return t`Its data directory ${relative} is relative, so etcd would start empty in another folder. Paste the command again below a line "cd FOLDER".`;
+  if (dataDir === undefined) return t`Its data directory was not checked.`;
+  if (user === undefined)
+    return t`The account that runs it is unknown. Paste the command again with its prompt or sudo.`;
+
+  const next = { settings: { 'force-new-cluster': getSettingValue(member, 'force-new-cluster') }, user, version };
+  // Without data, there is no account or version to keep.
+  const last = process ?? (dataDir.hasWal ? dataDir.writtenBy : { user, version: undefined });
+  if (last === undefined) return t`Its data directory was not checked.`;
+  const hasVersion = process !== undefined || last.version !== undefined;
+  if (hasVersion && (version === undefined || last.version === undefined))
+    return t`${program} may not be the etcd version that wrote the data (${last.version ?? '?'}), and an upgrade cannot be undone.`;
+  const present = { ...next, user: last.user, version: last.version };
+  return compareStarts(evidence, member, { present, next, from: program });
+};
+
+const CHECKS: Record<StartKind, Check> = {
+  service: (evidence, member) => findHarm(checkNextStart(evidence, member)),
+  recreation: checkRecreation,
+  'by-hand': checkManualStart,
+};

@@ -1,0 +1,105 @@
+/** Works out the container that Compose would create, from the output of `compose config` and `inspect`. Pure. */
+
+import { posix } from 'node:path';
+import { splitShellWords } from '../../base/shell-words.ts';
+import { getField, type LaunchConfig, type Mount, toArray, toText } from '../../etcd/launch-config.ts';
+import { toEtcdCommand } from '../../hosts/discovery/container.ts';
+import type { ComposeService } from '../../hosts/discovery/types.ts';
+
+/** As the host's tools print them, so nothing is known of their shape. */
+export interface ComposeAnswers {
+  project: unknown;
+  service: unknown;
+  /** The present one. */
+  container: unknown;
+  /** The one that the service names now. */
+  image: unknown;
+}
+
+const listEntries = (value: unknown): [string, unknown][] =>
+  typeof value === 'object' && value !== null ? Object.entries(value) : [];
+
+/** `compose config` prints a file that can be read again. */
+const toPlain = (value: unknown): string => toText(value).replaceAll('$$', '$');
+
+/** Compose 1 does not split a command. */
+function toWords(value: unknown): string[] | undefined {
+  if (typeof value === 'string') return splitShellWords(toPlain(value), () => undefined);
+  return Array.isArray(value) ? value.map(toPlain) : undefined;
+}
+
+export function describeComposeLaunch(compose: ComposeService, answers: ComposeAnswers): LaunchConfig {
+  const from = compose.files.join(', ');
+  const ofService = (name: string) => getField(answers.service, name);
+  const ofImage = (name: string) => getField(getField(answers.image, 'Config'), name);
+  const entrypoint = toWords(ofService('entrypoint'));
+  // An entry point of the service also drops the image's command.
+  const command = toWords(ofService('command')) ?? (entrypoint ? [] : toArray(ofImage('Cmd')).map(toText));
+  const words = [...(entrypoint ?? toArray(ofImage('Entrypoint')).map(toText)), ...command];
+
+  const variables = new Map<string, string>();
+  for (const each of toArray(ofImage('Env'))) {
+    const [name = '', ...value] = toText(each).split('=');
+    variables.set(name, value.join('='));
+  }
+  for (const [name, value] of listEntries(ofService('environment'))) variables.set(name, toPlain(value));
+  return {
+    command: toEtcdCommand(words, from),
+    environment: [...variables].map(([name, value]) => ({ name, value, from })),
+    user: toText(ofService('user')) || toText(ofImage('User')) || 'root',
+    workingDirectory: toText(ofService('working_dir')) || toText(ofImage('WorkingDir')) || '/',
+    logFiles: [],
+    mounts: listMounts(compose, answers),
+  };
+}
+
+interface Volume {
+  type: string;
+  /** '' for an anonymous volume. */
+  source: string;
+  target: string;
+  subpath?: string;
+}
+
+/** Compose 1 prints "SOURCE:TARGET:MODE", or only the target. */
+function readVolume(entry: unknown): Volume {
+  if (typeof entry === 'string') {
+    const [first = '', target] = entry.split(':');
+    if (target === undefined) return { type: 'volume', source: '', target: first };
+    return { type: first.startsWith('/') ? 'bind' : 'volume', source: first, target };
+  }
+  const read = (name: string) => toPlain(getField(entry, name));
+  const subpath = toText(getField(getField(entry, 'volume'), 'subpath'));
+  return { type: read('type'), source: read('source'), target: read('target'), subpath };
+}
+
+function listMounts(compose: ComposeService, answers: ComposeAnswers): Mount[] {
+  const { service, image } = answers;
+  const volumes = [
+    ...listEntries(getField(getField(image, 'Config'), 'Volumes')).map(([target]) => readVolume(target)),
+    ...toArray(getField(service, 'volumes')).map(readVolume),
+    ...[getField(service, 'tmpfs') ?? []]
+      .flat()
+      .map((each) => ({ type: 'tmpfs', source: '', target: toText(each).replace(/:.*/, '') })),
+  ];
+  const byTarget = new Map(volumes.map((each) => [posix.resolve('/', each.target), each]));
+  const mounts = [...byTarget].map(([target, each]) => ({
+    containerPath: target,
+    hostPath: locateVolume({ ...each, target }, compose, answers),
+  }));
+  return mounts.toSorted((a, b) => b.containerPath.length - a.containerPath.length);
+}
+
+/** A volume that the present container does not have gets a name that equals no path of the host. */
+function locateVolume(volume: Volume, compose: ComposeService, { project, container }: ComposeAnswers): string {
+  const { type, source, target, subpath = '' } = volume;
+  if (type === 'bind') return posix.resolve(compose.folder, source);
+  const declared = getField(getField(project, 'volumes'), source);
+  const name = toText(getField(declared, 'name')) || `${compose.project}_${source}`;
+  // Compose hands an anonymous volume on to the new container.
+  const [key, wanted] = source === '' ? ['Destination', target] : ['Name', name];
+  const present = toArray(getField(container, 'Mounts')).find(
+    (each) => type === 'volume' && getField(each, 'Type') === type && getField(each, key) === wanted,
+  );
+  return present === undefined ? `${type}:${wanted}` : posix.join(toText(getField(present, 'Source')), subpath);
+}

@@ -1,0 +1,103 @@
+/** Asks Compose what a new container of a member would be. Only Compose knows its overrides, variables and `.env`. */
+
+import { posix } from 'node:path';
+import { parseDocument } from 'yaml';
+import { t } from '../../base/language.ts';
+import { parseJson } from '../../base/objects.ts';
+import { unique } from '../../base/unique.ts';
+import { resolveSettings } from '../../etcd/effective-settings.ts';
+import { getEtcdArguments, getField, type LaunchConfig, toHostPath, toText } from '../../etcd/launch-config.ts';
+import { guessImageVersion, locatePath } from '../../etcd/next-start/describe.ts';
+import { getChangeKind, isPathSetting } from '../../etcd/next-start/guarded-settings.ts';
+import { type EtcdInstance, getSetting } from '../../hosts/discovery/instances.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import { listComposeWords } from '../compose-settings.ts';
+import type { Recreation, StartState } from '../container-evidence.ts';
+import { describeComposeLaunch } from './compose-launch.ts';
+import SCRIPT from './recreation.sh';
+
+/** With any other, Compose may fetch or build another image first. */
+const LOCAL_POLICIES = ['', 'missing', 'if_not_present', 'never'];
+
+/** The answers may hold secrets, so only etcd's guarded settings are kept. @returns undefined if Compose does not tell */
+export async function readRecreation(
+  transport: Transport,
+  etcd: EtcdInstance,
+  signal: AbortSignal,
+): Promise<Recreation | undefined> {
+  const { manager } = etcd;
+  const compose = manager?.container?.compose;
+  if (manager === undefined || compose === undefined) return undefined;
+  const { owner = '', tool = '', name: id, launch: present } = manager;
+  const ask = async (question: string, ...words: string[]): Promise<string> => {
+    const { code, stdout } = await transport.exec(SCRIPT, {
+      args: [question, owner, ...words],
+      privileged: transport.privilege !== 'none',
+      timeoutMs: 40_000,
+      signal,
+      label: t`inspect etcd’s files and logs`,
+    });
+    return code === 0 ? stdout.toString() : '';
+  };
+  const config = (...flags: string[]) => ask('config', ...listComposeWords(compose), ...flags).then(parseProject);
+  const findService = (project: unknown) => getField(getField(project, 'services'), compose.service);
+  let project = await config();
+  // Compose 2 leaves out a service that has a profile. Older releases of Compose 1 do not know the flag.
+  if (project && !findService(project)) project = await config('--profile', '*');
+  const service = findService(project);
+  if (!service) return undefined;
+
+  // Compose names an image that it builds.
+  const imageName = toText(getField(service, 'image')) || (present.image ?? '');
+  const [container, image, hasOwnLog] = (await ask('inspect', tool, id, imageName)).split('\n').map(parseJson);
+  const presentId = toText(getField(container, 'Image'));
+  if (presentId === '') return undefined;
+  const next = describeComposeLaunch(compose, { project, service, container, image });
+  const isLocal = Boolean(image) && LOCAL_POLICIES.includes(toText(getField(service, 'pull_policy')));
+  const [was, will] = [readSettings(present), readSettings(next)];
+  if (will.get('config-file')) return undefined;
+
+  const flags = unique([...will.keys(), ...etcd.effective.settings.map(({ flag }) => flag)]).filter(getChangeKind);
+  const describe = (launch: LaunchConfig, read: (flag: string) => string): StartState => ({
+    settings: Object.fromEntries(
+      flags.map((flag) => [flag, isPathSetting(flag) ? locatePath(read(flag), launch) : read(flag)]),
+    ),
+    user: (launch.user ?? 'root').replace(/:.*/, '').replace(/^0$/, 'root'),
+  });
+  // An entry point may add settings, which only the process shows. They stay unless the service changes them.
+  const readNext = (flag: string) =>
+    will.get(flag) === was.get(flag) ? getSetting(etcd, flag) : (will.get(flag) ?? '');
+  const moved = present.mounts?.find(
+    ({ containerPath, hostPath }) => toHostPath(containerPath, next.mounts).from !== posix.normalize(hostPath),
+  );
+  return {
+    present: { ...describe(present, (flag) => getSetting(etcd, flag)), version: guessImageVersion(present.image) },
+    next: { ...describe(next, readNext), version: image ? guessImageVersion(imageName) : undefined },
+    image: {
+      name: imageName,
+      presentId: presentId.replace('sha256:', '').slice(0, 12),
+      isSame: isLocal && getField(image, 'Id') === presentId,
+    },
+    movedMount: moved?.hostPath,
+    hasOwnLog: hasOwnLog !== false,
+  };
+}
+
+/** The parser's errors quote the text. */
+function parseProject(text: string): unknown {
+  try {
+    const document = parseDocument(text, { logLevel: 'silent' });
+    return document.errors.length === 0 ? document.toJS() : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function readSettings({ command, environment }: LaunchConfig): Map<string, string> {
+  const { settings } = resolveSettings({
+    args: getEtcdArguments(command) ?? [],
+    environment: environment.filter(({ value }) => value !== ''),
+    configFile: () => undefined,
+  });
+  return new Map(settings.map(({ flag, value }) => [flag, value]));
+}
