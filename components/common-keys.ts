@@ -17,6 +17,8 @@ export const KEYS = {
   help: '?',
 } as const;
 
+/** Replays the profile. */
+export const APPLY_KEY = 'a';
 /** Like `--verbose`. */
 export const EVIDENCE_KEY = 'v';
 /** The small letter moves up, as in vi. */

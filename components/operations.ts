@@ -23,8 +23,8 @@ export interface Operations {
   rescue: NoOptions;
   /** Whichever operation the journal lists first. */
   resume: NoOptions;
-  /** Applied to the profile once the plan is accepted. */
-  settings: { apply(file: ProfileFile): ProfileFile; writesNames?: true };
+  /** Applied to the profile once the plan is accepted. fields: other edits of the profile wait. */
+  settings: { apply(file: ProfileFile): ProfileFile; fields?: readonly string[]; writesNames?: true };
 }
 
 export type NoOptions = Record<never, never>;

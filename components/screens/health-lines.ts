@@ -1,4 +1,4 @@
-import { formatDays, formatDaysLeft } from '../../src/base/format.ts';
+import { formatDays, formatDaysLeft, formatSome } from '../../src/base/format.ts';
 import { groupBy } from '../../src/base/group.ts';
 import { t } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
@@ -8,7 +8,7 @@ import { formatReleaseWarning } from '../../src/health/warnings.ts';
 import { isExpiryNear } from '../../src/pki/expiry.ts';
 import { formatUnfinished } from '../../src/plan/unfinished.ts';
 import { formatBytes, formatMillis } from '../../src/terminal/units.ts';
-import { KEYS, KIT_KEY } from '../common-keys.ts';
+import { APPLY_KEY, KEYS, KIT_KEY } from '../common-keys.ts';
 import {
   BLANK,
   bad,
@@ -118,6 +118,7 @@ export function renderMembers(view: HealthView): Rows {
     members,
     renderWarnings(health, view),
     release && notice('warn', formatReleaseWarning(release, view.upgradeKey), cells - 1, cells < NARROW ? 1 : 3),
+    renderUnappliedEdits(health, view),
   ];
 }
 
@@ -190,6 +191,15 @@ const OUTDATED_PACK = {
   kit: t`The recovery kit is out of date. Press ${KIT_KEY} to save a new one.`,
   export: t`Your export is out of date. Press ${KIT_KEY} to save a recovery kit.`,
 };
+
+function renderUnappliedEdits({ unappliedEdits }: ClusterHealth, { cells, hasActions }: HealthView): Rows {
+  if (unappliedEdits === undefined) return false;
+  const fields = formatSome(unappliedEdits);
+  const text = hasActions
+    ? t`Not applied yet: ${fields}. Press ${APPLY_KEY} to see the plan.`
+    : t`Not applied yet: ${fields}.`;
+  return notice('note', text, cells - 1, cells < NARROW ? 1 : 3);
+}
 
 function renderWarnings(health: ClusterHealth, { cells, hasFault, hasActions }: HealthView): Rows {
   const { members, remarks, state, release } = health;

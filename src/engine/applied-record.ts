@@ -4,6 +4,7 @@ import { t } from '../base/language.ts';
 import { uniqueBy } from '../base/unique.ts';
 import { CONFIGURATIONS } from '../etcd/render.ts';
 import type { Transport } from '../hosts/transport.ts';
+import { listPendingEdits } from '../plan/applied/pending-edits.ts';
 import {
   type AppliedRecord,
   type FoundRecord,
@@ -21,11 +22,17 @@ import { inspectChain } from '../plan/view.ts';
 import { copyFields, type FieldPath, listDifferences } from '../profile/differences.ts';
 import { CLIENT_NAME } from '../profile/names.ts';
 import { parseProfile } from '../profile/parse.ts';
+import type { Profile } from '../profile/schema.ts';
 import { readLastApplied, saveLastApplied } from '../state/last-applied.ts';
 import type { ConvergeOptions } from './options.ts';
 import WRITE_RECORD from './write-record.sh';
 
 type Members = ReadonlyMap<string, Transport>;
+
+const withToken = (profile: Profile, token: string | undefined): Profile => ({
+  ...profile,
+  etcd: { ...profile.etcd, token },
+});
 
 /** For commands that do not plan. Hosts that fail are left out. */
 export async function readRecord(members: Members, signal: AbortSignal): Promise<FoundRecord | undefined> {
@@ -82,7 +89,7 @@ export async function recordApplied(
     serial: Math.min(MAX_SERIAL, Math.max(before?.serial ?? 0, seen?.serial ?? 0) + 1),
     date: new Date(now()).toISOString(),
     version: history.version,
-    profile: { ...profile, etcd: { ...profile.etcd, token: resolved.token } },
+    profile: withToken(profile, resolved.token),
     authorities: inspectChain({ inspect }, known.ca.client?.certificatePem ?? '').map(identifyAuthority),
     rotation: known.rotation?.phase,
     clients: clients.filter(({ notAfter }) => notAfter > now()).slice(-MAX_CLIENTS),
@@ -125,16 +132,20 @@ export async function recordField(
 
 /** After a run without actions, which writes to the members only if its operation has edited the profile. */
 export async function recordUnchanged(options: ConvergeOptions, members: Members, plan: Plan): Promise<void> {
-  if (plan.applied?.before === undefined || plan.applied.isBehind) return;
+  if (plan.applied === undefined || plan.applied.isBehind) return;
   const { before, profile, isChanged } = plan.applied;
   if (isChanged && options.isUnsaved) return recordApplied(options, members, plan);
   const { seen } = options.history ?? {};
-  if (seen && before.serial < seen.serial) return;
-  if (seen?.serial === before.serial && seen.saved === undefined) return;
+  if (seen && (before === undefined || before.serial < seen.serial)) {
+    // Without the members' record, an edit that changes no file would count as pending forever.
+    const hasEdits = listPendingEdits(seen.profile, profile).length > 0;
+    return hasEdits ? markSeen(options, { ...seen, profile: withToken(profile, plan.resolved.token) }) : undefined;
+  }
+  if (before === undefined) return;
+  const isCurrent = seen?.serial === before.serial && seen.saved === undefined;
+  if (isCurrent && (isChanged || listPendingEdits(seen.profile, profile).length === 0)) return;
   // A renewal with nothing due has not put its settings into effect.
-  const inEffect = isChanged
-    ? before.profile
-    : { ...profile, etcd: { ...profile.etcd, token: before.profile.etcd.token } };
+  const inEffect = isChanged ? before.profile : withToken(profile, before.profile.etcd.token);
   await markSeen(options, { serial: before.serial, profile: inEffect });
 }
 

@@ -6,7 +6,7 @@ import type { CaSource } from '../ca/types.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { CertificateAuthority, TlsCredentials } from '../pki/types.ts';
 import type { Allowed } from '../plan/allowed.ts';
-import type { History } from '../plan/applied/index.ts';
+import type { History } from '../plan/applied/history.ts';
 import type { ControllerState, Resolved, UnfinishedOperation } from '../plan/controller-state.ts';
 import type { Emit } from '../plan/events.ts';
 import type { JobPlan } from '../plan/host-jobs.ts';
@@ -15,6 +15,7 @@ import type { Interaction } from '../plan/interaction.ts';
 import type { JournalKinds } from '../plan/journal-kinds.ts';
 import type { OperationPlan } from '../plan/operation.ts';
 import type { Action, ActionOf, Plan } from '../plan/types.ts';
+import { ALL_FIELDS, type Owns } from '../profile/owned-fields.ts';
 import type { Profile, ProfileHost } from '../profile/schema.ts';
 import type { Embedded } from '../runtimes/layout.ts';
 import type { ClusterState } from '../state/cluster.ts';
@@ -34,8 +35,10 @@ export interface ConvergeOptions extends JobSecrets {
   interaction: Interaction;
   emit: Emit;
   signal: AbortSignal;
-  /** Opens one transport a host. An unreachable host is an error in the map, not a rejection. */
-  connect(): Promise<Map<string, Transport | WizardError>>;
+  /** Opens one transport for each host that was not tried yet. An unreachable host is an error in the map, not a rejection. */
+  connect(tried: readonly string[]): Promise<Map<string, Transport | WizardError>>;
+  /** The options that depend on the profile, for another version of it. Absent for an embedded cluster. */
+  prepare?(profile: Profile): Promise<ProfileOptions>;
   service: ServiceControl;
   /** `user@machine`, for locks. */
   lockOwner: string;
@@ -81,8 +84,13 @@ export interface ConvergeOptions extends JobSecrets {
   now(): number;
 }
 
+export type ProfileOptions = JobSecrets &
+  Pick<ConvergeOptions, 'profile' | 'connect' | 'service' | 'clients' | 'authority' | 'archives'>;
+
 /** What a run does beside a replay, or in its place. */
 export interface Operation {
+  /** The fields that it takes from the profile, beside its own edit. Other edits wait for a replay. Default: none. */
+  owns?: Owns | undefined;
   allowed: Allowed;
   plan?: OperationPlan;
   /** Runs it again, also after an interruption. Default: a replay. */
@@ -124,7 +132,7 @@ export interface Operation {
 
 /** A job that hosts run on a timer. It takes part in every run, whatever the operation. */
 export interface HostJob extends JobPlan {
-  /** Completes the secrets of a request with those that this computer has stored. */
+  /** Completes the secrets of a request with the stored ones. A secret that does not fit this profile is set to undefined. */
   loadSecrets?(profile: Profile, state: ClusterState, given: JobSecrets): Promise<JobSecrets>;
   /** What its plan needs beside the facts. */
   readInput(run: ConvergeOptions, facts: readonly HostFacts[], known: ControllerState): Promise<JobInput>;
@@ -145,7 +153,7 @@ export interface ClientUpdater {
   close(): Promise<void>;
 }
 
-export const REPLAY: Operation = { allowed: {} };
+export const REPLAY: Operation = { owns: ALL_FIELDS, allowed: {} };
 
 /** An action that never starts or restarts a member of ours. */
 export type Preparation = Exclude<Action, { kind: 'start' | 'restart' }>;

@@ -15,7 +15,7 @@ import type {
   Sample,
 } from './types.ts';
 
-type Records = Pick<HealthContext, 'unfinished' | 'warnings'> & Pick<ClusterHealth, 'outdatedPack'>;
+type Records = Pick<HealthContext, 'unfinished' | 'warnings'> & Pick<ClusterHealth, 'outdatedPack' | 'unappliedEdits'>;
 
 export interface ReportOptions
   extends Pick<
@@ -56,7 +56,7 @@ export async function readExtras({ featureChecks = [], readRecords }: ReportOpti
 export async function buildHealthReport(
   options: ReportOptions,
   { samples, members, usesAuth, plainPorts = [] }: Observation,
-  { features, unfinished = [], warnings = [], outdatedPack }: Extras,
+  { features, unfinished = [], warnings = [], outdatedPack, unappliedEdits }: Extras,
 ): Promise<ClusterHealth> {
   const { expected, enableLimits } = options;
   const limitsOff = [
@@ -81,7 +81,7 @@ export async function buildHealthReport(
     unfinished,
     warnings: enableLimits !== undefined && usesAuth === false ? [limitsOff, ...warnings] : warnings,
   });
-  return outdatedPack ? { ...health, outdatedPack } : health;
+  return { ...health, ...(outdatedPack && { outdatedPack }), ...(unappliedEdits && { unappliedEdits }) };
 }
 
 function listPlainPeers(probed: readonly string[], members: readonly EtcdMember[] = []): Map<string, PlainPeer> {

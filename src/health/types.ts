@@ -92,6 +92,8 @@ export interface ClusterHealth {
   unfinished?: readonly Unfinished[];
   /** The newest recovery kit or export lacks something that a recovery needs. `remark` is also among the remarks. */
   outdatedPack?: { kind: 'kit' | 'export'; remark: string };
+  /** The profile's fields that wait for a replay. They are no warning, so the exit code ignores them. */
+  unappliedEdits?: string[];
   /** The first certificate to expire of those that this computer installed for clients. */
   clientExpiry?: { name: string; daysLeft: number; isShortLived: boolean } | undefined;
   /** Automatic renewal by this computer. Absent without a profile. */

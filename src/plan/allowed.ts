@@ -2,12 +2,10 @@
 export interface Allowed {
   /** Only certificates are replaced: those past two thirds of their life, or all. */
   renews?: 'due' | 'all';
-  /** Only what the change needs is done now. Whatever else differs, adopted members too, waits for the next replay. */
+  /** It finishes no other work: adopted members, a CA rotation and an interrupted replay stay as they are. */
   postpones?: true;
-  /** It repairs a fault. Settings in which the profile differs wait for the next replay. */
+  /** It repairs a fault, so a flag that the members share may be wrong, and their jobs are left alone. */
   repairs?: true;
-  /** It revokes certificates. Settings in which the profile differs wait for the next replay. */
-  revokes?: true;
   /** It works with the hosts that are there, and skips those that are unreachable or have lost their data. */
   skipsAbsent?: true;
   /** Id of the member that leaves. All else is planned for the cluster without it. */

@@ -27,6 +27,8 @@ export interface JobHost {
 /** The pure part of a job. */
 export interface JobPlan {
   timer: HostTimer;
+  /** The sections of the profile that have its settings. */
+  fields: readonly string[];
   /** It changes the member's own files, so it stays away from members that kubeadm manages. */
   changesMember?: true;
   isEnabled(profile: Profile): boolean;

@@ -90,6 +90,9 @@ const overlaps = (one: FieldPath, other: FieldPath): boolean =>
 export const keepOverlapping = (all: readonly Difference[], others: readonly Difference[]): Difference[] =>
   all.filter(({ path }) => others.some((other) => overlaps(path, other.path)));
 
+export const withoutOverlapping = (all: readonly Difference[], others: readonly Difference[]): Difference[] =>
+  all.filter(({ path }) => others.every((other) => !overlaps(path, other.path)));
+
 /** @returns the target with these fields as the source has them; not validated */
 export function copyFields<Target extends ProfileFile>(
   target: Target,

@@ -6,7 +6,7 @@ import { createCaSource } from '../ca/source.ts';
 import type { VaultSecrets } from '../ca/vault/secrets.ts';
 import { createMemberService } from '../engine/apply/member-service.ts';
 import { type ConvergeResult, converge } from '../engine/converge.ts';
-import type { JobSecrets } from '../engine/options.ts';
+import type { JobSecrets, ProfileOptions } from '../engine/options.ts';
 import { type ConvergeOptions, REPLAY } from '../engine/options.ts';
 import type { CommandIo, Secrets } from '../frontends/io.ts';
 import { getArchiveSource } from '../plan/archive.ts';
@@ -46,13 +46,59 @@ export async function convergeOverSsh(
   access: AccessOptions,
   run: RunContext,
 ): Promise<ConvergeResult> {
-  const { interaction, emit, signal } = run;
-  const { openTransports } = await import('../hosts/connect.ts');
-  const state = new ClusterState(io.paths.state, request.profile.profile.name);
+  const { interaction, signal } = run;
+  const wanted = request.profile.profile;
+  const state = new ClusterState(io.paths.state, wanted.name);
   const operation = (await request.operation?.open?.(state)) ?? request.operation ?? REPLAY;
-  const profile = withSigningCa(request.profile.profile, await state.cas.rotation());
   const jobs = (await io.features?.loadJobs()) ?? [];
   const connect = buildConnectOptions(io, interaction, signal, access, request);
+  const prepare = (profile: Profile) => prepareProfile(profile, { io, request, run, state, operation, jobs, connect });
+  const acceptPlan: Interaction['acceptPlan'] = async (plan, changed) => {
+    const isAccepted = await interaction.acceptPlan(plan, changed);
+    if (isAccepted) await recordWithheld(io, state, request.profile, operation.allowed.joining);
+    return isAccepted;
+  };
+  return converge({
+    ...request,
+    ...run,
+    ...(await prepare(wanted)),
+    prepare,
+    operation,
+    history: {
+      wanted,
+      saved: request.profile.stored && !request.undoNewer ? await readSaved(io, request) : undefined,
+      edit: request.edit?.apply,
+      owns: operation.owns,
+      bypassed: request.profile.stored ? undefined : await findSaved(io, wanted.name),
+      seen: await readLastApplied(state),
+      version: io.version,
+    },
+    dryRun: request.dryRun ?? false,
+    isUnsaved: request.edit !== undefined || state.revocation !== undefined,
+    takeOver: request.takeOver ?? [],
+    state,
+    interaction: { ...interaction, acceptPlan },
+    jobs,
+    journalKinds: io.features?.journalKinds,
+    waitsForCertificates: io.interactive && !io.flags.json,
+    lockOwner: `${io.who.user}@${hostname()} (pid ${io.who.pid})`,
+    runId: () => createRunId(io.paths.state, hostname(), io.who.pid),
+    record: (decided) => saveResolvedSettings(io, request, decided),
+    now: Date.now,
+  });
+}
+
+interface Context extends Required<Pick<ConvergeOptions, 'state' | 'operation' | 'jobs'>> {
+  io: CommandIo;
+  request: ConvergeRequest;
+  run: RunContext;
+  connect: ReturnType<typeof buildConnectOptions>;
+}
+
+async function prepareProfile(wanted: Profile, context: Context): Promise<ProfileOptions> {
+  const { io, request, state, operation, jobs, connect } = context;
+  const { interaction, emit, signal } = context.run;
+  const profile = withSigningCa(wanted, await state.cas.rotation());
   const clientAccess = { io: { ...io, signal }, profile, profileName: request.profileName, state, connect };
   const clients = await io.features?.createClientUpdater(clientAccess, operation);
   const secrets: JobSecrets = {};
@@ -67,53 +113,13 @@ export async function convergeOverSsh(
           signal,
         })
       : undefined;
-  const { joining } = operation.allowed;
-  const listMembers = async () => {
-    const beforeMove = operation.allowed.peerUrls === 'profile' ? request.profile.file.hosts : undefined;
-    const members = withLastSeen(profile.hosts, await state.read(), beforeMove);
-    if (joining === undefined || (await connect.listWithheld()).every(({ name }) => name !== joining)) return members;
-    // The successor of a withheld host is another machine, so it must not be recognized by that host's address or key.
-    return members.map((host) => (host.name === joining ? { ...host, lastSeen: undefined } : host));
-  };
-  const connectHosts: ConvergeOptions['connect'] = async () =>
-    openTransports([...(await listMembers()), ...(operation.formerHost ? [operation.formerHost] : [])], {
-      ...connect,
-      onState: (host, state, detail) => emit({ type: 'host', host, state, detail }),
-      onWait: (host, reason) => emit({ type: 'waiting', host, reason }),
-    });
-  const acceptPlan: Interaction['acceptPlan'] = async (plan, changed) => {
-    const isAccepted = await interaction.acceptPlan(plan, changed);
-    if (isAccepted) await recordWithheld(io, state, request.profile, joining);
-    return isAccepted;
-  };
-  return converge({
-    ...request,
-    operation,
+  return {
     profile,
-    history: {
-      wanted: request.profile.profile,
-      saved: request.profile.stored && !request.undoNewer ? await readSaved(io, request) : undefined,
-      edit: request.edit?.apply,
-      bypassed: request.profile.stored ? undefined : await findSaved(io, profile.name),
-      seen: await readLastApplied(state),
-      version: io.version,
-    },
-    dryRun: request.dryRun ?? false,
-    isUnsaved: request.edit !== undefined || state.revocation !== undefined,
-    takeOver: request.takeOver ?? [],
-    state,
-    ...run,
-    interaction: { ...interaction, acceptPlan },
-    ...(archives && { archives }),
-    jobs,
+    archives,
     clients,
-    journalKinds: io.features?.journalKinds,
     ...secrets,
-    waitsForCertificates: io.interactive && !io.flags.json,
-    connect: connectHosts,
+    connect: (tried) => connectHosts(profile, tried, context),
     service: createMemberService(profile, (host, reason) => emit({ type: 'waiting', host, reason })),
-    lockOwner: `${io.who.user}@${hostname()} (pid ${io.who.pid})`,
-    runId: () => createRunId(io.paths.state, hostname(), io.who.pid),
     authority: (transports) =>
       createCaSource({
         profile,
@@ -129,8 +135,24 @@ export async function convergeOverSsh(
         report: (text) => emit({ type: 'note', text }),
         now: Date.now,
       }),
-    record: (decided) => saveResolvedSettings(io, request, decided),
-    now: Date.now,
+  };
+}
+
+async function connectHosts(profile: Profile, tried: readonly string[], context: Context) {
+  const { request, state, operation, connect, run } = context;
+  const { openTransports } = await import('../hosts/connect.ts');
+  const { joining, peerUrls } = operation.allowed;
+  const beforeMove = peerUrls === 'profile' ? request.profile.file.hosts : undefined;
+  let members = withLastSeen(profile.hosts, await state.read(), beforeMove);
+  // The successor of a withheld host is another machine, so it must not be recognized by that host's address or key.
+  if (joining !== undefined && (await connect.listWithheld()).some(({ name }) => name === joining))
+    members = members.map((host) => (host.name === joining ? { ...host, lastSeen: undefined } : host));
+  const hosts = [...members, ...(operation.formerHost ? [operation.formerHost] : [])];
+  const untried = hosts.filter(({ name }) => !tried.includes(name));
+  return openTransports(untried, {
+    ...connect,
+    onState: (host, state, detail) => run.emit({ type: 'host', host, state, detail }),
+    onWait: (host, reason) => run.emit({ type: 'waiting', host, reason }),
   });
 }
 

@@ -10,6 +10,7 @@ import { listUnfinished } from '../plan/unfinished.ts';
 import { adviseSystemUpgrade, formatUpgradeCommand } from '../plan/upgrade-command.ts';
 import { hasLimitedClients } from '../profile/client-access.ts';
 import { describeOutdatedPack } from '../state/last-pack.ts';
+import { readUnappliedEdits } from '../state/unapplied-edits.ts';
 
 type Cluster = Omit<HealthAccess, 'io' | 'throttle'>;
 
@@ -42,10 +43,13 @@ export async function loadHealthContext(io: CommandIo, cluster: Cluster): Promis
 async function readRecords(io: CommandIo, { state, profile, profileArg }: Cluster) {
   const outdated = await describeOutdatedPack(state, profile, profileArg);
   const unfinished = listUnfinished(await state.read(), profileArg, io.features?.journalKinds);
+  const { fields } = await readUnappliedEdits(profile, state);
+  // An unfinished operation explains the difference.
+  const records = { unfinished, ...(fields.length > 0 && unfinished.length === 0 && { unappliedEdits: fields }) };
   // The run that adds a client suggests a new kit, but a recovery does not depend on it.
-  if (!outdated?.lacksEssentials) return { unfinished };
+  if (!outdated?.lacksEssentials) return records;
   const remark = `${outdated.text} ${outdated.command}`;
-  return { unfinished, warnings: [remark], outdatedPack: { kind: outdated.kind, remark } };
+  return { ...records, warnings: [remark], outdatedPack: { kind: outdated.kind, remark } };
 }
 
 /** Only a run in another window changes these files, and reading them with each sample takes longer than the sample’s own work. */

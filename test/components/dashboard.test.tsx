@@ -104,6 +104,15 @@ test('stays compact for screen readers, and if the members leave no room for pan
   }
 });
 
+test('names the edits that wait, and the key that shows their plan', async () => {
+  const sample = async () => fakeHealth([fakeMember('pi1')], { unappliedEdits: ['snapshots.keep'] });
+  const openHealth = async () => ({ ...livingSource(), sample });
+  const screen = await openCluster({ services: { openHealth } }, 'h');
+  await screen.shows('snapshots.keep. Press a');
+  await screen.press('a');
+  await screen.shows('Plan for homelab');
+});
+
 test('names the key for an outdated recovery kit, and its command only outside the app', async () => {
   const remark = 'The kit is out of date: etcd-wizard snapshot save homelab --with-state';
   const sample = async () =>

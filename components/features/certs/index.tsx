@@ -17,7 +17,7 @@ export const certs: Pages = {
       onRenew={(renew) => onOperate({ kind: 'replay', renew })}
       onRotateCa={() => onOperate({ kind: 'rotate-ca' })}
       onRevoke={(client) => onOperate({ kind: 'revoke', client })}
-      onChange={(apply) => onOperate({ kind: 'settings', apply })}
+      onChange={(apply) => onOperate({ kind: 'settings', apply, fields: ['ca.vault.renewOnHosts'] })}
     />
   ),
 };

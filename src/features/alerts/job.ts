@@ -23,7 +23,7 @@ export const alertsJob: HostJob = {
     // Some hosts may still have the secret that an interrupted `notify` was to replace.
     const isInterrupted = (await state.operations.read()).some(({ kind }) => kind === 'alerts');
     const notifySecret = given.notifySecret ?? (isInterrupted ? await state.notifySecret.read(profile) : undefined);
-    return notifySecret === undefined ? {} : { notifySecret };
+    return { notifySecret };
   },
   async readInput({ profile, state, notifySecret }, facts) {
     // The hosts' secret comes first: another computer may have changed it.

@@ -123,6 +123,7 @@ const checkAlerts: Check = (cluster) => {
 
 export const ALERTS_PLAN: JobPlan = {
   timer: NOTIFY,
+  fields: ['notify'],
   isEnabled: ({ notify }) => notify !== undefined,
   listFiles: () => ({
     files: [NOTIFY.settings, WATCH_FILE, NOTIFY.result, ...Object.values(NOTIFY.starters)],

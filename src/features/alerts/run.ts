@@ -16,6 +16,7 @@ import {
   type NotifyService,
   needsSecret,
 } from '../../profile/notify-services.ts';
+import { ownFields } from '../../profile/owned-fields.ts';
 import type { ProfileFile } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 import { canAsk } from '../../runner/confirm.ts';
@@ -61,7 +62,13 @@ export async function buildRequest(
   const request: OperationRequest = {
     profile: { ...loaded, profile },
     profileName: reference,
-    operation: { allowed: {}, journal: { kind: 'alerts' }, headline: () => headline, unchangedHeadline: headline },
+    operation: {
+      owns: ownFields('notify'),
+      allowed: {},
+      journal: { kind: 'alerts' },
+      headline: () => headline,
+      unchangedHeadline: headline,
+    },
     ...(loaded.stored && { edit: { apply, when: 'planned' } }),
   };
   const { notify } = profile;

@@ -13,6 +13,7 @@ import { ClusterState } from '../../state/cluster.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
 import { readLastPack } from '../../state/last-pack.ts';
 import { readSecretFile } from '../../state/secret-file.ts';
+import { readUnappliedEdits } from '../../state/unapplied-edits.ts';
 import { buildProgramCa, fetchMissingRoot, formatProgramCa } from '../handoff/program-ca.ts';
 import { renderTestCommand } from '../handoff/render/etcdctl.ts';
 import { replayOperation } from '../replay/operations.ts';
@@ -105,7 +106,8 @@ export async function writeBundle(io: CommandIo, name: string, options: ExportOp
   }
   for (const { path, content = '', mode } of files) await writeAtomic(path, content, mode);
   await state.clientLog.add(certPem, resolve(options.out));
-  const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
+  const { applied } = await readUnappliedEdits(profile, state);
+  const endpoints = listMembers(applied).map(({ clientUrl }) => clientUrl);
   const testCommand = renderTestCommand(endpoints, paths);
   const notes = formatProgramCa(programCa);
   return { files: files.map(({ path }) => path), testCommand, notes, ...(warning && { warning }) };

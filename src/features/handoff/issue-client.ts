@@ -1,16 +1,22 @@
 /** Gives a program a client certificate of its own, which can be revoked without locking anyone else out. */
 import type { DoctorJob } from '../../../components/features/doctor/services.ts';
 import { t } from '../../base/language.ts';
+import type { Operation } from '../../engine/options.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import { formatPlan } from '../../plan/render.ts';
+import { canNeedRequests } from '../../plan/requests.ts';
 import { hasLimitedClients } from '../../profile/client-access.ts';
+import { ownFields } from '../../profile/owned-fields.ts';
 import type { Profile, ProfileFile } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
 import { type OperationRequest, startRequest } from '../../runner/run.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { readUnappliedEdits } from '../../state/unapplied-edits.ts';
 import { settingsOperation } from '../replay/operations.ts';
+import { planClient } from './plan-client.ts';
 
 /** Otherwise a new client needs a decision of the user: its rights, a Vault role, or a signature from elsewhere. */
 export const canIssue = ({ profile, stored }: LoadedProfile): boolean =>
@@ -36,21 +42,35 @@ export async function runInJob(
   return (await startRequest(io, request, access, run)).outcome !== 'declined';
 }
 
-/** Adds the client to the profile and replays it. @returns false if the plan was declined */
+type Client = Profile['certificates']['clients'][number];
+
+/** Any other client needs an etcd user, a signature from elsewhere, or a cluster that is set up first. */
+async function isOrdinary(io: CommandIo, profile: Profile, client: Client): Promise<boolean> {
+  const state = new ClusterState(io.paths.state, profile.name);
+  const [known, { applied }] = await Promise.all([state.read(), readUnappliedEdits(profile, state)]);
+  if (known.bootstrappedAt === undefined || known.ca.client === undefined) return false;
+  return client.access === undefined && !hasLimitedClients(applied) && !canNeedRequests(applied);
+}
+
+/** Adds the client to the profile, and signs its certificate. @returns false if the plan was declined */
 export async function issueClient(
   given: CommandIo,
-  { profile }: LoadedProfile,
-  client: Profile['certificates']['clients'][number],
+  loaded: LoadedProfile,
+  client: Client,
   context: { access: AccessOptions; job: PlanJob },
 ): Promise<boolean> {
   const { commonName } = client;
+  const { name, certificates } = loaded.profile;
   const io = await loadSecretFiles(given, context.access);
   const apply = (file: ProfileFile): ProfileFile => {
-    const others = (file.certificates?.clients ?? profile.certificates.clients).filter(
-      (each) => each.commonName !== commonName,
-    );
+    const clients = file.certificates?.clients ?? certificates.clients;
+    const others = clients.filter((each) => each.commonName !== commonName);
     return { ...file, certificates: { ...file.certificates, clients: [...others, client] } };
   };
-  const request = await settingsOperation.build(io, profile.name, { apply });
-  return runInJob(io, request, t`Add the client "${commonName}" to ${profile.name}?`, context);
+  const request = await settingsOperation.build(io, name, { apply });
+  const owns = ownFields(['certificates', 'clients', commonName]);
+  const operation: Operation = (await isOrdinary(io, loaded.profile, client))
+    ? { owns, allowed: { postpones: true }, hasOwnRecord: true, plan: planClient(commonName) }
+    : { owns, allowed: {} };
+  return runInJob(io, { ...request, operation }, t`Add the client "${commonName}" to ${name}?`, context);
 }

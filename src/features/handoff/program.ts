@@ -21,6 +21,7 @@ import { loadSecretFiles } from '../../runner/converge.ts';
 import { createOwnFileError } from '../../runner/profile-edit.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { expandHome } from '../../state/paths.ts';
+import { readUnappliedEdits } from '../../state/unapplied-edits.ts';
 import { writeBundle } from '../certs/run.ts';
 import { findBundle } from './check.ts';
 import { readHosts } from './connect/run.ts';
@@ -51,13 +52,13 @@ export async function connectProgram(
   if (other !== undefined) throw new WizardError('usage', t`Name one host at a time.`);
   if (!(await addClient(io, loaded, request, context))) return undefined;
 
-  const { profile } = await openProfile(io, name);
+  const state = new ClusterState(io.paths.state, loaded.profile.name);
+  const { applied: profile } = await readUnappliedEdits((await openProfile(io, name)).profile, state);
   const files = host
     ? await installOnHost(io, { name, profile, client, host }, context)
     : await writeHere(io, name, request, context);
   if (files === undefined) return undefined;
   const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
-  const state = new ClusterState(io.paths.state, profile.name);
   const ca = await buildProgramCa(state, (await state.cas.read('client'))?.certificatePem ?? '');
   const caFacts = {
     caNotes: formatProgramCa(ca),
@@ -69,7 +70,12 @@ export async function connectProgram(
 /** A client that exists keeps its rights, because other programs may use it. */
 async function addClient(io: CommandIo, loaded: LoadedProfile, { client, prefix }: ProgramRequest, context: Context) {
   const known = loaded.profile.certificates.clients.find(({ commonName }) => commonName === client);
-  if (known !== undefined && (!prefix || known.access?.some((each) => each.prefix === prefix))) return true;
+  if (known !== undefined && (!prefix || known.access?.some((each) => each.prefix === prefix))) {
+    // The user may have listed it without a replay, or an earlier run was interrupted.
+    const { fields } = await readUnappliedEdits(loaded.profile, new ClusterState(io.paths.state, loaded.profile.name));
+    const isPending = loaded.stored && fields.includes(`certificates.clients.${client}`);
+    return isPending ? issueClient(io, loaded, known, context) : true;
+  }
   if (known !== undefined)
     throw new WizardError('bad-input', t`The client "${client}" exists, with other rights.`, {
       next: [t`Choose another name, or set its access under certificates.clients in the profile.`],

@@ -4,6 +4,7 @@ import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import type { Operation } from '../../engine/options.ts';
 import type { UnfinishedOperation } from '../../plan/controller-state.ts';
+import { ADDRESS_FIELDS, ownFields } from '../../profile/owned-fields.ts';
 import { adviseLogins } from '../../runner/advise-logins.ts';
 import { dropConsents } from '../../state/rebuild-command.ts';
 import type { MemberChange } from './plan.ts';
@@ -13,11 +14,15 @@ import { MEMBER_STEPS, setOldAddress } from './steps.ts';
 import { swapMembers } from './swap-step.ts';
 import { MEMBER_UPDATE } from './update.ts';
 
+/** A replay never moves data, and advises a replacement instead. */
+const DATA_FOLDERS = ['etcd.dataDir', 'etcd.walDir'];
+
 /** One member leaves, joins, or is replaced. */
 export function createMemberChange(request: MemberChange): Operation {
   const { command, leaves, joins, leavingId, retires, formerUrls, skipped, isMidMove } = request;
   return {
     command,
+    owns: ownFields('hosts', ...(leaves && joins ? DATA_FOLDERS : [])),
     allowed: {
       postpones: true,
       interrupts: true,
@@ -75,6 +80,7 @@ function describeChange(cluster: string, left: string | undefined, joined: strin
 /** Members keep their data and get the peer URLs of the profile. */
 export const createMemberUpdate = (request: Pick<MemberChange, 'command' | 'formerUrls' | 'skipped'>): Operation => ({
   command: request.command,
+  owns: ownFields(...ADDRESS_FIELDS),
   allowed: {
     postpones: true,
     interrupts: true,

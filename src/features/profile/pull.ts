@@ -3,19 +3,16 @@ import { WizardError } from '../../base/errors.ts';
 import { formatStamp } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
-import { gather } from '../../engine/gather.ts';
 import { performAction } from '../../engine/perform.ts';
+import { inspectCluster } from '../../engine/scope.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { DECLINED, type RunEnd } from '../../frontends/run-types.ts';
-import type { Transport } from '../../hosts/transport.ts';
-import { inspectCertificates } from '../../pki/certificate.ts';
 import { planAction } from '../../plan/action.ts';
 import { describeChanges } from '../../plan/applied/changes.ts';
 import { describeOrigin, listUnseen, readSettings } from '../../plan/applied/outdated.ts';
 import type { FoundRecord } from '../../plan/applied/record.ts';
 import { type Findings, flattenFindings, warn } from '../../plan/finding.ts';
 import type { RunContext } from '../../plan/interaction.ts';
-import { buildClusterView, type ClusterView } from '../../plan/view.ts';
 import { copyFields, listDifferences, withOwnSsh } from '../../profile/differences.ts';
 import { readProfile } from '../../profile/read.ts';
 import { writeProfile } from '../../profile/rewrite.ts';
@@ -23,7 +20,7 @@ import type { Profile, ProfileFile } from '../../profile/schema.ts';
 import { type LoadedProfile, ProfileStore } from '../../profile/store.ts';
 import { type AccessOptions, buildConnectOptions } from '../../runner/connect-options.ts';
 import { createEmptyPlan, withMembers } from '../../runner/standalone.ts';
-import { ClusterState, readMemberAccess } from '../../state/cluster.ts';
+import { ClusterState } from '../../state/cluster.ts';
 import { writeAtomic } from '../../state/files.ts';
 import { readLastApplied, saveLastApplied } from '../../state/last-applied.ts';
 import { listReach } from './reach.ts';
@@ -43,8 +40,10 @@ export async function pullProfile(
     });
   const state = new ClusterState(io.paths.state, name);
   const connect = buildConnectOptions(io, run.interaction, run.signal, access);
+  const jobs = await io.features?.loadJobs();
+  // A pull takes exactly what a plan stops for.
   const cluster = await withMembers(loaded.profile, connect, run, (members) =>
-    inspectCluster(io, loaded, state, members, run.signal),
+    inspectCluster({ profile: loaded.profile, state, jobs, signal: run.signal }, members),
   );
   const settings = readSettings(cluster, loaded.profile);
   const { record, recorded, baseline } = settings;
@@ -84,34 +83,6 @@ export async function pullProfile(
     `  etcd-wizard replay ${quote(name)}`,
   ];
   return { outcome: 'saved', summary };
-}
-
-/** Reads the hosts as a plan does, so that a pull takes exactly what a plan stops for. */
-async function inspectCluster(
-  io: CommandIo,
-  { profile }: LoadedProfile,
-  state: ClusterState,
-  transports: ReadonlyMap<string, Transport>,
-  signal: AbortSignal,
-): Promise<ClusterView> {
-  const [known, access, jobs] = await Promise.all([
-    state.read(),
-    readMemberAccess(profile, state),
-    io.features?.loadJobs(),
-  ]);
-  const gathered = await gather({ profile, transports, ...access, known, jobs, emit: () => undefined, signal });
-  const now = Date.now();
-  return buildClusterView({
-    profile,
-    ...gathered,
-    state: known,
-    now,
-    freshToken: '',
-    takeOver: [],
-    allowed: {},
-    inspect: inspectCertificates,
-    stamp: formatStamp(now),
-  });
 }
 
 /** An entry that is added to an absent list must not replace the list's default. */

@@ -1,5 +1,6 @@
 /** Plans and applies a saved profile. */
 
+import { APPLY_KEY } from '../../../components/common-keys.ts';
 import { t } from '../../base/language.ts';
 import type { PlainMenuEntry } from '../../frontends/plain/menu.ts';
 import type { Feature } from '../../runner/feature.ts';
@@ -13,7 +14,7 @@ export const replay: Feature = {
     {
       id: 'replay',
       position: 2,
-      key: 'a',
+      key: APPLY_KEY,
       title: t`Apply settings`,
       detail: t`replay the profile; shows the plan first`,
       steps: {

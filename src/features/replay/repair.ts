@@ -21,6 +21,7 @@ import { getClockCommands } from '../../plan/preflight/time-service.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
 import { checkExtraArgs } from '../../profile/extra-args.ts';
+import { ALL_FIELDS } from '../../profile/owned-fields.ts';
 import { createRenewal } from '../certs/renew/operation.ts';
 import { NAME_FINDINGS, noteNamesFirst, planNames, WRITE_NAMES } from './write-names.ts';
 
@@ -37,7 +38,7 @@ export interface Fix {
 export function createFix(profileName: string, { renew, remediation, writesNames }: Fix): Operation | undefined {
   if (renew) return createRenewal(profileName, renew);
   if (remediation) return createRepair(profileName, remediation);
-  return writesNames && { allowed: {}, plan: WRITE_NAMES };
+  return writesNames && { owns: ALL_FIELDS, allowed: {}, plan: WRITE_NAMES };
 }
 
 const createRepair = (profileName: string, remediation: Remediation): Operation => ({

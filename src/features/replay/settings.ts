@@ -2,6 +2,7 @@
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import { ALL_FIELDS, ownFields } from '../../profile/owned-fields.ts';
 import { parseProfile } from '../../profile/parse.ts';
 import type { Profile, ProfileFile } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
@@ -11,6 +12,8 @@ import { WRITE_NAMES } from './write-names.ts';
 export interface SettingsOptions {
   /** Called again with the profile as it is when it is written. */
   apply(file: ProfileFile): ProfileFile;
+  /** For a page that edits only these. The settings screen applies the whole profile. */
+  fields?: readonly string[];
   writesNames?: true;
 }
 
@@ -19,7 +22,7 @@ export async function buildRequest(
   _io: CommandIo,
   loaded: LoadedProfile,
   reference: string,
-  { apply, writesNames }: SettingsOptions,
+  { apply, fields, writesNames }: SettingsOptions,
 ): Promise<OperationRequest> {
   const parsed = parseProfile(apply(loaded.file));
   if (!parsed.ok)
@@ -31,6 +34,7 @@ export async function buildRequest(
     profileName: reference,
     edit: { apply, when: 'planned' },
     operation: {
+      owns: fields ? ownFields(...fields) : ALL_FIELDS,
       allowed: {},
       ...(writesNames && { plan: WRITE_NAMES }),
       headline: ({ state }) => (state === 'new' ? undefined : describeChange(loaded.profile, parsed.profile)),

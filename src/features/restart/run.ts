@@ -7,7 +7,7 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { flattenFindings, stop } from '../../plan/finding.ts';
 import { planStart } from '../../plan/host-actions.ts';
 import type { OperationPlan } from '../../plan/operation.ts';
-import { orderRestarts, warnOfOutage } from '../../plan/plan.ts';
+import { orderRestarts } from '../../plan/plan.ts';
 import { stopForAdopted } from '../../plan/preflight/adopted.ts';
 import { checkConnections, checkPrivileges, checkReadAccess } from '../../plan/preflight/host.ts';
 import { checkUnfinishedRemoval, checkUnfinishedRestore } from '../../plan/unfinished.ts';
@@ -29,7 +29,6 @@ export const RESTART: OperationPlan = {
           why: t`Only members that have been started before can be restarted.`,
           remedy: [t`To build the cluster:`, `etcd-wizard replay ${cluster.profileArg}`],
         }),
-      warnOfOutage(cluster, actions),
     ]);
     // What else the profile asks for is decided by a replay.
     const resolved = { versions: {}, ...cluster.input.state.resolved, token: cluster.token };

@@ -13,6 +13,8 @@ import type { RunEnd } from '../../frontends/run-types.ts';
 import type { RunContext } from '../../plan/interaction.ts';
 import type { Plan } from '../../plan/types.ts';
 import { adviseSystemUpgrade, formatUpgradeCommand } from '../../plan/upgrade-command.ts';
+import { copyFields } from '../../profile/differences.ts';
+import { ownFields, RELEASE_FIELDS } from '../../profile/owned-fields.ts';
 import { readProfile } from '../../profile/read.ts';
 import { writeProfile } from '../../profile/rewrite.ts';
 import type { Profile, ProfileFile } from '../../profile/schema.ts';
@@ -42,6 +44,8 @@ export async function buildRequest(
   return { ...request, around: (converge, run) => upgradeWith(io, { loaded, request, ...options }, converge, run) };
 }
 
+const RELEASE = ownFields(...RELEASE_FIELDS);
+
 type UpgradeRequest = ConvergeRequest & { operation: Operation };
 
 function toRelease(
@@ -64,6 +68,7 @@ function toRelease(
       profileName: reference,
       operation: {
         command,
+        owns: RELEASE,
         allowed: { packages: 'upgrade', savesSnapshot: true, interrupts: true },
         journal: { kind: 'packages' },
         unchangedHeadline: t`No newer etcd package is available on the hosts.`,
@@ -101,7 +106,7 @@ function toRelease(
   return {
     profile: { ...loaded, profile },
     profileName: reference,
-    operation: { command, allowed: { savesSnapshot: true }, journal: { kind: 'release' } },
+    operation: { command, owns: RELEASE, allowed: { savesSnapshot: true }, journal: { kind: 'release' } },
     edit: { apply: edit, when: 'planned' },
   };
 }
@@ -162,8 +167,9 @@ async function upgradeWith(
     const before: ConvergeRequest = {
       profile: loaded,
       profileName: request.profileName,
-      edit: { apply: () => loaded.file, when: 'planned' },
+      edit: { apply: (file) => copyFields(file, loaded.file, RELEASE_FIELDS), when: 'planned' },
       operation: {
+        owns: RELEASE,
         allowed: {
           ...(error.step === 'start' && { undoesUpgrade: true }),
           ...(loaded.profile.etcd.install !== 'archive' && { packages: 'return' }),

@@ -43,6 +43,8 @@ function readSnapshots(hosts: readonly HostView[], wanted: Profile, assumed: Pro
   const { every = '' } = wanted.snapshots ?? {};
   const spelled = found.map((each) => (toHours(each.every) === toHours(every) ? { ...each, every } : each));
   const others = spelled.filter((each) => !isDeepStrictEqual(each, wanted.snapshots));
+  // A new member may be the only one with the profile's schedule.
+  if (assumed.snapshots === undefined && others.length === 0 && found.length < hosts.length) return undefined;
   return others.find((each) => isDeepStrictEqual(each, assumed.snapshots)) ?? others[0] ?? spelled[0];
 }
 

@@ -3,12 +3,11 @@ import { t } from '../../base/language.ts';
 import {
   copyFields,
   type Difference,
-  type FieldPath,
   keepOverlapping,
   listDifferences,
+  withoutOverlapping,
 } from '../../profile/differences.ts';
-import { parseProfile } from '../../profile/parse.ts';
-import type { Profile, ProfileFile } from '../../profile/schema.ts';
+import type { Profile } from '../../profile/schema.ts';
 import { planAction } from '../action.ts';
 import type { PlanInput } from '../input.ts';
 import type { OperationPlan } from '../operation.ts';
@@ -18,9 +17,11 @@ import { withoutAbsentHosts } from '../skipped-hosts.ts';
 import type { Action, Plan } from '../types.ts';
 import { buildClusterView, type ClusterView, tryInspect } from '../view.ts';
 import { describeChanges, type LossContext } from './changes.ts';
-import { planKeepingSettings, planMemberChange } from './keep-settings.ts';
-import { checkAuthorities, listUnseen, readSettings, stopForProfile } from './outdated.ts';
-import type { FoundRecord, SeenRecord } from './record.ts';
+import { applyOwnEdit, type History } from './history.ts';
+import { isFirstSetup, planKeepingSettings, withNote } from './keep-settings.ts';
+import { checkAuthorities, listUnseen, readSettings, type Settings, stopForProfile } from './outdated.ts';
+import { isAccess } from './pending-edits.ts';
+import type { FoundRecord } from './record.ts';
 
 declare module '../types.ts' {
   interface FeatureActions {
@@ -42,29 +43,6 @@ export interface Applied {
   isBehind: boolean;
 }
 
-export interface History {
-  /** With all hosts, also those that this run leaves out. */
-  wanted: Profile;
-  /** Before the operation's own edit. Absent if the user chose this version of the profile: by its path, or with a flag. */
-  saved: Profile | undefined;
-  /** The operation's own edit. */
-  edit?: ((file: ProfileFile) => ProfileFile) | undefined;
-  /** In a run by path: the saved profile of the same cluster, which does not learn of this run. */
-  bypassed?: Profile | undefined;
-  seen: SeenRecord | undefined;
-  backups?: readonly number[] | undefined;
-}
-
-/** The only settings that a member change, or a renewal, puts into effect. */
-const MEMBER_FIELDS: FieldPath[] = [
-  ['hosts'],
-  ['consumers'],
-  ['addressing'],
-  ['notify'],
-  ['certificates', 'keyAlgorithm'],
-];
-const RENEWAL_FIELDS: FieldPath[] = ['extraSans', 'keyAlgorithm', 'validityDays'].map((key) => ['certificates', key]);
-
 const isStopped = ({ findings }: Plan): boolean => findings.some(({ severity }) => severity === 'stop');
 
 export function planWithHistory(
@@ -80,34 +58,27 @@ export function planWithHistory(
 }
 
 function planHosts(input: PlanInput, operation: OperationPlan | undefined, history: History | undefined): Plan {
-  if (history === undefined || operation?.replace) return planCluster(input, operation);
-  const { wanted, saved, seen } = history;
-  const { renews, repairs, revokes, postpones } = input.allowed;
+  if (history === undefined) return planCluster(input, operation);
+  const { wanted, saved, seen, waiting = [] } = history;
   const cluster = buildClusterView(input);
+  const replay = `etcd-wizard replay ${cluster.profileArg}`;
+  if (operation?.replace && history.edit === undefined) return withNote(planCluster(input, operation), waiting, replay);
   const settings = readSettings(cluster, wanted);
   const { record, recorded, baseline } = settings;
-  const differences = listDifferences(baseline, wanted);
-  const asked = applyEdit(baseline, history);
-  const unasked = listDifferences(asked, wanted);
+  const unasked = listDifferences(applyOwnEdit(baseline, history), wanted);
   const unseen = saved ? keepOverlapping(unasked, listUnseen(cluster, settings, saved, seen)) : [];
   const isBehind = unseen.length > 0;
-  // With all hosts, a fix also finishes the replay that this computer has begun.
-  const finishesReplay = Boolean(input.state.operations?.length) && input.skipped === undefined;
-  let keeps = false;
-  if (repairs) keeps = isBehind || !finishesReplay;
-  else if (renews) keeps = isBehind || differences.some(removesName);
-  else if (revokes) keeps = unasked.length > 0;
-  const next = `etcd-wizard ${isBehind ? 'profile pull' : 'replay'} ${cluster.profileArg}`;
-  let plan: Plan;
-  if (keeps) plan = planKeepingSettings(cluster, operation, { baseline, differences: unasked, next });
-  else if (postpones) plan = planMemberChange(input, operation, { baseline, differences: unasked, next });
-  else plan = planCluster(input, operation);
+  const kept = isBehind || operation?.replace ? unasked : withoutOwn(unasked, input, settings, history);
+  const next = isBehind ? `etcd-wizard profile pull ${cluster.profileArg}` : replay;
+  const plan = planKeepingSettings(input, operation, { baseline, differences: kept, next });
   const context = createLossContext(cluster, history, record);
 
   // Other findings would only be consequences, with advice that undoes more.
   const newerCa = record && checkAuthorities(cluster, record);
   if (newerCa) return { ...plan, actions: [], findings: [newerCa] };
-  if (record && isBehind && (!keeps || isStopped(plan)))
+  // An operation that takes no field from an outdated profile undoes nothing. A renewal can do without its fields.
+  const needsProfile = history.owns !== undefined && input.allowed.renews === undefined;
+  if (record && isBehind && (needsProfile || isStopped(plan)))
     return {
       ...plan,
       actions: [],
@@ -115,37 +86,31 @@ function planHosts(input: PlanInput, operation: OperationPlan | undefined, histo
       changes: describeChanges(unseen, context),
     };
 
-  let fields: FieldPath[] | undefined;
-  if (keeps) fields = listDifferences(baseline, asked).map(({ path }) => path);
-  else if (renews) fields = RENEWAL_FIELDS;
-  else if (postpones) fields = MEMBER_FIELDS;
   // One member's word must not reach the others through a run that does not show it.
-  const isTrusted = record === undefined || record.isAgreed || record.serial === seen?.serial;
-  const profile = fields ? copyFields(recorded ?? baseline, wanted, fields) : wanted;
-  const shown = fields ? listDifferences(baseline, copyFields(baseline, wanted, fields)) : differences;
+  const isTrusted = kept.length === 0 || record === undefined || record.isAgreed || record.serial === seen?.serial;
+  const keptInRecord = keepOverlapping(listDifferences(recorded ?? baseline, wanted), kept).map(({ path }) => path);
+  const profile = kept.length > 0 ? copyFields(wanted, recorded ?? baseline, keptInRecord) : wanted;
+  const shown = withoutOverlapping(listDifferences(baseline, wanted), kept);
   const isChanged = record !== undefined && keepOverlapping(shown, listDifferences(record.profile, profile)).length > 0;
   return {
-    ...plan,
+    ...withNote(plan, [...waiting, ...kept], next),
     ...(shown.length > 0 && !isStopped(plan) && { changes: describeChanges(shown, context) }),
-    ...((isTrusted || !fields) && { applied: { before: record, profile, isChanged, isBehind } }),
+    ...(isTrusted && { applied: { before: record, profile, isChanged, isBehind } }),
   };
 }
 
-/** What the command alone would make of the settings in effect. */
-function applyEdit(baseline: Profile, { edit }: History): Profile {
-  if (edit === undefined) return baseline;
-  try {
-    const parsed = parseProfile(edit(baseline));
-    return parsed.ok ? parsed.profile : baseline;
-  } catch {
-    // The edit does not fit what runs, as when it removes a member that has already left.
-    return baseline;
-  }
-}
-
-function removesName({ path, from, to }: Difference): boolean {
-  if (!Array.isArray(from) || !['extraSans', 'dnsNames'].includes(path.at(-1) ?? '')) return false;
-  return from.some((name) => !Array.isArray(to) || !to.includes(name));
+function withoutOwn(
+  differences: readonly Difference[],
+  input: PlanInput,
+  { baseline, record }: Settings,
+  { wanted, owns, seen, taken = [] }: History,
+): Difference[] {
+  if (isFirstSetup(input)) return [];
+  // A renewal writes only certificates, so it cannot finish what another run has begun.
+  const others = input.allowed.renews ? differences : withoutOverlapping(differences, taken);
+  // The members miss a change that this computer made while they were off.
+  const missed = record && seen && record.serial < seen.serial ? listDifferences(record.profile, seen.profile) : [];
+  return withoutOverlapping(others, missed).filter((each) => !owns?.(each) && !isAccess(each, baseline, wanted));
 }
 
 function createLossContext(

@@ -1,9 +1,12 @@
-/** Plans a fix, a revocation, a renewal or a member change without applying the settings in which the profile differs. */
-
+/**
+ * Plans without applying differences whose old values only the hosts know: another computer's changes, and edits on a
+ * computer without a record. Hosts are untrusted, so most of these settings are left alone instead of being read.
+ */
 import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { SNAPSHOTS } from '../../etcd/host-timers.ts';
+import { unique } from '../../base/unique.ts';
 import type { Difference } from '../../profile/differences.ts';
+import { keepOverlapping, listDifferences } from '../../profile/differences.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { USER_WARNINGS } from '../cut-off-clients.ts';
 import { note, stop } from '../finding.ts';
@@ -13,15 +16,17 @@ import type { OperationPlan } from '../operation.ts';
 import { planCluster } from '../plan.ts';
 import { checkNextStarts } from '../safety/next-start.ts';
 import type { Action, ActionOf, Plan } from '../types.ts';
-import { buildClusterView, type ClusterView } from '../view.ts';
+import { buildClusterView, type ClusterView, type HostView } from '../view.ts';
 import { listSignedNames } from './baseline.ts';
+import { takeFields } from './pending-edits.ts';
+import { RECORD_FILE } from './record.ts';
 
 /** Settings that are in no member's files, or that `withPresentSettings` keeps. */
 const SEPARABLE =
   /^(?:snapshots|notify|consumers|certificates\.(?!directory)|ca\.(?:dedicated|vault|existing)|etcd\.(?:extraArgs|token)|hosts\..+\.(?:zone|dnsNames)$)/;
 
 /** Takes only values that the members' own files and certificates confirm, because nobody is asked. */
-function withPresentSettings(cluster: ClusterView, baseline: Profile): Profile {
+function withPresentSettings(cluster: ClusterView, { baseline, differences }: Pending): Profile {
   const { profile } = cluster.input;
   const { extraArgs, token } = baseline.etcd;
   const { extraSans, keyAlgorithm } = baseline.certificates;
@@ -32,12 +37,13 @@ function withPresentSettings(cluster: ClusterView, baseline: Profile): Profile {
     return dnsNames.every((name) => allowed.includes(name)) ? { ...host, dnsNames } : host;
   });
   const hasToken = cluster.hosts.every(({ current }) => current?.ETCD_INITIAL_CLUSTER_TOKEN === token);
-  return {
+  const present = {
     ...profile,
     hosts,
     etcd: { ...profile.etcd, extraArgs, ...(hasToken && { token }) },
     certificates: { ...profile.certificates, extraSans, keyAlgorithm },
   };
+  return takeFields(profile, present, keepOverlapping(listDifferences(profile, present), differences));
 }
 
 const isStart = (action: Action): action is ActionOf<'start' | 'restart'> =>
@@ -50,80 +56,77 @@ interface Pending {
   next: string;
 }
 
-const describePending = (fields: readonly string[], next: string) => ({
-  what: t`The profile also differs in ${formatSome(fields)}.`,
-  remedy: [next],
-});
+const SETTINGS_DIFFER = 'settings-differ';
 
-/** A member change rewrites every member's configuration, jobs and outdated certificates, which would apply other edits, too. */
-export function planMemberChange(
-  input: PlanInput,
-  operation: OperationPlan | undefined,
-  { baseline, differences, next }: Pending,
-): Plan {
-  const fields = differences
-    .map(({ path }) => path.join('.'))
-    .filter((field) => /^(?:certificates\.extraSans|etcd\.extraArgs|snapshots)/.test(field));
-  if (fields.length === 0) return planCluster(input, operation);
-  const profile = {
-    ...input.profile,
-    etcd: { ...input.profile.etcd, extraArgs: baseline.etcd.extraArgs },
-    certificates: { ...input.profile.certificates, extraSans: baseline.certificates.extraSans },
-  };
-  const keepsBackups = fields.some((field) => field.startsWith('snapshots'));
-  const jobs = input.jobs?.map((job): JobPlan => {
-    if (job.timer !== SNAPSHOTS || !keepsBackups) return job;
-    // A new member has no backups to lose, and should not go without any.
-    return { ...job, plan: (cluster, view) => (view.name === input.allowed.joining ? job.plan(cluster, view) : []) };
-  });
-  const plan = planCluster({ ...input, profile, jobs }, operation);
-  const left = note('settings-differ', [], {
-    ...describePending(fields, next),
-    why: t`This run leaves that as it is.`,
-  });
+const listFields = (differences: readonly Difference[]): string[] =>
+  unique(differences.map(({ path }) => path.join('.')));
+
+/** @param next the command that deals with the differences */
+export function withNote(plan: Plan, differences: readonly Difference[], next: string): Plan {
+  if (differences.length === 0 || plan.removal || hasWaitingSettings(plan)) return plan;
+  const what = t`The profile also differs in ${formatSome(listFields(differences))}.`;
+  const left = note(SETTINGS_DIFFER, [], { what, why: t`This run leaves that as it is.`, remedy: [next] });
   return { ...plan, findings: [...plan.findings, left] };
 }
 
-export function planKeepingSettings(
-  cluster: ClusterView,
-  operation: OperationPlan | undefined,
-  { baseline, differences, next }: Pending,
-): Plan {
-  const { input } = cluster;
-  const fields = differences.map(({ path }) => path.join('.'));
-  const differs = (start: string) => fields.some((field) => `${field}.`.startsWith(`${start}.`));
-  // Backups and alerts are never what the doctor repairs.
-  const jobs = input.jobs?.filter(({ changesMember }) => changesMember && !differs('ca') && !differs('certificates'));
-  const kept = { ...input, jobs, profile: withPresentSettings(cluster, baseline) };
-  const plan = planCluster(kept, operation);
-  if (fields.length === 0) return plan;
+export const hasWaitingSettings = ({ findings }: Plan): boolean => findings.some(({ id }) => id === SETTINGS_DIFFER);
 
+/** No settings are in effect until the first run on blank hosts has ended, so a run that continues it follows the profile. */
+export function isFirstSetup({ state, allowed, facts }: PlanInput): boolean {
+  if (allowed.newToken !== undefined && state.restore !== undefined)
+    return facts.every(({ files }) => files[RECORD_FILE] === undefined);
+  return state.bootstrappedAt === undefined && state.resolved?.token !== undefined;
+}
+
+type Differs = (field: string) => boolean;
+
+function selectJobs(input: PlanInput, differs: Differs): JobPlan[] | undefined {
+  const { repairs, joining, newToken } = input.allowed;
+  return input.jobs?.flatMap((job) => {
+    // Backups and alerts are never what the doctor repairs.
+    if (repairs && !job.changesMember && !isFirstSetup(input)) return [];
+    if (!job.fields.some(differs)) return job;
+    if (joining === undefined && newToken === undefined) return [];
+    // A new host has no job to lose, and should not go without backups. It gets its record when its first run ends.
+    const isNew = ({ name, facts: { files } }: HostView) =>
+      name === joining || (newToken !== undefined && !files[RECORD_FILE] && !files[job.timer.settings]);
+    return { ...job, plan: (cluster, view) => (isNew(view) ? job.plan(cluster, view) : []) };
+  });
+}
+
+export function planKeepingSettings(input: PlanInput, operation: OperationPlan | undefined, pending: Pending): Plan {
+  const { renews, repairs, newToken, joining } = input.allowed;
+  if (operation?.replace) return planCluster(input, operation);
+  const fields = listFields(pending.differences);
+  const differs: Differs = (start) => fields.some((field) => `${field}.`.startsWith(`${start}.`));
+  const jobs = selectJobs(input, differs);
+  if (fields.length === 0) return planCluster({ ...input, jobs }, operation);
+  const kept = { ...input, jobs, profile: withPresentSettings(buildClusterView(input), pending) };
+  const plan = planCluster(kept, operation);
+
+  // A snapshot replaces the users in effect.
+  const keepsUsers = differs('certificates.clients') && newToken === undefined;
   let actions = plan.actions.filter((action) => {
-    if (action.kind === 'users') return !differs('certificates.clients');
+    if (action.kind === 'users') return !keepsUsers;
     if (action.kind !== 'issue-client') return true;
     const field = `certificates.clients.${action.leaf.commonName}`;
     return !fields.includes(field) && !differs(`${field}.anonymous`);
   });
-  let findings = plan.findings.filter(({ id }) => !USER_WARNINGS.includes(id));
-  const text = describePending(fields, next);
-  if (
-    input.allowed.renews === undefined &&
-    actions.length > 0 &&
-    !plan.unfinished &&
-    !fields.every((field) => SEPARABLE.test(field))
-  ) {
-    if (input.allowed.revokes) {
-      const why = t`The revocation would have to apply that, too.`;
-      return { ...plan, actions: [], findings: [stop('settings-differ', [], { ...text, why })] };
-    }
-    // A member's files cannot be written without those settings, but it can start with the ones that it has.
-    actions = actions.filter(isStart).map((action) => ({ ...action, version: undefined }));
+  let findings = plan.findings.filter(({ id }) => !(keepsUsers && USER_WARNINGS.includes(id)));
+  // With authentication on, a new member needs a user of its own.
+  const lacksUser = keepsUsers && joining !== undefined && input.observed?.users !== undefined;
+  const isSeparable = !lacksUser && fields.every((field) => SEPARABLE.test(field));
+  if (renews === undefined && actions.length > 0 && !plan.unfinished && !isSeparable) {
+    // A member's files cannot be written without those settings, but a fix can start it with the ones that it has.
+    actions = repairs ? actions.filter(isStart).map((action) => ({ ...action, version: undefined })) : [];
     findings = input.skipped ?? [];
-    const why = t`This fix would have to apply that, too.`;
-    if (actions.length === 0) return { ...plan, actions, findings: [stop('settings-differ', [], { ...text, why })] };
+    const what = t`The profile also differs in ${formatSome(fields)}.`;
+    const why = t`This run would have to apply that, too.`;
+    if (actions.length === 0)
+      return { ...plan, actions, findings: [stop(SETTINGS_DIFFER, [], { what, why, remedy: [pending.next] })] };
   }
-  const left = note('settings-differ', [], { ...text, why: t`This run leaves that as it is.` });
-  const reduced = { ...plan, actions, findings: [...findings, left], keepsSettings: true as const };
+  const keepsClients = differs('consumers') || differs('hosts') || !isSeparable;
+  const reduced = { ...plan, actions, findings, ...(keepsClients && { keepsSettings: true as const }) };
   // The members may now start from files that this run does not write.
-  return checkNextStarts(buildClusterView(kept), reduced, { followsProfile: !input.allowed.renews });
+  return checkNextStarts(buildClusterView(kept), reduced, { followsProfile: !renews });
 }

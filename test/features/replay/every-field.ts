@@ -3,9 +3,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { NOTIFY, SNAPSHOTS } from '../../../src/etcd/host-timers.ts';
 import { ADDRESSES, describeHost, FakeCluster, PORTS } from '../../support/fake-cluster.ts';
 import { MemoryUsers } from '../../support/memory-users.ts';
+import { fakeTimers } from '../pending-edits.ts';
 
 type Fields = Record<string, unknown>;
 /** The value to set, the one to change it to, and other fields that it needs. */
@@ -162,19 +162,7 @@ export function testFields(isChosen: (field: string) => boolean): void {
 
   beforeEach(() => {
     cluster.etcd.users = new MemoryUsers();
-    const host = cluster.hosts.pi1;
-    const { answer, files } = host;
-    // A timer's first run leaves its result, and its removal takes its folder.
-    host.answer = (request) => {
-      for (const { folder, result, starters } of [SNAPSHOTS, NOTIFY]) {
-        if (!request.args.includes(folder)) continue;
-        files.set(result, { text: `ok ${Math.floor(Date.now() / 1000)} Done\n` });
-        if (!request.script.includes('rm ')) continue;
-        for (const path of files.keys())
-          if (path.startsWith(folder) || Object.values(starters).includes(path)) files.delete(path);
-      }
-      return answer(request);
-    };
+    fakeTimers(cluster);
   });
 
   const cases = Object.entries(CASES).filter(([field]) => isChosen(field));

@@ -80,6 +80,7 @@ const checkHostRenewals: Check = ({ input, hosts, profileArg }) =>
 
 export const RENEWAL_PLAN: JobPlan = {
   timer: RENEWAL,
+  fields: ['ca', 'certificates'],
   changesMember: true,
   isEnabled: ({ ca }) => ca.vault?.renewOnHosts === true,
   listFiles: () => ({

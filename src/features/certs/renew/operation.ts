@@ -11,6 +11,7 @@ import type { Check } from '../../../plan/preflight/check.ts';
 import type { Plan } from '../../../plan/types.ts';
 import { type HostView, hasTrustedCa, missedNewCa } from '../../../plan/view.ts';
 import { isInstalledAutomatically } from '../../../profile/consumers.ts';
+import { type Owns, ownFields } from '../../../profile/owned-fields.ts';
 import type { Profile } from '../../../profile/schema.ts';
 
 const check: Check = (cluster) => {
@@ -55,8 +56,18 @@ function listRenewalSteps({ actions }: Plan, profile: Profile, profileArg: strin
   ];
 }
 
+const isCertificateSetting = ownFields('certificates.keyAlgorithm', 'certificates.validityDays');
+const isNameList = ownFields('certificates.extraSans', 'hosts.*.dnsNames');
+
+/** A renewal may run unattended, so it removes no name that a client may use. */
+const addsNames: Owns = (edit) => {
+  const { from = [], to } = edit;
+  return isNameList(edit) && Array.isArray(from) && Array.isArray(to) && from.every((name) => to.includes(name));
+};
+
 /** @param renews certificates past two thirds of their life, or all */
 export const createRenewal = (profileName: string, renews: 'due' | 'all'): Operation => ({
+  owns: (edit) => isCertificateSetting(edit) || addsNames(edit),
   allowed: { renews, skipsAbsent: true },
   plan: { check },
   resume: `etcd-wizard certs renew ${quote(profileName)}${renews === 'all' ? ' --all' : ''}`,

@@ -98,7 +98,7 @@ export async function buildRequest(
       ...files.flatMap((file) => ['--certificate', resolve(expandHome(file))]),
       ...(remove ? ['--remove'] : []),
     ]),
-    allowed: { revokes: true },
+    allowed: {},
     journal: { kind: 'revocation', decided: { client } },
     headline: () => t`The revocation for ${client} is in effect.`,
     async open(present) {
@@ -261,7 +261,13 @@ function withoutClient(
 ): Pick<ConvergeRequest, 'profile' | 'edit'> {
   const { clients } = loaded.profile.certificates;
   const others = clients.filter(({ commonName }) => commonName !== client);
-  if (!remove || others.length === clients.length) return { profile: loaded };
+  const apply = (file: ProfileFile): ProfileFile => {
+    const kept = file.certificates?.clients?.filter(({ commonName }) => commonName !== client);
+    return kept ? { ...file, certificates: { ...file.certificates, clients: kept } } : file;
+  };
+  // If the user has already deleted its line, that edit belongs to the revocation.
+  if (others.length === clients.length) return { profile: loaded, edit: { apply, when: 'planned' } };
+  if (!remove) return { profile: loaded };
   if (others.length === 0)
     throw new WizardError('bad-input', t`${client} is the only client of ${loaded.profile.name}.`, {
       why: t`etcd-wizard needs a client to connect to the members.`,
@@ -270,13 +276,6 @@ function withoutClient(
         `etcd-wizard certs revoke ${quote(name)} ${quote(client)}`,
       ],
     });
-  const apply = (file: ProfileFile): ProfileFile => ({
-    ...file,
-    certificates: {
-      ...file.certificates,
-      clients: file.certificates?.clients?.filter(({ commonName }) => commonName !== client),
-    },
-  });
   if (!loaded.stored)
     throw createOwnFileError(loaded, [
       t`Remove client ${client} from the file (certificates.clients), then run the command again without --remove.`,

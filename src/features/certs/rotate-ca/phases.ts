@@ -10,6 +10,7 @@ import type { Anchor, IssuedLeaf } from '../../../pki/types.ts';
 import { ROTATION_PHASES, type Rotation } from '../../../plan/controller-state.ts';
 import { describeDone } from '../../../plan/rotation-phases.ts';
 import type { Plan } from '../../../plan/types.ts';
+import { ownFields } from '../../../profile/owned-fields.ts';
 import { readClientCredentials } from '../../../state/cluster.ts';
 
 /** The phase that a run applies. */
@@ -38,6 +39,7 @@ export const createPhase = (
   const operation: Operation = {
     ...clients,
     command,
+    owns: ownFields('ca', 'certificates.validityDays'),
     // A gradual rotation needs every member, because one that misses a phase would be locked out.
     allowed: step.rotation.atOnce ? { skipsAbsent: true } : {},
     hasOwnRecord: true,

@@ -23,6 +23,7 @@ import {
   proposeControlPlaneEndpoint,
 } from '../../../profile/consumers.ts';
 import { hostAndPort, hostOrIp } from '../../../profile/fields.ts';
+import { ownFields } from '../../../profile/owned-fields.ts';
 import type { Profile, ProfileFile } from '../../../profile/schema.ts';
 import type { LoadedProfile } from '../../../profile/store.ts';
 import { createOwnFileError, parseChangedProfile } from '../../../runner/profile-edit.ts';
@@ -95,6 +96,7 @@ export async function buildRequest(
     profileName: reference,
     edit: { apply, when: 'planned' },
     operation: {
+      owns: ownFields(['consumers', kind], ['certificates', 'clients', client]),
       allowed: {},
       command: quoteAll(['etcd-wizard', 'handoff', kind, reference, '--hosts', list, ...flags]),
       connects: { kind, verifies: check && hosts.length > 0 },

@@ -7,8 +7,11 @@ import { MOVE_MS } from '../../../engine/apply/host-actions.ts';
 import { runScript } from '../../../engine/apply/run-script.ts';
 import type { ApplyContext, ConvergeOptions, Operation } from '../../../engine/options.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
+import { getQuota } from '../../../health/database-size.ts';
 import type { RestoreRecord } from '../../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../../plan/types.ts';
+import type { Difference } from '../../../profile/differences.ts';
+import { ADDRESS_FIELDS, ownFields } from '../../../profile/owned-fields.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 import { recordLostHosts } from '../../../state/lost-hosts.ts';
 import { formatBytes } from '../../../terminal/units.ts';
@@ -28,8 +31,22 @@ export interface RestoreRequest extends RestoreInput, RestoreRecord, Upload {
   isServing?: boolean;
 }
 
+const isAddress = ownFields(...ADDRESS_FIELDS);
+
+const QUOTA = 'quota-backend-bytes';
+/** etcd raises its alarm before the database has quite reached the quota. */
+const NEARLY_FULL = 0.9;
+
+/** A larger quota, if the restored cluster could not write under the present one. */
+function isNeededQuota(edit: Difference, bytes: number): boolean {
+  if (!ownFields(['etcd', 'extraArgs', QUOTA])(edit)) return false;
+  const toBytes = (value: unknown) => getQuota({ [QUOTA]: value }) ?? Number.POSITIVE_INFINITY;
+  return toBytes(edit.to) > toBytes(edit.from) && bytes > toBytes(edit.from) * NEARLY_FULL;
+}
+
 export const createRestore = (restore: RestoreRequest): Operation => ({
   command: restore.command,
+  owns: (edit) => isAddress(edit) || isNeededQuota(edit, restore.bytes),
   allowed: {
     newToken: restore.token,
     undoesLimits: restore.limitsClients,

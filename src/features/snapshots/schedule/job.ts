@@ -26,7 +26,7 @@ export const snapshotJob: HostJob = {
   async loadSecrets({ snapshots }, state, given) {
     const copies = snapshots?.copies;
     const secrets = copies && (given.copySecrets ?? (await state.copies.read()));
-    return secrets ? { copySecrets: pickCopySecrets(copies.to, secrets) } : {};
+    return { copySecrets: secrets && pickCopySecrets(copies.to, secrets) };
   },
   readInput: async ({ profile, copySecrets }, facts) => ({
     ...(profile.snapshots && {

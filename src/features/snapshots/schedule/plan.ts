@@ -114,6 +114,7 @@ const checkHostSnapshots: Check = ({ input: { profile, now }, hosts }) =>
 
 export const SNAPSHOT_PLAN: JobPlan = {
   timer: SNAPSHOTS,
+  fields: ['snapshots'],
   isEnabled: ({ snapshots }) => snapshots !== undefined,
   listFiles: ({ snapshots }) => ({
     files: [

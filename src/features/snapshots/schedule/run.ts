@@ -2,10 +2,10 @@
 
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
-import { quote } from '../../../base/quote.ts';
-import { REPLAY } from '../../../engine/options.ts';
+import { quote, quoteAll } from '../../../base/quote.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import type { RunEnd } from '../../../frontends/run-types.ts';
+import { ownFields } from '../../../profile/owned-fields.ts';
 import type { ProfileFile } from '../../../profile/schema.ts';
 import type { SnapshotSettings } from '../../../profile/snapshots-schema.ts';
 import type { LoadedProfile } from '../../../profile/store.ts';
@@ -48,7 +48,14 @@ export async function buildRequest(
     ]);
   if (to !== undefined && to !== loaded.file.snapshots?.copies?.to) await checkCopyAccount(profile, io.environment);
   const headline = describeSchedule(profile.snapshots, to);
-  const scheduling = { ...REPLAY, headline: () => headline, unchangedHeadline: headline };
+  const resume = formatResume(reference, options);
+  const scheduling = {
+    owns: ownFields('snapshots'),
+    resume,
+    allowed: {},
+    headline: () => headline,
+    unchangedHeadline: headline,
+  };
   const request: OperationRequest = {
     operation: scheduling,
     profile: { ...loaded, profile },
@@ -78,6 +85,13 @@ export async function buildRequest(
     },
   };
   return request;
+}
+
+/** The destination and secrets of the copies are saved before any host changes, and need not be asked for again. */
+function formatResume(reference: string, { every, keep, directory, off }: ScheduleOptions): string {
+  const values = Object.entries({ every, keep, directory });
+  const flags = values.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, value]));
+  return quoteAll(['etcd-wizard', 'snapshot', 'schedule', reference, ...(off ? ['--off'] : flags)]);
 }
 
 /** @param copyTo the place for off-site copies, if the user has just set it */

@@ -126,6 +126,11 @@ describe('a withheld member', () => {
       join(PROFILES, 'lab.yaml'),
       'consumers: [{ kind: etcdctl, connected: true, client: root, members: [pi3] }]\n',
     );
+    // It was connected before the theft.
+    await cluster.state.saveWithheld(() => []);
+    await cluster.expectRun('replay lab --yes', 0, []);
+    await cluster.state.saveWithheld(() => ['pi3']);
+    pi3.connections = 0;
     await cluster.expectRun('member remove lab pi3 --yes', 0, `10.0.11.3 ${REFUSAL}`);
     await cluster.expectRun(`handoff etcdctl lab --disconnect ${formatLogin('pi3')} --yes`, 0, []);
     expect(pi3.connections).toBe(0);

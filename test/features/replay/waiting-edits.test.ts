@@ -1,0 +1,155 @@
+/** Which edits of the profile wait for a replay, and which ones another command has to take. On fake hosts. */
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { SNAPSHOTS } from '../../../src/etcd/host-timers.ts';
+import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
+import { readUnappliedEdits } from '../../../src/state/unapplied-edits.ts';
+import { describeHost, PORTS, START } from '../../support/fake-cluster.ts';
+import { fakeTimers, getProfilePath, readHosts, setFields } from '../pending-edits.ts';
+import { Disaster } from '../rescue/disaster.ts';
+
+const cluster = new Disaster();
+const MEMBERS = ['pi1', 'pi2', 'pi3'] as const;
+const FLAG = { 'etcd.extraArgs.log-level': 'warn' };
+const PI4 = { 'hosts.+': { name: 'pi4', ...describeHost('pi4') } };
+const set = (fields: Record<string, unknown>) => setFields(cluster, fields);
+const readConfigurations = () => MEMBERS.map((name) => cluster.hosts[name].files.get('/etc/etcd/etcd.conf')?.text);
+const countFlags = () => readConfigurations().filter((text) => text?.includes('LOG_LEVEL')).length;
+
+async function run(line: string, code = 0) {
+  const result = await cluster.try(`${line} --yes --accept-new-host-keys`);
+  expect(result.code, result.output).toBe(code);
+  return result;
+}
+
+/** @returns the command that restores it */
+async function saveSnapshot(): Promise<string> {
+  await run('snapshot save lab');
+  return `snapshot restore lab ${(await readdir(cluster.path)).find((name) => name.endsWith('.db'))} --over lab`;
+}
+
+beforeEach(() => fakeTimers(cluster));
+
+it.each([
+  ['a new host', PI4],
+  ['ports and folders', { 'etcd.clientPort': PORTS.spare, 'etcd.dataDir': '/srv/etcd', 'hosts.1.walDir': '/srv/wal' }],
+  ['another topology', { topology: 'stacked' }],
+  ['another CA', { 'ca.source': 'existing', 'ca.existing.certFile': '/nonexistent/ca.pem' }],
+  ['an archive', { 'etcd.install': 'archive', 'etcd.archives': [{ arch: 'arm64', path: '/nonexistent/etcd.tar.gz' }] }],
+])('schedules backups while %s waits', async (_what, fields) => {
+  const before = readConfigurations();
+  await set(fields);
+  expect((await run('snapshot schedule lab')).findings).toContain('settings-differ');
+  expect(readConfigurations()).toEqual(before);
+  expect(cluster.hosts.pi1.files.has(SNAPSHOTS.settings)).toBe(true);
+  expect(cluster.hosts.pi4.connections).toBe(0);
+});
+
+it('lists an edit until a replay has applied it, also in a profile that is given by path', async () => {
+  const listFields = async () => {
+    const profile = JSON.parse((await cluster.run(['profile', 'show', 'lab', '--json'])).stdout);
+    return (await readUnappliedEdits(profile.profile ?? profile, cluster.state)).fields;
+  };
+  await set(FLAG);
+  await run(`certs rotate-ca ${getProfilePath(cluster)}`);
+  expect([countFlags(), await listFields()]).toEqual([0, Object.keys(FLAG)]);
+  expect((await run('replay lab')).findings).not.toContain('settings-differ');
+  expect([countFlags(), await listFields()]).toEqual([3, []]);
+});
+
+it('keeps the members’ flags on a cluster without any record', async () => {
+  for (const name of MEMBERS) cluster.hosts[name].files.delete(RECORD_FILE);
+  await rm(join(cluster.state.folder, 'last-applied.json'));
+  await set(FLAG);
+  expect((await run('snapshot schedule lab')).findings).toContain('settings-differ');
+  expect(countFlags()).toBe(0);
+});
+
+it('does not take back a setting that members already serve with after an interrupted replay', async () => {
+  await set(FLAG);
+  await cluster.interrupt('replay lab --yes', 'pi3', START);
+  await set({ 'certificates.extraSans': ['later.home'] });
+  await run('snapshot schedule lab');
+  expect(countFlags()).toBe(3);
+  expect(readHosts(cluster)).not.toContain('later.home');
+});
+
+it('takes the edit that its own stop has advised, and no other', async () => {
+  await set({ 'etcd.version': '3.9.1' });
+  await run('replay lab');
+  for (const name of MEMBERS) cluster.installed.set(name, '3.9.2');
+  cluster.refresh();
+  expect((await run('snapshot schedule lab', 1)).findings).toContain('etcd-version');
+  await set({ 'etcd.version': undefined, ...FLAG });
+  await run('snapshot schedule lab');
+  expect(countFlags()).toBe(0);
+});
+
+it('gives a first backup schedule only to the new member', async () => {
+  const listScheduled = () => Object.values(cluster.hosts).map(({ files }) => files.has(SNAPSHOTS.settings));
+  await set({ ...PI4, snapshots: {} });
+  await run('member add lab pi4');
+  expect(listScheduled()).toEqual([false, false, false, true]);
+  await run('notify lab --to command:/bin/tell');
+  expect(listScheduled()).toEqual([false, false, false, true]);
+});
+
+it('issues no new certificate when it revokes a client whose line was deleted', async () => {
+  await run('handoff program lab --client app');
+  await set({ 'certificates.clients': [{ commonName: 'root' }] });
+  const { output, findings } = await run('certs revoke lab app');
+  expect(output).not.toContain('issue-client');
+  expect(findings).not.toContain('settings-differ');
+});
+
+describe('a restore', () => {
+  it.each([
+    ['keeps the settings in effect', [], 0],
+    ['keeps them if one host still has them', ['pi2', 'pi3'], 0],
+    ['follows the profile on blank hosts', MEMBERS, 3],
+  ] as const)('%s, also when it is resumed', async (_what, blank, count) => {
+    const restore = await saveSnapshot();
+    await cluster.stopMembers(...MEMBERS);
+    for (const name of blank) await cluster.lose(name);
+    await set(FLAG);
+    expect(await cluster.interrupt(`${restore} --yes`, 'pi1', START)).toContain('exit 130');
+    await run(restore);
+    expect(countFlags()).toBe(count);
+  });
+
+  it.each([
+    ['takes a larger quota if the snapshot needs it', 1000, true],
+    ['leaves a larger quota that the snapshot does not need', 2 ** 30, false],
+  ])('%s', async (_what, quota, isTaken) => {
+    const restore = await saveSnapshot();
+    await set({ 'etcd.extraArgs.quota-backend-bytes': quota });
+    await run('replay lab');
+    await set({ 'etcd.extraArgs.quota-backend-bytes': 2 ** 32, ...FLAG });
+    await run(restore);
+    expect([readHosts(cluster).includes(`${2 ** 32}`), countFlags()]).toEqual([isTaken, 0]);
+  });
+});
+
+describe('a new client', () => {
+  it.each([
+    ['a host is off', () => cluster.switchOff('pi3')],
+    ['a member is stopped', () => cluster.stopMembers('pi3')],
+  ])('is signed and recorded while %s', async (_what, fail) => {
+    await fail();
+    await run('handoff program lab --client app');
+    expect(await cluster.state.clients.read('app')).toBeDefined();
+    expect(cluster.hosts.pi1.files.get(RECORD_FILE)?.text).toContain('"client":"app"');
+    expect(cluster.etcd.isRunning('pi3')).toBe(false);
+  });
+
+  it('gets the endpoints in effect, even if the user has listed it without a replay', async () => {
+    await set({
+      'etcd.clientPort': PORTS.spare,
+      'certificates.clients': [{ commonName: 'root' }, { commonName: 'app' }],
+    });
+    const { endpoints, testCommand } = JSON.parse((await run('handoff program lab --client app')).output);
+    expect(endpoints[0]).toContain(`:${PORTS.client}`);
+    expect(testCommand).toContain(endpoints[0]);
+  });
+});
