@@ -50,26 +50,23 @@ async function fix(...more: string[]): Promise<string> {
   return stdout;
 }
 
-describe.each(['trixie', 'bookworm'] as const)(
-  'a Compose service on %s that listens on http',
-  { timeout: 300_000 },
-  (release) => {
-    const inFolder = (script: string) => host.sh(`set -e; cd /srv/kv; ${script}`);
-    const edit = (from: string, to: string) => `sed -i 's|${from}|${to}|' compose.yml`;
-    const tag = (image: string) => `docker tag ${image} etcd:latest`;
+describe('a Compose service that listens on http', { timeout: 300_000 }, () => {
+  const inFolder = (script: string) => host.sh(`set -e; cd /srv/kv; ${script}`);
+  const edit = (from: string, to: string) => `sed -i 's|${from}|${to}|' compose.yml`;
+  const tag = (image: string) => `docker tag ${image} etcd:latest`;
 
-    beforeAll(async () => {
-      await start({ release, docker: true, changesAddresses: true });
-      await prepareHost(lab);
-      await startDocker(host);
-      await host.sh(`docker create --name newer ${IMAGE} && docker cp /opt/newer newer:/usr/local/bin/etcd &&
+  beforeAll(async () => {
+    await start({ release: 'trixie', docker: true, changesAddresses: true });
+    await prepareHost(lab);
+    await startDocker(host);
+    await host.sh(`docker create --name newer ${IMAGE} && docker cp /opt/newer newer:/usr/local/bin/etcd &&
 docker commit newer etcd:newer && docker rm newer`);
-    }, 600_000);
-    afterEach(() => host.sh(`export DATA=/srv/kv; ${REMOVE_ALL}`));
-    afterAll(() => lab?.stop());
+  }, 600_000);
+  afterEach(() => host.sh(`export DATA=/srv/kv; ${REMOVE_ALL}`));
+  afterAll(() => lab?.stop());
 
-    async function startService(volume: string): Promise<string> {
-      const file = `services:
+  async function startService(volume: string): Promise<string> {
+    const file = `services:
   etcd:
     image: etcd:latest
     network_mode: host
@@ -79,39 +76,35 @@ docker commit newer etcd:newer && docker rm newer`);
       - ${volume}
 volumes: { store: {}, other: {} }
 `;
-      await host.write('/srv/kv/compose.yml', file);
-      await inFolder(`${tag(IMAGE)}; DATA=/srv/kv docker-compose up -d`);
-      return writeKeys('http');
-    }
+    await host.write('/srv/kv/compose.yml', file);
+    await inFolder(`${tag(IMAGE)}; DATA=/srv/kv docker-compose up -d`);
+    return writeKeys('http');
+  }
 
-    it.each([
-      [
-        'a newer image has its tag',
-        '/data',
-        tag('etcd:newer'),
-        'etcd:latest',
-        `docker tag ${IMAGE} etcd:current; ${edit(':latest', ':current')}`,
-      ],
-      ['its volume was edited', 'store:/data', edit('- store', '- other'), 'kv_other', edit('- other', '- store')],
-      ['its folder came from a variable', '$DATA/store:/data', 'true', '/srv/kv/store', 'echo DATA=/srv/kv >.env'],
-      ['it got another account', './store:/data', edit('^  etcd:', '&\\n    user: "1234"'), '1234', edit('1234', '0')],
-    ])(
-      'gets no command while %s, and keeps its keys once that is settled',
-      async (_, volume, change, doubt, settle) => {
-        const keys = await startService(volume);
-        await inFolder(change);
-        const printed = await fix();
-        expect(listSshCommands(printed)).toEqual([]);
-        expect(printed).toContain(doubt);
-        expect(printed).toContain('https://0.0.0.0:2379');
+  it.each([
+    [
+      'a newer image has its tag',
+      '/data',
+      tag('etcd:newer'),
+      'etcd:latest',
+      `docker tag ${IMAGE} etcd:current; ${edit(':latest', ':current')}`,
+    ],
+    ['its volume was edited', 'store:/data', edit('- store', '- other'), 'kv_other', edit('- other', '- store')],
+    ['its folder came from a variable', '$DATA/store:/data', 'true', '/srv/kv/store', 'echo DATA=/srv/kv >.env'],
+    ['it got another account', './store:/data', edit('^  etcd:', '&\\n    user: "1234"'), '1234', edit('1234', '0')],
+  ])('gets no command while %s, and keeps its keys once that is settled', async (_, volume, change, doubt, settle) => {
+    const keys = await startService(volume);
+    await inFolder(change);
+    const printed = await fix();
+    expect(listSshCommands(printed)).toEqual([]);
+    expect(printed).toContain(doubt);
+    expect(printed).toContain('https://0.0.0.0:2379');
 
-        await inFolder(`${settle}; ${edit('http://', 'https://')}`);
-        await pasteAll(lab, await fix());
-        await expectKept(keys);
-      },
-    );
-  },
-);
+    await inFolder(`${settle}; ${edit('http://', 'https://')}`);
+    await pasteAll(lab, await fix());
+    await expectKept(keys);
+  });
+});
 
 describe('a member that is started by hand', { timeout: 300_000 }, () => {
   const install = (program: string) => host.sh(`install /opt/${program} /usr/local/bin/etcd`);

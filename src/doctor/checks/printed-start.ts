@@ -44,8 +44,7 @@ function compareStarts(evidence: Evidence, member: MemberEvidence, { present, ne
 const checkRecreation: Check = (evidence, member) => {
   const { container, dataDir, process } = member;
   const { recreation, files = [] } = container?.compose ?? {};
-  if (recreation === undefined)
-    return t`Compose could not show the new container’s volumes and image. If the project needs variables, put them in its .env file.`;
+  if (recreation === undefined) return t`Compose could not show the new container’s volumes and image.`;
   const { present, next, image, movedMount, hasOwnLog } = recreation;
   const folders = [present, next].flatMap(({ settings }) => [settings['data-dir'] ?? '', settings['wal-dir'] ?? '']);
   if (dataDir === undefined || folders.some((path) => /[$`]/.test(path))) return t`Its data directory was not checked.`;

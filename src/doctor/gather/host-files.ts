@@ -171,7 +171,7 @@ export function buildDataDir(found: FileReport, path: string): NonNullable<Membe
     fsType: fsType || undefined,
     readOnly: found.has('readonly', path) || undefined,
     isNotInUse: found.has('otherdatabase', path) || undefined,
-    ...(user && user !== 'UNKNOWN' && { writtenBy: { user, version: version ? `${version}.0` : undefined } }),
+    ...(user && user !== 'UNKNOWN' && { writtenBy: { user, version: version || undefined } }),
     dbBytes: Number(database) || undefined,
     denied,
     alien: alien === undefined ? undefined : { path: alien, owner: alienOwner },

@@ -103,7 +103,7 @@ describe('the command that recreates a container', () => {
     ['it would drop the other members', withFlag('--force-new-cluster'), 'force-new-cluster'],
     ['it would admit every client', withFlag('--client-cert-auth=false'), 'client-cert-auth'],
     ['it gets another account', { service: { user: '1001' } }, '1001'],
-    ['Compose fails', { code: 1 }, '.env'],
+    ['Compose fails', { code: 1 }, 'could not show'],
   ])('gives way to the corrected line and the doubt if %s', async (_, project, doubt) => {
     const fix = await findFor(project);
     expect([fix?.edits?.length, fix?.restart, fix?.commands]).toEqual([1, undefined, []]);

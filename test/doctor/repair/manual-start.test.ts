@@ -43,7 +43,7 @@ describe('the repair of a member that was started by hand', () => {
 });
 
 describe('the start command of a member that was started by hand', () => {
-  const WRITTEN = { writtenBy: { user: 'kv', version: '3.5.0' } };
+  const WRITTEN = { writtenBy: { user: 'kv', version: '3.5' } };
   const isPasted = (start: Partial<ManualStart>, data: object = WRITTEN): Break =>
     all(crashed, hasPart('dataDir', data), ({ pi2 }) => {
       delete pi2.manager;

@@ -104,7 +104,9 @@ function describeEdits(
   const names = cleanLine(formatList(recreated));
   const words = edits.length > 0 ? onHost.slice(0, 1).flatMap(describeUnsetVariables) : [];
   const doubts = recreated.flatMap((member) => findStartDoubt(evidence, member, 'recreation') ?? []);
+  const hasVariables = members.some(({ container }) => container?.compose?.hasVariables);
   if (doubts.length > 0) {
+    if (hasVariables) words.push(t`If the project needs variables, put them in its .env file.`);
     words.push(t`Correct the Compose file, and run the doctor again for the command.`);
     return { words: [...doubts, ...words], commands: [], edits };
   }
@@ -116,8 +118,7 @@ function describeEdits(
   words.push(...unique(losses.map(({ what }) => cleanLine(what))));
   const othersUp = all.filter(({ member }) => member.process !== undefined).length - 1;
   if (stopped.length === 0 && othersUp < getQuorum(all.length)) words.push(t`A restart interrupts the cluster.`);
-  if (members.some(({ container }) => container?.compose?.hasVariables))
-    words.push(t`If you start this project with variables or --env-file, add them to the command.`);
+  if (hasVariables) words.push(t`If you start this project with variables or --env-file, add them to the command.`);
   if (recreated.length < all.filter(needsEdits).length) words.push(t`The other members follow, one at a time.`);
   return { words, commands: [], edits, restart: recreated.map(formatRecreation).join(' &&\n') };
 }
