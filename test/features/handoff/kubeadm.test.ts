@@ -19,6 +19,7 @@ function markJoined(name: Name): void {
 
 function expectJoin(printed: string, ...parts: string[]): void {
   expect(printed).not.toContain(INIT);
+  expect(printed).not.toContain('[left out]');
   for (const part of [JOIN, ...parts]) expect(printed).toContain(part);
 }
 

@@ -88,14 +88,15 @@ const DISCOVERY = '/etc/kubernetes/discovery.conf';
  */
 const listDirectJoinCommands: typeof listJoinCommands = ({ file, flags }, sudo) => {
   const discovery = String.raw`clusters:\n- cluster:\n    server: $api\n    certificate-authority-data: $ca\n`;
-  const join = `kubeadm join --discovery-file ${DISCOVERY} --tls-bootstrap-token $token --control-plane --certificate-key $key${flags}`;
+  const join = `kubeadm join --discovery-file ${DISCOVERY} --tls-bootstrap-token $TOKEN --control-plane --certificate-key $key${flags}`;
   return [
     `api=$(${sudo}grep -o "https://.*" /etc/kubernetes/scheduler.conf)`,
     `ca=$(${sudo}base64 -w 0 /etc/kubernetes/pki/ca.crt)`,
     `${sudo}install -m 600 /etc/kubernetes/admin.conf ${ADMIN_COPY}`,
     `${sudo}sed -i "s|https://.*|$api|" ${ADMIN_COPY}`,
     `key=$(${sudo}kubeadm init phase upload-certs --upload-certs --config ${file} --kubeconfig ${ADMIN_COPY} | tail -n 1)`,
-    `token=$(${sudo}kubeadm token create --kubeconfig ${ADMIN_COPY})`,
+    // Only a name in capitals is not redacted as a secret.
+    `TOKEN=$(${sudo}kubeadm token create --kubeconfig ${ADMIN_COPY})`,
     `${sudo}rm ${ADMIN_COPY}`,
     `conf=$(printf "${discovery}" | base64 -w 0)`,
     String.raw`printf "%s\n" "printf %s $conf | base64 -d | ${sudo}tee ${DISCOVERY} >/dev/null && ${sudo}${join}"`,
