@@ -101,7 +101,8 @@ it('counts the writes on a host that a rescue leaves out by mistake', { timeout 
   await lab.host(1).sh('systemctl stop etcd');
   const planned = await run(`${RESCUE} --dry-run`, 2);
   expect(planned['newer-data']).toMatchObject({ hosts: ['pi2'], what: expect.stringContaining(' 10 revisions') });
-  await startInstead(planned, 4);
+  // The doctor still reports the host that is off.
+  await startInstead(planned, 5);
 });
 
 it('counts the writes that lost hosts accepted after their return', { timeout }, async () => {
