@@ -20,7 +20,7 @@ export function withOutages(cluster: ClusterView, plan: Plan): Plan {
   return { ...plan, findings: flattenFindings([findings, outages]) };
 }
 
-export function warnOfOutage(cluster: ClusterView, actions: readonly Action[]): Findings {
+function warnOfOutage(cluster: ClusterView, actions: readonly Action[]): Findings {
   const outage = findOutage(cluster, actions);
   if (outage === undefined) return [];
   const { hosts, isPermanent } = outage;

@@ -37,8 +37,6 @@ import { toUpgradeTarget } from './upgrade-command.ts';
 import { planUsers } from './users.ts';
 import { buildClusterView, type ClusterView, type HostView, isRunning } from './view.ts';
 
-export { warnOfOutage } from './outage.ts';
-
 /**
  * Plans how to bring the hosts to the profile's state. A `stop` finding means no actions. Otherwise the controller comes first, then
  * host by host; in a running cluster in the order in which members are restarted.
