@@ -7,6 +7,7 @@ import { RECORD_FILE } from '../../src/plan/applied/record.ts';
 import { waitFor } from '../setup/process.ts';
 import { release } from '../setup/release.ts';
 import { expectExit, Writer } from './after-restart.ts';
+import { CLI } from './cli.ts';
 import { USERS } from './image.ts';
 import { hasKubelet, installKubelet } from './kubelet.ts';
 import { Lab, type LabOptions } from './lab.ts';
@@ -37,7 +38,7 @@ async function editProfile(extraArgs: object): Promise<void> {
   const { home } = lab.controller;
   const profile = parse(await readFile(join(home, '.config/etcd-wizard/profiles/homelab.yaml'), 'utf8'));
   await writeFile(join(home, 'edited.yaml'), stringify({ ...profile, etcd: { ...profile.etcd, extraArgs } }));
-  await pasteCommand(lab, `export EDITOR='cp edited.yaml'; ${EDIT}`);
+  await pasteCommand(lab, `EDITOR='cp edited.yaml' ${process.execPath} ${CLI} profile edit homelab`);
 }
 
 async function expectResumedRunGoesBack(signal: NodeJS.Signals): Promise<void> {
@@ -133,7 +134,7 @@ describe('a single member', { timeout: 400_000 }, () => {
 
   it.each([
     ['replay homelab --yes', 'second'],
-    ['doctor homelab --fix --yes', 'third'],
+    ['restart homelab --yes', 'third'],
   ])('is started by "%s" after a restore with etcdctl', async (line, token) => {
     const { file, kept } = await failRestart();
     await restoreByHand(file, token);
