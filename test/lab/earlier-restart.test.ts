@@ -160,6 +160,23 @@ describe('a single member', { timeout: 400_000 }, () => {
   });
 });
 
+describe('a database of more than 2 GiB', { timeout: 600_000 }, () => {
+  useCluster({ hosts: 1 });
+
+  it('makes the removal of its quota a loss', async () => {
+    await editProfile({ 'quota-backend-bytes': `${4 * 2 ** 30}` });
+    await expectExit(lab, 'replay homelab --yes', 0);
+    const put =
+      'etcdctl --endpoints https://127.0.0.1:2379 --cacert ca.pem --cert client.pem --key client-key.pem --command-timeout 60s put large';
+    for (let batch = 0; batch < 30; batch++)
+      await lab.host(0).sh(`cd /etc/etcd/ssl; for n in $(seq 50); do head -c 1500000 /dev/zero | ${put}; done`);
+    await editProfile({});
+    expect(await expectExit(lab, 'plan homelab --json', 2)).toContain('"quota-too-small"');
+    expect(await expectExit(lab, 'restart homelab --dry-run --json', 2)).not.toContain('"quota-too-small"');
+    expect(await writer.listLost()).toEqual([]);
+  });
+});
+
 describe('three members', { timeout: 400_000 }, () => {
   useCluster({ hosts: 3 });
   it.each(['SIGINT', 'SIGKILL'] as const)('go back in a run that is resumed after %s', expectResumedRunGoesBack);
