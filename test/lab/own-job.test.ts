@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { parseDocument } from 'yaml';
 import { expectExit, Writer } from './after-restart.ts';
+import { CLI } from './cli.ts';
 import { Lab } from './lab.ts';
 import { listPids } from './next-start.ts';
 import { buildCluster, pasteCommand } from './paste.ts';
@@ -38,7 +39,11 @@ async function expectScriptRepaired(index: number): Promise<void> {
   const host = lab.host(index);
   const script = `#!/bin/sh\netcdctl --endpoints=https://${host.address}:2379 put job done\n`;
   await host.write('/home/pat/job.sh', script, { mode: 0o755, owner: 'pat:pat' });
-  await expectExit(lab, `doctor --client /home/pat/job.sh --ssh pat@${host.address} --fix --replace --yes`, 0);
+  await expectExit(
+    lab,
+    `doctor --client /home/pat/job.sh --ssh pat@${host.address} --fix --replace /home/pat/job.sh --yes`,
+    0,
+  );
   expect(await host.sh('su pat -c /home/pat/job.sh')).toContain('OK');
 }
 
@@ -68,7 +73,7 @@ describe('three members', { timeout: 600_000 }, () => {
     const keys = await writer.listAcknowledged();
     await expectExit(lab, 'snapshot save homelab', 0);
     const file = (await readdir(lab.controller.home)).find((name) => name.endsWith('.db'));
-    await pasteCommand(lab, `etcd-wizard snapshot restore homelab ${file} --over homelab`, 300_000);
+    await pasteCommand(lab, `${process.execPath} ${CLI} snapshot restore homelab ${file} --over homelab`, 300_000);
     expect(await writer.listLost(keys)).toEqual([]);
   });
 
