@@ -10,7 +10,8 @@ import { planAction } from './action.ts';
 import { isTrustUpdateOnly } from './adopted.ts';
 import { planAdoptedTrust } from './adopted-trust.ts';
 import { mergeResolvedArchives } from './archive-actions.ts';
-import { checkClientCertificates, checkHostCertificates, isDue } from './certificates.ts';
+import { checkHostCertificates, isDue } from './certificates.ts';
+import { planClients } from './client-actions.ts';
 import { noteCompaction } from './compaction.ts';
 import { withFallbacks } from './fallback.ts';
 import type { Findings, PreflightFinding } from './finding.ts';
@@ -228,19 +229,6 @@ function describeNewCas(anchors: readonly string[], parent: string | undefined):
     return parent ? t`create a peer CA signed by "${parent}"` : t`create a self-signed peer CA`;
   return parent ? t`create a CA signed by "${parent}"` : t`create a self-signed CA`;
 }
-
-const planClients = (cluster: ClusterView): Action[] =>
-  checkClientCertificates(cluster).flatMap(({ leaf, reasons }) =>
-    reasons.length === 0
-      ? []
-      : planAction('issue-client', 'controller', {
-          id: `issue-client:${leaf.commonName}`,
-          title: t`issue the client certificate ${leaf.commonName}`,
-          why: `${reasons.join(', ')}.`,
-          leaf,
-          reason: reasons.join(', '),
-        }),
-  );
 
 /** While adopted members still run as they were built, or a move is unfinished, a change of members leaves all others as they are. */
 const isParticipant = ({ input: { allowed }, hosts }: ClusterView) => {

@@ -50,6 +50,7 @@ export async function buildRebuild(rescue: Rescue, rebuild: Rebuild, converge: C
   const build = (ca: ProfileFile['ca'], phase?: Operation): ConvergeRequest => {
     const operation: Operation = {
       ...restore,
+      owns: (edit) => [restore, phase].some((each) => each?.owns?.(edit)),
       plan: { ...restore.plan, leftOut, check: (cluster) => [losses, restore.plan?.check?.(cluster)] },
       steps: { ...restore.steps, ...phase?.steps },
       async open(opened) {

@@ -13,6 +13,7 @@ import { convergeOverSsh, loadSecretFiles } from '../../runner/converge.ts';
 import { type Converge, type OperationRequest, planRequest } from '../../runner/run.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readLostHosts } from '../../state/lost-hosts.ts';
+import { readUnappliedEdits } from '../../state/unapplied-edits.ts';
 import { listNextSteps } from '../snapshots/restore/run.ts';
 import type { Rescue, RescueOptions } from './context.ts';
 import { findInterrupted } from './interrupted.ts';
@@ -28,10 +29,11 @@ export async function buildRequest(
   options: RescueOptions,
 ): Promise<OperationRequest> {
   const state = await checkOptions(io, loaded, options);
+  const present = await withPresentLayout(loaded, state);
   return {
     profile: loaded,
     profileName: reference,
-    around: (converge, run) => rescueCluster({ io, loaded, reference, options, state, run }, converge),
+    around: (converge, run) => rescueCluster({ io, loaded: present, reference, options, state, run }, converge),
   };
 }
 
@@ -41,7 +43,7 @@ export async function planRescue(given: CommandIo, reference: string, options: R
   const loaded = await openProfile(io, reference);
   const state = await checkOptions(io, loaded, options);
   const run = { interaction: await createInteraction(io), emit: () => undefined, signal: io.signal };
-  const rescue = { io, loaded, reference, options, state, run };
+  const rescue = { io, loaded: await withPresentLayout(loaded, state), reference, options, state, run };
   const interrupted = await findInterrupted(rescue);
   const salvage = await salvageData(rescue, interrupted);
   try {
@@ -67,6 +69,14 @@ async function checkOptions(io: CommandIo, { profile }: LoadedProfile, options: 
       next: [t`Its hosts: ${formatList(hosts)}.`],
     });
   return state;
+}
+
+/** The survivors have the ports and folders that were last applied, whatever was edited since. */
+async function withPresentLayout(loaded: LoadedProfile, state: ClusterState): Promise<LoadedProfile> {
+  if (!loaded.stored) return loaded;
+  const { hosts, addressing, ca } = loaded.profile;
+  const { applied } = await readUnappliedEdits(loaded.profile, state);
+  return { ...loaded, profile: { ...applied, hosts, addressing, ca } };
 }
 
 async function rescueCluster(rescue: Rescue, converge: Converge): Promise<RunEnd> {

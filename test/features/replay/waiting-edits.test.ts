@@ -1,7 +1,7 @@
 /** Which edits of the profile wait for a replay, and which ones another command has to take. On fake hosts. */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { SNAPSHOTS } from '../../../src/etcd/host-timers.ts';
 import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
 import { readUnappliedEdits } from '../../../src/state/unapplied-edits.ts';
@@ -101,6 +101,14 @@ it('issues no new certificate when it revokes a client whose line was deleted', 
   const { output, findings } = await run('certs revoke lab app');
   expect(output).not.toContain('issue-client');
   expect(findings).not.toContain('settings-differ');
+});
+
+it('rescues the data from the folder in effect', async () => {
+  await cluster.loseMajority();
+  await set({ 'etcd.dataDir': '/srv/pending' });
+  const answer = vi.spyOn(cluster.hosts.pi1, 'answer');
+  await run('rescue lab --without pi2 --without pi3');
+  expect(answer.mock.calls.flatMap(([{ args }]) => args)).not.toContain('/srv/pending');
 });
 
 describe('a restore', () => {
