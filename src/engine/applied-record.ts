@@ -116,12 +116,14 @@ export async function recordField(
   run: Pick<RunContext, 'emit' | 'signal'>,
 ): Promise<void> {
   const [before, seen] = await Promise.all([readRecord(members, run.signal), readLastApplied(state)]);
-  if (!before?.isAgreed) return;
-  const serial = Math.min(MAX_SERIAL, before.serial + 1);
+  const last = before?.isAgreed ? before : seen;
+  const serial = Math.min(MAX_SERIAL, (last?.serial ?? 0) + 1);
+  // Even without the members, or the next operation would take the change for a pending edit.
   if (seen) {
     const saved = seen.saved && copyFields(seen.saved, profile, [path]);
     await saveLastApplied(state, { serial, profile: copyFields(seen.profile, profile, [path]), saved });
   }
+  if (!before?.isAgreed) return;
   const date = new Date().toISOString();
   await putRecord(
     members,

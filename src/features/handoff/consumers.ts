@@ -58,6 +58,7 @@ export function locateConsumer(
 /**
  * Copies the files after confirmation, then dials every member from each host with them.
  * @param given bundle: absent if the program needs no certificate; kind: the program, for the record of copies
+ * @returns also the members that failed the check from some host
  */
 export async function installFiles(
   io: CommandIo,
@@ -69,7 +70,7 @@ export async function installFiles(
   },
   access: AccessOptions,
   prompts?: InstallPrompts,
-): Promise<InstallResult> {
+): Promise<InstallResult & { failed: string[] }> {
   const { profile, kind, hosts, bundle, settings } = given;
   const credentials = bundle?.credentials;
   if (bundle && credentials === undefined) {
@@ -82,6 +83,7 @@ export async function installFiles(
   if (client && given.place.needsRoot)
     await fetchMissingRoot(profile, new ClusterState(io.paths.state, profile.name), io.signal);
   const login = client && settings?.isSecret ? await findOtherLogin(io, profile, client.name) : undefined;
+  const failed: string[] = [];
   const { changed, problems } = await installOnHosts(io, profile, {
     hosts,
     prompts,
@@ -93,6 +95,7 @@ export async function installFiles(
       const from = (url: string) => dialFrom(transport, url);
       const checked = await (credentials ? checkMembers(profile, credentials, { from }) : checkMetrics(profile, from));
       const { total, answered, problems } = checked;
+      failed.push(...problems.map(({ name }) => name));
       const lines = credentials
         ? [
             t`Checked from ${transport.host}: ${answered} of ${total} endpoints respond using these files.`,
@@ -109,7 +112,7 @@ export async function installFiles(
     const { clientLog } = new ClusterState(io.paths.state, profile.name);
     for (const { address } of hosts) await clientLog.add(credentials.certPem, t`${kind} on ${address}`);
   }
-  return { changed, ok: problems.length === 0 };
+  return { changed, ok: problems.length === 0, failed };
 }
 
 interface WantedFiles extends ConsumerFiles {

@@ -2,6 +2,7 @@
 
 import type { ProgramFiles, ProgramRequest } from '../../../components/features/handoff/targets.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
 import { formatEtcdctlCommand } from '../../etcd/etcdctl-command.ts';
@@ -19,11 +20,11 @@ import { confirmAction, reportDeclined } from '../../runner/confirm.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
 import { createOwnFileError } from '../../runner/profile-edit.ts';
-import { ClusterState } from '../../state/cluster.ts';
+import { ClusterState, readClientCredentials } from '../../state/cluster.ts';
 import { expandHome } from '../../state/paths.ts';
 import { readUnappliedEdits } from '../../state/unapplied-edits.ts';
 import { writeBundle } from '../certs/run.ts';
-import { findBundle } from './check.ts';
+import { checkFromController, findBundle } from './check.ts';
 import { readHosts } from './connect/run.ts';
 import { installFiles } from './consumers.ts';
 import { issueClient, type PlanJob } from './issue-client.ts';
@@ -64,7 +65,7 @@ export async function connectProgram(
     caNotes: formatProgramCa(ca),
     ...(ca.finding?.severity === 'warn' && { isRootMissing: true as const }),
   };
-  return { ...files, endpoints, notes: listNotes(profile, client), ...caFacts };
+  return { ...files, endpoints, notes: [...files.notes, ...listNotes(profile, client)], ...caFacts };
 }
 
 /** A client that exists keeps its rights, because other programs may use it. */
@@ -98,7 +99,7 @@ async function writeHere(io: CommandIo, name: string, { client, out }: ProgramRe
   }
   if ('existing' in written) return undefined;
   const [ca = '', cert = '', key = ''] = written.files;
-  return { files: { ca, cert, key }, testCommand: written.testCommand };
+  return { files: { ca, cert, key }, notes: [], testCommand: written.testCommand };
 }
 
 interface Installation {
@@ -112,26 +113,36 @@ async function installOnHost(io: CommandIo, { name, profile, client, host }: Ins
   const bundle = await findBundle(io, profile, quote(name), 'etcdctl', { format: '', check: false, client });
   const place = getOtherPlace(`${profile.name}-${client}`, { owner: host.ssh.user }, false);
   const lines: string[] = [];
-  const { changed, ok } = await installFiles(
+  const { changed, ok, failed } = await installFiles(
     { ...io, signal: job.signal, err: (line) => void lines.push(line) },
     { profile, kind: client, bundle, settings: undefined, hosts: [host], place },
     access,
     { interaction: job.interaction, confirm: (question) => job.confirm(lines.splice(0), question) },
   );
   if (changed === 'declined') return undefined;
-  if (!ok)
+  if (!ok && !(await areDown(io, profile, failed)))
     throw new WizardError('remote', t`The files are installed, but not every member accepts them from ${host.name}.`, {
       why: lines.join('\n'),
       next: [`etcd-wizard doctor ${quote(name)}`],
     });
-  const test = formatHostTest(profile, place.files);
+  const test = formatHostTest(profile, place.files, ok ? [] : failed);
   const command = host.ssh.user === undefined ? `sudo ${test}` : test;
-  return { files: place.files, host: host.name, testCommand: formatOnHost(host, [command]) };
+  const notes = ok ? [] : [t`Not tested with ${formatList(failed)}, which this computer cannot reach either.`];
+  return { files: place.files, notes, host: host.name, testCommand: formatOnHost(host, [command]) };
+}
+
+/** A member that fails for this computer's own client, too, says nothing about the new files. At least one has to accept them. */
+async function areDown(io: CommandIo, profile: Profile, names: readonly string[]): Promise<boolean> {
+  const credentials = await readClientCredentials(profile, new ClusterState(io.paths.state, profile.name));
+  if (credentials === undefined || names.length === profile.hosts.length) return false;
+  const { problems } = await checkFromController(io, profile, credentials);
+  return names.every((name) => problems.some((each) => each.name === name));
 }
 
 /** A host is more likely to have curl than etcdctl, but with limited clients etcd refuses these files from curl. */
-function formatHostTest(profile: Profile, files: ProgramFiles['files']): string {
-  const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
+function formatHostTest(profile: Profile, files: ProgramFiles['files'], down: readonly string[]): string {
+  const members = listMembers(profile).filter(({ name }) => !down.includes(name));
+  const endpoints = members.map(({ clientUrl }) => clientUrl);
   if (hasLimitedClients(profile)) return formatEtcdctlCommand({ endpoints, files }, ['endpoint', 'health']);
   return quoteAll(['curl', '--cacert', files.ca, '--cert', files.cert, '--key', files.key, `${endpoints[0]}/health`]);
 }

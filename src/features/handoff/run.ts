@@ -79,7 +79,7 @@ export async function runHandoff(
   const { installFiles, locateConsumer } = await import('./consumers.ts');
   const { bundle, file: settings } = handoff;
   const consumer = locateConsumer(profile, profileArg, kind);
-  const installed = await installFiles(io, { profile, kind, bundle, settings, ...consumer }, options);
+  const { failed: _, ...installed } = await installFiles(io, { profile, kind, bundle, settings, ...consumer }, options);
   if (installed.changed !== 'declined') {
     const state = new ClusterState(io.paths.state, profile.name);
     const before = await state.installedClients.read();

@@ -28,7 +28,7 @@ export function checkEdits(
     return { waiting: [], taken: [] };
   // The plan itself deals with fields that another computer has changed since.
   const record = findRecord(cluster.input.facts);
-  const newer = record && record.serial > seen.serial ? listDifferences(seen.profile, record.profile) : [];
+  const newer = record && record.serial >= seen.serial ? listDifferences(seen.profile, record.profile) : [];
   const own = withoutOverlapping(edits, newer);
   const unmet = keepOverlapping(own, listDifferences(buildBaseline(cluster, wanted, seen.profile), wanted));
   const isBegun = (edit: Difference): boolean => {

@@ -5,7 +5,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { SNAPSHOTS } from '../../../src/etcd/host-timers.ts';
 import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
 import { readUnappliedEdits } from '../../../src/state/unapplied-edits.ts';
-import { describeHost, PORTS, START } from '../../support/fake-cluster.ts';
+import { ADDRESSES, describeHost, PORTS, START } from '../../support/fake-cluster.ts';
 import { fakeTimers, getProfilePath, readHosts, setFields } from '../pending-edits.ts';
 import { Disaster } from '../rescue/disaster.ts';
 
@@ -103,6 +103,16 @@ it('issues no new certificate when it revokes a client whose line was deleted', 
   expect(findings).not.toContain('settings-differ');
 });
 
+it('does not reconnect a program that was disconnected while the members refused logins', async () => {
+  await run(`handoff k3s lab --hosts root@${ADDRESSES.pi4}:${PORTS.ssh} --no-check`);
+  for (const name of MEMBERS) cluster.hosts[name].refusesLogins = true;
+  await run('handoff k3s lab --disconnect');
+  for (const name of MEMBERS) cluster.hosts[name].refusesLogins = false;
+  cluster.hosts.pi4.connections = 0;
+  expect((await run('snapshot schedule lab')).findings).not.toContain('settings-differ');
+  expect(cluster.hosts.pi4.connections).toBe(0);
+});
+
 it('rescues the data from the folder in effect', async () => {
   await cluster.loseMajority();
   await set({ 'etcd.dataDir': '/srv/pending' });
@@ -149,6 +159,13 @@ describe('a new client', () => {
     expect(await cluster.state.clients.read('app')).toBeDefined();
     expect(cluster.hosts.pi1.files.get(RECORD_FILE)?.text).toContain('"client":"app"');
     expect(cluster.etcd.isRunning('pi3')).toBe(false);
+  });
+
+  it('is installed on a host while a member is down, but not if only that host cannot reach one', async () => {
+    await cluster.switchOff('pi3');
+    await run('handoff program lab --client app --host pi1');
+    cluster.hosts.pi1.network = [ADDRESSES.pi1];
+    await run('handoff program lab --client app --host pi1', 1);
   });
 
   it('gets the endpoints in effect, even if the user has listed it without a replay', async () => {
