@@ -10,6 +10,7 @@ import type { Transport } from '../hosts/transport.ts';
 import type { CertificateAuthority } from '../pki/types.ts';
 import { canServeWithoutTls, listAdoptedUrls } from '../plan/adopted.ts';
 import { planRecord } from '../plan/applied/index.ts';
+import { hasWaitingSettings } from '../plan/applied/keep-settings.ts';
 import { isSamePlan } from '../plan/compare-plans.ts';
 import { listUnmet } from '../plan/finding.ts';
 import type { PlanChange } from '../plan/interaction.ts';
@@ -227,7 +228,7 @@ async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Pr
   const differences = plan.findings.filter(({ id }) => id === DATA_DIFFERS);
   const unmet = [...describeSkipped(plan, options), ...describeUnmet(plan), ...toSummary(differences)];
   const usual =
-    listUnmet(plan).length > 0 || plan.keepsSettings || plan.skipped
+    listUnmet(plan).length > 0 || hasWaitingSettings(plan) || plan.skipped
       ? t`Nothing was changed.`
       : t`Nothing to do: the hosts match the profile.`;
   const { unchangedHeadline = usual } = options.operation;

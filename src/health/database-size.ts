@@ -2,8 +2,6 @@
 
 import { DAY_MS, HOUR_MS } from '../base/time.ts';
 
-export { getQuota } from '../etcd/quota.ts';
-
 /** Bytes in use in the largest database. */
 export interface SizeRecord {
   /** Epoch milliseconds. */

@@ -4,7 +4,7 @@ export interface Allowed {
   renews?: 'due' | 'all';
   /** It finishes no other work: adopted members, a CA rotation and an interrupted replay stay as they are. */
   postpones?: true;
-  /** It repairs a fault, so a flag that the members share may be wrong, and their jobs are left alone. */
+  /** It repairs a fault, so a shared flag or one host's file of trusted CAs may be wrong. Backups and alerts are left alone. */
   repairs?: true;
   /** It works with the hosts that are there, and skips those that are unreachable or have lost their data. */
   skipsAbsent?: true;
@@ -30,8 +30,6 @@ export interface Allowed {
   undoesUpgrade?: true;
   /** The data is saved before the first change. */
   savesSnapshot?: true;
-  /** Where most hosts have this cluster's file of trusted CAs, another one is damaged. */
-  replacesCaFiles?: true;
   /** It may begin while another operation is not finished. */
   interrupts?: true;
   /** Runs it again with more hosts to take over. Default: a replay. */

@@ -2,7 +2,6 @@
 
 import { getMinorVersion } from '../etcd/versions.ts';
 import { findVersionChange } from './archive-actions.ts';
-import { checkQuota } from './quota.ts';
 import { planRecordedSettings } from './recorded-settings.ts';
 import { getRound, isStart, type StartAction } from './rounds.ts';
 import { listWrites } from './safety/host-files.ts';
@@ -47,7 +46,7 @@ export function withFallbacks(cluster: ClusterView, plan: Plan): Plan {
     const hasServed = wasRunning && plan.state === 'running' && !plan.down?.includes(action.host);
     return [[action.id, chooseFallback(cluster, view, { start: action, earlier, hasServed })] as const];
   });
-  return checkQuota(cluster, fallbacks.length > 0 ? { ...plan, fallbacks: Object.fromEntries(fallbacks) } : plan);
+  return fallbacks.length > 0 ? { ...plan, fallbacks: Object.fromEntries(fallbacks) } : plan;
 }
 
 /** The configuration and the service's files. Certificates, trusted CAs and revocations never go backward. */

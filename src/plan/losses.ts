@@ -14,21 +14,13 @@ const GRAVITY = [
   // The losses can be avoided.
   'start-instead',
   // Data is lost.
-  ...[
-    'cluster-ends',
-    'starts-empty',
-    'newer-data',
-    'last-writes',
-    'backup-ahead',
-    'snapshot-restore',
-    'keys-overwritten',
-  ],
-  'separate-data',
+  ...['cluster-ends', 'starts-empty', 'newer-data', 'last-writes', 'backup-ahead', 'snapshot-restore'],
+  ...['keys-overwritten', 'separate-data', 'data-differs', 'data-unverified'],
   ...['log-unusable', 'data-unread', 'hosts-left-out', 'second-cluster', 'patroni-election', 'k3s-was-connected'],
   ...['take-over', 'former-member-stopped', 'left-over-data'],
   // Clients stay locked out.
   ...['faults-return', 'clients-need-ca', 'ca-dropped', 'http-closed', 'issuer-changed', 'rotation-clients'],
-  ...['certificates-revoked', 'snapshot-revocations', 'client-removal'],
+  ...['certificates-revoked', 'snapshot-revocations', 'client-removal', 'quota-too-small'],
   ...['kubernetes-refused', 'json-clients-refused', 'password-required', 'users-on'],
   OTHERS,
   // An outage ends by itself.

@@ -25,6 +25,7 @@ import { notePeerTls, orderFirstRound, planSecondRound } from './peer-tls.ts';
 import { noteWaiting, planRequests, type RequestPlan } from './plan-requests.ts';
 import { preflight } from './preflight/index.ts';
 import { listUnwritable } from './preflight/machine.ts';
+import { checkQuota } from './quota.ts';
 import { planRaftSnapshot } from './raft-snapshot.ts';
 import { canNeedRequests } from './requests.ts';
 import { listRevoked, noteRevocation } from './revocation.ts';
@@ -51,7 +52,8 @@ export function planCluster(input: PlanInput, operation: OperationPlan = {}): Pl
     findings: [...plan.findings, ...(input.skipped ?? [])],
   });
   const followsProfile = !operation.replace && input.allowed.renews === undefined;
-  return withOutages(cluster, withFallbacks(cluster, checkNextStarts(cluster, safe, { followsProfile })));
+  const checked = withFallbacks(cluster, checkNextStarts(cluster, safe, { followsProfile }));
+  return withOutages(cluster, checkQuota(cluster, checked));
 }
 
 function buildPlan(input: PlanInput, cluster: ClusterView, operation: OperationPlan): Plan {

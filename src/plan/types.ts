@@ -21,7 +21,7 @@ export interface Plan {
   losses?: PreflightFinding[];
   /** The settings that change, losses first. In a plan that is blocked as outdated, those that would be undone. */
   changes?: SettingChange[];
-  /** The profile differs in settings that this run leaves as they are. */
+  /** The profile differs in settings that clients have, and this run leaves those as they are. */
   keepsSettings?: true;
   /** The client ports of running members that get another one. */
   formerPorts?: Record<string, number>;

@@ -2,8 +2,8 @@
 
 import { nameProgram } from '../base/program-name.ts';
 import { listMembers } from '../etcd/members.ts';
+import { getQuota } from '../etcd/quota.ts';
 import type { CommandIo, HealthAccess } from '../frontends/io.ts';
-import { getQuota } from '../health/database-size.ts';
 import type { ReportOptions } from '../health/report.ts';
 import { createSizeRecorder } from '../health/size-log.ts';
 import { listUnfinished } from '../plan/unfinished.ts';

@@ -1,8 +1,8 @@
 import { quoteAll } from '../base/quote.ts';
 import { requireMemberAccess } from '../engine/verify/run.ts';
 import { listMembers } from '../etcd/members.ts';
+import { getQuota } from '../etcd/quota.ts';
 import type { CommandIo } from '../frontends/io.ts';
-import { getQuota } from '../health/database-size.ts';
 import { askWithQuorum, type ClusterTarget } from '../health/wait.ts';
 import type { Profile } from '../profile/schema.ts';
 import { ClusterState } from '../state/cluster.ts';

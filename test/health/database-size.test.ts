@@ -1,13 +1,8 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import {
-  addSize,
-  forecastSize,
-  getQuota,
-  isWorthDefragmenting,
-  type SizeRecord,
-} from '../../src/health/database-size.ts';
+import { getQuota } from '../../src/etcd/quota.ts';
+import { addSize, forecastSize, isWorthDefragmenting, type SizeRecord } from '../../src/health/database-size.ts';
 import { createSizeRecorder } from '../../src/health/size-log.ts';
 import { createFolder } from '../create-folder.ts';
 

@@ -85,12 +85,12 @@ it('a plan says which CA is not the expected one, and how to go on', () =>
       'the file has another CA now': [...external(EXISTING), other],
       'two hosts trust another CA for peers': [healthyWorld, stranger('pi1', 'peer'), stranger('pi2', 'peer')],
       'the hosts trust another CA than Vault has': [...external(VAULT), recorded({ ca: {} }), other],
-      'a damaged CA file may be replaced': [healthyWorld, stranger('pi2'), allowing({ replacesCaFiles: true })],
+      'a damaged CA file may be replaced': [healthyWorld, stranger('pi2'), allowing({ repairs: true })],
       'not where most hosts have another': [
         healthyWorld,
         stranger('pi1'),
         stranger('pi2'),
-        allowing({ replacesCaFiles: true }),
+        allowing({ repairs: true }),
       ],
       'a host that joins has another cluster of the same name': [
         healthyWorld,

@@ -45,7 +45,6 @@ const createRepair = (profileName: string, remediation: Remediation): Operation 
   allowed: {
     repairs: true,
     skipsAbsent: true,
-    replacesCaFiles: true,
     ...(remediation.peerTls && { peerUrls: 'https' }),
   },
   plan: planRepair(remediation),

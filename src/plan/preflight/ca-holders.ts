@@ -37,7 +37,7 @@ export const findHostsWithUnknownCa = (cluster: ClusterView, anchor: Anchor) =>
 function isCaFileReplaced(cluster: ClusterView, view: HostView, anchor: Anchor): boolean {
   const { input, hosts, ca } = cluster;
   const known = ca[anchor];
-  if (!input.allowed.replacesCaFiles || known === undefined) return false;
+  if (!input.allowed.repairs || known === undefined) return false;
   const has = ({ facts, layout }: HostView) =>
     inspectFile(input, facts.files[layout.trust[anchor]])?.fingerprint === known.fingerprint;
   const isSigned = Object.values(view.layout.certificates).some(({ cert }) => {

@@ -6,8 +6,8 @@ import { getTransport } from '../../../engine/apply/context.ts';
 import { MOVE_MS } from '../../../engine/apply/host-actions.ts';
 import { runScript } from '../../../engine/apply/run-script.ts';
 import type { ApplyContext, ConvergeOptions, Operation } from '../../../engine/options.ts';
+import { getQuota, QUOTA_FLAG } from '../../../etcd/quota.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
-import { getQuota } from '../../../health/database-size.ts';
 import type { RestoreRecord } from '../../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../../plan/types.ts';
 import type { Difference } from '../../../profile/differences.ts';
@@ -33,14 +33,13 @@ export interface RestoreRequest extends RestoreInput, RestoreRecord, Upload {
 
 const isAddress = ownFields(...ADDRESS_FIELDS);
 
-const QUOTA = 'quota-backend-bytes';
 /** etcd raises its alarm before the database has quite reached the quota. */
 const NEARLY_FULL = 0.9;
 
 /** A larger quota, if the restored cluster could not write under the present one. */
 function isNeededQuota(edit: Difference, bytes: number): boolean {
-  if (!ownFields(['etcd', 'extraArgs', QUOTA])(edit)) return false;
-  const toBytes = (value: unknown) => getQuota({ [QUOTA]: value }) ?? Number.POSITIVE_INFINITY;
+  if (!ownFields(['etcd', 'extraArgs', QUOTA_FLAG])(edit)) return false;
+  const toBytes = (value: unknown) => getQuota({ [QUOTA_FLAG]: value }) ?? Number.POSITIVE_INFINITY;
   return toBytes(edit.to) > toBytes(edit.from) && bytes > toBytes(edit.from) * NEARLY_FULL;
 }
 
