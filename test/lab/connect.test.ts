@@ -197,7 +197,11 @@ describe.skipIf(kubernetes === undefined || (await findEtcd(DEFAULT_ETCD)) === u
     };
     await waitFor('three targets are up', areUp, 60_000, 500);
 
-    const [, file = ''] = /kubeadm init --config (\S+)/.exec(await connect('kubeadm', 'pi3')) ?? [];
+    // The API server of K3s has its data in this etcd.
+    const steps = await connect('kubeadm', 'pi3');
+    expect(steps).toContain('already holds a Kubernetes cluster');
+    expect(steps).not.toContain('kubeadm init --config');
+    const [, file = ''] = /--upload-certs --config (\S+)/.exec(steps) ?? [];
     await lab.host(2).write('/usr/bin/kubeadm', await readFile(join(kubernetes ?? '', 'kubeadm')), { mode: 0o755 });
     await lab.host(2).sh(`ip route replace default dev eth0; kubeadm config validate --config ${file}`);
   });

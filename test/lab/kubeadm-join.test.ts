@@ -17,96 +17,117 @@ async function readVersion(minor: EtcdVersion): Promise<string> {
 }
 
 async function installKubernetes(host: Host): Promise<void> {
+  // The kubelet's installation removes the etcd that an external member runs.
+  await host.sh('cp /usr/local/bin/etcd* /opt/');
   await installKubelet(host, `registry.k8s.io/etcd:${await readVersion('3.5')}-0`);
+  await host.sh('mv /opt/etcd* /usr/local/bin/');
   await installKubeadm(host, `registry.k8s.io/etcd:${await readVersion(DEFAULT_ETCD)}-0`);
 }
 
-describe.skipIf(!hasKubelet || (await findEtcd(DEFAULT_ETCD)) === undefined)(
-  'stacked kubeadm',
-  { timeout: 1_200_000 },
-  () => {
-    let lab: Lab;
-    const written: string[] = [];
+const isSkipped = !hasKubelet || (await findEtcd(DEFAULT_ETCD)) === undefined;
+let lab: Lab;
+const written: string[] = [];
 
-    async function run(line: string): Promise<string> {
-      const printed = await runWizard(lab, line);
-      const transcript = process.env.ETCD_WIZARD_TEST_TRANSCRIPT;
-      if (transcript) await appendFile(transcript, `$ ${line}\n${printed}\n`);
-      return printed;
-    }
+async function run(line: string): Promise<string> {
+  const printed = await runWizard(lab, line);
+  const transcript = process.env.ETCD_WIZARD_TEST_TRANSCRIPT;
+  if (transcript) await appendFile(transcript, `$ ${line}\n${printed}\n`);
+  return printed;
+}
 
-    /** With the CA and the administrator's certificate of the first init. */
-    function ask({ address }: Host, path: string, ...args: string[]) {
-      const files = ['--cacert', 'ca.pem', '--cert', 'admin.pem'];
-      return lab.controller.exec('curl', [
-        '-sf',
-        '-m',
-        '20',
-        ...files,
-        `https://${address}:6443/api/v1/${path}`,
-        ...args,
-      ]);
-    }
+/** With the CA and the administrator's certificate of the first init. */
+function ask({ address }: Host, path: string, ...args: string[]) {
+  const files = ['--cacert', 'ca.pem', '--cert', 'admin.pem'];
+  return lab.controller.exec('curl', ['-sf', '-m', '20', ...files, `https://${address}:6443/api/v1/${path}`, ...args]);
+}
 
-    async function expectSameCluster(host: Host): Promise<void> {
-      const write = async () => {
-        const name = `row-${Date.now()}`;
-        const { code } = await ask(
-          host,
-          'namespaces/default/configmaps',
-          '--json',
-          JSON.stringify({ metadata: { name } }),
-        );
-        if (code === 0) written.push(name);
-        return code === 0;
-      };
-      await waitFor('a write is acknowledged', write, 180_000, 1000);
-      const { stdout } = await ask(host, 'namespaces/default/configmaps');
-      expect(written.filter((name) => !stdout.includes(name))).toEqual([]);
-      expect((await ask(host, `nodes/${host.name}`)).code).toBe(0);
-    }
+async function expectSameCluster(host: Host): Promise<void> {
+  const write = async () => {
+    const name = `row-${Date.now()}`;
+    const { code } = await ask(host, 'namespaces/default/configmaps', '--json', JSON.stringify({ metadata: { name } }));
+    if (code === 0) written.push(name);
+    return code === 0;
+  };
+  await waitFor('a write is acknowledged', write, 180_000, 1000);
+  const { stdout } = await ask(host, 'namespaces/default/configmaps');
+  expect(written.filter((name) => !stdout.includes(name))).toEqual([]);
+  expect((await ask(host, `nodes/${host.name}`)).code).toBe(0);
+}
 
-    async function replace(host: Host): Promise<string> {
-      await host.reflash();
-      await installKubernetes(host);
-      return run(`member replace homelab ${host.name} --yes`);
-    }
+async function replace(host: Host): Promise<string> {
+  await host.reflash();
+  await installKubernetes(host);
+  return run(`member replace homelab ${host.name} --yes`);
+}
 
-    async function join(host: Host, printed: string): Promise<void> {
-      expect(printed).not.toContain(INIT);
-      const request = listSshCommands(printed).find((each) => each.includes('token create'));
-      const shown = (await pasteCommand(lab, request)).split('password for pat:').at(-1)?.replaceAll('\n', '') ?? '';
-      const [command] = /(?:printf|sudo kubeadm join) .*?Port-10250/.exec(shown) ?? expect.fail(shown);
-      await pasteCommand(lab, `ssh -t pat@${host.address} '${command}'`, KUBEADM_MS);
-      await expectSameCluster(host);
-    }
+async function join(host: Host, printed: string): Promise<void> {
+  expect(printed).not.toContain(INIT);
+  const request = listSshCommands(printed).find((each) => each.includes('token create'));
+  const shown = (await pasteCommand(lab, request)).split('password for pat:').at(-1)?.replaceAll('\n', '') ?? '';
+  const [command] =
+    /(?:printf|sudo kubeadm join) .*?--certificate-key \w{64}(?: \S+?Port-10250)?/.exec(shown) ?? expect.fail(shown);
+  await pasteCommand(lab, `ssh -t pat@${host.address} '${command}'`, KUBEADM_MS);
+  await expectSameCluster(host);
+}
 
-    beforeAll(async () => {
-      lab = await Lab.start({ etcd: '3.5' });
-      for (const host of lab.hosts) await installKubernetes(host);
-      await buildCluster(lab, { topology: 'stacked', etcd: { version: await readVersion(DEFAULT_ETCD) } });
-      const [init] = listSshCommands(await run('handoff kubeadm homelab --hosts pi1,pi2 --yes'));
-      await pasteCommand(lab, init, KUBEADM_MS);
-      const first = lab.host(0);
-      const admin = await first.sh("sed -n 's/.*client-.*-data: //p' /etc/kubernetes/admin.conf | base64 -d");
-      await lab.controller.exec('tee', ['admin.pem'], { input: admin });
-      await lab.controller.exec('tee', ['ca.pem'], { input: await first.read('/etc/kubernetes/pki/ca.crt') });
-      await expectSameCluster(first);
-    }, 1_200_000);
-    afterAll(() => lab?.stop());
+async function createKubernetes(first: Host, hosts: string): Promise<void> {
+  written.length = 0;
+  const [init] = listSshCommands(await run(`handoff kubeadm homelab --hosts ${hosts} --yes`));
+  await pasteCommand(lab, init, KUBEADM_MS);
+  const admin = await first.sh("sed -n 's/.*client-.*-data: //p' /etc/kubernetes/admin.conf | base64 -d");
+  await lab.controller.exec('tee', ['admin.pem'], { input: admin });
+  await lab.controller.exec('tee', ['ca.pem'], { input: await first.read('/etc/kubernetes/pki/ca.crt') });
+  await expectSameCluster(first);
+}
 
-    it('prints its configuration with the join', async () => {
-      const { stderr } = await lab.run(['handoff', 'kubeadm', 'homelab']);
-      expect(stderr).not.toContain(INIT);
-      expect(stderr).toContain('already holds');
-    });
+describe.skipIf(isSkipped)('stacked kubeadm', { timeout: 1_200_000 }, () => {
+  beforeAll(async () => {
+    lab = await Lab.start({ etcd: '3.5' });
+    for (const host of lab.hosts) await installKubernetes(host);
+    await buildCluster(lab, { topology: 'stacked', etcd: { version: await readVersion(DEFAULT_ETCD) } });
+    await createKubernetes(lab.host(0), 'pi1,pi2');
+  }, 1_200_000);
+  afterAll(() => lab?.stop());
 
-    it('lets a replaced host join', async () => {
-      await join(lab.host(1), await replace(lab.host(1)));
-    });
+  it('prints its configuration with the join', async () => {
+    const { stderr } = await lab.run(['handoff', 'kubeadm', 'homelab']);
+    expect(stderr).not.toContain(INIT);
+    expect(stderr).toContain('already holds');
+  });
 
-    it('lets the replaced first host join, although it has the shared address', async () => {
-      await join(lab.host(0), await replace(lab.host(0)));
-    });
-  },
-);
+  it('lets a replaced host join', async () => {
+    await join(lab.host(1), await replace(lab.host(1)));
+  });
+
+  it('lets the replaced first host join, although it has the shared address', async () => {
+    await join(lab.host(0), await replace(lab.host(0)));
+  });
+});
+
+describe.skipIf(isSkipped)('kubeadm with an external etcd', { timeout: 1_200_000 }, () => {
+  beforeAll(async () => {
+    lab = await Lab.start({ hosts: 4, etcd: DEFAULT_ETCD });
+    await buildCluster(lab);
+    await installKubernetes(lab.host(3));
+    await createKubernetes(lab.host(3), `${lab.host(3).address},pi2,pi3`);
+  }, 1_200_000);
+  afterAll(() => lab?.stop());
+
+  it('lets a host join that was replaced while the control plane could not be inspected', async () => {
+    const plane = lab.host(3);
+    await plane.sh('systemctl stop ssh');
+    const printed = await replace(lab.host(1)).finally(() => plane.sh('systemctl start ssh'));
+    await join(
+      lab.host(1),
+      printed.replace(/key=.*/, (line) => `ssh -t pat@${plane.address} '${line}'`),
+    );
+  });
+
+  it('lets an added member’s host join', async () => {
+    const host = lab.host(2);
+    await run('member remove homelab pi3 --yes');
+    await host.reflash();
+    await installKubernetes(host);
+    await join(host, await run(`member add homelab pi3 --address ${host.address} --yes`));
+  });
+});
