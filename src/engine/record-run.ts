@@ -1,8 +1,10 @@
 /** What this computer records at the beginning and at the end of a run. */
 
 import { quote } from '../base/quote.ts';
+import { hasWaitingSettings } from '../plan/applied/keep-settings.ts';
 import type { RevokedCertificate } from '../plan/controller-state.ts';
 import type { Plan } from '../plan/types.ts';
+import { tryInspect } from '../plan/view.ts';
 import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
 import { beginOperation, endOperations, listOwnRequests } from './journal.ts';
 import type { ConvergeOptions } from './options.ts';
@@ -33,7 +35,7 @@ export async function conclude(options: ConvergeOptions, plan: Plan, stamp: stri
   const { profile, profileName, state, record, now, operation } = options;
   const summary = (await operation.conclude?.(options, plan)) ?? [];
   if (plan.removal) return summary;
-  const { inspectCertificate } = await import('../pki/certificate.ts');
+  const { inspectCertificate, inspectCertificates } = await import('../pki/certificate.ts');
   // Adopted members keep their own configuration during a membership change and in phase 1 of a CA rotation.
   const isFirstPhase = (await state.cas.rotation())?.phase === 'trust';
   await state.markBootstrapped(now(), {
@@ -41,8 +43,15 @@ export async function conclude(options: ConvergeOptions, plan: Plan, stamp: stri
     caPlace: hasOwnAuthority(profile) ? undefined : formatCaPlace(profile),
     isWhole: operation.allowed.off === undefined,
   });
-  const { requests = {}, ca } = await state.read();
-  await state.requests.archive(listOwnRequests(operation, requests), { stamp, profileArg: quote(profileName) });
+  const { requests = {}, ca, issued, clients } = await state.read();
+  let finished = listOwnRequests(operation, requests);
+  if (hasWaitingSettings(plan)) {
+    // Any unused request may belong to a waiting edit, and the CA may be signing it now.
+    const pems = [...Object.values(issued).map(({ certificatePem }) => certificatePem), ...Object.values(clients)];
+    const keys = pems.map((each) => tryInspect({ inspect: inspectCertificates }, each)?.publicKey);
+    finished = finished.filter((id) => keys.includes(requests[id]?.publicKey));
+  }
+  await state.requests.archive(finished, { stamp, profileArg: quote(profileName) });
   const pem = ca.client?.certificatePem;
   await record({
     token: plan.resolved.token,

@@ -22,7 +22,9 @@ import type { LoadedProfile } from '../../profile/store.ts';
 import { canAsk } from '../../runner/confirm.ts';
 import { createOwnFileError, parseChangedProfile } from '../../runner/profile-edit.ts';
 import type { OperationRequest } from '../../runner/run.ts';
+import { ClusterState } from '../../state/cluster.ts';
 import { readSecretFile } from '../../state/secret-file.ts';
+import { readUnappliedEdits } from '../../state/unapplied-edits.ts';
 
 export interface NotifyOptions {
   to?: string;
@@ -64,6 +66,7 @@ export async function buildRequest(
     profileName: reference,
     operation: {
       owns: ownFields('notify'),
+      resume: await chooseResume(io, loaded, reference, options),
       allowed: {},
       journal: { kind: 'alerts' },
       headline: () => headline,
@@ -100,6 +103,13 @@ export async function buildRequest(
       };
     },
   };
+}
+
+/** A replay needs no secret to finish, but it would apply the profile's other edits, too. @returns undefined for a replay */
+async function chooseResume(io: CommandIo, { profile }: LoadedProfile, reference: string, options: NotifyOptions) {
+  const { fields } = await readUnappliedEdits(profile, new ClusterState(io.paths.state, profile.name));
+  if (fields.every((field) => field.startsWith('notify'))) return undefined;
+  return `etcd-wizard notify ${quote(reference)}${options.off ? ' --off' : ''}`;
 }
 
 async function readSecret({ stdin }: CommandIo, file: string): Promise<string> {

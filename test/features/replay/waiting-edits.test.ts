@@ -1,10 +1,11 @@
 /** Which edits of the profile wait for a replay, and which ones another command has to take. On fake hosts. */
-import { readdir, rm } from 'node:fs/promises';
+import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { SNAPSHOTS } from '../../../src/etcd/host-timers.ts';
 import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
 import { readUnappliedEdits } from '../../../src/state/unapplied-edits.ts';
+import { makeAuthority } from '../../health/cluster.ts';
 import { ADDRESSES, describeHost, PORTS, START } from '../../support/fake-cluster.ts';
 import { fakeTimers, getProfilePath, readHosts, setFields } from '../pending-edits.ts';
 import { Disaster } from '../rescue/disaster.ts';
@@ -111,6 +112,31 @@ it('does not reconnect a program that was disconnected while the members refused
   cluster.hosts.pi4.connections = 0;
   expect((await run('snapshot schedule lab')).findings).not.toContain('settings-differ');
   expect(cluster.hosts.pi4.connections).toBe(0);
+});
+
+it('keeps the requests that an offline CA is signing for a waiting edit', async () => {
+  const { caPem, caKeyPem } = await makeAuthority();
+  await cluster.wipe();
+  const existing = { certFile: join(cluster.path, 'ca.pem'), keyFile: join(cluster.path, 'ca-key.pem') };
+  await writeFile(existing.certFile, caPem);
+  await writeFile(existing.keyFile, caKeyPem, { mode: 0o600 });
+  await set({ ca: { source: 'existing', existing } });
+  await run('replay lab');
+  await set({
+    'ca.existing.keyFile': undefined,
+    'certificates.clients': [{ commonName: 'root' }, { commonName: 'app' }],
+  });
+  await run('replay lab', 4);
+  await run('snapshot schedule lab');
+  expect(Object.keys((await cluster.state.read()).requests ?? {})).toEqual(['client/app']);
+});
+
+it('resumes a failed setup of alerts without the other edits', async () => {
+  await set(FLAG);
+  cluster.failures.set('pi2', 'watch.sh first');
+  const { next } = await run('notify lab --to command:/bin/tell', 4);
+  await run(next.at(-1) ?? '');
+  expect([countFlags(), (await cluster.state.read()).operations]).toEqual([0, undefined]);
 });
 
 it('rescues the data from the folder in effect', async () => {
