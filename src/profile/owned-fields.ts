@@ -17,5 +17,10 @@ export function ownFields(...fields: (string | FieldPath)[]): Owns {
 /** Which etcd runs. These fields are valid only together. */
 export const RELEASE_FIELDS = ['install', 'version', 'archives', 'image', 'program'].map((key) => ['etcd', key]);
 
-/** Who the members are, and where their peers find them. */
-export const ADDRESS_FIELDS = ['hosts', 'addressing', 'etcd.peerPort'];
+const isHostName = ownFields(...['address', 'dnsNames', 'peerPort', 'zone'].map((key) => `hosts.*.${key}`));
+
+/** Who the members are, and where. A host's other fields only override etcd's settings. */
+export const isMembership: Owns = (edit) => isHostName(edit) || (edit.path[0] === 'hosts' && edit.path.length === 2);
+
+/** Everything that the members' peer URLs depend on. */
+export const isAddress: Owns = (edit) => isMembership(edit) || ownFields('addressing', 'etcd.peerPort')(edit);

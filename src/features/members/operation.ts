@@ -4,7 +4,7 @@ import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import type { Operation } from '../../engine/options.ts';
 import type { UnfinishedOperation } from '../../plan/controller-state.ts';
-import { ADDRESS_FIELDS, ownFields } from '../../profile/owned-fields.ts';
+import { isAddress, isMembership, ownFields } from '../../profile/owned-fields.ts';
 import { adviseLogins } from '../../runner/advise-logins.ts';
 import { dropConsents } from '../../state/rebuild-command.ts';
 import type { MemberChange } from './plan.ts';
@@ -20,9 +20,10 @@ const DATA_FOLDERS = ['etcd.dataDir', 'etcd.walDir'];
 /** One member leaves, joins, or is replaced. */
 export function createMemberChange(request: MemberChange): Operation {
   const { command, leaves, joins, leavingId, retires, formerUrls, skipped, isMidMove } = request;
+  const isOfNewMember = ownFields(['hosts', joins ?? ''], ...(leaves && joins ? DATA_FOLDERS : []));
   return {
     command,
-    owns: ownFields('hosts', ...(leaves && joins ? DATA_FOLDERS : [])),
+    owns: (edit) => isMembership(edit) || isOfNewMember(edit),
     allowed: {
       postpones: true,
       interrupts: true,
@@ -80,7 +81,7 @@ function describeChange(cluster: string, left: string | undefined, joined: strin
 /** Members keep their data and get the peer URLs of the profile. */
 export const createMemberUpdate = (request: Pick<MemberChange, 'command' | 'formerUrls' | 'skipped'>): Operation => ({
   command: request.command,
-  owns: ownFields(...ADDRESS_FIELDS),
+  owns: isAddress,
   allowed: {
     postpones: true,
     interrupts: true,

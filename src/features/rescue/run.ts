@@ -8,6 +8,7 @@ import { quote, quoteAll } from '../../base/quote.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
+import { isAddress } from '../../profile/owned-fields.ts';
 import { type LoadedProfile, openProfile } from '../../profile/store.ts';
 import { convergeOverSsh, loadSecretFiles } from '../../runner/converge.ts';
 import { type Converge, type OperationRequest, planRequest } from '../../runner/run.ts';
@@ -74,9 +75,8 @@ async function checkOptions(io: CommandIo, { profile }: LoadedProfile, options: 
 /** The survivors have the ports and folders that were last applied, whatever was edited since. */
 async function withPresentLayout(loaded: LoadedProfile, state: ClusterState): Promise<LoadedProfile> {
   if (!loaded.stored) return loaded;
-  const { hosts, addressing, ca } = loaded.profile;
-  const { applied } = await readUnappliedEdits(loaded.profile, state);
-  return { ...loaded, profile: { ...applied, hosts, addressing, ca } };
+  const { applied } = await readUnappliedEdits(loaded.profile, state, isAddress);
+  return { ...loaded, profile: { ...applied, ca: loaded.profile.ca } };
 }
 
 async function rescueCluster(rescue: Rescue, converge: Converge): Promise<RunEnd> {

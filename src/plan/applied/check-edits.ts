@@ -4,7 +4,7 @@ import { findListed } from '../../etcd/members.ts';
 import { getProgramLink } from '../../etcd/release.ts';
 import { type Difference, keepOverlapping, listDifferences, withoutOverlapping } from '../../profile/differences.ts';
 import { parseImageVersion } from '../../profile/names.ts';
-import { ADDRESS_FIELDS, ownFields, RELEASE_FIELDS } from '../../profile/owned-fields.ts';
+import { isAddress, ownFields, RELEASE_FIELDS } from '../../profile/owned-fields.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { renderMemberFiles } from '../member-files.ts';
 import { buildClusterView, type ClusterView, type HostView } from '../view.ts';
@@ -37,7 +37,9 @@ export function checkEdits(
     if (isInBaseline(edit)) return !unmet.includes(edit);
     return isServedWith(cluster, wanted, edit);
   };
-  const taken = own.filter(isBegun);
+  const blank = cluster.hosts.filter((view) => !hasSettings(view, seen));
+  const isOfBlankHost = ownFields(...blank.map(({ name }) => ['hosts', name]));
+  const taken = own.filter((edit) => isOfBlankHost(edit) || isBegun(edit));
   return { waiting: own.filter((edit) => !taken.includes(edit)), taken };
 }
 
@@ -53,7 +55,7 @@ function hasSettings({ configuredCluster, current, facts }: HostView, { profile 
 /** An unfinished operation has written its own change into the profile. */
 function isInJournal({ input }: ClusterView, edit: Difference): boolean {
   return (input.state.operations ?? []).some(({ kind, members, decided: { client } }) => {
-    if (kind === 'addresses') return ownFields(...ADDRESS_FIELDS)(edit);
+    if (kind === 'addresses') return isAddress(edit);
     if (client !== undefined) return ownFields(['certificates', 'clients', client])(edit) && edit.to === undefined;
     return ownFields(...members.map((name) => ['hosts', name]))(edit);
   });

@@ -18,9 +18,9 @@ import type { Action, Plan } from '../types.ts';
 import { buildClusterView, type ClusterView, tryInspect } from '../view.ts';
 import { describeChanges, type LossContext } from './changes.ts';
 import { applyOwnEdit, type History } from './history.ts';
-import { isFirstSetup, planKeepingSettings, withNote } from './keep-settings.ts';
+import { canKeep, isFirstSetup, planKeepingSettings, withNote } from './keep-settings.ts';
 import { checkAuthorities, listUnseen, readSettings, type Settings, stopForProfile } from './outdated.ts';
-import { isAccess } from './pending-edits.ts';
+import { dropsClientHost, isAccess } from './pending-edits.ts';
 import type { FoundRecord } from './record.ts';
 
 declare module '../types.ts' {
@@ -110,7 +110,11 @@ function withoutOwn(
   const others = input.allowed.renews ? differences : withoutOverlapping(differences, taken);
   // The members miss a change that this computer made while they were off.
   const missed = record && seen && record.serial < seen.serial ? listDifferences(record.profile, seen.profile) : [];
-  return withoutOverlapping(others, missed).filter((each) => !owns?.(each) && !isAccess(each, baseline, wanted));
+  return withoutOverlapping(others, missed).filter((each) => {
+    if (owns?.(each) || isAccess(each, baseline, wanted) || dropsClientHost(each)) return false;
+    // Any other operation stops for a setting that it cannot keep, but a restore cannot wait for a replay.
+    return input.allowed.newToken === undefined || canKeep(each);
+  });
 }
 
 function createLossContext(

@@ -25,6 +25,8 @@ import { RECORD_FILE } from './record.ts';
 const SEPARABLE =
   /^(?:snapshots|notify|consumers|certificates\.(?!directory)|ca\.(?:dedicated|vault|existing)|etcd\.(?:extraArgs|token)|hosts\..+\.(?:zone|dnsNames)$)/;
 
+export const canKeep = ({ path }: Difference): boolean => SEPARABLE.test(path.join('.'));
+
 /** Takes only values that the members' own files and certificates confirm, because nobody is asked. */
 function withPresentSettings(cluster: ClusterView, { baseline, differences }: Pending): Profile {
   const { profile } = cluster.input;
@@ -115,7 +117,7 @@ export function planKeepingSettings(input: PlanInput, operation: OperationPlan |
   let findings = plan.findings.filter(({ id }) => !(keepsUsers && USER_WARNINGS.includes(id)));
   // With authentication on, a new member needs a user of its own.
   const lacksUser = keepsUsers && joining !== undefined && input.observed?.users !== undefined;
-  const isSeparable = !lacksUser && fields.every((field) => SEPARABLE.test(field));
+  const isSeparable = !lacksUser && pending.differences.every(canKeep);
   if (renews === undefined && actions.length > 0 && !plan.unfinished && !isSeparable) {
     // A member's files cannot be written without those settings, but a fix can start it with the ones that it has.
     actions = repairs ? actions.filter(isStart).map((action) => ({ ...action, version: undefined })) : [];

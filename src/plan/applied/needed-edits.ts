@@ -15,6 +15,11 @@ const REMEDIES: readonly { stops: readonly string[]; fields: Owns }[] = [
   },
   { stops: ['unknown-flag', 'flag-value', 'flag-twice', 'timing-refused'], fields: correctsFlag },
   { stops: ['plain-http-version'], fields: ownFields('etcd.plainHttp') },
+  {
+    stops: ['disk-missing', 'data-dir-changed', 'read-only', 'disk-full', 'disk-space'],
+    fields: ownFields('etcd.dataDir', 'etcd.walDir', 'hosts.*.dataDir', 'hosts.*.walDir'),
+  },
+  { stops: ['port-in-use'], fields: ownFields('hosts.*.clientPort', 'hosts.*.metricsUrl') },
   { stops: ['init'], fields: ownFields('runtime') },
 ];
 

@@ -42,10 +42,22 @@ export function listPendingEdits(applied: Profile, wanted: Profile): Difference[
 export const withoutBypassed = (edits: readonly Difference[], { profile, saved }: SeenRecord): Difference[] =>
   withoutOverlapping(edits, saved ? listDifferences(profile, saved) : []);
 
-/** No run logs in to a host or an address that the user has taken out of the profile. The plan's checks report it. */
-export function canWait({ path: [section, , field], to }: Difference): boolean {
-  if (section !== 'hosts') return true;
-  return field === undefined ? to !== undefined : field !== 'address';
+const isClientPlace = ownFields('consumers.*.hosts', 'consumers.*.members', 'consumers.*.connected');
+
+/** Every run follows such an edit, because that host would otherwise get new keys. */
+export function dropsClientHost(edit: Difference): boolean {
+  const { path, from, to } = edit;
+  const isProgram = path[0] === 'consumers' && path.length === 2;
+  if (!isProgram && !isClientPlace(edit)) return false;
+  const toEntries = (value: unknown) => [value ?? []].flat().map((each) => JSON.stringify(each));
+  return toEntries(from).some((entry) => !toEntries(to).includes(entry));
+}
+
+/** No run logs in to a host or an address that the user has taken out of the profile. */
+export function canWait(edit: Difference): boolean {
+  const [section, , field] = edit.path;
+  if (section !== 'hosts') return !dropsClientHost(edit);
+  return field === undefined ? edit.to !== undefined : field !== 'address';
 }
 
 function tryTakeFields(target: Profile, source: Profile, fields: readonly Difference[]): Profile | undefined {

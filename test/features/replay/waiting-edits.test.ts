@@ -1,5 +1,5 @@
 /** Which edits of the profile wait for a replay, and which ones another command has to take. On fake hosts. */
-import { readdir, rm, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { SNAPSHOTS } from '../../../src/etcd/host-timers.ts';
@@ -139,15 +139,47 @@ it('resumes a failed setup of alerts without the other edits', async () => {
   expect([countFlags(), (await cluster.state.read()).operations]).toEqual([0, undefined]);
 });
 
+it('gives no new key to a program’s host that was removed from the profile', async () => {
+  await run(`handoff k3s lab --hosts pi1,root@${ADDRESSES.pi4}:${PORTS.ssh} --no-check`);
+  await set({ 'consumers.1.hosts': [] });
+  cluster.hosts.pi4.connections = 0;
+  await run('certs renew lab --all');
+  expect(cluster.hosts.pi4.connections).toBe(0);
+});
+
+it('removes a member while another one’s port waits, which explains a failed health check', async () => {
+  await set({ 'hosts.1.clientPort': PORTS.spare });
+  await run('member remove lab pi3');
+  expect(readConfigurations()[1]).not.toContain(`:${PORTS.spare}`);
+  expect(await cluster.show('health lab --once')).toContain('hosts.pi2.clientPort');
+});
+
+it('opens the metrics port that Prometheus is to use', async () => {
+  await set({ 'etcd.metricsUrl': 'http://0.0.0.0:2381', ...FLAG });
+  await run('handoff prometheus lab --hosts pi1 --no-check');
+  expect([readConfigurations()[0]?.includes('0.0.0.0:2381'), countFlags()]).toEqual([true, 0]);
+});
+
 it('rescues the data from the folder in effect', async () => {
   await cluster.loseMajority();
-  await set({ 'etcd.dataDir': '/srv/pending' });
+  await set({ 'etcd.dataDir': '/srv/pending', 'hosts.0.dataDir': '/srv/pending' });
   const answer = vi.spyOn(cluster.hosts.pi1, 'answer');
   await run('rescue lab --without pi2 --without pi3');
   expect(answer.mock.calls.flatMap(([{ args }]) => args)).not.toContain('/srv/pending');
 });
 
 describe('a restore', () => {
+  it('is not stopped by a field that another computer has changed, too', async () => {
+    const restore = await saveSnapshot();
+    const seen = join(cluster.state.folder, 'last-applied.json');
+    const before = await readFile(seen);
+    await set({ 'etcd.metricsUrl': 'http://127.0.0.1:2391' });
+    await run('replay lab');
+    await writeFile(seen, before);
+    await set({ 'etcd.metricsUrl': 'http://127.0.0.1:2392' });
+    expect((await run(restore)).output).toContain('"field":"etcd.metricsUrl"');
+  });
+
   it.each([
     ['keeps the settings in effect', [], 0],
     ['keeps them if one host still has them', ['pi2', 'pi3'], 0],

@@ -39,7 +39,7 @@ export const createPhase = (
   const operation: Operation = {
     ...clients,
     command,
-    owns: ownFields('ca', 'certificates.validityDays'),
+    owns: ownFields('ca', 'certificates.keyAlgorithm', 'certificates.validityDays'),
     // A gradual rotation needs every member, because one that misses a phase would be locked out.
     allowed: step.rotation.atOnce ? { skipsAbsent: true } : {},
     hasOwnRecord: true,

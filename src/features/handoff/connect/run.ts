@@ -91,12 +91,15 @@ export async function buildRequest(
     findings.some(({ id }) => PROGRAMS[kind].requirements?.includes(id))
       ? t`${title} has its files, but needs the steps below before it can run.`
       : headline;
+  // Without a certificate, Prometheus depends on the profile's open metrics port.
+  const usesOpenPort = kind === 'prometheus' && hosts.some((host) => !needsCertificate(before, kind, host));
+  const metrics = usesOpenPort ? ['etcd.metricsUrl', 'hosts.*.metricsUrl'] : [];
   const request: OperationRequest = {
     profile: { ...loaded, profile },
     profileName: reference,
     edit: { apply, when: 'planned' },
     operation: {
-      owns: ownFields(['consumers', kind], ['certificates', 'clients', client]),
+      owns: ownFields(['consumers', kind], ['certificates', 'clients', client], ...metrics),
       allowed: {},
       command: quoteAll(['etcd-wizard', 'handoff', kind, reference, '--hosts', list, ...flags]),
       connects: { kind, verifies: check && hosts.length > 0 },

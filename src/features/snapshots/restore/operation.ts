@@ -11,7 +11,7 @@ import { formatMoment } from '../../../etcd/snapshot-file.ts';
 import type { RestoreRecord } from '../../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../../plan/types.ts';
 import type { Difference } from '../../../profile/differences.ts';
-import { ADDRESS_FIELDS, ownFields } from '../../../profile/owned-fields.ts';
+import { isAddress, ownFields } from '../../../profile/owned-fields.ts';
 import { getLayout } from '../../../runtimes/index.ts';
 import { recordLostHosts } from '../../../state/lost-hosts.ts';
 import { formatBytes } from '../../../terminal/units.ts';
@@ -30,8 +30,6 @@ export interface RestoreRequest extends RestoreInput, RestoreRecord, Upload {
   /** The cluster served clients when the file was checked. */
   isServing?: boolean;
 }
-
-const isAddress = ownFields(...ADDRESS_FIELDS);
 
 /** etcd raises its alarm before the database has quite reached the quota. */
 const NEARLY_FULL = 0.9;
