@@ -77,6 +77,8 @@ export async function recordApplied(
 ): Promise<void> {
   const { state, history, now } = options;
   if (applied === undefined || history === undefined) return;
+  // A higher serial that no member knows of would hide another computer's change.
+  if (members.size === 0) return;
   const { before, profile, isBehind } = applied;
   const { inspectCertificates: inspect } = await import('../pki/certificate.ts');
   const [known, seen, log] = await Promise.all([state.read(), readLastApplied(state), state.clientLog.read()]);
@@ -116,14 +118,12 @@ export async function recordField(
   run: Pick<RunContext, 'emit' | 'signal'>,
 ): Promise<void> {
   const [before, seen] = await Promise.all([readRecord(members, run.signal), readLastApplied(state)]);
-  const last = before?.isAgreed ? before : seen;
-  const serial = Math.min(MAX_SERIAL, (last?.serial ?? 0) + 1);
-  // Even without the members, or the next operation would take the change for a pending edit.
+  if (!before?.isAgreed) return;
+  const serial = Math.min(MAX_SERIAL, before.serial + 1);
   if (seen) {
     const saved = seen.saved && copyFields(seen.saved, profile, [path]);
     await saveLastApplied(state, { serial, profile: copyFields(seen.profile, profile, [path]), saved });
   }
-  if (!before?.isAgreed) return;
   const date = new Date().toISOString();
   await putRecord(
     members,
@@ -134,7 +134,7 @@ export async function recordField(
 
 /** After a run without actions, which writes to the members only if its operation has edited the profile. */
 export async function recordUnchanged(options: ConvergeOptions, members: Members, plan: Plan): Promise<void> {
-  if (plan.applied === undefined || plan.applied.isBehind) return;
+  if (plan.applied === undefined || plan.applied.isBehind || members.size === 0) return;
   const { before, profile, isChanged } = plan.applied;
   if (isChanged && options.isUnsaved) return recordApplied(options, members, plan);
   const { seen } = options.history ?? {};

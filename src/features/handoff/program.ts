@@ -14,6 +14,7 @@ import type { ConnectHost } from '../../hosts/connect.ts';
 import { formatOnHost } from '../../hosts/service-commands.ts';
 import { hasLimitedClients } from '../../profile/client-access.ts';
 import { CLIENT_NAME } from '../../profile/names.ts';
+import { ownFields } from '../../profile/owned-fields.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { type LoadedProfile, openProfile } from '../../profile/store.ts';
 import { confirmAction, reportDeclined } from '../../runner/confirm.ts';
@@ -54,7 +55,9 @@ export async function connectProgram(
   if (!(await addClient(io, loaded, request, context))) return undefined;
 
   const state = new ClusterState(io.paths.state, loaded.profile.name);
-  const { applied: profile } = await readUnappliedEdits((await openProfile(io, name)).profile, state);
+  const saved = await openProfile(io, name);
+  const owns = ownFields(['certificates', 'clients', client]);
+  const { applied: profile } = await readUnappliedEdits(saved.profile, state, owns);
   const files = host
     ? await installOnHost(io, { name, profile, client, host }, context)
     : await writeHere(io, name, request, context);

@@ -102,15 +102,13 @@ function planHosts(input: PlanInput, operation: OperationPlan | undefined, histo
 function withoutOwn(
   differences: readonly Difference[],
   input: PlanInput,
-  { baseline, record }: Settings,
-  { wanted, owns, seen, taken = [] }: History,
+  { baseline }: Settings,
+  { wanted, owns, taken = [] }: History,
 ): Difference[] {
   if (isFirstSetup(input)) return [];
   // A renewal writes only certificates, so it cannot finish what another run has begun.
   const others = input.allowed.renews ? differences : withoutOverlapping(differences, taken);
-  // The members miss a change that this computer made while they were off.
-  const missed = record && seen && record.serial < seen.serial ? listDifferences(record.profile, seen.profile) : [];
-  return withoutOverlapping(others, missed).filter((each) => {
+  return others.filter((each) => {
     if (owns?.(each) || isAccess(each, baseline, wanted) || dropsClientHost(each)) return false;
     // Any other operation stops for a setting that it cannot keep, but a restore cannot wait for a replay.
     return input.allowed.newToken === undefined || canKeep(each);

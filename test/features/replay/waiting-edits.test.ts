@@ -30,6 +30,15 @@ async function saveSnapshot(): Promise<string> {
   return `snapshot restore lab ${(await readdir(cluster.path)).find((name) => name.endsWith('.db'))} --over lab`;
 }
 
+/** This computer's profile and record stay as they were. */
+async function replayElsewhere(fields: Record<string, unknown>): Promise<void> {
+  const paths = [getProfilePath(cluster), join(cluster.state.folder, 'last-applied.json')];
+  const before = await Promise.all(paths.map(async (path) => ({ path, bytes: await readFile(path) })));
+  await set(fields);
+  await run('replay lab');
+  for (const { path, bytes } of before) await writeFile(path, bytes);
+}
+
 beforeEach(() => fakeTimers(cluster));
 
 it.each([
@@ -171,11 +180,7 @@ it('rescues the data from the folder in effect', async () => {
 describe('a restore', () => {
   it('is not stopped by a field that another computer has changed, too', async () => {
     const restore = await saveSnapshot();
-    const seen = join(cluster.state.folder, 'last-applied.json');
-    const before = await readFile(seen);
-    await set({ 'etcd.metricsUrl': 'http://127.0.0.1:2391' });
-    await run('replay lab');
-    await writeFile(seen, before);
+    await replayElsewhere({ 'etcd.metricsUrl': 'http://127.0.0.1:2391' });
     await set({ 'etcd.metricsUrl': 'http://127.0.0.1:2392' });
     expect((await run(restore)).output).toContain('"field":"etcd.metricsUrl"');
   });
@@ -224,6 +229,14 @@ describe('a new client', () => {
     await run('handoff program lab --client app --host pi1');
     cluster.hosts.pi1.network = [ADDRESSES.pi1];
     await run('handoff program lab --client app --host pi1', 1);
+  });
+
+  it('does not hide another computer’s change if no host could record it', async () => {
+    await replayElsewhere(FLAG);
+    for (const name of MEMBERS) cluster.hosts[name].refusesLogins = true;
+    for (const client of ['one', 'two']) await run(`handoff program lab --client ${client}`);
+    for (const name of MEMBERS) cluster.hosts[name].refusesLogins = false;
+    expect((await run('snapshot schedule lab', 1)).findings).toEqual(['profile-outdated']);
   });
 
   it('gets the endpoints in effect, even if the user has listed it without a replay', async () => {

@@ -100,10 +100,8 @@ export async function disconnect(
         await new ProfileStore(io.paths.config).record(loaded, edit);
         const { profile: after } = await openProfile(io, name);
         const change = { state, profile: after, path: ['consumers', kind], version: io.version };
-        // If no member can be reached, the next run records it there.
-        await withMembers(after, connect, run, (members) => recordField(members, change, run)).catch(() =>
-          recordField(new Map(), change, run),
-        );
+        // If no member can be reached, the next replay records it.
+        await withMembers(after, connect, run, (members) => recordField(members, change, run)).catch(() => undefined);
         return undefined;
       });
 
