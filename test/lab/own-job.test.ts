@@ -85,6 +85,20 @@ describe('three members', { timeout: 600_000 }, () => {
   });
 });
 
+describe('an edited data directory', { timeout: 600_000 }, () => {
+  useCluster(3);
+
+  it('is applied by the replacements that the plan advises', async () => {
+    await setField('etcd.dataDir', '/srv/etcd');
+    const commands = new Set((await expectExit(lab, 'plan homelab', 1)).match(/member replace homelab pi\d/g));
+    expect(commands.size).toBe(3);
+    for (const command of commands) await pasteCommand(lab, `${process.execPath} ${CLI} ${command}`, 300_000);
+    await expectExit(lab, 'replay homelab --yes', 0);
+    for (const host of lab.hosts) expect(await host.exists('/srv/etcd/member/wal')).toBe(true);
+    expect(await writer.listLost()).toEqual([]);
+  });
+});
+
 describe('a single member', { timeout: 600_000 }, () => {
   useCluster(1);
 

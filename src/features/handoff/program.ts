@@ -77,8 +77,9 @@ async function addClient(io: CommandIo, loaded: LoadedProfile, { client, prefix 
   if (known !== undefined && (!prefix || known.access?.some((each) => each.prefix === prefix))) {
     // The user may have listed it without a replay, or an earlier run was interrupted.
     const { fields } = await readUnappliedEdits(loaded.profile, new ClusterState(io.paths.state, loaded.profile.name));
-    const isPending = loaded.stored && fields.includes(`certificates.clients.${client}`);
-    return isPending ? issueClient(io, loaded, known, context) : true;
+    const field = `certificates.clients.${client}`;
+    const isPending = fields.includes(field) || (Boolean(prefix) && fields.includes(`${field}.access`));
+    return isPending && loaded.stored ? issueClient(io, loaded, known, context) : true;
   }
   if (known !== undefined)
     throw new WizardError('bad-input', t`The client "${client}" exists, with other rights.`, {

@@ -14,13 +14,10 @@ import { MEMBER_STEPS, setOldAddress } from './steps.ts';
 import { swapMembers } from './swap-step.ts';
 import { MEMBER_UPDATE } from './update.ts';
 
-/** A replay never moves data, and advises a replacement instead. */
-const DATA_FOLDERS = ['etcd.dataDir', 'etcd.walDir'];
-
 /** One member leaves, joins, or is replaced. */
 export function createMemberChange(request: MemberChange): Operation {
   const { command, leaves, joins, leavingId, retires, formerUrls, skipped, isMidMove } = request;
-  const isOfNewMember = ownFields(['hosts', joins ?? ''], ...(leaves && joins ? DATA_FOLDERS : []));
+  const isOfNewMember = ownFields(['hosts', joins ?? '']);
   return {
     command,
     owns: (edit) => isMembership(edit) || isOfNewMember(edit),

@@ -17,6 +17,7 @@ import type { OperationRequest } from '../../runner/run.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readLastApplied } from '../../state/last-applied.ts';
 import { readLostHosts } from '../../state/lost-hosts.ts';
+import { readUnappliedEdits } from '../../state/unapplied-edits.ts';
 import { type Change, editHosts, type Verb } from './edit.ts';
 import { createMemberChange, createMemberUpdate } from './operation.ts';
 import { BEFORE } from './plan.ts';
@@ -117,8 +118,13 @@ async function buildChange(
   };
   const { name = '', newName = name } = change;
   const profileArg = quote(reference);
-  const edit = (file: ProfileFile): ProfileFile =>
-    followMembers(file, { ...file, hosts: editHosts(file.hosts, change, profileArg) }, [name, newName]);
+  const folders = verb === 'replace' ? await readNewFolders(loaded, state) : {};
+  const edit = (file: ProfileFile): ProfileFile => {
+    const hosts = editHosts(file.hosts, change, profileArg).map((host) =>
+      host.name === newName ? { ...folders, ...host } : host,
+    );
+    return followMembers(file, { ...file, hosts }, [name, newName]);
+  };
   const file = edit(loaded.file);
   let former = loaded.profile.hosts.find((host) => host.name === name);
   // The user may have deleted its line already.
@@ -162,6 +168,16 @@ async function buildChange(
     operation,
     // A removed host stays in the profile until the end, so that an interrupted run can be continued there.
     edit: { apply: edit, when: verb === 'remove' ? 'verified' : 'signed' },
+  };
+}
+
+/** A replay never moves data, and advises replacing one member after another. Each gets the new folders as its own setting. */
+async function readNewFolders({ profile }: LoadedProfile, state: ClusterState) {
+  const { fields } = await readUnappliedEdits(profile, state);
+  const { dataDir, walDir } = profile.etcd;
+  return {
+    ...(fields.includes('etcd.dataDir') && { dataDir }),
+    ...(fields.includes('etcd.walDir') && walDir !== undefined && { walDir }),
   };
 }
 

@@ -1,12 +1,13 @@
 /** Which edits of the profile wait for a replay, and which ones another command has to take. On fake hosts. */
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SNAPSHOTS } from '../../../src/etcd/host-timers.ts';
 import { RECORD_FILE } from '../../../src/plan/applied/record.ts';
 import { readUnappliedEdits } from '../../../src/state/unapplied-edits.ts';
 import { makeAuthority } from '../../health/cluster.ts';
 import { ADDRESSES, describeHost, PORTS, START } from '../../support/fake-cluster.ts';
+import { MemoryUsers } from '../../support/memory-users.ts';
 import { fakeTimers, getProfilePath, readHosts, setFields } from '../pending-edits.ts';
 import { Disaster } from '../rescue/disaster.ts';
 
@@ -167,6 +168,23 @@ it('opens the metrics port that Prometheus is to use', async () => {
   await set({ 'etcd.metricsUrl': 'http://0.0.0.0:2381', ...FLAG });
   await run('handoff prometheus lab --hosts pi1 --no-check');
   expect([readConfigurations()[0]?.includes('0.0.0.0:2381'), countFlags()]).toEqual([true, 0]);
+});
+
+it('moves only the replaced member to an edited data directory', async () => {
+  await set({ 'etcd.dataDir': '/srv/etcd' });
+  await run('member replace lab pi2');
+  expect(readConfigurations().map((text) => text?.includes('/srv/etcd'))).toEqual([false, true, false]);
+});
+
+it('grants the requested prefix if the profile lists it without a replay', async () => {
+  cluster.etcd.users = new MemoryUsers();
+  onTestFinished(() => {
+    cluster.etcd.users = undefined;
+  });
+  await run('handoff program lab --client app --prefix /one/');
+  await set({ 'certificates.clients.1.access.+': { prefix: '/two/', may: 'write' } });
+  await run('handoff program lab --client app --prefix /two/');
+  await run('plan lab');
 });
 
 it('rescues the data from the folder in effect', async () => {
