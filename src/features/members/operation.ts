@@ -4,6 +4,7 @@ import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import type { Operation } from '../../engine/options.ts';
 import type { UnfinishedOperation } from '../../plan/controller-state.ts';
+import type { Difference } from '../../profile/differences.ts';
 import { isAddress, isMembership, ownFields } from '../../profile/owned-fields.ts';
 import { adviseLogins } from '../../runner/advise-logins.ts';
 import { dropConsents } from '../../state/rebuild-command.ts';
@@ -14,13 +15,19 @@ import { MEMBER_STEPS, setOldAddress } from './steps.ts';
 import { swapMembers } from './swap-step.ts';
 import { MEMBER_UPDATE } from './update.ts';
 
+/** Its own settings, or a program that is to run on it. */
+function isOfMember(edit: Difference, name: string): boolean {
+  if (ownFields(['hosts', name])(edit)) return true;
+  const lists = (members: unknown) => Array.isArray(members) && members.includes(name);
+  return ownFields('consumers.*.members')(edit) && lists(edit.to) && !lists(edit.from);
+}
+
 /** One member leaves, joins, or is replaced. */
 export function createMemberChange(request: MemberChange): Operation {
   const { command, leaves, joins, leavingId, retires, formerUrls, skipped, isMidMove } = request;
-  const isOfNewMember = ownFields(['hosts', joins ?? '']);
   return {
     command,
-    owns: (edit) => isMembership(edit) || isOfNewMember(edit),
+    owns: (edit) => isMembership(edit) || (joins !== undefined && isOfMember(edit, joins)),
     allowed: {
       postpones: true,
       interrupts: true,
