@@ -5,6 +5,7 @@
 import { groupBy } from '../../base/group.ts';
 import { unique } from '../../base/unique.ts';
 import { parseReleaseName } from '../../etcd/release.ts';
+import { listConnected, listConsumerHosts, listConsumerKinds } from '../../profile/consumers.ts';
 import { copyFields, type Difference, listDifferences, withoutOverlapping } from '../../profile/differences.ts';
 import { ownFields, RELEASE_FIELDS } from '../../profile/owned-fields.ts';
 import { parseProfile } from '../../profile/parse.ts';
@@ -24,8 +25,17 @@ const isCaAccess = ownFields(
   'ca.dedicated',
 );
 
-/** Like an SSH login, these fields only say how to reach the same CA or release. Every run follows them. */
+/** Programs that are not connected. Their hosts are listed only so that runs can update what `handoff --install` put there. */
+function listInstallTargets(profile: Profile): string[] {
+  const connected = listConnected(profile).map(({ kind }) => kind);
+  const others = listConsumerKinds(profile).filter((kind) => !connected.includes(kind));
+  return others.filter((kind) => listConsumerHosts(profile, kind).length > 0);
+}
+
+/** Like an SSH login, these fields only say how to reach the same CA, release or client. Every run follows them. */
 export function isAccess(difference: Difference, before: Profile, after: Profile): boolean {
+  const [section, kind = ''] = difference.path;
+  if (section === 'consumers') return listInstallTargets(after).includes(kind);
   if (isArchives(difference)) return `${listArchiveVersions(before)}` === `${listArchiveVersions(after)}`;
   return isCaAccess(difference) && before.ca.source === after.ca.source;
 }
