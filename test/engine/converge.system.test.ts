@@ -35,6 +35,7 @@ async function runWithoutLists(): Promise<{ events: RunEvent[]; error: unknown }
     profile: input.profile,
     profileName: 'homelab',
     state: {
+      folder: '/nowhere',
       read: async () => input.state,
       journal: async () => {},
       saveResolved: async () => {},
