@@ -63,6 +63,22 @@ function isHarmless(hosts: readonly HostView[], flag: string, value: string | un
   return running.some(({ environment }) => environment[toVariableName(flag)] === value);
 }
 
+/**
+ * The profile's settings for the etcd version that the host's file was written for. Defaults and names of flags differ between versions,
+ * and must not pass for the user's own flags in an upgrade.
+ */
+function renderAsWritten(cluster: ClusterView, view: HostView): Record<string, string> {
+  const { observed, state } = cluster.input;
+  const { name, current = {}, facts } = view;
+  const earlier = [observed?.versions?.[name], facts.etcd?.version, state.resolved?.versions?.[name]];
+  const versions = unique([view.version, ...earlier.filter((version) => version !== undefined)]);
+  const countDiffering = (variables: Record<string, string>) =>
+    Object.keys({ ...variables, ...current }).filter((each) => variables[each] !== current[each]).length;
+  return versions
+    .map((version) => renderMemberFiles(cluster, { ...view, version }).variables)
+    .reduce((best, each) => (countDiffering(each) < countDiffering(best) ? each : best));
+}
+
 /** A flag that all members have. If the record disagrees and the flag may be the fault, a fix takes it for drift. */
 function readExtraArgs(
   cluster: ClusterView,
@@ -73,7 +89,7 @@ function readExtraArgs(
   const flags = { ...wanted.etcd.extraArgs };
   const [first] = hosts;
   if (first?.version === undefined || (!recorded && (hosts.length < 2 || !cluster.serves))) return flags;
-  const rendered = renderMemberFiles(cluster, first).variables;
+  const rendered = renderAsWritten(cluster, first);
   const present = Object.keys(first.current ?? {}).filter((name) => name.startsWith('ETCD_') && !(name in rendered));
   const unknown = present.map((name) => name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'));
   for (const flag of unique([...Object.keys({ ...flags, ...recorded?.etcd.extraArgs }), ...unknown])) {

@@ -187,6 +187,17 @@ it('grants the requested prefix if the profile lists it without a replay', async
   await run('plan lab');
 });
 
+it('does not keep the old version’s defaults in an upgrade', async () => {
+  await cluster.wipe();
+  for (const name of MEMBERS) cluster.installed.set(name, '3.4.99');
+  cluster.candidate = '3.5.99';
+  cluster.refresh();
+  await run('replay lab');
+  expect(readConfigurations()[0]).toContain('ETCD_LOGGER');
+  expect((await run('upgrade lab')).findings).not.toContain('settings-differ');
+  await run('plan lab');
+});
+
 it('rescues the data from the folder in effect', async () => {
   await cluster.loseMajority();
   await set({ 'etcd.dataDir': '/srv/pending', 'hosts.0.dataDir': '/srv/pending' });
