@@ -7,6 +7,7 @@ import {
   listDifferences,
   withoutOverlapping,
 } from '../../profile/differences.ts';
+import { ownFields } from '../../profile/owned-fields.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { planAction } from '../action.ts';
 import type { PlanInput } from '../input.ts';
@@ -102,17 +103,32 @@ function planHosts(input: PlanInput, operation: OperationPlan | undefined, histo
 function withoutOwn(
   differences: readonly Difference[],
   input: PlanInput,
-  { baseline }: Settings,
+  { baseline, recorded }: Settings,
   { wanted, owns, taken = [] }: History,
 ): Difference[] {
   if (isFirstSetup(input)) return [];
   // A renewal writes only certificates, so it cannot finish what another run has begun.
   const others = input.allowed.renews ? differences : withoutOverlapping(differences, taken);
   return others.filter((each) => {
+    if (isPausedLimit(each, input, recorded, wanted)) return false;
     if (owns?.(each) || isAccess(each, baseline, wanted) || dropsClientHost(each)) return false;
     // Any other operation stops for a setting that it cannot keep, but a restore cannot wait for a replay.
     return input.allowed.newToken === undefined || canKeep(each);
   });
+}
+
+/** An upgrade from 3.4 turns the clients' limits off for a while. Its rollback or its next run has to turn them on again. */
+function isPausedLimit(
+  difference: Difference,
+  input: PlanInput,
+  recorded: Profile | undefined,
+  wanted: Profile,
+): boolean {
+  const { allowed, observed } = input;
+  if (observed?.users || !ownFields('certificates.clients.*.access')(difference)) return false;
+  if (recorded === undefined) return Boolean(allowed.savesSnapshot || allowed.undoesUpgrade || allowed.packages);
+  if (allowed.repairs || allowed.renews) return false;
+  return keepOverlapping(listDifferences(recorded, wanted), [difference]).length === 0;
 }
 
 function createLossContext(
