@@ -198,6 +198,21 @@ it('does not keep the old version’s defaults in an upgrade', async () => {
   await run('plan lab');
 });
 
+it.each([
+  ['leaves limits off that were never applied', false],
+  ['turns applied limits on again, as after an interrupted upgrade', true],
+])('%s', async (_what, isApplied) => {
+  cluster.etcd.users = new MemoryUsers();
+  onTestFinished(() => {
+    cluster.etcd.users = undefined;
+  });
+  await run('handoff program lab --client app');
+  await set({ 'certificates.clients.1.access': [{ prefix: '/app/', may: 'write' }] });
+  if (isApplied) await run('replay lab');
+  cluster.etcd.users = new MemoryUsers();
+  expect((await run('upgrade lab')).findings.includes('users-on')).toBe(isApplied);
+});
+
 it('rescues the data from the folder in effect', async () => {
   await cluster.loseMajority();
   await set({ 'etcd.dataDir': '/srv/pending', 'hosts.0.dataDir': '/srv/pending' });
