@@ -23,6 +23,17 @@ it('the table of causes has no empty conditions', () => {
   expect(read('docs/causes.md').match(/ \(\) /g)).toBeNull();
 });
 
+it.each([MAN_PAGE, ...SECTIONS.map(({ page }) => page)])('%s has no unfilled placeholder', (page) => {
+  // Code spans quote logs and values as they are, and users type {host} into Vault's settings.
+  const prose = read(page).replaceAll(/`[^`\n]+`|\{host\} stands for|etcd\\?-\{host\}/g, '');
+  expect(prose.match(/\{\w+\}|«\w+»/g), 'for a cause, add GENERAL_ADVICE in src/doctor/docs.ts').toBeNull();
+});
+
+it('the table of causes refers to no command by its position, since it shows none', () => {
+  const position = /\b(?:first|second|third|last|next|these|following) commands?\b|\bcommands? (?:above|below)\b/gi;
+  expect(read('docs/causes.md').match(position)).toBeNull();
+});
+
 it('the table names every question that takes an answer', () => {
   const text = read('docs/answers.md');
   for (const { id } of ANSWERABLE_QUESTIONS) expect(text).toMatch(new RegExp(`\\| \`--${toFlagName(id)}[ \`]`));

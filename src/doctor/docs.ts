@@ -1,6 +1,7 @@
 /** Renders the troubleshooting table from the catalog and from log lines whose diagnosis is tested. */
 
 import { CATALOGUE } from './catalogue.ts';
+import type { CauseId } from './causes/ids.ts';
 import type { Cause, Family, Need, RemedyStep } from './causes/types.ts';
 
 const FAMILIES: Record<Family, string> = {
@@ -28,6 +29,49 @@ const LOGGED: Readonly<Record<string, string>> = {
   'client port': 'rejected connection on client endpoint …',
   'peer port': 'rejected connection on peer endpoint …',
   'own client': 'rejected connection … 127.0.0.1 …',
+};
+
+/** Replaces a cause's instructions where they need the values, commands or quoted lines of a diagnosis. */
+const GENERAL_ADVICE: Readonly<Partial<Record<CauseId, string>>> = {
+  'server-san-missing':
+    'Reissue the server certificate with that address in its SANs, or connect to a name that it already includes.',
+  'peer-san-missing': 'Reissue the member’s peer certificate with that address in its SANs.',
+  'peer-without-client-auth': 'Reissue the certificate with serverAuth and clientAuth.',
+  'client-without-client-auth': 'Reissue the client’s certificate with clientAuth.',
+  'openssl-failed':
+    'With openssl 1.1.1 or later, you need no config file: use -subj "/CN=pi1" and -addext "subjectAltName=DNS:pi1,IP:10.0.0.11".',
+  'request-wrong': 'The fix depends on the message. Paste it into the doctor.',
+  'address-mistyped': 'Correct the address wherever it is set: in every member’s --initial-cluster or in an endpoint.',
+  'large-packets-lost':
+    'Find the largest size that gets through with "ping -M do -s", add 28 bytes, and set that MTU on the interfaces at both ends.',
+  'port-not-published':
+    'Recreate the container with -p 2379:2379 -p 2380:2380, or with --network host. Only mounted data is kept.',
+  'port-in-use':
+    'Find out which program is using the port. If it is an etcd that Kubernetes or another cluster needs, move this member to other ports or another host. Otherwise, stop and disable that program.',
+  'address-not-local':
+    'Listen on one of the host’s own addresses, or on 0.0.0.0, with a port above 1023. Advertise the public address.',
+  'unsupported-arch':
+    'Set ETCD_UNSUPPORTED_ARCH to the architecture, such as arm64, in the service’s environment. Then restart the service.',
+  'faulty-release':
+    'Install a release that has the fix on every member, and start it on the same data. Do not remove members, move data or restore a snapshot.',
+  'ended-with-reason': 'Fix the last error in etcd’s log, then start etcd again.',
+  'earlier-step-failed': 'Find the first "fatal:" line in the output, fix that error and rerun the whole playbook.',
+  'former-address':
+    'Add the old addresses back to the hosts as secondary addresses: the members then reconnect, and no data is lost.',
+  'unknown-flag':
+    'Remove or correct the flag; "etcd --help" lists this version’s flags. Look for a value that contains a space, or a long dash (–) in place of two hyphens.',
+  'setting-given-twice': 'Unset the variable, or remove the flag.',
+  'unknown-variable':
+    'Use ETCD_ followed by the flag name, in uppercase with underscores. In a Compose file list, separate name and value with "=", not a colon.',
+  'members-to-join':
+    'On a running member, run "etcdctl member add" for the next one. Start it with its list and an empty data directory, and wait until it is healthy before you add another.',
+  'discovery-waiting': 'Start etcd on the missing hosts with the same discovery URL.',
+  'discovery-full':
+    'If the other members have formed a cluster, remove --discovery from this one and add it with "etcdctl member add". Otherwise, start all members with a new discovery URL.',
+  'log-behind-database':
+    'Leave etcd running: its log catches up by itself, and the data is kept. The doctor estimates how long that takes. Then check the host’s disk or SD card, which may be failing.',
+  'members-far-apart':
+    'Raise --heartbeat-interval and --election-timeout to the same values on all members. The doctor calculates them from the round trip.',
 };
 
 /** Further lines of a cause are variants. */
@@ -79,21 +123,18 @@ function formatStep(step: RemedyStep): string {
   return conditions.length === 0 ? step.text : `(${conditions.join(', ')}) ${step.text}`;
 }
 
-function renderRow({ title, instructions }: Cause, lines: readonly string[]): string {
-  const seen = lines.slice(0, MAX_LINES).map(renderCode).join('<br>') || '(doctor only)';
-  // A step that is only a placeholder is useless in the table.
-  const steps = [instructions]
-    .flat()
-    .map(formatStep)
-    .filter((words) => !words.startsWith('{'));
-  const hasNeeds = [instructions].flat().some((each) => typeof each !== 'string');
-  const step =
-    steps.slice(0, hasNeeds ? undefined : 1).join(' ') || 'The doctor has an answer for each of these lines.';
-  return `| ${seen} | ${escapeMarkdown(title)} | ${escapeMarkdown(renderPlaceholders(step))} |`;
+/** The first step, or all steps if some have a precondition. */
+function formatAdvice({ instructions }: Cause): string {
+  const steps = [instructions].flat();
+  const hasNeeds = steps.some((step) => typeof step !== 'string');
+  return (hasNeeds ? steps : steps.slice(0, 1)).map(formatStep).join(' ');
 }
 
-/** Shows the placeholder {name} as «name». */
-const renderPlaceholders = (text: string): string => text.replace(/\{(\w+)\}/g, (_, name: string) => `«${name}»`);
+function renderRow(cause: Cause, lines: readonly string[]): string {
+  const seen = lines.slice(0, MAX_LINES).map(renderCode).join('<br>') || '(doctor only)';
+  const advice = GENERAL_ADVICE[cause.id] ?? formatAdvice(cause);
+  return `| ${seen} | ${escapeMarkdown(cause.title)} | ${escapeMarkdown(advice)} |`;
+}
 
 const renderCode = (line: string): string => `\`${line.replaceAll('`', '’').replaceAll('|', '\\|')}\``;
 const escapeMarkdown = (text: string): string =>

@@ -22,7 +22,7 @@ export const dataDeleted: Cause = {
   suggestedBy: { 'host-remade': 7, 'disk-lost': 6 },
   leadsTo: ['already-bootstrapped', 'database-damaged', 'disk-error'],
   instructions: [
-    t`Do not restart etcd or take a snapshot: etcd would look for the deleted file and exit. The first command copies the database from the open file.`,
+    t`Do not restart etcd or take a snapshot: etcd would look for the deleted file and exit. First copy the database from the file that the process still has open, under /proc.`,
     ifOthersHealthy(t`Then remove this member and add it again: it copies the data from the other members.`),
     onlyIf(
       'alone',

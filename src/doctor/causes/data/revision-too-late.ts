@@ -28,7 +28,9 @@ const detectLaterRevision: Check = inPastedText(({ lines }) => {
   if (refused.length === 0 || typed === undefined || revision === undefined) return [];
   const isRaftIndex = listRaftIndexes(lines.map(({ raw }) => raw)).includes(revision);
   return {
-    ...(isRaftIndex && { title: t`{revision} is the raft index, not a revision` }),
+    title: isRaftIndex
+      ? t`{revision} is the raft index, not a revision`
+      : t`The command specifies revision {revision}, which etcd has not reached yet`,
     text: [
       ...(isRaftIndex
         ? [t`The table shows ${revision} as RAFT INDEX. It counts every log entry, even those that change no key.`]
@@ -44,7 +46,7 @@ const detectLaterRevision: Check = inPastedText(({ lines }) => {
 export const revisionTooLate: Cause = {
   id: 'revision-too-late',
   family: 'data',
-  title: t`The command specifies revision {revision}, which etcd has not reached yet`,
+  title: t`A command specifies a revision that etcd has not reached yet`,
   explanation: t`Each key change increments the revision by one. The raft index and raft term are separate counters and are usually higher or lower. etcd rejects a command with a future revision and changes nothing.`,
   checks: [detectLaterRevision],
   instructions: [

@@ -92,7 +92,7 @@ export const snapshotRestore: Cause = {
   suggestedBy: { restored: 3 },
   instructions: [
     t`Restore into a new, empty directory with this member’s own --name, --initial-cluster and --initial-advertise-peer-urls. A plain database copy needs --skip-hash-check.`,
-    ifQuorumLost(t`Then restore it. etcd 3.4 has no etcdutl: use "etcdctl snapshot restore" instead.`),
+    ifQuorumLost(t`Use "etcdutl snapshot restore", or "etcdctl snapshot restore" on etcd 3.4.`),
   ],
   commands: ['etcdutl snapshot status backup.db -w table', RESTORE_SNAPSHOT],
   approach: t`Restore again from an intact snapshot, into a new directory, with each member’s own settings.`,
