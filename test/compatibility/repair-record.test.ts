@@ -1,4 +1,4 @@
-/** A repair record, format 1, as 1.4.0 wrote it. test/lab/released-undo.test.ts undoes such a repair on a real host. */
+/** Repair records, format 1, as releases wrote them. test/lab/released-undo.test.ts undoes such a repair on a real host. */
 import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -6,13 +6,17 @@ import { openRecord } from '../../src/commands/doctor/repair-log.ts';
 import { fakeIo } from '../commands/app/fake-io.ts';
 import { Home } from '../support/home.ts';
 
-const NAME = 'repair-20270101-104509.json';
-const released = join(import.meta.dirname, 'state-53b894f8', NAME);
 const home = new Home();
 
-it('the record of a repair by 1.4.0 keeps every field', async () => {
+it.each([
+  ['members', '53b894f8', 'repair-20270101-104509.json'],
+  ['members', '27814d65', 'repair-20270103-004514.json'],
+  ['a client', '27814d65', 'repair-20270103-004553.json'],
+])('the record of a repair of %s by %s keeps every field', async (_, commit, name) => {
+  const released = join(import.meta.dirname, `state-${commit}`, name);
+  home.clear();
   const io = fakeIo(home.path);
   mkdirSync(io.paths.state, { recursive: true });
-  copyFileSync(released, join(io.paths.state, NAME));
+  copyFileSync(released, join(io.paths.state, name));
   expect(await openRecord(io, undefined)).toMatchObject(JSON.parse(readFileSync(released, 'utf8')));
 });

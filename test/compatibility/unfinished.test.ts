@@ -56,7 +56,7 @@ it('a member that 1.1.0 did not finish adding keeps its command', async () => {
   expect(listUnfinished(state, 'homelab')).toMatchObject([{ command }]);
 });
 
-it.each(['9c78cbe7', 'f9a41ad6', '53b894f8'])(
+it.each(['9c78cbe7', 'f9a41ad6', '53b894f8', '27814d65'])(
   'a change of CAs that %s left in its second phase signs with the new ones',
   async (commit) => {
     const root = join(import.meta.dirname, `state-${commit}`);

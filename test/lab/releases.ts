@@ -21,13 +21,14 @@ export const RELEASES = [
   VERSION_1_2,
   VERSION_1_3,
   VERSION_1_4,
+  VERSION_1_5,
 ] as const;
 export type ReleaseCommit = (typeof RELEASES)[number];
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** @returns the path of its `cli.js`; undefined in a checkout without history. Later calls find it in the cache. */
-export async function findRelease(commit: ReleaseCommit | typeof VERSION_1_5): Promise<string | undefined> {
+export async function findRelease(commit: ReleaseCommit): Promise<string | undefined> {
   if ((await run('git', ['cat-file', '-e', commit], { cwd: root })).code !== 0) return undefined;
   const built = await once('release', commit, async (folder) => {
     await must('sh', ['-c', 'git archive "$0" | tar -x -C "$1"', commit, folder], { cwd: root });
