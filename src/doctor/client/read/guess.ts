@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
 import { type ClientFileRole, FILE_ROLES } from '../evidence.ts';
+import { addArguments, type Library, readLibraryUse } from './guess-library.ts';
 import { ADDRESS, CERTIFICATE_FILE, type Literal, listLiterals, PAIR, PATH } from './literals.ts';
 import { describeUnknownUsers, lost, replace } from './notes.ts';
 import { ETCD_SERVER, isUnknownEndpoint, listEffective, listPassed } from './passed.ts';
@@ -17,7 +18,6 @@ import {
   type Rules,
   type Section,
   type Source,
-  type Splice,
 } from './source.ts';
 import { checkCode } from './strict/code.ts';
 
@@ -108,35 +108,7 @@ function describeGuess(source: Source, role: ClientFileRole, file: Literal): str
     : t`Assuming ${name} (line ${line}) is the client certificate.`;
 }
 
-interface Library {
-  /** Shows that the code uses it. */
-  marker: RegExp;
-  /** Its own names for the files, which show that one is set even where its path is computed. */
-  names: Partial<Record<ClientFileRole | 'scheme', string>>;
-  /** Turns TLS on. Its groups are the setting's name and, if the files are set up elsewhere, a variable. */
-  tls?: RegExp;
-  /** The call that takes these names as keyword arguments. */
-  call?: RegExp;
-}
-
-function addArguments(source: Source, { names, call }: Library, settings: [string, string][]): Splice[] | undefined {
-  const match = call?.exec(source.text);
-  const keywords = settings.map(([role, value]) => [names[role as ClientFileRole], JSON.stringify(value)]);
-  if (!match || keywords.some(([name]) => name === undefined)) return undefined;
-  // Keyword arguments must not come before positional ones.
-  const end = match.index + match[0].length;
-  if (!/^\s*(?:\w+\s*=|\))/.test(source.text.slice(end, end + 200))) return undefined;
-  return [
-    {
-      start: end,
-      end,
-      text: keywords.map((pair) => `${pair.join('=')}, `).join(''),
-      context: { start: match.index, end },
-    },
-  ];
-}
-
-/** A switch such as `ssl.enabled`, as the setting that chooses the scheme. */
+/** The TLS switch, as the setting that chooses the scheme. */
 function toSchemeField(toggle: Literal): Field {
   const values = toggle.values.map((value) => ({
     ...value,
@@ -169,70 +141,100 @@ function listShared(related: Literal[], endpoints: Literal[], files: Literal[]):
   return hasOthers ? files.filter((each) => !isAboutEtcd(each)) : [];
 }
 
-function guessSection(source: Source, literals: Literal[], library?: Library): Section[] {
-  const endpoints = findEndpoints(literals, library !== undefined);
-  const [first] = endpoints;
-  if (first === undefined) return [];
-  const related = listRelated(literals, first, library !== undefined);
-  const toggle = related.find(
+/** A setting such as `ssl.enabled`, and what it means for this endpoint. */
+type TlsSwitch =
+  | { state: 'absent' }
+  /**
+   * - `on`: it is true.
+   * - `scheme`: it is false, and stands for the scheme that the endpoint lacks.
+   * - `contradicted`: it is false in a file whose endpoint has https, which is probably a mistake.
+   * - `off`: it is false, so the TLS files do not count.
+   */
+  | { state: 'on' | 'scheme' | 'contradicted' | 'off'; setting: Literal };
+
+function findTlsSwitch(source: Source, related: Literal[], endpoint: Literal): TlsSwitch {
+  const setting = related.find(
     (each) => /\b(?:ssl|tls)(?: enabled?)?$/.test(describe(each)) && /^(?:true|false)$/i.test(each.text),
   );
-  const isOff = toggle?.text.toLowerCase() === 'false';
-  const isSwitch = isOff && !first.text.includes('://');
-  const isContradicted = isOff && source.isFile && first.text.startsWith('https:');
-  const files =
-    isOff && !isSwitch && !isContradicted ? new Map<ClientFileRole, Literal>() : assignFiles(source, related);
-  const addressRole =
-    ADDRESS.test(first.text) || (!related.some(({ name }) => /scheme|protocol/i.test(name)) && !library?.call)
-      ? 'urls'
-      : 'hosts';
-  const fields: Field[] = [
-    ...endpoints.map((each) => ({ ...each, key: isSwitch ? 'hosts' : addressRole })),
-    ...(isSwitch ? [toSchemeField(toggle)] : []),
-    ...[...files].map(([key, file]) => ({ ...file, key: file.isOpaque ? `${key}Data` : key })),
-  ];
-  for (const [key, name, value] of OPTIONS) {
-    const found = related.find((each) => name.test(splitName(each.name)) && value.test(each.text));
-    if (found !== undefined) fields.push({ ...found, key });
-  }
-  for (const [role, name] of Object.entries(library?.names ?? {})) {
-    const unset = `\\s{0,9}[=:]\\s{0,9}(?:None|null|nil|""|'')`;
-    const use = new RegExp(`^(?![ \\t]*(?:#|//)).{0,400}?\\b(?:${name})\\b(?!${unset})`, 'm').exec(source.text);
-    const end = (use?.index ?? 0) + (use?.[0].length ?? 0);
-    if (use) fields.push({ key: `${role}Data`, name: /\w+$/.exec(use[0])?.[0] ?? name, start: end, end, values: [] });
-  }
-  const tls = library?.tls?.exec(source.text);
-  const place = { name: tls?.[1] ?? '', start: tls?.index ?? 0, end: tls?.index ?? 0 };
-  if (tls) fields.push({ ...place, key: 'plain', values: [{ ...place, text: 'false', write: String }] });
-  const roles = [...fields.map(({ key }) => key), ...Object.keys(library?.names ?? {}), ...FILE_ROLES];
-  const path = /\/(?:metrics|health|version|v3\/)/.exec(first.text.replace(/^\w+:\/\//, ''))?.[0];
+  if (setting === undefined) return { state: 'absent' };
+  if (setting.text.toLowerCase() === 'true') return { state: 'on', setting };
+  if (!endpoint.text.includes('://')) return { state: 'scheme', setting };
+  if (source.isFile && endpoint.text.startsWith('https:')) return { state: 'contradicted', setting };
+  return { state: 'off', setting };
+}
+
+function warnOfUnusedFiles({ name, values }: Literal): Section['notes'] {
+  const text = t`${name} is false, so the TLS files are not used.`;
+  return values.map((value) => lost(value.start, text, replace(value, value.write('true'))));
+}
+
+/** `hosts` if the scheme and the port come from other settings. */
+function chooseEndpointKey(endpoint: Literal, related: Literal[], library?: Library): 'urls' | 'hosts' {
+  if (ADDRESS.test(endpoint.text)) return 'urls';
+  if (library?.call) return 'hosts';
+  return related.some(({ name }) => /scheme|protocol/i.test(name)) ? 'hosts' : 'urls';
+}
+
+function listOptionFields(related: Literal[]): Field[] {
+  return OPTIONS.flatMap(([key, name, value]) => {
+    const option = related.find((each) => name.test(splitName(each.name)) && value.test(each.text));
+    return option === undefined ? [] : { ...option, key };
+  });
+}
+
+/** A URL with a path is a plain HTTP request, or one to etcd's JSON gateway. */
+function guessApi(endpoint: Literal): Pick<Rules, 'api' | 'path'> {
+  const [path] = /\/(?:metrics|health|version|v3\/)/.exec(endpoint.text.replace(/^\w+:\/\//, '')) ?? [];
+  if (path === undefined) return {};
+  return path === '/v3/' ? { api: 'gateway' } : { api: 'http', path };
+}
+
+/** The role of a file is no guess if it has the library's own name for it. */
+function listAssumptions(source: Source, files: Map<ClientFileRole, Literal>, library?: Library): string[] {
+  return [...files]
+    .filter(([role, file]) => !new RegExp(`(?:^|\\.)(?:${library?.names[role]})$`).test(file.name))
+    .map(([role, file]) => describeGuess(source, role, file));
+}
+
+const WORKLOAD = /^kind: *(?:Pod|ConfigMap|Deployment|\w+Set|\w*Job)\b/m;
+
+/** @returns the client's settings around the first endpoint; empty if there is no endpoint */
+function guessSection(source: Source, literals: Literal[], library?: Library): Section[] {
+  const isCode = library !== undefined;
+  const endpoints = findEndpoints(literals, isCode);
+  const [first] = endpoints;
+  if (first === undefined) return [];
+  const related = listRelated(literals, first, isCode);
+  const tls = findTlsSwitch(source, related, first);
+  const files = tls.state === 'off' ? new Map<ClientFileRole, Literal>() : assignFiles(source, related);
+  const endpointKey = tls.state === 'scheme' ? 'hosts' : chooseEndpointKey(first, related, library);
+  const inCode = readLibraryUse(source, library);
+
+  const fields: Field[] = endpoints.map((each) => ({ ...each, key: endpointKey }));
+  if (tls.state === 'scheme') fields.push(toSchemeField(tls.setting));
+  for (const [role, file] of files) fields.push({ ...file, key: file.isOpaque ? `${role}Data` : role });
+  fields.push(...listOptionFields(related), ...inCode.fields);
+
+  const keys = [...fields.map(({ key }) => key), ...Object.keys(library?.names ?? {}), ...FILE_ROLES];
+  const rules: Rules = {
+    check: checkCode,
+    // The fields already have their roles as keys.
+    settings: Object.fromEntries(keys.map((key) => [key, [key]])),
+    ...guessApi(first),
+  };
+  if (tls.state === 'on' && !isCode) rules.usesTls = ({ scheme }) => scheme !== 'http';
+
   const section: Section = {
     start: first.start,
     style: 'key',
     fields,
     shared: { fields: listShared(related, endpoints, [...files.values()]), warning: describeUnknownUsers() },
-    notes:
-      isContradicted && files.size > 0
-        ? toggle.values.map((value) =>
-            lost(
-              value.start,
-              t`${toggle.name} is false, so the TLS files are not used.`,
-              replace(value, value.write('true')),
-            ),
-          )
-        : [],
-    elsewhere: tls?.[2] ? { ...place, key: '', values: [] } : undefined,
+    notes: tls.state === 'contradicted' && files.size > 0 ? warnOfUnusedFiles(tls.setting) : [],
+    elsewhere: inCode.elsewhere,
     add: (settings) => (library ? addArguments(source, library, settings) : addShownSettings(source, first, settings)),
-    rules: {
-      check: checkCode,
-      settings: Object.fromEntries(roles.map((role) => [role, [role]])),
-      ...(path && (path === '/v3/' ? { api: 'gateway' } : { api: 'http', path })),
-      ...(toggle && !isOff && !library && { usesTls: ({ scheme }) => scheme !== 'http' }),
-    },
-    container: /^kind: *(?:Pod|ConfigMap|Deployment|\w+Set|\w*Job)\b/m.test(source.text) ? { mounts: [] } : undefined,
-    assumptions: [...files].flatMap(([role, file]) =>
-      new RegExp(`(?:^|\\.)(?:${library?.names[role]})$`).test(file.name) ? [] : describeGuess(source, role, file),
-    ),
+    rules,
+    container: WORKLOAD.test(source.text) ? { mounts: [] } : undefined,
+    assumptions: listAssumptions(source, files, library),
   };
   return [section];
 }

@@ -1,0 +1,58 @@
+/** What a known client library adds to the guesses about source code. */
+
+import type { ClientFileRole } from '../evidence.ts';
+import type { Field, Section, Source, Splice } from './source.ts';
+
+export interface Library {
+  /** Shows that the code uses it. */
+  marker: RegExp;
+  /** Its own names for the files, which show that one is set even where its path is computed. */
+  names: Partial<Record<ClientFileRole | 'scheme', string>>;
+  /** Turns TLS on. Its groups are the setting's name and, if the files are set up elsewhere, a variable. */
+  tls?: RegExp;
+  /** The call that takes these names as keyword arguments. */
+  call?: RegExp;
+}
+
+export function addArguments(
+  source: Source,
+  { names, call }: Library,
+  settings: [string, string][],
+): Splice[] | undefined {
+  const match = call?.exec(source.text);
+  const keywords = settings.map(([role, value]) => [names[role as ClientFileRole], JSON.stringify(value)]);
+  if (!match || keywords.some(([name]) => name === undefined)) return undefined;
+  // Keyword arguments must not come before positional ones.
+  const end = match.index + match[0].length;
+  if (!/^\s*(?:\w+\s*=|\))/.test(source.text.slice(end, end + 200))) return undefined;
+  return [
+    {
+      start: end,
+      end,
+      text: keywords.map((pair) => `${pair.join('=')}, `).join(''),
+      context: { start: match.index, end },
+    },
+  ];
+}
+
+/** Finds a setting by its name alone, because its value may be computed. Comments and empty values do not count. */
+function findComputedSetting(source: Source, role: string, name: string): Field | undefined {
+  const notInComment = '^(?![ \\t]*(?:#|//)).{0,400}?';
+  const empty = `\\s{0,9}[=:]\\s{0,9}(?:None|null|nil|""|'')`;
+  const use = new RegExp(`${notInComment}\\b(?:${name})\\b(?!${empty})`, 'm').exec(source.text);
+  if (use === null) return undefined;
+  const end = use.index + use[0].length;
+  return { key: `${role}Data`, name: /\w+$/.exec(use[0])?.[0] ?? name, start: end, end, values: [] };
+}
+
+/** The settings that the code shows without a literal value. */
+export function readLibraryUse(source: Source, library: Library | undefined): Pick<Section, 'fields' | 'elsewhere'> {
+  const names = Object.entries(library?.names ?? {});
+  const fields = names.flatMap(([role, name]) => findComputedSetting(source, role, name) ?? []);
+  const tls = library?.tls?.exec(source.text);
+  if (!tls) return { fields };
+  const [, name = '', variable] = tls;
+  const place = { name, start: tls.index, end: tls.index };
+  fields.push({ ...place, key: 'plain', values: [{ ...place, text: 'false', write: String }] });
+  return { fields, elsewhere: variable ? { ...place, key: '', values: [] } : undefined };
+}
