@@ -1,37 +1,68 @@
-/** Where a run may differ from a replay. Checks and steps read it, and never ask which operation it is. */
-export interface Allowed {
-  /** Only certificates are replaced: those past two thirds of their life, or all. */
+/**
+ * How an operation differs from a replay, which sets none of these switches. Checks and steps read them, and never ask which
+ * operation is running. Each comment names the operations that set the switch, and why they need it.
+ */
+export interface Allowed extends Scope, Absences, MemberChanges, Restore, Upgrade {}
+
+/** How much of a replay's work the operation does. */
+interface Scope {
+  /** `certs renew` replaces certificates and nothing else. `due`: only those past two thirds of their life. */
   renews?: 'due' | 'all';
-  /** It finishes no other work: adopted members, a CA rotation and an interrupted replay stay as they are. */
+  /**
+   * Member changes, a restart, the drill and a client's hand-off do only their own work. They leave it to a later run to convert
+   * adopted members, advance a CA rotation or finish an interrupted replay.
+   */
   postpones?: true;
-  /** It repairs a fault, so a shared flag or one host's file of trusted CAs may be wrong. Backups and alerts are left alone. */
+  /**
+   * `doctor --fix` starts from a faulty cluster, so a flag that all hosts share, or one host's file of trusted CAs, may be the fault
+   * and not a setting to keep. It leaves backups and alerts alone.
+   */
   repairs?: true;
-  /** It works with the hosts that are there, and skips those that are unreachable or have lost their data. */
-  skipsAbsent?: true;
-  /** Id of the member that leaves. All else is planned for the cluster without it. */
-  leaving?: string;
-  /** The hosts that become members, in that order. Never empty. */
-  joining?: readonly string[];
-  /** Members that are down, and are left as they are. */
-  off?: readonly string[];
-  /** Members that have not finished joining or leaving. The cluster may list them, and they are left as they are. */
-  outsiders?: readonly string[];
-  /** Peer URLs change in the cluster, too: from http to https, or to those of the profile. */
-  peerUrls?: 'https' | 'profile';
-  /** An address change is unfinished. Members keep the URLs that the cluster lists, and only a joining host is set up. */
-  isMidMove?: true;
-  /** All members get new data, which this token identifies. */
-  newToken?: string;
-  /** Users that limit clients come with that data, and the profile may have no such limits. */
-  undoesLimits?: true;
-  /** Packages of etcd are upgraded, or take the place of a release archive again. */
-  packages?: 'upgrade' | 'return';
-  /** A member did not start with its new etcd: until it does, the others go on as the older version. */
-  undoesUpgrade?: true;
-  /** The data is saved before the first change. */
-  savesSnapshot?: true;
-  /** It may begin while another operation is not finished. */
+  /** Member changes, a restore and a package upgrade may begin while another operation is unfinished, so their plans do not warn of it. */
   interrupts?: true;
-  /** Runs it again with more hosts to take over. Default: a replay. */
+  /** A member change or a restore has to be repeated itself, not a replay, when a check recommends `--take-over`. */
   takeOverCommand?: string;
+}
+
+/** Members that the operation leaves as they are. A replay needs all of them. */
+interface Absences {
+  /** `certs renew`, `doctor --fix` and a CA rotation at once cannot wait, so they skip hosts that are unreachable or have lost their data. */
+  skipsAbsent?: true;
+  /** The members that are down during a member change, or that `skipsAbsent` has skipped. */
+  off?: readonly string[];
+  /** The members that have not finished joining or leaving. `member update` accepts that the cluster lists them. */
+  outsiders?: readonly string[];
+}
+
+/** Changes to the cluster's member list, which a replay refuses. */
+interface MemberChanges {
+  /** `member remove` and `replace`: the ID of the member that leaves. The plan is made for the cluster without it. */
+  leaving?: string;
+  /** `member add` and `replace`: the hosts that become members, in that order. Never empty. */
+  joining?: readonly string[];
+  /** The cluster gets new peer URLs. `https`: `doctor --fix` turns on TLS. `profile`: `member update` applies new addresses. */
+  peerUrls?: 'https' | 'profile';
+  /**
+   * A member change runs while `member update` is unfinished. So as not to finish that too, members keep the URLs that the cluster
+   * lists, and only a joining host is set up.
+   */
+  isMidMove?: true;
+}
+
+/** A restore or a rescue replaces the data of all members. */
+interface Restore {
+  /** The cluster token of the new data. Checks that protect the present data or quorum do not apply while it is set. */
+  newToken?: string;
+  /** The snapshot has etcd users that limit clients. They are removed if the profile has no such limits. */
+  undoesLimits?: true;
+}
+
+/** `upgrade`, and its rollback after a failure. */
+interface Upgrade {
+  /** `upgrade`: etcd's packages are upgraded. `return`: the rollback uses them again in place of a release archive. */
+  packages?: 'upgrade' | 'return';
+  /** The upgrade saves a snapshot before its first change, so the plan need not recommend one. */
+  savesSnapshot?: true;
+  /** The rollback after a member did not start with the new etcd. The cluster's version has not risen, so this is no downgrade. */
+  undoesUpgrade?: true;
 }

@@ -12,15 +12,22 @@ const SYSTEM_FOLDER = '/etc/etcd-clients';
 type Client = Pick<ClientTest, 'config' | 'file' | 'service' | 'account' | 'files'>;
 
 export async function findPlace(host: ClientHost, client: Client): Promise<ClientPlace> {
-  const { file, account, files } = client;
+  const { file, account } = client;
   const { owner: author = host.login } = file === undefined ? {} : await host.findOwner(file);
-  // Nothing names the account of such a program. Only an administrator's settings may point to it through their key.
-  const isAccountUnknown = account.basis === 'guess' && ['root', host.login].includes(author);
-  const owner = isAccountUnknown ? (files.key?.owner ?? account.name) : account.name;
+  const owner = chooseOwner(host, client, author);
   const name = nameFolder(host, client);
   const home = await findHome(host, client, author);
   if (home === undefined) return { folder: `${SYSTEM_FOLDER}/${name}`, owner };
   return { folder: getPathRules(host).join(home, 'etcd-clients', name), owner: account.name, home };
+}
+
+/** @param author the owner of the client's settings @returns the account that gets the new files */
+function chooseOwner(host: ClientHost, { account, files }: Client, author: string): string {
+  if (account.basis !== 'guess') return account.name;
+  // Any other author could name a key of its choice, and so decide which account gets the new one.
+  if (author !== 'root' && author !== host.login) return account.name;
+  // The program's account is unknown, and the owner of its present key is the best hint.
+  return files.key?.owner ?? account.name;
 }
 
 /** Two instances of a program, or two scripts, never share a folder. */
