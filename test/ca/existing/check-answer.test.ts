@@ -34,40 +34,52 @@ for (const [name, content] of Object.entries(FILES)) writeFileSync(join(HOME, na
 const check = (answer: CaAnswer, passphrase?: string) =>
   checkCaAnswer(answer, { environment: { HOME }, signal: new AbortController().signal, now: NOW, passphrase });
 
-it.each([
-  ['root', false],
-  ['bundle', false],
-  ['missing', false],
-  ['leaf', true],
-  ['expired', true],
-  ['crl-only', true],
-  ['text', true],
-])('rejects %s as the certificate: %s', async (name, isRejected) => {
-  expect((await check({ field: 'certFile', certFile: `~/${name}` })) !== undefined).toBe(isRejected);
+it.each(['root', 'bundle', 'missing'])('accepts %s as the certificate', async (name) => {
+  expect(await check({ field: 'certFile', certFile: `~/${name}` })).toBeUndefined();
 });
 
 it.each([
-  ['root', 'root.key', undefined, false],
-  ['bundle', 'root.key', undefined, false],
-  ['root', 'missing', undefined, false],
-  ['root', 'locked.key', undefined, false],
-  ['root', 'locked.key', 'wrong', false],
-  ['root', 'locked.key', 'secret', true],
-  ['root', 'leaf.key', undefined, true],
-  ['bundle', 'leaf.key', undefined, true],
-  ['root', 'leaf', undefined, true],
-])('for %s, rejects the key %s with the passphrase %s: %s', async (name, key, passphrase, isRejected) => {
-  const problem = await check({ field: 'keyFile', certFile: `~/${name}`, keyFile: `~/${key}` }, passphrase);
-  expect(problem !== undefined).toBe(isRejected);
+  ['leaf', /lack CA:TRUE.*issuer, "CN=Root"/],
+  ['expired', /expired on/],
+  ['crl-only', /lacks keyCertSign/],
+  ['text', /not a certificate or key/],
+])('rejects %s as the certificate: %s', async (name, reason) => {
+  expect(await check({ field: 'certFile', certFile: `~/${name}` })).toMatch(reason);
+});
+
+const checkKey = (name: string, key: string, passphrase?: string) =>
+  check({ field: 'keyFile', certFile: `~/${name}`, keyFile: `~/${key}` }, passphrase);
+
+it.each([
+  ['root', 'root.key', undefined],
+  ['bundle', 'root.key', undefined],
+  ['root', 'missing', undefined],
+  ['root', 'locked.key', undefined],
+  ['root', 'locked.key', 'wrong'],
+])('for %s, accepts the key %s with the passphrase %s', async (name, key, passphrase) => {
+  expect(await checkKey(name, key, passphrase)).toBeUndefined();
 });
 
 it.each([
-  ['root', false],
-  ['crl-only', true],
-  ['root.key', true],
-])('rejects %s as the chain: %s', async (name, isRejected) => {
-  const problem = await check({ field: 'chainFile', certFile: '~/issuing', chainFile: `~/${name}` });
-  expect(problem !== undefined).toBe(isRejected);
+  ['root', 'locked.key', 'secret', /does not match/],
+  ['root', 'leaf.key', undefined, /does not match/],
+  ['bundle', 'leaf.key', undefined, /lack CA:TRUE/],
+  ['root', 'leaf', undefined, /no private key/],
+])('for %s, rejects the key %s with the passphrase %s: %s', async (name, key, passphrase, reason) => {
+  expect(await checkKey(name, key, passphrase)).toMatch(reason);
+});
+
+const checkChain = (name: string) => check({ field: 'chainFile', certFile: '~/issuing', chainFile: `~/${name}` });
+
+it('accepts the issuer as the chain', async () => {
+  expect(await checkChain('root')).toBeUndefined();
+});
+
+it.each([
+  ['crl-only', /does not contain the issuer/],
+  ['root.key', /no certificate \(found a private key\)/],
+])('rejects %s as the chain: %s', async (name, reason) => {
+  expect(await checkChain(name)).toMatch(reason);
 });
 
 const EXISTING = { name: 'lab', hosts: '10.0.11.1', caSource: 'existing' };
