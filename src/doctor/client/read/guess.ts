@@ -183,7 +183,7 @@ function listOptionFields(related: Literal[]): Field[] {
 }
 
 /** A URL with a path is a plain HTTP request, or one to etcd's JSON gateway. */
-function guessApi(endpoint: Literal): Pick<Rules, 'api' | 'path'> {
+function guessApi(endpoint: Literal): Partial<Rules> {
   const [path] = /\/(?:metrics|health|version|v3\/)/.exec(endpoint.text.replace(/^\w+:\/\//, '')) ?? [];
   if (path === undefined) return {};
   return path === '/v3/' ? { api: 'gateway' } : { api: 'http', path };
@@ -216,7 +216,7 @@ function guessSection(source: Source, literals: Literal[], library?: Library): S
   fields.push(...listOptionFields(related), ...inCode.fields);
 
   const keys = [...fields.map(({ key }) => key), ...Object.keys(library?.names ?? {}), ...FILE_ROLES];
-  const rules: Rules = {
+  const rules: Partial<Rules> = {
     check: checkCode,
     // The fields already have their roles as keys.
     settings: Object.fromEntries(keys.map((key) => [key, [key]])),
