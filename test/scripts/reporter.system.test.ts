@@ -35,6 +35,7 @@ it('the reporter records passed and skipped tests, and the reason of each failed
     passed: 1,
     skipped: expect.arrayContaining([{ file: 'tests.test.mjs', count: 1, example: 'skipped' }]),
     secondsByFile: expect.objectContaining({ 'tests.test.mjs': expect.any(Number) }),
+    secondsByLongTest: expect.any(Object),
   });
   expect(failures.toSorted()).toEqual([
     'broken.test.mjs: the file\n    of the file',
