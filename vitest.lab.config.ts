@@ -3,10 +3,12 @@ import { scriptsForVite } from './scripts/shell-scripts.mjs';
 import { startLongestFirst } from './scripts/test/sequencer.mjs';
 
 /** The files of CI that take more than a minute. */
-const LONG = `life-cycle hand-built members client-repair connect endings released-changes adopt install notify
-  doctor-fix ca-existing rescue next-start stacked access first-evening doctor patroni-restore`
-  .split(/\s+/)
-  .map((name) => `/${name}.test.ts`);
+const LONG =
+  `life-cycle hand-built client-repair pane-events connect members released-changes patroni-restore snapshot copies
+  choices-vault choices-offline layouts-grown layouts-containers layouts-services doctor doctor-fix first-evening stacked endings
+  ca-existing access`
+    .split(/\s+/)
+    .map((name) => `/${name}.test.ts`);
 
 // Real hosts: each file has a lab in network namespaces of its own and mostly waits for boots and elections: two at a time.
 export default defineConfig({

@@ -1,7 +1,7 @@
 /** A cluster's whole life under one choice of CA. Each test goes on from the one before, and etcdctl is the judge. */
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { etcdBinaries } from '../../setup/etcd.ts';
 import type { Host } from '../host.ts';
 import type { Init } from '../image.ts';
@@ -13,7 +13,17 @@ const STATE = '.local/state/etcd-wizard/homelab';
 const ROOT = [`${STATE}/clients/root.pem`, `${STATE}/clients/root.pem`];
 const PROGRAM = ['etcd-app/app.pem', 'etcd-app/app-key.pem'];
 
-export function testWholeLife(choice: CaChoice, { init = 'systemd' as Init, dns = false } = {}): void {
+interface Options {
+  init?: Init;
+  /** The members are addressed by their DNS names. */
+  dns?: boolean;
+}
+
+export function testWholeLife(choice: CaChoice, options: Options = {}): void {
+  describe(`a cluster under the ${choice} CA`, () => testSteps(choice, options));
+}
+
+function testSteps(choice: CaChoice, { init = 'systemd', dns = false }: Options): void {
   let lab: Lab;
   let ca: OwnersCa;
   let owner: Owner;
