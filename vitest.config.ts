@@ -5,6 +5,7 @@ import { cataloguesForVite } from './scripts/languages.mjs';
 import { scriptsForVite } from './scripts/shell-scripts.mjs';
 import { startLongestFirst } from './scripts/test/sequencer.mjs';
 import { listIsolatedTests, transpiledForVite } from './scripts/test/transpile.mjs';
+import { TEST_MS, WAIT_MS } from './test/setup/limits.ts';
 
 const LONG = [
   'test/install.',
@@ -39,7 +40,8 @@ function defineProjects(name: string, files: RegExp, test: InlineConfig): TestPr
   const plugins = [cataloguesForVite, scriptsForVite];
   // React's development build takes twice as long to draw a frame, and the bundle has the other one.
   const oxc = { jsx: { runtime: 'automatic', development: false } } as const;
-  const shared = { setupFiles: ['test/setup/guard.ts'], testTimeout: 30_000, ...test };
+  const limits = { testTimeout: TEST_MS, hookTimeout: TEST_MS, expect: { poll: { timeout: WAIT_MS } } };
+  const shared = { setupFiles: ['test/setup/guard.ts'], ...limits, ...test };
   return [
     {
       plugins: [...plugins, transpiledForVite],
@@ -67,6 +69,7 @@ export default defineConfig({
       ...defineProjects('quick', /(?<!\.system)\.test\./, {
         include: ['test/**/*.test.{ts,tsx}'],
         exclude: ['test/lab/**', system],
+        setupFiles: ['test/setup/any-machine.ts', 'test/setup/guard.ts'],
         maxWorkers: availableParallelism(),
         // Ink draws otherwise in CI. The command turns that off before it loads Ink (src/terminal/prepare.ts).
         env: { NODE_ENV: 'production', CI: 'false', CONTINUOUS_INTEGRATION: 'false' },
@@ -78,7 +81,6 @@ export default defineConfig({
         globalSetup: ['test/setup/global.ts'],
         // They wait for other programs most of the time.
         maxWorkers: 3,
-        hookTimeout: 60_000,
         sequence: { groupOrder: 1 },
       }),
     ],

@@ -30,14 +30,15 @@ const run = (command, args, env = {}) =>
     .status ?? 1;
 
 /** Runs one part with vitest and reads its report. */
-async function runPart({ name, vitest, setup }, filters) {
+async function runPart({ name, vitest, setup, hasOneAddress }, filters) {
   heading(`${name} tests`);
   const begun = Date.now();
   const report = join(reports, `${name}.json`);
   rmSync(report, { force: true });
   // Downloads come first: the tests have no network.
   if (setup !== undefined) await prepare(setup);
-  const [command, ...args] = [...isolation(), process.execPath, 'node_modules/vitest/vitest.mjs', 'run', ...vitest];
+  const prefix = isolation({ hasOneAddress });
+  const [command, ...args] = [...prefix, process.execPath, 'node_modules/vitest/vitest.mjs', 'run', ...vitest];
   const reporters = ['--reporter=minimal', '--reporter=./scripts/test/reporter.mjs'];
   const status = run(command, [...args, '--passWithNoTests', ...reporters, ...filters], {
     ETCD_WIZARD_TEST_REPORT: report,

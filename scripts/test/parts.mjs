@@ -8,6 +8,7 @@ export const PARTS = [
     name: 'quick',
     content: 'tests that need only Node',
     vitest: ['--config=vitest.config.ts', '--project=quick*'],
+    hasOneAddress: true,
   },
   {
     name: 'system',

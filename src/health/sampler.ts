@@ -3,7 +3,7 @@
 import { pause } from '../base/parallel.ts';
 import type { Link } from './link.ts';
 import type { Sample } from './types.ts';
-import { SLOW_MS } from './warnings.ts';
+import { LATENCY } from './warnings.ts';
 
 /** Extra time for endpoints that failed last time. Milliseconds. */
 const GRACE_MS = 200;
@@ -61,10 +61,10 @@ export class Sampler {
     const sample = link.last ?? (await link.sample());
     const latencies = [...(this.#latencies.get(link) ?? []), sample.latencyMs ?? 0].slice(-SLOW_SAMPLES);
     // A single check has no earlier samples.
-    while (latencies.length < SLOW_SAMPLES && Math.min(...latencies) > SLOW_MS)
+    while (latencies.length < SLOW_SAMPLES && Math.min(...latencies) > LATENCY.slowMs)
       latencies.push(sample.healthy ? ((await link.sample()).latencyMs ?? 0) : 0);
     this.#latencies.set(link, latencies);
-    return (sample.latencyMs ?? 0) > SLOW_MS ? { ...sample, fastestMs: Math.min(...latencies) } : sample;
+    return (sample.latencyMs ?? 0) > LATENCY.slowMs ? { ...sample, fastestMs: Math.min(...latencies) } : sample;
   }
 }
 

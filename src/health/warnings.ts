@@ -10,8 +10,8 @@ import { formatUnfinished } from '../plan/unfinished.ts';
 import { type Forecast, isNearQuota, isWorthDefragmenting } from './database-size.ts';
 import type { BrokenLink, ClusterHealth, HealthContext, MemberHealth, ReleaseWarning } from './types.ts';
 
-/** etcd itself logs "apply request took too long" above this (DefaultWarnApplyDuration), milliseconds. */
-export const SLOW_MS = 100;
+/** etcd itself logs "apply request took too long" above this (DefaultWarnApplyDuration), milliseconds. Tests raise it. */
+export const LATENCY = { slowMs: 100 };
 /** etcd refuses requests when this many entries are committed but not applied (maxGapBetweenApplyAndCommitIndex). */
 const MAX_APPLY_GAP = 5000;
 
@@ -52,7 +52,7 @@ export function listMemberWarnings(
   if (lag !== undefined && lag > MAX_APPLY_GAP) warnings.push(t`${lag} entries behind the leader`);
   const gap = (sample.raftIndex ?? 0) - (sample.raftAppliedIndex ?? sample.raftIndex ?? 0);
   if (gap > MAX_APPLY_GAP) warnings.push(t`${gap} entries waiting to be applied: its disk or CPU cannot keep up`);
-  if (sample.latencyMs !== undefined && (sample.fastestMs ?? sample.latencyMs) > SLOW_MS)
+  if (sample.latencyMs !== undefined && (sample.fastestMs ?? sample.latencyMs) > LATENCY.slowMs)
     warnings.push(t`responding slowly (${Math.round(sample.latencyMs)} ms): slow disk, busy host or slow network`);
   warnings.push(...listSizeWarnings(member));
   if (role === 'learner') warnings.push(t`learner: cannot vote yet`);

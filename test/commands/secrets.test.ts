@@ -164,4 +164,4 @@ it('no planted secret is in output, files, or arguments and environment of other
     ),
   );
   expect(found).toEqual([]);
-}, 300_000);
+});

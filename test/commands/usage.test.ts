@@ -30,7 +30,7 @@ beforeAll(async () => {
   await writeFile(at('passwd'), 'root:x:0:0:root:/root:/bin/bash\n');
   // The first command that plans loads most modules.
   await home.run(['plan', './ok.yaml']);
-}, 60_000);
+});
 
 /** One JSON document on standard output, and it is the error. */
 function errorIn({ stdout }: Result): { code: string; what: string; next: string[] } {

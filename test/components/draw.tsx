@@ -12,6 +12,7 @@ import { displayWidth } from '../../src/terminal/width.ts';
 import { NOW } from '../terminal/fixtures/cluster.ts';
 // The plan screen loads this on first use, which takes real time.
 import '../../src/plan/render.ts';
+import { SCREEN_MS } from '../setup/limits.ts';
 
 export const KEY = {
   enter: '\r',
@@ -46,15 +47,15 @@ export async function settle(ms = 0): Promise<void> {
 
 const realSetTimeout = setTimeout;
 
-/** Advances the clock in steps of 10 ms until the check stops throwing, for at most 10 s. */
+/** Advances the clock in steps of 10 ms until the check stops throwing, by at most 10 s. Then it only waits. */
 export async function waitFor(check: () => void): Promise<void> {
   for (let step = 0; ; step++) {
     try {
       return check();
     } catch (error) {
-      if (step === 1000) throw error;
+      if (step === 1000 + SCREEN_MS / 10) throw error;
     }
-    await settle(10);
+    await settle(step < 1000 ? 10 : 0);
     // A module that is loaded on first use needs real time.
     if (step > 500) await new Promise((resolve) => realSetTimeout(resolve, 10));
   }

@@ -4,6 +4,7 @@ import { expect, test, vi } from 'vitest';
 import { ErrorScreen } from '../../components/screens/message-screens.tsx';
 import type { AppServices } from '../../components/services.ts';
 import { type ErrorDetails, WizardError } from '../../src/base/errors.ts';
+import { WAIT_MS } from '../setup/limits.ts';
 import { CLUSTER } from '../terminal/fixtures/cluster.ts';
 import { openCluster } from './cluster-page.ts';
 import { draw, KEY } from './draw.tsx';
@@ -33,7 +34,7 @@ test('shows keys instead of the commands that the app can run, and raw output on
   await screen.press('l');
   await screen.shows('write error 28');
   await screen.press(KEY.escape, 'd');
-  await vi.waitFor(() => expect(screen.text()).not.toContain('it failed'));
+  await vi.waitFor(() => expect(screen.text()).not.toContain('it failed'), WAIT_MS);
 });
 
 test('keeps a command that no key replaces', async () => {

@@ -3,6 +3,7 @@ import { render } from 'ink-testing-library';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { App } from '../../components/app.tsx';
 import { fixedTerminal, Root } from '../../src/terminal/ink.ts';
+import { WAIT_MS } from '../setup/limits.ts';
 import { fakeServices } from '../terminal/fixtures/services.ts';
 import { HOMELAB } from './cluster-page.ts';
 import { KEY, settle } from './draw.tsx';
@@ -21,7 +22,7 @@ test('the app opens a saved cluster on Enter, returns on Esc and exits on q', as
     ['leader', KEY.escape],
     ['New cluster', 'q'],
   ] as const) {
-    await vi.waitFor(() => expect(lastFrame()).toContain(text), { timeout: 10_000, interval: 5 });
+    await vi.waitFor(() => expect(lastFrame()).toContain(text), { timeout: WAIT_MS, interval: 5 });
     await settle();
     stdin.write(key);
   }

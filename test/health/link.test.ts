@@ -4,6 +4,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { Link } from '../../src/health/link.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
 import { DialError } from '../../src/hosts/transport.ts';
+import { WAIT_MS } from '../setup/limits.ts';
 import { etcdServer } from './servers.ts';
 
 it('returns from the detour to the direct route once that works', async () => {
@@ -25,7 +26,7 @@ it('returns from the detour to the direct route once that works', async () => {
   });
   expect(await link.sample()).toMatchObject({ viaSsh: true });
   isBlocked = false;
-  await vi.waitFor(async () => expect(await link.sample()).not.toHaveProperty('viaSsh'), 10_000);
+  await vi.waitFor(async () => expect(await link.sample()).not.toHaveProperty('viaSsh'), WAIT_MS);
 });
 
 it('keeps to the route that worked last, and reports the direct one if none does', async () => {

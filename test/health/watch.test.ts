@@ -32,7 +32,7 @@ it('does not wait for an endpoint that failed last time, and shows it again once
   });
   expect(await listUp()).toEqual([true, false]);
   open();
-  await expect.poll(listUp, { timeout: 10_000 }).toEqual([true, true]);
+  await expect.poll(listUp).toEqual([true, true]);
 });
 
 /** Stops the clock that latencies and intervals are measured with. @returns a function that advances it */

@@ -10,6 +10,7 @@ import type { WizardError } from '../../src/base/errors.ts';
 import { type ConnectOptions, openTransport, openTransports } from '../../src/hosts/connect.ts';
 import type { DialError, Transport } from '../../src/hosts/transport.ts';
 import { createFolder } from '../create-folder.ts';
+import { WAIT_MS } from '../setup/limits.ts';
 import { MemoryHost } from '../support/memory-host.ts';
 
 const home = createFolder();
@@ -74,7 +75,7 @@ it('hosts share one connection to their bastion, which ends with the last of the
   await first?.close();
   expect([(await second?.exec('true'))?.code, bastion.sockets.length]).toEqual([0, 1]);
   await second?.close();
-  await vi.waitUntil(() => bastion.sockets[0]?.closed, { interval: 5, timeout: 4000 });
+  await vi.waitUntil(() => bastion.sockets[0]?.closed, { interval: 5, timeout: WAIT_MS });
   expect(events.filter((event) => event.endsWith('ended'))).toEqual(['pi1 ended', 'pi2 ended']);
 });
 

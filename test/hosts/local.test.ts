@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { measureFsync } from '../../src/hosts/disk.ts';
 import { buildChildEnvironment, createLocalTransport } from '../../src/hosts/local.ts';
 import DISK_SCRIPT from '../../src/hosts/scripts/disk.sh';
+import { WAIT_MS } from '../setup/limits.ts';
 import { pretendPlatform } from '../setup/platform.ts';
 import { shells, temporary } from './shells.ts';
 
@@ -118,7 +119,7 @@ describe('exec on this machine', () => {
     const [mark, started] = [join(folder, 'mark'), join(folder, 'started')];
     const script = `trap 'sleep 0.3; echo clean >"$1"; exit 1' TERM; touch "$2"; while :; do sleep 0.05; done`;
     const running = transport.exec(script, { args: [mark, started], signal: abort.signal });
-    await vi.waitFor(() => expect(existsSync(started)).toBe(true), 5_000);
+    await vi.waitFor(() => expect(existsSync(started)).toBe(true), WAIT_MS);
     abort.abort();
     await expect(running).rejects.toMatchObject({ code: 'interrupted' });
     expect(existsSync(mark)).toBe(true);
@@ -187,7 +188,7 @@ describe.each(shells())('measureFsync under $name', ({ use }) => {
       args: [DISK_SCRIPT, folder],
     });
     expect(piped.stdout.toString()).toMatch(/copied|sync/);
-    await vi.waitFor(() => expect(readdirSync(folder)).toEqual([]), { timeout: 5000 });
+    await vi.waitFor(() => expect(readdirSync(folder)).toEqual([]), { timeout: WAIT_MS });
   });
 
   it.runIf(process.getuid?.() === 0)('reports a full disk', async () => {

@@ -3,6 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import type { HealthSource } from '../../src/health/types.ts';
 import { openProfileHealth } from '../../src/runner/health-source.ts';
 import { fakeIo } from '../commands/app/fake-io.ts';
+import { WAIT_MS } from '../setup/limits.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 
 const cluster = new FakeCluster('built');
@@ -25,7 +26,7 @@ it('follows a new CA and a member that leaves', async () => {
   await cluster.expectRun('member remove lab pi3 --yes', 0, []);
   const expected = await read(await open());
   expect(expected).toMatchObject({ state: 'healthy', total: 2 });
-  await vi.waitFor(async () => expect(await read(source)).toEqual(expected), { timeout: 10_000, interval: 200 });
+  await vi.waitFor(async () => expect(await read(source)).toEqual(expected), { timeout: WAIT_MS, interval: 200 });
 });
 
 it('repeats a refused login only after a refresh', async () => {

@@ -141,4 +141,4 @@ it('each fault changes the files of the cluster, its processes, its data, or how
   }
   // It only holds a port.
   expect(harmless).toEqual(['port-in-use']);
-}, 60_000);
+});

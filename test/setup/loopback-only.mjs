@@ -79,7 +79,7 @@ const guardResult = (lookup, port) => (name, options, callback) =>
   });
 
 /** What `socket.connect(…)` was given. @returns {[options: object, callback?: () => void]} */
-function connectOptions([first, ...rest]) {
+export function connectOptions([first, ...rest]) {
   // `net.connect` passes on what it has parsed itself.
   if (Array.isArray(first)) return first;
   const callback = rest.find((each) => typeof each === 'function');

@@ -1,6 +1,7 @@
 /** Running commands for tests: one small wrapper round `spawn`, with everything collected. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { Readable } from 'node:stream';
+import { WAIT_MS } from './limits.ts';
 import { REPORT, TEST } from './loopback-only.mjs';
 
 export interface Result {
@@ -18,7 +19,7 @@ export interface RunOptions {
   env?: Record<string, string>;
   /** Standard input; absent: none. */
   input?: string | Buffer | (() => AsyncIterable<Buffer>);
-  /** Milliseconds until it is killed; default 60 000. */
+  /** Milliseconds until it is killed; default WAIT_MS. */
   timeoutMs?: number;
   signal?: AbortSignal;
 }
@@ -47,7 +48,7 @@ export function start(command: string, args: readonly string[], options: RunOpti
     cwd: options.cwd,
     env: options.env ? { ...guardEnvironment(), ...options.env } : process.env,
     stdio: ['pipe', 'pipe', 'pipe'],
-    timeout: options.timeoutMs ?? 60_000,
+    timeout: options.timeoutMs ?? WAIT_MS,
     killSignal: 'SIGKILL',
     signal: options.signal,
   });
@@ -78,7 +79,7 @@ export function start(command: string, args: readonly string[], options: RunOpti
       });
     });
   });
-  const until = async (pattern: RegExp, timeoutMs = 30_000): Promise<void> => {
+  const until = async (pattern: RegExp, timeoutMs = WAIT_MS): Promise<void> => {
     const deadline = performance.now() + timeoutMs;
     while (!pattern.test(all)) {
       if (child.exitCode !== null || child.signalCode !== null) {
@@ -116,7 +117,7 @@ export const sleep = (ms: number): Promise<void> => new Promise((resolve) => set
 export async function waitFor(
   what: string,
   condition: () => boolean | Promise<boolean>,
-  timeoutMs = 20_000,
+  timeoutMs = WAIT_MS,
   everyMs = 25,
 ): Promise<void> {
   const deadline = performance.now() + timeoutMs;

@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { beforeAll, beforeEach, vi } from 'vitest';
+import { beforeAll, beforeEach } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { groupBy } from '../../src/base/group.ts';
 import { parseEnvironmentFile } from '../../src/etcd/environment-file.ts';
@@ -26,7 +26,7 @@ import { type Answer, MemoryHost, type Request } from './memory-host.ts';
 export type { Name };
 
 const CONF = '/etc/etcd/etcd.conf';
-/** Other workers run tests at the same time: each has addresses of its own, all on loopback. Transcripts show 10.0.11.N. */
+/** Each worker has its own, because in system tests they are real; see `one-address.ts`. Transcripts show 10.0.11.N. */
 const NETWORK = `127.${randomInt(1, 255)}.${randomInt(255)}`;
 export const ADDRESSES = Object.fromEntries(NAMES.map((name, index) => [name, `${NETWORK}.${index + 1}`])) as Record<
   Name,
@@ -104,8 +104,6 @@ export class FakeCluster extends Home {
     this.#profile = join(this.path, start === 'serving' ? 'lab.yaml' : '.config/etcd-wizard/profiles/lab.yaml');
     this.words.set(`${NETWORK}.`, '10.0.11.').set(`${ssh}`, 'SSH');
     this.words.set(`${client}`, '2379').set(`${peer}`, '2380').set(`${spare}`, '2390');
-    // The first command loads every module.
-    vi.setConfig({ testTimeout: 60_000, hookTimeout: 120_000 });
     beforeAll(async () => {
       for (const name of NAMES) await this.hosts[name].start(ADDRESSES[name], ssh);
       if (this.#members.length > 0) await this.configure();

@@ -8,6 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
 import { runCommandLine } from '../../src/cli.ts';
+import { TEST_MS, WAIT_MS } from '../setup/limits.ts';
 import { guardEnvironment, must, type Result, type RunOptions, run } from '../setup/process.ts';
 import { formatTranscript, nameValues, sortByHost } from './transcript.ts';
 
@@ -42,9 +43,6 @@ function answerPrompts(prompts: Readable, replies: readonly string[]): Readable 
 /** One command at a time: the working directory and the environment belong to the process. */
 let previous: Promise<unknown> = Promise.resolve();
 
-/** How long an interrupted command may take to end. Less than vitest allows for a hook. */
-const INTERRUPTION_MS = 5_000;
-
 /** A home for this test file, removed afterwards. Commands run in this process: starting a new one takes longer than most commands. */
 export class Home {
   readonly path = mkdtempSync(join(tmpdir(), 'etcd-wizard-cli-'));
@@ -63,7 +61,12 @@ export class Home {
   constructor() {
     afterEach(() => this.assertNoCommandRuns());
     afterAll(async () => {
-      await this.assertNoCommandRuns().finally(() => this.stopServers());
+      await this.assertNoCommandRuns().catch((error: Error) => {
+        // The report must not wait for servers, which may be what hangs.
+        this.stopServers().catch(() => undefined);
+        throw error;
+      });
+      await this.stopServers();
       // Not after a failure: it may still be the working directory, without which later files cannot load Ink.
       rmSync(this.path, { recursive: true, force: true });
     });
@@ -83,7 +86,7 @@ export class Home {
       ...this.messages.trimEnd().split('\n').slice(-8),
     ];
     interruption.abort();
-    await Promise.race([previous, setTimeout(INTERRUPTION_MS, undefined, { ref: false })]);
+    await Promise.race([previous, setTimeout(WAIT_MS, undefined, { ref: false })]);
     throw new Error(report.join('\n'));
   }
 
@@ -215,9 +218,9 @@ export class BuiltHome extends Home {
     super();
     beforeAll(async () => {
       // Builds it unless it is newer than its sources.
-      await must(process.execPath, [join(root, 'scripts/start.mjs'), '--version'], { timeoutMs: 120_000 });
+      await must(process.execPath, [join(root, 'scripts/start.mjs'), '--version'], { timeoutMs: TEST_MS });
       ({ CLI: this.#cli } = await import('../lab/cli.ts'));
-    }, 120_000);
+    });
   }
 
   #options(options: CommandOptions): RunOptions {

@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { type AddressInfo, connect, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import ssh2, { type AuthContext, type ServerChannel } from 'ssh2';
 import { extract } from 'tar-stream';
@@ -62,7 +62,12 @@ export class MemoryHost {
   acceptsLogin: ((context: AuthContext) => boolean) | undefined;
   /** SSH connections so far, with or without a login. */
   connections = 0;
-  readonly #server = new ssh2.Server({ hostKeys: [HOST_KEY] }, (client) => {
+  readonly #sockets = new Set<Socket>();
+  readonly #server = createServer((socket) => {
+    this.#sockets.add(socket.once('close', () => this.#sockets.delete(socket)));
+    this.#ssh.injectSocket(socket);
+  });
+  readonly #ssh = new ssh2.Server({ hostKeys: [HOST_KEY] }, (client) => {
     this.connections++;
     client.on('error', () => undefined);
     // Nagle's algorithm would hold most answers back for 40 ms.
@@ -98,6 +103,7 @@ export class MemoryHost {
   }
 
   stop(): Promise<void> {
+    for (const socket of this.#sockets) socket.destroy();
     return new Promise((resolve) => this.#server.close(() => resolve()));
   }
 

@@ -2,6 +2,7 @@
 import { PassThrough } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import { expect, onTestFinished, vi } from 'vitest';
+import { WAIT_MS } from '../setup/limits.ts';
 
 export function fakeTerminal() {
   const modes: boolean[] = [];
@@ -35,7 +36,7 @@ export function fakeTerminal() {
     /** Types the keys once the text has been written. */
     async answer(text: string, keys: string) {
       await vi.waitFor(() => expect(stripVTControlCharacters(written)).toContain(text), {
-        timeout: 20_000,
+        timeout: WAIT_MS,
         interval: 5,
       });
       take();

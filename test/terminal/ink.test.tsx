@@ -4,6 +4,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { type Capabilities, detectCapabilities } from '../../src/terminal/capabilities.ts';
 import { Text, useCursor, useKeys, useTerminal, useTicker, useWindowSize } from '../../src/terminal/ink.ts';
 import { renderApp } from '../../src/terminal/render.ts';
+import { WAIT_MS } from '../setup/limits.ts';
 import { fakeTerminal } from './fake-terminal.ts';
 
 function start(tree: ReactNode, more: Partial<Capabilities> = {}) {
@@ -14,7 +15,7 @@ function start(tree: ReactNode, more: Partial<Capabilities> = {}) {
   onTestFinished(app.close);
   return { ...terminal, app };
 }
-const waitFor = (check: () => void) => vi.waitFor(check, { timeout: 4000, interval: 2 });
+const waitFor = (check: () => void) => vi.waitFor(check, { timeout: WAIT_MS, interval: 2 });
 
 /** Numbers each key by the state that the key before has left. */
 function KeyLog({ log }: { log: string[] }): ReactNode {

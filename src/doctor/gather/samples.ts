@@ -7,7 +7,7 @@ import type { Link } from '../../health/link.ts';
 import { sampleEndpoint } from '../../health/sample.ts';
 import type { Sample } from '../../health/types.ts';
 import { evaluateSamples, sampleLinks, withLinks } from '../../health/wait.ts';
-import { SLOW_MS } from '../../health/warnings.ts';
+import { LATENCY } from '../../health/warnings.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { parseChain } from '../../pki/certificate.ts';
 import type { MemberEvidence } from '../evidence.ts';
@@ -72,10 +72,11 @@ const LATENCY_RETRIES = 2;
 /** The doctor's own handshakes keep this computer busy, which must not look like a slow member. */
 async function confirmLatency({ client }: Link, sample: Sample): Promise<Sample> {
   let { latencyMs } = sample;
-  if (latencyMs === undefined || sample.quorumRead !== true) return sample;
-  for (let retry = 0; retry < LATENCY_RETRIES && latencyMs > SLOW_MS; retry++) {
+  if (latencyMs === undefined || sample.failedAt !== undefined) return sample;
+  for (let retry = 0; retry < LATENCY_RETRIES && latencyMs > LATENCY.slowMs; retry++) {
     const again = await sampleEndpoint(client, sample.endpoint);
-    if (again.quorumRead !== true) break;
+    // A learner's sample times its status, and a voter's a read.
+    if (again.quorumRead !== sample.quorumRead) break;
     latencyMs = Math.min(latencyMs, again.latencyMs ?? latencyMs);
   }
   return { ...sample, latencyMs };

@@ -1,5 +1,5 @@
 /** The Vault of the guide: a root, an intermediate, one role, one policy and one user for each host. */
-import { afterAll, afterEach, beforeAll, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll } from 'vitest';
 import type { Profile } from '../../../src/profile/schema.ts';
 import type { ProxyOptions } from './proxy.ts';
 import { post, type SetUpStep } from './set-up.ts';
@@ -49,8 +49,6 @@ export class GuideVault {
   saved: Record<string, string> = {};
 
   constructor(options?: ProxyOptions) {
-    // Large keys and whole renewals take seconds, and many more on a busy machine.
-    vi.setConfig({ testTimeout: 60_000 });
     beforeAll(async () => {
       this.#vault = await vaultUnderTest(options);
       this.saved = await this.vault.steps(guideSteps(['pi1', 'pi2', 'root']));

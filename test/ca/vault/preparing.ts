@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
 import { prepareVault } from '../../../src/features/vault/prepare.ts';
 import type { PrepareCommandOptions } from '../../../src/features/vault/report.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
@@ -11,9 +11,6 @@ import { controllerPaths } from '../../../src/state/paths.ts';
 import type { Interceptor, VaultProxy, VaultRequest } from './proxy.ts';
 import { type Answered, post, type SetUpStep } from './set-up.ts';
 import { type UnderTest, vaultUnderTest } from './under-test.ts';
-
-// A program is started for each command that is typed.
-vi.setConfig({ testTimeout: 60_000 });
 
 export let server: UnderTest;
 export let proxy: VaultProxy;

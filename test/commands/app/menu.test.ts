@@ -23,8 +23,7 @@ beforeEach(async () => {
     }),
   );
   expect((await home.run(['new', '--answers', 'answers.json', '--save-only'])).code).toBe(0);
-  // The first command loads every module.
-}, 60_000);
+});
 
 describe('etcd-wizard --plain with piped input', () => {
   it('opens hand-offs, health and certificates, reports errors, and returns to the menu', async () => {

@@ -7,6 +7,7 @@ import { createAppServices } from '../../../src/commands/app/services.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
 import { plainServer } from '../../health/servers.ts';
 import { process as etcdProcess, record } from '../../hosts/discovery/report.ts';
+import { WAIT_MS } from '../../setup/limits.ts';
 import { ADDRESSES, FakeCluster } from '../../support/fake-cluster.ts';
 import { listFacts } from '../../support/fake-facts.ts';
 import { CAUTIOUS, fakeIo } from './fake-io.ts';
@@ -78,7 +79,7 @@ it.each<[string, Parameters<typeof probeHost>[4], boolean]>([
   await probeHost(io, at(port), questions, stop.signal, onLost);
   if (isKept) expect(sockets.map(({ destroyed }) => destroyed)).toEqual([false]);
   if (isKept) stop.abort();
-  await vi.waitFor(() => expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true]), { timeout: 10_000 });
+  await vi.waitFor(() => expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true]), { timeout: WAIT_MS });
   if (onLost) expect(onLost).not.toHaveBeenCalled();
 });
 

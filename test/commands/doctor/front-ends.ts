@@ -61,7 +61,7 @@ async function inApp(home: Home, path: Path): Promise<void> {
   const screen = drawApp(createAppServices(io), { start: 'doctor' }, { columns: 120, rows: 50 });
   // The fake hosts speak real SSH and TLS.
   vi.useRealTimers();
-  const shows = (wanted: string | RegExp) => expect.poll(screen.words, { timeout: 50_000 }).toMatch(wanted);
+  const shows = (wanted: string | RegExp) => expect.poll(screen.words).toMatch(wanted);
   const enter = async (wanted: string) => {
     await shows(wanted);
     await screen.press(KEY.enter);
@@ -76,7 +76,7 @@ async function inApp(home: Home, path: Path): Promise<void> {
       await screen.press('f');
       await shows('y apply');
       // The plan ignores a key that comes too early.
-      await expect.poll(() => screen.press('y').then(screen.words), { timeout: 50_000 }).not.toContain('y apply');
+      await expect.poll(() => screen.press('y').then(screen.words)).not.toContain('y apply');
       await enter('⏎ continue');
     } else if ('type' in step) {
       await shows(step.asks);

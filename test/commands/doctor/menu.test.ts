@@ -12,8 +12,7 @@ beforeAll(async () => {
   const hosts = [{ address: '192.0.2.9', dnsNames: ['etcd1.invalid'], ssh }];
   await writeFile(join(home.path, 'answers.json'), JSON.stringify({ name: 'homelab', addressing: 'dns', hosts }));
   expect((await home.run(['new', '--answers', 'answers.json', '--save-only'])).code).toBe(0);
-  // The first command loads every module.
-}, 60_000);
+});
 
 it('the doctor menu diagnoses a saved cluster, names unreachable hosts, and shows all evidence', async () => {
   const { code, stdout, stderr } = await doctor('homelab', 'all evidence', '<', 'q');

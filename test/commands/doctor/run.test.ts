@@ -21,7 +21,6 @@ describe('for a profile', () => {
     await forgetHealthy();
     expect(await state.lastHealthy.read()).toBeUndefined();
     const { code, stdout } = await run('doctor lab');
-    // On a busy machine, the members may get a warning for their latency.
     expect([code, stdout]).toEqual([0, expect.stringContaining('18 connections succeeded')]);
     expect(Object.keys((await state.lastHealthy.read())?.members ?? {})).toEqual(['pi1', 'pi2', 'pi3']);
     await forgetHealthy();

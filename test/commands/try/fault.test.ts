@@ -31,5 +31,4 @@ it('lists the faults with what keeps one from being made, and refuses what it ca
     await show('try --fault wrong-ca --members 5'),
   ];
   await expect(shown.join('\n')).toMatchFileSnapshot('fault.txt');
-  // The first command loads every module.
-}, 120_000);
+});

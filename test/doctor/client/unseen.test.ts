@@ -31,7 +31,7 @@ function write(name: string, text: string): string {
 const check = async (file: string): Promise<Diagnosis> =>
   JSON.parse((await home.run(['doctor', '--client', file, '--json'])).stdout);
 
-describe('a path that only a container has', { timeout: 60_000 }, () => {
+describe('a path that only a container has', () => {
   const files = '--cacert /in/container/ca.pem --cert /in/container/a.pem --key /in/container/a.key';
   const etcdctl = `etcdctl ${files} --endpoints ${url} endpoint health`;
 
@@ -56,7 +56,7 @@ describe('a path that only a container has', { timeout: 60_000 }, () => {
   });
 });
 
-describe('an unknown program', { timeout: 60_000 }, () => {
+describe('an unknown program', () => {
   async function repair(text: string, name = 'app.conf') {
     const file = write(name, text);
     const folder = mkdtempSync(join(home.path, 'ca-'));

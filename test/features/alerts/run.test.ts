@@ -15,7 +15,7 @@ beforeAll(async () => {
   await writeFile(join(home.path, 'own.yaml'), PROFILE);
   await writeFile(join(home.path, 'secret'), `${SECRET}\n`, { mode: 0o600 });
   expect(await home.run(['profile', 'import', 'own.yaml', '--yes'])).toMatchObject({ code: 0 });
-}, 30_000);
+});
 
 describe('notify', () => {
   it.each<[args: string[], code: number, text: string | RegExp]>([

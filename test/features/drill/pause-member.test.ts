@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import PAUSE_MEMBER from '../../../src/features/drill/pause-member.sh';
 import { shells, temporary } from '../../hosts/shells.ts';
+import { WAIT_MS } from '../../setup/limits.ts';
 
 describe.skipIf(process.platform !== 'linux').each(shells())('a pause of a member under $name', ({ use }) => {
   let folder = '';
@@ -46,9 +47,9 @@ describe.skipIf(process.platform !== 'linux').each(shells())('a pause of a membe
 
   it.each(['SIGKILL', 'SIGHUP'] as const)('ends by itself if the connection is gone by %s', async (signal) => {
     const child = pause(0.4);
-    await vi.waitFor(() => expect(existsSync(join(folder, 'log'))).toBe(true), 5000);
+    await vi.waitFor(() => expect(existsSync(join(folder, 'log'))).toBe(true), WAIT_MS);
     child.stdout?.destroy();
     child.kill(signal);
-    await vi.waitFor(() => expect(log()).toBe('stop a b c\nstart d\n'), 5000);
+    await vi.waitFor(() => expect(log()).toBe('stop a b c\nstart d\n'), WAIT_MS);
   });
 });

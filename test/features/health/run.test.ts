@@ -2,6 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
+import { WAIT_MS } from '../../setup/limits.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 
 const cluster = new FakeCluster('serving');
@@ -58,7 +59,7 @@ it('goes on until it is interrupted', async () => {
   const perCheck = etcd.calls - before;
   const running = cluster.run([...HEALTH.split(' '), '--watch', '--interval', '0.2'], { signal: stop.signal });
   // Until the third check has begun.
-  await vi.waitFor(() => expect(etcd.calls).toBeGreaterThan(before + 3 * perCheck), { timeout: 20_000, interval: 10 });
+  await vi.waitFor(() => expect(etcd.calls).toBeGreaterThan(before + 3 * perCheck), { timeout: WAIT_MS, interval: 10 });
   stop.abort();
   const { code, stdout } = await running;
   expect(code).toBe(0);

@@ -1,4 +1,5 @@
 import { vi } from 'vitest';
+import { WAIT_MS } from '../../setup/limits.ts';
 import { type FakeCluster, type Runs, START } from '../../support/fake-cluster.ts';
 
 /** A failed start ends the wait for the other members, so pi2 fails only after they have started. */
@@ -10,7 +11,7 @@ function failAfterOthersStart(cluster: FakeCluster): void {
   host.answer = async (request) => {
     if (request.script.includes(START)) {
       host.answer = answer;
-      await vi.waitUntil(haveOthersStarted, { timeout: 30_000 });
+      await vi.waitUntil(haveOthersStarted, { timeout: WAIT_MS });
     }
     return answer(request);
   };
