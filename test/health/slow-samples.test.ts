@@ -2,8 +2,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { sampleMembers } from '../../src/doctor/gather/samples.ts';
 import { encodeMessage } from '../../src/etcd/protobuf.ts';
-import { evaluateSamples } from '../../src/health/wait.ts';
 import type { ClusterHealth } from '../../src/health/types.ts';
+import { evaluateSamples } from '../../src/health/wait.ts';
 import { createHealthSource } from '../../src/health/watch.ts';
 import { restoreLatencyThreshold } from '../setup/latency.ts';
 import { answerCall, etcdServer, STATUS } from './servers.ts';
