@@ -12,6 +12,7 @@ import { HostRecord, locateBackups } from '../../../src/doctor/repair/plan/host-
 import { listProgramRestart, withConfigTest } from '../../../src/doctor/repair/plan/program-restart.ts';
 import { listUndoCommands } from '../../../src/doctor/repair/plan/program-undo.ts';
 import { OUTDATED, UNCONFIRMED } from '../../../src/doctor/repair/plan/task.ts';
+import { createFolder } from '../../create-folder.ts';
 import { run } from '../../setup/process.ts';
 import { planProgramRepair } from './failing-program.ts';
 
@@ -30,26 +31,31 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /** The program exits if its file says "crash", logs nothing if it says "quiet", and an error if it says "ignored". Time passes at once. */
-const FAKES = `sudo() { "$@"; }
-sleep() { :; }
-date() { echo >>clock; echo $(($(wc -l <clock) * 10)); }
-journalctl() { cat log; }
-systemctl() {
+const FAKES = {
+  sudo: 'exec "$@"',
+  sleep: ':',
+  date: 'echo >>clock; echo $(($(wc -l <clock) * 10))',
+  journalctl: 'cat log',
+  systemctl: `for unit; do :; done; printf '%s\\n' "$unit" >>units
   case $1 in
     is-active) cat state 2>/dev/null || echo active ;;
-    show) if grep -q crash config; then echo MainPID=0; else echo MainPID=$$; fi ;;
+    show) if grep -q crash config; then echo MainPID=0; else echo MainPID=${process.pid}; fi ;;
     reload) echo "$1" >>calls; case $(cat config) in
       quiet) : >log ;;
       ignored) echo 'level=error msg="Error reloading config"' >log ;;
       *) echo Completed loading of configuration file >log ;;
     esac ;;
     restart) echo "$1" >>calls ;;
-  esac
-}`;
+  esac`,
+};
+const programs = createFolder();
+for (const [name, script] of Object.entries(FAKES))
+  writeFileSync(join(programs, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+const env = { PATH: `${programs}:${process.env.PATH}` };
 const TEST = 'grep -qv invalid config';
 
 const execute = async (commands: readonly string[]) =>
-  (await run('sh', ['-c', `${FAKES}\n${commands.join(' &&\n')}`], { cwd: folder })).code;
+  (await run('sh', ['-c', commands.join(' &&\n')], { cwd: folder, env })).code;
 
 function describeClient(id: string, more: Partial<ClientService> = {}): RepairEvidence {
   const service = { init: 'systemd', name: 'a.service', state: 'running', others: [], canReload: true, sudo: '' };
@@ -97,6 +103,20 @@ describe.skipIf(process.platform !== 'linux')('the last step of a client’s rep
 
   it('keeps the changes for a program that did not run before', async () => {
     expect(await load('patroni', 'crash', { state: 'failing' })).toEqual([1, 'restart', 'crash']);
+  });
+
+  it('restarts nothing again if the previous files cannot be put back', async () => {
+    put('undo-1.sh', 'exit 1');
+    expect(await load('patroni', 'crash')).toEqual([1, 'restart', 'crash']);
+  });
+
+  it.each([
+    ['patroni', 'restart\nrestart'],
+    ['prometheus', 'reload\nrestart'],
+  ])('takes the name of the service of %s as data, also through sudo', async (id, calls) => {
+    const name = `a'b"c $(touch ran) \\x2d.service`;
+    expect(await load(id, 'crash', { name, sudo: 'sudo ' })).toEqual([1, calls, 'old']);
+    expect([...new Set(read('units').split('\n'))]).toEqual([name]);
   });
 
   it('does not start a service that was stopped after the diagnosis', async () => {

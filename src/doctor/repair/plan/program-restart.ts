@@ -1,5 +1,6 @@
 /** Makes a repaired client load its files, and keeps whatever else it serves running. */
 
+import { fillScript } from '../../../base/fill-script.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
 import type { ClientService } from '../../client/evidence.ts';
@@ -14,15 +15,12 @@ import {
 import type { ClientDaemon } from '../../client/types.ts';
 import type { MemberChange } from './change.ts';
 import type { FailingClient, RepairEvidence } from './failing.ts';
-import { requireState, runUndoScript } from './host-record.ts';
+import { requireState } from './host-record.ts';
+import RELOAD_SCRIPT from './program-reload.sh';
+import START_SCRIPT from './program-start.sh';
 import { locateTestMark } from './program-undo.ts';
-import { retry } from './requests.ts';
 import { toWord } from './shell.ts';
 import { type HostUndo, type Step, UNCONFIRMED } from './task.ts';
-
-/** systemd reports most starts as successful at once. A program that rejects its settings exits within this time. */
-const STAY_UP_SECONDS = 10;
-const RELOAD_SECONDS = 15;
 
 /** What the restart needs of a client's change. */
 interface ProgramChange extends Pick<MemberChange, 'member' | 'losses'> {
@@ -114,21 +112,18 @@ export function listProgramRestart(change: ProgramChange, undo: readonly HostUnd
   const { title, member } = change;
   const { service, kind } = loading;
   const { name, test, sudo } = service;
-  const putBack = undo.flatMap(({ scripts }) => scripts).map((path) => runUndoScript(member, path));
+  // A program that did not run before gains nothing from its previous files.
+  const putBack = kind === 'start' ? [] : undo.flatMap(({ scripts }) => scripts);
   const refusal =
     kind === 'start'
       ? t`${name} was not started, because its configuration test fails.`
       : t`${name} keeps running with its previous settings, because its configuration test fails.`;
   const { daemon } = evidence.failing.test.config.program;
-  const { attempt, recovery, quiet } =
-    kind === 'reload' ? formatReload(loading, daemon?.reloadSign, putBack) : formatStart(loading, putBack);
-  const fail = `${recovery}; ${say(adviseLog(service, daemon))}; false`;
-  const end = quiet ? `if ${quiet.test}; then ${quiet.note}; (exit ${UNCONFIRMED}); else ${fail}; fi` : fail;
   const commands = [
     // Its owner may have stopped it since the diagnosis.
     requireState([formatIsWanted(service)]),
     ...(test === undefined ? [] : [`{ ${sudo}${test} || { ${say(refusal)}; false; }; }`]),
-    `{ ${attempt} || {\n    ${end}; }; }`,
+    formatLoading(loading, daemon, putBack),
   ];
   const text = {
     reload: t`Reload ${title} (${name}).`,
@@ -143,81 +138,38 @@ function formatIsWanted({ init, name }: ClientService): string {
   return `test "$(systemctl is-active ${toWord(name)})" != inactive`;
 }
 
-/** Expands to the ID of its main process. */
-function formatPid({ init, name, pidFile = '', sudo }: ClientService): string {
-  if (init === 'openrc') return `$(${sudo}head -n 1 ${toWord(pidFile)} 2>/dev/null | tr -cd 0-9)`;
-  return `$(systemctl show -p MainPID ${toWord(name)} | cut -d = -f 2)`;
-}
-
-const formatIsRunning = (service: ClientService): string => `test -d "/proc/${formatPid(service)}/fd"`;
-
-/** A service manager starts a crashed program again, so it has to be the same process throughout. */
-function formatStaysUp(service: ClientService): string {
-  const pid = formatPid(service);
-  return `sleep 1 && pid=${pid} && sleep ${STAY_UP_SECONDS} && test "$pid" = "${pid}" && test -d "/proc/$pid/fd"`;
-}
-
-/** After many failed starts, systemd refuses another. */
-const formatReset = (service: ClientService): string[] =>
-  service.init === 'systemd' ? [`{ ${formatServiceCommand(service, 'reset-failed')} 2>/dev/null || true; }`] : [];
-
 function adviseLog({ init, name, sudo }: ClientService, daemon: ClientDaemon | undefined): string {
   if (daemon?.logFile !== undefined) return t`See its log, usually ${daemon.logFile}.`;
   const command = `${sudo}journalctl -n 30 -u ${quote(name)}`;
   return init === 'systemd' ? t`See its log: ${command}` : t`See its log.`;
 }
 
-/** Shell commands. */
-interface Attempt {
-  attempt: string;
-  /** Runs if the attempt fails, and says what became of the program. */
-  recovery: string;
-  /** If this test passes, the attempt may have worked all the same. */
-  quiet?: { test: string; note: string };
-}
-
-function formatStart(loading: Loading, putBack: readonly string[]): Attempt {
-  const { service, kind, commands } = loading;
-  const attempt = [...formatReset(service), ...commands, formatStaysUp(service)].join(' &&\n    ');
-  const recovery =
-    kind === 'restart' && putBack.length > 0
-      ? formatGoBack(service, putBack, commands)
-      : say(t`${service.name} did not stay running.`);
-  return { attempt, recovery };
-}
-
-/** For a program that ran before the repair, and does not now. */
-function formatGoBack(service: ClientService, putBack: readonly string[], restart: readonly string[]): string {
-  const { name } = service;
-  const start = [...formatReset(service), ...restart, formatStaysUp(service)].join(' && ');
-  const isBack = say(t`${name} did not stay running, so its previous files were put back. It runs again.`);
-  const isDown = say(t`${name} is not running. It does not start with its previous files either.`);
-  const isStuck = say(t`${name} is not running, and its previous files could not be put back.`);
-  return `if ! { ${[...putBack, 'true'].join(' && ')}; }; then ${isStuck};\n    elif ${start}; then ${isBack};\n    else ${isDown}; fi`;
-}
-
-/** The command only sends a signal, and succeeds even if the program then rejects its files. */
-function formatReload(
-  { service, commands }: Loading,
-  sign: ClientDaemon['reloadSign'],
-  putBack: readonly string[],
-): Attempt {
-  const { name, sudo } = service;
-  const listProcesses = `${sudo}grep -lsE "^P?Pid:[[:space:]]*${formatPid(service)}\\$" /proc/[0-9]*/status`;
-  const readLog = `${sudo}journalctl -q -o cat --since "@$since" -u ${toWord(name)}`;
-  const [before, hasLoaded] =
-    typeof sign === 'object'
-      ? ['since=$(date +%s)', `${readLog} | grep -qF ${toWord(sign.message)}`]
-      : [`old=$(${listProcesses} || true)`, `${listProcesses} | grep -qvxF -e "$old"`];
-  const steps = ['sent=', before, ...commands, 'sent=yes', retry(hasLoaded, RELOAD_SECONDS), formatIsRunning(service)];
-  const isUnconfirmed = say(t`${name} is still running, but did not confirm that it has loaded the changes.`);
-  const goBack = formatGoBack(service, putBack, [formatServiceCommand(service, 'restart')]);
-  // Its log level may hide the confirmation, but not a refusal.
-  const isQuiet = `test -n "$sent" && ${formatIsRunning(service)} && ! ${readLog} | grep -qi 'error.*reload'`;
-  const recovery = `if ${formatIsRunning(service)}; then ${isUnconfirmed};\n    else ${goBack}; fi`;
-  return {
-    attempt: steps.join(' &&\n    '),
-    recovery,
-    ...(typeof sign === 'object' && { quiet: { test: isQuiet, note: isUnconfirmed } }),
+/** Runs one of the scripts as root. program-service.sh describes their variables. */
+function formatLoading(loading: Loading, daemon: ClientDaemon | undefined, putBack: readonly string[]): string {
+  const { service, kind } = loading;
+  const { init, name, pidFile = '', sudo } = service;
+  // Root itself may not be allowed to use sudo or doas.
+  const withoutSudo = (command: string) => command.slice(sudo.length);
+  const load = loading.commands.map(withoutSudo).join(' && ');
+  const reloading = {
+    RELOAD: load,
+    CONFIRMATION: typeof daemon?.reloadSign === 'object' ? daemon.reloadSign.message : '',
+    RESTART: withoutSudo(formatServiceCommand(service, 'restart')),
+    SAY_UNCONFIRMED: t`${name} is still running, but did not confirm that it has loaded the changes.`,
   };
+  const starting = { RESTART: load, SAY_EXITED: t`${name} did not stay running.` };
+  const variables = {
+    INIT: init,
+    SERVICE: name,
+    PID_FILE: pidFile,
+    ...(kind === 'reload' ? reloading : starting),
+    SAY_BACK: t`${name} did not stay running, so its previous files were put back. It runs again.`,
+    SAY_DOWN: t`${name} is not running. It does not start with its previous files either.`,
+    SAY_STUCK: t`${name} is not running, and its previous files could not be put back.`,
+    SAY_LOG: adviseLog(service, daemon),
+  };
+  const script = kind === 'reload' ? fillScript(RELOAD_SCRIPT, { UNCONFIRMED }) : START_SCRIPT;
+  const assignments = Object.entries(variables).map(([key, value]) => `${key}=${toWord(value)}`);
+  const run = ['sh', '-c', quote(script.trimEnd()), 'sh', ...putBack.map(toWord)].join(' ');
+  return [`${sudo}env`, ...assignments, run].join(' \\\n    ');
 }

@@ -1,0 +1,28 @@
+## Reloads a repaired client. RELOAD only sends a signal, and succeeds even if the program then rejects its files. The program confirms
+## a reload by logging CONFIRMATION or, if that is empty, by starting new workers.
+. ./program-service.sh
+is_running() { [ -d "/proc/$(main_pid)/fd" ]; }
+list_processes() { grep -lsE "^P?Pid:[[:space:]]*$(main_pid)\$" /proc/[0-9]*/status; }
+read_log() { journalctl -q -o cat --since "@$since" -u "$SERVICE"; }
+has_loaded() {
+  if [ -n "$CONFIRMATION" ]; then read_log | grep -qF -e "$CONFIRMATION"
+  else list_processes | grep -qvxF -e "$old_processes"; fi
+}
+wait_until_loaded() {
+  end=$(($(date +%s) + 15))
+  until has_loaded; do
+    [ "$(date +%s)" -lt "$end" ] || return
+    sleep 1
+  done
+}
+## Its log level may hide the confirmation, but not a refusal.
+is_quiet() { [ -n "$CONFIRMATION" ] && ! read_log | grep -qi "error.*reload"; }
+since=$(date +%s)
+old_processes=$(list_processes)
+if sh -c "$RELOAD"; then
+  wait_until_loaded && is_running && exit 0
+  if is_running && is_quiet; then say "$SAY_UNCONFIRMED"; exit @UNCONFIRMED@; fi
+fi
+if is_running; then say "$SAY_UNCONFIRMED"; else go_back "$@"; fi
+say "$SAY_LOG"
+exit 1

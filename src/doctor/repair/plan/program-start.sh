@@ -1,0 +1,6 @@
+## Starts or restarts a repaired client. If it does not stay running, the undo scripts put its previous files back.
+. ./program-service.sh
+restart && exit 0
+if [ $# -gt 0 ]; then go_back "$@"; else say "$SAY_EXITED"; fi
+say "$SAY_LOG"
+exit 1
