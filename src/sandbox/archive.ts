@@ -3,12 +3,13 @@
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { arch } from 'node:os';
-import { join } from 'node:path';
+import { join, win32 } from 'node:path';
 import { promisify } from 'node:util';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { readRegularFile } from '../base/regular-file.ts';
 import { sha256 } from '../base/sha256.ts';
+import { isWindows } from '../base/system.ts';
 import { download, fetchText, findChecksum, MAX_ARCHIVE_BYTES, toMirror } from '../engine/archive/download.ts';
 import { findNewestRelease } from '../engine/archive/newest-release.ts';
 import { readArchive } from '../engine/archive/read.ts';
@@ -49,7 +50,8 @@ export async function fetchArchive(
     program = 'etcd',
   }: { release: ReleaseSource; emit: Emit; signal: AbortSignal; program?: 'etcd' | 'etcdctl' },
 ): Promise<string> {
-  const goArch = GO_ARCH[arch()];
+  // etcd has no archive for Windows on ARM, which runs amd64 programs.
+  const goArch = isWindows() ? 'amd64' : GO_ARCH[arch()];
   const system = SYSTEMS[process.platform];
   if (system === undefined || goArch === undefined) {
     throw new WizardError('install', t`etcd has no release for ${process.platform} on ${arch()}.`, {
@@ -97,10 +99,14 @@ export async function unpackClusterEtcdctl(
   return undefined;
 }
 
+/** Git Bash puts GNU tar first on the PATH, which reads no zip files and takes "C:" for a host. */
+const getTar = (): string =>
+  isWindows() ? win32.join(process.env.SystemRoot ?? 'C:\\Windows', 'System32', 'tar.exe') : 'tar';
+
 async function unpack(file: string, unpacked: string, folder: string): Promise<string> {
   // The tar of macOS and Windows unpacks zip files, too.
   const options = [file.endsWith('.gz') ? '-xzf' : '-xf', file, '-C', folder, '--no-same-owner', unpacked];
-  await promisify(execFile)('tar', options, { env: buildChildEnvironment() }).catch((cause: { stderr?: string }) => {
+  await promisify(execFile)(getTar(), options, { env: buildChildEnvironment() }).catch((cause: { stderr?: string }) => {
     throw new WizardError('install', t`Could not unpack the release archive.`, {
       // gzip begins with an empty line.
       why: cause.stderr?.trim().split('\n')[0],

@@ -14,6 +14,7 @@ import type { Emit } from '../plan/events.ts';
 import { prepareFolder } from '../state/files.ts';
 import { chooseRelease, fetchArchive, type ReleaseSource } from './archive.ts';
 import { unpackDebian } from './debian.ts';
+import { adviseOnInstalling } from './install-advice.ts';
 import { keepProgram } from './keep-program.ts';
 
 export interface FoundEtcd {
@@ -82,13 +83,7 @@ export async function findEtcd(options: FindOptions): Promise<FoundEtcd> {
   throw new WizardError('install', t`etcd was not found on this computer and could not be downloaded.`, {
     step: 'find etcd',
     why: tried.join(' '),
-    next:
-      process.platform === 'darwin'
-        ? [t`Install it, then run the same command again:`, 'brew install etcd']
-        : [
-            t`Add etcd 3.4 or later to your PATH, then run the command again. On Debian, Ubuntu and Raspberry Pi OS:`,
-            'sudo apt-get install etcd-server && sudo systemctl disable --now etcd',
-          ],
+    next: adviseOnInstalling('etcd'),
   });
 }
 

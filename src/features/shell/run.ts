@@ -13,6 +13,7 @@ import { RELEASES_URL } from '../../profile/releases.ts';
 import { openProfile } from '../../profile/store.ts';
 import type { ReleaseSource } from '../../sandbox/archive.ts';
 import { findEtcdctl } from '../../sandbox/etcdctl.ts';
+import { adviseOnInstalling } from '../../sandbox/install-advice.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { findBundle } from '../handoff/check.ts';
 import { listUsableEndpoints } from './endpoints.ts';
@@ -72,10 +73,7 @@ export async function openEtcdctlShell(io: CommandIo, cluster: ShellCluster): Pr
     const { message, why } = asWizardError(thrown);
     throw new WizardError('install', t`etcdctl is not installed on this computer and could not be downloaded.`, {
       why: [message, why].filter(Boolean).join(' '),
-      next: [
-        t`Install it, then run the same command again:`,
-        process.platform === 'darwin' ? 'brew install etcd' : 'sudo apt-get install etcd-client',
-      ],
+      next: adviseOnInstalling('etcdctl'),
       cause: thrown,
     });
   });
