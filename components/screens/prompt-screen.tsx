@@ -7,7 +7,7 @@ import type { QuestionId } from '../../src/wizard/types.ts';
 import { KEYS } from '../common-keys.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
-import { BLANK, bold, fitWidth, line, ok, paragraph, warn, width } from '../lines.ts';
+import { BLANK, bold, fitWidth, line, ok, paragraph, renderCommand, warn, width } from '../lines.ts';
 import type { PasswordConsent, Prompt } from '../prompt-queue.ts';
 import { useTextInput } from '../widgets/text-input.ts';
 import { ChangedKeysScreen } from './changed-keys-screen.tsx';
@@ -167,6 +167,11 @@ function SecretScreen({ question, offered, onUser }: SecretScreenProps): ReactNo
           role: 'dim',
           indent: 1,
         }),
+        secret.hint && [
+          BLANK,
+          paragraph(secret.hint.text, columns - 2, { indent: 1 }),
+          renderCommand(secret.hint.command, columns, 3),
+        ],
       ]}
     />
   );

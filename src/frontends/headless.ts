@@ -79,7 +79,7 @@ export const REFUSE_PROMPTS: Interaction = {
         t`The host presents this ${type} key: ${fingerprint}.`,
       ),
     ),
-  secret({ kind, prompt, retry }) {
+  secret({ kind, prompt, retry, hint }) {
     const { what, flags } = SECRETS[kind];
     const why = t`Prompt: ${prompt}.`;
     return Promise.reject(
@@ -88,7 +88,7 @@ export const REFUSE_PROMPTS: Interaction = {
             why,
             next: [t`Fix the value in the file or environment, then run the command again.`],
           })
-        : createMissingAnswerError(t`${what} is required.`, flags, why),
+        : createMissingAnswerError(t`${what} is required.`, hint ? [...flags, hint.command] : flags, why),
     );
   },
 };

@@ -28,6 +28,11 @@ type KeyFile =
 
 const AGENT_TIMEOUT_MS = 5_000;
 const PASSPHRASE_TRIES = 3;
+/** With UseKeychain, ssh never asks, so the user may have forgotten the passphrase. A reboot empties the agent. */
+const KEYCHAIN_HINT = {
+  text: t`If it is in your Keychain, quit, run this and start again:`,
+  command: 'ssh-add --apple-load-keychain',
+};
 
 export class Identities {
   readonly #ssh2: Ssh2;
@@ -162,6 +167,7 @@ export class Identities {
           id: `key-passphrase:${path}`,
           kind: 'key-passphrase' as const,
           prompt: t`Passphrase for ${path}`,
+          ...(process.platform === 'darwin' && { hint: KEYCHAIN_HINT }),
         };
         const passphrase = await this.#prompter.secret(question, wrong);
         if (passphrase === undefined) return undefined;

@@ -125,6 +125,8 @@ export interface ConnectQuestions {
     isNew?: true;
     /** For a secret that the user may do without: what the choice means. */
     offer?: { title: string; text: readonly string[] };
+    /** A command that makes the secret unnecessary. */
+    hint?: { text: string; command: string };
     /** Present if an SSH key could replace this password. */
     answerKeyOffer?: AnswerKeyOffer;
     /** The user expects no changes on the host, so the key is declined by default. */

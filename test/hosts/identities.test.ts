@@ -1,4 +1,5 @@
 /** Which keys a login tries, in which order, and with whom they sign: files and an agent in memory. */
+
 import { generateKeyPairSync as generatePem } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -10,6 +11,7 @@ import { Identities } from '../../src/hosts/identities.ts';
 import { PromptQueue } from '../../src/hosts/prompter.ts';
 import type { SshTarget } from '../../src/hosts/ssh-target.ts';
 import { createFolder } from '../create-folder.ts';
+import { pretendPlatform } from '../setup/platform.ts';
 import { targetOf } from './target.ts';
 
 const { generateKeyPairSync, parseKey } = ssh2.utils;
@@ -122,4 +124,17 @@ it('a key in the old encrypted form needs its passphrase to be offered, unless i
   expect([key?.type, secret.mock.calls.length]).toEqual(['ecdsa-sha2-nistp256', 1]);
   writeFileSync(join(folder, 'old.pub'), `${key?.type} ${key?.getPublicSSH().toString('base64')}\n`);
   expect([(await offer())?.getPublicSSH(), secret.mock.calls.length]).toEqual([key?.getPublicSSH(), 1]);
+});
+
+it.each([
+  ['darwin', 'ssh-add --apple-load-keychain'],
+  ['linux', undefined],
+] as const)('names the Keychain beside the passphrase only on macOS: %s', async (platform, command) => {
+  const { privateKey } = generatePem('ec', { namedCurve: 'prime256v1' });
+  const pem = privateKey.export({ type: 'sec1', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'right' });
+  writeFileSync(join(folder, 'locked'), pem);
+  pretendPlatform(platform);
+  const secret = vi.fn(async (_question?: { hint?: { command: string } }) => 'right');
+  await (await list(['locked'], {}, 'config', secret)).identities[0]?.publicKey();
+  expect(secret.mock.calls.map(([question]) => question?.hint?.command)).toEqual([command]);
 });
