@@ -179,6 +179,8 @@ export interface RunningCluster {
 
 export interface AppServices {
   version: string;
+  /** Present if sudo hides the user's saved clusters. */
+  sudoHint?: string | undefined;
   /** The menu of a saved cluster. */
   clusterActions: readonly ClusterAction[];
   listProfiles(): Promise<SavedProfile[]>;

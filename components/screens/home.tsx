@@ -24,7 +24,7 @@ import { renderEntries } from './menu-screen.tsx';
 import { type HomeMemory, useSavedClusters } from './saved-clusters.ts';
 
 export interface HomeProps {
-  services: Pick<AppServices, 'version' | 'clusterActions' | 'listProfiles' | 'checkStatus' | 'loadDraft'>;
+  services: Pick<AppServices, 'version' | 'sudoHint' | 'clusterActions' | 'listProfiles' | 'checkStatus' | 'loadDraft'>;
   memory: HomeMemory;
   onChoose(action: HomeAction): void;
   onCluster(id: string, name: string): void;
@@ -61,6 +61,7 @@ export function Home(props: HomeProps): ReactNode {
   const saved = useSavedClusters(services, memory);
   const clusters = saved.clusters ?? [];
   const isLoaded = saved.clusters !== undefined;
+  const sudoHint = isLoaded && clusters.length === 0 ? services.sudoHint : undefined;
   // Follows the clusters until the user selects something.
   const [moved, setMoved] = useState<string | undefined>(memory.chosen);
   const ids = [...clusters.map(({ name }) => name), ...entries.map(({ id }) => `/${id}`)];
@@ -105,6 +106,7 @@ export function Home(props: HomeProps): ReactNode {
           notice('bad', t`Could not read the saved clusters: ${saved.error}`, columns - 2),
           BLANK,
         ],
+        sudoHint !== undefined && [notice('warn', sudoHint, columns - 2), BLANK],
         !isLoaded && saved.error === undefined && line(' ', dim(t`Loading saved clusters…`)),
       ]}
       {...(columns >= 100 && rows >= 30 ? renderLarge : renderCompact)({ clusters, entries, index, isLoaded }, columns)}

@@ -1,5 +1,6 @@
 /** What differs between the systems on which the wizard itself runs. Hosts always run Linux. */
 
+import { homedir, userInfo } from 'node:os';
 import { t } from './language.ts';
 import { quote } from './quote.ts';
 
@@ -32,3 +33,9 @@ export const listMissingPermissions = (): string[] =>
         t`Allow your terminal in System Settings → Privacy & Security → Local Network, or use Apple’s Terminal. Without this permission, macOS blocks access to all hosts on your network.`,
       ]
     : [];
+
+/** Clusters are saved in the home folder, which sudo usually changes to root's. */
+export function describeSudo({ SUDO_USER: user }: NodeJS.ProcessEnv): string | undefined {
+  if (!user || user === 'root' || process.getuid?.() !== 0 || homedir() !== userInfo().homedir) return undefined;
+  return t`With sudo, you see only the clusters of root. To see those of ${user}, start without sudo.`;
+}

@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { describeSudo } from '../../src/base/system.ts';
 import { createConnectError } from '../../src/hosts/ssh-errors.ts';
 import type { SshTarget } from '../../src/hosts/ssh-target.ts';
 import { writeAtomic } from '../../src/state/files.ts';
@@ -53,4 +54,19 @@ it('names the permission that macOS wants for hosts that seem to be off', () => 
   expect(explain()).not.toContain('Local Network');
   pretendPlatform('darwin');
   expect(explain()).toContain('Local Network');
+});
+
+it.each([
+  ['with sudo', 0, 'pi', false, true],
+  ['with sudo that keeps the home folder', 0, 'pi', true, false],
+  ['as root', 0, undefined, false, false],
+  ['with sudo to another user', 1001, 'pi', false, false],
+])('says whose clusters are shown only if sudo hides the user’s: %s', (_how, uid, user, keepsHome, isSaid) => {
+  const getuid = vi.spyOn(process as { getuid(): number }, 'getuid').mockReturnValue(uid);
+  vi.stubEnv('HOME', keepsHome ? folder : userInfo().homedir);
+  onTestFinished(() => {
+    getuid.mockRestore();
+    vi.unstubAllEnvs();
+  });
+  expect(describeSudo({ SUDO_USER: user }) !== undefined).toBe(isSaid);
 });

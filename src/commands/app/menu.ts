@@ -69,6 +69,7 @@ async function listHomeEntries(tools: AppTools): Promise<PlainMenuEntry[]> {
 async function checkClusters({ io, services, prompter }: MenuTools, only?: string): Promise<SavedCluster[]> {
   const saved = (await services.listProfiles()).filter(({ name }) => name === (only ?? name));
   if (saved.length > 0) prompter.print('', t`Checking saved clusters…`);
+  else if (services.sudoHint !== undefined) prompter.printText(`▲ ${services.sudoHint}`);
   return Promise.all(
     saved.map(async (each) =>
       each.problem === undefined ? { ...each, status: await services.checkStatus(each.name, io.signal) } : each,

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import type { AppServices, RunResult } from '../../../components/services.ts';
 import { asWizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { describeSudo } from '../../base/system.ts';
 import { RememberedSecrets } from '../../ca/remembered-secrets.ts';
 import { createCertificateServices } from '../../features/certs/services.ts';
 import { createTransferServices } from '../../features/profile/services.ts';
@@ -46,6 +47,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
     isStopping: () => stopping > 0,
     waitForCleanup: async () => void (await Promise.all([...windingDown, kept])),
     version: io.version.replace(/\+.*/, ''),
+    sudoHint: describeSudo(io.environment),
     listProfiles: async () => (await store()).list(),
     loadProfile: async (name) => (await store()).load(name),
     async saveProfile(profile, options) {
