@@ -11,10 +11,11 @@ import { useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, type Line, line, ok, paragraph, renderCommand, width } from '../../lines.ts';
 import { ErrorScreen } from '../../screens/message-screens.tsx';
 import { TextPage } from '../../screens/text-page.tsx';
+import { useLoaded } from '../../use-loaded.ts';
 import { type FormField, useForm } from '../../widgets/form.ts';
 import { getAnswer } from '../../widgets/text-input.ts';
 import { DoctorRun } from '../doctor/run.tsx';
-import { PROPOSED_CLIENT, type ProgramFiles, proposePrefix } from './targets.ts';
+import { type Clients, hasOtherRights, type ProgramFiles, proposeClient, proposePrefix } from './targets.ts';
 
 type Stage = { at: 'form' } | { at: 'run' } | { at: 'failed'; error: unknown } | { at: 'done'; result: ProgramFiles };
 
@@ -30,7 +31,8 @@ export function AnotherProgram({ name, services, prompts, isLimited, onBack }: A
   const [values, setValues] = useState<Values>({ client: '', prefix: '', place: '' });
   const [stage, setStage] = useState<Stage>({ at: 'form' });
   const title = line(bold(name), dim(t`   connect another program`));
-  const fields = listFields(values, isLimited);
+  const clients = useLoaded(() => services.loadProfile(name)).value?.profile.certificates.clients ?? [];
+  const fields = listFields(values, isLimited, clients);
   const showForm = () => setStage({ at: 'form' });
   if (stage.at === 'form')
     return (
@@ -64,14 +66,15 @@ interface ProgramField extends FormField {
   about: string;
 }
 
-function listFields(values: Values, isLimited: boolean): ProgramField[] {
-  const client = getAnswer({ value: values.client, proposal: PROPOSED_CLIENT });
+function listFields(values: Values, isLimited: boolean, clients: Clients): ProgramField[] {
+  const proposal = proposeClient(clients, isLimited);
+  const client = getAnswer({ value: values.client, proposal });
   const error = t`Expected ${t`a client name of letters, digits, ".", "_", "-", ":", "@"`}.`;
   const name: ProgramField = {
     id: 'client',
     label: t`Name`,
     value: values.client,
-    proposal: PROPOSED_CLIENT,
+    proposal,
     about: t`The program gets a certificate of its own, which you can revoke without locking out the others.`,
     ...(!CLIENT_NAME.test(client) && { error }),
   };
@@ -82,6 +85,8 @@ function listFields(values: Values, isLimited: boolean): ProgramField[] {
     proposal: proposePrefix(client),
     about: t`The program can use only the keys with this prefix. This turns on authentication for the whole cluster, so curl and other JSON clients stop working.`,
   };
+  if (hasOtherRights(clients, { client, prefix: getAnswer(prefix) }))
+    prefix.error = t`The client "${client}" exists, with other rights.`;
   const place: ProgramField = {
     id: 'place',
     label: t`Files go to`,

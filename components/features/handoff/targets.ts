@@ -1,6 +1,8 @@
 /** Programs that use a cluster, and the formats of their configuration. */
+
 import { t } from '../../../src/base/language.ts';
 import { type ClientFiles, FORMATS, type HandoffKind } from '../../../src/profile/handoffs.ts';
+import type { Profile } from '../../../src/profile/schema.ts';
 
 export interface HandoffTarget {
   title: string;
@@ -104,9 +106,24 @@ export interface ProgramRequest {
   out?: string | undefined;
 }
 
-/** What Enter takes when a program's name and key prefix are asked for. */
-export const PROPOSED_CLIENT = 'my-app';
+export type Clients = Profile['certificates']['clients'];
+
+/** A client that exists keeps its rights, so it cannot be given another prefix. */
+export function hasOtherRights(clients: Clients, { client, prefix }: ProgramRequest): boolean {
+  const known = clients.find(({ commonName }) => commonName === client);
+  return known !== undefined && Boolean(prefix) && !known.access?.some((each) => each.prefix === prefix);
+}
+
+/** What Enter takes when a program's key prefix is asked for. */
 export const proposePrefix = (client: string): string => `/${client}/`;
+
+/** What Enter takes as a program's name: one that works with the proposed prefix. */
+export function proposeClient(clients: Clients, isLimited: boolean): string {
+  let client = 'my-app';
+  for (let next = 2; isLimited && hasOtherRights(clients, { client, prefix: proposePrefix(client) }); next++)
+    client = `my-app-${next}`;
+  return client;
+}
 
 export interface ProgramFiles {
   files: ClientFiles;

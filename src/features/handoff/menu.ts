@@ -3,7 +3,7 @@
 import {
   FORMAT_DESCRIPTIONS,
   HANDOFF_TARGETS,
-  PROPOSED_CLIENT,
+  proposeClient,
   proposePrefix,
 } from '../../../components/features/handoff/targets.ts';
 import { formatList } from '../../base/format.ts';
@@ -63,7 +63,8 @@ function buildConnectMenu({ io, services, prompter }: MenuTools, name: string): 
   };
   const ask = async (label: string, proposal: string) => (await prompter.text(`${label} [${proposal}]: `)) || proposal;
   const connectOther = async (isLimited: boolean) => {
-    const client = await ask(t`Name`, PROPOSED_CLIENT);
+    const { profile } = await services.loadProfile(name);
+    const client = await ask(t`Name`, proposeClient(profile.certificates.clients, isLimited));
     if (client === BACK) return;
     const prefix = isLimited ? await ask(t`Key prefix`, proposePrefix(client)) : undefined;
     if (prefix === BACK) return;

@@ -1,7 +1,11 @@
 /** `handoff program`: gives any program a client certificate of its own, on this computer or on a host. */
 
 import { resolve } from 'node:path';
-import type { ProgramFiles, ProgramRequest } from '../../../components/features/handoff/targets.ts';
+import {
+  hasOtherRights,
+  type ProgramFiles,
+  type ProgramRequest,
+} from '../../../components/features/handoff/targets.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -98,7 +102,7 @@ async function addClient(io: CommandIo, loaded: LoadedProfile, request: ProgramR
   const { client, prefix } = request;
   const command = formatCommand(io, loaded.profile.name, request);
   const known = loaded.profile.certificates.clients.find(({ commonName }) => commonName === client);
-  if (known !== undefined && (!prefix || known.access?.some((each) => each.prefix === prefix))) {
+  if (known !== undefined && !hasOtherRights(loaded.profile.certificates.clients, request)) {
     // The user may have listed it without a replay.
     const state = new ClusterState(io.paths.state, loaded.profile.name);
     const { fields } = await readUnappliedEdits(loaded.profile, state);

@@ -162,6 +162,23 @@ test.each([
   expect(connectProgram).toHaveBeenCalledWith('homelab', request, expect.anything());
 });
 
+test('the form with a key prefix does not take the name of a client with other rights', async () => {
+  const connectProgram = vi.fn(async () => undefined);
+  const screen = await openCluster({ cluster: { connectProgram } }, 'p');
+  const loaded = await screen.services.loadProfile('homelab');
+  loaded.profile.certificates.clients.push({ commonName: 'my-app' });
+  vi.spyOn(screen.services, 'loadProfile').mockResolvedValue(loaded);
+  await screen.shows('Another program');
+  await screen.press('x');
+  await screen.shows('my-app-2');
+  await screen.press('my-app', KEY.enter, KEY.enter, KEY.enter);
+  await screen.fits('other rights');
+  expect(connectProgram).not.toHaveBeenCalled();
+  await screen.press(KEY.up, KEY.clear, KEY.enter, KEY.enter, KEY.enter);
+  const request = { client: 'my-app-2', prefix: '/my-app-2/', out: './etcd-my-app-2' };
+  expect(connectProgram).toHaveBeenCalledWith('homelab', request, expect.anything());
+});
+
 test('a key runs the printed command that moves the address of Kubernetes', async () => {
   const summary = ['Done.', '  etcd-wizard handoff kubeadm homelab --hosts pi2 --control-plane-endpoint pi2:6443'];
   const operate = vi.fn<AppServices['operate']>(async () => ({ outcome: 'healthy', summary }));
