@@ -1,6 +1,6 @@
 /** The health pane in a large window: the members, and panels for everything else that keeps a cluster safe. */
-import { formatDaysLeft, formatRelativeTime } from '../../src/base/format.ts';
-import { t, translateRelativeTime } from '../../src/base/language.ts';
+import { formatDaysLeft, formatInDays, formatRelativeTime } from '../../src/base/format.ts';
+import { t } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
 import { nameProgram } from '../../src/base/program-name.ts';
 import type { ClusterHealth, HealthSource, MemberHealth } from '../../src/health/types.ts';
@@ -147,7 +147,9 @@ function buildCertificates(view: View, cells: number): Panel {
     .flatMap(({ sample }) => sample.chain.filter(({ isCa }) => isCa))
     .sort((one, other) => one.notAfter - other.notAfter);
   const failing = renderFailure(health, 'renewalFailure');
-  const renewal = source.profile?.ca.vault?.renewOnHosts ? (failing ?? t`on, by the hosts`) : renderTimer(view);
+  const renewal = source.profile?.ca.vault?.renewOnHosts
+    ? (failing ?? t`on, by the hosts`)
+    : renderTimer(view, first?.daysLeft);
   const clients = source.profile ? listConnected(source.profile).map(({ kind }) => CLIENT_TITLES[kind]) : [];
   const facts = renderFacts([
     first && [t`next expiry`, line(renderExpiry(first.daysLeft ?? 0, first.isShortLived), dim(` (${first.name})`))],
@@ -162,21 +164,24 @@ function buildCertificates(view: View, cells: number): Panel {
   };
 }
 
+/** Certificates that last this long need no reminder to renew them automatically. */
+const DISTANT_DAYS = 5 * 365;
+
 /** The warnings above the panels have the reason and the command. */
-function renderTimer(view: View): Part {
+function renderTimer(view: View, daysLeft = 0): Part {
   const { state, workedAt } = view.health.renewal ?? {};
   if (state === 'on') return t`on, ran ${formatRelativeTime(workedAt ?? view.now, view.now)}`;
   if (state === 'pending') return t`waiting for its first run`;
   if (state === 'failing') return warn(t`▲ failing`);
   if (state === 'dead') return warn(t`▲ not running`);
-  if (state === undefined) return undefined;
+  if (state === undefined || daysLeft >= DISTANT_DAYS) return undefined;
   const key = findKey(view, 'certificates');
   return key === undefined ? t`not set up` : t`off; press ${key} to set it up`;
 }
 
 function renderExpiry(days: number, isShort: boolean | undefined): Part {
   if (days < 0) return bad(`✗ ${formatDaysLeft(days)}`);
-  const text = days === 0 ? t`today` : translateRelativeTime(days, 'day');
+  const text = days === 0 ? t`today` : formatInDays(days);
   return isExpiryNear(days, isShort) ? warn(`▲ ${text}`) : text;
 }
 

@@ -22,13 +22,22 @@ export const formatCount = translateCount;
 export const formatTolerance = (spare: number): string =>
   spare > 0 ? t`tolerates ${formatCount(spare, 'failure')}` : t`no fault tolerance`;
 
-/** "90 days", and from two years on "20 years". A year that lacks less than a month counts as whole. */
-export const formatDays = (days: number): string =>
-  days < 730 ? formatCount(days, 'day') : formatCount(Math.floor((days + 31) / 365.25), 'year');
+/** Days, and from two years on years. A year that lacks less than a month counts as whole. */
+const roundDays = (days: number): [count: number, unit: 'day' | 'year'] =>
+  days < 730 ? [days, 'day'] : [Math.floor((days + 31) / 365.25), 'year'];
+
+/** "90 days", "20 years". */
+export const formatDays = (days: number): string => formatCount(...roundDays(days));
+
+/** "in 90 days", "in 20 years". */
+export const formatInDays = (days: number): string => translateRelativeTime(...roundDays(days));
 
 /** "12 days left", "expired 3 days ago". @param days until the end; negative after it */
-export const formatDaysLeft = (days: number): string =>
-  days < 0 ? t`expired ${formatDays(-days)} ago` : t`${formatDays(days)} left`;
+export function formatDaysLeft(days: number): string {
+  // -1 stands for anything from a second to two days ago.
+  if (days === -1) return t`expired`;
+  return days < 0 ? t`expired ${formatDays(-days)} ago` : t`${formatDays(days)} left`;
+}
 
 /** @param milliseconds as "90 s", "3 min", "3 h 12 min" or "2 days" */
 export function formatDuration(milliseconds: number): string {

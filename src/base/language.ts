@@ -67,7 +67,7 @@ export function translateCount(count: number, noun: string): string {
 }
 
 /** "3 days ago", "in 3 days". Some languages inflect the noun here, so {@link translateCount} does not fit. */
-export function translateRelativeTime(count: number, unit: 'minute' | 'hour' | 'day'): string {
+export function translateRelativeTime(count: number, unit: 'minute' | 'hour' | 'day' | 'year'): string {
   if (catalogue !== undefined) return new Intl.RelativeTimeFormat(language).format(count, unit);
   const amount = translateCount(Math.abs(count), unit);
   return count < 0 ? `${amount} ago` : `in ${amount}`;

@@ -1,7 +1,7 @@
 /** Lists the certificates of a cluster, and checks existing ones against them. */
 
 import { isIP } from 'node:net';
-import { formatCount, formatDays } from '../base/format.ts';
+import { formatDays, formatRelativeTime } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { unique } from '../base/unique.ts';
 import { countDaysLeft, getLifeShare, getValidity } from '../pki/expiry.ts';
@@ -194,7 +194,7 @@ function findValidityProblem(info: CertificateInfo, now: number): string[] {
   const days = countDaysLeft(info.notAfter, now);
   const validity = getValidity(info, now);
   if (validity === 'not-yet-valid') return [t`it is not valid yet`];
-  if (validity === 'expired') return [t`it expired ${formatCount(-days, 'day')} ago`];
+  if (validity === 'expired') return [t`it expired ${formatRelativeTime(info.notAfter, now)}`];
   return getLifeShare(info, now) >= REISSUE ? [t`it expires in ${formatDays(days)}`] : [];
 }
 

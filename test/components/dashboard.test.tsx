@@ -38,6 +38,13 @@ test('fills the window and names the key for everything that is not set up', asy
   expect(pane.text()).not.toContain('Backups');
 });
 
+test('counts long lifetimes in years, without a reminder to renew them', async () => {
+  const sample = async () => fakeHealth([fakeMember('pi1', { daysLeft: 7299 })], { renewal: { state: 'off' } });
+  const pane = openDashboard({ profile: readProfile(), sample });
+  await pane.shows(/next expiry +in 20 years/);
+  expect(pane.text()).not.toContain('auto-renewal');
+});
+
 test('says that auto-renewal is on only after a recent run', async () => {
   let renewal: RenewalStatus = { state: 'pending' };
   const sample = async () => fakeHealth([fakeMember('pi1')], { renewal });

@@ -39,7 +39,7 @@ describe('the certificate table', () => {
   test.each<[string, Parameters<typeof renderCertificateTable>[1][number], string]>([
     ['fine', row('pi1', 'server', 800), '✓ 2 years'],
     ['due', row('pi1', 'server', 1), '▲ 1 day, due'],
-    ['expired', row('pi1', 'server', -1), '✗ expired 1 day ago'],
+    ['expired', row('pi1', 'server', -1), '✗ expired'],
     ['missing', { host: 'pi1', certificate: 'server', state: 'missing', names: [] }, '✗ missing'],
     ['unreadable', { host: 'pi1', certificate: 'server', state: 'unreadable', names: [] }, '✗ unreadable'],
     [
