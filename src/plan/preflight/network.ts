@@ -132,13 +132,13 @@ export const checkOpenMetrics: Check = ({ input: { profile }, hosts }) => {
 export const checkMemberCount: Check = ({ input: { profile, allowed, observed }, state }) => {
   const count = profile.hosts.length;
   const spare = Math.floor((count - 1) / 2);
-  if (count === 1)
+  const changesMembers = allowed.joining !== undefined || allowed.leaving !== undefined;
+  const setsCount = state === 'new' || changesMembers || (observed?.members.length || count) !== count;
+  if (count === 1 && setsCount)
     return note('one-member', [], {
       what: t`One member: there is no failover if it goes down.`,
       why: t`Three members tolerate one failure.`,
     });
-  const changesMembers = allowed.joining !== undefined || allowed.leaving !== undefined;
-  const setsCount = state === 'new' || changesMembers || (observed?.members.length || count) !== count;
   if (count % 2 === 0 && setsCount)
     return note('even-members', [], {
       what: t`${count} members are no safer than ${count - 1} (${formatTolerance(spare)}).`,
