@@ -49,6 +49,7 @@ export interface RunView {
 }
 
 export function renderRunTitle({ title, progress, elapsedMs, cells }: RunView): Line {
+  if (progress.outcome === 'failed') return line(bold(title));
   const percent = `${Math.floor(progress.share * 100)} %`.padStart(6);
   return justify(
     line(bold(title)),

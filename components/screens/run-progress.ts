@@ -58,7 +58,6 @@ export class RunProgress {
   /** The last note since a step ran. The next plan covers the notes, so it shows this one itself. */
   preface: string | undefined;
   outcome: Extract<RunEvent, { type: 'finished' }>['outcome'] | undefined;
-  readonly #failures = new Set<string>();
   /** Progress as reported by a run that has no plan. */
   #share: number | undefined;
   readonly #transientNotes: string[] = [];
@@ -177,11 +176,6 @@ export class RunProgress {
     this.#row(to).cells.set('verify', { total: 1, done: 0, state: hasFailed ? 'failed' : 'running' });
     const result = { ok: t`passed`, failed: t`failed`, unchecked: t`skipped` }[outcome];
     this.#addToLog({ host: from, stream: 'end', line: `${result}: ${what} → ${to}${formatDetail(detail)}` });
-    // The log has every check. A member that fails them all for one reason gets one line.
-    const failure = `${to} ${detail ?? what}`;
-    if (outcome !== 'failed' || this.#failures.has(failure)) return;
-    this.#failures.add(failure);
-    this.notes.push(t`check from ${from} to ${to}: ${what} failed${formatDetail(detail)}`);
   }
 
   #finish(outcome: RunProgress['outcome']): void {

@@ -156,6 +156,8 @@ export interface WaitOptions {
   signal: AbortSignal;
   timeoutMs: number;
   emit: Emit;
+  /** What the user can do if the time runs out. */
+  next?: string[];
   /** Is called after each sample of the links, and may end the wait with an error. */
   inspect?: (links: readonly Link[]) => Promise<void>;
 }
@@ -177,7 +179,7 @@ const PAUSE_MS = 500;
  */
 export async function waitForQuorum(
   target: ClusterTarget,
-  { signal, timeoutMs, emit, inspect }: WaitOptions,
+  { signal, timeoutMs, emit, inspect, next }: WaitOptions,
 ): Promise<ClusterHealth> {
   const began = performance.now();
   const lastSeen = new Map<string, number>();
@@ -201,6 +203,7 @@ export async function waitForQuorum(
             host: reasons.length === 1 ? reasons[0]?.host : undefined,
             step: t`wait for quorum`,
             why: reasons.map(({ host, reason }) => `${host}: ${reason}.`).join(' '),
+            next,
           });
         await pause(PAUSES_MS[round] ?? PAUSE_MS, signal);
       }

@@ -61,7 +61,8 @@ export async function verifyRun(
   // member has not opened yet.
   if (!proof.ok && failures.every((failure) => failure === 'silent' || failure === 'refused')) {
     const { waitForQuorum } = await import('../../health/wait.ts');
-    await waitForQuorum({ members, credentials, transports }, { signal, timeoutMs: ELECTION_MS, emit }).catch(
+    const next = [t`Find the cause:`, `etcd-wizard doctor ${quote(options.profileName)}`];
+    await waitForQuorum({ members, credentials, transports }, { signal, timeoutMs: ELECTION_MS, emit, next }).catch(
       (thrown: unknown) => {
         // A port that stays closed is reported by the verification.
         if (!failures.includes('refused') || asWizardError(thrown).code !== 'quorum') throw thrown;
