@@ -10,12 +10,14 @@ export interface Operations {
   /**
    * renew: only certificates, those that are due or all. remediation: what to fix beyond the cluster's own files.
    * downloadProblem: why the wizard could not download a newer etcd. preparesVault: sets up Vault first.
+   * fallbackRelease: what it proposed instead of an unpublished default.
    * writesNames: also adds the members' names to their /etc/hosts.
    */
   replay: {
     renew?: 'due' | 'all';
     remediation?: Remediation | undefined;
     downloadProblem?: string;
+    fallbackRelease?: string;
     preparesVault?: boolean;
     writesNames?: true;
   };

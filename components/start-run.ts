@@ -1,5 +1,6 @@
 /** Chooses the service that a run screen calls. */
 
+import { findFallbackRelease } from '../src/wizard/automatic-install.ts';
 import type { Answers } from '../src/wizard/types.ts';
 import type { AppOperation } from './operations.ts';
 import type { RunOptions } from './places.ts';
@@ -8,11 +9,16 @@ import type { RunScreenProps } from './screens/run-screen.tsx';
 import type { AppServices, RunResult } from './services.ts';
 
 /** @param answers of a cluster that the wizard has just saved */
-export const toReplay = ({ downloadProblem, caSource, vaultReady }: Answers = {}): AppOperation => ({
-  kind: 'replay',
-  ...(downloadProblem && { downloadProblem }),
-  ...(caSource === 'vault' && { preparesVault: vaultReady === 'prepare' }),
-});
+export function toReplay(answers: Answers = {}): AppOperation {
+  const { downloadProblem, caSource, vaultReady } = answers;
+  const fallbackRelease = findFallbackRelease(answers);
+  return {
+    kind: 'replay',
+    ...(downloadProblem && { downloadProblem }),
+    ...(fallbackRelease && { fallbackRelease }),
+    ...(caSource === 'vault' && { preparesVault: vaultReady === 'prepare' }),
+  };
+}
 
 export const startRun =
   (

@@ -84,7 +84,7 @@ export function openRun(app: Router, name: string, given: RunOptions = {}): void
           : leaveRun(app, name, options, result)
       }
       onRetry={() => openRun(app, name, options)}
-      onArchive={appliesProfile ? sendArchive : undefined}
+      otherSource={appliesProfile ? { checkDownload: services.checkDownload, onDone: sendArchive } : undefined}
       next={isFirst ? buildNextSteps(openNextStep) : undefined}
     />
   );

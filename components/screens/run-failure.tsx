@@ -59,7 +59,7 @@ export interface FailureActions {
   /** Resumes after a failure or a stop; absent if that is not possible. */
   onRetry?(): void;
   /** Runs again with a changed profile; absent if this run cannot change the source of etcd. */
-  onArchive?: ArchiveScreenProps['onDone'] | undefined;
+  otherSource?: Pick<ArchiveScreenProps, 'checkDownload' | 'onDone'> | undefined;
 }
 
 interface RunFailure {
@@ -72,7 +72,7 @@ interface RunFailure {
 
 /** @param isUnchanged the run has not changed any host */
 export function useRunFailure(
-  { title, onDone, onRetry, onArchive, canChange }: FailureActions & { title: string },
+  { title, onDone, onRetry, otherSource, canChange }: FailureActions & { title: string },
   result: RunResult | undefined,
   isUnchanged: boolean,
   cells: number,
@@ -84,7 +84,7 @@ export function useRunFailure(
     help: isUnchanged ? t`check again` : t`resume the run`,
     run: onRetry,
   };
-  const archive = onArchive !== undefined &&
+  const archive = otherSource !== undefined &&
     result?.error?.shortcuts.archive !== undefined && {
       keys: ['i'],
       hint: t`install from here`,
@@ -123,6 +123,6 @@ export function useRunFailure(
       },
     ],
     ...(asksArchive &&
-      onArchive && { page: <ArchiveScreen name={title} onDone={onArchive} onBack={() => askArchive(false)} /> }),
+      otherSource && { page: <ArchiveScreen name={title} {...otherSource} onBack={() => askArchive(false)} /> }),
   };
 }

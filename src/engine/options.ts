@@ -55,6 +55,7 @@ export interface ConvergeOptions extends JobSecrets {
   undoNewer?: boolean | undefined;
   newCaPassphrase?: string;
   downloadProblem?: PlanInput['downloadProblem'];
+  fallbackRelease?: PlanInput['fallbackRelease'];
   /** Absent for an embedded cluster, which has no hosts. */
   jobs?: readonly HostJob[];
   journalKinds?: JournalKinds;

@@ -80,6 +80,7 @@ export async function createPlanner(
         freshToken,
         takeOver,
         downloadProblem: options.downloadProblem,
+        fallbackRelease: options.fallbackRelease,
         allowed,
         embedded,
         jobs,

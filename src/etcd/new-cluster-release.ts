@@ -1,6 +1,8 @@
 /** The release of etcd for new clusters. Pure. */
+import { t } from '../base/language.ts';
 import { type ReleaseRating, rateRelease } from './known-faults.ts';
 import { findNewestPatch } from './release-table.ts';
+import { compareVersions } from './versions.ts';
 
 /** The minor version that kubeadm runs itself. Members of it can go back to the one before (`etcdctl downgrade`). */
 const MINOR = '3.6';
@@ -10,3 +12,9 @@ export const NEW_CLUSTER_RELEASE = findNewestPatch(MINOR) ?? '';
 /** Rates the release of a new cluster. */
 export const rateForNewCluster = (version: string, members: number): ReleaseRating =>
   rateRelease(version, { 'single-member': members === 1 });
+
+/** A proposed release is older than the default only if the default is not published. */
+export const isFallbackRelease = (proposed: string): boolean => compareVersions(proposed, NEW_CLUSTER_RELEASE) < 0;
+
+export const describeFallback = (previous: string, unpublished = NEW_CLUSTER_RELEASE): string =>
+  t`etcd ${unpublished} is not published; the previous release is ${previous}.`;

@@ -52,6 +52,8 @@ export interface PlanInput extends JobInput {
   takeOver: string[];
   /** Why the wizard could not download a newer etcd than the hosts' package. */
   downloadProblem?: string;
+  /** The release that the wizard put into the profile because the default is not published. */
+  fallbackRelease?: string;
   /** `try`: members are processes of the current user, without root and service manager. */
   embedded?: Embedded;
   /** Reads all certificates of a PEM text, in order. @throws for an unreadable one */

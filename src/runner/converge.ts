@@ -25,7 +25,10 @@ import { recordWithheld } from './withheld-hosts.ts';
 /** A run as it is asked for: a replay, unless it names another operation. */
 export interface ConvergeRequest
   extends Partial<
-      Pick<ConvergeOptions, 'operation' | 'dryRun' | 'takeOver' | 'newCaPassphrase' | 'downloadProblem' | 'onPlanned'>
+      Pick<
+        ConvergeOptions,
+        'operation' | 'dryRun' | 'takeOver' | 'newCaPassphrase' | 'downloadProblem' | 'fallbackRelease' | 'onPlanned'
+      >
     >,
     JobSecrets {
   profile: LoadedProfile;

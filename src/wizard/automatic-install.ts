@@ -1,9 +1,15 @@
 /** What the answer "automatic" installs: the distribution's package, or a better release of etcd. */
 import { t } from '../base/language.ts';
 import { isReleasedArch } from '../etcd/arch.ts';
-import { NEW_CLUSTER_RELEASE, rateForNewCluster } from '../etcd/new-cluster-release.ts';
+import {
+  describeFallback,
+  isFallbackRelease,
+  NEW_CLUSTER_RELEASE,
+  rateForNewCluster,
+} from '../etcd/new-cluster-release.ts';
 import { compareMembers } from '../etcd/versions.ts';
 import { usesStaticPods } from '../profile/kubeadm.ts';
+import { findArchiveVersion } from './archives.ts';
 import type { Answers, DownloadCheck, Hint } from './types.ts';
 
 /** Two or three sentences that say why the hosts' packages are not the first choice; undefined if they are, or nothing is known. */
@@ -32,6 +38,14 @@ export function findBetterRelease(answers: Answers): string | undefined {
   const { install = 'auto', downloadProblem = '' } = answers;
   const isOpen = install === 'auto' && !usesStaticPods(answers) && downloadProblem === '';
   return isOpen && findObjection(answers) !== undefined ? getOfferedRelease(answers) : undefined;
+}
+
+/** @returns the release that the hosts get because the default is not published */
+export function findFallbackRelease(answers: Answers): string | undefined {
+  const { install, archives = [] } = answers;
+  const offered = getOfferedRelease(answers);
+  const used = install === 'archive' ? findArchiveVersion(archives) : findBetterRelease(answers);
+  return used === offered && isFallbackRelease(offered) ? offered : undefined;
 }
 
 /** The release to check before it is offered: whether it can be downloaded, and whether it has a newer patch. */
@@ -68,8 +82,14 @@ export function summarizeAutomaticInstall({ install: _chosen, ...answers }: Answ
 }
 
 /** Why the answer "automatic" means what the review says. */
-export function listInstallHints(answers: Answers): Hint[] {
+function listAutomaticHints(answers: Answers): Hint[] {
   const { install = 'auto', downloadProblem = '' } = answers;
   if (install !== 'auto' || usesStaticPods(answers) || findObjection(answers) === undefined) return [];
   return [{ severity: downloadProblem === '' ? 'note' : 'warn', text: describeAutomaticInstall(answers) }];
+}
+
+export function listInstallHints(answers: Answers): Hint[] {
+  const fallback = findFallbackRelease(answers);
+  const hints = listAutomaticHints(answers);
+  return fallback === undefined ? hints : [{ severity: 'warn', text: describeFallback(fallback) }, ...hints];
 }

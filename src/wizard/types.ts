@@ -114,7 +114,7 @@ export interface Answers {
 }
 
 export interface DownloadCheck {
-  /** The newest published patch release. Absent: the one that was checked. */
+  /** The newest published patch release, which may be an older one. Absent: the one that was checked. */
   release?: string;
   /** Why it cannot be downloaded; '' if it can. */
   problem: string;

@@ -11,13 +11,13 @@ import { draw, KEY } from './draw.tsx';
 
 const REPLAY = 'etcd-wizard replay homelab';
 
-async function failReplay(details: ErrorDetails) {
+async function failReplay(details: ErrorDetails, services: Partial<AppServices> = {}) {
   const error = new WizardError('install', 'pi1, pi2: it failed.', { host: 'pi1', ...details });
   const operate = vi.fn<AppServices['operate']>(async (_name, _operation, { emit }) => {
     emit({ type: 'finished', outcome: 'failed', elapsedMs: 1, summary: [] });
     return { outcome: 'failed', summary: [error.message], error };
   });
-  const screen = await openCluster({ services: { operate } }, 'a');
+  const screen = await openCluster({ services: { operate, ...services } }, 'a');
   await screen.shows('✗ pi1, pi2: it failed.');
   return { ...screen, operate };
 }
@@ -62,6 +62,17 @@ test.each([
     install: 'archive',
     ...etcd,
   });
+});
+
+test('proposes the previous release if the default is not published, and says so', async () => {
+  const checkDownload = async () => ({ release: '3.6.17', problem: '' });
+  const screen = await failReplay({ shortcuts: { archive: '' } }, { checkDownload });
+  await screen.press('i');
+  await screen.fits('is not published');
+  await screen.press(KEY.enter);
+  await screen.shows('it failed');
+  const operation = screen.operate.mock.lastCall?.[1];
+  expect(operation?.kind === 'settings' && operation.apply(CLUSTER).etcd?.version).toBe('3.6.17');
 });
 
 test('copies each command whole, one after another', async () => {

@@ -312,6 +312,7 @@ const OF_A_NEW_CLUSTER: Case[] = [
     { hosts: [1, 2].map((n) => ({ name: `pi${n}`, address: `10.0.${n}1.1` })) },
   ],
   ['one member', 'note one-member', undefined, { hosts: [{ name: 'pi1', address: '10.0.11.1' }] }],
+  ['the previous release', 'warn previous-release', ({ input }) => (input.fallbackRelease = '3.6.17')],
   ['a missing CA that the profile names', 'stop ca-missing', undefined, { ca: { fingerprint: 'SHA256:AA:BB' } }],
   [
     'a missing CA for clients and peers',

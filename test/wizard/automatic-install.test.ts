@@ -3,8 +3,10 @@ import { rateRelease } from '../../src/etcd/known-faults.ts';
 import { NEW_CLUSTER_RELEASE } from '../../src/etcd/new-cluster-release.ts';
 import type { EtcdSource } from '../../src/etcd/packages.ts';
 import { STATIC_POD_VERSION } from '../../src/etcd/release-table.ts';
+import { parseArchives } from '../../src/wizard/archives.ts';
 import {
   describeAutomaticInstall,
+  findFallbackRelease,
   findUncheckedDownload,
   listInstallHints,
 } from '../../src/wizard/automatic-install.ts';
@@ -59,6 +61,24 @@ describe('the answer "automatic"', () => {
         text: expect.stringMatching(/^Using the package: .* cannot be downloaded\. No internet\. .*3\.4\.23/),
       },
     ]);
+  });
+});
+
+describe('the previous release, if the default is not published', () => {
+  const checked = { downloadProblem: '', newestRelease: '3.6.17' };
+  const chosen = (version: string): Answers => ({ ...checked, install: 'archive', archives: parseArchives(version) });
+
+  it.each<[what: string, more: Answers, version: string | undefined, isAnnounced: boolean]>([
+    ['automatic', checked, '3.6.17', true],
+    ['the proposed version', chosen('3.6.17'), '3.6.17', true],
+    ['a typed version', chosen(NEW_CLUSTER_RELEASE), NEW_CLUSTER_RELEASE, false],
+    ['the package', { ...checked, install: 'package' }, undefined, false],
+    ['a newer patch', { ...checked, newestRelease: '3.6.99' }, '3.6.99', false],
+  ])('is announced only where it is installed: %s', (_what, more, version, isAnnounced) => {
+    const answers = answersOf([packaged('3.4.23')], more);
+    expect(buildProfile(answers).etcd?.version).toBe(version);
+    expect(findFallbackRelease(answers)).toBe(isAnnounced ? version : undefined);
+    expect(listInstallHints(answers).some(({ severity }) => severity === 'warn')).toBe(isAnnounced);
   });
 });
 

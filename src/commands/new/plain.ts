@@ -17,6 +17,7 @@ import { createInteraction } from '../../frontends/run.ts';
 import { formatError } from '../../frontends/text.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { wrapLines } from '../../terminal/plain-lines.ts';
+import { findFallbackRelease } from '../../wizard/automatic-install.ts';
 import { listFailedHosts } from '../../wizard/failed-hosts.ts';
 import { getProbeKey, toProfileHost } from '../../wizard/hosts.ts';
 import { listAskedQuestions } from '../../wizard/sequence.ts';
@@ -94,12 +95,14 @@ async function replayUntilDone(
   prompter: Prompter,
   name: string,
   access: AccessOptions,
-  { certificates, downloadProblem }: Answers,
+  answers: Answers,
 ): Promise<number | 'change'> {
+  const { certificates, downloadProblem } = answers;
+  const options = { ...access, downloadProblem, fallbackRelease: findFallbackRelease(answers) };
   for (let mayChange = true; ; ) {
     let code: number = EXIT.ok;
     try {
-      const { outcome } = await replayWithPrompts(io, prompter, name, { ...access, downloadProblem });
+      const { outcome } = await replayWithPrompts(io, prompter, name, options);
       if (outcome !== 'declined') {
         if (certificates === 'renewed') await setUpTimer(io, name, access);
         return code;

@@ -20,6 +20,18 @@ export interface DownloadOptions {
   onProgress?: (received: number, total: number | undefined) => void;
 }
 
+class StatusError extends Error {
+  readonly status: number;
+  constructor(status: number) {
+    super(t`the server returned ${status}`);
+    this.status = status;
+  }
+}
+
+/** True if the server of a failed download said that it has no such file. */
+export const isNotFound = (thrown: unknown): boolean =>
+  thrown instanceof WizardError && thrown.cause instanceof StatusError && thrown.cause.status === 404;
+
 /** Redirects to any server are followed, since the checksum decides. @throws WizardError `install`, `interrupted` */
 export const download = async (url: string, options: DownloadOptions): Promise<Buffer> =>
   (await receive(url, MAX_ARCHIVE_BYTES, options)).bytes;
@@ -58,7 +70,7 @@ async function receive(
       signal: AbortSignal.any([signal, silent.signal]),
       headers: { 'accept-encoding': 'identity' },
     });
-    if (!response.ok) throw new Error(t`the server returned ${response.status}`);
+    if (!response.ok) throw new StatusError(response.status);
     const length = Number(response.headers.get('content-length') ?? Number.NaN);
     const chunks: Uint8Array[] = [];
     let received = 0;
@@ -99,21 +111,21 @@ export const mentionProxy = (environment: Readonly<Record<string, string | undef
 /** The checksums are small, and lie beside the archives. */
 const CHECK_MS = 5_000;
 
-/** @returns why a release of etcd cannot be downloaded; '' if it can */
+/** @returns `problem`: why a release of etcd cannot be downloaded; '' if it can */
 export async function findDownloadProblem(
   version: string,
   environment: Parameters<typeof toMirror>[1],
   signal: AbortSignal,
-): Promise<string> {
+): Promise<{ problem: string; isUnpublished: boolean }> {
   const late = AbortSignal.timeout(CHECK_MS);
   try {
     const url = toMirror(`${RELEASES_URL}/v${version}/SHA256SUMS`, environment);
     await fetchText(url, { signal: AbortSignal.any([signal, late]) });
-    return '';
+    return { problem: '', isUnpublished: false };
   } catch (thrown) {
     const { message, why = '' } = asWizardError(thrown);
     const reason = late.aborted ? t`The server is not responding: this computer may be offline.` : why || message;
-    return reason + mentionProxy(environment);
+    return { problem: reason + mentionProxy(environment), isUnpublished: isNotFound(thrown) };
   }
 }
 

@@ -1,5 +1,6 @@
-/** Looks for patch releases of etcd that were published after this version of the wizard. */
+/** Looks for the published patch releases of etcd around the one that this version of the wizard knows. */
 import { withTimeout } from '../../base/parallel.ts';
+import { rateForNewCluster } from '../../etcd/new-cluster-release.ts';
 import { getMinorVersion } from '../../etcd/versions.ts';
 import { RELEASES_URL } from '../../profile/releases.ts';
 import { fetchText, findDownloadProblem, toMirror } from './download.ts';
@@ -48,14 +49,30 @@ async function isPublished(
   }
 }
 
-/** Finds the release to download instead of `known`, and why it cannot be downloaded ('' if it can). Never rejects. */
+/** @returns the nearest published patch release before this one that has no known fault. Never rejects. */
+export async function findPreviousRelease(version: string, options: LookupOptions): Promise<string | undefined> {
+  const signal = withTimeout(options.signal, TIMEOUT_MS);
+  const patch = Number(version.split('.')[2]);
+  const earlier = Array.from({ length: Math.min(LOOKAHEAD, patch) }, (_, index) => patch - index - 1)
+    .map((each) => `${getMinorVersion(version)}.${each}`)
+    .filter((each) => rateForNewCluster(each, 1).isRecommended);
+  const published = await Promise.all(earlier.map((each) => isPublished(each, { ...options, signal })));
+  return earlier[published.indexOf(true)];
+}
+
+/**
+ * Finds the release to propose instead of `known`: a newer patch, or an older one if `known` is not published. Never rejects.
+ * @returns `problem`: why that release cannot be downloaded; '' if it can
+ */
 export async function checkDownload(
   known: string,
   options: Omit<LookupOptions, 'baseUrl'>,
 ): Promise<{ release: string; problem: string }> {
-  const [release, problem] = await Promise.all([
+  const [newest, { problem, isUnpublished }] = await Promise.all([
     findNewestRelease(known, options),
     findDownloadProblem(known, options.environment, options.signal),
   ]);
-  return { release, problem: release === known ? problem : '' };
+  if (newest !== known) return { release: newest, problem: '' };
+  const previous = isUnpublished ? await findPreviousRelease(known, options) : undefined;
+  return previous === undefined ? { release: known, problem } : { release: previous, problem: '' };
 }

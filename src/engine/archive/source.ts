@@ -8,13 +8,14 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { explainFileError, readRegularFile } from '../../base/regular-file.ts';
 import { sha256 } from '../../base/sha256.ts';
+import { describeFallback } from '../../etcd/new-cluster-release.ts';
 import { getArchiveSource } from '../../plan/archive.ts';
 import { ARCHIVE_STEPS } from '../../plan/archive-steps.ts';
 import type { Resolved } from '../../plan/controller-state.ts';
 import type { Emit } from '../../plan/events.ts';
 import { stop } from '../../plan/finding.ts';
 import type { ArchiveFact, ArchivesFacts } from '../../plan/input.ts';
-import type { ReleasedArch } from '../../profile/releases.ts';
+import { listReleaseArchives, type ReleasedArch } from '../../profile/releases.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
 import { expandHome } from '../../state/paths.ts';
@@ -23,10 +24,12 @@ import {
   fetchText,
   findChecksum,
   isInsecureUrl,
+  isNotFound,
   MAX_ARCHIVE_BYTES,
   mentionProxy,
   toMirror,
 } from './download.ts';
+import { findPreviousRelease } from './newest-release.ts';
 import { readArchive } from './read.ts';
 
 type Entry = Profile['etcd']['archives'][number];
@@ -82,9 +85,16 @@ export function createArchiveSource(options: ArchiveSourceOptions): ArchiveSourc
         } catch (thrown) {
           const { code, message: what, why = '', next } = asWizardError(thrown);
           if (code === 'interrupted' || code === 'bug') throw thrown;
+          // A release that the hosts already got has been published, and stays.
+          const isUnpublished = isNotFound(thrown) && Object.keys(recorded).length === 0;
+          const offer = isUnpublished ? await offerPreviousRelease(options, entry) : undefined;
           const manual = code === 'install' ? adviseOnManualDownload(options, entry) : undefined;
           findings.push(
-            stop('archive', hosts, { what, why: why + (manual?.why ?? ''), remedy: manual?.remedy ?? [...next] }),
+            stop(
+              'archive',
+              hosts,
+              offer ?? { what, why: why + (manual?.why ?? ''), remedy: manual?.remedy ?? [...next] },
+            ),
           );
         }
       }
@@ -226,6 +236,19 @@ async function fetchArchive(
   if (sha256(bytes) === sum) await writeAtomic(kept, bytes, 0o600);
   if (hasReported) report(t`${name} downloaded`);
   return bytes;
+}
+
+/** The profile's version is the user's to change. @returns undefined for another URL than a release's, or without a previous release */
+async function offerPreviousRelease(options: ArchiveSourceOptions, { url }: Entry) {
+  const { version = '' } = options.profile.etcd;
+  if (!listReleaseArchives(version).some((each) => each.url === url)) return undefined;
+  const previous = await findPreviousRelease(version, options);
+  if (previous === undefined) return undefined;
+  return {
+    what: describeFallback(previous, version),
+    why: t`${toMirror(url ?? '', options.environment)} does not exist.`,
+    remedy: [ARCHIVE_STEPS.insteadOfUnpublished],
+  };
 }
 
 /** For a failed download. */

@@ -38,8 +38,8 @@ export const replay: Feature = {
   operations: {
     replay: {
       async start(io, name, operation, run) {
-        const { renew, remediation, downloadProblem, writesNames, preparesVault } = operation;
-        const options = { renew, remediation, downloadProblem, writesNames };
+        const { renew, remediation, downloadProblem, fallbackRelease, writesNames, preparesVault } = operation;
+        const options = { renew, remediation, downloadProblem, fallbackRelease, writesNames };
         const { withVaultSetup } = await import('../vault/pending-setup.ts');
         return withVaultSetup(io, { name, isRequested: preparesVault }, run, () =>
           replayOperation.start(io, name, options, run),

@@ -1,12 +1,13 @@
 /** A replay in the plain-text wizard and menu, with the same way out as the app if the hosts cannot get etcd. */
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { checkDownload } from '../../engine/archive/newest-release.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Prompter } from '../../frontends/plain/prompter.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
 import { formatError } from '../../frontends/text.ts';
 import { validateArchives } from '../../wizard/archives.ts';
-import { SEND_ARCHIVE, withArchives } from '../../wizard/send-archive.ts';
+import { proposeRelease, SEND_ARCHIVE, withArchives } from '../../wizard/send-archive.ts';
 import { replayOperation, settingsOperation } from './operations.ts';
 import type { SettingsOptions } from './settings.ts';
 
@@ -26,17 +27,19 @@ export async function replayWithPrompts(
       // Scripts that pipe their answers are asked nothing more.
       if (!io.interactive || !(error instanceof WizardError) || error.shortcuts.archive === undefined) throw error;
       prompter.print('', ...formatError(new WizardError(error.code, error.headline), prompter.cells));
-      change = await askForArchive(prompter);
+      change = await askForArchive(io, prompter);
       if (change === undefined) throw error;
     }
   }
 }
 
 /** @returns undefined if the user declines */
-async function askForArchive(prompter: Prompter): Promise<SettingsOptions | undefined> {
-  const { description, hint, label, version } = SEND_ARCHIVE;
+async function askForArchive(io: CommandIo, prompter: Prompter): Promise<SettingsOptions | undefined> {
+  const { description, hint, label } = SEND_ARCHIVE;
   if (!(await prompter.confirm(t`Send etcd from this computer instead?`, true))) return undefined;
   prompter.printText(`${description} ${hint}`);
+  const { version, warning } = await proposeRelease((known) => checkDownload(known, io));
+  if (warning !== undefined) prompter.printText(`▲ ${warning}`);
   for (;;) {
     const text = (await prompter.text(`${label} [${version}]: `)) || version;
     if (text === '<') return undefined;

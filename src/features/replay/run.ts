@@ -23,6 +23,8 @@ export interface ReplayOptions extends AccessOptions, Fix {
   undoNewer?: boolean;
   /** From the wizard: why it could not download a newer etcd. */
   downloadProblem?: string;
+  /** From the wizard: the release that it proposed because the default is not published. */
+  fallbackRelease?: string;
 }
 
 /** @throws WizardError `usage` for a host of --take-over that is not in the profile */
@@ -32,7 +34,7 @@ export async function buildRequest(
   reference: string,
   options: ReplayOptions,
 ): Promise<OperationRequest> {
-  const { takeOver = [], encryptCa, remediation, downloadProblem, undoNewer } = options;
+  const { takeOver = [], encryptCa, remediation, downloadProblem, fallbackRelease, undoNewer } = options;
   const { profile } = loaded;
   assertHostsKnown(profile, takeOver);
   const request = {
@@ -40,6 +42,7 @@ export async function buildRequest(
     profileName: reference,
     takeOver,
     undoNewer,
+    fallbackRelease,
     operation: createFix(reference, options),
   };
   return {

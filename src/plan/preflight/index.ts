@@ -52,7 +52,7 @@ import {
   checkOtherClusters,
   checkRunningClusters,
 } from './occupied.ts';
-import { checkPackageRelease } from './package-release.ts';
+import { checkFallbackRelease, checkPackageRelease } from './package-release.ts';
 import { checkPeerSources } from './peer-source.ts';
 import { checkRelease, checkReleaseTable } from './release.ts';
 import { checkRoutes } from './routes.ts';
@@ -106,6 +106,7 @@ const CHECKS: readonly Check[] = [
   onHosts(checkInstallation),
   onHosts(checkRestoreTools),
   onHosts(checkPackageRelease),
+  checkFallbackRelease,
   checkArchives,
   checkUpgrades,
   checkRelease,

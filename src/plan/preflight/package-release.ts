@@ -3,7 +3,7 @@ import { formatList } from '../../base/format.ts';
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import type { ReleaseRating } from '../../etcd/known-faults.ts';
-import { NEW_CLUSTER_RELEASE, rateForNewCluster } from '../../etcd/new-cluster-release.ts';
+import { describeFallback, NEW_CLUSTER_RELEASE, rateForNewCluster } from '../../etcd/new-cluster-release.ts';
 import { note, warn } from '../finding.ts';
 import { formatUpgradeCommand, toUpgradeTarget } from '../upgrade-command.ts';
 import type { ClusterView, HostView } from '../view.ts';
@@ -32,6 +32,15 @@ export const checkPackageRelease: Check = (cluster) => {
     );
   });
 };
+
+/** The app goes from its questions straight to the plan, so the user accepts the previous release here. */
+export const checkFallbackRelease: Check = ({ input: { fallbackRelease } }) =>
+  fallbackRelease !== undefined &&
+  warn('previous-release', [], {
+    what: describeFallback(fallbackRelease),
+    why: t`The hosts get ${fallbackRelease}, which has no known bugs. You can upgrade later.`,
+    remedy: [],
+  });
 
 /** Says what is wrong with the version, why the hosts get no newer one, and how to get one. */
 function warnOfRelease(cluster: ClusterView, members: readonly HostView[], rating: ReleaseRating) {

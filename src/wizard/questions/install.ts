@@ -1,4 +1,5 @@
 import { t } from '../../base/language.ts';
+import { describeFallback, isFallbackRelease } from '../../etcd/new-cluster-release.ts';
 import { STATIC_POD_VERSION } from '../../etcd/release-table.ts';
 import { usesStaticPods } from '../../profile/kubeadm.ts';
 import {
@@ -79,7 +80,10 @@ export const INSTALL: readonly QuestionEntry[] = [
     title: t`Which etcd version should the hosts get?`,
     label: t`Release`,
     why: t`Type a version, and this computer downloads the official release for each architecture your hosts use. Or specify your own archives by path or URL, one per architecture. If a file name does not include the architecture, add it as a prefix: arm64=~/etcd.tar.gz. Every archive is verified against the SHA256SUMS file next to it, both on this computer and on the host.`,
-    hint: describeNeededArchives,
+    hint: (answers) => {
+      const release = getOfferedRelease(answers);
+      return isFallbackRelease(release) ? describeFallback(release) : describeNeededArchives(answers);
+    },
     when: (answers) => !usesStaticPods(answers) && answers.install === 'archive',
     validate: validateArchives,
     parse: (text) => ({ archives: parseArchives(text) }),

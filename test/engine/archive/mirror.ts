@@ -5,14 +5,15 @@ import { onTestFinished } from 'vitest';
 
 /**
  * Runs until the end of the test.
- * @param otherwise the answer to any other request; default: status 404
+ * @param otherwise the answer to any other request, or its status; default: status 404
  * @returns the environment that names it
  */
-export async function startMirror(versions: readonly string[], otherwise?: string) {
+export async function startMirror(versions: readonly string[], otherwise?: string | number) {
   const server = createServer(({ url }, response) => {
     const version = versions.find((each) => url === `/v${each}/SHA256SUMS`);
     const body = version === undefined ? otherwise : `${'a'.repeat(64)}  etcd-v${version}-linux-amd64.tar.gz\n`;
-    response.writeHead(body === undefined ? 404 : 200).end(body);
+    if (typeof body === 'string') response.end(body);
+    else response.writeHead(body ?? 404).end();
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void server.close().closeAllConnections());

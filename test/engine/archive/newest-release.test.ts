@@ -24,3 +24,25 @@ describe('the release to download', () => {
     expect(found).toEqual({ release: '3.6.8', problem: expect.stringContaining('ECONNREFUSED') });
   });
 });
+
+describe('a known release that cannot be downloaded', () => {
+  const checkKnown = async (published: string[], status?: number, known = '3.6.18') =>
+    checkDownload(known, { environment: await startMirror(published, status), signal: new AbortController().signal });
+
+  it.each([
+    [['3.6.16', '3.6.17'], '3.6.17'],
+    [['3.6.15'], '3.6.15'],
+  ])('gives way to the nearest of %j if it is not published', async (published, release) => {
+    expect(await checkKnown(published)).toEqual({ release, problem: '' });
+  });
+
+  it.each([403, 503])('stays if the server returns %i', async (status) => {
+    const problem = expect.stringContaining(String(status));
+    expect(await checkKnown(['3.6.17'], status)).toEqual({ release: '3.6.18', problem });
+  });
+
+  it('stays if the previous release has a known fault', async () => {
+    const problem = expect.stringContaining('404');
+    expect(await checkKnown(['3.6.0'], 404, '3.6.1')).toEqual({ release: '3.6.1', problem });
+  });
+});

@@ -11,6 +11,7 @@ import type { RunEvent } from '../../../src/plan/events.ts';
 import { RELEASES_URL, type ReleasedArch } from '../../../src/profile/releases.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { archive, elf, sumOf, TOP, usual } from './fixtures.ts';
+import { startMirror } from './mirror.ts';
 
 const NAME = `${TOP}.tar.gz`;
 let folder: string;
@@ -77,6 +78,22 @@ async function refusal(...parts: Parameters<typeof examine>): Promise<string> {
   expect(findings).toMatchObject([{ id: 'archive', severity: 'stop', hosts: ['pi1', 'pi2'] }]);
   return findings.flatMap(({ what, why, remedy }) => [what, why, ...remedy]).join(' ');
 }
+
+describe('a release that the profile names and that is not published', () => {
+  const entry = { url: `${RELEASES_URL}/v3.6.18/etcd-v3.6.18-linux-amd64.tar.gz` };
+  const refuse = async (published: string[], recorded?: Resolved['archives']) =>
+    refusal(entry, recorded, { version: '3.6.18' }, await startMirror(published));
+
+  it('stops the plan, which names the previous release', async () => {
+    expect(await refuse(['3.6.17'])).toMatch(/3\.6\.17.*etcd\.version/);
+    expect(await refuse([])).toContain('curl');
+  });
+
+  it('stays if the hosts already have it', async () => {
+    const recorded = { amd64: { source: entry.url, sha256: sum, version: '3.6.18' } };
+    expect(await refuse(['3.6.17'], recorded)).not.toContain('3.6.17');
+  });
+});
 
 describe('an archive by URL', () => {
   it('is downloaded once, checked by the SHA256SUMS next to it, and cached by its checksum', async () => {
