@@ -41,6 +41,7 @@ it('the table names every question that takes an answer', () => {
 
 it.each([
   'README.md',
+  'CHANGELOG.md',
   'CONTRIBUTING.md',
   ...readdirSync(join(import.meta.dirname, '../docs'))
     .filter((name) => name.endsWith('.md'))
