@@ -1,4 +1,5 @@
-import { availableParallelism } from 'node:os';
+import { realpathSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import type { InlineConfig } from 'vitest/node';
 import { cataloguesForVite } from './scripts/languages.mjs';
@@ -31,6 +32,9 @@ const LONG = [
   'prometheus',
   'features/runs',
 ];
+
+// On macOS it is behind a symbolic link, and a working directory there would have another path than the test expects.
+process.env.TMPDIR = realpathSync(tmpdir());
 
 const system = 'test/**/*.system.test.{ts,tsx}';
 const isolated = listIsolatedTests();

@@ -22,7 +22,8 @@ function skipReason(file, missingTools) {
     return 'they need a current etcd, which is built with Go; install Go or micromamba';
   if (file.includes('doctor/faults-') && process.env.ETCD_WIZARD_TEST_FAULTS !== 'all')
     return 'they take ten minutes; to run them: ETCD_WIZARD_TEST_FAULTS=all npm test -- --system faults';
-  return missingTools.length > 0 ? `perhaps because ${missingTools.join(', ')} is missing` : undefined;
+  if (missingTools.length > 0) return `perhaps because ${missingTools.join(', ')} is missing`;
+  return process.platform === 'linux' ? undefined : 'perhaps because they need Linux';
 }
 
 /**

@@ -109,7 +109,7 @@ const listCommands = (): string[][] => [
 
 /** Records arguments and environment of the programs that the commands start, and goes on with the real one. */
 const RECORDER = `#!/bin/sh
-{ tr '\\0' '\\n' </proc/$$/cmdline; env; } >>"$(dirname "$0")/../started"
+{ printf '%s\\n' "$0" "$@"; env; } >>"$(dirname "$0")/../started"
 PATH=\${PATH#*:}; exec "$(basename "$0")" "$@"
 `;
 

@@ -78,7 +78,7 @@ describe('dialMatrix', () => {
     expect(await outcomes([host])).toEqual([`pi1 pi2 client ${outcome}`, `pi1 pi2 peer ${outcome}`]);
   });
 
-  it('dials with tools of the host if sshd forbids forwarding', async () => {
+  it.runIf(process.platform === 'linux')('dials with tools of the host if sshd forbids forwarding', async () => {
     expect(await outcomes([loopback('pi1', forbid)])).toEqual(['pi1 pi2 client open', 'pi1 pi2 peer refused']);
     expect(await outcomes([await hostWith('pi1', ['bash', 'timeout'])])).toEqual([
       'pi1 pi2 client open',

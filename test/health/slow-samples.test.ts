@@ -1,10 +1,9 @@
-/** The pane and the doctor report a slow member only after several slow samples. */
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+/** The doctor reports a slow member only after several slow samples. `watch.test.ts` has the same for the pane. */
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { sampleMembers } from '../../src/doctor/gather/samples.ts';
 import { encodeMessage } from '../../src/etcd/protobuf.ts';
 import type { ClusterHealth } from '../../src/health/types.ts';
 import { evaluateSamples } from '../../src/health/wait.ts';
-import { createHealthSource } from '../../src/health/watch.ts';
 import { restoreLatencyThreshold } from '../setup/latency.ts';
 import { answerCall, etcdServer, STATUS } from './servers.ts';
 
@@ -27,29 +26,19 @@ async function serve(slowSamples: number, isLearner: boolean): Promise<string> {
   return `http://127.0.0.1:${server.port}`;
 }
 
-function checkInPane(url: string): Promise<ClusterHealth> {
-  const source = createHealthSource({ title: 'lab', endpoints: [{ name: 'm1', url }], credentials: { caPem: '' } });
-  return source.sample().finally(() => source.close());
-}
-
-async function checkInDoctor(clientUrl: string): Promise<ClusterHealth> {
+async function check(clientUrl: string): Promise<ClusterHealth> {
   const members = [{ name: 'm1', clientUrl }];
   const evidence = await sampleMembers(members, {}, new Map(), new AbortController().signal);
   const samples = [...evidence.values()].flatMap(({ sample }) => sample ?? []);
   return evaluateSamples(samples, { members });
 }
 
-describe.each([
-  ['the pane', checkInPane],
-  ['the doctor', checkInDoctor],
-])('%s', (_, check) => {
-  it.each([
-    { role: 'voter', slowSamples: 1, isSlow: false },
-    { role: 'voter', slowSamples: 9, isSlow: true },
-    { role: 'learner', slowSamples: 1, isSlow: false },
-    { role: 'learner', slowSamples: 9, isSlow: true },
-  ])('takes a $role with $slowSamples slow samples for slow: $isSlow', async ({ role, slowSamples, isSlow }) => {
-    const { members } = await check(await serve(slowSamples, role === 'learner'));
-    expect(members[0]?.remarks.some((each) => each.includes('slowly'))).toBe(isSlow);
-  });
+it.each([
+  { role: 'voter', slowSamples: 1, isSlow: false },
+  { role: 'voter', slowSamples: 9, isSlow: true },
+  { role: 'learner', slowSamples: 1, isSlow: false },
+  { role: 'learner', slowSamples: 9, isSlow: true },
+])('takes a $role with $slowSamples slow samples for slow: $isSlow', async ({ role, slowSamples, isSlow }) => {
+  const { members } = await check(await serve(slowSamples, role === 'learner'));
+  expect(members[0]?.remarks.some((each) => each.includes('slowly'))).toBe(isSlow);
 });

@@ -11,6 +11,7 @@ import { scriptThenInput } from '../../src/hosts/scripts/boot.ts';
 import { withFixedPath } from '../../src/hosts/scripts/path.ts';
 import { SshTransport } from '../../src/hosts/ssh.ts';
 import type { ExecOptions } from '../../src/hosts/transport.ts';
+import { TEST_MS, WAIT_MS } from '../setup/limits.ts';
 import { createFolderPerTest, folder, prependPath, shells } from './shells.ts';
 import { targetOf } from './target.ts';
 
@@ -127,9 +128,17 @@ describe('announced scripts', () => {
     expect(await run('echo late')).toEqual([0, 'late\n', '']);
   });
 
-  it('give up the only session to another command', async () => {
-    const { run, listAttempts } = open(['true', 'false'], { maxSessions: 1 });
-    for (const script of ['true', 'id', 'false']) await run(script);
-    expect(listAttempts()).toHaveLength(3);
-  }, 4000);
+  it(
+    'give up the only session to another command',
+    async () => {
+      // Five idle seconds would free the session too.
+      const { setTimeout: start } = globalThis;
+      vi.stubGlobal('setTimeout', (done: () => void, ms: number) => start(done, ms >= 5000 ? TEST_MS : ms));
+      onTestFinished(() => void vi.unstubAllGlobals());
+      const { run, listAttempts } = open(['true', 'false'], { maxSessions: 1 });
+      for (const script of ['true', 'id', 'false']) await run(script);
+      expect(listAttempts()).toHaveLength(3);
+    },
+    WAIT_MS,
+  );
 });

@@ -102,7 +102,7 @@ describe('exec on this machine', () => {
   it.each(['timeout', 'interrupted'])('ends the whole process group, and fails with the code "%s"', async (code) => {
     const abort = new AbortController();
     const mark = join(folder, 'mark');
-    const running = transport.exec('(sleep 1; echo late >"$1") & sleep 30', {
+    const running = transport.exec('(until [ -e "$1.go" ]; do sleep 0.05; done; echo late >"$1") & sleep 30', {
       args: [mark],
       signal: abort.signal,
       timeoutMs: code === 'timeout' ? 200 : 30_000,
@@ -110,7 +110,8 @@ describe('exec on this machine', () => {
     });
     if (code === 'interrupted') setTimeout(() => abort.abort(), 100);
     await expect(running).rejects.toMatchObject({ code, host: 'pi1', step: 'wait' });
-    await new Promise((resolve) => setTimeout(resolve, 1_300));
+    writeFileSync(`${mark}.go`, '');
+    await new Promise((resolve) => setTimeout(resolve, 500));
     expect(existsSync(mark)).toBe(false);
   });
 
@@ -171,7 +172,7 @@ describe('dial on this machine', () => {
   });
 });
 
-describe.each(shells())('measureFsync under $name', ({ use }) => {
+describe.runIf(process.platform === 'linux').each(shells())('measureFsync under $name', ({ use }) => {
   beforeEach(() => use());
 
   it('returns latencies, and leaves no files behind', async () => {

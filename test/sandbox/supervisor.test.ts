@@ -5,6 +5,8 @@ import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { ARGUMENTS_FILE, LOG_FILE } from '../../src/runtimes/embedded.ts';
 import { EmbeddedService } from '../../src/sandbox/supervisor.ts';
 import { createFolder } from '../create-folder.ts';
+import { WAIT_MS } from '../setup/limits.ts';
+import { hurryDeadlines } from '../support/fast.ts';
 
 const root = createFolder();
 const etcdPath = join(root, 'etcd');
@@ -13,8 +15,7 @@ let service: EmbeddedService;
 
 /** Each line of `script` is one of the member's settings. */
 const configure = (script: string) => writeFile(join(root, 'm1/etcd.conf'), `SCRIPT="${script}"\nETCD_NAME="m1"\n`);
-const start = (more: { restart?: boolean; timeoutMs?: number } = {}) =>
-  service.start(m1, { restart: false, timeoutMs: 5000, ...more });
+const start = (more: { restart?: boolean } = {}) => service.start(m1, { restart: false, timeoutMs: WAIT_MS, ...more });
 const READY = 'echo ready to serve client requests';
 const WAIT = 'while :; do sleep 0.01; done';
 
@@ -49,22 +50,27 @@ it('starts a member with its own settings and flags, once unless it is to be res
   expect(await service.logs(m1, 1)).toEqual(lines.slice(1));
   for (const name of [LOG_FILE, `${LOG_FILE}.1`])
     expect(await readFile(join(root, 'm1', name), 'utf8')).toBe(`${lines.join('\n')}\n`);
-  await service.stop(m1, { timeoutMs: 5000 });
+  await service.stop(m1, { timeoutMs: WAIT_MS });
   expect(await service.state(m1)).toBe('stopped');
 });
 
 it.each([
   [
     'echo no; exit 3',
-    5000,
     { code: 'start', message: 'm1: etcd did not start: failed: exit code 3.', evidence: ['m1  ', 'no'] },
   ],
-  ['exec sleep 60', 300, { code: 'timeout', message: 'm1: etcd was not ready within 0 s.', evidence: ['m1  '] }],
-])('says why a member does not start: %s', async (script, timeoutMs, expected) => {
+  [
+    'exec sleep 60',
+    { code: 'timeout', message: `m1: etcd was not ready within ${WAIT_MS / 1000} s.`, evidence: ['m1  '] },
+  ],
+])('says why a member does not start: %s', async (script, expected) => {
   await writeFile(join(root, 'm1', ARGUMENTS_FILE), '');
   await configure(script);
-  await expect(start({ timeoutMs })).rejects.toMatchObject({ host: 'm1', step: 'start', ...expected });
   const isWaiting = expected.code === 'timeout';
+  const failure = start().catch((thrown) => thrown);
+  await expect.poll(() => service.logs(m1, 1)).toHaveLength(1);
+  if (isWaiting) hurryDeadlines(WAIT_MS);
+  expect(await failure).toMatchObject({ host: 'm1', step: 'start', ...expected });
   expect(await service.state(m1)).toBe(isWaiting ? 'starting: waiting for the other members' : 'failed: exit code 3');
 });
 

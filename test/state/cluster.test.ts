@@ -135,7 +135,7 @@ describe('ClusterState', () => {
     expect(await state.listDone('stop-member')).toEqual(['pi3']);
   });
 
-  it('reports a full disk as such, also for the journal', async () => {
+  it.runIf(process.platform === 'linux')('reports a full disk as such, also for the journal', async () => {
     const state = new ClusterState(folder, 'homelab');
     mkdirSync(state.folder);
     // Every write to it fails for lack of space.
