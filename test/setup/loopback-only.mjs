@@ -78,7 +78,10 @@ const guardResult = (lookup, port) => (name, options, callback) =>
     else callback(refuseConnection(outside, port));
   });
 
-/** What `socket.connect(…)` was given. @returns {[options: object, callback?: () => void]} */
+/**
+ * What `socket.connect(…)` or `server.listen(…)` was given.
+ * @param {any[]} args @returns {[options: object, callback?: () => void]}
+ */
 export function connectOptions([first, ...rest]) {
   // `net.connect` passes on what it has parsed itself.
   if (Array.isArray(first)) return first;
