@@ -1,4 +1,7 @@
-
+## If `is_etcd` is true, keeps the package from starting its default member, and a preset from enabling it at boot: by a runtime mask,
+## which ends with a reboot, or under OpenRC by Debian's policy-rc.d. A mask in /run does not count beside a unit in /etc, which a member
+## has: systemd then refuses the package's restart, for which apt would wait with its lock held, and the member restarts once all is
+## installed.
 policy=/usr/sbin/policy-rc.d refusal=@REFUSAL@
 hold() {
   if [ -d /run/systemd/system ] && [ -e /etc/systemd/system/etcd.service ]; then
@@ -13,5 +16,7 @@ release() {
   elif [ -d /run/systemd/system ]; then systemctl unmask --runtime etcd.service >/dev/null 2>&1
   elif grep -q 'Written by etcd-wizard' "$policy" 2>/dev/null; then rm -f "$policy"; fi
 }
-hold
-trap release EXIT
+if [ "$is_etcd" = true ]; then
+  hold
+  trap release EXIT
+fi

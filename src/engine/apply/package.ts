@@ -10,58 +10,19 @@ import type { ActionOf } from '../../plan/types.ts';
 import { REFUSAL } from '../../runtimes/systemd/service.ts';
 import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
-import ALONE from './package-alone.sh';
-import APK from './package-apk.sh';
-import APT from './package-apt.sh';
-import DNF from './package-dnf.sh';
-import holdTemplate from './package-hold.sh';
+import APK_INSTALL from './package-apk.sh';
+import APK_REMOVE from './package-apk-remove.sh';
+import APT_INSTALL from './package-apt-install.sh';
+import APT_REMOVE from './package-apt-remove.sh';
+import DNF_INSTALL from './package-dnf-install.sh';
+import DNF_REMOVE from './package-dnf-remove.sh';
 import { runScript } from './run-script.ts';
 
-/**
- * Keeps the package from starting its default member, and a preset from enabling it at boot: by a runtime mask, which ends with a
- * reboot, or under OpenRC by Debian's policy-rc.d. A mask in /run does not count beside a unit in /etc, which a member has: systemd then
- * refuses the package's restart, for which apt would wait with its lock held, and the member restarts once all is installed.
- */
-const HOLD = fillScript(holdTemplate, { REFUSAL });
+const INSTALL = { apt: APT_INSTALL, apk: APK_INSTALL, dnf: DNF_INSTALL };
+const REMOVE = { apt: APT_REMOVE, apk: APK_REMOVE, dnf: DNF_REMOVE };
 
-/**
- * If the lists lack a package, they are fetched first; one broken source does not keep the others from being used. Where the user etcd
- * was there before, Debian's package leaves the data's folder to root.
- */
-const installByApt = (isEtcd: boolean): string => `${APT}${isEtcd ? HOLD : ''}
-install() { apt --no-install-recommends install $again -- "$@"${isEtcd ? ' && own' : ''}; }
-own() { [ "$(stat -c %U /var/lib/etcd 2>/dev/null)" != root ] || chown -h etcd:etcd /var/lib/etcd; }
-install "$@" && exit 0
-listened 'Once more, with what an earlier installation left finished and with fresh lists.' || exit 1
-# An interrupted earlier installation leaves packages half configured. A service that dpkg starts must not inherit our lock.
-patiently dpkg --configure -a --force-confdef --force-confold 9<&-
-patiently apt-get -q update
-install "$@"`;
-
-/**
- * dnf 4 waits for other transactions, dnf 5 fails at once. Both fetch old or missing metadata by themselves, but a mirror updated since
- * then needs a refresh. -y also accepts the signature keys that the host's repositories name. An installed package is left alone by
- * "install".
- */
-const installByDnf = (isEtcd: boolean): string => `${DNF}${isEtcd ? HOLD : ''}
-install() { relayed "$dnf" -y --setopt=install_weak_deps=False "$@"; }
-verb=install
-! rpm -q "$@" >/dev/null 2>&1 || verb=upgrade
-[ -z "$again" ] || verb=reinstall
-install $verb "$@" && exit 0
-tries=0 lock=/run/dnf/rpmtransaction.lock
-[ ! -e "$lock" ] || listened 'Waiting for another transaction.'
-while [ -e "$lock" ] && [ $tries -lt 150 ]; do tries=$((tries + 1)); sleep 2; done
-listened 'Once more, with fresh metadata.' || exit 1
-install --refresh $verb "$@"`;
-
-const INSTALL = { apt: installByApt, apk: () => APK, dnf: installByDnf };
-
-const REMOVE = {
-  apt: `${APT}apt remove -- "$@"`,
-  apk: `${ALONE}relayed apk del --wait 300 "$@"`,
-  dnf: `${DNF}relayed "$dnf" -y remove "$@"`,
-};
+const getInstaller = (manager: PackageManager, { isEtcd }: { isEtcd: boolean }): string =>
+  fillScript(INSTALL[manager], { IS_ETCD: String(isEtcd), REFUSAL });
 
 /**
  * Reasons for a failure by the output of apt, apk, dnf 4 or dnf 5, causes before their consequences. `%` is the manager, `$1` the first
@@ -150,12 +111,14 @@ export function installPackage(context: ApplyContext, action: ActionOf<'install-
   const what = t`etcd could not be installed`;
   // In a running cluster, another source of etcd would be an upgrade.
   const offersArchive = context.plan.state === 'new';
-  return runManager(context, job, { script: INSTALL[manager](true), what, reasons: NO_ETCD, offersArchive });
+  const script = getInstaller(manager, { isEtcd: true });
+  return runManager(context, job, { script, what, reasons: NO_ETCD, offersArchive });
 }
 
 export function installTools(context: ApplyContext, action: ActionOf<'install-tools'>): Promise<void> {
   const what = t`${formatList(action.packages)} could not be installed`;
-  return runManager(context, action, { script: INSTALL[action.manager](false), what, reasons: NO_TOOL });
+  const script = getInstaller(action.manager, { isEtcd: false });
+  return runManager(context, action, { script, what, reasons: NO_TOOL });
 }
 
 export const removePackages = (context: ApplyContext, job: Job, what: string): Promise<void> =>

@@ -3,14 +3,9 @@ import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
 import type { Layout } from '../layout.ts';
 import type { ServiceManager } from '../types.ts';
-import COMMON from './common.sh';
+import SHOW from './show.sh';
 import START from './start.sh';
-
-const STOP = `${COMMON}
-halt`;
-
-const SHOW = `${COMMON}
-printf '%s\\n' "$(state), etcd $(pid=$(member); [ -n "$pid" ] && printf '%s\\n' "runs (process $pid)" || echo 'does not run')"`;
+import STOP from './stop.sh';
 
 /** $1 log file, $2 number of lines. */
 const LOGS = '[ ! -e "$1" ] || exec tail -n "$2" -- "$1"';

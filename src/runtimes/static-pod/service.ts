@@ -7,14 +7,10 @@ import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
 import type { Layout } from '../layout.ts';
 import type { ServiceManager } from '../types.ts';
-import COMMON from './common.sh';
 import LOGS from './logs.sh';
+import SHOW from './show.sh';
 import START from './start.sh';
-
-const STOP = `${COMMON}out`;
-
-const SHOW = `${COMMON}
-printf '%s\\n' "kubelet $(systemctl is-active kubelet.service), etcd $(pid=$(member); [ -n "$pid" ] && printf '%s\\n' "runs (process $pid)" || echo 'does not run')"`;
+import STOP from './stop.sh';
 
 const KUBELET_LOGS = 'exec journalctl --no-pager -o cat -n "$1" -u kubelet.service';
 

@@ -2,15 +2,8 @@
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import type { Init } from '../init-types.ts';
+import STOP from './stop-service.sh';
 import { renderTimerUnits } from './timer.ts';
-
-/**
- * For a service that is not ours. Also disables the service, so that a reboot does not start it again. Debian's update-rc.d takes a second for an init script that
- * systemd ignores beside a unit; only without one systemd makes the service from that script. Reading all units again takes as long, and
- * follows once our own unit is written.
- */
-const STOP = `[ -e "/run/systemd/generator.late/\${1%.service}.service" ] || export SYSTEMCTL_SKIP_SYSV=1
-systemctl --no-reload disable --now -- "$1" && systemctl reset-failed -- "$1" 2>/dev/null; ! systemctl is-active --quiet -- "$1"`;
 
 const START_AGAIN = '[ "$2" != enabled ] || systemctl enable -- "$1"; systemctl start -- "$1"';
 

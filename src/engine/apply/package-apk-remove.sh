@@ -1,0 +1,2 @@
+. ./package-alone.sh
+relayed apk del --wait 300 "$@"

@@ -1,0 +1,2 @@
+. ./package-apt.sh
+apt remove -- "$@"

@@ -1,0 +1,16 @@
+## Installs the packages in the arguments. dnf 4 waits for other transactions, dnf 5 fails at once. Both fetch old or missing metadata
+## by themselves, but a mirror updated since then needs a refresh. -y also accepts the signature keys that the host's repositories name.
+. ./package-dnf.sh
+is_etcd=@IS_ETCD@
+. ./package-hold.sh
+install() { relayed "$dnf" -y --setopt=install_weak_deps=False "$@"; }
+## "install" leaves an installed package alone.
+verb=install
+! rpm -q "$@" >/dev/null 2>&1 || verb=upgrade
+[ -z "$again" ] || verb=reinstall
+install $verb "$@" && exit 0
+tries=0 lock=/run/dnf/rpmtransaction.lock
+[ ! -e "$lock" ] || listened 'Waiting for another transaction.'
+while [ -e "$lock" ] && [ $tries -lt 150 ]; do tries=$((tries + 1)); sleep 2; done
+listened 'Once more, with fresh metadata.' || exit 1
+install --refresh $verb "$@"

@@ -1,0 +1,2 @@
+. ./package-dnf.sh
+relayed "$dnf" -y remove "$@"
