@@ -88,7 +88,7 @@ export function useRunFailure(
     result?.error?.shortcuts.archive !== undefined && {
       keys: ['i'],
       hint: t`install from here`,
-      help: t`use a release archive (download or file)`,
+      help: t`choose an etcd version or archive file`,
       run: () => askArchive(true),
     };
   const { rows, bindings } = useFailure(result?.error, cells, { retry, archive });

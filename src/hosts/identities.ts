@@ -30,7 +30,7 @@ const AGENT_TIMEOUT_MS = 5_000;
 const PASSPHRASE_TRIES = 3;
 /** With UseKeychain, ssh never asks, so the user may have forgotten the passphrase. A reboot empties the agent. */
 const KEYCHAIN_HINT = {
-  text: t`If it is in your Keychain, quit, run this and start again:`,
+  text: t`Saved in your Keychain? Load it, then start again:`,
   command: 'ssh-add --apple-load-keychain',
 };
 
