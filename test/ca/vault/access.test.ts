@@ -96,12 +96,24 @@ it('does not call a login dead that Vault accepts only from its host', async () 
   expect(await (await open()).test(secret)).toBe('unknown');
 });
 
-it('never tries a secret ID that may have a use limit', async () => {
+it.each([
+  ['Vault', '841771dc-11c9-bbc7-bcac-6a3945a69cd9'],
+  ['release 1.5.0', 'Zm9vYmFyLWJhei1xdXV4_Zm9vYmFy-Ab'],
+])('never tries a secret ID from %s, which may have a use limit', async (_, secret) => {
   await prepare();
-  const secret = '841771dc-11c9-bbc7-bcac-6a3945a69cd9';
   expect(await (await open()).test(secret)).toBe('limited');
   await cluster.expectRun('vault prepare lab --new-credentials pi1 --yes', 0, [], asAdmin());
   expect(await (await open()).test(secret)).toBe('refused');
+  expect(countLogins()).toBe(0);
+});
+
+it('never tries a secret ID that it has created for a role with a use limit', async () => {
+  await prepare();
+  const role = 'auth/approle/role/lab-pi1';
+  vault.objects.set(role, { ...vault.objects.get(role), secret_id_num_uses: 2 });
+  await cluster.expectRun('vault prepare lab --new-credentials pi1 --yes', 0, [], asAdmin());
+  const [, secret] = /^[^#\n]*PI1_SECRET_ID=(.*)/m.exec(readFileSync(join(cluster.path, FILE), 'utf8')) ?? [];
+  expect(await (await open()).test(secret)).toBe('limited');
   expect(countLogins()).toBe(0);
 });
 

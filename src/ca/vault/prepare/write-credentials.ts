@@ -3,7 +3,7 @@
  * secrets, so Vault never holds a secret that is lost.
  */
 
-import { randomBytes, randomUUID } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
@@ -36,10 +36,18 @@ interface NewLogin {
 
 export const hasUseLimit = ({ object }: InspectedStep): boolean => Boolean(object?.secret_id_num_uses);
 
-/** A limited secret ID looks like Vault's own, so that no computer uses it up by testing it. */
-const createSecret = (isLimited = false): string => (isLimited ? randomUUID() : randomBytes(24).toString('base64url'));
+/**
+ * Tells every computer that testing this secret ID does not use it up. Releases up to 1.5.0 wrote no such prefix, and
+ * their secret IDs may have a limit.
+ */
+const REUSABLE = 'unlimited-';
 
-export const isReusableSecretId = (secret: string): boolean => /^[\w-]{32}$/.test(secret) && /[^\da-f]/i.test(secret);
+export const isReusableSecretId = (secret: string): boolean => secret.startsWith(REUSABLE);
+
+function createSecret(auth: Auth, isLimited = false): string {
+  const secret = randomBytes(24).toString('base64url');
+  return auth === 'approle' && !isLimited ? `${REUSABLE}${secret}` : secret;
+}
 
 /** Marks a replaced secret. It is kept because Vault still has it if the run is interrupted now. */
 const REPLACED = '# replaced: ';
@@ -68,7 +76,7 @@ export async function writeCredentials({ path, comment, auth, logins }: Credenti
       });
     owners.set(variable, identity.name);
     const kept = renewed ? undefined : known[variable];
-    const secret = kept ?? chosen ?? createSecret(isLimited);
+    const secret = kept ?? chosen ?? createSecret(auth, isLimited);
     secrets.set(identity.name, secret);
     if (kept !== undefined) continue;
     const old = new RegExp(`^(?=[ \\t]*(?:export\\s+)?${variable}=)`, 'gm');
