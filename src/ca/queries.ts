@@ -5,10 +5,16 @@ import type { Certificate } from '../pki/certificate.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { formatFileName } from './existing/files.ts';
+import { withVaultCaCopy } from './packed-copies.ts';
 import { VaultError } from './vault/errors.ts';
 
 /** The CAs above the signing one, if the CA publishes them. */
-export async function readPublishedChain({ ca, hosts }: Profile, signal: AbortSignal): Promise<Certificate[]> {
+export async function readPublishedChain(
+  profile: Profile,
+  state: ClusterState,
+  signal: AbortSignal,
+): Promise<Certificate[]> {
+  const { ca, hosts } = withVaultCaCopy(profile, state.folder);
   if (ca.vault === undefined) return [];
   return (await import('./vault/published-chain.ts')).readVaultChain(ca.vault, hosts[0]?.name, signal);
 }
@@ -20,10 +26,10 @@ export async function canAddLogins({ ca, name }: Profile, state: ClusterState): 
 }
 
 /** What signing with a CA outside the state folder takes. */
-export function describeSigningSecret({ ca: { existing, vault } }: Profile): string {
+export function describeSigningSecret({ ca: { existing, vault } }: Profile, keyFile: string | undefined): string {
   if (vault) return t`a login for Vault at ${vault.address}`;
-  if (existing?.keyFile === undefined) return t`the CA’s private key`;
-  return `${t`the CA’s private key`} (${formatFileName({ path: existing.keyFile, host: existing.host })})`;
+  if (keyFile === undefined) return t`the CA’s private key`;
+  return `${t`the CA’s private key`} (${formatFileName({ path: keyFile, host: existing?.host })})`;
 }
 
 /** A file that the CA needs is unusable. This can end a run before it has a plan. */

@@ -18,7 +18,10 @@ export async function createCaSource(options: SourceOptions): Promise<CaSource> 
   }
   const { createVaultSource } = await import('./vault/source.ts');
   const { addSavedCredentials } = await import('./vault/saved-credentials.ts');
-  return createVaultSource({ ...options, vault: await addSavedCredentials(options.state.folder, options.vault) });
+  const { withVaultCaCopy } = await import('./packed-copies.ts');
+  const { folder } = options.state;
+  const vault = await addSavedCredentials(folder, options.vault);
+  return createVaultSource({ ...options, profile: withVaultCaCopy(profile, folder), vault });
 }
 
 /** Uses the passphrase from flags or the environment first; prompts without one and after a refusal. */

@@ -149,16 +149,10 @@ function matchKey(
   });
   const [pair] = pairs.toSorted((a, b) => Number(b.ca.info.isCa) - Number(a.ca.info.isCa));
   if (pair) return pair;
-  const isFromKit = /[\\/]profile-files[\\/]ca\.pem$/.test(certFile.path);
   throw createFileError(keyFile, 'ca-key-mismatch', {
     what: t`The key in ${formatFileName(keyFile)} does not match ${formatList(uniqueCertificates(candidates).map(formatCertificateName))}.`,
     why: t`The certificate has a different public key, so clients would reject anything this key signs.`,
     remedy: [
-      ...(isFromKit
-        ? [
-            t`The profile names the CA certificate from a recovery kit. If you have a new CA, set ca.existing.certFile to its certificate.`,
-          ]
-        : []),
       t`Use a certificate and key from the same source. For a matching pair, these commands print the same output:`,
       `openssl x509 -in ${quotePath(cleanLine(certFile.path))} -noout -pubkey`,
       'openssl pkey -in FILE -pubout',

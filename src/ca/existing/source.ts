@@ -1,5 +1,6 @@
 /** An existing CA, with or without its key, in files on this machine or on a member. Its key is never written anywhere. */
 
+import { readFile } from 'node:fs/promises';
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
 import { formatCount } from '../../base/format.ts';
@@ -15,6 +16,7 @@ import { note, stop } from '../../plan/finding.ts';
 import type { AuthorityFacts } from '../../plan/input.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { type AskPassphrase, openOwnCa } from '../own.ts';
+import { findOriginalOrCopy } from '../packed-copies.ts';
 import { type CaSource, createFacts, type SourceOptions } from '../types.ts';
 import { capDays, evaluateCa } from './evaluate.ts';
 import { CaFileError, formatFileName, listHosts } from './files.ts';
@@ -175,7 +177,7 @@ async function loadTrustedCa(options: ExistingSourceOptions, existing: ExistingS
   const fingerprint = existing.intermediate ? undefined : (before?.info.fingerprint ?? profile.ca.fingerprint);
   const found = await loadExistingCa({
     ...options,
-    existing,
+    existing: await withPackedCopies(options, existing),
     now: now(),
     fingerprint,
   });
@@ -192,6 +194,23 @@ async function loadTrustedCa(options: ExistingSourceOptions, existing: ExistingS
     remedy: [t`To roll out the new CA certificate:`, `etcd-wizard certs rotate-ca ${profileArg}`],
   });
   return { ...found, ca: before, findings: [...found.findings, finding] };
+}
+
+async function withPackedCopies(
+  { state, environment }: ExistingSourceOptions,
+  existing: ExistingSettings,
+): Promise<ExistingSettings> {
+  if (existing.host !== undefined) return existing;
+  const find = (path: string) => findOriginalOrCopy(path, state.folder, environment.HOME);
+  const certFile = find(existing.certFile);
+  const copied = { ...existing, certFile, chainFile: existing.chainFile && find(existing.chainFile) };
+  if (certFile === existing.certFile || existing.intermediate) return copied;
+  // The CA may have been replaced since the import.
+  const trusted = await state.cas.read('client');
+  if (trusted === undefined) return copied;
+  const listKeys = (pem: string) => parseCertificates(pem).map(({ info }) => info.publicKey);
+  const keys = listKeys(await readFile(certFile, 'utf8'));
+  return listKeys(trusted.certificatePem).some((key) => keys.includes(key)) ? copied : existing;
 }
 
 function capOwnDays(

@@ -76,7 +76,7 @@ export async function fetchMissingRoot(profile: Profile, state: ClusterState, si
   const trusted = parseChain((await state.cas.read('client'))?.certificatePem);
   const rootless = trusted.find((ca) => orderChain(ca, known, Date.now()).missing !== undefined);
   if (rootless === undefined) return;
-  const above = await readPublishedChain(profile, signal);
+  const above = await readPublishedChain(profile, state, signal);
   const { chain, missing } = orderChain(rootless, [...known, ...above], Date.now());
   if (missing !== undefined) return;
   const pem = joinPem([...known, ...chain].map((each) => toCertificatePem(each)));

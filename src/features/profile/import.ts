@@ -72,9 +72,8 @@ async function unpack(
       why: t`Its hosts know it by that name. Nothing was saved.`,
       next: [t`Omit --name.`],
     });
-  const { folder } = new ClusterState(io.paths.state, packed.name);
-  const { replaced, ...local } = withPublicCopies(packed, { folder, home: io.environment.HOME || undefined });
-  const cluster = { ...packed, ...local };
+  const { files, replaced } = withPublicCopies(packed, io.environment.HOME || undefined);
+  const cluster = { ...packed, files };
   const { lines, isOther } = describeState(cluster);
   return {
     name: packed.name,

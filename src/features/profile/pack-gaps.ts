@@ -8,20 +8,26 @@ import { hasOwnAuthority, hasParentCa } from '../../profile/authority.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { StateFiles } from '../../state/packed-files.ts';
 
-function findSigningGap(profile: Profile, files: StateFiles): string | undefined {
+interface Packed {
+  files: StateFiles;
+  unread: readonly string[];
+  /** Of an existing CA. It may be the certificate's file. */
+  keyFile: string | undefined;
+}
+
+function findSigningGap(profile: Profile, { files, keyFile }: Packed): string | undefined {
   if (hasOwnAuthority(profile)) {
     const key = files['next-ca-key.pem'] ?? files['ca-key.pem'];
     if (key === undefined) return t`the CA’s private key`;
     return isEncryptedKey(key.toString()) ? t`the passphrase of the CA’s key` : undefined;
   }
-  return describeSigningSecret(profile);
+  return describeSigningSecret(profile, keyFile);
 }
 
 /** @returns sentences; none if the pack is complete */
-export function describeGaps(pack: { profile: Profile; files: StateFiles; unread: readonly string[] }): string[] {
-  const { profile, files, unread } = pack;
+export function describeGaps(profile: Profile, pack: Packed): string[] {
   const lines: string[] = [];
-  const gap = findSigningGap(profile, files);
+  const gap = findSigningGap(profile, pack);
   if (gap !== undefined)
     lines.push(
       t`Not included: ${gap}. Back it up separately. Without it, a restore on blank hosts needs a new CA, and every client needs new files.`,
@@ -31,7 +37,7 @@ export function describeGaps(pack: { profile: Profile; files: StateFiles; unread
   if (profile.topology === 'stacked' || kinds.includes('kubeadm'))
     lines.push(t`Not included: Kubernetes’ own keys in /etc/kubernetes. Back them up separately.`);
   // Release archives are larger than a pack may be.
-  const paths = [...unread, ...profile.etcd.archives.flatMap(({ path }) => path ?? [])];
+  const paths = [...pack.unread, ...profile.etcd.archives.flatMap(({ path }) => path ?? [])];
   if (paths.length > 0) lines.push(t`Not included, but named in the profile: ${paths.join(', ')}`);
   return lines.map(cleanLine);
 }

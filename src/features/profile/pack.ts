@@ -86,16 +86,19 @@ export async function preparePack(io: CommandIo, { profile, text, stored, path }
   const { name, notify } = profile;
   const state = new ClusterState(io.paths.state, name);
   const files = await readStateFiles(state.folder, name);
-  const pack = await addPublicFiles({ profile, text, files }, io.environment.HOME || undefined);
+  const pack = await addPublicFiles(
+    { profile, files },
+    { folder: state.folder, home: io.environment.HOME || undefined },
+  );
   // Earlier versions left it on the hosts only.
   const lacksSecret = notify && needsSecret(notify) !== 'no' && (await state.notifySecret.read(profile)) === undefined;
   return async (target: string, passphrase: string): Promise<string[]> => {
-    await writeAtomic(target, await sealCluster({ name, profile: pack.text, files: pack.files }, passphrase), 0o600);
+    await writeAtomic(target, await sealCluster({ name, profile: text, files: pack.files }, passphrase), 0o600);
     const kitFolder = await noteKit(io, target);
     await recordPack(state, profile, { kitFolder });
     const { checkPackedSecrets } = await import('../handoff/connect/secrets.ts');
     const warnings = [
-      ...describeGaps(pack),
+      ...describeGaps(profile, pack),
       ...(await checkPackedSecrets(io, profile, stored ? name : path)),
       ...(lacksSecret
         ? [

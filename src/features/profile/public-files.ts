@@ -1,18 +1,14 @@
 /**
- * The certificate files that a profile names. A pack has them under fixed names in the state folder, so that an import
- * writes nowhere else. Where one is missing, the imported profile names its copy.
+ * The certificate files that a profile names. A pack has them under fixed names, and an import writes them only into
+ * the state folder.
  */
 
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { readRegularFile } from '../../base/regular-file.ts';
+import { findOriginalOrCopy, getCopyName } from '../../ca/packed-copies.ts';
 import { parseCertificate, toCertificatePem } from '../../pki/certificate.ts';
 import { readPkiFile } from '../../pki/pki-file.ts';
-import { formatCaPlace } from '../../profile/authority.ts';
-import { readProfile } from '../../profile/read.ts';
-import { rewriteProfile } from '../../profile/rewrite.ts';
-import type { Profile, ProfileFile } from '../../profile/schema.ts';
-import type { ClusterRecord } from '../../state/cluster.ts';
+import type { Profile } from '../../profile/schema.ts';
 import type { StateFiles } from '../../state/packed-files.ts';
 import { expandHome } from '../../state/paths.ts';
 import { isPkcs12 } from '../../wizard/file-paths.ts';
@@ -22,9 +18,13 @@ const MAX_BYTES = 1 << 20;
 
 interface Pack {
   profile: Profile;
-  /** The profile's text. */
-  text: string;
   files: StateFiles;
+}
+
+interface Folders {
+  /** The cluster's state folder. */
+  folder: string;
+  home: string | undefined;
 }
 
 interface PublicFile {
@@ -75,60 +75,41 @@ async function readCertificates(path: string): Promise<{ pem: string; hasKey: bo
   }
 }
 
-function setPath(pack: Pack, section: PublicFile['section'], field: string, path: string): Pack {
-  const { file } = readProfile(pack.text, '');
-  const ca: ProfileFile['ca'] = { ...file.ca, [section]: { ...file.ca?.[section], [field]: path } };
-  const text = rewriteProfile(pack.text, { ...file, ca });
-  return { ...pack, text, profile: readProfile(text, '').profile };
-}
+/** Without its key, the copy of such a file would pass for an offline CA. */
+const isKeyFile = ({ ca }: Profile, { field }: PublicFile, hasKey: boolean): boolean =>
+  hasKey && field === 'certFile' && ca.existing?.keyFile === undefined;
 
-/** For a key in the certificate's file. The copy lacks it, and without a key file the CA would count as an offline one. */
-function nameKeyFile(pack: Pack): Pack {
-  const { existing } = pack.profile.ca;
-  if (existing === undefined || existing.keyFile !== undefined) return pack;
-  return setPath(pack, 'existing', 'keyFile', existing.certFile);
-}
-
-/** @returns the pack with the copies, and the paths of the files that it still lacks */
-export async function addPublicFiles(given: Pack, home: string | undefined): Promise<Pack & { unread: string[] }> {
-  // Copies from an earlier import may belong to a former CA.
-  const files = Object.fromEntries(Object.entries(given.files).filter(([path]) => !path.startsWith(FOLDER)));
-  let pack = { ...given, files };
+/** @returns the pack's files with the copies, the paths of those that it still lacks, and where the CA's key is */
+export async function addPublicFiles({ profile, files: given }: Pack, { folder, home }: Folders) {
+  const files = { ...given };
   const unread: string[] = [];
-  for (const file of listPublicFiles(given.profile)) {
-    const { pem, hasKey } = await readCertificates(expandHome(file.path, home));
-    if (pem !== '') files[file.copy] = Buffer.from(pem);
-    if (hasKey && file.field === 'certFile') pack = nameKeyFile(pack);
+  let keyFile = profile.ca.existing?.keyFile;
+  for (const file of listPublicFiles(profile)) {
+    const { pem, hasKey } = await readCertificates(expandHome(findOriginalOrCopy(file.path, folder, home), home));
+    if (isKeyFile(profile, file, hasKey)) {
+      keyFile = file.path;
+      // Empty, so that the state's record does not stand in either.
+      files[file.copy] = Buffer.of();
+    } else if (pem !== '') files[file.copy] = Buffer.from(pem);
     if (findCopy(files, file) === undefined) unread.push(file.path);
   }
-  return { ...pack, unread };
+  return { files, unread, keyFile };
 }
 
 /**
  * Writes nothing.
- * @returns the pack as it is to be saved, and the paths that copies have replaced
+ * @returns the files to save, and the paths for which they have a copy
  */
-export function withPublicCopies(
-  given: Pack,
-  { folder, home }: { folder: string; home: string | undefined },
-): Pack & { replaced: string[] } {
-  let pack = given;
+export function withPublicCopies({ profile, files }: Pack, home: string | undefined) {
+  const copies: StateFiles = {};
   const replaced: string[] = [];
-  for (const file of listPublicFiles(given.profile)) {
-    const content = findCopy(given.files, file);
-    if (content === undefined || existsSync(expandHome(file.path, home))) continue;
-    if (file.field === 'certFile' && isPkcs12(file.path)) pack = nameKeyFile(pack);
-    const files = { [file.copy]: content, ...pack.files };
-    pack = setPath({ ...pack, files }, file.section, file.field, join(folder, file.copy));
+  for (const file of listPublicFiles(profile)) {
+    const content = findCopy(files, file);
+    if (!content?.length || isKeyFile(profile, file, isPkcs12(file.path))) continue;
+    if (existsSync(expandHome(file.path, home))) continue;
+    copies[getCopyName(file.path)] = content;
     replaced.push(file.path);
   }
-  return { ...pack, files: moveCaPlace(pack, given.profile), replaced };
-}
-
-/** A CA in a new place is examined, which needs its key, even by a replay with nothing to sign. */
-function moveCaPlace({ files, profile }: Pack, before: Profile): StateFiles {
-  const record: ClusterRecord = JSON.parse(files['cluster.json']?.toString() ?? '{}');
-  if (record.caPlace !== formatCaPlace(before)) return files;
-  const text = JSON.stringify({ ...record, caPlace: formatCaPlace(profile) }, null, 2);
-  return { ...files, 'cluster.json': Buffer.from(`${text}\n`) };
+  const others = Object.entries(files).filter(([path]) => !path.startsWith(FOLDER));
+  return { files: { ...copies, ...Object.fromEntries(others) }, replaced };
 }

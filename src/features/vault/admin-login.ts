@@ -2,6 +2,7 @@
 
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
+import { withVaultCaCopy } from '../../ca/packed-copies.ts';
 import { ADMIN } from '../../ca/vault/access/admin.ts';
 import { VaultClient } from '../../ca/vault/client.ts';
 import { confirmAddress } from '../../ca/vault/confirm-address.ts';
@@ -22,7 +23,8 @@ interface LoginOptions extends Pick<RunContext, 'interaction' | 'signal'> {
 }
 
 export function createAdminLogin(io: CommandIo, { profile, name, interaction, signal, report }: LoginOptions) {
-  const settings = getVaultSettings(profile);
+  const { folder } = new ClusterState(io.paths.state, profile.name);
+  const settings = getVaultSettings(withVaultCaCopy(profile, folder));
   const client = new VaultClient(settings, { signal, profileArg: quote(name), now: Date.now, report });
   const { environment } = io;
   const sources = { profile: profile.name, origin: client.origin, given: io.secrets.vault, environment, interaction };
@@ -37,7 +39,7 @@ export function createAdminLogin(io: CommandIo, { profile, name, interaction, si
         caFile: settings.caFile,
         now: Date.now,
         what: t`your Vault token`,
-        folder: new ClusterState(io.paths.state, profile.name).folder,
+        folder,
         environment,
         interaction,
       });

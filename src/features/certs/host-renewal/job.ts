@@ -1,5 +1,6 @@
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
+import { findOriginalOrCopy } from '../../../ca/packed-copies.ts';
 import { ROOT, setUpTimer } from '../../../engine/apply/host-timers.ts';
 import type { ApplyContext, HostJob } from '../../../engine/options.ts';
 import { RENEWAL } from '../../../etcd/host-timers.ts';
@@ -9,14 +10,15 @@ import { testHostLogins } from './test-logins.ts';
 
 export const renewalJob: HostJob = {
   ...RENEWAL_PLAN,
-  async readInput({ profile, signal }, facts, { resolved }, access) {
+  async readInput({ profile, state, signal }, facts, { resolved }, access) {
     const { vault } = profile.ca;
     if (!vault?.renewOnHosts) return {};
     const [{ renderHostRenewal }, { readTrustedCas }] = await Promise.all([
       import('../../../ca/vault/host-renewal.ts'),
       import('../../../ca/vault/trusted-cas.ts'),
     ]);
-    const caPem = vault.caFile && `${(await readTrustedCas(vault.caFile, Date.now())).join('\n')}\n`;
+    const caFile = vault.caFile && findOriginalOrCopy(vault.caFile, state.folder);
+    const caPem = caFile && `${(await readTrustedCas(caFile, Date.now())).join('\n')}\n`;
     const shared = { profile, vault, caPem, keyAlgorithms: resolved?.keyAlgorithms };
     const hostRenewals = Object.fromEntries(
       facts.map(({ host, init, package: { manager } }) => [

@@ -27,6 +27,7 @@ const ca = { certificatePem: root.pem, keyPem: exportPrivateKey(root.key) };
 const passphrase = 'a long passphrase for the kit';
 const RESTORE = 'snapshot restore lab kit/lab.db';
 const PACK = join(cluster.path, 'kit/lab.etcd-wizard');
+const PROFILE = join(cluster.path, '.config/etcd-wizard/profiles/lab.yaml');
 const DIRECT = 'certFile: ~/ca/ca.pem, keyFile: ~/ca/key.pem';
 
 async function write(folder: string, files: Record<string, string | Buffer>): Promise<void> {
@@ -106,7 +107,8 @@ describe('a kit of a direct CA', () => {
     await buildExisting('certFile: ~/ca/ca.pem', both);
     await saveKit('the CA’s private key (~/ca/ca.pem)');
     await loseAll();
-    expect(await readFile((await readCa()).existing?.certFile ?? '', 'utf8')).toBe(ca.certificatePem);
+    expect((await openCluster(await readFile(PACK), passphrase))?.files['profile-files/ca.pem']).toHaveLength(0);
+    expect(await readCa()).not.toHaveProperty('existing.keyFile');
     expect(await readdir(cluster.path)).not.toContain('ca');
     await cluster.expectRun(RESTORE, 1, '--new-ca', typing(''));
     await write('ca', both);
@@ -114,15 +116,35 @@ describe('a kit of a direct CA', () => {
     await expectRestored('existing');
   });
 
-  it('names the field to change if the CA is replaced after the import', async () => {
+  it('leaves the profile as it was, so that a copy of it from Git still has nothing to do', async () => {
+    await buildExisting();
+    const text = await readFile(PROFILE, 'utf8');
+    await saveKit('');
+    await importKit();
+    expect(await readFile(PROFILE, 'utf8')).toBe(text);
+    await write('git', { 'lab.yaml': text });
+    await cluster.expectRun('plan git/lab.yaml', 0, []);
+  });
+
+  it('signs with the packed certificate if only the key is back, but not for another path', async () => {
+    await buildExisting();
+    await saveKit('');
+    await importKit();
+    await write('ca', { 'key.pem': ca.keyPem });
+    await cluster.expectRun('certs renew lab --all --yes', 0, []);
+    await cluster.edit(/certFile: .*/, 'certFile: ~/ca/typo.pem');
+    await cluster.expectRun('certs renew lab --all --yes --json', 1, 'ca-file-missing');
+  });
+
+  it('follows files that arrive after the import, and never returns to the packed CA', async () => {
     await buildExisting();
     await saveKit('');
     await importKit();
     const next = await makeCertificate({ name: 'New', extensions: caExtensions(1), notAfter: Date.now() + 7000 * DAY });
     await write('ca', { 'ca.pem': next.pem, 'key.pem': exportPrivateKey(next.key) });
-    await cluster.expectRun('certs rotate-ca lab --yes', 1, 'set ca.existing.certFile');
-    await cluster.edit(/certFile: .*/, 'certFile: ~/ca/ca.pem');
-    await cluster.expectRun('certs rotate-ca lab --yes', 0, []);
+    await cluster.expectRun('certs rotate-ca lab --lost --yes', 0, []);
+    cluster.clear('ca/ca.pem');
+    await cluster.expectRun('certs renew lab --all --yes --json', 1, 'ca-file-missing');
   });
 
   it('leaves the user’s file alone, and writes only under its fixed names', async () => {
@@ -136,7 +158,7 @@ describe('a kit of a direct CA', () => {
     await importKit([]);
     expect(await readFile(join(cluster.path, 'ca/ca.pem'), 'utf8')).toBe('newer');
     expect(await readCa()).toMatchObject({ existing: { certFile: '~/ca/ca.pem' } });
-    expect(await readdir(join(cluster.state.folder, 'profile-files'))).toEqual(['ca.pem']);
+    expect(await readdir(cluster.state.folder)).not.toContain('profile-files');
   });
 });
 
@@ -266,6 +288,10 @@ it('a kit of Vault has its caFile, and restores with a new CA once Vault is gone
   await build(`source: vault, vault: { address: "${address}", caFile: ~/ca/vault.pem, roles: ${roles} }`, {
     env: { ...env, VAULT_ADDR: address, VAULT_CACERT: '~/ca/vault.pem' },
   });
+  await saveKit('a login for Vault');
+  await importKit();
+  expect(await readCa()).toMatchObject({ vault: { caFile: '~/ca/vault.pem' } });
+  // The next pack has the file, too.
   await saveKit('a login for Vault');
   await loseAll();
 
