@@ -65,10 +65,19 @@ export class CaFiles {
   }
 
   /** PEM of the CAs that were replaced, the latest last. */
-  async former(): Promise<string[]> {
+  former(): Promise<string[]> {
+    return this.#readFormer(ANCHORS.map((anchor) => CA_FILES[anchor].certificate));
+  }
+
+  /** PEM of the CAs that were replaced after a theft, and of those above them. */
+  stolen(): Promise<string[]> {
+    return this.#readFormer([STOLEN]);
+  }
+
+  async #readFormer(names: readonly string[]): Promise<string[]> {
     const entries = await readdir(this.#path(FORMER), { withFileTypes: true }).catch(() => []);
     const changes = entries.flatMap((entry) => (entry.isDirectory() ? entry.name : [])).sort();
-    const files = changes.flatMap((change) => ANCHORS.map((anchor) => join(change, CA_FILES[anchor].certificate)));
+    const files = changes.flatMap((change) => names.map((name) => join(change, name)));
     const texts = await Promise.all(files.map((file) => readIfExists(this.#path(join(FORMER, file)))));
     return texts.filter((text) => text !== undefined);
   }
@@ -113,8 +122,7 @@ export class CaFiles {
   /** Records the CAs that an abandoned rotation had already dropped, so that a host which still trusts them is recognized. */
   async abandon(rotation: Rotation): Promise<void> {
     if (rotation.phase !== 'removal') return;
-    const former = getFormerFolder(rotation);
-    await mkdir(this.#path(former), { recursive: true, mode: 0o700 });
+    const former = await this.#createFormerFolder(rotation);
     for (const anchor of ANCHORS) {
       const pem = rotation.cas[anchor]?.from.certificatePem;
       if (pem) await writeAtomic(this.#path(join(former, CA_FILES[anchor].certificate)), pem, 0o644);
@@ -140,8 +148,7 @@ export class CaFiles {
     const rotation = await this.rotation();
     if (rotation === undefined || (rotation.verified && rotation.phase !== 'removal')) return;
     if (rotation.phase !== 'removal') return this.saveRotation({ ...rotation, verified: true });
-    const former = getFormerFolder(rotation);
-    await mkdir(this.#path(former), { recursive: true, mode: 0o700 });
+    const former = await this.#createFormerFolder(rotation);
     for (const anchor of ANCHORS) await this.#replace(anchor, rotation.cas[anchor], former);
     await rm(this.#path(ROTATION), { force: true });
   }
@@ -152,6 +159,15 @@ export class CaFiles {
     if (rotation === undefined) return;
     await this.saveRotation({ ...rotation, phase: 'removal' });
     await this.concludePhase();
+  }
+
+  async #createFormerFolder(rotation: Rotation): Promise<string> {
+    const former = getFormerFolder(rotation);
+    await mkdir(this.#path(former), { recursive: true, mode: 0o700 });
+    const old = Object.values(rotation.cas).flatMap(({ from }) => [from.certificatePem, from.chainPem ?? '']);
+    const pems = old.filter((pem) => pem !== '');
+    if (rotation.stolen && pems.length > 0) await writeAtomic(this.#path(join(former, STOLEN)), joinPem(pems), 0o644);
+    return former;
   }
 
   async #replace(anchor: Anchor, pair: Rotation['cas'][Anchor], former: string): Promise<void> {
@@ -179,6 +195,7 @@ export class CaFiles {
 
 /** Old CAs and their keys are kept there, a folder for each change. */
 const FORMER = 'former-ca';
+const STOLEN = 'stolen-ca.pem';
 const getFormerFolder = ({ since }: Pick<Rotation, 'since'>): string => join(FORMER, formatStamp(since));
 
 async function moveIfExists(from: string, to: string): Promise<void> {

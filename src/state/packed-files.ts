@@ -293,7 +293,7 @@ const PACKED_FILES: readonly (readonly [RegExp, Read])[] = [
   [/^notify-secret\.json$/, json(() => z.object({ to: text, secret: text.max(4096) }))],
   [/^vault-ca\.pem$/, CERTIFICATES],
   [/^profile-files\/(?:ca|ca-chain|vault-ca)\.pem$/, (bytes, name) => (bytes.length ? CERTIFICATES(bytes, name) : '')],
-  [/^former-ca\/\w+\/(?:peer-)?ca\.pem$/, CERTIFICATES],
+  [/^former-ca\/\w+\/(?:peer-|stolen-)?ca\.pem$/, CERTIFICATES],
   [/^peer-ca\.pem$/, CERTIFICATES],
   [/^ca\.pem$/, CERTIFICATES],
 ];

@@ -25,6 +25,8 @@ export interface FirstPhaseOptions {
   /** The `ca` section before it was changed, where that is known. */
   former: Profile['ca'] | undefined;
   state: ControllerState;
+  /** PEM of the CAs that were replaced after earlier thefts. */
+  stolen?: readonly string[];
   /** The source of the new CA, opened without the old CA's state. */
   source: CaSource;
   /** Encrypts the keys of new CAs. */
@@ -119,7 +121,7 @@ async function issueProbe(profile: Profile, ca: CaMaterials | undefined, now: nu
 }
 
 /** Checks that an external CA can sign every certificate, before any member is made to trust it. */
-async function adoptCa({ profile, state, source, loss, commands }: FirstPhaseOptions): Promise<NewCa> {
+async function adoptCa({ profile, state, source, loss, stolen = [], commands }: FirstPhaseOptions): Promise<NewCa> {
   const specs = listLeafSpecs(profile);
   // Logins that this computer lacks are no obstacle: the rotation's plan provides them.
   await source.access?.plan(specs, []);
@@ -128,6 +130,7 @@ async function adoptCa({ profile, state, source, loss, commands }: FirstPhaseOpt
   if (stop) throw new WizardError('preflight', stop.what, { why: stop.why, next: stop.remedy });
   const certificatePem = anchors.client;
   if (certificatePem === undefined) throw new WizardError('bug', t`${name} has no certificate.`);
+  if (stolen.length > 0) assertUnrelated(name, certificatePem, stolen.join('\n'));
   if (loss === 'stolen') {
     const rotated = Object.values(state.rotation?.cas ?? {}).flatMap(({ from, to }) => [from, to]);
     const old = [...Object.values(state.ca), ...rotated].flatMap((ca) => [ca.certificatePem, ca.chainPem ?? '']);

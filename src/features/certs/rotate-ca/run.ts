@@ -135,6 +135,7 @@ export async function preparePhase(
       `ca: ${JSON.stringify(ca)}`,
     ]);
   const known = await state.read();
+  const stolen = await state.cas.stolen();
   const passphrase = hasOwnAuthority(profile) ? await readNewPassphrase(io, state, profile.name, by) : undefined;
   const { createFirstStep } = await import('./first-phase.ts');
   const first = await withCaSource(io, { profile, state: withoutCa(state), reference: name }, by, (source) =>
@@ -143,6 +144,7 @@ export async function preparePhase(
       // If an interrupted run has already saved the new `ca` section, the old CA's source is unknown.
       former: ca && !isDeepStrictEqual(ca, before.file.ca) ? before.profile.ca : undefined,
       state: known,
+      stolen,
       source,
       passphrase,
       loss,

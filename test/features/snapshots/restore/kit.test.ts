@@ -147,6 +147,19 @@ describe('a kit of a direct CA', () => {
     await cluster.expectRun('certs renew lab --all --yes --json', 1, 'ca-file-missing');
   });
 
+  it.each([
+    ['--stolen', 65],
+    ['--lost', 0],
+  ])('remembers whether a former CA may come back after %s', async (flag, code) => {
+    await buildExisting();
+    await cluster.expectRun(`certs rotate-ca lab ${flag} --to self-signed --yes`, 0, []);
+    await write('kit', { passphrase });
+    await cluster.expectRun(`profile export lab ${PACK} --with-state --passphrase-file kit/passphrase`, 0, []);
+    await importKit([]);
+    await cluster.edit(/source: self-signed/, `source: existing\n  existing: { ${DIRECT} }`);
+    await cluster.expectRun('certs rotate-ca lab --yes', code, []);
+  });
+
   it('leaves the user’s file alone, and writes only under its fixed names', async () => {
     await buildExisting();
     await saveKit('');
