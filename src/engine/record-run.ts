@@ -6,6 +6,7 @@ import type { RevokedCertificate } from '../plan/controller-state.ts';
 import type { Plan } from '../plan/types.ts';
 import { tryInspect } from '../plan/view.ts';
 import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
+import { saveFirstSettings } from '../state/last-applied.ts';
 import { beginOperation, endOperations, listOwnRequests } from './journal.ts';
 import type { ConvergeOptions } from './options.ts';
 import { canCompletePhase } from './verify/rotation.ts';
@@ -24,6 +25,10 @@ export async function recordDecisions(options: ConvergeOptions, plan: Plan): Pro
   // A revocation takes effect in the second plan, which the user may still decline.
   const isDecided = (each: RevokedCertificate) => !(unfinished && state.revocation?.certificates.includes(each));
   await state.saveResolved({ ...resolved, revoked: resolved.revoked?.filter(isDecided) });
+  if (plan.state === 'new' && plan.applied && options.history?.seen === undefined) {
+    const { profile } = plan.applied;
+    await saveFirstSettings(state, { ...profile, etcd: { ...profile.etcd, token: resolved.token } });
+  }
   // The order matters if the run is killed. A journal entry implies that the revocations are saved, and it must exist
   // before the profile drops a removed host.
   if (!waiting && plan.actions.length > 0 && !(unfinished && state.revocation)) await beginOperation(options);

@@ -15,10 +15,14 @@ type Transports = ReadonlyMap<string, Transport>;
 /** It stays in the run's profile, so that a new host gets backups. The plan keeps it from the other hosts. */
 const isFirstSchedule = ({ path, from }: Difference): boolean => path.join() === 'snapshots' && from === undefined;
 
+const getLastSettings = ({ history }: ConvergeOptions) => history?.seen ?? history?.first;
+
 /** The edits since this computer's last run that the operation does not own. */
-function listOtherEdits({ history }: ConvergeOptions): Difference[] {
-  if (history?.seen === undefined) return [];
-  const { seen, wanted, saved, owns } = history;
+function listOtherEdits(options: ConvergeOptions): Difference[] {
+  const { history } = options;
+  const seen = getLastSettings(options);
+  if (history === undefined || seen === undefined) return [];
+  const { wanted, saved, owns } = history;
   const edits = listPendingEdits(applyOwnEdit(seen.profile, history), wanted);
   const own = saved ? withoutBypassed(edits, seen) : edits;
   return own.filter((edit) => canWait(edit) && !isFirstSchedule(edit) && !owns?.(edit));
@@ -26,9 +30,10 @@ function listOtherEdits({ history }: ConvergeOptions): Difference[] {
 
 export async function withoutWaiting(options: ConvergeOptions, edits: CheckedEdits): Promise<ConvergeOptions> {
   const { history, prepare } = options;
-  if (history?.seen === undefined || prepare === undefined) return options;
+  const seen = getLastSettings(options);
+  if (history === undefined || seen === undefined || prepare === undefined) return options;
   if (edits.waiting.length === 0) return { ...options, history: { ...history, ...edits } };
-  const wanted = takeFields(history.wanted, applyOwnEdit(history.seen.profile, history), edits.waiting);
+  const wanted = takeFields(history.wanted, applyOwnEdit(seen.profile, history), edits.waiting);
   return { ...options, ...(await prepare(wanted)), history: { ...history, ...edits, wanted } };
 }
 
@@ -39,10 +44,11 @@ export async function findWaitingEdits(
 ): Promise<CheckedEdits> {
   const edits = listOtherEdits(options);
   const { history } = options;
-  if (history?.seen === undefined || edits.length === 0) return { waiting: [], taken: [] };
+  const seen = getLastSettings(options);
+  if (history === undefined || seen === undefined || edits.length === 0) return { waiting: [], taken: [] };
   const assumed = await withoutWaiting(options, { waiting: edits, taken: [] });
   const cluster = await inspectCluster(assumed, await connect(assumed));
-  return checkEdits(cluster, { wanted: history.wanted, seen: history.seen, edits });
+  return checkEdits(cluster, { wanted: history.wanted, seen, edits });
 }
 
 /** Reads the hosts as a plan does, without planning. */

@@ -15,7 +15,7 @@ import { withSigningCa } from '../plan/rotation.ts';
 import type { Profile, ProfileFile } from '../profile/schema.ts';
 import { type LoadedProfile, ProfileStore } from '../profile/store.ts';
 import { ClusterState } from '../state/cluster.ts';
-import { readLastApplied } from '../state/last-applied.ts';
+import { readFirstSettings, readLastApplied } from '../state/last-applied.ts';
 import { withLastSeen } from '../state/last-seen.ts';
 import { createRunId } from '../state/run-id.ts';
 import { readSecretFile } from '../state/secret-file.ts';
@@ -76,6 +76,7 @@ export async function convergeOverSsh(
       owns: operation.owns,
       bypassed: request.profile.stored ? undefined : await findSaved(io, wanted.name),
       seen: await readLastApplied(state),
+      first: await readFirstSettings(state),
       version: io.version,
     },
     dryRun: request.dryRun ?? false,

@@ -1,7 +1,8 @@
 /** `last-applied.json`: the members' record as this computer last knew it. It tells the user's own edits from another computer's. */
 import { join } from 'node:path';
 import { isObject } from '../base/objects.ts';
-import { type SeenRecord, seenSchema } from '../plan/applied/record.ts';
+import { BEFORE_FIRST, type SeenRecord, seenSchema } from '../plan/applied/record.ts';
+import type { Profile } from '../profile/schema.ts';
 import { readJson, writeJson } from './files.ts';
 
 export const LAST_APPLIED = 'last-applied.json';
@@ -16,3 +17,14 @@ export const saveLastApplied = (
   { folder }: { folder: string },
   { serial, profile, saved }: SeenRecord,
 ): Promise<void> => writeJson(join(folder, LAST_APPLIED), { serial, profile, saved });
+
+/** The settings with which an unfinished first setup has started its members. The first record replaces them. */
+export async function readFirstSettings({ folder }: { folder: string }): Promise<SeenRecord | undefined> {
+  const value = await readJson(join(folder, LAST_APPLIED), isObject).catch(() => undefined);
+  if (value?.serial !== BEFORE_FIRST) return undefined;
+  const profile = seenSchema.shape.profile.safeParse(value.profile).data;
+  return profile && { serial: BEFORE_FIRST, profile };
+}
+
+export const saveFirstSettings = (state: { folder: string }, profile: Profile): Promise<void> =>
+  saveLastApplied(state, { serial: BEFORE_FIRST, profile });

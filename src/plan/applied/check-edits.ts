@@ -10,7 +10,7 @@ import { renderMemberFiles } from '../member-files.ts';
 import { buildClusterView, type ClusterView, type HostView } from '../view.ts';
 import { buildBaseline } from './baseline.ts';
 import { listArchiveVersions, takeFields } from './pending-edits.ts';
-import { findRecord, RECORD_FILE, type SeenRecord } from './record.ts';
+import { BEFORE_FIRST, findRecord, RECORD_FILE, type SeenRecord } from './record.ts';
 
 export interface CheckedEdits {
   waiting: Difference[];
@@ -47,8 +47,13 @@ const isRelease = ownFields(...RELEASE_FIELDS);
 const isInBaseline = ownFields('snapshots', 'notify', 'certificates.extraSans', 'certificates.clients');
 
 /** An interrupted restore has replaced the token. It has left the old record in place, unless the host was blank. */
-function hasSettings({ configuredCluster, current, facts }: HostView, { profile }: SeenRecord): boolean {
+function hasSettings(
+  { configuredCluster, current, facts, hasStarted }: HostView,
+  { serial, profile }: SeenRecord,
+): boolean {
   if (configuredCluster !== profile.name) return false;
+  // etcd may have refused the first settings, and the edit may be their correction.
+  if (serial === BEFORE_FIRST && !hasStarted) return false;
   return current?.ETCD_INITIAL_CLUSTER_TOKEN === profile.etcd.token || facts.files[RECORD_FILE] !== undefined;
 }
 

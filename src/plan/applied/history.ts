@@ -21,6 +21,8 @@ export interface History {
   /** In a run by path: the saved profile of the same cluster, which does not learn of this run. */
   bypassed?: Profile | undefined;
   seen: SeenRecord | undefined;
+  /** Until the first record: the settings with which the first setup has started its members. */
+  first?: SeenRecord | undefined;
   backups?: readonly number[] | undefined;
 }
 

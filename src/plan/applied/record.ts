@@ -10,6 +10,8 @@ import type { Profile } from '../../profile/schema.ts';
 import { ROTATION_PHASES } from '../controller-state.ts';
 
 export const RECORD_FILE = '/var/lib/etcd-wizard/applied.json';
+/** The serial of settings that no member has recorded yet. No release takes them for a record. */
+export const BEFORE_FIRST = 0;
 export const MAX_SERIAL = 1_000_000_000;
 /** Keeps the file below what is read with the facts. */
 export const MAX_CLIENTS = 500;
