@@ -305,6 +305,7 @@ it('a kit of Vault has its caFile, and restores with a new CA once Vault is gone
   await importKit();
   expect(await readCa()).toMatchObject({ vault: { caFile: '~/ca/vault.pem' } });
   // The next pack has the file, too.
+  cluster.clear('kit');
   await saveKit('a login for Vault');
   await loseAll();
 
