@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 
-const excluded = readFileSync('.ci/excluded.txt', 'utf8').match(/^test\/\S+/gm) ?? [];
+const excluded: string[] = readFileSync('.ci/excluded.txt', 'utf8').match(/^test\/\S+/gm) ?? [];
 
 it('names only files that exist', () => {
   expect(excluded.length).toBeGreaterThan(0);
