@@ -128,9 +128,11 @@ async function completePlan(options: ConvergeOptions, source: CaSource, reading:
   const { input: observed, plan: first } = reading;
   const planWith = (input: PlanInput) => planWithHistory(input, options.operation.plan, options.history);
   const needed = listNeededArchives(first);
-  const archives =
-    needed.size > 0 ? await options.archives?.examine(needed, observed.state.resolved?.archives) : undefined;
-  const usesAuth = first.findings.some(({ id }) => id === 'upgrade') ? await askForAuth(options) : undefined;
+  const { resolved, bootstrappedAt } = observed.state;
+  const isUpgrade = first.findings.some(({ id }) => id === 'upgrade');
+  const isSetup = bootstrappedAt === undefined && !isUpgrade;
+  const archives = needed.size > 0 ? await options.archives?.examine(needed, resolved?.archives, isSetup) : undefined;
+  const usesAuth = isUpgrade ? await askForAuth(options) : undefined;
   const input: PlanInput = { ...observed, archives, usesAuth };
   const whole = archives === undefined && usesAuth === undefined ? first : planWith(input);
   options.onPlanned?.(input);

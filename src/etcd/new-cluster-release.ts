@@ -16,5 +16,6 @@ export const rateForNewCluster = (version: string, members: number): ReleaseRati
 /** A proposed release is older than the default only if the default is not published. */
 export const isFallbackRelease = (proposed: string): boolean => compareVersions(proposed, NEW_CLUSTER_RELEASE) < 0;
 
+/** A mirror may lack a release that etcd has published, so this names no cause. */
 export const describeFallback = (previous: string, unpublished = NEW_CLUSTER_RELEASE): string =>
-  t`etcd ${unpublished} is not published; the previous release is ${previous}.`;
+  t`etcd ${unpublished} is not available; the previous release is ${previous}.`;

@@ -68,7 +68,7 @@ test('proposes the previous release if the default is not published, and says so
   const checkDownload = async () => ({ release: '3.6.17', problem: '' });
   const screen = await failReplay({ shortcuts: { archive: '' } }, { checkDownload });
   await screen.press('i');
-  await screen.fits('is not published');
+  await screen.fits('is not available');
   await screen.press(KEY.enter);
   await screen.shows('it failed');
   const operation = screen.operate.mock.lastCall?.[1];

@@ -23,6 +23,7 @@ import {
   download,
   fetchText,
   findChecksum,
+  findDownloadProblem,
   isInsecureUrl,
   isNotFound,
   MAX_ARCHIVE_BYTES,
@@ -48,9 +49,14 @@ export interface ArchiveSource {
   /**
    * Examines the archives for these architectures, and downloads missing ones. Unusable archives become findings.
    * @param recorded records of an earlier run; their checksums count like those of the profile
+   * @param isSetup the cluster does not run yet, so another release would do
    * @throws WizardError `interrupted`
    */
-  examine(needed: ReadonlyMap<ReleasedArch, readonly string[]>, recorded: Resolved['archives']): Promise<ArchivesFacts>;
+  examine(
+    needed: ReadonlyMap<ReleasedArch, readonly string[]>,
+    recorded: Resolved['archives'],
+    isSetup?: boolean,
+  ): Promise<ArchivesFacts>;
   /** An examined archive. @throws WizardError `bug` for any other */
   bytes(arch: ReleasedArch): Buffer;
 }
@@ -66,7 +72,7 @@ const MIB = 2 ** 20;
 export function createArchiveSource(options: ArchiveSourceOptions): ArchiveSource {
   const held = new Map<ReleasedArch, ExaminedArchive>();
   return {
-    async examine(needed, recorded = {}) {
+    async examine(needed, recorded = {}, isSetup = false) {
       const findings: ArchivesFacts['findings'] = [];
       const found: ArchivesFacts['found'] = {};
       for (const [arch, hosts] of needed) {
@@ -85,9 +91,9 @@ export function createArchiveSource(options: ArchiveSourceOptions): ArchiveSourc
         } catch (thrown) {
           const { code, message: what, why = '', next } = asWizardError(thrown);
           if (code === 'interrupted' || code === 'bug') throw thrown;
-          // A release that the hosts already got has been published, and stays.
-          const isUnpublished = isNotFound(thrown) && Object.keys(recorded).length === 0;
-          const offer = isUnpublished ? await offerPreviousRelease(options, entry) : undefined;
+          // A release that the hosts already got stays.
+          const mayChange = isSetup && Object.keys(recorded).length === 0;
+          const offer = mayChange && isNotFound(thrown) ? await offerPreviousRelease(options, entry) : undefined;
           const manual = code === 'install' ? adviseOnManualDownload(options, entry) : undefined;
           findings.push(
             stop(
@@ -242,6 +248,9 @@ async function fetchArchive(
 async function offerPreviousRelease(options: ArchiveSourceOptions, { url }: Entry) {
   const { version = '' } = options.profile.etcd;
   if (!listReleaseArchives(version).some((each) => each.url === url)) return undefined;
+  // A mirror that has the release may only lack this archive.
+  const { isUnpublished } = await findDownloadProblem(version, options.environment, options.signal);
+  if (!isUnpublished) return undefined;
   const previous = await findPreviousRelease(version, options);
   if (previous === undefined) return undefined;
   return {

@@ -69,8 +69,8 @@ const sourceOf = (entry: object, etcd: object = {}, environment: Record<string, 
     signal: AbortSignal.timeout(20_000),
   });
 const needed = new Map<ReleasedArch, string[]>([['amd64', ['pi1', 'pi2']]]);
-const examine = (entry: object, recorded?: Resolved['archives'], etcd = {}, environment = {}) =>
-  sourceOf(entry, etcd, environment).examine(needed, recorded);
+const examine = (entry: object, recorded?: Resolved['archives'], etcd = {}, environment = {}, isSetup = true) =>
+  sourceOf(entry, etcd, environment).examine(needed, recorded, isSetup);
 /** What is wrong, on one line; one finding there must be. */
 async function refusal(...parts: Parameters<typeof examine>): Promise<string> {
   const { found, findings } = await examine(...parts);
@@ -81,12 +81,22 @@ async function refusal(...parts: Parameters<typeof examine>): Promise<string> {
 
 describe('a release that the profile names and that is not published', () => {
   const entry = { url: `${RELEASES_URL}/v3.6.18/etcd-v3.6.18-linux-amd64.tar.gz` };
-  const refuse = async (published: string[], recorded?: Resolved['archives']) =>
-    refusal(entry, recorded, { version: '3.6.18' }, await startMirror(published));
+  const refuse = async (published: string[], recorded?: Resolved['archives'], isSetup = true) =>
+    refusal(entry, recorded, { version: '3.6.18' }, await startMirror(published), isSetup);
 
   it('stops the plan, which names the previous release', async () => {
     expect(await refuse(['3.6.17'])).toMatch(/3\.6\.17.*etcd\.version/);
     expect(await refuse([])).toContain('curl');
+  });
+
+  it('stays if the mirror has the release, and lacks only this archive', async () => {
+    const said = await refuse(['3.6.17', '3.6.18']);
+    expect(said).toContain('curl');
+    expect(said).not.toContain('3.6.17');
+  });
+
+  it('stays for a cluster that runs', async () => {
+    expect(await refuse(['3.6.17'], undefined, false)).not.toContain('3.6.17');
   });
 
   it('stays if the hosts already have it', async () => {
