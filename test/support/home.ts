@@ -152,7 +152,9 @@ export class Home {
 
   /** @returns the text with names for what differs from run to run */
   nameWords(text: string): string {
-    let named = text;
+    // A long path, as temporary folders on macOS have, is wrapped after a slash.
+    const folders = this.path.split('/').map((name) => name.replaceAll(/[^\w-]/g, '\\$&'));
+    let named = text.replaceAll(new RegExp(folders.join('/(?:\\n *)?'), 'g'), () => this.path);
     for (const [word, name] of this.words) {
       // A random port must not match inside a longer number, such as a date.
       const pattern = /^\d+$/.test(word) ? new RegExp(`(?<!\\d)${word}(?!\\d)`, 'g') : word;
