@@ -15,5 +15,6 @@ await testChanges({
   '9c78cbe7': [ROTATE_CA, RESTORE, UNINSTALL],
   f9a41ad6: [ROTATE_CA, RESTORE, UNINSTALL],
   // rescue-guards.test.ts has its rescues.
-  '53b894f8': [RESTORE, UNINSTALL],
+  '53b894f8': [ROTATE_CA, RESTORE, UNINSTALL],
+  '27814d65': [RESTORE, UNINSTALL],
 });

@@ -12,5 +12,5 @@ await testChanges({
     },
   ],
   cf997bfa: [RESTORE],
-  '53b894f8': [ROTATE_CA],
+  '27814d65': [ROTATE_CA],
 });
