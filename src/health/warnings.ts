@@ -1,6 +1,6 @@
 /** Warnings about members and cluster, worst first, with their thresholds. Pure. */
 
-import { formatBytes, formatCount } from '../base/format.ts';
+import { formatBytes, formatCount, formatRelativeTime } from '../base/format.ts';
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
 import { compareMemberList, findListed } from '../etcd/members.ts';
@@ -31,7 +31,9 @@ export function listMemberWarnings(
   if (sample.error !== undefined) warnings.push(sample.error);
   if (foreign) warnings.push(t`belongs to a different cluster`);
   if (sample.complaint !== undefined) warnings.push(sample.complaint);
-  if (daysLeft !== undefined && daysLeft < 0)
+  // -1 stands for anything from a second to two days ago.
+  if (daysLeft === -1) warnings.push(t`its certificate has expired`);
+  else if (daysLeft !== undefined && daysLeft < 0)
     warnings.push(t`its certificate expired ${formatCount(-daysLeft, 'day')} ago`);
   else if (daysLeft !== undefined && isExpiryNear(daysLeft, member.isShortLived))
     warnings.push(
@@ -141,7 +143,7 @@ export function listClusterWarnings(
   for (const { name, certificate } of options.extraCertificates ?? []) {
     if (members.some((member) => member.name === name)) continue;
     const days = countDaysLeft(certificate.notAfter, options.now);
-    if (days < 0) warnings.push(t`${name} expired ${formatCount(-days, 'day')} ago`);
+    if (days < 0) warnings.push(t`${name} expired ${formatRelativeTime(certificate.notAfter, options.now)}`);
     else if (isExpiryNear(days, isShortLived(certificate, options.now)))
       warnings.push(t`${name} expires in ${formatCount(days, 'day')}`);
   }

@@ -168,6 +168,7 @@ describe('evaluateHealth: members', () => {
     ['a certificate that expires tomorrow', { chain: [certificate(1)] }, 'its certificate expires in 1 day'],
     ['a certificate that expires today', { chain: [certificate(0)] }, 'its certificate expires today'],
     ['an expired certificate', { chain: [certificate(-3)] }, 'its certificate expired 3 days ago'],
+    ['a certificate that has just expired', { chain: [certificate(-1)] }, 'its certificate has expired'],
     ['a member without TLS', { tls: 'plain' }, 'plain HTTP: traffic is unencrypted and anyone can connect'],
     [
       'a member that reports another leader',
