@@ -15,7 +15,7 @@ import { decodeText } from '../base/decode-text.ts';
 import { asWizardError, WizardError } from '../base/errors.ts';
 import { quote } from '../base/quote.ts';
 import { readRegularFile, UnreadableFileError } from '../base/regular-file.ts';
-import { isOpenToOthers } from '../base/system.ts';
+import { describeSudo, isOpenToOthers } from '../base/system.ts';
 import { PROFILE_NAME } from './names.ts';
 import { MAX_PROFILE_BYTES, type ReadProfile, readProfile } from './read.ts';
 import { rewriteProfile, writeProfile } from './rewrite.ts';
@@ -256,7 +256,8 @@ const createMissingError = (reference: string, path: string): WizardError =>
     {
       why: isPath(reference)
         ? undefined
-        : t`Specify a saved profile by name, or a file by a path that contains "/" or ends in .yaml.`,
+        : (describeSudo(process.env) ??
+          t`Specify a saved profile by name, or a file by a path that contains "/" or ends in .yaml.`),
       next: [t`List saved profiles, or create one:`, 'etcd-wizard profile list', 'etcd-wizard new'],
     },
   );

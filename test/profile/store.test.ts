@@ -10,9 +10,9 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ProfileFile } from '../../src/profile/schema.ts';
 import { isPath, ProfileStore } from '../../src/profile/store.ts';
 import { DraftStore } from '../../src/wizard/drafts.ts';
@@ -125,6 +125,16 @@ describe('ProfileStore.load', () => {
       message: expect.stringMatching(message),
     });
     expect(existsSync(store.folder)).toBe(false);
+  });
+
+  it('says that sudo hides the user’s profiles', async () => {
+    const getuid = vi.spyOn(process as { getuid(): number }, 'getuid').mockReturnValue(0);
+    vi.stubEnv('HOME', userInfo().homedir).stubEnv('SUDO_USER', 'pi');
+    onTestFinished(() => {
+      getuid.mockRestore();
+      vi.unstubAllEnvs();
+    });
+    await expect(store.load('lab')).rejects.toMatchObject({ why: expect.stringContaining('sudo') });
   });
 
   it('refuses a folder', async () => {
