@@ -22,15 +22,17 @@ export const formatCount = translateCount;
 export const formatTolerance = (spare: number): string =>
   spare > 0 ? t`tolerates ${formatCount(spare, 'failure')}` : t`no fault tolerance`;
 
-/** Days, and from two years on years. A year that lacks less than a month counts as whole. */
-const roundDays = (days: number): [count: number, unit: 'day' | 'year'] =>
-  days < 730 ? [days, 'day'] : [Math.floor((days + 31) / 365.25), 'year'];
+const TWO_YEARS = 730;
+/** A year that lacks less than a month counts as whole. */
+const countYears = (days: number): number => Math.floor((days + 31) / 365.25);
 
-/** "90 days", "20 years". */
-export const formatDays = (days: number): string => formatCount(...roundDays(days));
+/** "90 days", and from two years on "20 years". */
+export const formatDays = (days: number): string =>
+  days < TWO_YEARS ? formatCount(days, 'day') : formatCount(countYears(days), 'year');
 
-/** "in 90 days", "in 20 years". */
-export const formatInDays = (days: number): string => translateRelativeTime(...roundDays(days));
+/** "in 90 days", and from two years on "in 20 years". */
+export const formatInDays = (days: number): string =>
+  days < TWO_YEARS ? translateRelativeTime(days, 'day') : translateRelativeTime(countYears(days), 'year');
 
 /** "12 days left", "expired 3 days ago". @param days until the end; negative after it */
 export function formatDaysLeft(days: number): string {

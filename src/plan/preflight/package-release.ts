@@ -38,7 +38,7 @@ export const checkFallbackRelease: Check = ({ input: { fallbackRelease } }) =>
   fallbackRelease !== undefined &&
   warn('previous-release', [], {
     what: describeFallback(fallbackRelease),
-    why: t`The hosts get ${fallbackRelease}, which has no known bugs. You can upgrade later.`,
+    why: t`The hosts get ${fallbackRelease}. You can upgrade later.`,
     remedy: [],
   });
 
