@@ -10,7 +10,7 @@ export interface PreflightFinding {
   why: string;
   /** What to do, a line each; commands on lines of their own. */
   remedy: string[];
-  /** A warning of an earlier plan, which the user has accepted. Only JSON and `--diff` repeat it. */
+  /** A warning or note of an earlier plan, which the user has accepted. Only JSON and `--diff` repeat it. */
   isAccepted?: true;
   /** A loss in this run. It stands beside the confirmation, even if it was accepted before. `losses.ts` ranks its id. */
   isLoss?: true;

@@ -134,11 +134,13 @@ export const checkMemberCount: Check = ({ input: { profile, allowed, observed },
   const spare = Math.floor((count - 1) / 2);
   const changesMembers = allowed.joining !== undefined || allowed.leaving !== undefined;
   const setsCount = state === 'new' || changesMembers || (observed?.members.length || count) !== count;
-  if (count === 1 && setsCount)
-    return note('one-member', [], {
+  if (count === 1) {
+    const finding = note('one-member', [], {
       what: t`One member: there is no failover if it goes down.`,
       why: t`Three members tolerate one failure.`,
     });
+    return setsCount ? finding : { ...finding, isAccepted: true };
+  }
   if (count % 2 === 0 && setsCount)
     return note('even-members', [], {
       what: t`${count} members are no safer than ${count - 1} (${formatTolerance(spare)}).`,
