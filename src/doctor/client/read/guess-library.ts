@@ -1,7 +1,7 @@
 /** What a known client library adds to the guesses about source code. */
 
 import type { ClientFileRole } from '../evidence.ts';
-import type { Field, Section, Source, Splice } from './source.ts';
+import type { Field, Section, Source, Splice, TextRange } from './source.ts';
 
 export interface Library {
   /** Shows that the code uses it. */
@@ -25,14 +25,23 @@ export function addArguments(
   // Keyword arguments must not come before positional ones.
   const end = match.index + match[0].length;
   if (!/^\s*(?:\w+\s*=|\))/.test(source.text.slice(end, end + 200))) return undefined;
-  return [
-    {
-      start: end,
-      end,
-      text: keywords.map((pair) => `${pair.join('=')}, `).join(''),
-      context: { start: match.index, end },
-    },
-  ];
+  const splices: Splice[] = [];
+  let text = '';
+  for (const [name = '', value = ''] of keywords) {
+    const empty = findEmptyArgument(source, end, name);
+    if (empty) splices.push({ ...empty, text: `${name}=${value}` });
+    else text += `${name}=${value}, `;
+  }
+  if (text !== '') splices.push({ start: end, end, text, context: { start: match.index, end } });
+  return splices;
+}
+
+/** A keyword may not be repeated, so `cert_key=None` has to be replaced. @param from the start of the call's arguments */
+function findEmptyArgument({ text }: Source, from: number, name: string): TextRange | undefined {
+  const [list = ''] = /^(?:[^()]|\([^()]*\))*/.exec(text.slice(from, from + 2000)) ?? [];
+  const found = new RegExp(`\\b${name}\\s*=\\s*(?:None\\b|""|'')`).exec(list);
+  if (found === null) return undefined;
+  return { start: from + found.index, end: from + found.index + found[0].length };
 }
 
 /** Finds a setting by its name alone, because its value may be computed. Comments and empty values do not count. */

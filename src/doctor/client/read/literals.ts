@@ -54,7 +54,7 @@ function scanLine({ source, literals, outer, inherited }: Scanner, row: string, 
     if (token === '}') braces.pop();
     const [at, end] = [offset + index, offset + index + token.length];
     const [before, after] = [source.text.slice(Math.max(offset, at - 40), at), source.text.slice(end, end + 12)];
-    const isName = /^\s?[:=(](?!\/)/.test(after);
+    const isName = /^\s?(?:=|[:(](?!\/))/.test(after);
     // client("host", 2379)
     if (mark && /client\($/i.test(before) && /^, *(?:\d|port)/.test(after)) name = 'host';
     else if (name === 'host' && names.length === 0 && /^\d+$/.test(token)) name = 'port';
