@@ -91,7 +91,6 @@ const checkHostLogins: Check = ({ input: { hostLogins = {}, withoutLogin = [] },
   const [refused, limited, unknown] = [select('refused'), select('limited'), select('unknown')];
   const flags = refused.filter((name) => withoutLogin.includes(name)).map((name) => `--new-credentials ${quote(name)}`);
   const noteUntested = (names: string[], why: string) =>
-    names.length > 0 &&
     note('host-login-untested', names, { what: t`The Vault login on ${formatList(names)} was not tested.`, why });
   return [
     refused.length > 0 &&
@@ -106,11 +105,13 @@ const checkHostLogins: Check = ({ input: { hostLogins = {}, withoutLogin = [] },
           ],
         }),
       }),
-    noteUntested(limited, t`Its secret ID may have a use limit.`),
-    noteUntested(
-      unknown,
-      t`Vault is unreachable or sealed, or the login is locked, unreadable or bound to the host’s address.`,
-    ),
+    // This never changes by itself and needs no action, so the screens do not repeat it.
+    limited.length > 0 && { ...noteUntested(limited, t`Its secret ID may have a use limit.`), isAccepted: true },
+    unknown.length > 0 &&
+      noteUntested(
+        unknown,
+        t`Vault is unreachable or sealed, or the login is locked, unreadable or bound to the host’s address.`,
+      ),
   ];
 };
 

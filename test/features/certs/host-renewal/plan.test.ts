@@ -1,6 +1,7 @@
 /** Hosts that renew their certificates by themselves. */
 import { describe, expect, it } from 'vitest';
 import { LOGIN_FILE } from '../../../../src/features/certs/host-renewal/plan.ts';
+import { selectFindings } from '../../../../src/plan/groups.ts';
 import { planCluster } from '../../../../src/plan/plan.ts';
 import { factsOf, healthyWorld, rootFile, type World } from '../../../plan/fixtures.ts';
 
@@ -89,4 +90,14 @@ it.each([
   expect(actionsOf(world)).toEqual(actions);
   const ids = planCluster(world.input).findings.map(({ id }) => id);
   expect(ids.filter((id) => id.startsWith('host-login'))).toEqual(findings);
+});
+
+it.each([
+  ['limited', undefined],
+  ['unknown', 'host-login-untested'],
+] as const)('the screens mention an untested login only if the reason is temporary: %s', (state, id) => {
+  const world = worldWith({ ...DONE, [LAST]: 'ok 1 Done.' });
+  Object.assign(world.input, { hostLogins: { pi1: state } });
+  const shown = selectFindings(planCluster(world.input).findings);
+  expect(shown.find((each) => each.id.startsWith('host-login'))?.id).toBe(id);
 });
