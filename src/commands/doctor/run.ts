@@ -135,7 +135,8 @@ function assertRepairOptionsFit(profile: string | undefined, options: DoctorOpti
   const isOfClient = client !== undefined && fix === true;
   if (!isOfClient && (member.length > 0 || restart))
     throw new WizardError('usage', t`--${restart ? 'restart' : 'member'} works only with --client and --fix.`);
-  if (isOfClient && script === undefined) return;
+  // A client's own check refuses --script.
+  if (client !== undefined && (fix || script !== undefined)) return;
   const flags = {
     'ca-key': caKey[0],
     'new-ca': newCa,
@@ -145,8 +146,9 @@ function assertRepairOptionsFit(profile: string | undefined, options: DoctorOpti
   };
   const [flag] = Object.entries(flags).find(([, value]) => value !== undefined) ?? [];
   if (flag === undefined) return;
+  if (client !== undefined) throw new WizardError('usage', t`With --client, --${flag} needs --fix.`);
   const next = ['etcd-wizard doctor --ssh pi@10.0.11.1 --ca-key pi@10.0.11.1:/root/ca-key.pem --fix'];
-  if (profile !== undefined || ssh.length === 0 || client !== undefined || watch)
+  if (profile !== undefined || ssh.length === 0 || watch)
     throw new WizardError('usage', t`--${flag} is for repairing a cluster without a profile, and needs --ssh.`, {
       next,
     });
@@ -157,8 +159,8 @@ function assertRepairOptionsFit(profile: string | undefined, options: DoctorOpti
 
 /** @throws WizardError `usage` */
 function assertClientOptionsFit(options: DoctorOptions): void {
-  const { endpoints, cacert, cert, key, explain, explainFile, watch, ssh } = options;
-  const others = { endpoints, cacert, cert, key, explain, 'explain-file': explainFile, watch };
+  const { endpoints, cacert, cert, key, explain, explainFile, watch, script, ssh } = options;
+  const others = { endpoints, cacert, cert, key, explain, 'explain-file': explainFile, watch, script };
   const [flag] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
   if (flag === undefined && (ssh.length <= 1 || options.fix)) return;
   throw new WizardError(

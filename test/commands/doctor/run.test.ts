@@ -106,3 +106,13 @@ it.each([
 ])('refuses a repair that lacks hosts or mixes its options: %s', async (line) => {
   expect(JSON.parse((await run(`${line} --json`)).stdout).error).toMatchObject({ code: 'usage' });
 });
+
+it.each([
+  ['--script fix.sh', ['--client', '--script']],
+  ['--script fix.sh --fix', ['--client', '--script']],
+  ['--ca-key ca.key', ['--client', '--ca-key', '--fix']],
+])('names the options that conflict in --client with %s', async (flags, named) => {
+  const { error } = JSON.parse((await run(`doctor --client app.yml --ssh pi@127.0.0.1:1 ${flags} --json`)).stdout);
+  expect(error.code).toBe('usage');
+  expect(error.what.match(/--[a-z-]+/g)).toEqual(named);
+});
