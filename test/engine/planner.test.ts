@@ -67,6 +67,17 @@ describe('the input of a plan', () => {
   });
 
   it.each([
+    ['a first setup', {}, [], true],
+    ['a cluster that runs', { member: 'serves' }, [], false],
+    ['an upgrade from a computer without a record', {}, [{ id: 'upgrade', severity: 'note' }], false],
+  ] as const)('may have another release only in a first setup: %s', async (_, given, findings, expected) => {
+    const examine = vi.fn(async (..._parts: unknown[]) => ({ found: {}, findings: [] }));
+    const actions = [{ kind: 'send-archive', host: 'm1', arch: 'arm64' }];
+    await prepare({ actions, findings }, { ...given, archives: { examine } as never });
+    expect(examine.mock.calls.map(([, , isSetup]) => isSetup)).toEqual([expected]);
+  });
+
+  it.each([
     ['serves', false],
     [undefined, undefined],
   ] as const)('of an upgrade knows from a member that %s whether users are on: %s', async (member, usesAuth) => {
