@@ -73,6 +73,18 @@ describe('reading the settings that a program receives', () => {
     expect((await read(new Map([[path, text]]))).user).toBe(user);
   });
 
+  it.each([
+    ['sudo -u app etcdctl', 0],
+    ['sudo --user=app -H etcdctl', 0],
+    ['ETCDCTL_API=3 sudo -E etcdctl', 0],
+    ['exec -a job etcdctl', 0],
+    ['--debug', 1],
+  ])('finds in a script that starts with "%s" so many faults: %i', async (start, count) => {
+    const text = `${start} --endpoints=https://kv1:2379 --cacert=/pki/ca.pem get a\n`;
+    const { faults = [] } = await read(new Map([['/app/job.sh', text]]));
+    expect(faults).toHaveLength(count);
+  });
+
   it('turns on a TLS switch instead of changing the address', async () => {
     const text = 'etcd:\n  endpoints: kv1:2379\n  ssl:\n    enabled: false\n    tlsCACert: /pki/ca.pem\n';
     const config = await read(new Map([['/app/milvus.yaml', text]]));

@@ -78,10 +78,16 @@ export function checkLineBreaks(source: Source, words: TextRange[], isUnit: bool
   });
 }
 
+const WRAPPER = /^(?:sudo|exec)$/;
+
 export function checkCommandStart(source: Source, words: Value[]): Note[] {
-  const first = words.find(({ text }) => !/^\w+=|^(?:sudo|exec)$/.test(text));
+  const first = words.find(({ text }) => !/^\w+=/.test(text) && !WRAPPER.test(text));
   if (first === undefined) return [];
-  if (first.text.startsWith('-')) return [refused(first.start, t`This line starts with a flag instead of a command.`)];
+  if (first.text.startsWith('-')) {
+    // As in "sudo -u app etcdctl".
+    const isOfWrapper = words.slice(0, words.indexOf(first)).some(({ text }) => WRAPPER.test(text));
+    return isOfWrapper ? [] : [refused(first.start, t`This line starts with a flag instead of a command.`)];
+  }
   const word = { ...first, name: first.text };
   if (first.text === 'export' && words.some(({ text }) => text.startsWith('--')))
     return [{ ...notAllowed(word), name: 'export', splices: replace({ start: first.start, end: first.end + 1 }, '') }];
