@@ -4,7 +4,7 @@ import { isRefused } from '../checks/dials.ts';
 import { isConnectionAccepted } from '../checks/handshakes.ts';
 import { isPortFree } from '../checks/listeners.ts';
 import { isOwnRejection, mayBeOwnProbe } from '../checks/own-traffic.ts';
-import type { Evidence, LogLine } from '../evidence.ts';
+import type { Evidence, LogLine, MemberEvidence } from '../evidence.ts';
 import { findMember, findMemberAt, getMemberList, hasReachedTls, isController, isLoopback } from '../queries.ts';
 import {
   getFileTime,
@@ -70,9 +70,7 @@ function listCurrentLines(evidence: Evidence): LogLine[] {
   const { members, dials, lines, at, changedAt = 0 } = evidence;
   const isWell = isAllWell(evidence) || seemsWell(evidence);
   const endOf = isWell ? () => at - REPEAT_INTERVAL_MS : (line: LogLine) => findEnd(evidence, line);
-  const settled = isWell
-    ? members.map((each) => Math.max(getStartTime(each), getFileTime(each, evidence)) + STARTUP_MS)
-    : [];
+  const settled = isWell ? members.map((each) => getChangeTime(each, evidence) + STARTUP_MS) : [];
   const recent = lines.filter((line) => {
     const time = getLastTime(evidence, line);
     const isPast = time !== undefined && time < Math.max(changedAt, endOf(line), ...settled);
@@ -86,7 +84,8 @@ function listCurrentLines(evidence: Evidence): LogLine[] {
   const isHere = dials.some(({ from, address }) => isController(from) && isLoopback(address ?? ''));
   const isOurs = (line: LogLine): boolean =>
     isHere && isRefusal(line) && line.port === 'client' && isLoopback(line.remote ?? '');
-  const current = recent.filter((line) => !isSingleVisit(line) && !isOurs(line) && !isLateLoss(evidence, line));
+  const isLate = (line: LogLine): boolean => isLateLoss(evidence, line) || isLateProbe(evidence, line);
+  const current = recent.filter((line) => !isSingleVisit(line) && !isOurs(line) && !isLate(line));
   return current.filter(({ message }) => isRepeated(current, message));
 }
 
@@ -147,6 +146,16 @@ function isLateLoss(evidence: Evidence, line: LogLine): boolean {
   if (time === undefined || !LOST_STREAM.test(line.message)) return false;
   return evidence.members.some((member) => time < getStartTime(member) + LATE_LOSS_MS);
 }
+
+/** The prober repeats its last result, which may be from before a member got new files or started again. */
+function isLateProbe(evidence: Evidence, line: LogLine): boolean {
+  const time = getLastTime(evidence, line);
+  if (time === undefined || !line.message.includes('prober detected unhealthy status')) return false;
+  return evidence.members.some((member) => time < getChangeTime(member, evidence) + RESTORED_MS);
+}
+
+const getChangeTime = (member: MemberEvidence, evidence: Evidence): number =>
+  Math.max(getStartTime(member), getFileTime(member, evidence));
 
 /** Lines within a few seconds tell of one event, such as the heartbeats that a leader misses while another member starts. */
 function isRepeated(lines: readonly LogLine[], message: string): boolean {

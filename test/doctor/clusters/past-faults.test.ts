@@ -57,6 +57,16 @@ describe('lines of a running member', () => {
     expect(idsOf({ ...evidence, lines: [said(evidence, lost, 50, 2)] })).toContain('host-restarted');
   });
 
+  it('ignores the prober’s report just after a peer got a new certificate, unless it goes on', async () => {
+    const { evidence } = await healthy();
+    evidence.dials = evidence.dials.filter(({ stage }) => stage === 'ok');
+    for (const file of Object.values(evidence.members[1]?.files ?? {})) file.changedAt = evidence.at - 20_000;
+    const error = 'x509: certificate is valid for 127.0.0.1, not 10.0.20.12';
+    const probed = JSON.stringify({ level: 'warn', msg: 'prober detected unhealthy status', error });
+    expect(idsOf({ ...evidence, lines: [said(evidence, probed, 40, 14)] })).toEqual([]);
+    expect(idsOf({ ...evidence, lines: [said(evidence, probed, 40, 2)] })).toContain('peer-san-missing');
+  });
+
   it('ignores refusals of this computer before it had the right files', async () => {
     const { evidence } = await healthy();
     evidence.dials = evidence.dials.filter(({ stage }) => stage === 'ok');
