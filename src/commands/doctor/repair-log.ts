@@ -8,6 +8,7 @@ import { parseJson } from '../../base/objects.ts';
 import { quote } from '../../base/quote.ts';
 import { unique } from '../../base/unique.ts';
 import { findMember } from '../../doctor/queries.ts';
+import type { RepairEvidence } from '../../doctor/repair/plan/failing.ts';
 import type { Repair } from '../../doctor/repair/plan/repair.ts';
 import type { Step } from '../../doctor/repair/plan/task.ts';
 import {
@@ -61,6 +62,7 @@ export class RepairLog {
   readonly #io: CommandIo;
   readonly #clientLogin: string;
   #record: RepairRecord | undefined;
+  #stampedAt = 0;
 
   /** @param clientLogin of the failing client's host */
   constructor(io: CommandIo, clientLogin = '') {
@@ -73,13 +75,20 @@ export class RepairLog {
     return this.#record?.id;
   }
 
+  /** Backups are named to the second, and a round can take less. Two rounds must not share their folder. */
+  withNewStamp(evidence: RepairEvidence): RepairEvidence {
+    return { ...evidence, stampedAt: Math.max(evidence.at, this.#stampedAt + 1000) };
+  }
+
   async beforeStep(
     { undo = [], files = [], isOfProgram }: Step,
     repair: Repair,
     given: EndpointOptions,
   ): Promise<void> {
     if (undo.length + files.length === 0) return;
-    const { evidence, stamp } = repair.cluster;
+    const { stamp } = repair.cluster;
+    const evidence: RepairEvidence = repair.cluster.evidence;
+    this.#stampedAt = evidence.stampedAt ?? evidence.at;
     this.#record ??= startRecord(repair, this.#describeTarget(repair, given));
     const record = this.#record;
     if (repair.program !== undefined) {

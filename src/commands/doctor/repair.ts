@@ -255,6 +255,7 @@ class RepairSession {
     const { diagnosis } = inspection;
     let evidence = chooseWork(inspection, this.#given);
     if (evidence === undefined) return 'nothing';
+    evidence = this.#log.withNewStamp(evidence);
     const faults = listFaults(inspection);
     const isStalled = this.#rounds.some((earlier) => earlier.every((fault) => faults.includes(fault)));
     if (!isStalled && (await this.#askForConsents(listOpenConsents(evidence, diagnosis.findings)))) return 'asked';

@@ -152,6 +152,9 @@ describe('a repair', () => {
       });
     };
     expect(await fix()).toMatchObject({ end: 'repaired', plans });
+    // The rounds follow each other within a second, and each needs its own backups.
+    const { stages } = await openRecord(fakeIo(home.path), undefined);
+    expect(unique(stages.flatMap(({ scripts }) => scripts))).toHaveLength(plans);
   });
 
   it.each([

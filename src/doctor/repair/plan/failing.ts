@@ -17,7 +17,11 @@ export interface FailingClient extends ClientFixes {
 export const getWriter = (failing: FailingClient | undefined, path: string): string | undefined =>
   failing?.writers === undefined ? 'root' : failing.writers.get(path);
 
-export type RepairEvidence = Evidence & { failing?: FailingClient | undefined };
+export type RepairEvidence = Evidence & {
+  failing?: FailingClient | undefined;
+  /** The time in the names of backups and new files. Default: that of the inspection. */
+  stampedAt?: number;
+};
 
 /** A certificate without a Common Name is no identity, so the client has to log in. @returns undefined if it needs no login, or has one */
 export function findLoginSteps({ failing }: RepairEvidence) {

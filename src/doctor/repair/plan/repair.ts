@@ -24,6 +24,7 @@ import { checkClients } from './check-clients.ts';
 import { checkRestarts } from './check-restarts.ts';
 import { planHostClients, planOwnClient, THIS_COMPUTER } from './clients.ts';
 import { planUnsetVariables, separateComposeEdits } from './compose-edits.ts';
+import type { RepairEvidence } from './failing.ts';
 import { planFileSteps } from './file-steps.ts';
 import { createHostRecords } from './host-record.ts';
 import { planKeyPairs } from './key-pairs.ts';
@@ -60,11 +61,13 @@ export interface Repair {
   program?: ProgramChange | undefined;
 }
 
-export const describeCluster = (evidence: Evidence, findings: readonly Finding[]): Cluster => ({
+export const describeCluster = (evidence: RepairEvidence, findings: readonly Finding[]): Cluster => ({
   evidence,
   findings: findings.filter(({ certainty }) => certainty !== 'possible'),
   now: getTrueTime(evidence),
-  stamp: formatStamp(evidence.at).slice(0, -1).replace('T', '-'),
+  stamp: formatStamp(evidence.stampedAt ?? evidence.at)
+    .slice(0, -1)
+    .replace('T', '-'),
   mayReplace: (path) => evidence.replaceable?.includes(path) === true,
 });
 
