@@ -183,9 +183,8 @@ it('after a new CA, one key in the app stops the returned hosts and adds them ag
     await screen.type('$EW');
     await answer(/homelab.*New cluster.*d diagnose/s, 'd');
     await answer(/Stop them and add them again/, 'a');
-    await answer(/pi2 joins.*y apply/s, 'y');
-    await answer(/pi3 joins.*y apply/s, 'y');
-    await screen.shows(/pi3 joined/, 180_000);
+    await answer(/pi2 +add it.*pi3 +add it.*y apply/s, 'y');
+    await screen.shows(/pi2 and pi3 have joined/, 180_000);
   } finally {
     await screen.close();
   }

@@ -11,7 +11,7 @@ const STILL_MS = 1500;
 const RUN_MS = 300_000;
 const SETTLE_MS = 40_000;
 const MAX_REPEATS = 3;
-const BUSY = /[⠀-⣿]|one moment…|connecting…|checking…/;
+const BUSY = /[⠀-⣿]|one moment…|connecting…|checking…|esc stop/;
 
 type Action = { press: string } | { type: string } | { choose: (RegExp | string)[] };
 type Rule = [screen: RegExp, act: (scenario: Scenario, login: string) => Action];
