@@ -93,6 +93,32 @@ describe('the repair of a hand-built cluster’s client', { timeout: 300_000 }, 
     expect(await host.sh(`stat -c %U ${CERTIFICATE} ${SCRIPT}`)).toMatch(/^app\napp/);
   });
 
+  it.each([
+    ['three files', 'chmod 600 *'],
+    ['a folder and the files in it', 'chmod 600 * && chmod 700 .'],
+  ])('opens %s that only root can read in one run, and is undone', async (_what, close) => {
+    const folder = '/etc/app-tls';
+    onTestFinished(async () => void (await host.sh(`rm -r ${folder}`)));
+    const { certificate, key } = await cluster.issue({ name: 'app', signer: cluster.signer, usages: 'clientAuth' });
+    for (const [name, text] of Object.entries({ ca: cluster.root.certificate, certificate, key }))
+      await host.write(`${folder}/${name}.pem`, text);
+    await host.sh(`cd ${folder} && ${close}`);
+    const script = '/usr/local/bin/job.sh';
+    const files = `--cacert=${folder}/ca.pem --cert=${folder}/certificate.pem --key=${folder}/key.pem`;
+    await host.write(script, `sudo -u app etcdctl --endpoints=https://${lab.host(0).address}:2379 ${files} get kept\n`);
+    const listAccess = () => host.sh(`stat -c '%U:%G:%a %n' ${folder} ${folder}/*`);
+    const before = await listAccess();
+
+    const output = await runWizard(lab, `${formatFix(script)} --yes`, 5);
+    const command = findCommand(output);
+    expect(command, output).toBeDefined();
+    expect(await listAccess()).toBe(before);
+    await pasteCommand(lab, `$EW ${command}`);
+    expect(await host.exec(`sh ${script}`)).toMatchObject({ code: 0 });
+    await runWizard(lab, 'doctor --undo --yes');
+    expect(await listAccess()).toBe(before);
+  });
+
   it('does not write through a link that the account plants while the plan is shown', async () => {
     await writeScript('');
     // A copy passes the check that the file is still the one that was read.

@@ -1,7 +1,6 @@
 /** The checks of a client's own files: readable, each in its role, and a key that belongs to the certificate. */
 
 import { t } from '../../base/language.ts';
-import { quoteAll } from '../../base/quote.ts';
 import type { CauseId } from '../causes/ids.ts';
 import { type ClientFileEvidence, type ClientFileRole, type ClientTest, FILE_ROLES, type Probe } from './evidence.ts';
 import {
@@ -16,6 +15,7 @@ import {
   shortenName,
 } from './failure.ts';
 import { findKeyFile, hasReservedKey, provideCa, provideCertificate } from './find-files.ts';
+import { grantAccess } from './grant-access.ts';
 
 type FileCheck = (
   test: ClientTest,
@@ -82,8 +82,26 @@ const findUnreadable: FileCheck = (test, probe, role, file) => {
   };
 };
 
-/** The settings can name any file, so access is advised only to one that is meant for this client. */
+/** Files that were copied together are usually closed together, so one remedy opens all that it may. */
 function provideAccess(test: ClientTest, probe: Probe, role: ClientFileRole, file: ClientFileEvidence): Remedy {
+  const alternative = findAlternativeToAccess(test, probe, role, file);
+  if (alternative !== undefined) return alternative;
+  const closed = FILE_ROLES.flatMap((each) => {
+    const other = test.files[each];
+    return other?.denied === undefined || findAlternativeToAccess(test, probe, each, other) ? [] : other;
+  });
+  const isLogin = test.account.basis === 'login';
+  const words = isLogin ? t`Run it with sudo, or grant that user access.` : t`Grant that user access.`;
+  return { words, ...grantAccess(test, closed) };
+}
+
+/** The settings can name any file, so access is advised only to one that is meant for this client. */
+function findAlternativeToAccess(
+  test: ClientTest,
+  probe: Probe,
+  role: ClientFileRole,
+  file: ClientFileEvidence,
+): Remedy | undefined {
   const { account, files, nearby, sudoEdits } = test;
   if (file.unreadable !== undefined) return { words: t`Run this check as root.` };
   if (sudoEdits !== undefined && account.basis === 'login')
@@ -104,25 +122,7 @@ function provideAccess(test: ClientTest, probe: Probe, role: ClientFileRole, fil
   );
   if (guardsKeys || /^\/(?:root|home\/[^/]+)\/$/.test(blocked) || (file.target && isBlockedAtFolder(file)))
     return { words: t`Copy the file to a directory that ${account.name} can read, and use the copy.` };
-  const words =
-    account.basis === 'login' ? t`Run it with sudo, or grant that user access.` : t`Grant that user access.`;
-  return { words, commands: grantAccess(test, file) };
-}
-
-/** Changes the group only where that takes access from no other service, and gives it to no other. */
-function grantAccess({ account: { name, ids }, sudo }: ClientTest, file: ClientFileEvidence): string[] {
-  const { blockedAt } = file;
-  if (blockedAt === undefined) return [];
-  const right = isBlockedAtFolder(file) ? 'x' : 'r';
-  const hasOwnGroup = ids?.group && !['nogroup', 'users', 'staff'].includes(ids.group);
-  let commands = [['setfacl', '-m', `u:${name}:${right}`]];
-  if (blockedAt.owner.endsWith(':root') && hasOwnGroup)
-    commands = [
-      ['chgrp', ids.group],
-      ['chmod', `g+${right}`],
-    ];
-  else if (blockedAt.owner.startsWith('root:') && right === 'r') commands = [['chown', name]];
-  return commands.map((each) => `${sudo}${quoteAll([...each, blockedAt.path])}`);
+  return undefined;
 }
 
 export const checkReadable: ClientCheck = (test, probe) => checkEach(findUnreadable, test, probe);

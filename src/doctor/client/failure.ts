@@ -12,6 +12,8 @@ import type { ClientChange, ClientConfig, ClientSetting } from './types.ts';
 export interface Remedy {
   words: string;
   commands?: string[];
+  /** The files and folders to which `commands` give the client access. */
+  opened?: string[];
   /** A command of the wizard, which a repair does not run. */
   installCommand?: string;
   /** For etcd's administrator. A repair does not run them either. */

@@ -44,7 +44,7 @@ export interface ClientFixes {
   memberFaults: { id: string; probe: Probe }[];
   /** False for pasted settings and source code. */
   isEditable: boolean;
-  /** With all fixes applied. Absent if a preview has stopped early. */
+  /** With all fixes applied. Absent if the list has stopped early. */
   trial?: FixTrial;
   /** For a pasted command: all of it with the fixes applied, if that is safe to print. */
   command?: string | undefined;

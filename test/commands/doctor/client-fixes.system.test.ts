@@ -294,6 +294,16 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
       expect(fix?.commands).toContain(`sudo chmod g+r ${at('client-key.pem')}`);
     });
 
+    it.each([
+      ['client', ['ca.pem', 'client.pem', 'client-key.pem']],
+      ['server', ['ca.pem']],
+    ])('opens the closed CA file together with the pair of a %s: %j', async (pair, opened) => {
+      for (const name of ['ca.pem', `${pair}.pem`]) chmodSync(at(name), 0o600);
+      writeEtcdctl({ cert: `${pair}.pem`, key: `${pair}-key.pem` });
+      const { fix } = await check(...ssh);
+      expect(fix?.commands.at(-1)).toBe(`sudo chmod g+r ${opened.map(at).join(' ')}`);
+    });
+
     it.each<Record<string, string>>([{ key: 'notes.txt' }, { cert: 'server.pem', key: 'server-key.pem' }])(
       'grants no access to %j',
       async (files) => {

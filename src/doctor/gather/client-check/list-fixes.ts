@@ -4,7 +4,7 @@ import { groupBy } from '../../../base/group.ts';
 import { addCorrectedCommands, applyEdits } from '../../client/apply-edits.ts';
 import { assumeChange } from '../../client/assume-change.ts';
 import { type ClientTest, FILE_ROLES } from '../../client/evidence.ts';
-import { type Failure, isPastedCommand, type Remedy } from '../../client/failure.ts';
+import { isPastedCommand, type Remedy } from '../../client/failure.ts';
 import { isOwnPair, provideCertificate } from '../../client/find-files.ts';
 import { type ClientFix, type ClientFixes, changesFiles, type FileEdits } from '../../client/fixes.ts';
 import { describeIssuing } from '../../client/issue-certificate.ts';
@@ -59,6 +59,8 @@ export async function listFixes(request: FixRequest): Promise<ClientFixes | unde
     account = fix.test.account;
     result.fixes.push(fix);
     if (request.isPreview && changesFiles(fix)) return result;
+    // A trial as root would use that file. The next plan deals with it.
+    if (opensOnlySome(fix)) return result;
     const edits = mergeEdits(chosen);
     const warnings = await checkEdits({ host: request.host, tests, texts, group: chosen, edits });
     const before = tests;
@@ -121,7 +123,7 @@ function describeFix(chosen: FailureGroup, texts: ReadonlyMap<string, string>): 
   const [first] = chosen;
   if (first === undefined) return undefined;
   const { test, probe, failure } = first;
-  const { words, change = {} } = failure.fix;
+  const { words, change = {}, opened = [] } = failure.fix;
   const isNew = (path: string | undefined) => path !== undefined && test.nearby.every((each) => each.path !== path);
   const isProvided = failure.fix.needsFiles === true || failure.fix.plannedCa !== undefined;
   const needs = {
@@ -136,8 +138,7 @@ function describeFix(chosen: FailureGroup, texts: ReadonlyMap<string, string>): 
   if (files.length + commands.length + Object.keys(change).length === 0 && !isProvided) return undefined;
   // An undo could not take an ACL back.
   if (commands.some((each) => each.startsWith('setfacl '))) return undefined;
-  const opened = listOpened(test, failure);
-  if (opened.length > 0 && commands.length > 0 && isPastedCommand(test)) return undefined;
+  if (opened.length > 0 && isPastedCommand(test)) return undefined;
   return {
     id: failure.id,
     title: failure.title,
@@ -152,9 +153,10 @@ function describeFix(chosen: FailureGroup, texts: ReadonlyMap<string, string>): 
   };
 }
 
-function listOpened({ files }: ClientTest, { id, fix }: Failure): string[] {
-  if (id !== 'file-unreadable' || (fix.change ?? fix.edits) !== undefined) return [];
-  return Object.values(files).flatMap(({ blockedAt }) => blockedAt?.path ?? []);
+/** Whether a file stays closed to the client, although the fix opens others. */
+function opensOnlySome({ test, opened }: ClientFix): boolean {
+  const blocked = Object.values(test.files).flatMap(({ blockedAt }) => blockedAt?.path ?? []);
+  return opened.length > 0 && blocked.some((path) => !opened.includes(path));
 }
 
 /** @returns undefined if the edits do not fit */
