@@ -167,7 +167,10 @@ export const EVENTS: PaneEvent[] = [
         mount -t tmpfs -o size=256m tmpfs /var/lib/etcd; cp -aT /root/data /var/lib/etcd; systemctl start etcd`;
       await scene.lab.host(2).sh(script);
       await scene.pane.shows(HEALTHY);
-      return runScript(scene.lab.host(2), '! cat /dev/zero >/var/lib/etcd/full', 'rm /var/lib/etcd/full');
+      // Later events need the data on a disk again, because a replay refuses tmpfs.
+      const undo = `set -e; rm /var/lib/etcd/full; systemctl stop etcd; rm -r /root/data; cp -a /var/lib/etcd /root/data
+        umount /var/lib/etcd; rm -r /var/lib/etcd; mv /root/data /var/lib/etcd; systemctl start etcd`;
+      return runScript(scene.lab.host(2), '! cat /dev/zero >/var/lib/etcd/full', undo);
     },
     shows: HEALTHY,
     survivesLeader: true,
