@@ -93,7 +93,8 @@ describe.skipIf(isSkipped)('a cluster that requires a client name', () => {
     const check = `doctor --client ${home}/patroni.yml --json`;
     expect(JSON.parse(await runWizard(lab, check, 5)).findings).toMatchObject([{ id: 'client-name-not-allowed' }]);
 
-    for (const command of ['certs renew', 'replay', 'snapshot schedule'])
+    // Only a replay applies the edited list of consumers.
+    for (const command of ['replay', 'certs renew', 'snapshot schedule'])
       expect(await runWizard(lab, `${command} homelab --yes --json`)).toContain('patroni-locked-out');
     await runWizard(lab, 'snapshot save homelab');
     await runWizard(lab, 'handoff patroni homelab --hosts pi1 --yes', 1);
