@@ -116,9 +116,10 @@ describe('with authentication', { timeout: 500_000 }, () => {
     expect([code, await patroni.works()], output).toEqual([5, false]);
     expect(output).not.toContain('✓');
 
-    const [add = '', grant = ''] = output.match(/(?<=etcdctl )user .*/g) ?? [];
-    await administer(add.replace('<name>', 'patroni:secret'), grant.replace('<name> <role>', 'patroni service'));
-    const login = 'etcd3:\n  username: patroni\n  password: secret';
+    const printed = new Set(output.match(/(?<=etcdctl )(?:role|user) .*/g));
+    // Without a terminal, etcdctl cannot ask for the password.
+    await administer(...[...printed].map((each) => each.replace(/^user add \S+/, '$&:secret')));
+    const login = 'etcd3:\n  username: patroni-login\n  password: secret';
     await host.write(patroni.file, (await host.read(patroni.file)).replace('etcd3:', login));
     await host.sh('systemctl restart patroni');
     await expect.poll(patroni.works, PATIENCE).toBe(true);

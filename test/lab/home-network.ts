@@ -86,7 +86,7 @@ export async function moveInApp(lab: Lab, steps: (screen: Screen) => Promise<voi
     await screen.type('$EW');
     await screen.shows(/❯ homelab/);
     await screen.press('Enter');
-    await reach(screen, /✗ down[\s\S]*d diagnose/);
+    await reach(screen, /(?:✗ down|▲ unknown)[\s\S]*d diagnose/);
     await steps(screen);
     await reach(screen, /y apply/);
     await screen.press('y');
