@@ -75,7 +75,7 @@ export class RepairLog {
     return this.#record?.id;
   }
 
-  /** Backups are named to the second, and a round can take less. Two rounds must not share their folder. */
+  /** Each round needs its own backup folder, whose name has the time in seconds. A round can be shorter. */
   withNewStamp(evidence: RepairEvidence): RepairEvidence {
     return { ...evidence, stampedAt: Math.max(evidence.at, this.#stampedAt + 1000) };
   }

@@ -82,7 +82,7 @@ const findUnreadable: FileCheck = (test, probe, role, file) => {
   };
 };
 
-/** Files that were copied together are usually closed together, so one remedy opens all that it may. */
+/** A client's files usually have the same permissions, so one remedy covers all that it is allowed to read. */
 function provideAccess(test: ClientTest, probe: Probe, role: ClientFileRole, file: ClientFileEvidence): Remedy {
   const alternative = findAlternativeToAccess(test, probe, role, file);
   if (alternative !== undefined) return alternative;

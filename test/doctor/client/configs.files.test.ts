@@ -79,7 +79,7 @@ describe('reading the settings that a program receives', () => {
     ['ETCDCTL_API=3 sudo -E etcdctl', 0],
     ['exec -a job etcdctl', 0],
     ['--debug', 1],
-  ])('finds in a script that starts with "%s" so many faults: %i', async (start, count) => {
+  ])('reads a script that starts with "%s" with %i faults', async (start, count) => {
     const text = `${start} --endpoints=https://kv1:2379 --cacert=/pki/ca.pem get a\n`;
     const { faults = [] } = await read(new Map([['/app/job.sh', text]]));
     expect(faults).toHaveLength(count);

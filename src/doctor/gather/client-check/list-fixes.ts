@@ -59,7 +59,7 @@ export async function listFixes(request: FixRequest): Promise<ClientFixes | unde
     account = fix.test.account;
     result.fixes.push(fix);
     if (request.isPreview && changesFiles(fix)) return result;
-    // A trial as root would use that file. The next plan deals with it.
+    // The trial runs as root, so it would use a file that the client still cannot read.
     if (opensOnlySome(fix)) return result;
     const edits = mergeEdits(chosen);
     const warnings = await checkEdits({ host: request.host, tests, texts, group: chosen, edits });
@@ -153,7 +153,7 @@ function describeFix(chosen: FailureGroup, texts: ReadonlyMap<string, string>): 
   };
 }
 
-/** Whether a file stays closed to the client, although the fix opens others. */
+/** Whether the fix gives access to some of the client's unreadable files, but not to all. */
 function opensOnlySome({ test, opened }: ClientFix): boolean {
   const blocked = Object.values(test.files).flatMap(({ blockedAt }) => blockedAt?.path ?? []);
   return opened.length > 0 && blocked.some((path) => !opened.includes(path));
