@@ -315,10 +315,8 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
       },
     );
 
-    it.each([
-      ['the login', '', 0, 'fails'],
-      ['the owner of a script with sudo', 'sudo ', 60_123, 'unchecked'],
-    ])('sends a fake server no request with a key that %s cannot read', async (_who, sudo, owner, verdict) => {
+    /** Points the script at a fake server. @returns how many requests that has got so far */
+    async function writeCurl(pair: string, sudo = ''): Promise<() => number> {
       const [cert, key] = ['server.pem', 'server-key.pem'].map((name) => readFileSync(at(name)));
       let requests = 0;
       const server = createServer({ cert, key, ca: authority.caPem, requestCert: true }, (_, response) => {
@@ -327,11 +325,29 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
       });
       onTestFinished(() => void server.close());
       await once(server.listen(0, '127.0.0.1'), 'listening');
-      const files = `--cacert ${at('ca.pem')} --cert ${at('client.pem')} --key ${at('client-key.pem')}`;
+      const files = `--cacert ${at('ca.pem')} --cert ${at(`${pair}.pem`)} --key ${at(`${pair}-key.pem`)}`;
       put('job.sh', `${sudo}curl ${files} https://127.0.0.1:${(server.address() as AddressInfo).port}/health\n`);
+      return () => requests;
+    }
+
+    it.each([
+      ['client', true],
+      ['server', false],
+    ])('tries a repair with the closed key of a %s only if it opens that key: %s', async (pair, isTried) => {
+      const countRequests = await writeCurl(pair);
+      chmodSync(at('ca.pem'), 0o600);
+      await home.run(['doctor', '--client', at('job.sh'), ...ssh, '--fix', '--yes']);
+      expect(countRequests() > 0).toBe(isTried);
+    });
+
+    it.each([
+      ['the login', '', 0, 'fails'],
+      ['the owner of a script with sudo', 'sudo ', 60_123, 'unchecked'],
+    ])('sends a fake server no request with a key that %s cannot read', async (_who, sudo, owner, verdict) => {
+      const countRequests = await writeCurl('client', sudo);
       chownSync(at('job.sh'), owner, owner);
       expect(await check(...ssh)).toMatchObject({ verdict });
-      expect(requests).toBe(0);
+      expect(countRequests()).toBe(0);
     });
   });
 });
