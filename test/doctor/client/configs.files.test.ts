@@ -66,6 +66,12 @@ describe('reading the settings that a program receives', () => {
     ['/app/a.service', '[Service]\nUser=app\nExecStart=/usr/bin/', 'app'],
     ['/app/b.service', '[Service]\nUser=app\nExecStart=+/usr/bin/', 'root'],
     ['/app/a.sh', 'sudo -u app ', 'app'],
+    ['/app/long.sh', 'sudo --non-interactive --preserve-env=ETCDCTL_API --user app ', 'app'],
+    ['/app/group.sh', 'sudo -g tls -u app ', 'app'],
+    ['/app/runuser.sh', 'runuser --group tls -u app -- ', 'app'],
+    ['/app/variable.sh', 'sudo ETCDCTL_API=3 -Hu app ', 'app'],
+    ['/app/id.sh', "sudo -u '#1001' ", '1001'],
+    ['/app/root.sh', 'sudo --non-interactive ETCDCTL_API=3 ', 'root'],
     ['/etc/cron.d/a', '0 3 * * * app ', 'app'],
     ['/app/b.sh', 'docker run --user 1001:1001 etcd ', '1001'],
   ])('finds the account in %s', async (path, start, user) => {

@@ -3,8 +3,14 @@ import { listContainers, usesContainer } from './containers.ts';
 import type { Source } from './source.ts';
 
 export const CRON_LINE = /^(?:[\d*][\d*/,-]*[ \t]+){3}\S+[ \t]+\S+[ \t]|^@(?:reboot|hourly|daily|weekly)/m;
-const SWITCHED_USER =
-  /\b(?:sudo|runuser|doas)(?: -[A-Za-z]+)*? (?:-[A-Za-z]*u ?|--user[= ])(\S+)|(?:^| )su (?:-l? )?(\w\S*)/;
+const OPTION_WITH_VALUE = /(?:-[A-Za-z]*[CDGRTg]|--chdir|--group|--supp-group) [^\s-]\S*/.source;
+/** Only options and variables are skipped, because the command itself may also have a --user. */
+const LEADING_WORDS = String.raw`(?: (?:${OPTION_WITH_VALUE}|-\S+|\w+=\S*))*?`;
+/** sudo takes a user ID as "#1001". */
+const USER_OPTION = /(?:-[A-Za-z]*u ?|--user[= ])#?(\S+)/.source;
+const SWITCHED_USER = new RegExp(
+  String.raw`\b(?:sudo|runuser|doas)${LEADING_WORDS} ${USER_OPTION}|(?:^| )su (?:-l? )?(\w\S*)`,
+);
 const HOST_NAME = /(?:\$\(|`)(?:hostname(?: --?([sf])(?:hort|qdn)?)?|uname -n)[)`]/g;
 
 export function findSwitchedUser(words: { text: string }[]): string | undefined {
