@@ -35,7 +35,9 @@ export function listFaults({ diagnosis, evidence }: EndpointsInspection): string
   const planned = diagnosis.findings.filter(({ fix }) => (fix.steps ?? fix.partOf) !== undefined);
   return [
     ...planned.flatMap(({ id, hosts }) => (hosts.length > 0 ? hosts.map((host) => `${id} ${host}`) : id)),
-    ...fixes.map(({ id, change, opened, probe }) => `${id} ${Object.keys(change)} ${opened} ${probe?.endpoint.url}`),
+    ...fixes.map(({ id, test, change, opened, probe }) =>
+      [id, test.account.name, Object.keys(change), opened, probe?.endpoint.url].join(' '),
+    ),
     ...memberFaults.map(({ id, probe }) => `${id} ${probe.endpoint.url}`),
   ];
 }

@@ -92,7 +92,9 @@ function provideAccess(test: ClientTest, probe: Probe, role: ClientFileRole, fil
   });
   const isLogin = test.account.basis === 'login';
   const words = isLogin ? t`Run it with sudo, or grant that user access.` : t`Grant that user access.`;
-  return { words, ...grantAccess(test, closed) };
+  const opensKey = !file.key && closed.some(({ key }) => key);
+  const note = opensKey ? [t`It cannot read its key either.`] : [];
+  return { words: [...note, words].join(' '), ...grantAccess(test, closed) };
 }
 
 /** The settings can name any file, so access is advised only to one that is meant for this client. */
@@ -118,11 +120,18 @@ function findAlternativeToAccess(
   if (!fitsRole || (file.key && !isOwnKey) || usesReservedKey) return replaceFile(test, probe, role);
   const blocked = `${file.blockedAt?.path}/`;
   const guardsKeys = nearby.some(
-    (each) => (each.target ?? each.path).startsWith(blocked) && hasReservedKey(test, each),
+    (each) => (each.target ?? each.path).startsWith(blocked) && needsClosedFolder(test, each),
   );
   if (guardsKeys || /^\/(?:root|home\/[^/]+)\/$/.test(blocked) || (file.target && isBlockedAtFolder(file)))
     return { words: t`Copy the file to a directory that ${account.name} can read, and use the copy.` };
   return undefined;
+}
+
+/** Whether the file has a key that is not for this client, and for which the folder may be the only protection. */
+function needsClosedFolder(test: ClientTest, file: ClientFileEvidence): boolean {
+  if (hasReservedKey(test, file)) return true;
+  const isOfOther = file.key !== undefined && file.key.publicKey !== test.files.key?.key?.publicKey;
+  return isOfOther && ((file.mode ?? 0) & 0o004) !== 0;
 }
 
 export const checkReadable: ClientCheck = (test, probe) => checkEach(findUnreadable, test, probe);

@@ -14,7 +14,7 @@ export function grantAccess(
   const grants = files.flatMap((file) => {
     const { blockedAt } = file;
     if (blockedAt === undefined) return [];
-    const commands = chooseCommands(account, blockedAt.owner, isBlockedAtFolder(file) ? 'x' : 'r');
+    const commands = chooseCommands(account, file, blockedAt.owner);
     return commands.map((words) => ({ command: quoteAll(words), path: blockedAt.path }));
   });
   const listPaths = (group: typeof grants) => unique(group.map(({ path }) => path));
@@ -24,10 +24,13 @@ export function grantAccess(
   return { commands, opened: listPaths(grants) };
 }
 
-/** Changes the group only where that takes access from no other service, and gives it to no other. */
-function chooseCommands({ name, ids }: ClientTest['account'], owner: string, right: 'r' | 'x'): string[][] {
-  const hasOwnGroup = ids?.group && !['nogroup', 'users', 'staff'].includes(ids.group);
-  if (owner.endsWith(':root') && hasOwnGroup)
+/** Changes the group only where that takes access from no other service, and gives a key to no other. */
+function chooseCommands({ name, ids }: ClientTest['account'], file: ClientFileEvidence, owner: string): string[][] {
+  const right = isBlockedAtFolder(file) ? 'x' : 'r';
+  const isPublic = right === 'r' && file.key === undefined;
+  // Other accounts may be in a group that is not named after this one.
+  const suitsGroup = ids?.group && (isPublic || ids.group === name);
+  if (owner.endsWith(':root') && suitsGroup)
     return [
       ['chgrp', ids.group],
       ['chmod', `g+${right}`],

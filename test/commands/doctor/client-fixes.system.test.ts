@@ -304,6 +304,31 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
       expect(fix?.commands.at(-1)).toBe(`sudo chmod g+r ${opened.map(at).join(' ')}`);
     });
 
+    it('opens only the public files to a group that other accounts may share', async () => {
+      chmodSync(at('ca.pem'), 0o600);
+      writeEtcdctl();
+      put('job.service', `[Service]\nUser=pat\nGroup=daemon\nExecStart=/usr/bin/${readFileSync(at('job.sh'))}`);
+      const { stdout } = await home.run(['--json', 'doctor', '--client', at('job.service'), ...ssh]);
+      expect((JSON.parse(stdout) as Diagnosis).findings[0]?.fix.commands).toEqual([
+        `sudo chgrp daemon ${at('ca.pem')}`,
+        `sudo chmod g+r ${at('ca.pem')}`,
+        `sudo chown pat ${at('client-key.pem')}`,
+      ]);
+    });
+
+    it.each([
+      ['600', true],
+      ['644', false],
+    ])('opens a folder that has another client’s key with mode %s: %s', async (mode, isOpened) => {
+      mkdirSync(at('tls'), 0o700);
+      for (const name of ['ca.pem', 'client.pem', 'client-key.pem']) put(`tls/${name}`, readFileSync(at(name), 'utf8'));
+      put('tls/admin-key.pem', readFileSync(join(odd.folder, 'client-key.pem'), 'utf8'), Number.parseInt(mode, 8));
+      writeEtcdctl({ cacert: 'tls/ca.pem', cert: 'tls/client.pem', key: 'tls/client-key.pem' });
+      const { id, fix } = await check(...ssh);
+      expect(id).toBe('file-unreadable');
+      expect(fix?.commands.includes(`sudo chmod g+x ${at('tls')}`)).toBe(isOpened);
+    });
+
     it.each<Record<string, string>>([{ key: 'notes.txt' }, { cert: 'server.pem', key: 'server-key.pem' }])(
       'grants no access to %j',
       async (files) => {
