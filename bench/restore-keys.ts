@@ -18,18 +18,20 @@ const PREFIX = 'bench/';
 const HOUR_MS = 3_600_000;
 
 export async function restoreKeys(folder: string): Promise<Row[]> {
+  const released = await findPrevious();
   const small: Run[] = [];
   const large: Run[] = [];
+  const previous: Run[] = [];
   for (let run = 0; run < RUNS; run++) {
     small.push(await measure(SMALL, join(folder, `small-${run}`)));
     large.push(await measure(10 * SMALL, join(folder, `large-${run}`)));
+    previous.push(await measure(10 * SMALL, join(folder, `previous-${run}`), released));
   }
-  const previous = await measure(10 * SMALL, join(folder, 'previous'), await findPrevious());
   return [
     timeRow('baseline: `snapshot restore-keys` of 100,000 keys', small),
     timeRow('**`snapshot restore-keys` of 1,000,000 keys**', large),
     ratioRow('… against 100,000', large, small, 12),
-    previousRow(large, [previous]),
+    previousRow(large, previous),
   ];
 }
 
