@@ -1,14 +1,17 @@
+import { memoizeRecent } from '../base/memoize.ts';
 import type { CertificateInfo } from '../pki/types.ts';
+
+/** An open pane sees the same certificates in every poll. */
+const inspect = memoizeRecent(64, async (pem: string): Promise<CertificateInfo[]> => {
+  const { inspectCertificates } = await import('../pki/certificate.ts');
+  try {
+    return inspectCertificates(pem);
+  } catch {
+    return [];
+  }
+});
 
 /** Leaves out unreadable certificates; the handshake reports those. Loads the parser on first use. */
 export async function inspectChain(chain: readonly string[]): Promise<CertificateInfo[]> {
-  if (chain.length === 0) return [];
-  const { inspectCertificates } = await import('../pki/certificate.ts');
-  return chain.flatMap((pem) => {
-    try {
-      return inspectCertificates(pem);
-    } catch {
-      return [];
-    }
-  });
+  return (await Promise.all(chain.map(inspect))).flat();
 }
