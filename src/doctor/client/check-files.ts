@@ -130,8 +130,9 @@ function findAlternativeToAccess(
 /** Whether the file has a key that is not for this client, and for which the folder may be the only protection. */
 function needsClosedFolder(test: ClientTest, file: ClientFileEvidence): boolean {
   if (hasReservedKey(test, file)) return true;
-  const isOfOther = file.key !== undefined && file.key.publicKey !== test.files.key?.key?.publicKey;
-  return isOfOther && ((file.mode ?? 0) & 0o004) !== 0;
+  const hasForeignKey = file.key !== undefined && file.key.publicKey !== test.files.key?.key?.publicKey;
+  const isWorldReadable = ((file.mode ?? 0) & 0o004) !== 0;
+  return hasForeignKey && isWorldReadable;
 }
 
 export const checkReadable: ClientCheck = (test, probe) => checkEach(findUnreadable, test, probe);
