@@ -40,14 +40,11 @@ const PARTS: Record<string, Part> = {
   evening: { section: 'speed', needsLab: true, measure: firstEvening },
   explain: { section: 'speed', measure: (folder) => explain(11, folder) },
   'restore-keys': { section: 'speed', measure: restoreKeys },
+  'pi-archive': { section: 'pi', needsLab: true, measure: () => defaultPath(15, PI) },
   pi: {
     section: 'pi',
     needsLab: true,
-    measure: async () => [
-      ...(await defaultPath(9, PI)),
-      ...(await newCluster(5, PI)),
-      ...(await runningCluster(5, PI)),
-    ],
+    measure: async () => [...(await newCluster(5, PI)), ...(await runningCluster(5, PI))],
   },
   clients: { measure: clients },
   slips: { measure: slips },
