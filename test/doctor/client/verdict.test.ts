@@ -22,10 +22,14 @@ const names = subjectAltName(['kubernetes.default'], ['127.0.0.1']);
 const pair = await makeCertificate({ name: 'app', issuer: ca, extensions: [names], ...dates });
 const key = pair.key.export({ type: 'pkcs8', format: 'pem' }).toString();
 
+/** As etcd 3.5 answers the doctor’s request. */
+const GATEWAY_DENIAL = JSON.stringify({ code: 7, message: 'etcdserver: permission denied' });
+
 /** @returns the flags of a client */
 async function serve(replies: Replies, version: object = { etcdserver: '3.5.16' }): Promise<string> {
   const tls = { cert: pair.pem, key, ca: ca.pem, requestCert: true, rejectUnauthorized: false, allowHTTP1: true };
   const server = createSecureServer(tls, async (request, response) => {
+    if (request.url.startsWith('/v3/')) return void response.writeHead(403).end(GATEWAY_DENIAL);
     if (request.httpVersionMajor === 1) return void response.end(JSON.stringify(version));
     const message = new Message(Buffer.concat(await request.toArray()).subarray(5));
     const given = replies[nameMethod(request.url)] ?? {};
@@ -81,6 +85,25 @@ describe('a denied client', () => {
     ['is unchecked if it has a password', { range: 'user name is empty' }, '--user app:secret', UNCHECKED],
   ])('%s', async (_, replies, more, expected) => {
     const script = await writeScript(`${await serve({ ...LIMITED, ...replies })} ${more}`);
+    expect(await diagnose('--client', script)).toEqual(expected);
+  });
+
+  it.each([
+    ['curl', 'auth/authenticate', `-d '{"name":"app","password":"secret"}'`, UNCHECKED],
+    ['curl', 'kv/range', '-H "Authorization: $TOKEN"', UNCHECKED],
+    ['curl', 'kv/range', '-sH @token.txt', UNCHECKED],
+    ['curl', 'kv/range', '--oauth2-bearer secret', UNCHECKED],
+    ['wget', 'kv/range', '--header="authorization: secret"', UNCHECKED],
+    ['curl', 'kv/range', '-H "Content-Type: application/json" -d @body.json', DENIED],
+    ['wget', 'kv/range', '', DENIED],
+  ])('judges %s for /v3/%s by its login: %s', async (program, path, more, expected) => {
+    const [, url, , caFile, , certificate, , keyFile] = (await serve({})).split(' ');
+    const files =
+      program === 'curl'
+        ? `--cacert ${caFile} --cert ${certificate} --key ${keyFile}`
+        : `--ca-certificate=${caFile} --certificate=${certificate} --private-key=${keyFile}`;
+    const script = join(home.path, 'job.sh');
+    await writeFile(script, `${program} ${files} ${more} ${url}/v3/${path}\n`);
     expect(await diagnose('--client', script)).toEqual(expected);
   });
 

@@ -188,6 +188,19 @@ export const variables =
 const NOT_A_TARGET =
   /^(?:-[a-zA-Z]*[uUxdHeoEbFTw]|--(?:[\w-]*(?:user|proxy|data|pass|password|header|referer|bearer|cert|key)(?:-(?:raw|binary|urlencode))?|resolve|connect-to|json))$/;
 
+/** A header that comes from a file or a variable may be the one with the token. */
+const TOKEN_HEADER = /^(?:(?:authorization|grpc-metadata-token):|[@$])/i;
+
+/** A client of the JSON gateway sends its password to get a token, and then sends that token in a header. */
+function sendsLogin(words: Word[], path: string): boolean {
+  if (path.endsWith('/auth/authenticate')) return true;
+  return words.some(({ text }, index) => {
+    const attached = /^(?:--header=|-H)(.+)/.exec(text)?.[1];
+    if (attached !== undefined) return TOKEN_HEADER.test(attached);
+    return /^(?:--header|-[a-zA-Z]*H)$/.test(words[index - 1]?.text ?? '') && TOKEN_HEADER.test(text);
+  });
+}
+
 /** curl and wget take their URLs as arguments; the path decides the API. */
 export function readRequest(section: Section, words: Word[]): Section | undefined {
   const targets = words.filter(
@@ -199,6 +212,7 @@ export function readRequest(section: Section, words: Word[]): Section | undefine
   return {
     ...section,
     fields: [...section.fields, ...targets.map((word) => ({ ...word, key: 'URL', name: 'URL', values: [word] }))],
+    hasLogin: sendsLogin(words, path),
     // The check sends a GET, so only paths that answer one are kept.
     rules: isGateway
       ? { api: 'gateway' }

@@ -249,6 +249,8 @@ export function readConnection(source: Source, program: ClientProgram, row: Rule
     ({ address }) => !section.obstacle && !(isIsolated && SERVICE_NAME.test(address.host)),
   );
   const { user, folder, container } = section;
+  const hasLogin =
+    section.hasLogin || findField(section, settings.login) || addresses.some(({ login }) => login !== '');
   const config: ReadSettings = {
     program,
     endpoints: [...new Map(reachable.map(({ endpoint }) => [endpoint.url, endpoint])).values()],
@@ -260,7 +262,7 @@ export function readConnection(source: Source, program: ClientProgram, row: Rule
     verifies,
     ...(settings.pinned && isFalse(findText(section, settings.pinned) ?? 'false') && { followsMembers: true }),
     ...(findField(section, settings.passphrase) && { hasPassphrase: true }),
-    ...((findField(section, settings.login) || addresses.some(({ login }) => login !== '')) && { hasLogin: true }),
+    ...(hasLogin && { hasLogin: true }),
     ...(user && /^\w[\w.-]*(?::\w[\w.-]*)?$/.test(user) && { user }),
     ...(folder?.startsWith('/') && !container && !UNRESOLVED.test(folder) && { workingFolder: folder }),
     ...(container && container.hasOwnNetwork !== false && { mayHaveOwnNetwork: true }),

@@ -198,6 +198,8 @@ export interface Section {
   label?: string;
   /** Sections of one group become one connection if their TLS settings are the same. */
   group?: unknown;
+  /** It logs in without a setting for that, such as with a header. */
+  hasLogin?: boolean;
   /** Addresses to dial in place of "host:port". */
   resolved?: Map<string, string>;
   /** Why there is nothing to check here. */

@@ -97,7 +97,7 @@ export const TOOLS: Client[] = [
       key: ['--key'],
       insecure: ['--insecure', '-k'],
       passphrase: ['--pass'],
-      login: ['--user', '-u'],
+      login: ['--user', '-u', '--oauth2-bearer'],
     },
   },
   {
