@@ -184,6 +184,8 @@ export interface ClientConfig {
   hasPassphrase?: true;
   /** It logs in as a user of etcd. The password is never read. */
   hasLogin?: true;
+  /** Its request, such as for the member list, is not about keys, so a denied test read says nothing about it. */
+  usesNoKeys?: true;
   /** Settings that the program ignores because of their name or place. `edits` correct them. */
   ignored: { role: 'ca' | 'certificate' | 'key' | 'scheme' | 'serverName'; setting: ClientSetting; edits: Edit[] }[];
   /** Sentences about what was guessed: "Assumed that tls_ca (line 4) is the CA file." */

@@ -192,8 +192,8 @@ const NOT_A_TARGET =
 const TOKEN_HEADER = /^(?:(?:authorization|grpc-metadata-token):|[@$])/i;
 
 /** A client of the JSON gateway sends its password to get a token, and then sends that token in a header. */
-function sendsLogin(words: Word[], path: string): boolean {
-  if (path.endsWith('/auth/authenticate')) return true;
+function sendsLogin(section: Section, words: Word[], path: string): boolean {
+  if (path.endsWith('/auth/authenticate') || findField(section, ['-K', '--config'])) return true;
   return words.some(({ text }, index) => {
     const attached = /^(?:--header=|-H)(.+)/.exec(text)?.[1];
     if (attached !== undefined) return TOKEN_HEADER.test(attached);
@@ -212,7 +212,8 @@ export function readRequest(section: Section, words: Word[]): Section | undefine
   return {
     ...section,
     fields: [...section.fields, ...targets.map((word) => ({ ...word, key: 'URL', name: 'URL', values: [word] }))],
-    hasLogin: sendsLogin(words, path),
+    hasLogin: sendsLogin(section, words, path),
+    usesNoKeys: isGateway && !/^\/\w+\/(?:kv|watch)\b/.test(path),
     // The check sends a GET, so only paths that answer one are kept.
     rules: isGateway
       ? { api: 'gateway' }

@@ -263,6 +263,7 @@ export function readConnection(source: Source, program: ClientProgram, row: Rule
     ...(settings.pinned && isFalse(findText(section, settings.pinned) ?? 'false') && { followsMembers: true }),
     ...(findField(section, settings.passphrase) && { hasPassphrase: true }),
     ...(hasLogin && { hasLogin: true }),
+    ...(section.usesNoKeys && { usesNoKeys: true }),
     ...(user && /^\w[\w.-]*(?::\w[\w.-]*)?$/.test(user) && { user }),
     ...(folder?.startsWith('/') && !container && !UNRESOLVED.test(folder) && { workingFolder: folder }),
     ...(container && container.hasOwnNetwork !== false && { mayHaveOwnNetwork: true }),

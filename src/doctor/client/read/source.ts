@@ -200,6 +200,7 @@ export interface Section {
   group?: unknown;
   /** It logs in without a setting for that, such as with a header. */
   hasLogin?: boolean;
+  usesNoKeys?: boolean;
   /** Addresses to dial in place of "host:port". */
   resolved?: Map<string, string>;
   /** Why there is nothing to check here. */
