@@ -94,7 +94,10 @@ function provideAccess(test: ClientTest, probe: Probe, role: ClientFileRole, fil
   const words = isLogin ? t`Run it with sudo, or grant that user access.` : t`Grant that user access.`;
   const opensKey = !file.key && closed.some(({ key }) => key);
   const note = opensKey ? [t`It cannot read its key either.`] : [];
-  return { words: [...note, words].join(' '), ...grantAccess(test, closed) };
+  const access = grantAccess(test, closed);
+  const needsAcl = access.commands?.some((each) => each.startsWith(`${test.sudo}setfacl `));
+  const hint = needsAcl ? [t`If setfacl is missing, install the package acl.`] : [];
+  return { words: [...note, words, ...hint].join(' '), ...access };
 }
 
 /** The settings can name any file, so access is advised only to one that is meant for this client. */

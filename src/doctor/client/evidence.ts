@@ -22,7 +22,7 @@ export interface ClientAccount {
   /** `login`: nothing names one, and the user runs the command. `guess`: another account may well run the program. */
   basis: 'named' | 'login' | 'guess';
   /** Absent for root, for this process's own user, and for an account that the host does not know. */
-  ids?: { uid: string; gid: string; groups: string; group: string } | undefined;
+  ids?: { uid: string; gid: string; groups: string; group: string; isGroupShared: boolean } | undefined;
 }
 
 /** Where a client's new files go. */

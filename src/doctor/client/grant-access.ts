@@ -28,8 +28,9 @@ export function grantAccess(
 function chooseCommands({ name, ids }: ClientTest['account'], file: ClientFileEvidence, owner: string): string[][] {
   const right = isBlockedAtFolder(file) ? 'x' : 'r';
   const isPublic = right === 'r' && file.key === undefined;
-  // Other accounts may be in a group that is not named after this one.
-  const suitsGroup = ids?.group && (isPublic || ids.group === name);
+  // A group that is not named after this account may get other members later.
+  const isOwnGroup = ids?.group === name && !ids.isGroupShared;
+  const suitsGroup = ids?.group && (isPublic || isOwnGroup);
   if (owner.endsWith(':root') && suitsGroup)
     return [
       ['chgrp', ids.group],

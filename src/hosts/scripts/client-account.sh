@@ -1,4 +1,5 @@
-## Argument: USER or USER:GROUP, as names or numbers. Reports its user id, group id, all its group ids and its group's name.
+## Argument: USER or USER:GROUP, as names or numbers. Reports its user id, group id, all its group ids and its group's name,
+## and the other accounts in that group.
 . ./shell-helpers.sh
 
 printf '@etcd-wizard-facts\n'
@@ -16,4 +17,12 @@ case $group in
   *) gid=$group ;;
 esac
 [ -z "$uid" ] || [ -z "$gid" ] || say account "$uid" "$gid" "$groups" "$group"
+if [ -n "$gid" ]; then
+  for member in $(getent group -- "$gid" | cut -d: -f4 | tr , ' '); do
+    [ "$member" = "$user" ] || say group-member "$member"
+  done
+  while IFS=: read -r member _ member_uid member_gid _; do
+    [ "$member_gid" != "$gid" ] || [ "$member_uid" = "$uid" ] || say group-member "$member"
+  done </etc/passwd
+fi
 say end ''

@@ -1,6 +1,6 @@
 /** The rights that `doctor --client` uses and grants, against real etcd, etcdctl and sshd. */
 import { once } from 'node:events';
-import { chmodSync, chownSync, copyFileSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { chmodSync, chownSync, copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -31,6 +31,7 @@ describe.skipIf(isSkipped)('doctor --client over SSH as a user with sudo', { tim
   let cluster: TestCluster;
   let world: World;
   let ssh: string[];
+  let groupFile: string;
 
   beforeAll(async () => {
     world = makeWorld();
@@ -38,7 +39,8 @@ describe.skipIf(isSkipped)('doctor --client over SSH as a user with sudo', { tim
     mkdirSync(join(home.path, '.ssh'));
     copyFileSync(world.key, join(home.path, '.ssh/id_ed25519'));
     const users = { pat: { sudoers: 'ALL=(ALL) NOPASSWD: ALL' }, app: {}, 'backup-job': {} };
-    const { port } = await startSshd(world.folder, { users });
+    const { port, folder } = await startSshd(world.folder, { users });
+    groupFile = join(folder, 'etc/group');
     ssh = ['--ssh', `pat@127.0.0.1:${port}`, '--accept-new-host-keys'];
   }, 60_000);
   afterAll(() => Promise.all([cluster.remove(), endWorld(world)]));
@@ -112,17 +114,29 @@ describe.skipIf(isSkipped)('doctor --client over SSH as a user with sudo', { tim
   });
 
   it.each([
-    ['600', true],
-    ['644', false],
-  ])('opens a folder that has another client’s key with mode %s: %s', async (mode, isOpened) => {
+    ['admin-key.pem', '600', true],
+    ['admin-key.pem', '644', false],
+    ['admin/key.pem', '600', true],
+    ['admin/key.pem', '644', false],
+  ])('opens a folder that has another client’s %s with mode %s: %s', async (adminKey, mode, isOpened) => {
     mkdirSync(at('tls'), 0o700);
+    mkdirSync(at('tls/admin'));
     for (const name of ['ca.pem', 'client.pem', 'client-key.pem']) put(`tls/${name}`, readFileSync(at(name), 'utf8'));
     const admin = await authority.issue({ role: 'client', commonName: 'admin' });
-    put('tls/admin-key.pem', admin.keyPem, Number.parseInt(mode, 8));
+    put(`tls/${adminKey}`, admin.keyPem, Number.parseInt(mode, 8));
     writeEtcdctl({ cacert: 'tls/ca.pem', cert: 'tls/client.pem', key: 'tls/client-key.pem' });
     const { id, fix } = await check(...ssh);
     expect(id).toBe('file-unreadable');
     expect(fix?.commands.includes(`sudo chmod g+x ${at('tls')}`)).toBe(isOpened);
+  });
+
+  it('does not open a key to the account’s own group if that has another member', async () => {
+    const groups = readFileSync(groupFile, 'utf8');
+    onTestFinished(() => writeFileSync(groupFile, groups));
+    writeFileSync(groupFile, groups.replace(/^pat:.*/m, '$&app'));
+    writeEtcdctl();
+    const { fix } = await check(...ssh);
+    expect(fix?.commands).toEqual([`sudo chown pat ${at('client-key.pem')}`]);
   });
 
   it('gives both accounts of a script access to its key in one repair', async () => {

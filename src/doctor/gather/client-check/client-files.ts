@@ -108,7 +108,8 @@ function listSettings(config: ClientConfig, role: ClientFileRole): ClientFile[] 
 export async function readNearbyFiles(host: ClientHost, test: ClientTest) {
   const { config, files, folder, place, account } = test;
   const beside = Object.values(files).map((each) => getPathRules(host).dirname(each.path));
-  const lists = await Promise.all(unique([...beside, folder, place.folder]).map((each) => host.listFolder(each)));
+  const folders = unique([...beside, folder, place.folder, ...(await listGuardedFolders(host, test))]);
+  const lists = await Promise.all(folders.map((each) => host.listFolder(each)));
   const others = lists
     .map((list) => list.filter((each) => PKI_FILE.test(each)))
     .flatMap((list) => (list.length > MAX_NEARBY ? [] : list));
@@ -119,17 +120,28 @@ export async function readNearbyFiles(host: ClientHost, test: ClientTest) {
   return read.filter(({ path, exists }) => exists || !guessed.includes(path));
 }
 
+async function listSubfolders(host: ClientHost, parent: string): Promise<string[]> {
+  const { extname } = getPathRules(host);
+  const entries = (await host.listFolder(parent)).filter((each) => each !== '' && extname(each) === '');
+  return entries.length <= MAX_SUBFOLDERS ? entries : [];
+}
+
+/** Opening a closed folder also opens the way to the keys in its subfolders. */
+async function listGuardedFolders(host: ClientHost, { files }: ClientTest): Promise<string[]> {
+  const blocked = Object.values(files).filter(isBlockedAtFolder);
+  const closed = unique(blocked.flatMap(({ blockedAt }) => blockedAt?.path ?? []));
+  const below = await Promise.all(closed.map((each) => listSubfolders(host, each)));
+  return [...closed, ...below.flat()];
+}
+
 /** Where a missing file may be under its name: up to two folders higher, one lower or to the side, or beside the settings. */
 async function listNamesakes(host: ClientHost, { files, folder }: ClientTest): Promise<string[]> {
-  const { basename, dirname, extname, join } = getPathRules(host);
+  const { basename, dirname, join } = getPathRules(host);
   const missing = Object.values(files).flatMap(({ exists, path }) => (exists ? [] : path));
   const folders = [folder];
   for (const own of unique(missing.map((path) => dirname(path)))) {
     folders.push(dirname(own), dirname(dirname(own)));
-    for (const parent of [own, dirname(own)]) {
-      const entries = (await host.listFolder(parent)).filter((each) => each !== '' && extname(each) === '');
-      if (entries.length <= MAX_SUBFOLDERS) folders.push(...entries);
-    }
+    for (const parent of [own, dirname(own)]) folders.push(...(await listSubfolders(host, parent)));
   }
   return unique(folders).flatMap((each) => missing.map((path) => join(each, basename(path))));
 }

@@ -70,7 +70,8 @@ export class HostScripts {
   async findIds(user: string): Promise<ClientAccount['ids']> {
     const records = await this.run(CLIENT_ACCOUNT_SCRIPT, { args: [user], privileged: false });
     const [uid, gid = '', groups = '', group = ''] = records.find(({ key }) => key === 'account')?.fields ?? [];
-    return uid === undefined ? undefined : { uid, gid, groups, group };
+    const isGroupShared = records.some(({ key }) => key === 'group-member');
+    return uid === undefined ? undefined : { uid, gid, groups, group, isGroupShared };
   }
 
   async findValue(name: string): Promise<string | undefined> {
