@@ -30,7 +30,7 @@ export function getCertificateUser(
 export function checkDenial(test: ClientTest, probe: Probe, text: string): ReturnType<ClientCheck> {
   const { hasLogin, usesNoKeys, program } = test.config;
   if (typeof probe.access === 'object') return undefined;
-  if (hasLogin || usesNoKeys) return 'skipped';
+  if (hasLogin || usesNoKeys || program.isProxy) return 'skipped';
   if (WANTS_LOGIN.test(text)) return describeMissingLogin(test, text);
   const { certificate } = test.files;
   // Such a program may log in without the doctor seeing it, unless a repair has just chosen its identity.

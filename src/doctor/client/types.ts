@@ -73,6 +73,8 @@ export interface ClientProgram {
   runsAsRoot?: true;
   /** It always holds a connection. A proxy, for one, may connect only for a request. */
   staysConnected?: true;
+  /** It passes on the requests of other clients, with their logins. */
+  isProxy?: true;
   /** It has no row, or is a library in source code. The doctor only infers what it does with its settings. */
   isGuessed?: true;
   /** Users run it by hand, so a pasted text may show its options. */

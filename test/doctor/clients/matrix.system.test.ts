@@ -24,7 +24,8 @@ describe.skipIf(!isAvailable)('the doctor with real clients', () => {
     ['3.4', 'key-encrypted', { 'etcdctl-env': 'works', curl: 'works' }],
     ['3.5', 'peer-port', { curl: 'works', haproxy: 'works' }],
     ['3.4', 'server-no-clientauth', { etcdctl: 'no fault', curl: 'words' }],
-    ['3.4', 'gateway-common-name', { etcdctl: 'no fault', curl: 'works' }],
+    ['3.4', 'gateway-common-name', { etcdctl: 'no fault', curl: 'works', nginx: 'works' }],
+    ['3.5', 'healthy-auth', { curl: 'no fault', nginx: 'no fault' }],
   ] as const)('etcd %s, %s: --client names the cause, and its fix works', async (version, id, expected) => {
     const fault = FAULTS.find((each) => each.id === id) as Fault;
     const clients = PROGRAMS.filter((client) => client.id in expected);

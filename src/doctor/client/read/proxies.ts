@@ -39,6 +39,7 @@ export const PROXIES: Client[] = [
       id: 'nginx',
       name: 'nginx',
       limits: { ...OPENSSL, ignoresIpSans: true, needsCa: true },
+      isProxy: true,
       service: 'nginx',
       reload: 'restart',
       daemon: {
@@ -95,6 +96,7 @@ export const PROXIES: Client[] = [
         readsKeyFromCertificate: true,
         readsKeyBesideCertificate: true,
       },
+      isProxy: true,
       service: 'haproxy',
       reload: 'restart',
       daemon: {
