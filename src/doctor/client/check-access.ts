@@ -18,9 +18,11 @@ import {
   hasUsage,
   isSecure,
   isUnread,
+  type Remedy,
   shortenName,
 } from './failure.ts';
 import {
+  findKeyFile,
   getServerIssuer,
   hasCaWithSameName,
   isAcceptable,
@@ -259,7 +261,7 @@ export const checkLimits: ClientCheck = (test, probe) => {
       title: t`${name} cannot read this key format`,
       fact: t`Java reads only PKCS#8 ("BEGIN PRIVATE KEY"), but this file has "BEGIN ${label}".`,
       setting: config.key,
-      fix: { words: t`Convert the key.`, ...convertFile(test, 'key', '-pkcs8', ['pkcs8', '-topk8', '-nocrypt']) },
+      fix: providePkcs8(test),
     };
   const [leaf] = isVerified(test, probe) ? port.chain : [];
   const address = endpoint.name ?? '';
@@ -285,6 +287,12 @@ export const checkLimits: ClientCheck = (test, probe) => {
   if (answer?.kind !== 'error' || !REFUSES_COMMON_NAME.test(answer.text)) return undefined;
   return explainCommonName(test, probe);
 };
+
+function providePkcs8(test: ClientTest): Remedy {
+  const converted = test.files.certificate && findKeyFile(test, test.files.certificate);
+  if (converted !== undefined) return { words: t`Use the converted key.`, change: { key: converted.path } };
+  return { words: t`Convert the key.`, ...convertFile(test, 'key', '-pkcs8', ['pkcs8', '-topk8', '-nocrypt']) };
+}
 
 function explainCommonName(test: ClientTest, probe: Probe): Failure {
   const { config, cluster } = test;

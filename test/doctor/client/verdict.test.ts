@@ -1,6 +1,6 @@
 /** What the doctor says of a client that is denied, or that has not reached etcd. The server is a fake. */
 
-import { writeFile } from 'node:fs/promises';
+import { mkdtemp, writeFile } from 'node:fs/promises';
 import { createSecureServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -117,6 +117,25 @@ describe('a denied client', () => {
     const { ids } = await diagnose(...(await serve({ ...LIMITED, ...replies })).split(' '));
     expect(ids.includes('auth-permission-denied')).toBe(isFault);
   });
+});
+
+it('has a Java client convert its key once, and then use the copy', async () => {
+  const [, url] = (await serve({ status: STATUS })).split(' ');
+  const folder = await mkdtemp(join(home.path, 'java-'));
+  const own = await makeCertificate({ name: 'java', issuer: ca, ...dates });
+  const type = own.key.asymmetricKeyType === 'rsa' ? 'pkcs1' : 'sec1';
+  const files = { 'ca.pem': ca.pem, 'app.pem': own.pem, 'old.pem': own.key.export({ type, format: 'pem' }) };
+  for (const [name, content] of Object.entries(files)) await writeFile(join(folder, name), content);
+  const open = (name: string) => `new File("${join(folder, name)}")`;
+  const tls = `ssl.trustManager(${open('ca.pem')}).keyManager(${open('app.pem')}, ${open('old.pem')})`;
+  const source = join(folder, 'App.java');
+  await writeFile(source, `Client.builder().endpoints("${url}").sslContext(ssl -> ${tls}).build();\n`);
+  const findFix = async () =>
+    JSON.parse((await home.run(['doctor', '--client', source, '--json'])).stdout).findings[0].fix;
+
+  expect((await findFix()).commands).not.toEqual([]);
+  await writeFile(join(folder, 'converted.pem'), own.key.export({ type: 'pkcs8', format: 'pem' }));
+  expect(await findFix()).toMatchObject({ commands: [], edits: [{ text: expect.stringContaining('converted.pem') }] });
 });
 
 it.each([
