@@ -42,6 +42,8 @@ export interface Client {
   verdict?: { works: RegExp; fails: RegExp };
   /** Makes a server use etcd. @returns what its user sees, which counts as output; rejects while it is not ready */
   poll?(settings: Settings): Promise<string>;
+  /** Faults for which its verdict, which is only about the connection, does not tell whether it works. */
+  skips?: string[];
   /** Right findings besides the fault's own, by fault. */
   otherCauses?: Record<string, string>;
 }

@@ -39,7 +39,9 @@ const trials = VERSIONS.flatMap((version) =>
   FAULTS.map((fault) => ({
     version,
     fault,
-    clients: [...PROGRAMS, ...LIBRARIES].filter(({ id }) => selection.test(`${version}/${id}/${fault.id}`)),
+    clients: [...PROGRAMS, ...LIBRARIES]
+      .filter(({ skips = [] }) => !skips.includes(fault.id))
+      .filter(({ id }) => selection.test(`${version}/${id}/${fault.id}`)),
   })),
 ).filter(({ clients }) => clients.length > 0);
 

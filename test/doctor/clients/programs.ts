@@ -275,6 +275,8 @@ const apiServer: Client = {
       return { command: manifest.spec.containers[0].command, env: { PATH: `${folder}:${PATH}` } };
     };
   },
+  // It connects, but cannot log in without a Common Name.
+  skips: ['healthy-auth'],
   // It adds its first API group once it has a connection. Canceled dials also occur with a healthy etcd.
   verdict: { works: /Adding GroupVersion/, fails: /(createTransport failed(?!.*canceled)[\s\S]*){3}/ },
 };

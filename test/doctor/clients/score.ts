@@ -111,7 +111,9 @@ export async function scoreFix(subject: Case, rerun: (commands: string) => Promi
   const isShownInFull = shown.trimEnd().split('\n').length <= 8 && steps.every((step) => shown.includes(step));
   const conclude = (grade: FixScore['grade'], got: string): FixScore => ({ grade, got, shown, isShownInFull });
   if (findings.length === 0) return conclude('fails', got);
-  if (steps.length === 0) return conclude('words', words.join(' '));
+  // No case has the CA's key, so the user would have to fill in its path.
+  const needsCaKey = commands.some((each) => each.includes('-CAkey CAKEY'));
+  if (steps.length === 0 || needsCaKey) return conclude('words', words.join(' '));
   const change = JSON.stringify({ commands, edits });
   for (const command of commands) {
     // Without a terminal, openssl reads the passphrase from standard input.
