@@ -9,21 +9,9 @@ import type { Diagnosis } from '../../../src/doctor/types.ts';
 import type { TestCluster } from '../../health/cluster.ts';
 import { MISSING_USERS, startSshd } from '../../hosts/sshd.ts';
 import { endWorld, makeWorld, type World } from '../../hosts/world.ts';
-import {
-  at,
-  authority,
-  binaries,
-  check,
-  copy,
-  home,
-  listContents,
-  put,
-  runLine,
-  startCluster,
-  startIn,
-  testInApp,
-  writeEtcdctl,
-} from './client-folder.ts';
+import { authority, binaries, makeClientFolder, runLine } from './client-folder.ts';
+
+const { at, check, copy, home, listContents, put, startCluster, startIn, testInApp, writeEtcdctl } = makeClientFolder();
 
 const isSkipped = binaries === undefined || MISSING_USERS !== undefined;
 

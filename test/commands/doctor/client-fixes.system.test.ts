@@ -9,24 +9,9 @@ import type { TestedClient } from '../../../components/features/doctor/services.
 import { applyEdits } from '../../doctor/client/apply-edits.ts';
 import { makeAuthority, TestCluster } from '../../health/cluster.ts';
 import { must } from '../../setup/process.ts';
-import {
-  at,
-  authority,
-  awaitQuorum,
-  binaries,
-  check,
-  copy,
-  home,
-  job,
-  listContents,
-  listUrls,
-  put,
-  runLine,
-  startCluster,
-  startIn,
-  testInApp,
-  writeEtcdctl,
-} from './client-folder.ts';
+import { authority, awaitQuorum, binaries, job, listUrls, makeClientFolder, runLine } from './client-folder.ts';
+
+const { at, check, copy, home, listContents, put, startCluster, startIn, testInApp, writeEtcdctl } = makeClientFolder();
 
 describe.skipIf(binaries === undefined)('doctor --client', { timeout: 60_000 }, () => {
   let cluster: TestCluster;
