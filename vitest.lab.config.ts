@@ -5,7 +5,7 @@ import { startLongestFirst } from './scripts/test/sequencer.mjs';
 /** The files of CI that take more than a minute. */
 const LONG =
   `life-cycle hand-built client-repair pane-events connect members released-changes patroni-restore snapshot copies
-  choices-vault choices-offline layouts-grown layouts-containers layouts-services doctor doctor-fix first-evening stacked endings
+  choices-vault choices-offline layouts-containers layouts-services doctor doctor-fix first-evening stacked endings
   ca-existing access`
     .split(/\s+/)
     .map((name) => `/${name}.test.ts`);
