@@ -110,6 +110,21 @@ describe('a denied client', () => {
     expect(await diagnose('--client', script)).toEqual(expected);
   });
 
+  it('is unchecked if it is a proxy, whose clients bring their own logins', async () => {
+    const [, url, , caFile, , certificate, , keyFile] = (await serve({})).split(' ');
+    const settings = [
+      `proxy_pass ${url};`,
+      'proxy_ssl_verify on;',
+      'proxy_ssl_name kubernetes.default;',
+      `proxy_ssl_trusted_certificate ${caFile};`,
+      `proxy_ssl_certificate ${certificate};`,
+      `proxy_ssl_certificate_key ${keyFile};`,
+    ];
+    const file = join(home.path, 'nginx.conf');
+    await writeFile(file, `events {}\nhttp {\nserver {\nlocation /v3/ {\n${settings.join('\n')}\n}\n}\n}\n`);
+    expect(await diagnose('--client', file)).toEqual(UNCHECKED);
+  });
+
   it.each<[Replies, boolean]>([
     [{}, false],
     [{ userGet: 'user name not found' }, true],
