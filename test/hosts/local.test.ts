@@ -140,6 +140,7 @@ describe('exec on this machine', () => {
       undefined,
     ],
     ['sudo that requires a password', 'echo "a password is required" >&2; exit 1', 'privilege'],
+    ['sudo that only remembers a password', '[ "$1" != -k ]', 'privilege'],
   ])('runs as root through sudo, or suggests it: %s', async (_, sudo, code) => {
     vi.spyOn(process, 'getuid').mockReturnValue(1000);
     mkdirSync(join(folder, 'bin'));

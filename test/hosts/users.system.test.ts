@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openTransport, openTransports } from '../../src/hosts/connect.ts';
 import { gatherFacts } from '../../src/hosts/facts.ts';
 import { AcceptedSecrets } from '../../src/hosts/prompter.ts';
-import type { ConnectQuestions } from '../../src/hosts/transport.ts';
+import type { ConnectQuestions, Transport } from '../../src/hosts/transport.ts';
 import { MISSING_USERS, type Sshd, startSshd } from './sshd.ts';
 import { endWorld, makeWorld, scripted, type World } from './world.ts';
 
@@ -26,6 +26,7 @@ describe.skipIf(MISSING_USERS !== undefined)('an SSH transport for an ordinary u
         asks,
         ptyasks: asks,
         global: asks,
+        recent: asks,
         ticketless: asks,
         ttyonly: asks,
         stranger: { password: PASSWORD },
@@ -33,7 +34,7 @@ describe.skipIf(MISSING_USERS !== undefined)('an SSH transport for an ordinary u
       sudoDefaults: [
         'Defaults !use_pty',
         'Defaults:ptyasks use_pty',
-        'Defaults:global timestamp_type=global',
+        'Defaults:global,recent timestamp_type=global',
         'Defaults:ticketless timestamp_timeout=0',
         'Defaults:ttyonly requiretty',
         'Defaults passwd_tries=3',
@@ -80,6 +81,23 @@ describe.skipIf(MISSING_USERS !== undefined)('an SSH transport for an ordinary u
     });
     // Not even after other privileged commands (and their tickets) does the password land in a payload.
     expect((await host.exec('cat', { privileged: true })).stdout.toString()).toBe('');
+    await host.close();
+  });
+
+  test.each([
+    ['the probe', (host: Transport) => host.exec('true', { privileged: true })],
+    ['the facts', (host: Transport) => gatherFacts(host, {})],
+  ])('neither relies on a password that sudo remembers nor erases it: %s', async (_, inspect) => {
+    const host = await login('recent', { sudoPassword: PASSWORD });
+    await host.exec('sudo -S -v', { input: Buffer.from(`${PASSWORD}\n`) });
+    await inspect(host);
+    expect(host.privilege).toBe('sudo-password');
+    expect((await host.exec('sudo -n true', {})).code).toBe(0);
+    const cat = async () =>
+      (await host.exec('cat', { privileged: true, input: Buffer.from('data') })).stdout.toString();
+    expect(await cat()).toBe('data');
+    await host.exec('sudo -K', {});
+    expect(await cat()).toBe('data');
     await host.close();
   });
 

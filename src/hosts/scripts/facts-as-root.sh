@@ -24,7 +24,8 @@ how=none
 if [ "$1" != plain ]; then
   # FACTS_SCRIPT exits with 42. Any other status means that it did not run: the input is still unread.
   if command -v sudo >/dev/null; then
-    look sudo sudo -n; [ $? -eq 42 ] && exit 42
+    ## -k ignores a remembered password, which may expire before the next command, and does not erase it.
+    look sudo sudo -k -n; [ $? -eq 42 ] && exit 42
   fi
   if command -v doas >/dev/null; then
     look doas doas -n; [ $? -eq 42 ] && exit 42
