@@ -5,13 +5,14 @@ import { t } from '../base/language.ts';
 import { validateLine } from './file-paths.ts';
 import { abbreviate } from './hosts.ts';
 
-/** Without the path of Vault's web page or API, which browsers and curl add. A name alone means https. */
+/** Without the path of Vault's web page or API, which browsers and curl add. A name alone means https on Vault's port. */
 export function normalizeUrl(text: string): string {
   const address = text
     .trim()
     .replace(/\/+$/, '')
     .replace(/^(https?:\/\/[^/?#]+)\/(ui|v1)(\/[^?#]*)?$/i, '$1');
-  return /^(\[[\da-f:]{2,39}\]|[\w.-]{1,253})(:\d{1,5})?$/i.test(address) ? `https://${address}` : address;
+  const [, host, port = '8200'] = /^(\[[\da-f:]{2,39}\]|[\w.-]{1,253})(?::(\d{1,5}))?$/i.exec(address) ?? [];
+  return host === undefined ? address : `https://${host}:${port}`;
 }
 
 export const isPlainHttp = (address: string | undefined): boolean => /^http:\/\//i.test(address ?? '');

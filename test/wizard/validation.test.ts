@@ -114,7 +114,10 @@ describe('the address of Vault', () => {
 
   it.each([
     ['vault.home:8200', 'https://vault.home:8200'],
-    [' 10.0.0.5 ', 'https://10.0.0.5'],
+    [' 10.0.0.5 ', 'https://10.0.0.5:8200'],
+    ['[fd00::5]', 'https://[fd00::5]:8200'],
+    ['vault.home:443', 'https://vault.home:443'],
+    ['https://vault.home', 'https://vault.home'],
     ['https://vault.home:8200/ui/vault/secrets', 'https://vault.home:8200'],
     ['http://vault.home:8200/v1/', 'http://vault.home:8200'],
     ['https://vault.home/prefix/', 'https://vault.home/prefix'],

@@ -85,7 +85,7 @@ export const VAULT: readonly QuestionEntry[] = [
     title: t`Where is Vault?`,
     label: 'Vault',
     why: t`The wizard asks Vault to sign each certificate through its HTTP API. It sends signing requests, never keys: a member’s key only ever goes to its own host. Your token or password is sent only to this address, even if Vault redirects.`,
-    hint: () => t`e.g. https://vault.home:8200; 8200 is the default port`,
+    hint: () => t`e.g. https://vault.home:8200; a name alone gets port 8200`,
     when: isVault,
     default: (_answers, { vaultAddress = '' }) =>
       // Vault's own tools need the scheme, too.
