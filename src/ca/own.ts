@@ -2,6 +2,7 @@
 
 import { asWizardError, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { createSkippedPassphraseError } from '../base/secrets/skipped-passphrase.ts';
 import type { CaMaterials } from '../pki/ca.ts';
 import type { Anchor, CertificateAuthority } from '../pki/types.ts';
 import type { Profile } from '../profile/schema.ts';
@@ -56,14 +57,7 @@ export async function openOwnCa(
     const path = (await state.cas.keyPath(anchor)) ?? state.folder;
     for (let tries = 0; isEncryptedKey(keyPem); tries += 1) {
       passphrase ??= await ask({ retry: tries > 0, prompt: t`Passphrase for ${profile.name}’s CA key` });
-      if (passphrase === undefined)
-        throw new WizardError(
-          'no-terminal',
-          t`The CA key needs a passphrase, but there is no terminal to prompt for it.`,
-          {
-            next: [t`Pass it with --ca-passphrase-file FILE.`],
-          },
-        );
+      if (passphrase === undefined) throw createSkippedPassphraseError();
       try {
         keyPem = decryptKey(keyPem, passphrase);
       } catch (cause) {

@@ -2,6 +2,7 @@
 
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { createSkippedPassphraseError } from '../../base/secrets/skipped-passphrase.ts';
 import type { AskPassphrase } from '../own.ts';
 import { type CaFile, createFileError, formatFileName, toFileError } from './files.ts';
 
@@ -39,13 +40,9 @@ export function createUnlock(ask: AskPassphrase): Unlock {
         kind === 'pkcs12' ? t`Password for ${formatFileName(file)}` : t`Passphrase for ${formatFileName(file)}`;
       const passphrase = await ask({ retry: tries > 0, prompt });
       if (passphrase === undefined && tries === 0)
-        throw new WizardError(
-          'no-terminal',
-          t`${formatFileName(file)} needs a ${noun}, but there is no terminal to prompt for it.`,
-          {
-            why: t`The CA cannot sign until it is unlocked.`,
-            next: [t`Pass it with --ca-passphrase-file FILE.`],
-          },
+        throw createSkippedPassphraseError(
+          t`${formatFileName(file)} needs a ${noun}, but none was entered.`,
+          t`The CA cannot sign until it is unlocked.`,
         );
       if (passphrase === undefined) break;
       const opened = tryOpen(passphrase);

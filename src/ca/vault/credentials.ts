@@ -68,9 +68,12 @@ export async function promptCredential(
   const id = `vault:${profile}:${origin}:${identity.key}`;
   const value = await interaction.secret({ id, kind, prompt, retry });
   if (value === undefined)
-    throw new WizardError('no-terminal', t`${what} for Vault is required, but there is no terminal to prompt for it.`, {
-      why: t`The prompt would be: ${prompt}.`,
-      next: [t`Set this environment variable:`, getVariable(identity.auth, identity.subjects[0])],
+    throw new WizardError('no-terminal', t`${what} for Vault is required, but none was entered.`, {
+      why: t`Prompt: ${prompt}.`,
+      next: [
+        t`Try again and enter it, or set this environment variable:`,
+        getVariable(identity.auth, identity.subjects[0]),
+      ],
     });
   return { value: value.trim() };
 }

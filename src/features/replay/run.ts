@@ -3,6 +3,7 @@
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { checkNewPassphrase } from '../../base/secrets/new-passphrase.ts';
+import { createSkippedPassphraseError } from '../../base/secrets/skipped-passphrase.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
 import type { PreflightFinding } from '../../plan/finding.ts';
@@ -86,9 +87,7 @@ async function readNewPassphrase(
   if (secrets.caPassphrase !== undefined) return checkNewPassphrase(secrets.caPassphrase);
   const passphrase = await askNewPassphrase(interaction, cluster, t`New passphrase for the CA key`);
   if (passphrase !== undefined) return passphrase;
-  throw new WizardError('no-terminal', t`A passphrase for the CA key is required.`, {
-    next: [t`Pass it with --ca-passphrase-file FILE.`],
-  });
+  throw createSkippedPassphraseError(t`A passphrase for the CA key is required.`);
 }
 
 function assertHostsKnown({ hosts, name }: Profile, takeOver: readonly string[]): void {

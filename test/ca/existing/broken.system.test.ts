@@ -34,11 +34,11 @@ describe('the inspection of a broken CA', () => {
 });
 
 describe('the inspection of a CA', () => {
-  it('fails for an encrypted key without a terminal and names the option', async () => {
+  it('fails for an encrypted key whose prompt is skipped, and names the option', async () => {
     await expect(examined({ existing: { ...fine, keyFile: path('locked.key') } })).rejects.toMatchObject({
       code: 'no-terminal',
-      message: expect.stringMatching(/locked\.key needs a passphrase, but there is no terminal/),
-      next: ['Pass it with --ca-passphrase-file FILE.'],
+      message: expect.stringMatching(/locked\.key needs a passphrase, but none was entered/),
+      next: ['Try again and enter it, or pass it with --ca-passphrase-file FILE.'],
     });
   });
 

@@ -67,7 +67,7 @@ const CASES: Readonly<Record<string, Setting>> = {
   'PKCS#12 with the password of an option': { existing: { certFile: P12 }, caPassphrase: PASSWORD },
   'PKCS#12, given up after a wrong password': { existing: { certFile: P12 }, answers: ['Distel-1'] },
   'PKCS#12 without a password': { existing: { certFile: write('open.p12', Buffer.from(OPEN, 'base64')) } },
-  'PKCS#12 without a terminal': { existing: { certFile: P12 } },
+  'PKCS#12 with a skipped prompt': { existing: { certFile: P12 } },
   'an encrypted key with a wrong passphrase of an option': {
     existing: { ...HOME, keyFile: write('locked.key', keyOf(home, PASSWORD)) },
     caPassphrase: 'Distel-1',

@@ -46,10 +46,10 @@ describe('promptCredential', () => {
     expect(values).toEqual(['secret 1', 'secret 1', 'secret 2']);
   });
 
-  it('names the variable where there is no terminal', async () => {
+  it('names the variable if the prompt is skipped', async () => {
     await expect(prompt('approle', undefined)).rejects.toMatchObject({
       code: 'no-terminal',
-      next: ['Set this environment variable:', 'ETCD_WIZARD_VAULT_PI1_SECRET_ID'],
+      next: ['Try again and enter it, or set this environment variable:', 'ETCD_WIZARD_VAULT_PI1_SECRET_ID'],
     });
   });
 });

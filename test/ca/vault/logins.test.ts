@@ -89,7 +89,7 @@ describe('Logins', () => {
     const results = await Promise.allSettled([logins.open(first), logins.open(second)]);
     const reason = {
       code: 'no-terminal',
-      message: 'Password for Vault is required, but there is no terminal to prompt for it.',
+      message: 'Password for Vault is required, but none was entered.',
     };
     expect(results).toMatchObject([{ reason }, { reason }]);
     expect(asked).toEqual([ID]);

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { cleanLine } from '../../../base/clean.ts';
 import { asWizardError, createInterruptedError, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
+import { createSkippedPassphraseError } from '../../../base/secrets/skipped-passphrase.ts';
 import { uniqueBy } from '../../../base/unique.ts';
 import type { MemberState } from '../../../etcd/member-state.ts';
 import type { Transport } from '../../../hosts/transport.ts';
@@ -98,14 +99,7 @@ export class RepairRunner {
       const question = { id: `ca-key:${name}`, prompt: t`Passphrase for ${name}`, retry: tries > 0 };
       const passphrase = await this.#options.askPassphrase(question);
       if (passphrase === undefined && tries > 0) break;
-      if (passphrase === undefined)
-        throw new WizardError(
-          'no-terminal',
-          t`The CA key needs a passphrase, but there is no terminal to prompt for it.`,
-          {
-            next: [t`Pass it with --ca-passphrase-file FILE.`],
-          },
-        );
+      if (passphrase === undefined) throw createSkippedPassphraseError();
       const publicKey = await this.#readPublicKey(key, passphrase);
       if (publicKey === undefined) continue;
       if (publicKey !== key.ca.info.publicKey)

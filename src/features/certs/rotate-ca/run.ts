@@ -1,9 +1,10 @@
 /** Replaces the CA of a running cluster, one phase per run unless the user continues. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { getErrorCode, WizardError } from '../../../base/errors.ts';
+import { getErrorCode } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
+import { createSkippedPassphraseError } from '../../../base/secrets/skipped-passphrase.ts';
 import type { Operation } from '../../../engine/options.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import type { RunEnd } from '../../../frontends/run-types.ts';
@@ -187,7 +188,5 @@ async function readNewPassphrase(
   if (io.secrets.caPassphrase) return io.secrets.caPassphrase;
   const passphrase = await askNewPassphrase(interaction, cluster, t`Choose a passphrase for the new CA key`);
   if (passphrase !== undefined) return passphrase;
-  throw new WizardError('no-terminal', t`The new CA key needs a passphrase because the old key has one.`, {
-    next: [t`Pass it with --ca-passphrase-file FILE.`],
-  });
+  throw createSkippedPassphraseError(t`The new CA key needs a passphrase because the old key has one.`);
 }

@@ -1,0 +1,12 @@
+import { WizardError } from '../errors.ts';
+import { t } from '../language.ts';
+
+/** The user has skipped the prompt for a CA key's passphrase. Without a terminal, the prompt itself fails. */
+export const createSkippedPassphraseError = (
+  what = t`The CA key needs a passphrase, but none was entered.`,
+  why?: string,
+): WizardError =>
+  new WizardError('no-terminal', what, {
+    why,
+    next: [t`Try again and enter it, or pass it with --ca-passphrase-file FILE.`],
+  });
