@@ -19,6 +19,8 @@ export const KEYS = {
 
 /** Replays the profile. */
 export const APPLY_KEY = 'a';
+/** Opens the page that also continues a CA rotation. */
+export const CERTIFICATES_KEY = 't';
 /** Like `--verbose`. */
 export const EVIDENCE_KEY = 'v';
 /** The small letter moves up, as in vi. */

@@ -1,6 +1,6 @@
 /** What the health pane has seen of a cluster: latencies, and the changes between samples. */
 import { t } from '../../src/base/language.ts';
-import { isOutOfContact } from '../../src/health/contact.ts';
+import { isOutOfContact, listOverSsh } from '../../src/health/contact.ts';
 import type { ClusterHealth, MemberHealth } from '../../src/health/types.ts';
 
 /** In milliseconds; undefined for a failed sample. */
@@ -61,6 +61,8 @@ export class HealthHistory {
       if (before) this.events = this.events.slice(1);
       return changes;
     }
+    if (health.up > 0 && listOverSsh(health.members).length >= health.up)
+      return [...changes, { severity: 'warn', text: t`This computer has contact over SSH only` }];
     return [...changes, { severity: 'ok', text: t`This computer has contact again` }];
   }
 
@@ -93,12 +95,14 @@ function isSameWarning(one: string, other: string): boolean {
 const listNewWarnings = (before: readonly string[], after: readonly string[]): string[] =>
   after.filter((text) => !before.some((each) => isSameWarning(each, text)));
 
+/** A firewall that turns clients away looks like a failure, and the detour over SSH like its end. */
+const isWell = ({ state, members }: ClusterHealth): boolean => state === 'healthy' && listOverSsh(members).length === 0;
+
 function listChanges(before: ClusterHealth, after: ClusterHealth): Change[] {
   const changes: Change[] = [];
   if (after.state === 'no-quorum' && before.state !== 'no-quorum')
     changes.push({ severity: 'bad', text: t`The cluster lost quorum` });
-  if (after.state === 'healthy' && before.state !== 'healthy')
-    changes.push({ severity: 'ok', text: t`The cluster is healthy again` });
+  if (isWell(after) && !isWell(before)) changes.push({ severity: 'ok', text: t`The cluster is healthy again` });
   // While every check failed, the leader was unknown rather than absent.
   if (after.leader !== undefined && after.leader !== before.leader && before.state !== 'unknown')
     changes.push({ severity: 'note', text: t`${after.leader} became the leader` });
@@ -118,6 +122,7 @@ function listMemberChanges({ members }: ClusterHealth, { name, up, sample, remar
   const before = members.find((each) => each.name === name);
   if (before === undefined) return [{ severity: 'note', text: t`${name} joined the cluster` }];
   if (!up) return before.up ? [{ severity: 'bad', text: describeFailure(name, sample) }] : [];
+  if (!before.up && sample.viaSsh) return [{ severity: 'warn', text: t`${name} answers over SSH only` }];
   if (!before.up) return [{ severity: 'ok', text: t`${name} is up again` }];
   const changes = listNewWarnings(before.remarks, remarks).map(
     (text): Change => ({ severity: 'warn', text: `${name}: ${text}` }),

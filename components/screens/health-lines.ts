@@ -3,11 +3,11 @@ import { groupBy } from '../../src/base/group.ts';
 import { t } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
 import { isOutOfContact } from '../../src/health/contact.ts';
-import { MEMBER_ROLES } from '../../src/health/status.ts';
+import { describeDetour, MEMBER_ROLES } from '../../src/health/status.ts';
 import type { ClusterHealth, MemberHealth } from '../../src/health/types.ts';
 import { formatReleaseWarning } from '../../src/health/warnings.ts';
 import { isExpiryNear } from '../../src/pki/expiry.ts';
-import { formatUnfinished } from '../../src/plan/unfinished.ts';
+import { findResumable, formatUnfinished } from '../../src/plan/unfinished.ts';
 import { formatBytes, formatMillis } from '../../src/terminal/units.ts';
 import { APPLY_KEY, KEYS, KIT_KEY } from '../common-keys.ts';
 import {
@@ -59,7 +59,9 @@ export interface HealthView {
 export function renderHealthTitle({ title, health, cells, paused, time }: HealthView): Line {
   if (health === undefined) return cut(line(bold(title), '  ', dim(t`checking every endpoint…`)), cells - 2);
   const quorum = { ...span(health.quorum), short: health.quorum.replace(/\s?[,;:，；：].*/, '') };
-  const status = line('  ', { ...renderState(health), bold: true }, '   ', quorum);
+  const detour = describeDetour(health);
+  const state = detour === undefined ? renderState(health) : warn(`▲ ${detour}`);
+  const status = line('  ', { ...state, bold: true }, '   ', quorum);
   const left = line(cut(line(bold(title)), Math.max(Math.floor(cells / 3), cells - 1 - width(status))), status);
   const leader = renderLeader(health);
   const when = line(paused ? warn(t`paused`) : dim(time));
@@ -210,9 +212,10 @@ function renderUnappliedEdits({ unappliedEdits }: ClusterHealth, { cells, hasAct
 }
 
 function renderWarnings(health: ClusterHealth, { cells, hasFault, hasActions }: HealthView): Rows {
-  const { members, remarks, state, release } = health;
-  const resumable = hasActions ? health.unfinished?.[0] : undefined;
-  const others = resumable ? remarks.filter((each) => each !== formatUnfinished(resumable)) : remarks;
+  const { members, remarks, state, release, running } = health;
+  const resumable = hasActions ? findResumable(health) : undefined;
+  const first = resumable ? formatUnfinished(resumable) : running?.what;
+  const others = remarks.filter((each) => each !== first);
   const pack = hasActions ? health.outdatedPack : undefined;
   const say = (severity: 'bad' | 'warn', text: string) => notice(severity, text, cells - 1, cells < NARROW ? 1 : 3);
   const ofMembers = members.flatMap((member) =>
@@ -222,6 +225,7 @@ function renderWarnings(health: ClusterHealth, { cells, hasFault, hasActions }: 
   );
   const lines = flatten([
     // First, because it may be the cause of the other warnings.
+    running && say('warn', running.what),
     resumable && say('warn', `${resumable.what} ${t`Press ${KEYS.resume} to finish it.`}`),
     [...groupBy(ofMembers, ({ shared }) => shared)].map(([shared, alike]) => {
       const names = alike.map(({ name }) => name).join(', ');

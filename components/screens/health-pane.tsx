@@ -4,6 +4,7 @@ import { type ReactNode, useCallback, useEffect, useRef, useState } from 'react'
 import { t } from '../../src/base/language.ts';
 import type { Nested } from '../../src/base/nested.ts';
 import type { ClusterHealth, HealthSource } from '../../src/health/types.ts';
+import { findResumable } from '../../src/plan/unfinished.ts';
 import { useIsScreenReaderEnabled, useWindowSize } from '../../src/terminal/ink.ts';
 import { type ClusterAction, MAIN_ACTIONS, RESUME_BINDING, UPGRADE_KEY } from '../actions.ts';
 import { KEYS, KIT_KEY } from '../common-keys.ts';
@@ -78,7 +79,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
   const log = useMemberLog(source, member?.name);
   useBindings([
     isOpen && buildDetailBindings(turn, () => setOpen(false)),
-    onAction && health?.unfinished?.[0] && { ...RESUME_BINDING, run: () => onAction('resume') },
+    onAction && health && findResumable(health) && { ...RESUME_BINDING, run: () => onAction('resume') },
     onDiagnose !== undefined && {
       keys: ['d'],
       hint: t`diagnose`,

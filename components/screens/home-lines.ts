@@ -2,7 +2,7 @@ import { formatCount, formatDays, formatDaysLeft, formatTolerance } from '../../
 import { t } from '../../src/base/language.ts';
 import type { ProfileStatus } from '../../src/health/status.ts';
 import { isExpiryNear } from '../../src/pki/expiry.ts';
-import { KEYS } from '../common-keys.ts';
+import { CERTIFICATES_KEY, KEYS } from '../common-keys.ts';
 import {
   bad,
   bold,
@@ -90,7 +90,8 @@ export function renderState({ state }: Pick<ProfileStatus, 'state'>): Span {
 }
 
 /** The most important problem; undefined if there is none. */
-function renderProblem({ expiry, remark, members }: ProfileStatus): Span | undefined {
+function renderProblem(status: ProfileStatus): Span | undefined {
+  const { expiry, members, remark = status.waitingRotation?.what } = status;
   if (expiry !== undefined && expiry.daysLeft < 0) return bad(t`✗ ${expiry.whose} expired`);
   const isDown = members !== undefined && members.up < members.of;
   if (remark !== undefined && isDown) return warn(remark);
@@ -117,16 +118,19 @@ export function renderSelectedCluster(cluster: SavedCluster, cells: number, hasR
     ];
   const isInRow = hasRow && cells >= NARROW && status !== undefined && renderProblem(status) === undefined;
   const shown = isInRow ? { ...cluster, status: { ...status, expiry: undefined } } : cluster;
-  const remark = status && formatRemark(status);
+  const remarks = status ? listRemarks(status) : [];
   const said = [...describeCluster(shown), ...describeNextKey(status)].join('; ');
   return [
     ...paragraph(said, cells - 2, { indent: 3, role: 'dim' }),
-    ...(remark === undefined ? [] : notice('warn', remark, cells - 2, 3)),
+    ...remarks.flatMap((remark) => notice('warn', remark, cells - 2, 3)),
   ];
 }
 
-export const formatRemark = ({ unfinished, remark }: ProfileStatus): string | undefined =>
-  unfinished === undefined ? remark : `${unfinished} ${t`Press ${KEYS.resume} to finish it.`}`;
+export function listRemarks({ unfinished, remark, waitingRotation }: ProfileStatus): string[] {
+  if (unfinished !== undefined) return [`${unfinished} ${t`Press ${KEYS.resume} to finish it.`}`];
+  const rotation = waitingRotation && `${waitingRotation.what} ${t`Press ${CERTIFICATES_KEY} to continue.`}`;
+  return [remark, rotation].filter((each) => each !== undefined);
+}
 
 /** Rows reserved for these details, so that the footer does not move with the selection. */
 export const getDetailRows = (cells: number): number => (cells >= WIDE ? 2 : 3);
@@ -144,7 +148,7 @@ export function describeCluster({ hosts, topology, status }: SavedCluster): stri
 function describeNextKey(status: ProfileStatus | undefined): string[] {
   if (status?.state === 'unknown') return [t`Enter opens the live view, over SSH if needed`];
   if (status?.state === 'elsewhere') return [t`set up from another computer; Enter shows what to do`];
-  return status?.state === 'new' ? [t`Enter shows the plan, then sets it up`] : [];
+  return status?.state === 'new' && !status.running ? [t`Enter shows the plan, then sets it up`] : [];
 }
 
 /** Counts the healthy ones, as many clusters may not fit on the screen. */

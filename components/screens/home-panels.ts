@@ -23,7 +23,7 @@ import { renderTable } from '../widgets/table.ts';
 import {
   describeCluster,
   explainMissingState,
-  formatRemark,
+  listRemarks,
   renderSelectedCluster,
   type SavedCluster,
 } from './home-lines.ts';
@@ -33,13 +33,13 @@ export function renderClusterDetails(cluster: SavedCluster, cells: number): Rows
   if (status?.state === 'elsewhere') return paragraph(explainMissingState(name), cells - 1, { indent: 3 });
   if (status?.rows === undefined) return renderSelectedCluster(cluster, cells);
   const { rows, release } = status;
-  const remark = formatRemark(status);
-  const isInRow = rows.some(({ name, problem }) => remark === `${name}: ${problem}`);
+  const isInRow = (remark: string) => rows.some(({ name, problem }) => remark === `${name}: ${problem}`);
+  const remarks = listRemarks(status).filter((remark) => !isInRow(remark));
   return [
     renderMembers(rows, cells),
     BLANK,
     describeCluster(cluster).map((fact) => paragraph(capitalize(fact), cells - 1, { indent: 3, role: 'dim' })),
-    [!isInRow && remark, release].map((text) => (text ? notice('warn', text, cells - 1, 3) : [])),
+    [...remarks, release].map((text) => (text ? notice('warn', text, cells - 1, 3) : [])),
   ];
 }
 

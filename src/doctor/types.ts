@@ -142,6 +142,8 @@ export interface Diagnosis {
   sinceHealthy?: SinceHealthy;
   /** The first unfinished operation of a saved cluster. `isBlocking`: it may cause the findings, and has to come before any fix. */
   unfinished?: { what: string; command: string; isBlocking: boolean };
+  /** Another process works on the saved cluster, so `unfinished` needs no command. */
+  running?: { name: string; what: string };
   /** Set if a saved cluster has too few hosts left for a quorum, and some cannot be reached. */
   rescue?: { hosts: string[]; command: string };
   /** Set if hosts that were inspected without a profile belong to a cluster that etcd-wizard built. */

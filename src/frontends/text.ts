@@ -5,7 +5,7 @@ import type { WizardError } from '../base/errors.ts';
 import { formatDays } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { isOutOfContact } from '../health/contact.ts';
-import { HEALTH_STATES, MEMBER_ROLES } from '../health/status.ts';
+import { describeDetour, HEALTH_STATES, MEMBER_ROLES } from '../health/status.ts';
 import type { ClusterHealth, MemberHealth } from '../health/types.ts';
 import { listAllWarnings } from '../health/warnings.ts';
 import type { RunEvent } from '../plan/events.ts';
@@ -118,8 +118,10 @@ export function formatHealth(health: ClusterHealth): string[] {
   const symbol = { healthy: '●', degraded: '▲', 'no-quorum': '✗', unknown: '?' }[health.state];
   const leader = health.leader === undefined ? '' : t`   leader ${cleanLine(health.leader)}`;
   const term = health.term === undefined ? '' : t`   term ${health.term}`;
+  const detour = describeDetour(health);
+  const state = detour === undefined ? `${symbol} ${HEALTH_STATES[health.state]}` : `▲ ${detour}`;
   return [
-    `${symbol} ${HEALTH_STATES[health.state]}   ${cleanLine(health.quorum)}${leader}${term}`,
+    `${state}   ${cleanLine(health.quorum)}${leader}${term}`,
     ...formatTable([head, ...rows]),
     ...listAllWarnings(health).map((warning) => `▲ ${cleanLine(warning)}`),
     ...(health.lastWorkedLines ?? []),

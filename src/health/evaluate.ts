@@ -74,6 +74,8 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
     ...(renewal && { renewal }),
     ...(forecast && { fullInDays: forecast.days }),
     members,
+    ...(options.running && { running: options.running }),
+    ...(options.waitingRotation && { waitingRotation: options.waitingRotation }),
     // Upgrade advice would compete with the command that resumes the unfinished operation.
     ...(options.unfinished?.length
       ? {

@@ -3,6 +3,7 @@
 import { t } from '../base/language.ts';
 import type { EtcdMember } from '../etcd/members.ts';
 import { isHttp } from '../etcd/peer-tls.ts';
+import type { Progress } from '../plan/unfinished.ts';
 import type { SizeRecord } from './database-size.ts';
 import { evaluateHealth } from './evaluate.ts';
 import type {
@@ -15,7 +16,7 @@ import type {
   Sample,
 } from './types.ts';
 
-type Records = Pick<HealthContext, 'unfinished' | 'warnings'> & Pick<ClusterHealth, 'outdatedPack' | 'unappliedEdits'>;
+type Records = Progress & Pick<HealthContext, 'warnings'> & Pick<ClusterHealth, 'outdatedPack' | 'unappliedEdits'>;
 
 export interface ReportOptions
   extends Pick<
@@ -57,7 +58,7 @@ export async function readExtras({ featureChecks = [], readRecords }: ReportOpti
 export async function buildHealthReport(
   options: ReportOptions,
   { samples, members, usesAuth, plainPorts = [], brokenLinks }: Observation,
-  { features, unfinished = [], warnings = [], outdatedPack, unappliedEdits }: Extras,
+  { features, unfinished = [], running, waitingRotation, warnings = [], outdatedPack, unappliedEdits }: Extras,
 ): Promise<ClusterHealth> {
   const { expected, enableLimits } = options;
   const limitsOff = [
@@ -81,6 +82,8 @@ export async function buildHealthReport(
     quotaBytes: options.quotaBytes,
     sizes: used > 0 ? await options.recordSize?.(used) : undefined,
     unfinished,
+    running,
+    waitingRotation,
     warnings: enableLimits !== undefined && usesAuth === false ? [limitsOff, ...warnings] : warnings,
   });
   return { ...health, ...(outdatedPack && { outdatedPack }), ...(unappliedEdits && { unappliedEdits }) };

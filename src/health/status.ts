@@ -3,6 +3,8 @@ import { formatCertificate } from '../base/certificate-name.ts';
 import { t } from '../base/language.ts';
 import { isExpiryNear, isReplacedByHost } from '../pki/expiry.ts';
 import type { ExpiryRow } from '../plan/expiry-table.ts';
+import type { Unfinished } from '../plan/unfinished.ts';
+import { listOverSsh } from './contact.ts';
 import type { ClusterHealth, MemberHealth, Sample } from './types.ts';
 
 export interface ProfileStatus {
@@ -24,6 +26,10 @@ export interface ProfileStatus {
   remark?: string;
   /** The operation that has not finished, if the remark is about one. */
   unfinished?: string;
+  /** Says what runs in another window. It is also the remark. */
+  running?: string;
+  /** A CA rotation between two phases. It is shown beside the remark. */
+  waitingRotation?: Unfinished;
   /** Warning about the running etcd release: "etcd 3.5.16: …". */
   release?: string;
   /** What to do about that warning if the hosts cannot run an official release. */
@@ -138,6 +144,13 @@ export const HEALTH_STATES: Record<ClusterHealth['state'], string> = {
   'no-quorum': t`no quorum`,
   unknown: t`unknown`,
 };
+
+/** Replaces "healthy" in a heading if a member was reached only over SSH. The state stays, because that route may be intended. */
+export function describeDetour({ state, members }: ClusterHealth): string | undefined {
+  const { length } = listOverSsh(members);
+  if (state !== 'healthy' || length === 0) return undefined;
+  return length === members.length ? t`healthy over SSH only` : t`healthy, partly over SSH`;
+}
 
 /** "homelab is healthy", "homelab has no quorum". */
 export function describeClusterState(name: string, state: ClusterHealth['state']): string {

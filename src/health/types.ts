@@ -5,7 +5,7 @@ import type { StatusFields } from '../etcd-client/endpoint.ts';
 import type { FailureKind, FailureStage, TlsState } from '../etcd-client/failure.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import type { Interaction } from '../plan/interaction.ts';
-import type { Unfinished } from '../plan/unfinished.ts';
+import type { Progress } from '../plan/unfinished.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { SizeRecord } from './database-size.ts';
 
@@ -78,7 +78,8 @@ export interface BrokenLink {
   to: string;
 }
 
-export interface ClusterHealth {
+/** Its progress is that of operations from this computer. Each of those fields is absent if there are none. */
+export interface ClusterHealth extends Progress {
   state: 'healthy' | 'degraded' | 'no-quorum' | 'unknown';
   /** "3 of 3 up, 1 may fail" */
   quorum: string;
@@ -98,8 +99,6 @@ export interface ClusterHealth {
   members: MemberHealth[];
   /** Warnings about the cluster: two cluster IDs, versions too far apart, alarms. */
   remarks: string[];
-  /** Operations that were started from this computer and have not finished. Absent if there are none. */
-  unfinished?: readonly Unfinished[];
   /** The newest recovery kit or export lacks something that a recovery needs. `remark` is also among the remarks. */
   outdatedPack?: { kind: 'kit' | 'export'; remark: string };
   /** The profile's fields that wait for a replay. They are no warning, so the exit code ignores them. */
@@ -222,8 +221,7 @@ export type FeatureCheck = () => Promise<FeatureHealth>;
 /** `listed`: the member list has http too, so peers connect unencrypted. `mismatched`: peers expect TLS and cannot connect. */
 export type PlainPeer = 'listed' | 'mismatched';
 
-export interface HealthContext {
-  unfinished?: readonly Unfinished[];
+export interface HealthContext extends Progress {
   /** Further warnings about the cluster. */
   warnings?: readonly string[];
   /** Epoch milliseconds. */

@@ -6,7 +6,8 @@ import { t } from '../base/language.ts';
 import { compareMemberList, findListed } from '../etcd/members.ts';
 import { compareMembers } from '../etcd/versions.ts';
 import { countDaysLeft, isExpiryNear, isShortLived } from '../pki/expiry.ts';
-import { formatUnfinished } from '../plan/unfinished.ts';
+import { describeProgress } from '../plan/unfinished.ts';
+import { listOverSsh } from './contact.ts';
 import { type Forecast, isNearQuota, isWorthDefragmenting } from './database-size.ts';
 import type { BrokenLink, ClusterHealth, HealthContext, MemberHealth, ReleaseWarning } from './types.ts';
 
@@ -95,7 +96,7 @@ export function listClusterWarnings(
 ): string[] {
   const { unseen, leaderId, forecast, options } = view;
   const up = members.filter((member) => member.up);
-  const warnings: string[] = (options.unfinished ?? []).map(formatUnfinished);
+  const warnings = describeProgress(options);
   const clusters = new Set(members.flatMap((member) => member.sample.clusterId ?? []));
   if (clusters.size > 1)
     warnings.push(
@@ -133,7 +134,7 @@ export function listClusterWarnings(
     if (absent.length > 0) warnings.push(t`not a cluster member, or never started: ${absent.join(', ')}`);
   }
   if (unseen.length > 0) warnings.push(t`not checked: ${unseen.join(', ')}`);
-  const around = up.filter(({ sample }) => sample.viaSsh === true).map(({ name }) => name);
+  const around = listOverSsh(members);
   if (around.length > 0) warnings.push(formatDetour(around));
   const { features = [] } = options;
   warnings.push(...features.flatMap(({ unchecked }) => unchecked ?? []).slice(0, 1));

@@ -3,7 +3,7 @@ import type { UnfinishedOperation } from './controller-state.ts';
 
 /** A kind of entry in the journal, as its feature registers it. */
 interface JournalKind {
-  /** A run that is still going on in another terminal has an entry, too, so the text must not claim an interruption. */
+  /** A plan also shows it for a run that is still going on, so the text must not claim an interruption. */
   describe(operation: UnfinishedOperation): string;
   /** Of the plan's warning. Default: `operation-unfinished`. */
   findingId?: string;

@@ -8,10 +8,20 @@ import type { ControllerState, RequestRecord } from './controller-state.ts';
 import { type PreflightFinding, stop, warn } from './finding.ts';
 import { getJournalKind, type JournalKinds } from './journal-kinds.ts';
 import type { Check } from './preflight/check.ts';
+import { formatPhase } from './rotation-title.ts';
 
 export interface Unfinished {
   what: string;
   command: string;
+}
+
+export interface Progress {
+  /** Operations that have begun and are not verified. */
+  unfinished?: readonly Unfinished[];
+  /** Another process works on the cluster, so nothing is offered for resuming. `name` is its command, such as "member add". */
+  running?: { name: string; what: string } | undefined;
+  /** A CA rotation between two phases. Nothing is half done, so it holds up no other advice. */
+  waitingRotation?: Unfinished | undefined;
 }
 
 type Records = Pick<ControllerState, 'operations' | 'restore' | 'uninstall' | 'rotation' | 'resolved'>;
@@ -57,6 +67,14 @@ export function listUnfinished(records: Records, profileArg: string, kinds?: Jou
   ];
 }
 
+export function findWaitingRotation({ rotation, uninstall }: Records, profileArg: string): Unfinished | undefined {
+  if (!rotation?.verified || uninstall !== undefined) return undefined;
+  return {
+    what: t`The CA rotation is waiting after ${formatPhase(rotation.phase)}.`,
+    command: `etcd-wizard certs rotate-ca ${profileArg}`,
+  };
+}
+
 /** What to run once the external CA has signed: one command for each operation that waits. */
 export function listResumeCommands(records: readonly RequestRecord[], profileArg: string): string[] {
   const commands = new Set(records.flatMap(({ resume, command }) => resume ?? command ?? []));
@@ -79,6 +97,16 @@ export const isBlockingReplay = ({ operations = [], restore, uninstall }: Record
 
 export const formatUnfinished = ({ what, command }: Unfinished): string =>
   t`${what} To continue: ${nameProgram(command)}`;
+
+/** One warning for each operation, with the command that continues it. */
+export function describeProgress({ running, unfinished = [], waitingRotation }: Progress): string[] {
+  if (running) return [running.what];
+  return [...unfinished, ...(waitingRotation ? [waitingRotation] : [])].map(formatUnfinished);
+}
+
+/** The operation that the app offers to finish. */
+export const findResumable = ({ running, unfinished }: Progress): Unfinished | undefined =>
+  running ? undefined : unfinished?.[0];
 
 /** A finding that explains all others that stop the plan. */
 const MEMBERS_UNFINISHED = 'members-unfinished';

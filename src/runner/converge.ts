@@ -6,6 +6,7 @@ import { createCaSource } from '../ca/source.ts';
 import type { VaultSecrets } from '../ca/vault/secrets.ts';
 import { createMemberService } from '../engine/apply/member-service.ts';
 import { type ConvergeResult, converge } from '../engine/converge.ts';
+import { getResumeCommand } from '../engine/journal.ts';
 import type { JobSecrets, ProfileOptions } from '../engine/options.ts';
 import { type ConvergeOptions, REPLAY } from '../engine/options.ts';
 import type { CommandIo, Secrets } from '../frontends/io.ts';
@@ -18,6 +19,7 @@ import { ClusterState } from '../state/cluster.ts';
 import { readFirstSettings, readLastApplied } from '../state/last-applied.ts';
 import { withLastSeen } from '../state/last-seen.ts';
 import { createRunId } from '../state/run-id.ts';
+import { markRunning } from '../state/running.ts';
 import { readSecretFile } from '../state/secret-file.ts';
 import { type AccessOptions, buildConnectOptions } from './connect-options.ts';
 import { recordWithheld } from './withheld-hosts.ts';
@@ -63,7 +65,7 @@ export async function convergeOverSsh(
     if (isAccepted) await recordWithheld(io, state, request.profile, operation.allowed.joining);
     return isAccepted;
   };
-  return converge({
+  const options: Omit<ConvergeOptions, 'interaction'> = {
     ...request,
     ...run,
     ...(await prepare(wanted)),
@@ -83,7 +85,6 @@ export async function convergeOverSsh(
     isUnsaved: request.edit !== undefined || state.revocation !== undefined,
     takeOver: request.takeOver ?? [],
     state,
-    interaction: { ...interaction, acceptPlan },
     jobs,
     journalKinds: io.features?.journalKinds,
     waitsForCertificates: io.interactive && !io.flags.json,
@@ -91,7 +92,9 @@ export async function convergeOverSsh(
     runId: () => createRunId(io.paths.state, hostname(), io.who.pid),
     record: (decided) => saveResolvedSettings(io, request, decided),
     now: Date.now,
-  });
+  };
+  const mark = { folder: state.folder, command: getResumeCommand(options) };
+  return markRunning(mark, { ...interaction, acceptPlan }, (marking) => converge({ ...options, interaction: marking }));
 }
 
 interface Context extends Required<Pick<ConvergeOptions, 'state' | 'operation' | 'jobs'>> {

@@ -6,10 +6,10 @@ import { getQuota } from '../etcd/quota.ts';
 import type { CommandIo, HealthAccess } from '../frontends/io.ts';
 import type { ReportOptions } from '../health/report.ts';
 import { createSizeRecorder } from '../health/size-log.ts';
-import { listUnfinished } from '../plan/unfinished.ts';
 import { adviseSystemUpgrade, formatUpgradeCommand } from '../plan/upgrade-command.ts';
 import { hasLimitedClients } from '../profile/client-access.ts';
 import { describeOutdatedPack } from '../state/last-pack.ts';
+import { readProgress } from '../state/progress.ts';
 import { readUnappliedEdits } from '../state/unapplied-edits.ts';
 
 type Cluster = Omit<HealthAccess, 'io' | 'throttle'>;
@@ -42,10 +42,16 @@ export async function loadHealthContext(io: CommandIo, cluster: Cluster): Promis
 
 async function readRecords(io: CommandIo, { state, profile, profileArg }: Cluster) {
   const outdated = await describeOutdatedPack(state, profile, profileArg);
-  const unfinished = listUnfinished(await state.read(), profileArg, io.features?.journalKinds);
+  const { unfinished, running, waitingRotation } = await readProgress(state, profileArg, io.features?.journalKinds);
   const { fields } = await readUnappliedEdits(profile, state);
   // An unfinished operation explains the difference.
-  const records = { unfinished, ...(fields.length > 0 && unfinished.length === 0 && { unappliedEdits: fields }) };
+  const isExplained = unfinished.length > 0 || running !== undefined;
+  const records = {
+    unfinished,
+    running,
+    waitingRotation,
+    ...(fields.length > 0 && !isExplained && { unappliedEdits: fields }),
+  };
   // The run that adds a client suggests a new kit, but a recovery does not depend on it.
   if (!outdated?.lacksEssentials) return records;
   const remark = `${outdated.text} ${outdated.command}`;

@@ -16,8 +16,8 @@ import { ClusterState, readMemberAccess } from '../state/cluster.ts';
 import { loadHealthContext } from './health-context.ts';
 import { SshTunnels } from './ssh-tunnels.ts';
 
-/** Sampling writes these itself. */
-const OWN_FILES = /(?:last-healthy|database-sizes)[^/\\]*$/;
+/** Sampling writes the first two itself, and a run touches its mark every few seconds. */
+const RESTLESS_FILES = /(?:last-healthy|database-sizes|running-)[^/\\]*$/;
 
 /**
  * Follows changes to the profile and to the cluster's state on this computer.
@@ -36,7 +36,7 @@ export async function openProfileHealth(io: CommandIo, reference: string): Promi
     },
     async listFiles() {
       const { folder } = new ClusterState(io.paths.state, loaded.profile.name);
-      return [loaded.path, ...(await listFolder(folder)).filter((path) => !OWN_FILES.test(path))];
+      return [loaded.path, ...(await listFolder(folder)).filter((path) => !RESTLESS_FILES.test(path))];
     },
     onClose: () => void tunnels.close(),
   });

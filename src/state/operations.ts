@@ -1,9 +1,11 @@
 /** `operations.json`: the journal of operations that have started and not finished, each with the command that continues it. */
 
+import { dirname } from 'node:path';
 import { isObject } from '../base/objects.ts';
 import type { UnfinishedOperation } from '../plan/controller-state.ts';
 import type { RunContext } from '../plan/interaction.ts';
 import { readJson, writeJson } from './files.ts';
+import { markRunning } from './running.ts';
 
 /** Entries of later versions may have more fields. */
 const isList = (value: unknown): value is UnfinishedOperation[] =>
@@ -49,14 +51,16 @@ export class OperationsFile {
     run: RunContext,
     work: (run: RunContext) => Promise<End>,
   ): Promise<End> {
-    const acceptPlan: RunContext['interaction']['acceptPlan'] = async (...plan) => {
-      const isAccepted = await run.interaction.acceptPlan(...plan);
-      if (isAccepted) await this.begin({ kind, command, begunAt: Date.now(), members: [], decided: {} });
-      return isAccepted;
-    };
-    const end = await work({ ...run, interaction: { ...run.interaction, acceptPlan } });
-    if (end.outcome !== 'declined') await this.end((each) => each.kind === kind);
-    return end;
+    return markRunning({ folder: dirname(this.#path), command }, run.interaction, async (interaction) => {
+      const acceptPlan: typeof interaction.acceptPlan = async (...plan) => {
+        const isAccepted = await interaction.acceptPlan(...plan);
+        if (isAccepted) await this.begin({ kind, command, begunAt: Date.now(), members: [], decided: {} });
+        return isAccepted;
+      };
+      const end = await work({ ...run, interaction: { ...interaction, acceptPlan } });
+      if (end.outcome !== 'declined') await this.end((each) => each.kind === kind);
+      return end;
+    });
   }
 
   #save(operations: readonly UnfinishedOperation[]): Promise<void> {

@@ -8,6 +8,9 @@ import { down, now, up } from '../health/samples.ts';
 const all = (make: (name: string) => Sample) => ['m1', 'm2', 'm3'].map((name) => make(name));
 const SILENT = all((name) => down(name, 'timeout'));
 const ONE_STOPPED = [up('m1'), up('m2'), down('m3')];
+const overSsh = (name: string): Sample => ({ ...up(name), viaSsh: true });
+const BLOCKED = [all(up), all(up).with(2, down('m3', 'timeout')), all(up).with(2, overSsh('m3'))];
+const DETOUR = [/m3 stopped responding/, /m3 answers over SSH only/, /cannot reach m3 directly/];
 const LOST = /lost contact/;
 const BACK = /contact again/;
 
@@ -22,6 +25,9 @@ it.each<[string, Sample[][], RegExp[]]>([
     [[up('m1')], [down('m1', 'timeout', 'http')], [down('m1', 'silent', 'tls')]],
     [/m1 stopped/, /lost quorum/],
   ],
+  ['a firewall blocks one member', BLOCKED, DETOUR],
+  ['that firewall opens again', [...BLOCKED, all(up)], [...DETOUR, /healthy again/]],
+  ['a firewall blocks all members', [all(up), SILENT, all(overSsh)], [LOST, /over SSH only/, /directly/]],
   ['all members stop', [all(up), all(down)], [/m3 went down/, /m2/, /m1/, /lost quorum/]],
 ])('records what was seen when %s', (_what, rounds, expected) => {
   const history = new HealthHistory();

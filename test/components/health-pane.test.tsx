@@ -151,6 +151,26 @@ describe('the health pane', () => {
     expect(onAction).toHaveBeenCalledWith('resume');
   });
 
+  test('offers no key to finish an operation that runs in another window', async () => {
+    const unfinished = [{ what: 'The rolling restart has not finished.', command: 'etcd-wizard restart homelab' }];
+    const running = { name: 'restart', what: 'It is running.' };
+    const health = fakeHealth([fakeMember('pi1')], { unfinished, running, remarks: [running.what] });
+    const onAction = vi.fn();
+    const pane = openPane({ source: sourceOf(() => health), onAction, actions: CLUSTER_MENU });
+    await pane.shows(running.what);
+    await pane.press('F');
+    expect(pane.words()).not.toContain('finish');
+    expect(onAction).not.toHaveBeenCalled();
+  });
+
+  test.each([
+    [true, 'healthy over SSH only'],
+    [false, 'partly over SSH'],
+  ])('says in its title that members are reached over SSH (all: %s)', async (viaSsh, title) => {
+    const health = fakeHealth([fakeMember('pi1', {}, { viaSsh: true }), fakeMember('pi2', {}, { viaSsh })]);
+    await openPane({ source: sourceOf(() => health) }).fits(title);
+  });
+
   test('keeps the selected one of fifty members visible', async () => {
     const pane = openPane({ source: livingSource(50) });
     await pane.shows('50 of 50 up');

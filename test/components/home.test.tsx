@@ -103,6 +103,13 @@ describe('the home screen', () => {
     await screen.shows('19 healthy of 20');
   });
 
+  test('shows a waiting CA rotation beside another problem', async () => {
+    const waitingRotation = { what: 'It waits after phase 1 of 3.', command: 'etcd-wizard certs rotate-ca garage' };
+    const screen = home({ profiles: [profile('garage')], statuses: { garage: { ...GARAGE, waitingRotation } } });
+    await screen.fits('phase 1 of 3');
+    expect(screen.words()).toMatch(/nothing listens.*Press t/);
+  });
+
   test('offers to continue an unfinished wizard', async () => {
     const screen = home({ draft: toDraft(walk({ name: 'garage' }, { to: 'hosts' })) });
     await screen.fits('continue where you left off');

@@ -306,7 +306,7 @@ class DoctorScreens {
       profile === undefined
         ? undefined
         : () => onRecover?.({ to: 'run', name: profile, options: { operation: { kind: 'resume' } } });
-    const own = report.inspection?.diagnosis.ownCluster;
+    const { ownCluster: own, unfinished, running } = report.inspection?.diagnosis ?? {};
     const openOwn = () => {
       if (own?.isSaved) check({ profile: own.name });
       else onRecover?.({ to: 'adopt', login: own?.login });
@@ -321,7 +321,7 @@ class DoctorScreens {
         onFix={fix ? () => onFix(fix, report) : repair && (() => this.#repair(report, { repair }, back, shown))}
         onUndo={undo && (() => this.#repair(report, { repair: undo.run, isUndo: true }, back, shown))}
         onAdopt={adoption && onRecover && (() => onRecover({ to: 'adopt', ...adoption }))}
-        onResume={report.inspection?.diagnosis.unfinished && resume}
+        onResume={running ? undefined : unfinished && resume}
         onOwnCluster={own && onRecover && openOwn}
         onLogIn={typed && otherLogins && (() => logIn(typed))}
         onMembers={open('members')}

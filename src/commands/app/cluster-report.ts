@@ -37,7 +37,9 @@ export async function checkCluster(io: CommandIo, check: ClusterCheck, options: 
   const now = await inspect(io, check, options);
   const diagnosis = isSaved ? fillProfileName(now.diagnosis, name) : dropProfileCommands(now.diagnosis);
   const shown = { ...now, diagnosis };
-  if (diagnosis.unfinished?.isBlocking) return { ...buildReport(io, name, shown, []), commands: [], inspection: now };
+  const { unfinished, running } = diagnosis;
+  if (unfinished && (running || unfinished.isBlocking))
+    return { ...buildReport(io, name, shown, []), commands: [], inspection: now };
 
   const last = before?.fix?.choice;
   const earlier = [...(failedFixes.get(name) ?? []), ...(last ? [last] : [])];

@@ -13,6 +13,7 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { type Menu, type PlainMenuEntry, runHealthPrompt, runMenu } from '../../frontends/plain/menu.ts';
 import { createPrompter } from '../../frontends/plain/prompter.ts';
 import { formatDraftName } from '../../frontends/plain/wizard.ts';
+import { formatUnfinished } from '../../plan/unfinished.ts';
 import type { MenuTools, MenuWork } from '../../runner/feature.ts';
 import { listDoctorEntries } from '../doctor/menu.ts';
 import { buildDiagnosisEntry } from '../doctor/report-menu.ts';
@@ -80,10 +81,11 @@ async function checkClusters({ io, services, prompter }: MenuTools, only?: strin
 function buildClusterEntry(tools: MenuTools, cluster: SavedCluster): PlainMenuEntry {
   const { name, status } = cluster;
   const label = `${name}: ${status === undefined ? t`its settings are invalid` : formatState(status)}`;
+  const rotation = status?.waitingRotation && formatUnfinished(status.waitingRotation);
   return {
     name,
     label,
-    ...(status && { detail: [...describeCluster(cluster), status.remark].filter(Boolean).join('; ') }),
+    ...(status && { detail: [...describeCluster(cluster), status.remark, rotation].filter(Boolean).join('; ') }),
     run: async () => status?.state === 'elsewhere' && tools.prompter.printText(explainMissingState(name)),
     menu: {
       title: label,

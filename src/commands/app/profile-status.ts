@@ -8,11 +8,13 @@ import type { CommandIo, HealthAccess } from '../../frontends/io.ts';
 import { findFirstExpiry, type ProfileStatus, summarizeStatus } from '../../health/status.ts';
 import type { FeatureHealth } from '../../health/types.ts';
 import { sampleCluster } from '../../health/wait.ts';
+import type { ControllerState } from '../../plan/controller-state.ts';
 import { buildExpiryTable } from '../../plan/expiry-table.ts';
 import { isSetUpElsewhere } from '../../plan/other-computer.ts';
-import { formatUnfinished, listUnfinished, listWaiting } from '../../plan/unfinished.ts';
+import { formatUnfinished, listWaiting } from '../../plan/unfinished.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { ClusterState, readMemberAccess } from '../../state/cluster.ts';
+import { readProgress } from '../../state/progress.ts';
 
 /** Milliseconds. Shorter than in the health pane, so that the home screen appears quickly. */
 const TIMEOUTS: Timeouts = { connect: 1500, tls: 1500, request: 1500 };
@@ -28,39 +30,22 @@ export async function readProfileStatus(
 ): Promise<ProfileStatus> {
   try {
     const kept = new ClusterState(io.paths.state, profile.name);
-    const [state, access, { inspectCertificates: inspect }] = await Promise.all([
-      kept.read(),
-      readMemberAccess(profile, kept),
-      import('../../pki/certificate.ts'),
-    ]);
-    const rows = buildExpiryTable({ profile, facts: [], state, now: Date.now(), inspect });
-    const expiry = findFirstExpiry(rows);
-    const known = expiry === undefined ? {} : { expiry };
-    const everUp = state.bootstrappedAt !== undefined;
-    const { resolved } = state;
-    // The token goes with the cluster; the rest is kept for the next one.
-    const isTakenDown = !everUp && resolved !== undefined && resolved.token === undefined;
-    if (access === undefined) {
-      if (everUp) return { state: 'unknown', text: t`no local client certificate`, ...known };
-      if (isSetUpElsewhere(profile, state)) return { state: 'elsewhere', text: t`needs its certificates` };
-      const isWaiting = Object.keys(state.requests ?? {}).length > 0;
-      return { state: 'new', text: isWaiting ? t`awaiting signatures` : t`not set up yet`, ...known };
-    }
-    const [health, renewal] = await Promise.all([
-      unlessAborted(sampleCluster({ members: listMembers(profile), ...access, timeouts: TIMEOUTS }), signal),
-      checkRenewal(io, profile, kept),
-    ]);
-    const samples = health.members.map(({ sample }) => sample);
-    if (health.state === 'healthy')
-      health.remarks.push(...(renewal.listWarnings?.(samples) ?? []), ...(renewal.warnings ?? []));
-    const status = summarizeStatus(health, findFirstExpiry(rows, health, profile.ca.vault?.renewOnHosts), everUp);
-    if (status.state === 'new') return isTakenDown ? { ...status, text: t`taken down` } : status;
-    const waiting = listWaiting(state, quote(profile.name));
+    const profileArg = quote(profile.name);
+    const { known, unfinished, running, waitingRotation } = await readProgress(
+      kept,
+      profileArg,
+      io.features?.journalKinds,
+    );
+    const status = await checkCluster({ io, profile, kept, state: known }, signal);
+    if (running) return { ...status, remark: running.what, running: running.what };
+    // Such a cluster opens with its next step.
+    if (status.state === 'new' || status.state === 'elsewhere') return status;
+    const waiting = listWaiting(known, profileArg);
     // A signature may never come, so until a file has arrived, other warnings matter more.
     const isOffered = waiting.length > 0 && (!status.remark || (await kept.requests.readResponses()).length > 0);
-    const [begun] = listUnfinished(state, quote(profile.name), io.features?.journalKinds);
-    const unfinished = begun ?? (isOffered ? waiting[0] : undefined);
-    return unfinished ? { ...status, remark: formatUnfinished(unfinished), unfinished: unfinished.what } : status;
+    const offered = unfinished[0] ?? (isOffered ? waiting[0] : undefined);
+    if (offered) return { ...status, remark: formatUnfinished(offered), unfinished: offered.what };
+    return waitingRotation ? { ...status, waitingRotation } : status;
   } catch (thrown) {
     const { message } = asWizardError(thrown);
     return {
@@ -69,6 +54,42 @@ export async function readProfileStatus(
       remark: signal.aborted ? t`stopped before the check finished` : message,
     };
   }
+}
+
+interface SavedCluster {
+  io: HealthAccess['io'];
+  profile: Profile;
+  kept: ClusterState;
+  state: ControllerState;
+}
+
+async function checkCluster({ io, profile, kept, state }: SavedCluster, signal: AbortSignal): Promise<ProfileStatus> {
+  const [access, { inspectCertificates: inspect }] = await Promise.all([
+    readMemberAccess(profile, kept),
+    import('../../pki/certificate.ts'),
+  ]);
+  const rows = buildExpiryTable({ profile, facts: [], state, now: Date.now(), inspect });
+  const expiry = findFirstExpiry(rows);
+  const known = expiry === undefined ? {} : { expiry };
+  const everUp = state.bootstrappedAt !== undefined;
+  const { resolved } = state;
+  // The token goes with the cluster; the rest is kept for the next one.
+  const isTakenDown = !everUp && resolved !== undefined && resolved.token === undefined;
+  if (access === undefined) {
+    if (everUp) return { state: 'unknown', text: t`no local client certificate`, ...known };
+    if (isSetUpElsewhere(profile, state)) return { state: 'elsewhere', text: t`needs its certificates` };
+    const isWaiting = Object.keys(state.requests ?? {}).length > 0;
+    return { state: 'new', text: isWaiting ? t`awaiting signatures` : t`not set up yet`, ...known };
+  }
+  const [health, renewal] = await Promise.all([
+    unlessAborted(sampleCluster({ members: listMembers(profile), ...access, timeouts: TIMEOUTS }), signal),
+    checkRenewal(io, profile, kept),
+  ]);
+  const samples = health.members.map(({ sample }) => sample);
+  if (health.state === 'healthy')
+    health.remarks.push(...(renewal.listWarnings?.(samples) ?? []), ...(renewal.warnings ?? []));
+  const status = summarizeStatus(health, findFirstExpiry(rows, health, profile.ca.vault?.renewOnHosts), everUp);
+  return status.state === 'new' && isTakenDown ? { ...status, text: t`taken down` } : status;
 }
 
 /** A forgotten cluster is seen on the home screen first. */

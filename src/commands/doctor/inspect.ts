@@ -22,12 +22,13 @@ import { stripBrackets } from '../../pki/hostname.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import { isSetUpElsewhere } from '../../plan/other-computer.ts';
 import { formatRescueCommand } from '../../plan/recovery.ts';
-import { isBlockingReplay, listUnfinished } from '../../plan/unfinished.ts';
+import { isBlockingReplay } from '../../plan/unfinished.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { findRunningMembers } from '../../sandbox/running.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { withLastSeen } from '../../state/last-seen.ts';
+import { readProgress } from '../../state/progress.ts';
 import type { Inspection } from './diagnosis.ts';
 import { matchEmbeddedMembers } from './embedded-members.ts';
 import { assertInspectable } from './failed-logins.ts';
@@ -94,7 +95,8 @@ export async function inspectProfile(
 ): Promise<Inspection> {
   const { profile } = loaded;
   const state = here?.state ?? new ClusterState(io.paths.state, profile.name);
-  const known = await state.read();
+  const kinds = io.features?.journalKinds;
+  const { known, unfinished, running } = await readProgress(state, quote(profile.name), kinds);
   const what = await buildProfileScope(io, profile, state, known);
   const located = locateProfile(profile, here?.folders);
   located.hosts = withLastSeen(located.hosts, known);
@@ -137,8 +139,8 @@ export async function inspectProfile(
   const advised = adviseOnWithheld(diagnosis.findings, known.withheld ?? [], profile.name);
   const ofCluster = isBehind ? adviseOnNewerCa(advised, profile.name) : advised;
   const findings = hasProof ? [...ofCluster, ...programs.findings] : [...programs.findings, ...ofCluster];
-  const kinds = io.features?.journalKinds;
-  const [first] = listUnfinished(known, quote(profile.name), kinds);
+  if (running) diagnosis.running = running;
+  const [first] = unfinished;
   if (first !== undefined) diagnosis.unfinished = { ...first, isBlocking: isBlockingReplay(known, kinds) };
   const gone = first === undefined ? listHostsToGiveUp(inspection.evidence) : [];
   if (gone.length > 0) diagnosis.rescue = { hosts: gone, command: formatRescueCommand(profile.name, gone) };

@@ -7,9 +7,11 @@ import { formatUnfinished } from '../../plan/unfinished.ts';
 import type { Diagnosis } from '../types.ts';
 import { command, head, quoted, type ReportInput, type ReportSection } from './sections.ts';
 
-/** An unfinished operation is already at the top of the report. */
-const listOthers = ({ warnings = [], unfinished }: Diagnosis): string[] =>
-  warnings.filter((each) => unfinished === undefined || each !== formatUnfinished(unfinished));
+/** A running or unfinished operation is already at the top of the report. */
+function listOthers({ warnings = [], unfinished, running }: Diagnosis): string[] {
+  const shown = [running?.what, unfinished && formatUnfinished(unfinished)];
+  return warnings.filter((each) => !shown.includes(each));
+}
 
 /** A warning ends with its command, if it has one. That gets a line of its own, so that it can be copied. */
 export function reportWarnings({ diagnosis, evidence, environment }: ReportInput): ReportSection[] {

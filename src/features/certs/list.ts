@@ -21,7 +21,7 @@ import { listFactQuestions } from '../../plan/questions.ts';
 import { findRenewalFailure } from '../../plan/renewal-failure.ts';
 import { listRefusedSerials } from '../../plan/revocation.ts';
 import { describeRotation } from '../../plan/rotation-phases.ts';
-import { formatUnfinished, listUnfinished } from '../../plan/unfinished.ts';
+import { describeProgress, listUnfinished } from '../../plan/unfinished.ts';
 import { hasOwnAuthority, renewsOnHosts } from '../../profile/authority.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { openProfile } from '../../profile/store.ts';
@@ -30,6 +30,7 @@ import { loadSecretFiles } from '../../runner/converge.ts';
 import { getLayout } from '../../runtimes/index.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { writeAtomic } from '../../state/files.ts';
+import { readProgress } from '../../state/progress.ts';
 import { formatIssuedClients, listIssuedClients } from './clients.ts';
 import { writeReminder } from './reminder.ts';
 import { renderTextfile } from './render/textfile.ts';
@@ -72,12 +73,9 @@ export async function listCertificates(
   const state = new ClusterState(io.paths.state, profile.name);
   const clients = await listIssuedClients(state, Date.now(), refused);
   const lacksKey = hasOwnAuthority(profile) && (await state.cas.read('client'))?.hasKey === false;
+  const { known, running } = await readProgress(state, quote(name), io.features?.journalKinds);
   // A rotation has a fuller description of its own.
-  const unfinished = listUnfinished(
-    { ...(await state.read()), rotation: undefined },
-    quote(name),
-    io.features?.journalKinds,
-  );
+  const unfinished = listUnfinished({ ...known, rotation: undefined }, quote(name), io.features?.journalKinds);
   const isRevoking = clients.some(({ acceptedBy }) => acceptedBy);
   if (isRevoking && unfinished.length === 0)
     unfinished.push({
@@ -98,6 +96,7 @@ export async function listCertificates(
         ...(rotation && { rotation }),
         clients,
         ...(unfinished.length > 0 && { unfinished }),
+        running,
         reminder: reminder && { file: reminder.files[0], date: reminder.date },
       }),
     );
@@ -112,9 +111,9 @@ export async function listCertificates(
       io.err(cleanLine(t`${host} could not be checked; showing the recorded certificates: ${error.message}`));
     for (const { host, why } of renewalFailures)
       io.err(cleanLine(t`${host} could not renew its certificates automatically. ${why}`));
-    for (const each of unfinished) io.err(cleanLine(formatUnfinished(each)));
+    for (const line of describeProgress({ running, unfinished })) io.err(cleanLine(line));
     for (const line of listNextSteps(rows, quote(name), lacksKey)) io.err(line);
-    for (const line of rotation ? describeRotation(profile, rotation, quote(name)) : []) io.err(line);
+    for (const line of rotation && !running ? describeRotation(profile, rotation, quote(name)) : []) io.err(line);
     if (reminder)
       io.err(
         cleanLine(t`Saved a reminder for ${reminder.date} to ${reminder.files[0]}. Open it in your calendar app.`),

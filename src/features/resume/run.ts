@@ -6,16 +6,19 @@ import { splitShellWords } from '../../base/shell-words.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
 import type { RunContext } from '../../plan/interaction.ts';
-import { listUnfinished, listWaiting } from '../../plan/unfinished.ts';
+import { listWaiting } from '../../plan/unfinished.ts';
 import { openProfile } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
+import { readProgress } from '../../state/progress.ts';
 
 /** @throws WizardError as that command does */
 export async function resumeOperation(io: CommandIo, name: string, run: RunContext): Promise<RunEnd> {
   const { profile } = await openProfile(io, name);
-  const state = await new ClusterState(io.paths.state, profile.name).read();
-  const [begun] = listUnfinished(state, quote(name), io.features?.journalKinds);
-  const unfinished = begun ?? listWaiting(state, quote(name))[0];
+  const state = new ClusterState(io.paths.state, profile.name);
+  const progress = await readProgress(state, quote(name), io.features?.journalKinds);
+  // The screen that offered this may be several seconds old.
+  if (progress.running) return { outcome: 'declined', summary: [progress.running.what] };
+  const unfinished = progress.unfinished[0] ?? listWaiting(progress.known, quote(name))[0];
   if (unfinished === undefined) return { outcome: 'nothing-to-do', summary: [t`The operation has already finished.`] };
 
   const [, ...args] = splitShellWords(unfinished.command, () => undefined);

@@ -1,4 +1,5 @@
 /** Every kind of unfinished operation is interrupted after its plan, and finished by the app's one key. */
+import { existsSync } from 'node:fs';
 import { appendFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -68,7 +69,13 @@ const OPERATIONS: Record<string, () => string | Promise<string>> = {
 async function interrupt(line: string): Promise<void> {
   const stop = new AbortController();
   const interaction = { ...CAUTIOUS, acceptPlan: async () => true, typeName: async () => true };
-  const emit = ({ type }: RunEvent) => void (type === 'action' && stop.abort());
+  const isMarked = () => existsSync(join(cluster.state.folder, `running-${process.pid}`));
+  let wasMarked = false;
+  const emit = ({ type }: RunEvent) => {
+    if (type !== 'action') return;
+    wasMarked ||= isMarked();
+    stop.abort();
+  };
   const { signal } = stop;
   const more = {
     secrets: { accepted: new AcceptedSecrets() },
@@ -77,6 +84,7 @@ async function interrupt(line: string): Promise<void> {
   };
   const io = fakeIo(cluster.path, { PATH: process.env.PATH ?? '' }, more);
   await expect(io.runCommand?.(line.split(' '), io)).rejects.toMatchObject({ code: 'interrupted' });
+  expect([wasMarked, isMarked()]).toEqual([true, false]);
 }
 
 const readUnfinished = async () => listUnfinished(await cluster.state.read(), 'lab', FEATURE_HOOKS.journalKinds);

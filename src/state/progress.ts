@@ -1,0 +1,23 @@
+/** What runs on a cluster, what was interrupted and what waits. Everything that shows a cluster's status takes it from here. */
+
+import { t } from '../base/language.ts';
+import type { ControllerState } from '../plan/controller-state.ts';
+import type { JournalKinds } from '../plan/journal-kinds.ts';
+import { findWaitingRotation, listUnfinished, type Progress, type Unfinished } from '../plan/unfinished.ts';
+import type { ClusterState } from './cluster.ts';
+import { findRunning } from './running.ts';
+
+/** @param profileArg the profile as the user typed it, quoted @throws WizardError `state` for damaged files */
+export async function readProgress(
+  state: ClusterState,
+  profileArg: string,
+  kinds: JournalKinds | undefined,
+): Promise<Progress & { known: ControllerState; unfinished: Unfinished[] }> {
+  // A run that begins or ends while the records are read must not look interrupted.
+  const before = await findRunning(state.folder);
+  const known = await state.read();
+  const name = before ?? (await findRunning(state.folder));
+  const unfinished = listUnfinished(known, profileArg, kinds);
+  if (name === undefined) return { known, unfinished, waitingRotation: findWaitingRotation(known, profileArg) };
+  return { known, unfinished, running: { name, what: t`"${name}" is running in another window.` } };
+}
