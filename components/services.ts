@@ -256,6 +256,8 @@ export interface AppServices {
    * @throws WizardError
    */
   listCertificates(name: string, look?: { interaction: Interaction; signal: AbortSignal }): Promise<CertificateFacts>;
+  /** By client, the folder on this computer that its files were last written to. */
+  findClientFolders(name: string): Promise<ReadonlyMap<string, string>>;
   /** Writes `ca.pem`, `CLIENT.pem` and `CLIENT-key.pem` (0600). @throws WizardError */
   exportClient(name: string, client: string, folder: string, replace: boolean): Promise<SaveResult>;
   /** Writes a calendar file. @param rows absent: the records of this machine @throws WizardError if some certificates are not known */

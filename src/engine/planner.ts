@@ -52,6 +52,7 @@ export async function createPlanner(
   const plan = async () => {
     const known = await readRecords(options);
     const access = await readMemberAccess(profile, state);
+    const clientPlaces = await state.readClientPlaces();
     const unreachable = [...absent];
     const read = async () => {
       // A host that failed in one reading is not waited for in the next one.
@@ -76,6 +77,7 @@ export async function createPlanner(
         retired: await inspectFormerHost(options, connected),
         unreachable: [...unreachable],
         state: known,
+        clientPlaces,
         now: options.now(),
         freshToken,
         takeOver,

@@ -9,6 +9,7 @@ import type { ReleasedArch } from '../profile/releases.ts';
 import type { KeyAlgorithm, Profile, ProfileHost } from '../profile/schema.ts';
 import type { Embedded } from '../runtimes/layout.ts';
 import type { Allowed } from './allowed.ts';
+import type { ClientPlace } from './client-places.ts';
 import type { ControllerState } from './controller-state.ts';
 import type { PreflightFinding } from './finding.ts';
 import type { JournalKinds } from './journal-kinds.ts';
@@ -28,6 +29,8 @@ export interface PlanInput extends JobInput {
   /** One warning for each host that a repair leaves out. Such a host is neither in `facts` nor in `unreachable`. */
   skipped?: PreflightFinding[];
   state: ControllerState;
+  /** Where this computer has put the files of clients. */
+  clientPlaces?: readonly ClientPlace[];
   /** The CA; absent until something has to be signed, and for the cluster's own CA. */
   authority?: AuthorityFacts;
   /** Hosts for which this run has no login to the CA. */

@@ -2,14 +2,13 @@
 
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
-import { quote } from '../base/quote.ts';
 import { isRenewalDue } from '../pki/expiry.ts';
 import { isValidForHost } from '../pki/hostname.ts';
-import { isInstalledAutomatically } from '../profile/consumers.ts';
 import type { Profile } from '../profile/schema.ts';
 import { planAction } from './action.ts';
 import { isTrustUpdateOnly } from './adopted.ts';
 import { checkHostCertificates, type DueLeaf, isDue } from './certificates.ts';
+import { type ClusterClients, listClientUpdates, listPlaceUpdates } from './client-places.ts';
 import { type ControllerState, ROTATION_PHASES, type Rotation } from './controller-state.ts';
 import { note, stop, warn } from './finding.ts';
 import { estimateOutage } from './outage.ts';
@@ -51,26 +50,20 @@ export const planPhase = ({ beginsPhase, rotation }: ControllerState): Action[] 
   });
 };
 
-type Clients = Pick<Profile, 'certificates' | 'consumers'>;
+const listNames = ({ profile }: ClusterClients): string[] =>
+  profile.certificates.clients.map(({ commonName }) => commonName);
 
-/** The plan itself updates the copies that were installed from here. */
-const listExports = (profile: Clients, profileArg: string): string[] =>
-  profile.certificates.clients
-    .filter(({ commonName }) => !isInstalledAutomatically(profile, commonName))
-    .map(
-      ({ commonName }) =>
-        `etcd-wizard certs export ${profileArg} --client ${quote(commonName)} --out ${quote(`./${commonName}`)} --force`,
-    );
+const listExports = (clients: ClusterClients): string[] => listClientUpdates(clients, listNames(clients));
 
 /** What external clients need before the next phase, with the commands that export it. */
-const listClientNeeds = (profile: Clients, phase: Phase, profileArg: string): string[] =>
+const listClientNeeds = (clients: ClusterClients, phase: Phase): string[] =>
   phase === 'removal'
     ? []
     : [
         phase === 'trust'
           ? t`Before phase 2, every external client needs the new ca.pem, which contains both CAs, and a restart if it reads that file only at startup:`
           : t`Before phase 3, every external client needs its new certificate:`,
-        ...listExports(profile, profileArg),
+        ...listExports(clients),
       ];
 
 const UNFINISHED = t`This phase is not complete.`;
@@ -79,24 +72,21 @@ const formatChange = ({ phase, since }: Pick<Rotation, 'phase' | 'since'>): stri
   t`CA rotation is in progress: ${formatPhase(phase)}, since ${new Date(since).toISOString().slice(0, 10)}.`;
 
 /** The remaining steps of the rotation. @returns lines; commands have their own */
-function listOpenSteps(
-  profile: Clients,
-  { phase, verified }: Pick<Rotation, 'phase' | 'verified'>,
-  profileArg: string,
-) {
-  const rotate = `etcd-wizard certs rotate-ca ${profileArg}`;
+function listOpenSteps(clients: ClusterClients, { phase, verified }: Pick<Rotation, 'phase' | 'verified'>) {
+  const rotate = `etcd-wizard certs rotate-ca ${clients.profileArg}`;
   if (!verified) return [t`To complete it:`, rotate];
-  return [...listClientNeeds(profile, phase, profileArg), t`Then start the next phase:`, rotate];
+  return [...listClientNeeds(clients, phase), t`Then start the next phase:`, rotate];
 }
 
+type Progress = Pick<Rotation, 'phase' | 'since' | 'verified'>;
+
+export const formatRotation = (rotation: Progress): string =>
+  `${formatChange(rotation)} ${rotation.verified ? TEXTS[rotation.phase].done : UNFINISHED}`;
+
 /** @returns lines, with commands indented by two blanks */
-export const describeRotation = (
-  profile: Clients,
-  rotation: Pick<Rotation, 'phase' | 'since' | 'verified'>,
-  profileArg: string,
-): string[] => [
-  `${formatChange(rotation)} ${rotation.verified ? TEXTS[rotation.phase].done : UNFINISHED}`,
-  ...indentCommands(listOpenSteps(profile, rotation, profileArg)),
+export const describeRotation = (clients: ClusterClients, rotation: Progress): string[] => [
+  formatRotation(rotation),
+  ...indentCommands(listOpenSteps(clients, rotation)),
 ];
 
 /** After a phase has passed its verification. */
@@ -106,14 +96,15 @@ export const describeDone = (phase: Phase): string =>
     : t`CA rotation ${formatPhase(phase)} is complete. ${TEXTS[phase].done}`;
 
 /** @returns lines, with commands indented by two blanks */
-export function listStepsAfter(profile: Clients, { phase, atOnce }: Rotation, profileArg: string): string[] {
-  if (phase !== 'removal')
-    return ['', ...indentCommands(listOpenSteps(profile, { phase, verified: true }, profileArg))];
-  const exports = atOnce ? listExports(profile, profileArg) : [];
+export function listStepsAfter(clients: ClusterClients, { phase, atOnce }: Rotation): string[] {
+  if (phase !== 'removal') return ['', ...indentCommands(listOpenSteps(clients, { phase, verified: true }))];
+  const exports = atOnce ? listExports(clients) : listPlaceUpdates(clients, listNames(clients));
   if (exports.length === 0) return [];
   return [
     '',
-    t`Clients on other machines are rejected until you give them their new files:`,
+    atOnce
+      ? t`Clients on other machines are rejected until you give them their new files:`
+      : t`Exported files keep working, but trust the old CA until you update them:`,
     ...indentCommands(exports),
   ];
 }
@@ -133,6 +124,7 @@ export const checkRotation: Check = (cluster) => {
   const { rotation: current } = input.state;
   if (current === undefined) return [];
   const { phase, verified, atOnce } = current;
+  const clients = { profile: input.profile, profileArg, places: input.clientPlaces ?? [] };
   const unsigned = canSign(input.state)
     ? []
     : hosts.filter(
@@ -164,7 +156,7 @@ export const checkRotation: Check = (cluster) => {
         why: t`There is no period in which both CAs are trusted, because the old one can no longer be trusted or used.`,
         remedy: [
           t`Afterward, every external client needs its new files; the old ones are rejected:`,
-          ...listExports(input.profile, profileArg),
+          ...listExports(clients),
         ],
         isLoss: true,
       }),
@@ -183,13 +175,13 @@ export const checkRotation: Check = (cluster) => {
           ? t`From now on, clients need a ca.pem that includes the new CA.`
           : t`From now on, members reject clients that still have a certificate from the old CA.`,
       why: t`This starts ${formatPhase(phase)} of the CA rotation. You can postpone it for days.`,
-      remedy: listClientNeeds(input.profile, before, profileArg),
+      remedy: listClientNeeds(clients, before),
       isLoss: true,
     });
   }
   return note('rotation', [], {
     what: formatChange(current),
     why: verified ? TEXTS[phase].done : UNFINISHED,
-    remedy: listOpenSteps(input.profile, current, profileArg),
+    remedy: listOpenSteps(clients, current),
   });
 };

@@ -64,6 +64,24 @@ export class CaFiles {
     return certificatePem === undefined ? undefined : { certificatePem, hasKey: key !== undefined, chainPem };
   }
 
+  /** PEM of the CAs that clients trust. It lacks the old peer CA, which members keep while one CA replaces both of theirs. */
+  async readForClients(): Promise<string | undefined> {
+    const rotation = await this.rotation();
+    if (rotation === undefined) return readIfExists(this.path('client', 'certificate'));
+    return describeCa(await this.#withoutPeerCa(rotation), 'client')?.certificatePem;
+  }
+
+  /** A rotation to a shared CA records the old peer CA after the old client CA. The peer CA's own file stays until the end. */
+  async #withoutPeerCa(rotation: Rotation): Promise<Rotation> {
+    const { client, peer } = rotation.cas;
+    if (client === undefined || peer !== undefined) return rotation;
+    const peerPem = joinPem([(await readIfExists(this.path('peer', 'certificate'))) ?? '']);
+    const both = client.from.certificatePem;
+    if (both === peerPem || !both.endsWith(peerPem)) return rotation;
+    const from = { ...client.from, certificatePem: both.slice(0, both.length - peerPem.length) };
+    return { ...rotation, cas: { client: { ...client, from } } };
+  }
+
   /** PEM of the CAs that were replaced, the latest last. */
   former(): Promise<string[]> {
     return this.#readFormer(ANCHORS.map((anchor) => CA_FILES[anchor].certificate));
@@ -132,9 +150,11 @@ export class CaFiles {
   /** Clients and hand-offs read the file of trusted CAs, which an interrupted phase change may have left outdated. */
   async writeTrusted(): Promise<void> {
     const rotation = await this.stored();
+    if (rotation === undefined) return;
+    const { cas } = await this.#withoutPeerCa(rotation);
     for (const anchor of ANCHORS) {
-      const pair = rotation?.cas[anchor];
-      if (rotation === undefined || pair === undefined) continue;
+      const pair = cas[anchor];
+      if (pair === undefined) continue;
       // The old CA first, which belongs to the key beside it.
       const trusted = rotation.phase === 'removal' ? [pair.to] : [pair.from, pair.to];
       const text = joinPem(trusted.map(({ certificatePem }) => certificatePem));

@@ -17,11 +17,13 @@ interface Line {
   serial?: string;
   /** "./root", "k3s on 10.0.40.1"; absent when it was issued. */
   to?: string;
+  /** The `--host` of `handoff program`; absent for other copies, and in lines up to 1.6.0. */
+  login?: string;
 }
 
-export interface IssuedClient extends Omit<Line, 'to' | 'at'> {
+export interface IssuedClient extends Omit<Line, 'to' | 'login' | 'at'> {
   /** Where copies were put by this machine, in order. */
-  copies: { to: string; at: string }[];
+  copies: { to: string; login?: string; at: string }[];
 }
 
 export class ClientLog {
@@ -32,7 +34,7 @@ export class ClientLog {
   }
 
   /** Ignores what is no certificate. @param pem the leaf first @param to where a copy went */
-  async add(pem: string, to?: string): Promise<void> {
+  async add(pem: string, to?: string, login?: string): Promise<void> {
     const { inspectCertificates } = await import('../pki/certificate.ts');
     let info: CertificateInfo | undefined;
     try {
@@ -59,6 +61,7 @@ export class ClientLog {
       notAfter,
       serial,
       to,
+      login,
     };
     await appendLine(this.#path, JSON.stringify(line));
   }
@@ -69,13 +72,16 @@ export class ClientLog {
     for (const text of ((await readIfExists(this.#path)) ?? '').split(/\n|(?=\{"at":)/)) {
       const line = parseLine(text);
       if (line === undefined) continue;
-      const { to, at, ...certificate } = line;
+      const { to, login, at, ...certificate } = line;
       const entry = known.get(line.fingerprint) ?? { ...certificate, copies: [] };
       entry.serial ??= line.serial;
       known.set(line.fingerprint, entry);
       if (to === undefined) continue;
       // A copy that was written again.
-      entry.copies = [...entry.copies.filter((copy) => copy.to !== to), { to, at }];
+      entry.copies = [
+        ...entry.copies.filter((copy) => copy.to !== to),
+        { to, ...(typeof login === 'string' && { login }), at },
+      ];
     }
     return [...known.values()];
   }

@@ -74,9 +74,8 @@ export class ClientBundles {
 
   /** @returns the bundle in memory, or undefined when that client has none or the CA's certificate is not here. */
   async read(name: string): Promise<Required<TlsCredentials> | undefined> {
-    const [bundle, ca] = await Promise.all([readIfExists(this.#path(name)), this.#cas.read('client')]);
-    if (bundle === undefined || ca === undefined) return undefined;
-    const caPem = ca.certificatePem;
+    const [bundle, caPem] = await Promise.all([readIfExists(this.#path(name)), this.#cas.readForClients()]);
+    if (bundle === undefined || caPem === undefined) return undefined;
     if (!/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/.test(caPem)) {
       throw new WizardError('state', t`${this.#cas.path('client', 'certificate')} is corrupt.`, {
         why: t`It does not contain a complete certificate; a full disk may have truncated it.`,

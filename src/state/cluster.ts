@@ -10,12 +10,14 @@ import { hideInValue } from '../base/secrets/hide.ts';
 import { unique } from '../base/unique.ts';
 import type { Anchor, TlsCredentials } from '../pki/types.ts';
 import { canServeWithoutTls } from '../plan/adopted.ts';
+import type { ClientPlace } from '../plan/client-places.ts';
 import type { ControllerState, Resolved, RevokedCertificate } from '../plan/controller-state.ts';
 import { listClientsByRights } from '../profile/client-access.ts';
 import type { Profile } from '../profile/schema.ts';
 import { AcceptedWarnings } from './accepted-warnings.ts';
 import { CaFiles } from './cas.ts';
 import { ClientLog } from './client-log.ts';
+import { findClientPlaces } from './client-places.ts';
 import { ClientBundles } from './clients.ts';
 import { CopySecretFiles } from './copies.ts';
 import { appendLine, prepareFolder, readIfExists, readJson, writeAtomic, writeJson } from './files.ts';
@@ -123,6 +125,11 @@ export class ClusterState {
       ...(formerCas.length > 0 && { formerCas }),
       ...(operations.length > 0 && { operations }),
     };
+  }
+
+  /** Where this computer has put the files of clients, the latest first. */
+  async readClientPlaces(): Promise<ClientPlace[]> {
+    return findClientPlaces(await this.clientLog.read());
   }
 
   /** What was recorded of certificates on hosts. @throws WizardError `state` when the file is damaged */

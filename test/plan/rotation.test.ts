@@ -132,7 +132,7 @@ it('says in every replay which phase it is in and what the next one needs', () =
   const { findings } = planCluster(world.input);
   expect(brief(findings)).toBe('note rotation');
   expect(findings[0]?.what).toContain('phase 1 of 3, since 2026-11-21');
-  expect(findings[0]?.remedy).toContain('etcd-wizard certs export homelab --client root --out ./root --force');
+  expect(findings[0]?.remedy).toContain('etcd-wizard certs export homelab --client root --out ./root');
   expect(findings[0]?.remedy).toContain('etcd-wizard certs rotate-ca homelab');
 });
 

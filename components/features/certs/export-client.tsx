@@ -13,10 +13,11 @@ export function ExportClient({
   first,
   onBack: onDone,
 }: ClusterPageProps & { first?: string }): ReactNode {
-  const { value: saved, error } = useLoaded(() => services.loadProfile(name));
+  const { value, error } = useLoaded(() => Promise.all([services.loadProfile(name), services.findClientFolders(name)]));
   const [chosen, setChosen] = useState<string>();
   if (error !== undefined) return <ErrorScreen error={error} onBack={onDone} />;
-  if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onDone} />;
+  if (value === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onDone} />;
+  const [saved, folders] = value;
   const clients = saved.profile.certificates.clients.map(({ commonName }) => commonName);
   const client = clients.length === 1 ? clients[0] : chosen;
   if (client === undefined)
@@ -34,7 +35,7 @@ export function ExportClient({
       title={t`Export ${client} from ${name}`}
       description={t`Writes the files an application needs to connect as "${client}": ca.pem, ${client}.pem and its key, ${client}-key.pem. The key grants all permissions of ${client}, so copy it only over encrypted connections.`}
       label={t`Folder`}
-      initial={`./${name}-${client}`}
+      initial={folders.get(client) ?? `./${name}-${client}`}
       save={(folder, replace) => services.exportClient(name, client, folder, replace)}
       permissions={t`Only you can read ${client}-key.pem (0600); the certificates are not secret.`}
       onDone={onDone}

@@ -32,7 +32,8 @@ export function AnotherProgram({ name, services, prompts, isLimited, onBack }: A
   const [stage, setStage] = useState<Stage>({ at: 'form' });
   const title = line(bold(name), dim(t`   connect another program`));
   const clients = useLoaded(() => services.loadProfile(name)).value?.profile.certificates.clients ?? [];
-  const fields = listFields(values, isLimited, clients);
+  const folders = useLoaded(() => services.findClientFolders(name)).value;
+  const fields = listFields(values, isLimited, clients, folders);
   const showForm = () => setStage({ at: 'form' });
   if (stage.at === 'form')
     return (
@@ -66,7 +67,12 @@ interface ProgramField extends FormField {
   about: string;
 }
 
-function listFields(values: Values, isLimited: boolean, clients: Clients): ProgramField[] {
+function listFields(
+  values: Values,
+  isLimited: boolean,
+  clients: Clients,
+  folders?: ReadonlyMap<string, string>,
+): ProgramField[] {
   const proposal = proposeClient(clients, isLimited);
   const client = getAnswer({ value: values.client, proposal });
   const error = t`Expected ${t`a client name of letters, digits, ".", "_", "-", ":", "@"`}.`;
@@ -91,7 +97,7 @@ function listFields(values: Values, isLimited: boolean, clients: Clients): Progr
     id: 'place',
     label: t`Files go to`,
     value: values.place,
-    proposal: `./etcd-${client}`,
+    proposal: folders?.get(client) ?? `./etcd-${client}`,
     about: t`A folder on this computer, or the program’s host: a member or user@host.`,
   };
   return isLimited ? [name, prefix, place] : [name, place];

@@ -1,6 +1,7 @@
 /** Installs the CA, certificate and key of a saved cluster for a client. The repair then edits its settings. */
+
 import { homedir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { DoctorJob, JobQuestion } from '../../../components/features/doctor/services.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -21,6 +22,7 @@ import { getInstallPlace, getOtherPlace, type InstallPlace } from '../../feature
 import type { CommandIo } from '../../frontends/io.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import { verifyLikeGo } from '../../pki/verify.ts';
+import { listFolders } from '../../plan/client-places.ts';
 import { type ClientFiles, OWN_CLIENT } from '../../profile/handoffs.ts';
 import { openProfile } from '../../profile/store.ts';
 import { canAsk } from '../../runner/confirm.ts';
@@ -65,6 +67,15 @@ function choosePlace(test: ClientTest, cluster: string, client: string | undefin
   return getOtherPlace(`${cluster}-${basename(place.folder)}`, access, isCombined);
 }
 
+/** Of the client's recorded folders, the one that its settings use, else the latest. */
+async function findFolder(state: ClusterState, client: string, { files }: ClientTest): Promise<string | undefined> {
+  const folders = listFolders(await state.readClientPlaces())
+    .filter((each) => each.client === client)
+    .map(({ folder }) => folder);
+  const used = [files.certificate, files.ca].flatMap((file) => (file ? dirname(file.path) : []));
+  return used.find((folder) => folders.includes(folder)) ?? folders[0];
+}
+
 export interface InstallRequest {
   test: FixableTest;
   /** Absent for this computer. */
@@ -104,7 +115,8 @@ export async function installClientFiles(io: CommandIo, request: InstallRequest)
     ? [t`With these files, it can connect to ${profile.name} as client "${client}".`, describeRights(chosen.identity)]
     : [];
   if (host === undefined) {
-    const out = join(io.environment.HOME ?? homedir(), `etcd-${profile.name}-${client}`);
+    const newFolder = join(io.environment.HOME ?? homedir(), `etcd-${profile.name}-${client}`);
+    const out = (await findFolder(state, client, test)) ?? newFolder;
     const files = { ca: join(out, 'ca.pem'), cert: join(out, `${client}.pem`), key: join(out, `${client}-key.pem`) };
     const plan = [`${t`this computer`}:`, ...Object.values(files).map((path) => `  ${path}`), ...rights];
     if (!(await job.confirm(plan, t`Write these files?`))) return undefined;

@@ -5,13 +5,20 @@ import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote, quotePath } from '../../base/quote.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import { listFolders } from '../../plan/client-places.ts';
 import type { ExpiryRow } from '../../plan/expiry-table.ts';
 import { formatMissing } from '../../plan/plan-requests.ts';
-import { describeRotation } from '../../plan/rotation-phases.ts';
+import { formatRotation } from '../../plan/rotation-phases.ts';
 import { openProfile } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readCertificateTable } from './list.ts';
 import { writeReminder } from './reminder.ts';
+
+export async function findClientFolders(io: CommandIo, name: string): Promise<Map<string, string>> {
+  const { profile } = await openProfile(io, name);
+  const folders = listFolders(await new ClusterState(io.paths.state, profile.name).readClientPlaces());
+  return new Map(folders.toReversed().map(({ client, folder }) => [client, folder]));
+}
 
 export async function listCertificates(
   io: CommandIo,
@@ -23,7 +30,7 @@ export async function listCertificates(
   return {
     rows,
     inspectedAt: look && Date.now(),
-    rotation: rotation && describeRotation(profile, rotation, quote(name))[0],
+    rotation: rotation && formatRotation(rotation),
     failed: failed.map(({ host, error }) => ({ host, what: error.message })),
     pendingRequests: await formatRequestProgress(new ClusterState(io.paths.state, profile.name)),
   };

@@ -113,7 +113,10 @@ export async function listCertificates(
       io.err(cleanLine(t`${host} could not renew its certificates automatically. ${why}`));
     for (const line of describeProgress({ running, unfinished })) io.err(cleanLine(line));
     for (const line of listNextSteps(rows, quote(name), lacksKey)) io.err(line);
-    for (const line of rotation && !running ? describeRotation(profile, rotation, quote(name)) : []) io.err(line);
+    if (rotation && !running) {
+      const places = await state.readClientPlaces();
+      for (const line of describeRotation({ profile, profileArg: quote(name), places }, rotation)) io.err(line);
+    }
     if (reminder)
       io.err(
         cleanLine(t`Saved a reminder for ${reminder.date} to ${reminder.files[0]}. Open it in your calendar app.`),

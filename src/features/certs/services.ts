@@ -5,11 +5,18 @@ import { expandHome } from '../../state/paths.ts';
 
 type CertificateServices = Pick<
   AppServices,
-  'listCertificates' | 'exportClient' | 'saveReminder' | 'setUpTimer' | 'removeTimer' | 'importCertificates'
+  | 'listCertificates'
+  | 'findClientFolders'
+  | 'exportClient'
+  | 'saveReminder'
+  | 'setUpTimer'
+  | 'removeTimer'
+  | 'importCertificates'
 >;
 
 export const createCertificateServices = (io: CommandIo): CertificateServices => ({
   listCertificates: async (name, look) => (await import('./certificate-facts.ts')).listCertificates(io, name, look),
+  findClientFolders: async (name) => (await import('./certificate-facts.ts')).findClientFolders(io, name),
   async exportClient(name, client, folder, replace) {
     const { writeBundle } = await import('./run.ts');
     return writeBundle(io, name, { client, out: expandHome(folder), force: replace });

@@ -12,7 +12,7 @@ import { dialFrom } from '../../health/link.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import { formatOnHost, type HostLogin, toRootCommands } from '../../hosts/service-commands.ts';
 import type { Transport } from '../../hosts/transport.ts';
-import { inspectCertificates, parseCertificates } from '../../pki/certificate.ts';
+import { parseCertificates } from '../../pki/certificate.ts';
 import { orderChain } from '../../pki/chain-order.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
 import type { PreflightFinding } from '../../plan/finding.ts';
@@ -22,6 +22,7 @@ import type { Profile } from '../../profile/schema.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { type Bundle, checkMembers, checkMetrics, formatMetricsCheck } from './check.ts';
+import { listFingerprints } from './connect/copies.ts';
 import { gatherFileFacts, type Install, type InstallPrompts, installOnHosts, isInstalled } from './install.ts';
 import { findOtherLogin } from './login.ts';
 import { buildProgramCa, fetchMissingRoot, formatProgramCa, type ProgramCa } from './program-ca.ts';
@@ -67,6 +68,8 @@ export async function installFiles(
     hosts: readonly ConnectHost[];
     bundle: Bundle | undefined;
     settings: Rendered['file'];
+    /** The `--host` of `handoff program`, which installs the same files again. */
+    programHost?: string | undefined;
   },
   access: AccessOptions,
   prompts?: InstallPrompts,
@@ -110,7 +113,8 @@ export async function installFiles(
   else if (credentials && !given.isCaOnly) {
     await login?.change();
     const { clientLog } = new ClusterState(io.paths.state, profile.name);
-    for (const { address } of hosts) await clientLog.add(credentials.certPem, t`${kind} on ${address}`);
+    for (const { address } of hosts)
+      await clientLog.add(credentials.certPem, t`${kind} on ${address}`, given.programHost);
   }
   return { changed, ok: problems.length === 0, failed };
 }
@@ -199,13 +203,17 @@ function listFiles({ files, modes, owner, group }: InstallPlace, { caPem, certPe
   return [file(files.ca, caPem, modes.certificate), ...pair];
 }
 
-/**
- * Whether a file has only CAs of this cluster: today's, both while one replaces the other, and those that signed its clients before.
- * The CAs above them count as well. Another etcd's CA beside them would be lost.
- */
-async function isOwnCa({ clientLog }: ClusterState, caPem: string, found: string): Promise<boolean> {
-  const issuers = (await clientLog.read()).map(({ issuerKeyId }) => issuerKeyId);
-  const own = [...inspectCertificates(caPem).map(({ fingerprint }) => fingerprint), ...issuers];
+/** Fingerprints or key IDs of the CAs that this computer's records name: as installed for a client, as replaced, or as an issuer. */
+async function listRecordedCas({ cas, clientLog, installedClients }: ClusterState): Promise<string[]> {
+  const installed = (await installedClients.read()).flatMap((record) => record.cas ?? []);
+  const replaced = [...(await cas.former()), (await cas.rotation())?.cas.client?.from.certificatePem];
+  const issuers = (await clientLog.read()).flatMap(({ issuerKeyId }) => issuerKeyId ?? []);
+  return [...installed, ...replaced.flatMap((pem) => listFingerprints(pem)), ...issuers];
+}
+
+/** Whether a file has only CAs of this cluster, present or past, and those above them. Another etcd's CA beside them would be lost. */
+async function isOwnCa(state: ClusterState, caPem: string, found: string): Promise<boolean> {
+  const own = [...listFingerprints(caPem), ...(await listRecordedCas(state))];
   try {
     const all = parseCertificates(found);
     const ours = all.filter(({ info }) => own.includes(info.fingerprint) || own.includes(info.subjectKeyId ?? ''));

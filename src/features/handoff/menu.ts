@@ -69,7 +69,9 @@ function buildConnectMenu({ io, services, prompter }: MenuTools, name: string): 
     const prefix = isLimited ? await ask(t`Key prefix`, proposePrefix(client)) : undefined;
     if (prefix === BACK) return;
     const host = await prompter.text(`${t`Its host (blank for this computer)`}: `);
-    if (host !== BACK) await (await import('./program.ts')).runProgramHandoff(io, name, { client, prefix, host });
+    if (host === BACK) return;
+    const out = host === '' ? (await services.findClientFolders(name)).get(client) : undefined;
+    await (await import('./program.ts')).runProgramHandoff(io, name, { client, prefix, host, ...(out && { out }) });
   };
   const programs = HANDOFFS.filter((kind) => kind !== 'dns');
   return {

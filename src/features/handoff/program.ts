@@ -66,11 +66,11 @@ export async function connectProgram(
   const owns = ownFields(['certificates', 'clients', client]);
   const { applied: profile } = await readUnappliedEdits(saved.profile, state, owns);
   const files = host
-    ? await installOnHost(io, { name, profile, client, host }, context)
+    ? await installOnHost(io, { name, profile, client, host, login: request.host }, context)
     : await writeHere(io, name, request, context);
   if (files === undefined) return undefined;
   const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
-  const ca = await buildProgramCa(state, (await state.cas.read('client'))?.certificatePem ?? '');
+  const ca = await buildProgramCa(state, (await state.cas.readForClients()) ?? '');
   const caFacts = {
     caNotes: formatProgramCa(ca),
     ...(ca.finding?.severity === 'warn' && { isRootMissing: true as const }),
@@ -141,15 +141,18 @@ interface Installation {
   profile: Profile;
   client: string;
   host: ConnectHost;
+  /** The host as the user typed it. */
+  login: string | undefined;
 }
 
-async function installOnHost(io: CommandIo, { name, profile, client, host }: Installation, { access, job }: Context) {
+async function installOnHost(io: CommandIo, installation: Installation, { access, job }: Context) {
+  const { name, profile, client, host, login } = installation;
   const bundle = await findBundle(io, profile, quote(name), 'etcdctl', { format: '', check: false, client });
   const place = getOtherPlace(`${profile.name}-${client}`, { owner: host.ssh.user }, false);
   const lines: string[] = [];
   const { changed, ok, failed } = await installFiles(
     { ...io, signal: job.signal, err: (line) => void lines.push(line) },
-    { profile, kind: client, bundle, settings: undefined, hosts: [host], place },
+    { profile, kind: client, bundle, settings: undefined, hosts: [host], place, programHost: login },
     access,
     { interaction: job.interaction, confirm: (question) => job.confirm(lines.splice(0), question) },
   );
@@ -191,7 +194,7 @@ function listNotes(profile: Profile, client: string): string[] {
     ...(hasLimitedClients(profile)
       ? [t`With limited clients, etcd accepts this certificate only over gRPC, not from curl or other JSON clients.`]
       : []),
-    t`After a CA rotation, repeat this to update the files.`,
+    t`A renewal or CA rotation prints the command that updates these files.`,
   ];
 }
 

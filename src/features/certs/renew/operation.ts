@@ -6,14 +6,13 @@ import { quote } from '../../../base/quote.ts';
 import { formatOwnCommand } from '../../../base/retry.ts';
 import type { Operation } from '../../../engine/options.ts';
 import { checkHostCertificates } from '../../../plan/certificates.ts';
+import { type ClusterClients, listClientUpdates } from '../../../plan/client-places.ts';
 import { stop } from '../../../plan/finding.ts';
 import { stopForAdopted } from '../../../plan/preflight/adopted.ts';
 import type { Check } from '../../../plan/preflight/check.ts';
 import type { Plan } from '../../../plan/types.ts';
 import { type HostView, hasTrustedCa, missedNewCa } from '../../../plan/view.ts';
-import { isInstalledAutomatically } from '../../../profile/consumers.ts';
 import { type Owns, ownFields } from '../../../profile/owned-fields.ts';
-import type { Profile } from '../../../profile/schema.ts';
 
 const check: Check = (cluster) => {
   const { input, hosts, anchors, profileArg } = cluster;
@@ -44,16 +43,16 @@ const check: Check = (cluster) => {
 };
 
 /** Exported client files are copies that still hold the old certificate. */
-function listRenewalSteps({ actions }: Plan, profile: Profile, profileArg: string): string[] {
+function listRenewalSteps({ actions }: Plan, clients: ClusterClients): string[] {
   const renewed = actions.flatMap((action) =>
     action.kind === 'issue-client' || action.kind === 'import-client' ? [action.leaf.commonName] : [],
   );
-  const clients = renewed.filter((client) => !isInstalledAutomatically(profile, client));
-  if (clients.length === 0) return [];
+  const commands = listClientUpdates(clients, renewed);
+  if (commands.length === 0) return [];
   return [
     '',
     t`Clients on other machines keep using their old certificate until you give them the new one:`,
-    ...clients.map((client) => `  etcd-wizard certs export ${profileArg} --client ${client} --out ./${client} --force`),
+    ...commands.map((command) => `  ${command}`),
   ];
 }
 
@@ -79,6 +78,6 @@ export const createRenewal = (profileName: string, renews: 'due' | 'all'): Opera
   isGradual: true,
   headline: () => t`Certificates renewed.`,
   unchangedHeadline: t`No certificate is due for renewal.`,
-  conclude: async ({ profile }, plan) =>
-    plan.actions.length === 0 ? [] : listRenewalSteps(plan, profile, quote(profileName)),
+  conclude: async ({ profile, state }, plan) =>
+    listRenewalSteps(plan, { profile, profileArg: quote(profileName), places: await state.readClientPlaces() }),
 });

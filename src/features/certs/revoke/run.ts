@@ -16,6 +16,7 @@ import { inspectCertificate, inspectCertificates } from '../../../pki/certificat
 import { toPem } from '../../../pki/pem.ts';
 import { readPkiFile } from '../../../pki/pki-file.ts';
 import type { CertificateInfo } from '../../../pki/types.ts';
+import { listClientUpdates } from '../../../plan/client-places.ts';
 import type { ControllerState } from '../../../plan/controller-state.ts';
 import { identifyAuthority } from '../../../plan/revocation.ts';
 import { readProfile } from '../../../profile/read.ts';
@@ -133,14 +134,18 @@ export async function buildRequest(
       const { outcome, summary } = await converge(request, run);
       const stays = request.profile.profile.certificates.clients.some(({ commonName }) => commonName === client);
       if (outcome === 'declined' || !stays) return { outcome, summary };
-      const folder = quote(`./${client}`);
+      const places = await state.readClientPlaces();
+      const updates = listClientUpdates({ profile: request.profile.profile, profileArg: quote(name), places }, [
+        client,
+      ]);
+      if (updates.length === 0) return { outcome, summary };
       return {
         outcome,
         summary: [
           ...summary,
           '',
-          t`If ${client} is still in use, give it its new certificate:`,
-          `  etcd-wizard certs export ${quote(name)} --client ${quote(client)} --out ${folder} --force`,
+          t`If ${client} is still in use, give it its new certificate, but only on hosts that you trust:`,
+          ...updates.map((update) => `  ${update}`),
         ],
       };
     },

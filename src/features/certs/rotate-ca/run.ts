@@ -76,7 +76,9 @@ export async function rotate(
     const from = rotation.cas.client?.from;
     const wasExternal = Boolean(from?.certificatePem) && (from?.keyFile === undefined || from.chainPem !== undefined);
     const remaining = isStolen ? listRemainingAccess({ ca, wasExternal, skipped, command }) : [];
-    const steps = listStepsAfter(applied ?? request.profile.profile, rotation, quote(name));
+    const places = await openState(io, request.profile).readClientPlaces();
+    const clients = { profile: applied ?? request.profile.profile, profileArg: quote(name), places };
+    const steps = listStepsAfter(clients, rotation);
     // One passphrase has opened the parent's key and encrypts the new one, which may have had its own.
     const sharesPassphrase = io.secrets.caPassphrase && hasParentCa({ ca }) && (await hasEncryptedKey(request.step));
     if (sharesPassphrase)

@@ -127,13 +127,18 @@ export const listFingerprints = (pem: string | undefined): string[] =>
     .map(({ fingerprint }) => fingerprint)
     .sort();
 
+/** Fingerprints of the CAs that every copy should have. */
+export const listClientCas = async ({ cas }: ClusterState): Promise<string[]> =>
+  listFingerprints(await cas.readForClients());
+
 /** The certificate that the copy should have. */
 export function findCurrentCertificate({ client, host, isHostsOwn }: Copy, known: ControllerState): string | undefined {
   if (isHostsOwn) return known.issued[`${host.name}/client`]?.certificatePem;
   return client === undefined ? undefined : known.clients[client];
 }
 
-export function isOutdated(copy: Copy, profile: Profile, known: ControllerState): boolean {
+/** @param cas from {@link listClientCas} */
+export function isOutdated(copy: Copy, profile: Profile, known: ControllerState, cas: readonly string[]): boolean {
   const { record, client } = copy;
   if (record === undefined) return true;
   if (record.endpoints && !isDeepStrictEqual(record.endpoints, listEndpoints(profile))) return true;
@@ -141,13 +146,13 @@ export function isOutdated(copy: Copy, profile: Profile, known: ControllerState)
   const current = describeCertificate(findCurrentCertificate(copy, known));
   if (record.certificate?.fingerprint !== current?.fingerprint) return true;
   if (record.cas === undefined) return known.rotation !== undefined;
-  return !isDeepStrictEqual(record.cas, listFingerprints(known.ca.client?.certificatePem));
+  return !isDeepStrictEqual(record.cas, cas);
 }
 
 /** A host was off when its files changed. */
 export async function hasOutdatedCopies(profile: Profile, state: ClusterState): Promise<boolean> {
-  const [copies, known] = await Promise.all([listCopies(profile, state), state.read()]);
-  return copies.some((copy) => copy.record !== undefined && !copy.isRevoked && isOutdated(copy, profile, known));
+  const [copies, known, cas] = await Promise.all([listCopies(profile, state), state.read(), listClientCas(state)]);
+  return copies.some((copy) => copy.record !== undefined && !copy.isRevoked && isOutdated(copy, profile, known, cas));
 }
 
 /** The command that installs the copy again. @param profileName as the user typed it */
@@ -164,6 +169,6 @@ export function formatInstallCommand(copy: Copy, profile: Profile, profileName: 
 
 /** Records a copy that `--install` made, so that later runs update it. @param pem its certificate, if it has one */
 export async function recordInstall(state: ClusterState, place: InstalledClient, pem?: string): Promise<void> {
-  const cas = listFingerprints((await state.cas.read('client'))?.certificatePem);
+  const cas = await listClientCas(state);
   await state.installedClients.save([{ ...place, certificate: describeCertificate(pem), cas }]);
 }

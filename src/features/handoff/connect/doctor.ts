@@ -18,7 +18,7 @@ import {
   type Reading,
 } from './ca-readers.ts';
 import { ClientConnections } from './connections.ts';
-import { type Copy, listCopies, listFingerprints } from './copies.ts';
+import { type Copy, listClientCas, listCopies } from './copies.ts';
 
 export type ProgramDiagnosis = Pick<Diagnosis, 'findings' | 'gaps'>;
 
@@ -37,7 +37,7 @@ export async function diagnosePrograms(
   const { profile, state } = cluster;
   // Damaged records must not prevent the diagnosis of the cluster.
   const copies = await listCopies(profile, state).catch(() => []);
-  const [records, { rotation, ca }] = await Promise.all([readClientProcesses(state), state.read()]);
+  const [records, rotation] = await Promise.all([readClientProcesses(state), state.cas.rotation()]);
   const places = listReaderPlaces(profile, copies).filter((place) => rotation || isPending(findRecord(records, place)));
   const connections = new ClientConnections(connect, profile.hosts);
   connections.members = new Map(
@@ -46,7 +46,7 @@ export async function diagnosePrograms(
   try {
     await connections.open(places.map(({ host }) => host));
     const { findings, gaps } = await measure(cluster, places, ({ host }) => connections.get(host));
-    const current = listFingerprints(ca.client?.certificatePem);
+    const current = await listClientCas(state);
     const lacking = copies.filter(
       ({ record, client, isRevoked }) =>
         client && !isRevoked && current.some((each) => record?.cas?.includes(each) === false),

@@ -10,7 +10,7 @@ import { CLIENT_TITLES } from '../../../profile/consumers.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { readClientProcesses } from '../../../state/client-processes.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
-import { type Copy, formatInstallCommand, isOutdated, listCopies } from './copies.ts';
+import { type Copy, formatInstallCommand, isOutdated, listClientCas, listCopies } from './copies.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -18,8 +18,8 @@ export async function checkCopies(profile: Profile, state: ClusterState): Promis
   const copies = await listCopies(profile, state);
   const warnings = await listPendingRestarts(profile, state, copies);
   if (copies.length === 0) return { warnings };
-  const known = await state.read();
-  const outdated = copies.filter((copy) => copy.isRevoked || isOutdated(copy, profile, known));
+  const [known, cas] = await Promise.all([state.read(), listClientCas(state)]);
+  const outdated = copies.filter((copy) => copy.isRevoked || isOutdated(copy, profile, known, cas));
   for (const same of groupBy(outdated, ({ kind, isRevoked }) => `${kind} ${isRevoked}`).values()) {
     const [first] = same;
     if (first === undefined) continue;

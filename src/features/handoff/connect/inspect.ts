@@ -178,7 +178,7 @@ async function readCredentials(
   if (client === undefined || (isHostsOwn && !isReissued)) return undefined;
   const credentials = isReissued ? undefined : await state.clients.read(client);
   // Empty text differs from any installed file.
-  return credentials ?? { caPem: (await state.cas.read('client'))?.certificatePem ?? '', certPem: '', keyPem: '' };
+  return credentials ?? { caPem: (await state.cas.readForClients()) ?? '', certPem: '', keyPem: '' };
 }
 
 async function runScript({ io, profile }: ClientAccess, { kind, host }: Copy, transport: Transport) {

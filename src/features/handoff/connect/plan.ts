@@ -105,13 +105,21 @@ export const warnOfUnlistedClient = ({ profile, profileName }: ClientAccess, cop
     remedy: [t`Add it to the profile, or run:`, formatInstallCommand(copy, profile, profileName)],
   });
 
-export const warnOutdated = ({ profileName }: ClientAccess, { kind, host }: Copy, why: string): PreflightFinding =>
-  warn('client-outdated', [host], {
+/** A host that is off only has to return. Any other error has to be resolved first, or the replay would end in the same way. */
+export function warnOutdated(
+  { profileName }: ClientAccess,
+  { kind, host }: Copy,
+  error: WizardError,
+): PreflightFinding {
+  const isOff = error.code === 'connect' || error.code === 'timeout';
+  const steps = isOff || error.next.length === 0 ? [t`To update them later:`] : [...error.next, t`Then update them:`];
+  return warn('client-outdated', [host], {
     isUnmet: true,
     what: t`The files of ${CLIENT_TITLES[kind]} on ${host.name} are outdated and cannot be updated now.`,
-    why,
-    remedy: [t`To update them later:`, `etcd-wizard replay ${quote(profileName)}`],
+    why: error.withoutHost,
+    remedy: [...steps, `etcd-wizard replay ${quote(profileName)}`],
   });
+}
 
 export function warnRevoked({ profile, profileName }: ClientAccess, copies: readonly Copy[]): PreflightFinding[] {
   const groups = groupBy(copies, (copy) => formatInstallCommand(copy, profile, profileName));

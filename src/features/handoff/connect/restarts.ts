@@ -8,7 +8,7 @@ import { type PreflightFinding, stop, warn } from '../../../plan/finding.ts';
 import { readClientProcesses, saveClientProcesses } from '../../../state/client-processes.ts';
 import { findRecord, groupPending, isPending, measureReader, type ReaderPlace, type Reading } from './ca-readers.ts';
 import type { ClientConnections } from './connections.ts';
-import { listFingerprints } from './copies.ts';
+import { listClientCas } from './copies.ts';
 import { warnOfRestart } from './program.ts';
 
 export class Restarts {
@@ -67,13 +67,13 @@ export class Restarts {
   }
 
   /** @param getsCa this plan adds a CA to the program's file */
-  planFindings(
+  async planFindings(
     options: ConvergeOptions,
     known: ControllerState,
     getsCa: (place: ReaderPlace) => boolean,
-  ): PreflightFinding[] {
+  ): Promise<PreflightFinding[]> {
     const { rotation, beginsPhase } = known;
-    const wanted = rotation ? listFingerprints(known.ca.client?.certificatePem) : [];
+    const wanted = rotation ? await listClientCas(options.state) : [];
     const gaining = this.#readings.filter(
       ({ place, seen }) => seen.status !== 'stopped' && (getsCa(place) || wanted.some((ca) => !seen.cas.includes(ca))),
     );

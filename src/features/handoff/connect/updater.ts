@@ -22,8 +22,8 @@ import {
   describeCertificate,
   findCurrentCertificate,
   isOutdated,
+  listClientCas,
   listEndpoints,
-  listFingerprints,
 } from './copies.ts';
 import { describeEffects, findEvent } from './effects.ts';
 import { isRequested, isUnlisted, isWithheld } from './eligibility.ts';
@@ -111,7 +111,7 @@ export class CopyUpdater implements ClientUpdater {
     await this.#restarts.measure(options, listReaderPlaces(profile, trusted), isAffected);
     const getsCa = ({ kind, host }: ReaderPlace) =>
       gaining.some(({ copy }) => copy.kind === kind && copy.host.name === host.name);
-    findings.push(...this.#restarts.planFindings(options, known, getsCa));
+    findings.push(...(await this.#restarts.planFindings(options, known, getsCa)));
     if (event === 'restore') findings.push(...this.#checkRestore(operation.restores));
 
     if (findings.some(isStop)) return { ...plan, actions: [], findings: [...plan.findings, ...findings] };
@@ -141,7 +141,8 @@ export class CopyUpdater implements ClientUpdater {
     const run = this.#run;
     const { connects, restores, formerUrls } = options.operation;
     const isAsked = (copy: Copy) => isRequested(options, copy);
-    const isDue = (copy: Copy) => isReissued(plan, copy) || isOutdated(copy, run.profile, known);
+    const cas = await listClientCas(run.state);
+    const isDue = (copy: Copy) => isReissued(plan, copy) || isOutdated(copy, run.profile, known, cas);
     const copies = trusted.filter((copy) => copy.isConnected || isDue(copy) || restores);
     await this.#connections.open(
       copies.map(({ host }) => host),
@@ -169,7 +170,7 @@ export class CopyUpdater implements ClientUpdater {
         if (isAsked(copy) && copy.record === undefined) findings.push(stopConnecting(copy, result));
         else if (isUnlisted(run.profile, copy) && this.#connections.has(copy.host))
           this.#warnings.push(warnOfUnlistedClient(run, copy));
-        else if (isDue(copy)) this.#warnings.push(warnOutdated(run, copy, result.withoutHost));
+        else if (isDue(copy)) this.#warnings.push(warnOutdated(run, copy, result));
         else if (isAsked(copy)) this.#warnings.push({ ...stopConnecting(copy, result), severity: 'warn' });
         continue;
       }
@@ -276,13 +277,13 @@ export class CopyUpdater implements ClientUpdater {
     if (options.signal.aborted) throw error;
     if (isRequested(options, each.copy)) this.#failure ??= error;
     this.#inspections = this.#inspections.filter((other) => other !== each);
-    this.#warnings.push(warnOutdated(this.#run, each.copy, error.withoutHost));
+    this.#warnings.push(warnOutdated(this.#run, each.copy, error));
     return error.withoutHost;
   }
 
   async #record(options: ConvergeOptions): Promise<void> {
     const { profile, state } = this.#run;
-    const known = await state.read();
+    const [known, cas] = await Promise.all([state.read(), listClientCas(state)]);
     const records: InstalledClient[] = [];
     for (const { copy, user, hasSettings, isGone } of this.#inspections) {
       const { kind, host, record } = copy;
@@ -297,7 +298,7 @@ export class CopyUpdater implements ClientUpdater {
         host: host.name,
         user: record?.user,
         certificate,
-        cas: listFingerprints(known.ca.client?.certificatePem),
+        cas,
         ...(hasSettings && { endpoints: listEndpoints(profile) }),
         ...(isGone && { isGone }),
       });

@@ -2,10 +2,10 @@
 
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
-import { quote } from '../../../base/quote.ts';
 import { formatRetry } from '../../../base/retry.ts';
 import { parseCrl } from '../../../pki/crl.ts';
 import { writeCrl } from '../../../pki/crl-writer.ts';
+import { listClientUpdates } from '../../../plan/client-places.ts';
 import type { RevokedCertificate } from '../../../plan/controller-state.ts';
 import { type Findings, stop, warn } from '../../../plan/finding.ts';
 import { getRevocations, listRefusedSerials, REVOKED_KEY } from '../../../plan/revocation.ts';
@@ -40,10 +40,8 @@ export function checkRevocations(
   const onHosts = new Set(cluster.hosts.flatMap(({ layout, facts }) => listRefusedSerials(layout, facts)));
   const serials = added.map(({ serial }) => serial).filter((serial) => !onHosts.has(serial));
   const { clients, names } = nameCertificates(cluster, serials);
-  const exports = clients.map(
-    (client) =>
-      `etcd-wizard certs export ${cluster.profileArg} --client ${quote(client)} --out ${quote(`./${client}`)} --force`,
-  );
+  const { profile, clientPlaces: places = [] } = cluster.input;
+  const exports = listClientUpdates({ profile, profileArg: cluster.profileArg, places }, clients);
   return [
     ignored > 0 &&
       warn('snapshot-revocations-ignored', [], {

@@ -98,10 +98,11 @@ describe('a renewal', () => {
 
   it('mentions copies of the client’s certificate only if there is a new one', async () => {
     const { profile } = healthyWorld().input;
-    const conclude = (plan: Plan) => createRenewal('my lab', 'due').conclude?.({ profile } as never, plan);
+    const state = { readClientPlaces: async () => [] };
+    const conclude = (plan: Plan) => createRenewal('my lab', 'due').conclude?.({ profile, state } as never, plan);
     expect(await conclude(renewed(healthyWorld(), 'due'))).toEqual([]);
     const all = renewed(healthyWorld(), 'all');
-    const copy = "  etcd-wizard certs export 'my lab' --client root --out ./root --force";
+    const copy = "  etcd-wizard certs export 'my lab' --client root --out ./root";
     expect(await conclude(all)).toContain(copy);
     const ofHosts = { ...all, actions: all.actions.filter(({ kind }) => kind !== 'issue-client') };
     expect((await conclude(ofHosts))?.join('\n')).not.toContain('keep using their old certificate');

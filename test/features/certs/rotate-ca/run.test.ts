@@ -121,5 +121,7 @@ describe('the new key', () => {
 
 it.each([true, undefined] as const)('an open change that is verified: %s, names what comes next', (verified) => {
   const profile = profileOf({ consumers: ['etcdctl', { kind: 'k3s', hosts: [{ address: '10.0.0.9' }] }] });
-  expect(home.format(describeRotation(profile, { phase: 'trust', since: 0, verified }, 'lab'))).toMatchSnapshot();
+  expect(
+    home.format(describeRotation({ profile, profileArg: 'lab', places: [] }, { phase: 'trust', since: 0, verified })),
+  ).toMatchSnapshot();
 });

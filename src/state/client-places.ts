@@ -1,0 +1,36 @@
+/** Where this computer has put the files of clients, by the log of issued certificates. */
+
+import { existsSync } from 'node:fs';
+import { isAbsolute, join } from 'node:path';
+import { readRegularFile } from '../base/regular-file.ts';
+import { uniqueBy } from '../base/unique.ts';
+import type { ClientPlace } from '../plan/client-places.ts';
+import type { IssuedClient } from './client-log.ts';
+
+const MAX_CERTIFICATE_BYTES = 1024 * 1024;
+
+/** The latest first. */
+export async function findClientPlaces(log: readonly IssuedClient[]): Promise<ClientPlace[]> {
+  const copies = log
+    .flatMap(({ client, copies }) => copies.map((copy) => ({ client, ...copy })))
+    .toSorted((one, other) => other.at.localeCompare(one.at));
+  const places: ClientPlace[] = [];
+  for (const { client, to, login } of uniqueBy(copies, (copy) => `${copy.client} ${copy.login ?? copy.to}`)) {
+    if (login !== undefined) places.push({ client, login });
+    else if (isAbsolute(to) && (await hasIssuedCertificate(join(to, `${client}.pem`), log)))
+      places.push({ client, folder: to, hasP12: existsSync(join(to, `${client}.p12`)) });
+  }
+  return places;
+}
+
+/** A recorded folder may be gone, belong to the computer that a pack came from, or hold another cluster's files by now. */
+async function hasIssuedCertificate(path: string, log: readonly IssuedClient[]): Promise<boolean> {
+  const { inspectCertificates } = await import('../pki/certificate.ts');
+  try {
+    const { bytes } = await readRegularFile(path, MAX_CERTIFICATE_BYTES);
+    const [leaf] = inspectCertificates(bytes.toString());
+    return log.some(({ fingerprint }) => fingerprint === leaf?.fingerprint);
+  } catch {
+    return false;
+  }
+}
