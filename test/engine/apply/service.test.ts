@@ -1,5 +1,6 @@
 /** Starting and stopping a member: what is reported meanwhile, and what an error tells. */
 
+import { execFileSync } from 'node:child_process';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { createServiceControl } from '../../../src/engine/apply/service.ts';
 import { createOpenrcManager } from '../../../src/runtimes/openrc/service.ts';
@@ -52,6 +53,19 @@ describe('a member under systemd', () => {
   ])('has a state in words: %j', async (values, text) => {
     const { control, transport } = world(systemd, { [SHOW]: { stdout: show(values) } });
     expect(await control.state(transport)).toBe(text);
+  });
+
+  it.each([
+    ['inactive', 'start'],
+    ['failed', 'start'],
+    ['activating', 'restart'],
+    ['active', 'restart'],
+  ])('never joins an earlier attempt: a unit that is %s gets "%s"', (state, verb) => {
+    const { script, args } = systemd.start('start', '9');
+    // A fake systemctl. The script's last line replaces the shell, so it prints its words instead.
+    const fake = `rm() { :; }; systemctl() { [ "$1" != show ] || echo ActiveState=${state}; }\n`;
+    const printed = execFileSync('sh', ['-c', fake + script.replace('exec systemctl', 'echo'), 'sh', ...args]);
+    expect(`${printed}`).toBe(`${verb} -- etcd.service\n`);
   });
 
   it('has a state although systemd leaves out values', async () => {
