@@ -51,6 +51,8 @@ function hasSettings(
   { configuredCluster, current, facts, hasStarted }: HostView,
   { serial, profile }: SeenRecord,
 ): boolean {
+  // A member that has only lost its configuration still has its data and its record.
+  if (configuredCluster === undefined) return hasStarted && facts.files[RECORD_FILE] !== undefined;
   if (configuredCluster !== profile.name) return false;
   // etcd may have refused the first settings, and the edit may be their correction.
   if (serial === BEFORE_FIRST && !hasStarted) return false;
