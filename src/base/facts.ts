@@ -84,6 +84,8 @@ export interface Listener {
 export interface Mount {
   /** The path that was asked for. */
   path: string;
+  /** Where the path leads, if it has links. It need not exist. */
+  realPath?: string;
   /** Where its file system is mounted. */
   point?: string;
   fsType: string;
@@ -234,6 +236,8 @@ export interface HostFacts {
   etcdProcesses: EtcdProcess[];
   listeners: Listener[];
   mounts: Mount[];
+  /** If any mounts were asked for: where file systems are mounted now, and where /etc/fstab expects them. */
+  mountPoints?: { mounted: string[]; inFstab: string[] };
   /** By path: every requested file that exists. */
   files: Record<string, FileFact>;
   dataDirs: Record<string, DataDirFact>;

@@ -6,6 +6,9 @@
  * etcd's start fails until the disk is there; the service manager tries again as after any other failure.
  */
 
+import type { HostFacts } from '../base/facts.ts';
+import { unique } from '../base/unique.ts';
+
 /** A marker on the disk, because the kubelet can check for a file but not for a mount. Facts do not count it as data. */
 const DISK_FILE = '.etcd-wizard.disk';
 
@@ -69,3 +72,23 @@ export const readDisks = (text: string): string[] => [
     ),
   ),
 ];
+
+export const isBelow = (path: string, point: string): boolean => point === '/' || `${path}/`.startsWith(`${point}/`);
+
+/**
+ * The one definition of a missing disk, for plans and for the doctor: a folder belongs on it, and nothing is mounted there.
+ * @param folders with their links resolved
+ * @param expected mount points that the unit or a record names; those of /etc/fstab always count
+ */
+export function listMissingDisks(
+  { mountPoints }: Pick<HostFacts, 'mountPoints'>,
+  folders: readonly string[],
+  expected: readonly string[],
+): string[] {
+  if (mountPoints === undefined) return [];
+  const { mounted, inFstab } = mountPoints;
+  // Only the deepest mount point above a folder counts: a cloud image may list an unused /mnt above a mounted /mnt/data.
+  const deepestFirst = [...mounted, ...inFstab, ...expected].sort((one, other) => other.length - one.length);
+  const points = folders.flatMap((folder) => deepestFirst.find((point) => isBelow(folder, point)) ?? []);
+  return unique(points.filter((point) => point !== '/' && !mounted.includes(point)));
+}

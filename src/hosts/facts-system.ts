@@ -1,4 +1,5 @@
 /** Parses the output of system tools: addresses, listeners, mounts, processes, packages. */
+
 import { posix } from 'node:path';
 import type { EtcdProcess, HostFacts, LaunchText, Listener, Mount } from '../base/facts.ts';
 import type { FactRecord } from './facts-lines.ts';
@@ -57,9 +58,19 @@ function parseKernelAddress(hex: string): string {
   return new URL(`http://[${words.join(':')}]/`).hostname.slice(1, -1);
 }
 
+/** /proc/mounts and /etc/fstab write a blank as \040. */
+const decode = (text: string): string =>
+  text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
+
+/** @returns nothing if no mounts were asked for */
+export function parseMountPoints(records: readonly FactRecord[]): HostFacts['mountPoints'] {
+  const listPoints = (key: string) =>
+    records.flatMap((each) => (each.key === key ? posix.resolve('/', decode(each.fields[0] ?? '')) : []));
+  const mounted = listPoints('mounted');
+  return mounted.length > 0 ? { mounted, inFstab: listPoints('fstab') } : undefined;
+}
+
 export function parseMounts(records: readonly FactRecord[]): Mount[] {
-  const decode = (text: string) =>
-    text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
   const mounted = records
     .filter(({ key }) => key === 'mounted')
     .map(({ fields: [point = '', type = '', source = '', access] }) => ({
@@ -77,7 +88,7 @@ export function parseMounts(records: readonly FactRecord[]): Mount[] {
   );
   return records
     .filter(({ key }) => key === 'mount')
-    .flatMap(({ fields: [path = '', real = ''] }) => {
+    .flatMap(({ fields: [path = '', real = '', absent = ''] }) => {
       const size = sizes.get(real);
       if (size === undefined) return [];
       // The deepest mount; of several at one mount point, the last one is visible.
@@ -86,9 +97,11 @@ export function parseMounts(records: readonly FactRecord[]): Mount[] {
         .sort((a, b) => a.point.length - b.point.length)
         .at(-1);
       const block = Number(size.block);
+      const realPath = posix.resolve('/', real + absent);
       return [
         {
           path,
+          ...(realPath !== path && { realPath }),
           point: on?.point,
           fsType: on?.type ?? size.type ?? 'unknown',
           source: on?.source ?? '',

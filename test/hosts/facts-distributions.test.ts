@@ -49,7 +49,7 @@ package\tapt\tarm64
 installed\tetcd-server\tinstalled\t3.5.16-4
 installed\topenssl\tinstalled\t3.5.1-1
 ss\tLISTEN 0 4096 10.0.0.1:2379 0.0.0.0:* users:(("etcd",pid=612,fd=7))
-mount\t/var/lib/etcd\t/
+mount\t/var/lib/etcd\t/\t/var/lib/etcd
 mount\t/srv/etcd\t/srv/etcd
 mount\t/gone\t/gone
 fs\t4096\t1000\t10\text2/ext3\t/

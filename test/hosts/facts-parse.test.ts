@@ -312,16 +312,19 @@ it('an address counts as leased by a lease only', () => {
 
 it('parseFacts assigns a path to its deepest and latest mount, and unescapes mount points', () => {
   const body = [
-    'mount\t/var/lib/etcd/x\t/var/lib/my disk',
+    'mount\t/var/lib/etcd/x\t/var/lib/my disk\t/x',
+    'fstab\t/mnt/my\\040ssd/',
     'fs\t4096\t1000\t10\text2/ext3\t/var/lib/my disk',
     'mounted\t/\text4\t/dev/root',
     'mounted\t/var/lib/my\\040disk\txfs\t/dev/sda1',
     'mounted\t/var/lib/my\\040disk\ttmpfs\ttmpfs',
     'mounted\t/var/lib/my\\040disk2\tbtrfs\t/dev/sdb',
   ].join('\n');
+  expect(parse(body).mountPoints?.inFstab).toEqual(['/mnt/my ssd']);
   expect(parse(body).mounts).toEqual([
     {
       path: '/var/lib/etcd/x',
+      realPath: '/var/lib/my disk/x',
       point: '/var/lib/my disk',
       fsType: 'tmpfs',
       source: 'tmpfs',

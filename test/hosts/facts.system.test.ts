@@ -47,6 +47,18 @@ describe.each(shells())('gatherFacts under $name', ({ name: shell, use }) => {
     expect(facts.reverse).toEqual({ '127.0.0.1': expect.arrayContaining(['localhost']), '192.0.2.7': [] });
   });
 
+  it('follows links to a folder on a disk that is not mounted, and ends a loop of links', async () => {
+    for (const [link = '', target = ''] of [
+      ['to-disk', 'via'],
+      ['via', at('ssd/etcd')],
+      ['loop', 'loop'],
+    ])
+      symlinkSync(target, at(link));
+    const { mounts, mountPoints } = await gatherFacts(local(), { mounts: [at('to-disk/lab'), at('loop/lab')] });
+    expect(mounts.map(({ realPath }) => realPath)).toEqual([at('ssd/etcd/lab'), undefined]);
+    expect(mountPoints?.mounted).toContain(mounts[0]?.point);
+  });
+
   it('returns system, hardware, mounts, services and clock difference', async () => {
     const facts = await gatherFacts(local(), {
       names: ['localhost'],

@@ -111,10 +111,12 @@ key_file() {
 . ./is-read-only.sh
 . ./block-devices.sh
 . ./open-database.sh
+. ./find-folder.sh
 data_folder() {
   look folder
   there=$?
   [ -z "$process" ] || ! uses_other_database "$process" "$place" || say otherdatabase "$path"
+  [ -n "$inside" ] || { find_folder "$place"; cd /; say realpath "$path" "$found$absent"; }
   up=$place
   while [ ! -d "$up" ] && [ -n "$up" ]; do up=${up%/*}; done
   while IFS=' ' read -r source point type rest; do

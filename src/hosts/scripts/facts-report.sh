@@ -83,16 +83,21 @@ elif has netstat; then keep_lines 500 "$(netstat -ltnp 2>/dev/null)"; lines nets
 else grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6 2>/dev/null | head -n 500 | prefixed proctcp; fi
 
 # --- file systems: of the nearest ancestor that exists
+. ./find-folder.sh
 IFS=$NL
 set --
 for path in $asked_mounts; do
-  found=$path
-  while [ ! -d "$found" ]; do found=${found%/*}; found=${found:-/}; done
-  # A real name with a line break could imitate other records.
-  cd -P -- "$found" 2>/dev/null && case $PWD in *"$NL"* | *"$TAB"*) ;; *) found=$PWD ;; esac
-  say mount "$path" "$found"
+  find_folder "$path"
+  say mount "$path" "$found" "$absent"
   set -- "$@" "$found"
 done
+## Only mount points leave the host, since the options may have a password. The last line may lack its line break.
+[ $# -gt 0 ] && [ -r /etc/fstab ] && while IFS=" $TAB" read -r source point rest || [ -n "$point" ]; do
+  case $source:$point in '#'*) continue ;; *:/*) ;; *) continue ;; esac
+  ## A mount point may be a link. Only those on the way to an asked path are followed: a dead network mount would hang.
+  case $asked_mounts$NL in *"$NL${point%/}"[/"$NL"]*) find_folder "$point"; point=$found$absent ;; esac
+  say fstab "$point"
+done </etc/fstab
 cd /
 if [ $# -gt 0 ]; then
   stat -f -c "fs$TAB%S$TAB%b$TAB%a$TAB%T$TAB%n" -- "$@" 2>/dev/null
@@ -107,7 +112,8 @@ if [ $# -gt 0 ]; then
     IFS=' '; set -- $line; IFS=$NL
     source=$1 point=$2 type=$3 access=${4%%,*}
     case ,$4, in *,emergency_ro,*) access=ro ;; esac
-    case $type in proc | sysfs | cgroup* | devpts | mqueue | debugfs | tracefs | securityfs | pstore | bpf | nsfs) continue ;; esac
+    ## An automount point is listed as autofs even while its disk is missing.
+    case $type in autofs | proc | sysfs | cgroup* | devpts | mqueue | debugfs | tracefs | securityfs | pstore | bpf | nsfs) continue ;; esac
     say mounted "$point" "$type" "$source" "$access"
   done
 fi
