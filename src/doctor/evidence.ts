@@ -13,7 +13,7 @@ import type { Change } from './changes/compare.ts';
 import type { ContainerEvidence } from './container-evidence.ts';
 import type { UserStatement } from './context/types.ts';
 import type { DialAnswers, HostAnswers } from './dial-answers.ts';
-import type { FileEvidence, FileRole, FileUser } from './files/types.ts';
+import type { DataDirEvidence, FileEvidence, FileRole, FileUser } from './files/types.ts';
 import type { WithoutService } from './gather/manual-start.ts';
 import type { SettingPlace } from './gather/setting-places.ts';
 import type { PastedClient } from './log/client-settings.ts';
@@ -202,32 +202,7 @@ export interface MemberEvidence extends WithoutService {
     peers: { id: string; peerUrls: string[] }[];
     places: { [flag: string]: SettingPlace };
   };
-  dataDir?: {
-    path: string;
-    /** Set if `path` is inside a container: where the host has it, or '' if that is not known. */
-    hostPath?: string;
-    exists: boolean;
-    hasWal: boolean;
-    owner?: string;
-    mode?: number;
-    freeBytes?: number;
-    /** Free inodes. Absent where the file system does not count them. */
-    freeFiles?: number;
-    fsType?: string;
-    readOnly?: boolean;
-    /** The running etcd has another database open than the one in this directory. */
-    isNotInUse?: true | undefined;
-    /** Read only for a pasted command. A cluster that never had a leader has no version. */
-    writtenBy?: { user: string; version: string | undefined };
-    /** Of its `member` folder, by the host's clock. Not every file system and `stat` knows it. */
-    createdAt?: number;
-    /** Size of the database file. */
-    dbBytes?: number;
-    /** Path that the service user cannot access or write, with mode and owner. */
-    denied?: string;
-    /** A file in the data directory that the service user does not own. */
-    alien?: { path: string; owner: string };
-  };
+  dataDir?: DataDirEvidence;
   addresses: string[];
   /** Host clock minus this computer's, in milliseconds, and the possible error. */
   clock?: { skewMs: number; errorMs: number; synchronised?: boolean };

@@ -3,6 +3,7 @@
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
 import { quote } from '../../base/quote.ts';
+import { warnOfMisplacedData } from '../../doctor/checks/data-disk.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { buildHealthReport, type Extras, type ReportOptions, readExtras } from '../../health/report.ts';
@@ -14,6 +15,8 @@ import type { ClusterState } from '../../state/cluster.ts';
 export interface WarningSources {
   options: ReportOptions;
   extras: Extras;
+  /** The profile's name or path, quoted for commands. */
+  profileArg?: string;
 }
 
 /** For a cluster without a profile. */
@@ -38,7 +41,7 @@ export async function readWarningSources(
   const { loadHealthContext } = await import('../../runner/health-context.ts');
   try {
     const options = await loadHealthContext(io, { profile, profileArg, state, connections: { open } });
-    return { options, extras: await readExtras(options) };
+    return { options, extras: await readExtras(options), profileArg };
   } catch (thrown) {
     // Damaged records must not prevent a diagnosis.
     if (!(thrown instanceof WizardError)) throw thrown;
@@ -60,7 +63,7 @@ export async function addWarnings(
   sources: WarningSources | Promise<WarningSources>,
   first: Promise<string[]> | string[] = [],
 ): Promise<Evidence> {
-  const [evidence, { options, extras }] = await Promise.all([gathering, sources]);
+  const [evidence, { options, extras, profileArg }] = await Promise.all([gathering, sources]);
   const { members, otherMembers = [] } = evidence;
   // A list that was read on a host would make every member look unchecked.
   const listed = members.find(({ memberList, sample }) => memberList && sample && !sample.failedAt)?.memberList;
@@ -75,5 +78,6 @@ export async function addWarnings(
   // Without a client certificate no member was asked, which the report lists as a gap.
   const scope = samples.length === 0 ? { ...options, expected: undefined, recorded: undefined } : options;
   const ofHealth = listAllWarnings(await buildHealthReport(scope, observation, extras)).map(cleanLine);
-  return { ...evidence, warnings: [...(await first), ...ofHealth] };
+  const ofDisks = warnOfMisplacedData(evidence, profileArg);
+  return { ...evidence, warnings: [...(await first), ...ofDisks, ...ofHealth] };
 }

@@ -48,6 +48,7 @@ export const CONNECTION_CAUSE_IDS = [
 
 /** The order of the catalog: of equally certain findings, the first one listed comes first. */
 export const CAUSE_IDS = [
+  'disk-missing',
   'host-returned',
   ...CERTIFICATE_CAUSE_IDS,
   'openssl-failed',

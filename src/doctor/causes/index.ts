@@ -49,6 +49,7 @@ export { pathClosed } from './file/path-closed.ts';
 export { wrongFileContent } from './file/wrong-file-content.ts';
 export { diskError } from './machine/disk-error.ts';
 export { diskFull } from './machine/disk-full.ts';
+export { diskMissing } from './machine/disk-missing.ts';
 export { fdLimit } from './machine/fd-limit.ts';
 export { fileInUse } from './machine/file-in-use.ts';
 export { hostPaused } from './machine/host-paused.ts';

@@ -14,6 +14,7 @@ import type { ExpectedStart } from '../../etcd/next-start/describe.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
 import { describeService } from '../fix/service.ts';
 import { getMemberList, getSettingUrls, isReachableAt } from '../queries.ts';
+import { findMissingDisks } from './data-disk.ts';
 
 /** The problems with which no run may start the member. */
 export const listStartProblems = (evidence: Evidence, member: MemberEvidence): StartProblem[] =>
@@ -88,6 +89,7 @@ export function describeData(evidence: Evidence, member: MemberEvidence): Expect
   const { dataDir } = member;
   if (dataDir === undefined) return undefined;
   const { path, hasWal, isNotInUse } = dataDir;
+  if (findMissingDisks(member)?.isInUse === false) return { state: 'unmounted', path };
   // A member publishes its client URLs once it has joined.
   const hasJoined = (findListed(getMemberList(evidence), member)?.clientUrls.length ?? 0) > 0;
   if (hasWal) return isNotInUse && { state: 'replaced', path };

@@ -66,3 +66,32 @@ export interface FileUser {
   kind: 'process' | 'file' | 'etcd';
   name: string;
 }
+
+export interface DataDirEvidence {
+  path: string;
+  /** Set if `path` is inside a container: where the host has it, or '' if that is not known. */
+  hostPath?: string;
+  /** Of the data directory and a separate WAL directory on the host, with links resolved. They need not exist. */
+  realPaths?: string[];
+  exists: boolean;
+  hasWal: boolean;
+  owner?: string;
+  mode?: number;
+  freeBytes?: number;
+  /** Free inodes. Absent where the file system does not count them. */
+  freeFiles?: number;
+  fsType?: string;
+  readOnly?: boolean;
+  /** The running etcd has another database open than the one in this directory. */
+  isNotInUse?: true | undefined;
+  /** Read only for a pasted command. A cluster that never had a leader has no version. */
+  writtenBy?: { user: string; version: string | undefined };
+  /** Of its `member` folder, by the host's clock. Not every file system and `stat` knows it. */
+  createdAt?: number;
+  /** Size of the database file. */
+  dbBytes?: number;
+  /** Path that the service user cannot access or write, with mode and owner. */
+  denied?: string;
+  /** A file in the data directory that the service user does not own. */
+  alien?: { path: string; owner: string };
+}

@@ -1,9 +1,9 @@
 /** When the automatic fix of a cause can help. Each mirrors what would stop its plan, or leave it empty. */
 
-import { readDisks } from '../../etcd/data-disk.ts';
 import { findListed } from '../../etcd/members.ts';
 import { isHung } from '../checks/answers.ts';
 import { getHostClockError } from '../checks/clocks.ts';
+import { findMissingDisks } from '../checks/data-disk.ts';
 import { evaluateQuorum } from '../checks/quorum.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
 import { getMemberList, parseUrl } from '../queries.ts';
@@ -42,17 +42,12 @@ export const hasWrongClock: FixCondition = (_finding, evidence) =>
 export const canReplace: FixCondition = (finding, evidence) => {
   const [member, ...more] = listBlamed(finding, evidence);
   if (member?.facts === undefined || more.length > 0 || evaluateQuorum(evidence).hasQuorum !== true) return false;
-  if (isDiskMissing(member)) return false;
+  if (findMissingDisks(member) !== undefined) return false;
   // The advice has this command only if the other members can spare this one, and no faulty release is to blame.
   const { commands } = finding.withProfile ?? finding.fix;
   const isAdvised = commands.some((each) => each.startsWith('etcd-wizard member replace '));
   return isAdvised && evidence.members.every((each) => each === member || serves(each));
 };
-
-function isDiskMissing({ facts }: MemberEvidence): boolean {
-  const disks = Object.values(facts?.files ?? {}).flatMap((file) => readDisks(file?.content ?? ''));
-  return disks.some((disk) => !facts?.mounts.some(({ point }) => point === disk));
-}
 
 /** A replay never starts a member without the data that it once had. */
 export const isAboutLostMembers: FixCondition = (finding, evidence) => {

@@ -3,6 +3,7 @@
  * name.
  */
 
+import { posix } from 'node:path';
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import type { FactQuestions } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
@@ -282,7 +283,12 @@ function buildFiles(
   }
   const dataDir = buildDataDir(seen, folder);
   const hasWal = dataDir.hasWal || (wal !== undefined && buildDataDir(seen, wal).hasWal);
-  return { ...files, dataDir: { ...dataDir, hasWal, ...locateInnerData(etcd) } };
+  const realPaths = [folder, wal].flatMap((path) => (path ? seen.all('realpath', path) : [])).map(toRealPath);
+  return { ...files, dataDir: { ...dataDir, hasWal, realPaths, ...locateInnerData(etcd) } };
+}
+
+function toRealPath([path = '']: readonly string[]): string {
+  return posix.resolve('/', path);
 }
 
 /** Data that is not mounted is in the container's uppermost layer. */

@@ -35,8 +35,11 @@ export interface Expectations {
   running?: ExpectedStart | undefined;
   /** What the plan intends. */
   planned?: readonly ExpectedStart[];
-  /** `lost`: the member has run, and its directory has no log. `replaced`: etcd has another database open than the one in it. */
-  data?: { state: 'lost' | 'replaced'; path: string } | undefined;
+  /**
+   * `lost`: the member has run, and its directory has no log. `replaced`: etcd has another database open than the one in it.
+   * `unmounted`: the directory's disk is missing.
+   */
+  data?: { state: 'lost' | 'replaced' | 'unmounted'; path: string } | undefined;
   /** It has no data yet, so the initial-… settings decide which cluster it joins. */
   isFirstStart?: boolean;
   /** The cluster is known to have no other member. */
@@ -167,11 +170,12 @@ function checkData({ settings, latestFile }: NextStart, { data }: Expectations):
   if (data === undefined) return [];
   const setting = settings.find(({ flag, kind }) => flag === 'data-dir' && kind !== 'default');
   const place = setting?.from ?? latestFile;
-  const text =
-    data.state === 'lost'
-      ? t`The next start would lose the member’s data: there is none in ${data.path} (${place}).`
-      : t`The next start would use other data: ${data.path} is not the directory that etcd has open (${place}).`;
-  return [{ kind: 'data', from: data.path, text }];
+  const texts = {
+    lost: t`The next start would lose the member’s data: there is none in ${data.path} (${place}).`,
+    replaced: t`The next start would use other data: ${data.path} is not the directory that etcd has open (${place}).`,
+    unmounted: t`The disk of ${data.path} is not mounted.`,
+  };
+  return [{ kind: 'data', from: data.path, text: texts[data.state] }];
 }
 
 /** All releases of a minor version share their data format. */

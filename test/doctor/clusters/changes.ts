@@ -63,6 +63,10 @@ export const hasFacts =
   ({ pi2 }) =>
     withFacts(pi2, facts);
 
+/** The data directory is below /mnt/ssd. */
+export const onSsd = (mountPoints: { mounted: string[]; inFstab: string[] }): Break =>
+  all(hasPart('dataDir', { realPaths: ['/mnt/ssd/etcd'] }), hasFacts({ mountPoints, files: {} }));
+
 const DROP_IN = '/etc/systemd/system/etcd.service.d/10.conf';
 
 /** @param lines of a systemd drop-in */

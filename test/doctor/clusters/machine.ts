@@ -9,6 +9,7 @@ import {
   hasPart,
   hasUnit,
   logs,
+  onSsd,
   WITHOUT_SSH,
 } from './changes.ts';
 
@@ -16,7 +17,18 @@ const COULD_NOT_WRITE = logs(
   'discovery failed: cannot access data directory: open /var/lib/etcd/.touch: read-only file system',
 );
 
+const SSD_MISSING = onSsd({ mounted: ['/'], inFstab: ['/mnt/ssd'] });
+const GUARD = hasUnit('ExecStartPre=+/bin/sh -c \'grep -qF " /mnt/ssd " /proc/1/mounts\'');
+const WITHOUT_DATA = crashesWithDataDir({ exists: false, hasWal: false });
+
 export const MACHINE: ClusterCase[] = [
+  ['proved disk-missing', 'the disk in /etc/fstab is not mounted', all(WITHOUT_DATA, SSD_MISSING)],
+  [
+    'proved disk-missing',
+    'the unit waits for a disk, and an old copy lies in its place',
+    all(crashed, GUARD, onSsd({ mounted: ['/'], inFstab: [] })),
+  ],
+  ['proved disk-missing', 'a stopped member has its data under the mount point', all(crashed, SSD_MISSING)],
   ['proved disk-full', 'free space but no inodes', crashesWithDataDir({ freeBytes: 5e9, freeFiles: 0 })],
   ['proved disk-full', 'only three megabytes are free', crashesWithDataDir({ freeBytes: 3e6 })],
   [

@@ -11,7 +11,7 @@ import {
   set,
   withFacts,
 } from './break.ts';
-import { type ClusterCase, NAMES, SANS } from './changes.ts';
+import { type ClusterCase, NAMES, onSsd, SANS } from './changes.ts';
 import { DAY, equip, HOUR, NOW } from './healthy.ts';
 
 const proxied =
@@ -28,6 +28,12 @@ const crl = (more: object) => ({
 });
 
 export const NO_FINDING: ClusterCase[] = [
+  ['no finding', 'the data disk is mounted', onSsd({ mounted: ['/', '/mnt/ssd'], inFstab: ['/mnt/ssd'] })],
+  [
+    'no finding',
+    'a member runs with its data under an unused mount point',
+    onSsd({ mounted: ['/'], inFstab: ['/mnt/ssd'] }),
+  ],
   ['no finding', 'a proxy, but not for the members’ network', proxied('localhost, 10.0.20.0/24')],
   ['no finding', 'a proxy, but not for the members’ IPv6 network', proxied('FD00:77::/64'), { addresses: 'ipv6' }],
   ['no finding', 'a proxy, but not for each address', proxied('10.0.20.11,10.0.20.12:2379,10.0.20.13')],

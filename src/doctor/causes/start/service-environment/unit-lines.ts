@@ -3,6 +3,7 @@
 import { formatList } from '../../../../base/format.ts';
 import { t } from '../../../../base/language.ts';
 import type { Directive } from '../../../../hosts/discovery/types.ts';
+import { findMissingDisks } from '../../../checks/data-disk.ts';
 import { forEachMember } from '../../../checks/helpers.ts';
 import { COMMAND_STEPS, correctLines, formatDirective, isWithoutSettings } from '../../../checks/units.ts';
 import { quoteLine } from '../../../engine/patterns.ts';
@@ -54,7 +55,9 @@ export const detectBrokenCommand: Check = ({ printed = [], lines }) => {
 };
 
 export const detectFaultyUnitLine = forEachMember((member) => {
-  const faulty = member.notRunning === undefined ? [] : listFaulty(member);
+  // The line that waits for a missing disk fails on purpose.
+  if (member.notRunning === undefined || findMissingDisks(member) !== undefined) return undefined;
+  const faulty = listFaulty(member);
   const lines = formatList(faulty.map(formatDirective));
   if (faulty.length === 0) return undefined;
   return {

@@ -1,0 +1,52 @@
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { describeMisplacedData, findMissingDisks, MOVE_MISPLACED_DATA } from '../../checks/data-disk.ts';
+import { forEachMember } from '../../checks/helpers.ts';
+import { type Cause, DOWN } from '../types.ts';
+
+const SHOW_PLAN = 'etcd-wizard plan PROFILE';
+
+const detectMissingDisk = forEachMember((member) => {
+  const missing = findMissingDisks(member);
+  if (missing === undefined || missing.isInUse) return undefined;
+  const { name, facts } = member;
+  const { points, isMisplaced } = missing;
+  if (isMisplaced)
+    return {
+      text: describeMisplacedData(name, points),
+      instructions: [MOVE_MISPLACED_DATA, t`If that disk will not be used again, remove it from /etc/fstab instead.`],
+      commands: [SHOW_PLAN],
+    };
+  const [point = ''] = points;
+  const isListed = facts?.mountPoints?.inFstab.includes(point);
+  return {
+    title: t`{host}’s data disk is not mounted at {point}`,
+    text: t`On ${name}, nothing is mounted at ${formatList(points)}.`,
+    values: { point },
+    instructions: [
+      isListed
+        ? t`Plug the disk in and mount it, then check again.`
+        : t`Plug the disk in, add it to /etc/fstab and mount it, then check again.`,
+      t`If the disk is lost, the member needs a data directory outside {point}, and its data from the other members or a backup.`,
+    ],
+    commands: ['sudo mount {point}', SHOW_PLAN],
+  };
+});
+
+export const diskMissing: Cause = {
+  id: 'disk-missing',
+  family: 'machine',
+  title: t`The data disk is not mounted`,
+  explanation: t`Without its disk, a mount point is an ordinary folder on the system’s own disk. A member that starts there has none of its data, and whatever it writes is hidden when the disk returns. A USB disk goes missing if its cable is loose or the power supply is too weak.`,
+  checks: [detectMissingDisk],
+  leadsTo: [
+    ...DOWN,
+    'service-environment',
+    'data-dir-not-writable',
+    'already-bootstrapped',
+    'disk-error',
+    'peer-unreachable',
+    'majority-lost',
+  ],
+  instructions: t`Plug the disk in and mount it, then check again.`,
+};

@@ -1,0 +1,46 @@
+/** Whether a member's data belongs on a disk that is not mounted. */
+
+import { cleanLine } from '../../base/clean.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { listMissingDisks, readDisks } from '../../etcd/data-disk.ts';
+import type { Evidence, MemberEvidence } from '../evidence.ts';
+
+interface MissingDisks {
+  /** Mount points at which nothing is mounted. */
+  points: string[];
+  /** The data that the member starts with is below them, where mounting would hide it. */
+  isMisplaced: boolean;
+  /** The member runs on that data, so it works until the disk is mounted. */
+  isInUse: boolean;
+}
+
+export function findMissingDisks({
+  facts,
+  dataDir,
+  directives = [],
+  process,
+}: MemberEvidence): MissingDisks | undefined {
+  if (facts === undefined || dataDir?.realPaths === undefined) return undefined;
+  const texts = [...Object.values(facts.files).map(({ content }) => content), ...directives.map(({ value }) => value)];
+  const guarded = readDisks(texts.join('\n'));
+  const points = listMissingDisks(facts, dataDir.realPaths, guarded);
+  if (points.length === 0) return undefined;
+  // A guarded member has never run on files below the mount point: they are an old copy.
+  const isMisplaced = dataDir.hasWal && !points.some((point) => guarded.includes(point));
+  return { points, isMisplaced, isInUse: isMisplaced && process !== undefined && !dataDir.isNotInUse };
+}
+
+export const describeMisplacedData = (name: string, points: readonly string[]): string =>
+  t`The data of ${name} is under ${formatList(points)}, whose disk is not mounted.`;
+
+export const MOVE_MISPLACED_DATA = t`Move the data out first: mounting the disk, as a reboot may do, hides it.`;
+
+/** @param profileArg absent for a cluster without a profile */
+export const warnOfMisplacedData = ({ members }: Evidence, profileArg: string | undefined): string[] =>
+  members.flatMap((member) => {
+    const { points = [], isInUse } = findMissingDisks(member) ?? {};
+    if (!isInUse) return [];
+    const steps = profileArg === undefined ? [] : [t`For the steps, run:`, `etcd-wizard plan ${profileArg}`];
+    return cleanLine([describeMisplacedData(member.name, points), MOVE_MISPLACED_DATA, ...steps].join(' '));
+  });
